@@ -19,6 +19,9 @@ namespace model {
 // rack_aware: RackAwareReplicaSelector.
 enum class ReplicaSelector : std::uint8_t { leader, rack_aware };
 
+// A rate in bytes a second that limits nothing.
+inline constexpr std::int64_t kUnthrottled = INT64_MAX;
+
 struct BrokerSettings {
   Duration zookeeper_session_timeout = milliseconds(18'000);
   Duration replica_lag_time_max = milliseconds(30'000);
@@ -42,13 +45,20 @@ struct BrokerSettings {
   bool unclean_leader_election_enable = false;
   std::int32_t min_insync_replicas = 1;
   ReplicaSelector replica_selector_class = ReplicaSelector::leader;
+  std::int32_t replica_fetch_response_max_bytes = 10 << 20;
+  // Bytes a second, when the run begins (throttles.h).
+  std::int64_t leader_replication_throttled_rate = kUnthrottled, follower_replication_throttled_rate = kUnthrottled;
+  std::int32_t replication_quota_window_num = 11;
+  std::int32_t replication_quota_window_size_seconds = 1;
   FIELDS(zookeeper_session_timeout, replica_lag_time_max, replica_fetch_wait_max, replica_fetch_min_bytes,
          replica_fetch_max_bytes, replica_fetch_backoff, replica_socket_timeout, num_replica_fetchers,
          replica_high_watermark_checkpoint_interval, request_timeout, controller_socket_timeout,
          socket_connection_setup_timeout, socket_connection_setup_timeout_max, auto_leader_rebalance_enable,
          leader_imbalance_check_interval, leader_imbalance_per_broker_percentage, controlled_shutdown_enable,
          controlled_shutdown_max_retries, controlled_shutdown_retry_backoff, unclean_leader_election_enable,
-         min_insync_replicas, replica_selector_class);
+         min_insync_replicas, replica_selector_class, replica_fetch_response_max_bytes,
+         leader_replication_throttled_rate, follower_replication_throttled_rate, replication_quota_window_num,
+         replication_quota_window_size_seconds);
   bool operator==(const BrokerSettings&) const = default;
 };
 
@@ -86,7 +96,12 @@ struct TopicConfig {
   std::int32_t min_insync_replicas = 1;
   bool unclean_leader_election_enable = false;
   std::int32_t first_partition = 0;  // PartitionId of partition 0; the others follow
-  FIELDS(name, assignment, min_insync_replicas, unclean_leader_election_enable, first_partition);
+  std::int32_t record_bytes = 0;     // 0: ClusterConfig::record_bytes
+  Offset held_records = 0;           // in each replica when the run begins (sizes.h)
+  // "*" or "0:1,0:2", when the run begins (throttles.h).
+  std::string leader_replication_throttled_replicas{}, follower_replication_throttled_replicas{};
+  FIELDS(name, assignment, min_insync_replicas, unclean_leader_election_enable, first_partition, record_bytes,
+         held_records, leader_replication_throttled_replicas, follower_replication_throttled_replicas);
   bool operator==(const TopicConfig&) const = default;
 };
 
@@ -103,12 +118,12 @@ struct ProducerConfig {
   std::string name;
   TopicId topic{};
   Acks acks = Acks::all;
-  Duration interval = milliseconds(50);  // between two records
+  Duration interval = milliseconds(50);  // between two bursts
   std::int32_t count = 0;                // records to send in all
   bool enable_idempotence = true;
   std::int32_t retries = 2'147'483'647;
   std::int32_t max_in_flight = 5;      // requests per connection
-  std::int32_t batch_records = 1'489;  // batch.size over the size of a record
+  std::int32_t batch_records = 1'489;  // batch.size over ClusterConfig::record_bytes
   Duration linger = milliseconds(0);
   Duration request_timeout = milliseconds(30'000);
   Duration delivery_timeout = milliseconds(120'000);
@@ -117,10 +132,22 @@ struct ProducerConfig {
   Duration reconnect_backoff = milliseconds(50);
   Duration reconnect_backoff_max = milliseconds(1'000);
   Duration metadata_max_age = seconds(300);
+  std::int64_t buffer_memory = 32 << 20;
+  Duration max_block = seconds(60);
+  std::int32_t record_bytes = 0;  // 0: ClusterConfig::record_bytes
+  // The application sends so many records at once, and they stay in one batch. So megabytes cost few events.
+  std::int32_t burst = 1;
+  // Numbers of the partitions that bursts go to in turn: a given one, or that of each key. Empty: the partitioner
+  // chooses.
+  std::vector<std::int32_t> partitions{};
+  std::vector<std::string> keys{};  // side by side with `partitions`; empty: records have no keys
   FIELDS(name, topic, acks, interval, count, enable_idempotence, retries, max_in_flight, batch_records, linger,
          request_timeout, delivery_timeout, retry_backoff, retry_backoff_max, reconnect_backoff, reconnect_backoff_max,
-         metadata_max_age);
+         metadata_max_age, buffer_memory, max_block, record_bytes, burst, partitions, keys);
   bool operator==(const ProducerConfig&) const = default;
+
+  // From the start of the process until the application sends that record.
+  Duration due_after(std::int32_t value) const { return interval * (value / burst); }
 };
 
 // Where a consumer begins if it has no position, or if no log has its position.
@@ -200,7 +227,7 @@ struct ClusterConfig {
   std::vector<ProducerConfig> producers;    // node ids follow the brokers'
   Duration zookeeper_tick = milliseconds(2'000);
   StartupTimes startup;
-  std::int32_t record_bytes = 11;    // size of a record in batches and fetches, as VerifiableProducer writes them
+  std::int32_t record_bytes = 11;    // of a record whose topic names no size, as VerifiableProducer writes them
   std::vector<std::string> racks{};  // broker.rack of broker 1, 2, ...; none: no racks
   // The scenario changes topic configurations while the cluster runs. Only then do brokers and the controller read them
   // from ZooKeeper, which saves events in all other runs.
@@ -214,8 +241,13 @@ struct ClusterConfig {
   std::vector<ConsumerConfig> consumers{};  // node ids follow the controllers'
   // node.id of each broker, and of each process that is only a controller, ascending. Empty: 1, 2, ...
   std::vector<std::int32_t> broker_ids{}, controller_ids{};
+  // Records have a size, or a bandwidth or a throttle limits them. Then no setting says how long a copy may take.
+  bool data_takes_time = false;
+  // A fetcher of so many partitions opens a fetch session (broker/fetch_session.cpp). No run depends on the number.
+  std::int32_t fetch_session_partitions = 4;
   FIELDS(brokers, topics, partitions, producers, zookeeper_tick, startup, record_bytes, racks, topic_configs_change,
-         voters, controllers, quorum, other_partitions, consumers, broker_ids, controller_ids);
+         voters, controllers, quorum, other_partitions, consumers, broker_ids, controller_ids, data_takes_time,
+         fetch_session_partitions);
   bool operator==(const ClusterConfig&) const = default;
 
   bool is_kraft() const { return !voters.empty(); }

@@ -14,6 +14,10 @@ void append(Log& log, const Batch& batch) {
   ENSURE(batch.base_offset == log.end());
   ENSURE(batch.count > 0);
   assign_epoch(log, batch.epoch, batch.base_offset);
+  if (batch.is_held() && batch.first_value > 0 && !log.batches.empty() && log.batches.back().is_held()) {
+    log.batches.back().count += batch.count;
+    return;
+  }
   log.batches.push_back(batch);
 }
 

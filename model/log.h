@@ -20,10 +20,13 @@ struct Batch {
   std::int32_t count = 0;
   LeaderEpoch epoch = kNoEpoch;  // of the leader that appended it
   std::int32_t first_value = 0;
-  std::int32_t first_sequence = -1;  // -1: not idempotent
+  std::int32_t first_sequence = -1;  // negative: not idempotent
   std::int16_t producer_epoch = -1;
   NodeId producer = kNoNode;
   Offset end() const { return base_offset + count; }
+  // The log had these records when the run began. No producer wrote them, and a fetch may take any part of them.
+  bool is_held() const { return first_sequence == kHeld; }
+  static constexpr std::int32_t kHeld = -2;
   FIELDS(base_offset, count, epoch, first_value, first_sequence, producer_epoch, producer);
   bool operator==(const Batch&) const = default;
 };
@@ -60,7 +63,8 @@ struct Log {
 void assign_epoch(SmallVec<EpochStart, 2>& epochs, LeaderEpoch epoch, Offset offset);
 inline void assign_epoch(Log& log, LeaderEpoch epoch, Offset offset) { assign_epoch(log.epochs, epoch, offset); }
 
-// Appends a batch whose base_offset equals end() and whose epoch is stamped.
+// Appends a batch whose base_offset equals end() and whose epoch is stamped. Parts of a held batch become one
+// again.
 void append(Log& log, const Batch& batch);
 
 // The largest epoch <= `epoch` that the cache knows and the offset at which the next one starts; the

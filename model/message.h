@@ -213,6 +213,8 @@ struct FetchPartition {
   Offset fetch_offset = 0;
   FIELDS(partition, current_leader_epoch, last_fetched_epoch, fetch_offset);
 };
+// KIP-227. An incremental request leaves out the partitions that rest in the session of its connection.
+enum class FetchKind : std::uint8_t { sessionless, full, incremental };
 struct FetchRequest {
   NodeId replica = kNoNode;  // a follower's id; kNoNode for a consumer
   Duration max_wait;
@@ -222,7 +224,11 @@ struct FetchRequest {
   NodeId client = kNoNode;               // a consumer's
   RackId rack = kNoRack;                 // client.rack (KIP-392)
   std::int32_t partition_max_bytes = 0;  // 0: the broker's replica.fetch.max.bytes
-  FIELDS(replica, max_wait, min_bytes, partitions, replica_epoch, client, rack, partition_max_bytes);
+  std::int32_t max_bytes = INT32_MAX;    // of the whole answer (KIP-74)...
+  PartitionId turn{};                    // ...which is filled from this partition on
+  FetchKind kind{};
+  FIELDS(replica, max_wait, min_bytes, partitions, replica_epoch, client, rack, partition_max_bytes, max_bytes, turn,
+         kind);
 };
 struct FetchData {
   PartitionId partition{};
@@ -232,7 +238,8 @@ struct FetchData {
   EpochEnd diverging;  // defined if the logs diverge (KIP-595)
   SmallVec<Batch, 1> records;
   NodeId preferred_read_replica = kNoNode;  // the consumer has to read from this one, and gets no records (KIP-392)
-  FIELDS(partition, error, high_watermark, log_start, diverging, records, preferred_read_replica);
+  bool rests = false;                       // neither side names it again until it changes
+  FIELDS(partition, error, high_watermark, log_start, diverging, records, preferred_read_replica, rests);
 };
 struct FetchResponse {
   SmallVec<FetchData, 1> partitions;

@@ -3,7 +3,22 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/sizes.h"
+
 namespace model {
+namespace {
+
+// The records wait on the disks until the topic is created.
+void lay_held_records(const TopicConfig& topic, std::vector<Node>& nodes) {
+  const PartitionDisk disk{.log = held_log(topic.held_records), .checkpoint = topic.held_records};
+  auto p = static_cast<std::size_t>(topic.first_partition);
+  for (const Replicas& replicas : topic.assignment) {
+    for (const NodeId id : replicas) std::get<Broker>(nodes[static_cast<std::size_t>(id)]).disk.partitions[p] = disk;
+    ++p;
+  }
+}
+
+}  // namespace
 
 std::vector<Node> make_cluster(const ClusterConfig& config) {
   std::vector<Node> nodes;
@@ -30,6 +45,9 @@ std::vector<Node> make_cluster(const ClusterConfig& config) {
     Consumer consumer;
     consumer.id = node_id(nodes.size());
     nodes.emplace_back(std::move(consumer));
+  }
+  for (const TopicConfig& topic : config.topics) {
+    if (topic.held_records > 0) lay_held_records(topic, nodes);
   }
   return nodes;
 }

@@ -69,7 +69,7 @@ template <typename T, std::size_t N>
 class SmallVec {
  public:
   using value_type = T;
-  SmallVec() = default;
+  SmallVec() {}  // not defaulted: `SmallVec{}` would zero the unused places
   SmallVec(std::initializer_list<T> values) {
     for (const T& value : values) push_back(value);
   }
@@ -93,8 +93,8 @@ class SmallVec {
 
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
-  T* data() { return heap_ != nullptr ? heap_ : inline_items(); }
-  const T* data() const { return heap_ != nullptr ? heap_ : inline_items(); }
+  T* data() { return items_; }
+  const T* data() const { return items_; }
   T* begin() { return data(); }
   T* end() { return data() + size_; }
   const T* begin() const { return data(); }
@@ -110,13 +110,7 @@ class SmallVec {
   void push_back(T&& value) { emplace_back(std::move(value)); }
   template <typename... A>
   T& emplace_back(A&&... arguments) {
-    if (size_ == capacity_) {
-      T made{std::forward<A>(arguments)...};  // may refer to an element that moves now
-      grow(std::size_t{capacity_} * 2 + 1);
-      T* at = ::new (static_cast<void*>(data() + size_)) T(std::move(made));
-      ++size_;
-      return *at;
-    }
+    if (size_ == capacity_) return grow_and_emplace(std::forward<A>(arguments)...);
     T* at = ::new (static_cast<void*>(data() + size_)) T{std::forward<A>(arguments)...};
     ++size_;
     return *at;
@@ -149,16 +143,22 @@ class SmallVec {
   }
 
  private:
-  T* inline_items() { return std::launder(reinterpret_cast<T*>(storage_)); }
-  const T* inline_items() const { return std::launder(reinterpret_cast<const T*>(storage_)); }
+  T* inline_items() { return reinterpret_cast<T*>(storage_); }
+  bool is_on_heap() const { return static_cast<const void*>(items_) != storage_; }
+  template <typename... A>
+  [[gnu::noinline]] T& grow_and_emplace(A&&... arguments) {
+    T made{std::forward<A>(arguments)...};  // may refer to an element that moves now
+    grow(std::size_t{capacity_} * 2 + 1);
+    return *::new (static_cast<void*>(items_ + size_++)) T(std::move(made));
+  }
   void append_copies(const SmallVec& other) {
     if (other.size_ > capacity_) grow(other.size_);
     std::uninitialized_copy(other.begin(), other.end(), data());
     size_ = other.size_;
   }
   void take(SmallVec& other) noexcept {
-    if (other.heap_ != nullptr) {
-      heap_ = std::exchange(other.heap_, nullptr);
+    if (other.is_on_heap()) {
+      items_ = std::exchange(other.items_, other.inline_items());
       size_ = std::exchange(other.size_, 0U);
       capacity_ = std::exchange(other.capacity_, static_cast<std::uint32_t>(N));
       return;
@@ -169,21 +169,22 @@ class SmallVec {
   }
   // Out of line: it is rare, and must not keep the common case from being inlined.
   [[gnu::noinline]] void grow(std::size_t wanted) {
-    T* items = static_cast<T*>(::operator new (wanted * sizeof(T), std::align_val_t{alignof(T)}));
+    static_assert(alignof(T) <= __STDCPP_DEFAULT_NEW_ALIGNMENT__);
+    T* items = static_cast<T*>(::operator new(wanted * sizeof(T)));
     std::uninitialized_move(begin(), end(), items);
     std::destroy(begin(), end());
-    if (heap_ != nullptr) ::operator delete (heap_, std::align_val_t{alignof(T)});
-    heap_ = items;
+    if (is_on_heap()) ::operator delete(items_);
+    items_ = items;
     capacity_ = static_cast<std::uint32_t>(wanted);
   }
   void release() {
     clear();
-    if (heap_ != nullptr) ::operator delete (heap_, std::align_val_t{alignof(T)});
-    heap_ = nullptr;
+    if (is_on_heap()) ::operator delete(items_);
+    items_ = inline_items();
     capacity_ = static_cast<std::uint32_t>(N);
   }
 
-  T* heap_ = nullptr;
+  T* items_ = inline_items();
   std::uint32_t size_ = 0;
   std::uint32_t capacity_ = static_cast<std::uint32_t>(N);
   alignas(T) std::byte storage_[N * sizeof(T)];

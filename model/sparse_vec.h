@@ -32,7 +32,7 @@ class SparseVec {
   // Whoever may change a place uses it.
   T& operator[](std::size_t i) {
     std::vector<T>& stretch = stretches_[i / kStretch];
-    if (stretch.empty()) stretch.assign(std::min(kStretch, size_ - i / kStretch * kStretch), usual_);
+    if (stretch.empty()) use(i / kStretch);
     return stretch[i % kStretch];
   }
   T& front() { return (*this)[0]; }
@@ -80,6 +80,11 @@ class SparseVec {
   Iterator end() const { return {*this, size_}; }
 
  private:
+  // Out of line: it is rare, and must not keep the common case from being inlined.
+  [[gnu::noinline]] void use(std::size_t stretch) {
+    stretches_[stretch].assign(std::min(kStretch, size_ - stretch * kStretch), usual_);
+  }
+
   std::size_t size_ = 0;
   T usual_{};
   std::vector<std::vector<T>> stretches_;  // empty: each of its places has the usual value

@@ -19,6 +19,7 @@
 namespace model {
 
 struct Rules;
+struct Throttles;
 
 enum class TimerKind : std::uint8_t {
   // ZooKeeper server
@@ -92,6 +93,8 @@ enum class TimerKind : std::uint8_t {
   first_log,  // a process reads the settings for its first log; about = topic
   // broker in KRaft mode
   assign_directories,  // a broker tells the controller on which disk its logs are
+  // broker
+  fetcher_throttled,  // a throttle has left a fetcher nothing to ask for; about = slot of the fetcher
   kinds,
 };
 std::string_view name_of(TimerKind kind);
@@ -229,14 +232,23 @@ struct Context {
   const Clock& clock;
   const Choices& choices;
   Effects& out;
+  const Throttles* throttles = nullptr;  // null: no replica is ever throttled
 
   template <typename B>
   void send(const ConnectionId& via, B&& body) const {
     out.sends.emplace_back(via, std::forward<B>(body));
   }
-  void arm(TimerKey key, Duration after) const { out.arms.push_back({key, after, after, false}); }
-  void arm(TimerKey key, Duration min, Duration max) const { out.arms.push_back({key, min, max, false}); }
-  void arm_on_grid(TimerKey key, Duration period) const { out.arms.push_back({key, period, period, true}); }
+  void arm(TimerKey key, Duration after) const { add_arm(key, after, after, false); }
+  void arm(TimerKey key, Duration min, Duration max) const { add_arm(key, min, max, false); }
+  void arm_on_grid(TimerKey key, Duration period) const { add_arm(key, period, period, true); }
+  // Written in place: a copy would read in wide words what was just stored in narrow ones, and wait for each.
+  void add_arm(TimerKey key, Duration min, Duration max, bool on_grid) const {
+    Arm& added = out.arms.emplace_back();
+    added.key = key;
+    added.min = min;
+    added.max = max;
+    added.on_grid = on_grid;
+  }
   void disarm(TimerKey key) const { out.disarms.push_back(key); }
   template <typename F>
   void tell(F&& fact) const {

@@ -161,6 +161,7 @@ std::string_view name_of(TimerKind kind) {
       ROW(group_join),
       ROW(first_log),
       ROW(assign_directories),
+      ROW(fetcher_throttled),
   };
   static_assert(kNames.size() == static_cast<std::size_t>(TimerKind::kinds), "every kind has a row");
   for (const auto& row : kNames) {

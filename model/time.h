@@ -26,6 +26,16 @@ constexpr Duration operator-(Duration a, Duration b) { return {a.us - b.us}; }
 constexpr Duration operator*(Duration a, std::int64_t n) { return {a.us * n}; }
 constexpr Duration operator/(Duration a, std::int64_t n) { return {a.us / n}; }
 
+// How long `bytes` take at `rate` bytes a second, rounded up. At most a thousand years, which is also the time at rate
+// 0.
+constexpr Duration time_for(std::int64_t bytes, std::int64_t rate) {
+  __extension__ using Wide = __int128;  // both compilers have it, ISO C++ does not
+  constexpr std::int64_t kLongest = 31'557'600'000'000'000;
+  if (bytes == 0) return {};
+  if (rate == 0) return {kLongest};
+  return {static_cast<std::int64_t>(std::min<Wide>((Wide{bytes} * 1'000'000 + rate - 1) / rate, kLongest))};
+}
+
 // A moment, stamped from Clock::now(). Not part of hashes: see hash_append below.
 struct Instant {
   std::int64_t us = std::numeric_limits<std::int64_t>::min();  // the initial value is `never`

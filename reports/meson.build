@@ -20,6 +20,7 @@ reports_sources = files(
   'page/page.cpp',
   'page/page_causes.cpp',
   'page/page_data.cpp',
+  'page/page_focus.cpp',
   'page/page_trace.cpp',
   'run/client_summary.cpp',
   'run/closing.cpp',

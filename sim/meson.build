@@ -12,6 +12,7 @@ sim_sources = files(
   'replay/readers.cpp',
   'replay/replay.cpp',
   'replay/replay_plan.cpp',
+  'run/alike.cpp',
   'run/blame.cpp',
   'run/client_tallier.cpp',
   'run/expect.cpp',

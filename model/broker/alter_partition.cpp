@@ -2,6 +2,7 @@
 // that waits, and repeats it until it is answered (server/DefaultAlterPartitionManager,
 // Partition.submitAlterPartition).
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "model/broker/broker.h"
@@ -158,10 +159,11 @@ void on_alter_partition_answer(const Context& context, Broker& broker, const Alt
   }
   channel.in_flight = false;
   const SmallVec<AlterPartitionItem, 1> sent = std::exchange(channel.sent, {});
+  std::map<PartitionId, const AlterPartitionResult*> results;
+  for (const AlterPartitionResult& result : response.partitions) results.emplace(result.partition, &result);
   for (const AlterPartitionItem& item : sent) {
-    for (const AlterPartitionResult& result : response.partitions) {
-      if (result.partition == item.partition && !settle(context, broker, item, result)) channel.waiting.push_back(item);
-    }
+    const auto found = results.find(item.partition);
+    if (found != results.end() && !settle(context, broker, item, *found->second)) channel.waiting.push_back(item);
   }
   send_waiting(context, broker);
 }

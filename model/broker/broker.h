@@ -6,6 +6,8 @@
 //   control.cpp             LeaderAndIsr, UpdateMetadata, StopReplica; how a replica changes its role
 //   leader.cpp              writes, and the high watermark
 //   fetch_service.cpp       fetches, and other questions about a log
+//   fetch_session.cpp       partitions that fetches leave out while nothing happens to them
+//   quota.cpp               the rate of throttled replicas
 //   read_replica.cpp        the replica that a consumer is told to read from
 //   metadata_service.cpp    answers from the metadata cache: leaders, and coordinators of groups
 //   isr.cpp                 when the ISR shrinks or expands; the change written to ZooKeeper
@@ -32,8 +34,10 @@
 #include <vector>
 
 #include "model/broker/controller_channel.h"
+#include "model/broker/fetches.h"
 #include "model/broker/kraft.h"
 #include "model/broker/partition.h"
+#include "model/broker/quota.h"
 #include "model/broker/zk_client.h"
 #include "model/controller/controller.h"
 #include "model/message.h"
@@ -77,7 +81,8 @@ struct Served {
   ConnectionId via;
   Parked parked;            // the request that is being served, if its answer has to wait
   std::vector<Body> queue;  // the requests after it; if it is Blocked, the front is the blocked request itself
-  FIELDS(used, via, parked, queue);
+  FetchSession session;
+  FIELDS(used, via, parked, queue, session);
 };
 
 // Finds the slot of a connection, first where the last one of that node was: a broker may have hundreds. What it
@@ -99,49 +104,6 @@ class SlotFinder {
 
  private:
   std::vector<std::uint32_t> last_;  // by NodeId
-};
-
-// --- a fetcher -----------------------------------------------------------------------------------
-
-// The partitions that a fetcher was given, ascending. Some may have left it since, which only their own state tells. So
-// what is here too much makes no difference, and is no part of a broker's state.
-class GivenPartitions {
- public:
-  NO_FIELDS();
-  void add(PartitionId p) {
-    auto at = std::lower_bound(ids_.begin(), ids_.end(), p);
-    if (at != ids_.end() && *at == p) return;
-    const auto place = at - ids_.begin();
-    ids_.push_back(p);
-    std::rotate(ids_.begin() + place, ids_.end() - 1, ids_.end());
-  }
-  // Visits those for which `is_there` holds, and forgets the others.
-  template <typename IsThere, typename Visit>
-  void visit(IsThere&& is_there, Visit&& visit) {
-    std::size_t kept = 0;
-    for (const PartitionId p : ids_) {
-      if (!is_there(p)) continue;
-      ids_[kept++] = p;
-      visit(p);
-    }
-    ids_.erase(ids_.begin() + kept, ids_.end());
-  }
-
- private:
-  SmallVec<PartitionId, 2> ids_;
-};
-
-struct Fetcher {
-  enum class State : std::uint8_t { closed, connecting, open };
-  enum class Asked : std::uint8_t { nothing, fetch, epochs, offsets };
-  NodeId leader = kNoNode;  // kNoNode: a free slot; slots are stable
-  std::uint8_t id = 0;
-  State state = State::closed;
-  Asked asked = Asked::nothing;
-  std::uint32_t connection = 0;
-  SmallVec<FetchPartition, 2> request;  // the outstanding request
-  GivenPartitions given;
-  FIELDS(leader, id, state, asked, connection, request, given);
 };
 
 // --- AlterPartition ------------------------------------------------------------------------------
@@ -211,6 +173,7 @@ struct BrokerMemory {
   SmallVec<Served, 2> served;
   SmallVec<Fetcher, 2> fetchers;
   SlotFinder served_slots, fetcher_slots;
+  Quota leader_quota, follower_quota;
   AlterPartitionChannel alter_partition;
   ShutdownProgress shutdown;
 
@@ -230,9 +193,9 @@ struct BrokerMemory {
   std::optional<KraftMemory> kraft;  // in KRaft mode; then neither `zk` nor `controller` is used
   FIELDS(phase, zk, registered_before, registered_session, broker_epoch, controller_epoch, checkpointing,
          has_created_log, has_been_controller, serving, requests_queued, cached_controller, cached_live, cached,
-         partitions, served, fetchers, served_slots, fetcher_slots, alter_partition, shutdown, isr_check_started,
-         isr_check_blocked, isr_checks_missed, isr_check_next, isr_changes, last_isr_change, last_isr_propagation,
-         topic_settings, controller, kraft);
+         partitions, served, fetchers, served_slots, fetcher_slots, leader_quota, follower_quota, alter_partition,
+         shutdown, isr_check_started, isr_check_blocked, isr_checks_missed, isr_check_next, isr_changes,
+         last_isr_change, last_isr_propagation, topic_settings, controller, kraft);
 };
 
 struct Broker {
@@ -265,11 +228,26 @@ void arm_connect_timeout(const Context& context, const Broker& broker, TimerKey 
 // --- requests.cpp --------------------------------------------------------------------------------
 void on_request(const Context& context, Broker& broker, const ConnectionId& via, const Body& body);
 void on_client_gone(const Context& context, Broker& broker, const ConnectionId& via);
-// Answers the request that is being served on `via`; the connection is free for the next one.
-void answer(const Context& context, Broker& broker, const ConnectionId& via, Body body);
-// Keeps the request that is being served on `via` until it is answered or `kind` fires after `limit`.
-void park(Broker& broker, const ConnectionId& via, Parked parked, TimerKind kind, Duration limit,
-          const Context& context);
+// Null: its client is gone.
+Served* find_served(Broker& broker, const ConnectionId& via);
+inline std::uint32_t slot_of(const Broker& broker, const Served& served) {
+  return static_cast<std::uint32_t>(&served - broker.memory.served.begin());
+}
+// The request that is being served is done, and the connection is free for the next one.
+void end_request(const Context& context, Broker& broker, Served& served);
+template <typename Answer>
+void answer(const Context& context, Broker& broker, const ConnectionId& via, Answer&& body) {
+  Served* served = find_served(broker, via);
+  if (served == nullptr) return;
+  context.send(via, std::forward<Answer>(body));
+  end_request(context, broker, *served);
+}
+// Keeps the request that is being served until it is answered or `kind` fires after `limit`.
+template <typename Request>
+void park(const Context& context, Broker& broker, Served& served, Request&& request, TimerKind kind, Duration limit) {
+  served.parked = std::forward<Request>(request);
+  context.arm({kind, slot_of(broker, served)}, limit);
+}
 // A partition is no longer frozen: the requests that waited for it are tried again.
 void unblock_requests(Broker& broker);
 // Serves the queued requests that can be served now. Called at the end of every step.
@@ -322,6 +300,22 @@ void serve_epochs(const Context& context, Broker& broker, const ConnectionId& vi
                   const OffsetsForLeaderEpochRequest& request);
 void serve_list_offsets(const Context& context, Broker& broker, const ConnectionId& via,
                         const ListOffsetsRequest& request);
+
+// --- fetch_session.cpp ---------------------------------------------------------------------------
+// The request with the partitions that have woken since the last answer. `anew`: all are woken.
+FetchRequest with_woken(Broker& broker, Served& served, const FetchRequest& request, bool anew);
+// Marks the partitions of an answer that rest from now on.
+void let_rest(Broker& broker, Served& served, const FetchRequest& request, FetchResponse& response);
+// Brings the times of a resting follower up to the last fetch of its session.
+void note_resting_fetches(const Broker& broker, Remote& remote);
+// Ends the rest of one follower or of all. It comes before every change of a leader's log, high watermark, ISR or role.
+void wake_follower(Broker& broker, PartitionId p, Remote& remote);
+inline void wake_followers(Broker& broker, PartitionId p) {
+  for (Remote& remote : broker.partition(p).remotes) {
+    if (remote.rest) wake_follower(broker, p, remote);
+  }
+}
+void end_fetch_session(Broker& broker, Served& served);
 
 // --- read_replica.cpp ----------------------------------------------------------------------------
 // The replica that a consumer should read from instead, by replica.selector.class; kNoNode: this one.

@@ -93,6 +93,7 @@ void make_leader(const Context& context, Broker& broker, const LeaderAndIsrParti
   const PartitionId p = item.partition;
   Partition& partition = broker.partition(p);
   if (context.rules.skips_older_partition_epoch && item.partition_epoch < partition.partition_epoch) return;
+  wake_followers(broker, p);
   stop_fetching(context, broker, p);
   open_log(context, broker, p);
   const bool was_leader = partition.role == Role::leader;
@@ -127,6 +128,7 @@ void make_follower(const Context& context, Broker& broker, const LeaderAndIsrPar
   if (context.rules.skips_older_partition_epoch && item.partition_epoch < partition.partition_epoch) return;
   const bool is_new_epoch = begins_epoch(broker, item);
   const bool is_new_role = partition.role != Role::follower;
+  wake_followers(broker, p);
   if (is_new_epoch) stop_fetching(context, broker, p);
   const NodeId previous_leader = partition.leader;
   partition.leader = item.leader;
@@ -152,6 +154,7 @@ void delete_replica(const Context& context, Broker& broker, PartitionId p) {
   Partition& partition = broker.partition(p);
   PartitionDisk& disk = broker.disk.partitions[index(p)];
   if (disk.created) context.tell(ReplicaDeleted{p, partition.leader_epoch, disk.log.end()});
+  wake_followers(broker, p);
   partition = {};
   disk = {};
   complete_parked_requests(context, broker, p);

@@ -5,6 +5,8 @@
 
 #include "model/broker/broker.h"
 #include "model/rules.h"
+#include "model/sizes.h"
+#include "model/throttles.h"
 
 namespace model {
 namespace {
@@ -15,10 +17,11 @@ struct Read {
   bool at_once = false;  // an error or a divergence is answered without waiting for records
 };
 
-// Reads whole batches that end at or below `bound`. The first one is cut so that it begins at `from`.
-std::int64_t read_records(const Log& log, Offset from, Offset bound, std::int64_t records_max,
-                          SmallVec<Batch, 1>& records) {
-  std::int64_t count = 0;
+// Reads whole batches that end at or below `bound`, and returns their bytes. The first one is cut so that it begins at
+// `from`, and is read even if it is larger than `bytes_max` (KIP-74).
+std::int64_t read_records(const ClusterConfig& config, const Log& log, Offset from, Offset bound,
+                          std::int64_t bytes_max, FetchData& data) {
+  std::int64_t bytes = 0;
   for (std::size_t i = first_batch_at(log, from); i < log.batches.size(); ++i) {
     Batch batch = log.batches[i];
     if (batch.end() > bound) break;
@@ -29,11 +32,21 @@ std::int64_t read_records(const Log& log, Offset from, Offset bound, std::int64_
       batch.first_value += skip;
       if (batch.first_sequence >= 0) batch.first_sequence += skip;
     }
-    if (count > 0 && count + batch.count > records_max) break;
-    count += batch.count;
-    records.push_back(batch);
+    const std::int64_t each = record_bytes(config, data.partition, batch.producer);
+    if (batch.is_held())
+      batch.count = static_cast<std::int32_t>(std::clamp<Offset>((bytes_max - bytes) / each, 1, batch.count));
+    if (bytes > 0 && bytes + batch.count * each > bytes_max) break;
+    bytes += batch.count * each;
+    data.records.push_back(batch);
+    if (batch.end() < log.batches[i].end()) break;
   }
-  return count;
+  return bytes;
+}
+
+// ReplicaManager.shouldLeaderThrottle. Members of the ISR count against the rate, but are never held back.
+bool is_held_back(const Context& context, Broker& broker, PartitionId p, NodeId replica) {
+  if (context.throttles == nullptr || replica == kNoNode || broker.partition(p).isr.contains(replica)) return false;
+  return holds_back(context, context.throttles->leader, broker.memory.leader_quota, p, broker.id);
 }
 
 using EpochCheck = ErrorCode (*)(LeaderEpoch requested, LeaderEpoch local);
@@ -95,22 +108,41 @@ void read_partition(const Context& context, Broker& broker, const FetchRequest& 
     read.at_once = true;
     return;
   }
-  data.preferred_read_replica = preferred_read_replica(context, broker, request, asked);
-  const std::int64_t record_bytes = context.config.record_bytes;
+  if (is_consumer) data.preferred_read_replica = preferred_read_replica(context, broker, request, asked);
   if (data.preferred_read_replica != kNoNode) {
     read.at_once = context.rules.refers_consumers_at_once;
     const Offset ready = context.rules.consumer_bound(partition, log) - asked.fetch_offset;
-    read.bytes += record_bytes * std::max<Offset>(ready, 0);
+    read.bytes += record_bytes(context.config, asked.partition, kNoNode) * std::max<Offset>(ready, 0);
     return;
   }
+  if (is_held_back(context, broker, asked.partition, request.replica) || asked.fetch_offset == log.end()) return;
   const std::int64_t bytes_max = request.partition_max_bytes > 0
                                      ? request.partition_max_bytes
                                      : context.config.broker(broker.id).replica_fetch_max_bytes;
   const Offset bound = is_consumer ? context.rules.consumer_bound(partition, log) : log.end();
-  read.bytes += record_bytes * read_records(log, asked.fetch_offset, bound, bytes_max / record_bytes, data.records);
+  read.bytes += read_records(context.config, log, asked.fetch_offset, bound, bytes_max, data);
 }
 
-Read read_all(const Context& context, Broker& broker, const FetchRequest& request) {
+// The answer is too large. Partitions fill it in turn, and only its first batch may exceed the limit
+// (ReplicaManager.readFromLog).
+void share_answer(const Context& context, const Broker& broker, const FetchRequest& request, FetchResponse& response) {
+  std::int64_t bytes = 0;
+  for (const bool is_turn : {true, false}) {
+    for (FetchData& data : response.partitions) {
+      if ((data.partition >= request.turn) != is_turn || data.records.empty()) continue;
+      const std::int64_t left = request.max_bytes - bytes;
+      const std::int64_t most = std::min(left, bytes_of(context.config, data.partition, data.records));
+      const Offset from = data.records.front().base_offset;
+      const Log& log = broker.log(data.partition);
+      data.records.clear();
+      const std::int64_t read = read_records(context.config, log, from, log.end(), most, data);
+      if (bytes > 0 && read > left) data.records.clear();
+      bytes += read;  // once a partition has not fitted, none behind it gets ahead
+    }
+  }
+}
+
+[[gnu::flatten]] Read read_all(const Context& context, Broker& broker, const FetchRequest& request) {
   Read read;
   for (const FetchPartition& asked : request.partitions) read_partition(context, broker, request, asked, read);
   return read;
@@ -141,6 +173,7 @@ void learn_from_fetch(const Context& context, Broker& broker, const FetchRequest
   if (remote == nullptr) return;  // a consumer
   const bool same_epoch =
       asked.current_leader_epoch == kNoEpoch || asked.current_leader_epoch == partition.leader_epoch;
+  if (remote->rest) wake_follower(broker, p, *remote);  // in the session of another connection
   const Remote before = *remote;
   note_fetch(context, *remote, asked.fetch_offset, broker.log(p).end());
   remote->broker_epoch = request.replica_epoch;
@@ -171,14 +204,38 @@ bool is_enough(const Read& read, const FetchRequest& request) {
   return read.at_once || read.bytes >= request.min_bytes;
 }
 
-}  // namespace
+// KafkaApis.sizeOfThrottledPartitions
+void count_throttled(const Context& context, Broker& broker, const FetchResponse& response) {
+  std::int64_t bytes = 0;
+  for (const FetchData& data : response.partitions) {
+    if (!is_throttled(context.throttles->leader, context.config, data.partition, broker.id)) continue;
+    bytes += bytes_of(context.config, data.partition, data.records);
+  }
+  record(broker.memory.leader_quota, context.config.broker(broker.id), context.clock, bytes);
+}
 
-bool serve_fetch(const Context& context, Broker& broker, const ConnectionId& via, const FetchRequest& request) {
+void answer_fetch(const Context& context, Broker& broker, Served& served, const FetchRequest& request, Read& read) {
+  if (read.bytes > request.max_bytes) share_answer(context, broker, request, read.response);
+  if (context.throttles != nullptr && request.replica != kNoNode) count_throttled(context, broker, read.response);
+  if (request.kind != FetchKind::sessionless) let_rest(broker, served, request, read.response);
+  context.send(served.via, std::move(read.response));
+  end_request(context, broker, served);
+}
+
+// `request` has all partitions that do not rest.
+bool serve_partitions(const Context& context, Broker& broker, Served& served, const FetchRequest& request,
+                      bool is_older) {
   for (const FetchPartition& asked : request.partitions) {
     if (broker.partition(asked.partition).frozen) return false;
   }
+  if (request.kind != FetchKind::sessionless) {
+    FetchSession& session = served.session;
+    ++session.fetches;
+    session.last_fetch = context.clock.now();
+    session.replica_epoch = request.replica_epoch;
+    session.woken.clear();
+  }
   Read read = read_all(context, broker, request);
-  const bool is_older = is_from_older_incarnation(broker, request);
   for (std::size_t i = 0; i < request.partitions.size(); ++i) {
     FetchData& data = read.response.partitions[i];
     if (data.error != ErrorCode::none || data.diverging.epoch != kNoEpoch) continue;
@@ -188,12 +245,24 @@ bool serve_fetch(const Context& context, Broker& broker, const ConnectionId& via
       learn_from_fetch(context, broker, request, request.partitions[i]);
     }
   }
-  if (is_enough(read, request) || request.partitions.empty() || request.max_wait.us <= 0) {
-    answer(context, broker, via, std::move(read.response));
+  const bool is_empty = request.partitions.empty() && request.kind != FetchKind::incremental;
+  if (is_enough(read, request) || is_empty || request.max_wait.us <= 0) {
+    answer_fetch(context, broker, served, request, read);
   } else {
-    park(broker, via, ParkedFetch{request}, TimerKind::fetch_wait, request.max_wait, context);
+    park(context, broker, served, ParkedFetch{request}, TimerKind::fetch_wait, request.max_wait);
   }
   return true;
+}
+
+}  // namespace
+
+bool serve_fetch(const Context& context, Broker& broker, const ConnectionId& via, const FetchRequest& request) {
+  Served& served = *find_served(broker, via);
+  if (request.kind != FetchKind::incremental && served.session.fetches > 0) end_fetch_session(broker, served);
+  const bool is_older = is_from_older_incarnation(broker, request);
+  if (request.kind != FetchKind::incremental) return serve_partitions(context, broker, served, request, is_older);
+  const bool anew = is_older || request.replica_epoch != served.session.replica_epoch;
+  return serve_partitions(context, broker, served, with_woken(broker, served, request, anew), is_older);
 }
 
 void complete_parked_fetches(const Context& context, Broker& broker, PartitionId p) {
@@ -205,16 +274,16 @@ void complete_parked_fetches(const Context& context, Broker& broker, PartitionId
                                        [&](const FetchPartition& asked) { return asked.partition == p; });
     if (!concerned) continue;
     Read read = read_all(context, broker, parked->request);
-    if (is_enough(read, parked->request)) answer(context, broker, served.via, std::move(read.response));
+    if (is_enough(read, parked->request)) answer_fetch(context, broker, served, parked->request, read);
   }
 }
 
 void on_fetch_wait_over(const Context& context, Broker& broker, std::uint32_t slot) {
-  const Served& served = broker.memory.served[slot];
+  Served& served = broker.memory.served[slot];
   const ParkedFetch* parked = std::get_if<ParkedFetch>(&served.parked);
   if (parked == nullptr) return;  // it was answered in the step that had parked it
   Read read = read_all(context, broker, parked->request);
-  answer(context, broker, served.via, std::move(read.response));
+  answer_fetch(context, broker, served, parked->request, read);
 }
 
 namespace {

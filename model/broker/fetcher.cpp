@@ -1,16 +1,21 @@
 // Replica fetchers (server/AbstractFetcherThread, ReplicaFetcherThread, AbstractFetcherManager). There is one for each
 // leader and fetcher id. It has one request in flight, and sends the next one as soon as it has processed the answer.
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 #include "model/broker/broker.h"
 #include "model/rules.h"
+#include "model/sizes.h"
+#include "model/throttles.h"
 
 namespace model {
 namespace {
 
 std::uint8_t fetcher_id(const Context& context, const Broker& broker, PartitionId p) {
-  const PartitionConfig& config = context.config.partitions[index(p)];
   const int fetchers = context.config.broker(broker.id).num_replica_fetchers;
+  if (fetchers == 1) return 0;  // spares a division for every partition of every fetch
+  const PartitionConfig& config = context.config.partitions[index(p)];
   return static_cast<std::uint8_t>((31 * static_cast<int>(index(config.topic)) + config.number) % fetchers);
 }
 
@@ -41,13 +46,44 @@ void delay(const Context& context, Broker& broker, PartitionId p) {
               context.config.broker(broker.id).replica_fetch_backoff);
 }
 
+// Those that do not rest.
 template <typename Visit>
 void for_each_partition(const Context& context, Broker& broker, Fetcher& fetcher, Visit&& visit) {
-  fetcher.given.visit([&](PartitionId p) { return is_fetched_by(context, broker, fetcher, p); },
-                      [&](PartitionId p) { visit(p, broker.partition(p)); });
+  fetcher.given.visit(
+      [&](PartitionId p) { return !broker.partition(p).rests && is_fetched_by(context, broker, fetcher, p); },
+      [&](PartitionId p) { visit(p, broker.partition(p)); });
 }
 
-void open_connection(const Context& context, Broker& broker, Fetcher& fetcher) {
+// As Fetcher::request has it.
+FetchPartition asked_of(PartitionId p, const Partition& partition) {
+  return {p, partition.leader_epoch, partition.last_fetched_epoch, partition.fetch_offset};
+}
+
+// The partition was part of the outstanding request without being named. The caller orders that request again.
+void end_rest(Broker& broker, Fetcher& fetcher, PartitionId p) {
+  broker.partition(p).rests = false;
+  --fetcher.resting;
+  fetcher.given.add(p);
+  fetcher.request.push_back(asked_of(p, broker.partition(p)));
+}
+
+// The next fetch names all partitions.
+void leave_session(Broker& broker, Fetcher& fetcher) {
+  fetcher.in_session = false;
+  const std::size_t named = fetcher.request.size();
+  fetcher.rested.visit([&](PartitionId p) { return broker.partition(p).rests; },
+                       [&](PartitionId p) { end_rest(broker, fetcher, p); });
+  fetcher.rested = {};
+  merge_partitions(fetcher.request, named);
+}
+
+// RemoteLeaderEndPoint.shouldFollowerThrottle
+bool is_held_back(const Context& context, Broker& broker, PartitionId p) {
+  return context.throttles != nullptr && broker.partition(p).lags &&
+         holds_back(context, context.throttles->follower, broker.memory.follower_quota, p, broker.id);
+}
+
+[[gnu::noinline]] void open_connection(const Context& context, Broker& broker, Fetcher& fetcher) {
   fetcher.connection = connect_to(context, broker, fetcher.leader, ChannelKind::fetch, fetcher.id).number;
   fetcher.state = Fetcher::State::connecting;
   // Whichever ends first (BrokerBlockingSender.sendRequest, ClusterConnectionStates).
@@ -60,17 +96,16 @@ void open_connection(const Context& context, Broker& broker, Fetcher& fetcher) {
 }
 
 template <typename Request>
-void ask(const Context& context, Broker& broker, Fetcher& fetcher, Fetcher::Asked asked, Request request) {
+void ask(const Context& context, Broker& broker, Fetcher& fetcher, Fetcher::Asked asked, Request&& request) {
   fetcher.asked = asked;
-  context.send(channel_id(broker, fetcher), std::move(request));
+  context.send(channel_id(broker, fetcher), std::forward<Request>(request));
   context.arm({TimerKind::fetcher_timeout, slot_of(broker, fetcher)}, context.config.broker(broker.id).request_timeout);
 }
 
 // Partitions in the state Truncating: the fetcher asks the leader where their last epoch ends. If a log has no epoch,
 // it is truncated to the high watermark instead.
-bool ask_epochs(const Context& context, Broker& broker, Fetcher& fetcher) {
+[[gnu::noinline]] bool ask_epochs(const Context& context, Broker& broker, Fetcher& fetcher) {
   OffsetsForLeaderEpochRequest request{broker.id, {}};
-  fetcher.request.clear();
   for_each_partition(context, broker, fetcher, [&](PartitionId p, Partition& partition) {
     if (partition.fetch_state != FetchState::truncating || partition.delayed) return;
     const LeaderEpoch latest = broker.log(p).latest_epoch();
@@ -89,7 +124,7 @@ bool ask_epochs(const Context& context, Broker& broker, Fetcher& fetcher) {
   return true;
 }
 
-bool ask_offsets(const Context& context, Broker& broker, Fetcher& fetcher) {
+[[gnu::noinline]] bool ask_offsets(const Context& context, Broker& broker, Fetcher& fetcher) {
   bool asked = false;
   for_each_partition(context, broker, fetcher, [&](PartitionId p, Partition& partition) {
     if (asked || !partition.out_of_range || partition.delayed) return;
@@ -104,24 +139,41 @@ void ask_records(const Context& context, Broker& broker, Fetcher& fetcher) {
   const BrokerSettings& settings = context.config.broker(broker.id);
   FetchRequest request{broker.id, settings.replica_fetch_wait_max, settings.replica_fetch_min_bytes, {}};
   request.partition_max_bytes = settings.replica_fetch_max_bytes;
+  request.max_bytes = settings.replica_fetch_response_max_bytes;
+  request.turn = fetcher.turn;
   if (broker.memory.kraft && context.rules.kraft.isr_names_broker_epochs) {
     request.replica_epoch = broker.memory.broker_epoch;
   }
   const bool name_last_epoch = context.rules.truncation == TruncationProtocol::fetch_answer;
+  bool is_any_held_back = false;
   for_each_partition(context, broker, fetcher, [&](PartitionId p, Partition& partition) {
     if (partition.delayed) return;
+    if (is_held_back(context, broker, p)) {
+      is_any_held_back = true;
+      return;
+    }
     const LeaderEpoch current = context.rules.fetch_names_leader_epoch ? partition.leader_epoch : kNoEpoch;
     const LeaderEpoch last = name_last_epoch ? partition.last_fetched_epoch : kNoEpoch;
     request.partitions.push_back({p, current, last, partition.fetch_offset});
+    fetcher.request.push_back(asked_of(p, partition));
   });
-  if (request.partitions.empty()) return;
-  fetcher.request = request.partitions;
-  for (FetchPartition& asked : fetcher.request)
-    asked.current_leader_epoch = broker.partition(asked.partition).leader_epoch;
+  if (request.partitions.empty() && fetcher.resting == 0) {
+    if (!is_any_held_back) return;
+    // With a back-off of 0 Kafka's thread would spin.
+    fetcher.asked = Fetcher::Asked::throttled;
+    return context.arm({TimerKind::fetcher_throttled, slot_of(broker, fetcher)},
+                       std::max(settings.replica_fetch_backoff, milliseconds(1)));
+  }
+  if (fetcher.in_session) {
+    request.kind = FetchKind::incremental;
+  } else if (std::cmp_greater_equal(request.partitions.size(), context.config.fetch_session_partitions)) {
+    request.kind = FetchKind::full;
+    fetcher.in_session = true;
+  }
   ask(context, broker, fetcher, Fetcher::Asked::fetch, std::move(request));
 }
 
-void ask_leader(const Context& context, Broker& broker, Fetcher& fetcher) {
+[[gnu::flatten]] void ask_leader(const Context& context, Broker& broker, Fetcher& fetcher) {
   if (fetcher.leader == kNoNode || fetcher.asked != Fetcher::Asked::nothing) return;
   if (fetcher.state == Fetcher::State::connecting) return;
   if (fetcher.state == Fetcher::State::closed) {
@@ -131,13 +183,18 @@ void ask_leader(const Context& context, Broker& broker, Fetcher& fetcher) {
     if (ready) open_connection(context, broker, fetcher);
     return;
   }
-  if (ask_epochs(context, broker, fetcher)) return;
-  if (ask_offsets(context, broker, fetcher)) return;
+  fetcher.request.clear();
+  bool is_usual = true;
+  for_each_partition(context, broker, fetcher, [&](PartitionId, const Partition& partition) {
+    if (partition.fetch_state == FetchState::truncating || partition.out_of_range) is_usual = false;
+  });
+  if (!is_usual && (ask_epochs(context, broker, fetcher) || ask_offsets(context, broker, fetcher))) return;
   ask_records(context, broker, fetcher);
 }
 
 // The whole request failed: every partition of the fetcher backs off.
 void fail_request(const Context& context, Broker& broker, Fetcher& fetcher) {
+  leave_session(broker, fetcher);
   fetcher.state = Fetcher::State::closed;
   fetcher.asked = Fetcher::Asked::nothing;
   context.disarm({TimerKind::fetcher_timeout, slot_of(broker, fetcher)});
@@ -154,7 +211,16 @@ void append_fetched(const Context& context, Broker& broker, PartitionId p, const
     context.tell(RecordsAppended{p, batch.base_offset, batch.count, false});
   }
   partition.fetch_offset = log.end();
-  if (!data.records.empty()) partition.last_fetched_epoch = data.records.back().epoch;
+  const bool lags = log.end() < data.high_watermark;
+  // An empty answer of a throttled leader does not make a follower lag (AbstractFetcherThread.processFetchRequest).
+  partition.lags = lags && (partition.lags || !data.records.empty());
+  if (!data.records.empty()) {
+    partition.last_fetched_epoch = data.records.back().epoch;
+    if (context.throttles != nullptr && is_throttled(context.throttles->follower, context.config, p, broker.id)) {
+      record(broker.memory.follower_quota, context.config.broker(broker.id), context.clock,
+             bytes_of(context.config, p, data.records));
+    }
+  }
   const Offset moved_to = context.rules.follower_high_watermark(data.high_watermark, log);
   if (moved_to == partition.high_watermark) return;
   context.tell(HighWatermarkMoved{p, partition.high_watermark, moved_to, false});
@@ -201,6 +267,34 @@ const FetchPartition* find_asked(const Fetcher& fetcher, PartitionId p) {
   return at != fetcher.request.end() && at->partition == p ? at : nullptr;
 }
 
+// Partitions that got records go to the end of the line, so that a full answer starves none (KIP-74).
+void pass_turn(Fetcher& fetcher, const FetchResponse& response) {
+  std::optional<PartitionId> last;
+  for (const FetchData& data : response.partitions) {
+    if (last && *last < fetcher.turn && data.partition >= fetcher.turn) break;
+    if (!data.records.empty()) last = data.partition;
+  }
+  if (last) fetcher.turn = partition_id(index(*last) + 1);
+}
+
+// The leader names a resting partition when it has changed.
+void end_rests(Broker& broker, Fetcher& fetcher, const FetchResponse& response) {
+  const std::size_t named = fetcher.request.size();
+  for (const FetchData& data : response.partitions) {
+    if (broker.partition(data.partition).rests) end_rest(broker, fetcher, data.partition);
+  }
+  merge_partitions(fetcher.request, named);
+}
+
+// Null: the partition's leader has no fetcher of that id.
+Fetcher* fetcher_of(const Context& context, Broker& broker, PartitionId p) {
+  const NodeId leader = broker.partition(p).leader;
+  const std::uint8_t id = fetcher_id(context, broker, p);
+  return broker.memory.fetcher_slots.find(broker.memory.fetchers, leader, [&](const Fetcher& fetcher) {
+    return fetcher.leader == leader && fetcher.id == id;
+  });
+}
+
 // Chooses how the follower will find the offset at which its log diverges from the leader's.
 void begin_truncation(const Context& context, Broker& broker, PartitionId p, NodeId previous_leader) {
   Partition& partition = broker.partition(p);
@@ -222,28 +316,31 @@ void start_fetching(const Context& context, Broker& broker, PartitionId p, NodeI
   Partition& partition = broker.partition(p);
   begin_truncation(context, broker, p, previous_leader);
   partition.out_of_range = false;
-  const std::uint8_t id = fetcher_id(context, broker, p);
-  Fetcher* unused = nullptr;
-  for (Fetcher& fetcher : broker.memory.fetchers) {
-    if (fetcher.leader == partition.leader && fetcher.id == id) return fetcher.given.add(p);
-    if (fetcher.leader == kNoNode && unused == nullptr) unused = &fetcher;
+  partition.lags = true;
+  Fetcher* fetcher = fetcher_of(context, broker, p);
+  if (fetcher == nullptr) {
+    auto& all = broker.memory.fetchers;
+    fetcher = std::find_if(all.begin(), all.end(), [](const Fetcher& slot) { return slot.leader == kNoNode; });
+    if (fetcher == all.end()) fetcher = &all.emplace_back();
+    fetcher->leader = partition.leader;
+    fetcher->id = fetcher_id(context, broker, p);
   }
-  if (unused == nullptr) unused = &broker.memory.fetchers.emplace_back();
-  unused->leader = partition.leader;
-  unused->id = id;
-  unused->given.add(p);
+  fetcher->given.add(p);
+  if (fetcher->asked == Fetcher::Asked::throttled) fetcher->asked = Fetcher::Asked::nothing;
 }
 
 void stop_fetching(const Context& context, Broker& broker, PartitionId p) {
   Partition& partition = broker.partition(p);
   if (partition.delayed) context.disarm({TimerKind::fetch_backoff, static_cast<std::uint32_t>(index(p))});
+  Fetcher* fetcher = partition.fetch_state == FetchState::none ? nullptr : fetcher_of(context, broker, p);
+  if (fetcher != nullptr) leave_session(broker, *fetcher);
   partition.delayed = false;
   partition.fetch_state = FetchState::none;
 }
 
 void drop_idle_fetchers(const Context& context, Broker& broker) {
   for (Fetcher& fetcher : broker.memory.fetchers) {
-    if (fetcher.leader == kNoNode) continue;
+    if (fetcher.leader == kNoNode || fetcher.resting > 0) continue;
     bool idle = true;
     for_each_partition(context, broker, fetcher, [&](PartitionId, const Partition&) { idle = false; });
     if (!idle) continue;
@@ -276,13 +373,19 @@ bool on_fetcher_disconnected(const Context& context, Broker& broker, const Conne
 bool on_fetcher_timer(const Context& context, Broker& broker, TimerKey key) {
   if (key.kind == TimerKind::fetch_backoff) {
     broker.memory.partitions[key.about].delayed = false;
-    run_fetchers(context, broker);
+    if (Fetcher* fetcher = fetcher_of(context, broker, partition_id(key.about))) ask_leader(context, broker, *fetcher);
+    return true;
+  }
+  if (key.kind == TimerKind::fetcher_throttled) {
+    Fetcher& fetcher = broker.memory.fetchers[key.about];
+    if (fetcher.asked == Fetcher::Asked::throttled) fetcher.asked = Fetcher::Asked::nothing;
+    ask_leader(context, broker, fetcher);
     return true;
   }
   if (key.kind != TimerKind::fetcher_timeout) return false;
   Fetcher& fetcher = broker.memory.fetchers[key.about];
   const bool waits = fetcher.state == Fetcher::State::connecting || fetcher.asked != Fetcher::Asked::nothing;
-  if (!waits) return true;
+  if (!waits || fetcher.asked == Fetcher::Asked::throttled) return true;
   context.out.closes.push_back(channel_id(broker, fetcher));
   fail_request(context, broker, fetcher);
   return true;
@@ -291,14 +394,20 @@ bool on_fetcher_timer(const Context& context, Broker& broker, TimerKey key) {
 void on_fetch_answer(const Context& context, Broker& broker, const ConnectionId& via, const FetchResponse& response) {
   Fetcher* fetcher = answered(broker, via);
   if (fetcher == nullptr) return;
+  pass_turn(*fetcher, response);
+  if (fetcher->in_session) end_rests(broker, *fetcher, response);
   for (const FetchData& data : response.partitions) {
     const FetchPartition* asked = find_asked(*fetcher, data.partition);
     if (asked == nullptr || !is_fetched_by(context, broker, *fetcher, data.partition)) continue;
-    const Partition& partition = broker.partition(data.partition);
+    Partition& partition = broker.partition(data.partition);
     // Like Kafka, we do not check that the epoch is still the one we asked in.
     if (partition.fetch_state != FetchState::fetching) continue;
     if (partition.fetch_offset != asked->fetch_offset) continue;
     on_fetched(context, broker, *asked, data);
+    if (!data.rests || !fetcher->in_session) continue;
+    partition.rests = true;
+    ++fetcher->resting;
+    fetcher->rested.add(data.partition);
   }
   ask_leader(context, broker, *fetcher);
 }

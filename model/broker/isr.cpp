@@ -10,7 +10,7 @@ namespace model {
 namespace {
 
 // The tag of a direct write is the partition, with this bit if the leader reads the state back.
-constexpr std::uint32_t kReadBack = 1U << 16;
+constexpr std::uint32_t kReadBack = 1U << 31;
 
 constexpr Duration kPropagationCheck = milliseconds(2'500);
 constexpr Duration kPropagationLinger = milliseconds(5'000);
@@ -35,6 +35,7 @@ void write_isr(const Context& context, Broker& broker, PartitionId p) {
 
 void propose(const Context& context, Broker& broker, PartitionId p, PendingIsr pending, const Replicas& isr) {
   Partition& partition = broker.partition(p);
+  wake_followers(broker, p);
   partition.pending = pending;
   partition.proposed = isr;
   if (isr_channel(context, broker) == IsrChannel::zookeeper) return write_isr(context, broker, p);
@@ -48,6 +49,7 @@ Replicas lagging_replicas(const Context& context, Broker& broker, PartitionId p)
   Partition& partition = broker.partition(p);
   const Offset leader_end = broker.log(p).end();
   const Duration lag_max = context.config.broker(broker.id).replica_lag_time_max;
+  for (Remote& remote : partition.remotes) note_resting_fetches(broker, remote);
   Replicas lagging;
   for (const NodeId replica : partition.isr) {
     if (replica == broker.id) continue;
@@ -155,7 +157,7 @@ void on_isr_check_due(const Context& context, Broker& broker) {
 }
 
 void on_isr_write_reply(const Context& context, Broker& broker, std::uint32_t tag, const ZkResponse& response) {
-  const PartitionId p = partition_id(tag & 0xffffU);
+  const PartitionId p = partition_id(tag & ~kReadBack);
   const Partition& partition = broker.partition(p);
   if (response.code == ZkCode::ok && (tag & kReadBack) == 0) {
     return end_isr_write(context, broker, p, true, response.results.front().stat.version);

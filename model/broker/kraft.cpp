@@ -21,9 +21,9 @@ bool is_for_controller(ChannelKind kind) {
 void come_up(const Context& context, Broker& broker) {
   broker.memory.phase = BrokerPhase::loading;
   start_raft(context, raft_of(broker));
-  // Unique in the cluster: how many processes have run on this disk, with the broker's id.
+  // Each process of a broker has another one: how many have run on this disk, with the broker's id.
   broker.memory.kraft->lifecycle.incarnation =
-      broker.disk.raft->processes << 8U | static_cast<std::uint32_t>(broker.id);
+      (broker.disk.raft->processes << 8U) + static_cast<std::uint32_t>(broker.id);
   if (const auto controller = controller_of(context, broker)) start_controller(*controller);
   const StartupTimes& times = context.config.startup;
   context.arm({TimerKind::register_broker}, times.register_min, times.register_max);

@@ -136,6 +136,7 @@ Appended append_as_leader(const Context& context, Broker& broker, const ProduceD
   wait.base_offset = admission.base_offset;
   wait.required = admission.end;
   if (!admission.duplicate) {
+    wake_followers(broker, p);
     Batch batch = data.batch;
     batch.base_offset = log.end();
     batch.epoch = context.rules.stamped_epoch(log, broker.partition(p).leader_epoch);
@@ -185,6 +186,7 @@ bool maybe_advance_high_watermark(const Context& context, Broker& broker, Partit
   }
   const Offset next = context.rules.leader_high_watermark(partition.high_watermark, candidate);
   if (next == partition.high_watermark) return false;
+  wake_followers(broker, p);
   context.tell(HighWatermarkMoved{p, partition.high_watermark, next, true});
   partition.high_watermark = next;
   return true;
@@ -227,7 +229,7 @@ bool serve_produce(const Context& context, Broker& broker, const ConnectionId& v
   if (all_decided(parked)) {
     answer_produce(context, broker, via, parked);
   } else {
-    park(broker, via, std::move(parked), TimerKind::produce_wait, request.timeout, context);
+    park(context, broker, *find_served(broker, via), std::move(parked), TimerKind::produce_wait, request.timeout);
   }
   return true;
 }
@@ -240,9 +242,7 @@ void complete_parked_produces(const Context& context, Broker& broker, PartitionI
     for (ParkedProduce::Wait& wait : parked->waits) {
       if (wait.partition == p && !wait.decided) try_decide(context, broker, wait);
     }
-    if (!all_decided(*parked)) continue;
-    const ParkedProduce done = std::move(*parked);
-    answer_produce(context, broker, served.via, done);
+    if (all_decided(*parked)) answer_produce(context, broker, served.via, *parked);
   }
 }
 
@@ -250,8 +250,7 @@ void on_produce_wait_over(const Context& context, Broker& broker, std::uint32_t 
   Served& served = broker.memory.served[slot];
   ParkedProduce* parked = std::get_if<ParkedProduce>(&served.parked);
   if (parked == nullptr) return;  // it was answered in the step that had parked it
-  const ParkedProduce done = std::move(*parked);
-  answer_produce(context, broker, served.via, done);
+  answer_produce(context, broker, served.via, *parked);
 }
 
 }  // namespace model

@@ -2,6 +2,8 @@
 // kafka.cluster.Partition, Replica and AbstractFetcherThread.
 #pragma once
 
+#include <optional>
+
 #include "model/ids.h"
 #include "model/log.h"
 #include "model/small_vec.h"
@@ -9,6 +11,14 @@
 #include "model/value.h"
 
 namespace model {
+
+// A follower has all that its leader has, and their fetch session stands for its fetches (fetch_session.cpp).
+struct Rest {
+  std::uint32_t slot = 0;                                                      // of the connection
+  std::uint32_t fetches = 0;                                                   // of the session, when the rest began
+  LeaderEpoch current_leader_epoch = kNoEpoch, last_fetched_epoch = kNoEpoch;  // as the follower has asked
+  FIELDS(slot, fetches, current_leader_epoch, last_fetched_epoch);
+};
 
 // What a leader knows about another replica from its fetches (cluster/Replica.ReplicaState).
 struct Remote {
@@ -18,7 +28,8 @@ struct Remote {
   Instant last_fetch;
   Instant last_caught_up;
   BrokerEpoch broker_epoch = -1;  // of its last fetch (KIP-903); -1: it has not fetched or does not say
-  FIELDS(replica, log_end, last_fetch_leader_end, last_fetch, last_caught_up, broker_epoch);
+  std::optional<Rest> rest{};
+  FIELDS(replica, log_end, last_fetch_leader_end, last_fetch, last_caught_up, broker_epoch, rest);
 };
 
 enum class Role : std::uint8_t { none, follower, leader };
@@ -56,11 +67,14 @@ struct Partition {
   FetchState fetch_state = FetchState::none;
   bool delayed = false;       // its fetches wait for the back-off
   bool out_of_range = false;  // must ask ListOffsets first
+  bool rests = false;         // in the session of its fetcher
+  bool lags = true;           // it has not reached its leader's high watermark, so a throttle holds for it
   Offset fetch_offset = 0;
   LeaderEpoch last_fetched_epoch = kNoEpoch;
 
   FIELDS(hosted, role, leader, leader_epoch, partition_epoch, controller_epoch, replicas, isr, high_watermark, pending,
-         proposed, frozen, epoch_start, remotes, fetch_state, delayed, out_of_range, fetch_offset, last_fetched_epoch);
+         proposed, frozen, epoch_start, remotes, fetch_state, delayed, out_of_range, rests, lags, fetch_offset,
+         last_fetched_epoch);
 };
 
 // What survives the process.

@@ -30,9 +30,10 @@ NodeId preferred_read_replica(const Context& context, Broker& broker, const Fetc
   const bool by_rack = config.broker(broker.id).replica_selector_class == ReplicaSelector::rack_aware;
   if (!by_rack || !context.rules.consumers_read_from_followers || request.rack == kNoRack) return kNoNode;
   if (config.rack_of(broker.id) == request.rack) return kNoNode;
-  const Partition& partition = broker.partition(asked.partition);  // a follower knows of no remotes
+  Partition& partition = broker.partition(asked.partition);  // a follower knows of no remotes
   const Remote* best = nullptr;
-  for (const Remote& remote : partition.remotes) {
+  for (Remote& remote : partition.remotes) {
+    note_resting_fetches(broker, remote);
     if (config.rack_of(remote.replica) != request.rack) continue;
     if (!is_candidate(context, broker, partition, remote, asked.fetch_offset)) continue;
     if (best == nullptr || is_better(context, remote, *best)) best = &remote;

@@ -7,11 +7,6 @@
 namespace model {
 namespace {
 
-Served* find_served(Broker& broker, const ConnectionId& via) {
-  return broker.memory.served_slots.find(broker.memory.served, via.client,
-                                         [&](const Served& served) { return served.via == via; });
-}
-
 Served& served_for(Broker& broker, const ConnectionId& via) {
   if (Served* served = find_served(broker, via)) return *served;
   Served* unused = nullptr;
@@ -24,15 +19,9 @@ Served& served_for(Broker& broker, const ConnectionId& via) {
   return *unused;
 }
 
-std::uint32_t slot_of(const Broker& broker, const Served& served) {
-  return static_cast<std::uint32_t>(&served - broker.memory.served.begin());
-}
-
 void forget(const Context& context, Broker& broker, Served& served) {
-  if (std::holds_alternative<ParkedFetch>(served.parked))
-    context.disarm({TimerKind::fetch_wait, slot_of(broker, served)});
-  if (std::holds_alternative<ParkedProduce>(served.parked))
-    context.disarm({TimerKind::produce_wait, slot_of(broker, served)});
+  end_request(context, broker, served);
+  end_fetch_session(broker, served);
   broker.memory.requests_queued -= static_cast<std::int32_t>(served.queue.size());
   served = {};
 }
@@ -89,22 +78,17 @@ void on_client_gone(const Context& context, Broker& broker, const ConnectionId& 
   if (Served* served = find_served(broker, via)) forget(context, broker, *served);
 }
 
-void answer(const Context& context, Broker& broker, const ConnectionId& via, Body body) {
-  Served* served = find_served(broker, via);
-  if (served == nullptr) return;  // its client is gone
-  if (std::holds_alternative<ParkedFetch>(served->parked))
-    context.disarm({TimerKind::fetch_wait, slot_of(broker, *served)});
-  if (std::holds_alternative<ParkedProduce>(served->parked))
-    context.disarm({TimerKind::produce_wait, slot_of(broker, *served)});
-  served->parked = std::monostate{};
-  context.send(via, std::move(body));
+Served* find_served(Broker& broker, const ConnectionId& via) {
+  return broker.memory.served_slots.find(broker.memory.served, via.client,
+                                         [&](const Served& served) { return served.via == via; });
 }
 
-void park(Broker& broker, const ConnectionId& via, Parked parked, TimerKind kind, Duration limit,
-          const Context& context) {
-  Served* served = find_served(broker, via);
-  served->parked = std::move(parked);
-  context.arm({kind, slot_of(broker, *served)}, limit);
+void end_request(const Context& context, Broker& broker, Served& served) {
+  if (std::holds_alternative<ParkedFetch>(served.parked))
+    context.disarm({TimerKind::fetch_wait, slot_of(broker, served)});
+  if (std::holds_alternative<ParkedProduce>(served.parked))
+    context.disarm({TimerKind::produce_wait, slot_of(broker, served)});
+  served.parked = std::monostate{};
 }
 
 void unblock_requests(Broker& broker) {

@@ -2,6 +2,7 @@
 
 #include "model/client/sequences.h"
 #include "model/rules.h"
+#include "model/sizes.h"
 
 namespace model {
 
@@ -11,7 +12,9 @@ std::int32_t number_of(const Client& client, PartitionId partition) {
   return client.context.config.partitions[index(partition)].number;
 }
 
-bool is_full(const Client& client, const ProducerBatch& batch) { return batch.count >= client.config.batch_records; }
+bool is_full(const Client& client, const ProducerBatch& batch) {
+  return (batch.count + client.config.burst) * record_bytes(client.context.config, client.config) > batch_size(client);
+}
 
 const ProducerBatch* last_batch(const ProducerMemory& memory, PartitionId partition) {
   for (std::size_t i = memory.accumulated.size(); i != 0; --i) {
@@ -53,11 +56,11 @@ void stop_waiting(Client& client, ProducerBatch& batch) {
   batch.retry_slot = -1;
 }
 
-void start_batch(Client& client, PartitionId partition, std::int32_t value, bool arms_linger) {
+[[gnu::noinline]] void start_batch(Client& client, PartitionId partition, std::int32_t value, bool arms_linger) {
   ProducerBatch batch;
   batch.partition = partition;
   batch.first_value = value;
-  batch.count = 1;
+  batch.count = burst_at(client, value);
   batch.created = client.context.clock.now();
   batch.queued = batch.created;
   batch.lingering = client.config.linger > Duration{} && !is_full(client, batch);
@@ -108,7 +111,7 @@ bool has_open_batch(const Client& client, PartitionId partition, std::int32_t va
   return last != nullptr && last->attempts == 0 && !is_full(client, *last) && last->first_value + last->count == value;
 }
 
-bool append(Client& client, PartitionId partition, std::int32_t value) {
+[[gnu::flatten]] bool append(Client& client, PartitionId partition, std::int32_t value) {
   if (!has_open_batch(client, partition, value)) {
     // A batch of the model holds records that follow one another. One that would join a lingering batch in Kafka begins
     // its own, which waits no longer than that one.
@@ -126,7 +129,7 @@ bool append(Client& client, PartitionId partition, std::int32_t value) {
     ++of_partition;
     last = &batch;
   }
-  ++last->count;
+  last->count += burst_at(client, value);
   if (is_full(client, *last)) last->lingering = false;
   return of_partition > 1 || is_full(client, *last);
 }

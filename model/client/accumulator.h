@@ -33,7 +33,16 @@ void for_each_batch(Memory& memory, Visit visit) {
   }
 }
 
-// A record joins the last batch of its partition or begins a new one. Returns whether that wakes the sending thread,
+// How many records the application sends with the one of that value.
+inline std::int32_t burst_at(const Client& client, std::int32_t value) {
+  return std::clamp(client.config.count - value, 1, client.config.burst);
+}
+inline std::int32_t next_burst(const Client& client) { return burst_at(client, client.memory.next_value); }
+inline std::int64_t batch_size(const Client& client) {
+  return std::int64_t{client.config.batch_records} * client.context.config.record_bytes;
+}
+
+// A burst joins the last batch of its partition or begins a new one. Returns whether that wakes the sending thread,
 // which is not told of a record in a batch that waits anyway (KafkaProducer.doSend).
 bool append(Client& client, PartitionId partition, std::int32_t value);
 // Can the next record join a batch that is there already?

@@ -60,6 +60,7 @@ bool may_try_again(const Client& client, const ProducerBatch& batch) {
 }
 
 void tell_failure(Client& client, const ProducerBatch& batch, ErrorCode error) {
+  client.memory.done_records += batch.count;
   client.context.tell(RecordsFailed{batch.partition, batch.first_value, batch.count, error, batch.maybe_appended});
 }
 
@@ -135,6 +136,7 @@ void complete(Client& client, ProducerBatch batch, ErrorCode error, Offset base_
   if (error == ErrorCode::none || error == ErrorCode::duplicate_sequence_number) {
     note_appended(client, batch);
     const Offset offset = error == ErrorCode::none ? base_offset : kUnknownOffset;
+    client.memory.done_records += batch.count;
     client.context.tell(RecordsAcknowledged{batch.partition, batch.first_value, batch.count, offset});
     return;
   }

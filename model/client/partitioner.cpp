@@ -87,21 +87,52 @@ void choose_by_queues(Client& client) {
 // KIP-794
 bool hand_over_by_bytes(Client& client, std::int32_t value) {
   ProducerMemory& memory = client.memory;
-  if (memory.chosen < 0 || memory.chosen_bytes >= 2 * kBatchSize) choose_by_queues(client);
+  const bool has_size = client.config.record_bytes > 0;
+  const std::int64_t bytes =
+      has_size ? std::int64_t{client.config.record_bytes} * burst_at(client, value) : kSmallRecord;
+  const std::int64_t stays_for = has_size ? batch_size(client) : kBatchSize;
+  if (memory.chosen < 0 || memory.chosen_bytes >= 2 * stays_for) choose_by_queues(client);
   if (has_open_batch(client, partition_at(client, memory.chosen), value)) {
-    memory.chosen_bytes += kSmallRecord;
+    memory.chosen_bytes += bytes;
   } else {
     // It changes the partition only when a batch is full, so that it leaves no half-filled batch.
-    if (memory.chosen_bytes >= kBatchSize) choose_by_queues(client);
-    memory.chosen_bytes += kBatchHeader + kSmallRecord;
+    if (memory.chosen_bytes >= stays_for) choose_by_queues(client);
+    memory.chosen_bytes += kBatchHeader + bytes;
   }
   return append(client, partition_at(client, memory.chosen), value);
 }
 
 }  // namespace
 
+// MurmurHash2 (A. Appleby) with Kafka's seed.
+std::int32_t partition_for_key(std::string_view key, std::int32_t partitions) {
+  constexpr std::uint32_t kSeed = 0x9747b28c, kFactor = 0x5bd1e995;
+  const auto word_of = [](std::string_view bytes) {
+    std::uint32_t word = 0;
+    for (std::size_t i = bytes.size(); i-- > 0;) word = word << 8U | static_cast<unsigned char>(bytes[i]);
+    return word;
+  };
+  std::uint32_t hash = kSeed ^ static_cast<std::uint32_t>(key.size());
+  for (; key.size() >= 4; key.remove_prefix(4)) {
+    const std::uint32_t word = word_of(key.substr(0, 4)) * kFactor;
+    hash = (hash * kFactor) ^ ((word ^ (word >> 24U)) * kFactor);
+  }
+  if (!key.empty()) hash = (hash ^ word_of(key)) * kFactor;
+  hash = (hash ^ (hash >> 13U)) * kFactor;
+  return static_cast<std::int32_t>((hash ^ (hash >> 15U)) & 0x7fffffffU) % partitions;
+}
+
+std::optional<std::int32_t> tied_partition(const Client& client) {
+  const std::vector<std::int32_t>& tied = client.config.partitions;
+  if (tied.empty()) return std::nullopt;
+  return tied[static_cast<std::size_t>(client.memory.next_value / client.config.burst) % tied.size()];
+}
+
 bool hand_over(Client& client) {
-  const std::int32_t value = client.memory.next_value++;
+  const std::optional<std::int32_t> tied = tied_partition(client);
+  const std::int32_t value = client.memory.next_value;
+  client.memory.next_value += next_burst(client);
+  if (tied) return append(client, partition_at(client, *tied), value);
   switch (client.context.rules.partitioner) {
     case Partitioner::in_turn:
       return hand_over_in_turn(client, value);

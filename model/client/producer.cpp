@@ -1,6 +1,7 @@
 #include "model/client/producer.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "model/client/accumulator.h"
 #include "model/client/metadata.h"
@@ -8,12 +9,11 @@
 #include "model/client/partitioner.h"
 #include "model/client/sequences.h"
 #include "model/rules.h"
+#include "model/sizes.h"
 
 namespace model {
 
 namespace {
-
-constexpr Duration kMaxBlock = seconds(60);  // max.block.ms
 
 constexpr TimerKey kPace{TimerKind::produce_next, 0};
 constexpr TimerKey kBlocked{TimerKind::metadata_timeout, 0};
@@ -108,13 +108,30 @@ void ask_for_producer_id(Client& client) {
   await_answer(client, *link, std::move(request));
 }
 
-// send() blocks until the producer knows the partitions of its topic. Then the records that have become due meanwhile
-// follow in a burst. Returns whether they wake the sending thread.
+// BufferPool. An empty buffer takes any burst.
+bool has_buffer(const Client& client) {
+  const std::int64_t buffered = client.memory.next_value - client.memory.done_records;
+  return buffered == 0 || (buffered + next_burst(client)) * record_bytes(client.context.config, client.config) <=
+                              client.config.buffer_memory;
+}
+
+// send() blocks until the producer knows the partitions of its topic, and while buffer.memory is full. Then the records
+// that have become due meanwhile follow at once. Returns whether they wake the sending thread.
 bool hand_over_due_records(Client& client) {
   ProducerMemory& memory = client.memory;
   if (memory.partitions.empty()) return true;
   bool wakes = false;
-  while (memory.next_value < memory.due_records) wakes |= hand_over(client);
+  while (memory.next_value < memory.due_records) {
+    if (!has_buffer(client)) {
+      if (std::exchange(memory.buffer_is_full, true)) break;
+      client.context.arm(kBlocked, client.config.max_block);
+      // No batch lingers while the application waits for room (RecordAccumulator.batchReady).
+      for (ProducerBatch& batch : memory.accumulated) batch.lingering = false;
+      return true;
+    }
+    memory.buffer_is_full = false;
+    wakes |= hand_over(client);
+  }
   return wakes;
 }
 
@@ -135,6 +152,7 @@ bool send_and_expire(Client& client, std::size_t& in_vain) {
   if (has_leaderless_batch(client)) memory.metadata_needed = true;
   bool is_ready = false, has_sent = false;
   for (ProducerLink& link : memory.links) {
+    if (memory.accumulated.empty()) break;
     if (!has_ready_batch(client, link.broker)) continue;
     if (link.state == LinkState::closed) connect(network_of(client), link);
     if (!has_room(client, link)) continue;
@@ -165,9 +183,9 @@ void start(Client& client) {
   add_links(client.context, memory.links);
   if (client.config.count == 0) return;
   memory.metadata_needed = true;
-  memory.due_records = 1;
-  if (client.config.count > 1) client.context.arm(kPace, client.config.interval);
-  client.context.arm(kBlocked, kMaxBlock);
+  memory.due_records = next_burst(client);
+  if (client.config.count > memory.due_records) client.context.arm(kPace, client.config.interval);
+  client.context.arm(kBlocked, client.config.max_block);
 }
 
 // The connection is gone, whichever side closed it. The outcome of its requests is unknown.
@@ -266,18 +284,22 @@ void disconnected(Client& client, const Disconnected& input) {
 
 void next_record(Client& client) {
   ProducerMemory& memory = client.memory;
-  ++memory.due_records;
+  memory.due_records += std::min(client.config.burst, client.config.count - memory.due_records);
   if (memory.due_records < client.config.count) client.context.arm_on_grid(kPace, client.config.interval);
 }
 
-// send() has waited for metadata for too long. The record fails, and the next one waits just as long.
+// send() has waited for metadata or for room for too long. The record fails, and the next one waits just as long.
 void fail_blocked_record(Client& client) {
   ProducerMemory& memory = client.memory;
-  if (!memory.partitions.empty() || memory.next_value >= memory.due_records) return;
-  client.context.tell(RecordsFailed{client.context.config.partition_of(client.config.topic, 0), memory.next_value, 1,
-                                    ErrorCode::request_timed_out, false});
-  ++memory.next_value;
-  if (memory.next_value < client.config.count) client.context.arm(kBlocked, kMaxBlock);
+  if (memory.next_value >= memory.due_records) return;
+  const std::int32_t count = next_burst(client);
+  client.context.tell(
+      RecordsFailed{client.context.config.partition_of(client.config.topic, tied_partition(client).value_or(0)),
+                    memory.next_value, count, ErrorCode::request_timed_out, false});
+  memory.next_value += count;
+  memory.done_records += count;
+  memory.buffer_is_full = false;
+  if (memory.next_value < client.config.count) client.context.arm(kBlocked, client.config.max_block);
 }
 
 // NetworkClient.handleTimedOutRequests: when a request takes too long, the client closes its connection. All other
@@ -305,7 +327,7 @@ void fire_of_broker(Client& client, const TimerKey& key) {
 
 void fire(Client& client, const TimerKey& key) {
   ProducerMemory& memory = client.memory;
-  if (key == kPace) next_record(client);
+  if (key == kPace) return next_record(client);
   if (key == kBlocked) fail_blocked_record(client);
   if (key == kExpiry) expiry_timer_fired(client);
   if (key == kMetadataRetry) memory.metadata_backing_off = false;
@@ -336,6 +358,11 @@ void step(const Context& context, Producer& producer, const Input& input) {
   if (fired != nullptr && fired->key == kExpiry && !producer.memory.has_overdue_batch) return await_expiry(client);
   close_timed_out_links(client);
   run_sender(client);
+  // Batches that have expired, or that wait for no answer, have made room.
+  while (producer.memory.buffer_is_full && has_buffer(client)) {
+    hand_over_due_records(client);
+    run_sender(client);
+  }
   if (has_requests_in_flight(client)) context.arm(kPoll, client.config.request_timeout + milliseconds(1));
 }
 

@@ -72,17 +72,19 @@ struct ProducerMemory {
   std::uint32_t connections = 0;              // counts the connections to all brokers, so that no number is used twice
   std::int32_t due_records = 0;               // how many records the application should have sent by now
   std::int32_t next_value = 0;                // how many it has passed to the client; <= due_records
+  std::int32_t done_records = 0;              // how many of those have an outcome; the others fill buffer.memory
+  bool buffer_is_full = false;                // send() blocks
   std::int32_t turn = -1;                     // counts records, if each goes to the next partition; -1: to be drawn
   std::int32_t chosen = -1;                   // number of the sticky partition; -1: to be chosen
-  std::int32_t chosen_bytes = 0;              // bytes for that partition since it was chosen
+  std::int64_t chosen_bytes = 0;              // bytes for that partition since it was chosen
   Brokers brokers;                            // in the last metadata; empty: it only knows the bootstrap list
   SmallVec<ProducerPartition, 2> partitions;  // by number; empty before the first metadata: send() blocks
   SmallVec<ProducerBatch, 2> accumulated;     // in order per partition; the last of a partition may grow
   SmallVec<ProducerLink, 2> links;            // by broker, from broker 1
   SmallVec<std::int32_t, 2> drain_turns;      // by broker: with which of its partitions the next request begins
   FIELDS(started, has_producer_id, producer_id_backing_off, producer_epoch, metadata_needed, metadata_backing_off,
-         equal_metadata, delivery_timer_armed, has_overdue_batch, connections, due_records, next_value, turn, chosen,
-         chosen_bytes, brokers, partitions, accumulated, links, drain_turns);
+         equal_metadata, delivery_timer_armed, has_overdue_batch, connections, due_records, next_value, done_records,
+         buffer_is_full, turn, chosen, chosen_bytes, brokers, partitions, accumulated, links, drain_turns);
 };
 
 struct Producer {
@@ -91,7 +93,8 @@ struct Producer {
   FIELDS(id, memory);
 };
 
-// A record may fail before the producer knows the partitions of its topic (max.block.ms). Its fact names partition 0.
+// A record may fail before the producer knows the partitions of its topic, or has room for it (max.block.ms). Its fact
+// names partition 0, unless the record is tied to one.
 void step(const Context& context, Producer& producer, const Input& input);
 
 }  // namespace model

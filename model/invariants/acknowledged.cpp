@@ -33,13 +33,13 @@ std::vector<AcknowledgedRange> values_in(const Log& log) {
 // The end of the stretch from `value` on that is held, or that is missing; at most `end`.
 std::int32_t end_of_stretch(const std::vector<AcknowledgedRange>& held, NodeId producer, std::int32_t value,
                             std::int32_t end, bool& present) {
+  const auto stretch = std::partition_point(held.begin(), held.end(), [&](const AcknowledgedRange& range) {
+    return std::pair(range.producer, range.end) <= std::pair(producer, value);
+  });
   present = false;
-  for (const AcknowledgedRange& stretch : held) {
-    if (stretch.producer != producer || stretch.end <= value) continue;
-    present = stretch.first <= value;
-    return std::min(end, present ? stretch.end : stretch.first);
-  }
-  return end;
+  if (stretch == held.end() || stretch->producer != producer) return end;
+  present = stretch->first <= value;
+  return std::min(end, present ? stretch->end : stretch->first);
 }
 
 // Why the value may be missing. `end` is lowered to where that answer ends to be true of the values that follow.

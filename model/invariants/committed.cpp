@@ -15,13 +15,14 @@ void look_at_replicas(PartitionHistory& past, const View& view, PartitionId p) {
 }
 
 void note_committed_values(PartitionHistory& past, const ClusterConfig& config, const Batch& batch) {
+  if (batch.is_held()) return;
   std::int32_t& end = past.committed_values[static_cast<std::size_t>(batch.producer) - 1 - config.brokers.size()];
   end = std::max(end, batch.first_value + batch.count);
 }
 
 }  // namespace
 
-void look_at_replica(PartitionHistory& past, const View& view, PartitionId p, NodeId replica) {
+[[gnu::flatten]] void look_at_replica(PartitionHistory& past, const View& view, PartitionId p, NodeId replica) {
   past.replicas[static_cast<std::size_t>(replica)].committed_held =
       view.logs.agree_until(p, kCommitted, past.committed, replica, log_at(view, p, replica), kNoBound);
 }

@@ -1,10 +1,10 @@
 #include "model/invariants/judge.h"
 
 #include <array>
+#include <bit>
 #include <utility>
 
 namespace model {
-namespace {
 
 // Which rows a kind of fact concerns.
 struct Concerns {
@@ -13,13 +13,17 @@ struct Concerns {
   std::array<RowSet, kBits> exposes{};
   RowSet safety_states = 0;
   RowSet liveness = 0;
+  RowSet of_cluster = 0;  // are about no single partition
 };
+
+namespace {
 
 Concerns find_concerns() {
   Concerns found;
   const auto rows = invariants();
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const RowSet bit = RowSet{1} << i;
+    if (rows[i].holds_everywhere != nullptr) found.of_cluster |= bit;
     if (rows[i].kind == InvariantKind::liveness) {
       found.liveness |= bit;
       continue;
@@ -45,7 +49,11 @@ std::size_t kind_of(const Fact& fact) {
 
 template <typename Visit>
 void for_each_row(RowSet rows, Visit&& visit) {
-  for (; rows != 0; rows &= rows - 1) visit(lowest(rows));
+  for (std::size_t first = 0; rows != 0; rows >>= 64U, first += 64) {
+    for (auto half = static_cast<std::uint64_t>(rows); half != 0; half &= half - 1) {
+      visit(first + static_cast<std::size_t>(std::countr_zero(half)));
+    }
+  }
 }
 
 }  // namespace
@@ -53,10 +61,10 @@ void for_each_row(RowSet rows, Visit&& visit) {
 Judge::Judge(const ClusterConfig& config, const Rules& rules, const std::vector<Node>& nodes)
     : rows_(invariants()),
       config_(config),
-      rules_(rules),
-      nodes_(nodes),
       history_(make_history(config)),
       logs_(config),
+      view_{config, rules, nodes, history_, logs_},
+      concerns_(concerns()),
       verdicts_(rows_.size()),
       unbroken_((RowSet{1} << rows_.size()) - 1),
       is_due_(config.partitions.size()) {}
@@ -69,23 +77,25 @@ void Judge::note(std::size_t row, Breach breach) {
 }
 
 void Judge::on_fact(const Told& told) {
-  const Concerns& concern = concerns();
   const std::size_t kind = kind_of(told.fact);
-  const View now = view();
-  for_each_row(concern.changes[kind] & unbroken_, [&](std::size_t row) {
+  for_each_row(concerns_.changes[kind] & unbroken_, [&](std::size_t row) {
     Breach breach;
-    if (!rows_[row].allows(now, told, breach)) note(row, std::move(breach));
+    if (!rows_[row].allows(view_, told, breach)) note(row, std::move(breach));
   });
   if (counting_) {
-    for_each_row(concern.exposes[kind], [&](std::size_t row) {
+    for_each_row(concerns_.exposes[kind], [&](std::size_t row) {
       const Invariant& invariant = rows_[row];
-      if (invariant.occurs == nullptr || invariant.occurs(now, told)) ++verdicts_[row].exposures;
+      if (invariant.occurs == nullptr || invariant.occurs(view_, told)) ++verdicts_[row].exposures;
     });
   }
-  observe(history_, now, told, lost_);
-  RowSet states = concern.states[kind];
-  if (history_.excuse_ended) states |= concern.states[kExcuseEnded];
+  observe(history_, view_, told, lost_);
+  RowSet states = concerns_.states[kind];
+  if (history_.excuse_ended) states |= concerns_.states[kExcuseEnded];
   if (states == 0) return;
+  const bool is_of_records =
+      std::holds_alternative<RecordsAppended>(told.fact) || std::holds_alternative<HighWatermarkMoved>(told.fact);
+  const bool is_alone = is_of_records && !history_.excuse_ended && (due_ == 0 || view_.changed == told.teller);
+  view_.changed = is_alone ? told.teller : kNoNode;
   due_ |= states;
   const PartitionId* partition = partition_of(told.fact);
   if (partition == nullptr) {
@@ -104,54 +114,51 @@ void Judge::add_due(PartitionId p) {
 void Judge::clear_due() {
   for (const PartitionId p : due_partitions_) is_due_[index(p)] = false;
   due_partitions_.clear();
+  view_.changed = kNoNode;
 }
 
 void Judge::judge_partition(RowSet rows, PartitionId p) {
-  const View now = view();
   for_each_row(rows & unbroken_, [&](std::size_t row) {
     const Invariant& invariant = rows_[row];
     if (invariant.holds == nullptr) return;
     Breach breach{kNoNode, true, p, {}};
-    if (!invariant.holds(now, p, breach)) note(row, std::move(breach));
+    if (!invariant.holds(view_, p, breach)) note(row, std::move(breach));
   });
 }
 
-void Judge::on_step_over() {
+[[gnu::flatten]] void Judge::on_step_over() {
   const RowSet rows = std::exchange(due_, 0) & unbroken_;
   if (rows != 0) {
     for (const PartitionId p : due_partitions_) judge_partition(rows, p);
-    const View now = view();
-    for_each_row(rows & unbroken_, [&](std::size_t row) {
+    for_each_row(rows & unbroken_ & concerns_.of_cluster, [&](std::size_t row) {
       const Invariant& invariant = rows_[row];
-      if (invariant.holds_everywhere == nullptr) return;
       Breach breach;
-      if (!invariant.holds_everywhere(now, breach)) note(row, std::move(breach));
+      if (!invariant.holds_everywhere(view_, breach)) note(row, std::move(breach));
     });
   }
   clear_due();
 }
 
 void Judge::judge_all() {
-  due_ = concerns().safety_states;
+  due_ = concerns_.safety_states;
   clear_due();
   for (std::size_t p = 0; p < history_.partitions.size(); ++p) add_due(partition_id(p));
   on_step_over();
 }
 
 void Judge::conclude(Duration quiet) {
-  observe_end(history_, view(), lost_);
-  const View now = view();
+  observe_end(history_, view_, lost_);
   RowSet settled = 0;
-  for_each_row(concerns().liveness, [&](std::size_t row) {
+  for_each_row(concerns_.liveness, [&](std::size_t row) {
     const bool had_faults = history_.writes.moment.quiet_since != kNever;
     if (!applies_to(rows_[row], config_) || quiet < quiet_needed(rows_[row], config_, had_faults)) return;
-    if (rows_[row].was_tested != nullptr && !rows_[row].was_tested(now)) return;
+    if (rows_[row].was_tested != nullptr && !rows_[row].was_tested(view_)) return;
     settled |= RowSet{1} << row;
     ++verdicts_[row].exposures;
     const Invariant& invariant = rows_[row];
     if (invariant.holds_everywhere == nullptr) return;
     Breach breach;
-    if (!invariant.holds_everywhere(now, breach)) note(row, std::move(breach));
+    if (!invariant.holds_everywhere(view_, breach)) note(row, std::move(breach));
   });
   for (std::size_t p = 0; p < history_.partitions.size(); ++p) {
     judge_partition(settled, partition_id(p));

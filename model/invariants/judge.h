@@ -11,6 +11,8 @@
 
 namespace model {
 
+struct Concerns;
+
 struct RowVerdict {
   std::int64_t exposures = 0;
   bool broken = false;
@@ -20,6 +22,8 @@ struct RowVerdict {
 class Judge {
  public:
   Judge(const ClusterConfig& config, const Rules& rules, const std::vector<Node>& nodes);
+  Judge(const Judge&) = delete;
+  Judge& operator=(const Judge&) = delete;
 
   // Before the facts of that moment are told.
   void on_time(const Moment& moment) { history_.writes.moment = moment; }
@@ -49,7 +53,6 @@ class Judge {
   const History& history() const { return history_; }
 
  private:
-  View view() { return {config_, rules_, nodes_, history_, logs_}; }
   void note(std::size_t row, Breach breach);
   void judge_partition(RowSet rows, PartitionId p);
   void add_due(PartitionId p);
@@ -57,10 +60,10 @@ class Judge {
 
   std::span<const Invariant> rows_;
   const ClusterConfig& config_;
-  const Rules& rules_;
-  const std::vector<Node>& nodes_;
   History history_;
   LogPairs logs_;
+  View view_;
+  const Concerns& concerns_;
   std::vector<RowVerdict> verdicts_;
   std::vector<InvariantId> broken_;
   std::vector<RecordLost> lost_;

@@ -62,6 +62,19 @@ bool has_forgotten_leader(const View& view, PartitionId p) {
   return false;
 }
 
+bool is_being_copied(const View& view, PartitionId p) {
+  const NodeId leader = current_leader(view, p);
+  if (copies_at_once(view) || leader == kNoNode) return false;
+  const WriteHistory& writes = view.history.writes;
+  if (!Clock(writes.moment.now).has_elapsed(writes.partitions[index(p)].looked_at, writes.settles)) return true;
+  const Replicas& replicas = history_of(view, p).assignment.replicas;
+  return std::any_of(replicas.begin(), replicas.end(), [&](NodeId id) {
+    const Partition* follower = replica_at(view, p, id);
+    return follower != nullptr && follower->leader == leader && follower->fetch_state == FetchState::fetching &&
+           log_at(view, p, id).end() < log_at(view, p, leader).end();
+  });
+}
+
 Duration longest(const ClusterConfig& config, Duration BrokerSettings::*setting) {
   Duration most;
   for (const BrokerSettings& broker : config.brokers) most = std::max(most, broker.*setting);

@@ -44,4 +44,10 @@ Duration failover_time(const ClusterConfig& config);
 // Until the ISR is complete: followers have to fetch again, and the leader has to check its ISR.
 Duration isr_time(const ClusterConfig& config);
 
+// False: no setting says how long a write or a copy may take (ClusterConfig::data_takes_time).
+inline bool copies_at_once(const View& view) { return !view.config.data_takes_time; }
+// Data takes time, and the partition may be where it is for that reason alone: a follower is fetching records that it
+// lacks, or got its last ones so lately that the ISR need not show it yet.
+bool is_being_copied(const View& view, PartitionId p);
+
 }  // namespace model

@@ -25,7 +25,7 @@ void LogPairs::cut(PartitionId p, NodeId replica, Offset end) {
   }
 }
 
-Offset LogPairs::compare(Offset& known, const Log& log_a, const Log& log_b, Offset end) {
+[[gnu::flatten]] Offset LogPairs::compare(Offset& known, const Log& log_a, const Log& log_b, Offset end) {
   std::size_t i = first_batch_at(log_a, known);
   std::size_t j = first_batch_at(log_b, known);
   while (known < end && same_stretch(log_a.batches[i], log_b.batches[j], known)) {

@@ -30,6 +30,16 @@ bool all_replicas(const View& view, PartitionId p, Visit&& visit) {
   return true;
 }
 
+inline bool may_have_changed(const View& view, NodeId broker) {
+  return view.changed == kNoNode || view.changed == broker;
+}
+
+// The same for an invariant that each replica keeps by itself: only one that has changed can break it.
+template <typename Visit>
+bool changed_replicas(const View& view, PartitionId p, Visit&& visit) {
+  return all_replicas(view, p, [&](NodeId id) { return !may_have_changed(view, id) || visit(id); });
+}
+
 inline std::string offset_text(Offset offset) { return std::to_string(offset); }
 
 // A leader that was deposed by an election that may lose records does not count: its records may be lost by design.

@@ -42,7 +42,7 @@ bool each_newly_committed(const View& view, const Told& told, Visit&& visit) {
     batch.base_offset += skipped;
     batch.first_value += skipped;
     batch.count = static_cast<std::int32_t>(end - batch.base_offset);
-    if (batch.count > 0 && !visit(batch)) return false;
+    if (batch.count > 0 && !batch.is_held() && !visit(batch)) return false;
   }
   return true;
 }

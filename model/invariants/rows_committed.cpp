@@ -26,6 +26,7 @@ bool leader_is_complete(const View& view, PartitionId p, Breach& breach) {
 
 bool committed_is_not_rewritten(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
+  if (!may_have_changed(view, past.stored.leader)) return true;
   const NodeId id = current_leader(view, p);
   if (id == kNoNode || past.loss != LossReason::none || epochs_are_reused(view, p)) return true;
   const Log& log = log_at(view, p, id);

@@ -122,7 +122,7 @@ bool is_missed_by_its_leader(const View& view, NodeId leader, NodeId replica) {
 bool replicas_are_in_sync(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
   const NodeId leader = current_leader(view, p);
-  if (leader == kNoNode || is_stuck(view, p)) return true;
+  if (leader == kNoNode || is_stuck(view, p) || is_being_copied(view, p)) return true;
   for (const NodeId replica : past.assignment.replicas) {
     if (!is_alive(view, replica) || has_missed_its_leader(view, p, replica)) continue;
     if (is_missed_by_its_leader(view, leader, replica)) continue;
@@ -145,7 +145,7 @@ bool replicas_are_in_sync(const View& view, PartitionId p, Breach& breach) {
 bool no_change_is_pending(const View& view, PartitionId p, Breach& breach) {
   const NodeId id = current_leader(view, p);
   if (id == kNoNode || leader_at(view, p, id)->pending == PendingIsr::none) return true;
-  if (is_stuck(view, p) || !can_be_controlled(view)) return true;
+  if (is_stuck(view, p) || !can_be_controlled(view) || is_being_copied(view, p)) return true;
   breach.broker = id;
   breach.what = name_of(view, id) + " still waits for an answer to its change of the ISR";
   return false;
@@ -163,6 +163,7 @@ bool reassignment_has_ended(const View& view, PartitionId p, Breach& breach) {
   if (!is_being_reassigned(past.assignment) || current_leader(view, p) == kNoNode) return true;
   // The answer to the controller's own write got lost: it does not know that the new replicas are in the ISR.
   if (is_stuck(view, p) || past.change_unknown || was_just_begun_anew(view, past)) return true;
+  if (is_being_copied(view, p)) return true;
   for (const NodeId replica : target_of(past.assignment)) {
     if (!is_alive(view, replica) || has_missed_its_leader(view, p, replica)) return true;
   }
@@ -286,6 +287,7 @@ const std::array kRows{
         .kind = InvariantKind::liveness,
         .holds_everywhere = preferred_leaders_lead,
         .settles = rebalance_time,
+        .was_tested = copies_at_once,
         .broken_by = "no-preferred-election",
     },
     Invariant{

@@ -14,7 +14,7 @@ constexpr Offset kNoBound = std::numeric_limits<Offset>::max();
 // --- one replica ----------------------------------------------------------------------------------
 
 bool offsets_in_order(const View& view, PartitionId p, Breach& breach) {
-  return all_replicas(view, p, [&](NodeId id) {
+  return changed_replicas(view, p, [&](NodeId id) {
     const Partition* replica = replica_at(view, p, id);
     if (replica == nullptr) return true;
     const Log& log = log_at(view, p, id);
@@ -27,7 +27,7 @@ bool offsets_in_order(const View& view, PartitionId p, Breach& breach) {
 }
 
 bool high_watermark_never_falls(const View& view, PartitionId p, Breach& breach) {
-  return all_replicas(view, p, [&](NodeId id) {
+  return changed_replicas(view, p, [&](NodeId id) {
     const Partition* leader = leader_at(view, p, id);
     const Offset highest = history_of(view, p).replicas[static_cast<std::size_t>(id)].reign_high_watermark;
     if (leader == nullptr || leader->high_watermark >= highest) return true;
@@ -40,7 +40,7 @@ bool high_watermark_never_falls(const View& view, PartitionId p, Breach& breach)
 
 // Only the last batches can have changed; those before were judged when they were the last.
 bool epochs_in_order(const View& view, PartitionId p, Breach& breach) {
-  return all_replicas(view, p, [&](NodeId id) {
+  return changed_replicas(view, p, [&](NodeId id) {
     const auto& batches = log_at(view, p, id).batches;
     if (batches.size() < 2) return true;
     const Batch& last = batches.back();
@@ -64,6 +64,7 @@ bool logs_match(const View& view, PartitionId p, Breach& breach) {
     for (std::size_t j = i + 1; j < replicas.size(); ++j) {
       const NodeId a = std::min(replicas[i], replicas[j]);
       const NodeId b = std::max(replicas[i], replicas[j]);
+      if (!may_have_changed(view, a) && !may_have_changed(view, b)) continue;
       const Log& log_a = log_at(view, p, a);
       const Log& log_b = log_at(view, p, b);
       const Offset end = std::min(log_a.end(), log_b.end());
@@ -109,9 +110,9 @@ bool held_by_all(const View& view, PartitionId p, NodeId leader, const Partition
   const Log& log = log_at(view, p, leader);
   const Offset bound = std::min(replica.high_watermark, log.end());
   for (const NodeId member : isr) {
-    if (member == leader || misses_what_it_lost(view, p, member) || is_written_off(view, p, replica, member)) continue;
+    if (member == leader) continue;
     const Offset held = view.logs.agree_until(p, leader, log, member, log_at(view, p, member), bound);
-    if (held >= bound) continue;
+    if (held >= bound || misses_what_it_lost(view, p, member) || is_written_off(view, p, replica, member)) continue;
     breach.broker = member;
     breach.what = name_of(view, leader) + " counts offsets below " + offset_text(bound) + " as committed (epoch " +
                   std::to_string(replica.leader_epoch) + "), but " + name_of(view, member) +
@@ -165,13 +166,11 @@ bool high_watermark_is_covered(const View& view, const Told& told, Breach& breac
   const Partition* leader = leader_at(view, p, told.teller);
   if (leader == nullptr) return true;
   breach = {told.teller, true, p, {}};
+  if (leader->leader_epoch < history_of(view, p).stored.leader_epoch) return true;  // zombie-harmless has it
   for (const NodeId member : leader->isr) {
-    if (member == told.teller || misses_it_unnoticed(view, p, member) || is_written_off(view, p, *leader, member)) {
-      continue;
-    }
-    if (leader->leader_epoch < history_of(view, p).stored.leader_epoch) return true;  // zombie-harmless has it
     const Offset end = log_at(view, p, member).end();
-    if (end >= moved.to) continue;
+    if (member == told.teller || end >= moved.to) continue;
+    if (misses_it_unnoticed(view, p, member) || is_written_off(view, p, *leader, member)) continue;
     breach.what = name_of(view, told.teller) + " moves its high watermark to " + offset_text(moved.to) + " while " +
                   name_of(view, member) + " of its ISR has a log up to " + offset_text(end);
     return false;

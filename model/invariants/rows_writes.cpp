@@ -35,7 +35,7 @@ bool writes_are_committed(const View& view, PartitionId p, Breach& breach) {
   const Instant since{std::max(writes.able_since->us, writes.stands_since->us)};
   const Duration stands{history.moment.now.us - since.us};
   if (stands <= commit_time(view.config) || is_stuck(view, p) || waits_for_the_dead(view, p)) return true;
-  if (is_held_back_from_outside(view, p)) return true;
+  if (is_held_back_from_outside(view, p) || is_being_copied(view, p)) return true;
   breach.broker = leader;
   breach.what = "the high watermark of " + name_of(view, leader) + " has been " +
                 offset_text(leader_at(view, p, leader)->high_watermark) + " for " + seconds_text(stands) +
@@ -93,6 +93,7 @@ bool writes_are_answered(const View& view, Breach& breach) {
 }
 
 bool has_undisturbed_writes(const View& view) {
+  if (!copies_at_once(view)) return false;
   if (view.history.writes.undisturbed > 0) return true;
   return !all_unanswered(
       view, [&](NodeId producer, const ProducerBatch& batch) { return !is_overdue(view, producer, batch); });

@@ -4,25 +4,6 @@
 
 namespace model {
 
-const Partition* replica_at(const View& view, PartitionId p, NodeId id) {
-  const Broker& broker = broker_at(view, id);
-  if (broker.memory.partitions.empty()) return nullptr;
-  const Partition& replica = broker.memory.partitions[index(p)];
-  return replica.hosted ? &replica : nullptr;
-}
-
-const Partition* leader_at(const View& view, PartitionId p, NodeId id) {
-  const Partition* replica = replica_at(view, p, id);
-  return replica != nullptr && replica->role == Role::leader ? replica : nullptr;
-}
-
-NodeId current_leader(const View& view, PartitionId p) {
-  const PartitionState& stored = history_of(view, p).stored;
-  if (stored.leader == kNoNode) return kNoNode;
-  const Partition* leader = leader_at(view, p, stored.leader);
-  return leader != nullptr && leader->leader_epoch == stored.leader_epoch ? stored.leader : kNoNode;
-}
-
 const RaftDisk* raft_disk_at(const View& view, NodeId id) {
   return raft_disk_of(view.nodes[static_cast<std::size_t>(id)]);
 }

@@ -19,6 +19,8 @@ struct View {
   const std::vector<Node>& nodes;  // by NodeId
   const History& history;
   LogPairs& logs;  // a cache: a question may change it, but never an answer
+  // Only the replicas of this broker have changed since the last look. kNoNode: any may have.
+  NodeId changed = kNoNode;
 };
 
 // A fact and the node that told it. The View has the state after the step that told it.
@@ -32,9 +34,17 @@ inline const Broker& broker_at(const View& view, NodeId id) {
 }
 inline const Log& log_at(const View& view, PartitionId p, NodeId id) { return broker_at(view, id).log(p); }
 // Null: no process runs there, or it has not been told of the partition yet.
-const Partition* replica_at(const View& view, PartitionId p, NodeId id);
+inline const Partition* replica_at(const View& view, PartitionId p, NodeId id) {
+  const Broker& broker = broker_at(view, id);
+  if (broker.memory.partitions.empty()) return nullptr;
+  const Partition& replica = broker.memory.partitions[index(p)];
+  return replica.hosted ? &replica : nullptr;
+}
 // Null: the broker does not act as leader.
-const Partition* leader_at(const View& view, PartitionId p, NodeId id);
+inline const Partition* leader_at(const View& view, PartitionId p, NodeId id) {
+  const Partition* replica = replica_at(view, p, id);
+  return replica != nullptr && replica->role == Role::leader ? replica : nullptr;
+}
 // Null: no member of the metadata quorum.
 const RaftDisk* raft_disk_at(const View& view, NodeId id);
 const RaftMemory* raft_at(const View& view, NodeId id);  // null also if none runs
@@ -43,9 +53,14 @@ const QuorumController* controller_at(const View& view, NodeId id);
 bool majority_of_voters_runs(const View& view);  // of KRaft mode
 // The metadata that a broker acts on; null: it has none yet.
 const MetadataImage* published_at(const View& view, NodeId id);
-// The stored leader, if it acts as such. kNoNode: no broker does.
-NodeId current_leader(const View& view, PartitionId p);
 inline const PartitionHistory& history_of(const View& view, PartitionId p) { return view.history.partitions[index(p)]; }
+// The stored leader, if it acts as such. kNoNode: no broker does.
+inline NodeId current_leader(const View& view, PartitionId p) {
+  const PartitionState& stored = history_of(view, p).stored;
+  if (stored.leader == kNoNode) return kNoNode;
+  const Partition* leader = leader_at(view, p, stored.leader);
+  return leader != nullptr && leader->leader_epoch == stored.leader_epoch ? stored.leader : kNoNode;
+}
 // The partition that a fact is about.
 const PartitionId* partition_of(const Fact& fact);
 

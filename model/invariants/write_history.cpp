@@ -9,6 +9,8 @@
 namespace model {
 namespace {
 
+constexpr Duration kSlowButWorking = seconds(3);
+
 bool can_take_writes(const View& view, PartitionId p) {
   const PartitionHistory& past = history_of(view, p);
   if (!past.created || past.stored.leader == kNoNode) return false;
@@ -44,11 +46,13 @@ struct Fold {
     const ProducerConfig& producer = view.config.producer(teller);
     const std::size_t i = index_of_producer(view.config, teller);
     if (producer.acks != Acks::all || !history.started[i] || history.other_clock[i]) return;
-    const Instant due{history.started[i]->us + (producer.interval * first_value).us};
+    const Instant due{history.started[i]->us + producer.due_after(first_value).us};
     if (!is_undisturbed(history, p, due)) return;
     history.undisturbed += count;
     const Duration waited{now().us - due.us};
-    if (history.late || waited <= answer_time(view.config, producer) || is_kept_back(view, p)) return;
+    if (history.late || waited <= kSlowButWorking || waited <= answer_time(view.config, producer) ||
+        is_kept_back(view, p))
+      return;
     if (knows_only_the_dead(view, teller)) return;
     history.late = LateWrite{teller, p, first_value, due, waited, failed};
   }
@@ -109,7 +113,7 @@ WriteHistory make_write_history(const ClusterConfig& config) {
 // retry.backoff.max.ms, twice perhaps. The rest is for networks and disks that are slow but work.
 Duration answer_time(const ClusterConfig& config, const ProducerConfig& producer) {
   return producer.linger + producer.retry_backoff_max * 2 + longest(config, &BrokerSettings::replica_fetch_wait_max) +
-         longest(config, &BrokerSettings::replica_fetch_backoff) + seconds(3);
+         longest(config, &BrokerSettings::replica_fetch_backoff) + kSlowButWorking;
 }
 
 bool is_kept_back(const View& view, PartitionId p) {

@@ -10,6 +10,14 @@ namespace model {
 template class OneOf<MetadataRecord::Alternatives>;
 namespace {
 
+// Registrations are in the order of their brokers.
+template <typename Registrations>
+auto* find_in(Registrations& all, NodeId broker) {
+  const auto at = std::lower_bound(all.begin(), all.end(), broker,
+                                   [](const BrokerRegistration& one, NodeId wanted) { return one.broker < wanted; });
+  return at != all.end() && at->broker == broker ? &*at : nullptr;
+}
+
 bool apply(MetadataImage& image, const RegisterBrokerRecord& record, Offset offset) {
   const BrokerRegistration registration{record.broker,   record.incarnation, record.broker_epoch,
                                         offset,          record.fenced,      record.in_controlled_shutdown,
@@ -168,18 +176,10 @@ bool replay(MetadataImage& image, const MetadataRecord& record, Offset offset) {
 }
 
 const BrokerRegistration* find_broker(const MetadataImage& image, NodeId broker) {
-  for (const BrokerRegistration& registration : image.brokers) {
-    if (registration.broker == broker) return &registration;
-  }
-  return nullptr;
+  return find_in(image.brokers, broker);
 }
 
-BrokerRegistration* find_broker(MetadataImage& image, NodeId broker) {
-  for (BrokerRegistration& registration : image.brokers) {
-    if (registration.broker == broker) return &registration;
-  }
-  return nullptr;
-}
+BrokerRegistration* find_broker(MetadataImage& image, NodeId broker) { return find_in(image.brokers, broker); }
 
 std::uint32_t directory_of(const PartitionRegistration& partition, NodeId replica) {
   for (const ReplicaKey& log : partition.directories) {

@@ -16,7 +16,7 @@ void on_register_broker(const ControllerContext& c, const ConnectionId& via, con
   }
   RegisterBrokerRecord record{request.broker, request.incarnation, c.image().offset, true, false, request.directory};
   Records records;
-  if (!is_new) {  // the same process asks again: since KAFKA-16757 its registration stays as it is
+  if (!is_new) {  // the same process asks again: since KAFKA-16952 its registration stays as it is
     if (rules.repeated_registration == RepeatedRegistration::changes_nothing) record.broker_epoch = known->broker_epoch;
     if (rules.repeated_registration != RepeatedRegistration::begins_anew) {
       record.fenced = known->fenced;

@@ -108,7 +108,8 @@ constexpr std::array<FaultRow, sim::kFaultKinds> kFaults{{
     {FaultKind::create_topic, "Creates a topic of the scenario at that moment instead of during the boot.", "",
      "ZooKeeper did not run", R"j({"at": "10s", "create_topic": "t"})j"},
     {FaultKind::alter_config,
-     "kafka-configs: changes min.insync.replicas or unclean.leader.election.enable of a topic. ZooKeeper stores it and "
+     "kafka-configs: changes min.insync.replicas, unclean.leader.election.enable or the throttled replicas of a topic. "
+     "ZooKeeper stores it and "
      "a notification; each broker uses the old value until it has read the new one, which topic_config_applied "
      "tells. The controller reads the setting when it elects, and elects at once where unclean election was allowed "
      "for a partition without a leader.",
@@ -118,7 +119,8 @@ constexpr std::array<FaultRow, sim::kFaultKinds> kFaults{{
      "preferred leader first. Old and new replicas are assigned until every new one is in the ISR; then one of the new "
      "leads, and the others delete their logs, which replica_deleted tells. ZooKeeper stores each stage "
      "(assignment_changed), so that another controller can continue; a later reassignment replaces one under way. The "
-     "controller refuses a new replica whose broker is dead (reassignment_refused).",
+     "controller refuses a new replica whose broker is dead (reassignment_refused). With \"throttle\": \"10MB/s\" the "
+     "old replicas send, and the new ones take, at that rate for each broker.",
      "", "nobody was controller", R"j({"at": "10s", "reassign": "t-0", "to": ["b2", "b3"]})j"},
     {FaultKind::add_voter,
      "KRaft mode with kraft.version 1: kafka-metadata-quorum add-controller. A controller that runs, and has read the "
@@ -128,6 +130,11 @@ constexpr std::array<FaultRow, sim::kFaultKinds> kFaults{{
      "KRaft mode with kraft.version 1: kafka-metadata-quorum remove-controller. A controller no longer votes, "
      "even if it is the active one.",
      "", "nobody was controller", R"j({"at": "10s", "remove_voter": "c1"})j"},
+    {FaultKind::throttle,
+     "kafka-configs: sets leader.replication.throttled.rate and follower.replication.throttled.rate of every broker; "
+     "\"none\" lifts them. They hold for the replicas that a topic names in leader.replication.throttled.replicas and "
+     "follower.replication.throttled.replicas, or that a throttled reassignment has named.",
+     "", "no replica is named", R"j({"at": "10s", "throttle": "10MB/s"})j"},
 }};
 
 }  // namespace

@@ -19,9 +19,9 @@ void add_network(std::vector<TableRow>& rows) {
   rows.push_back(
       {"network",
        fmt::format("A message takes {} each way, drawn evenly; each direction of a connection keeps its order. "
-                   "Bandwidth, queues of routers and packets are not modelled.",
+                   "Queues of routers and packets are not modelled.",
                    range(links.latency_min, links.latency_max)),
-       "Races between nodes are real, throughput limits are not."});
+       "Races between nodes are real. Throughput has no limit unless the cluster has \"network\" or \"disk\"."});
   rows.push_back(
       {"tcp-retransmission",
        fmt::format("What a cut stalls arrives after it with the sender's next retransmission: {} after the first loss, "
@@ -55,11 +55,11 @@ void add_network(std::vector<TableRow>& rows) {
        "A producer hands over its first record when its process starts; a real one waits for classes to load and then "
        "catches up with about ten records at once.",
        "The first half second of a producer's life differs."});
-  rows.push_back(
-      {"records-in-turn",
-       "Before Kafka 2.4 each record without a key goes to the next partition. If several wait for the same one, each "
-       "travels in a batch of its own.",
-       "A producer with more than one partition then sends more and smaller batches than Kafka's."});
+  rows.push_back({"records-in-turn",
+                  "Before Kafka 2.4 each record without a key goes to the next partition, and in all versions keys "
+                  "take turns. If several wait for the same one, each "
+                  "travels in a batch of its own.",
+                  "A producer with more than one partition then sends more and smaller batches than Kafka's."});
 }
 
 void add_disturbances(std::vector<TableRow>& rows) {
@@ -127,6 +127,35 @@ void add_machines(std::vector<TableRow>& rows) {
                   "Clocks never jump; a pause stops a process, never its clock."});
 }
 
+void add_data(std::vector<TableRow>& rows) {
+  rows.push_back({"bandwidth",
+                  "Connections share a broker's network card and disk evenly. Only records take time, and clients have "
+                  "no limit. A message that is on its way when a cut or a power loss comes still arrives.",
+                  "A busy network delays no heartbeat. TCP's windows, and with them the cost of long distances, cannot "
+                  "be studied."});
+  rows.push_back({"disk-bandwidth",
+                  "Every appended record is written at once. A follower that fetches committed records has them read "
+                  "from its leader's disk; all other reads come from the page cache.",
+                  "The page cache absorbs no burst of writes, and a consumer that lags costs no disk."});
+  rows.push_back({"bursts",
+                  "A producer with a rate in bytes sends a twentieth of a second at once, at most 1 MB, as one batch "
+                  "with one key. Only the bytes of records count against buffer.memory.",
+                  "Its latencies are those of large batches. It has one connection to each broker: write several "
+                  "producers for several applications."});
+  rows.push_back({"held-records", "No producer has written the records that a partition \"holds\".",
+                  "If they are lost, log_lost tells it, and record_lost does not."});
+  rows.push_back(
+      {"throttles",
+       "Every broker knows a new throttle at once, and measures its rates as Kafka 3.9 does. The rates count as "
+       "dynamic configuration wherever they are written. Those of a reassignment stay until a \"throttle\" lifts them.",
+       "Older versions forget a sample up to a second earlier."});
+  rows.push_back(
+      {"liveness-with-data",
+       "With sizes, bandwidths or throttles no setting says how long a copy may take. A partition is not judged for "
+       "liveness while it is written or copied, and writes-answered and preferred-leaders are not judged at all.",
+       "An overloaded cluster breaks no invariant. The last lines say who is behind; in_sync(b1) can be expected."});
+}
+
 void add_cluster(std::vector<TableRow>& rows) {
   const model::ClusterConfig config;
   rows.push_back(
@@ -139,11 +168,13 @@ void add_cluster(std::vector<TableRow>& rows) {
   rows.push_back(
       {"records",
        fmt::format("A record is its producer and a running number; it has no payload, and sizes count {} bytes "
-                   "for each.",
+                   "for each unless its topic has a \"record_size\".",
                    config.record_bytes),
        "Corruption, compression and message formats cannot be studied."});
-  rows.push_back({"fetch-sessions", "Every fetch names all of its partitions; sessions are not incremental (KIP-227).",
-                  "Fewer ways to go wrong than a real fetch session has."});
+  rows.push_back({"fetch-sessions",
+                  "A follower leaves idle partitions out of its fetches (KIP-227), in every version. Sessions are "
+                  "never evicted, and consumers have none.",
+                  "A session changes the cost of a run, never its course. Errors of sessions cannot be studied."});
   rows.push_back(
       {"handlers",
        "A broker handles a request in one step: applying LeaderAndIsr to many partitions cannot be interrupted.",
@@ -156,7 +187,7 @@ void add_cluster(std::vector<TableRow>& rows) {
        "its coordinator's broker is dead or stands still, wherever it reads from; only those of recordings do so "
        "here."});
   rows.push_back({"racks",
-                  "Latencies between racks are drawn evenly for each packet; bandwidth does not matter, and a "
+                  "Latencies between racks are drawn evenly for each packet; no bandwidth limits a whole rack, and a "
                   "controller or client without a rack is equally near to everybody.",
                   "What crosses between racks is counted, not slowed down by how much it is."});
   rows.push_back({"transactions", "No transactions and no transaction coordinator; idempotent producers are modelled.",
@@ -169,7 +200,7 @@ void add_cluster(std::vector<TableRow>& rows) {
   rows.push_back(
       {"reassignment",
        "The tool's request reaches the controller at once and is not repeated if no broker acts as one. "
-       "Versions before 2.4 reassign as 2.4 does (KIP-455), not by /admin/reassign_partitions. No throttles. "
+       "Versions before 2.4 reassign as 2.4 does (KIP-455), not by /admin/reassign_partitions. "
        "In ZooKeeper mode a broker that was away when its replica was to be deleted keeps the log, as with Kafka.",
        "Who is assigned, leads and is in sync at each stage is as with Kafka since 2.4."});
   rows.push_back({"topics", "Partitions are never added, topics never deleted.", "Neither can be studied."});
@@ -304,6 +335,7 @@ Table fidelity_table() {
   add_network(table.rows);
   add_disturbances(table.rows);
   add_machines(table.rows);
+  add_data(table.rows);
   add_cluster(table.rows);
   add_kraft(table.rows);
   add_gaps(table.rows);

@@ -28,7 +28,7 @@ std::string story(const sim::Plan& plan, const sim::Outcome& outcome) {
 
 Page page_of(const sim::Plan& plan, const std::string& repeat) {
   sim::CausalRun run = sim::run_with_causes(plan);
-  PageTrace trace(plan);
+  PageTrace trace(plan, PageFocus(plan, run));
   // The observer did not change the run, or the page would show another one.
   ENSURE(watch(plan, trace) == run.outcome.fingerprint);
   Page page;

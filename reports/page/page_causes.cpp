@@ -36,22 +36,23 @@ std::map<std::uint64_t, std::vector<Cause>> questions_of(const StepWords& words,
 
 }  // namespace
 
-void write_causes(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& run) {
+void write_causes(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus) {
   const StepWords words(plan, run);
   json.key("causes");
   json.begin_array();
   for (const auto& [event, targets] : questions_of(words, run)) {
+    if (!focus.has_row(run.event(event).order)) continue;
     const sim::Slice slice = sim::slice_of(plan, run, targets);
     const std::vector<Cause> steps = sim::essence_of(slice, kStepsShown);
     if (steps.size() < 2) continue;
     json.begin_object();
-    json.member("row", run.order(Cause::event(event)));
+    json.member("row", focus.row_of(run.order(Cause::event(event))));
     json.member("left", slice.steps.size() - steps.size());
     json.key("steps");
     json.begin_array();
     for (const ReasonedStep& reasoned : reasoned_steps(words, run, slice, steps)) {
       json.begin_object();
-      json.member("row", run.order(reasoned.step));
+      json.member("row", focus.row_of(run.order(reasoned.step)));
       json.member("what", reasoned.what);
       json.member("why", reasoned.why);
       json.end_object();

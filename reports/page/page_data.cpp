@@ -69,7 +69,7 @@ void write_head(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& out
   json.member("score", invariants_text(plan, outcome));
 }
 
-void write_cluster(JsonWriter& json, const model::ClusterConfig& config) {
+void write_cluster(JsonWriter& json, const model::ClusterConfig& config, const PageTrace& trace) {
   json.key("nodes");
   json.begin_array();
   for (std::size_t i = 0; i < config.node_count(); ++i) {
@@ -85,10 +85,11 @@ void write_cluster(JsonWriter& json, const model::ClusterConfig& config) {
   json.end_array();
   json.key("partitions");
   json.begin_array();
-  for (std::size_t p = 0; p < config.partitions.size(); ++p) {
-    json.value(config.name_of(model::partition_id(p)));
-  }
+  for (const model::PartitionId p : trace.state().partitions()) json.value(config.name_of(p));
   json.end_array();
+  if (trace.focus().is_whole()) return;
+  write_column(json, "alike", trace.focus().alike());
+  json.member("focus", trace.focus().note());
 }
 
 void write_rows(JsonWriter& json, const PageTrace& trace) {
@@ -102,6 +103,7 @@ void write_rows(JsonWriter& json, const PageTrace& trace) {
   write_column(json, "what", rows.what);
   write_column(json, "via", rows.via);
   write_column(json, "back", rows.back);
+  if (!rows.event.empty()) write_column(json, "event", rows.event);
   json.member("level", rows.level);
   write_column(json, "shape", trace.row_details().shapes());
   write_column(json, "numbers", trace.row_details().numbers());
@@ -153,7 +155,7 @@ void write_faults(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& o
     write_column(json, "who", numbers_of(applied.who));
     write_column(json, "from", numbers_of(applied.from));
     write_column(json, "to", numbers_of(applied.to));
-    if (i < outcome.faults.size()) json.member("effect", effect_text(plan, outcome.faults[i]));
+    json.member("effect", effect_text(plan, outcome.faults[applied.number - 1]));
     json.end_object();
   }
   json.end_array();
@@ -178,7 +180,7 @@ std::string_view ink_name(Ink ink) {
 }
 
 // A step is a row of the timeline: both have events and faults in the order in which they were told.
-void write_story(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& run) {
+void write_story(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus) {
   const sim::Outcome& outcome = run.outcome;
   json.key("story");
   json.begin_array();
@@ -190,7 +192,7 @@ void write_story(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& 
     json.member("why", line.why);
     json.member("ink", ink_name(line.ink));
     const sim::Cause teller = line.facts.empty() ? sim::Cause() : run.told_by[line.facts.front()];
-    if (teller != sim::Cause()) json.member("row", run.order(teller));
+    if (teller != sim::Cause()) json.member("row", focus.row_of(run.order(teller)));
     json.end_object();
   }
   json.end_array();
@@ -249,12 +251,12 @@ std::string page_data(const sim::Plan& plan, const sim::CausalRun& run, const Pa
   JsonWriter json(out);
   json.begin_object();
   write_head(json, plan, outcome, repeat);
-  write_cluster(json, plan.config);
+  write_cluster(json, plan.config, trace);
   write_rows(json, trace);
   write_state(json, trace.state());
   write_faults(json, plan, outcome, trace);
-  write_story(json, plan, run);
-  write_causes(json, plan, run);
+  write_story(json, plan, run, trace.focus());
+  write_causes(json, plan, run, trace.focus());
   write_invariants(json, plan, outcome);
   write_promises(json, plan.config);
   write_meanings(json);

@@ -1,5 +1,7 @@
 #include "reports/page/page_trace.h"
 
+#include <utility>
+
 #include "reports/story/fault_words.h"
 #include "sim/why/slice.h"
 
@@ -37,12 +39,13 @@ char level_of(const sim::EventView& event) {
 
 }  // namespace
 
-PageTrace::PageTrace(const sim::Plan& plan)
+PageTrace::PageTrace(const sim::Plan& plan, PageFocus focus)
     : plan_(plan),
+      focus_(std::move(focus)),
       line_(written_, plan.config),
       row_details_(shapes_),
       fact_details_(shapes_),
-      state_(plan.config, texts_) {}
+      state_(plan.config, texts_, focus_.partitions()) {}
 
 void PageTrace::begin(const sim::World& world) {
   world_ = &world;
@@ -60,15 +63,22 @@ void PageTrace::finish() {
 
 // A row is told before its step: what it has changed shows when the next one is.
 void PageTrace::look() {
-  for (const model::NodeId node : touched_) state_.sample_node(*world_, node, last_row());
+  for (const model::NodeId node : touched_) {
+    if (focus_.shows(node)) state_.sample_node(*world_, node, last_row());
+  }
   touched_.clear();
   if (is_cluster_due_) state_.sample_cluster(*world_, last_row());
   is_cluster_due_ = false;
 }
 
+bool PageTrace::begin_step() {
+  look();
+  has_row_ = focus_.has_row(steps_++);
+  return has_row_;
+}
+
 void PageTrace::add_row(sim::Time at, std::int64_t kind, model::NodeId node, model::NodeId peer,
                         std::string_view what) {
-  look();
   rows_.at_us.push_back(at.us);
   rows_.kind.push_back(kind);
   rows_.node.push_back(index_of(node));
@@ -80,7 +90,7 @@ void PageTrace::add_cause(sim::Cause cause) {
   // Events and faults are numbered from 1, as they are told.
   std::int64_t began = -1;
   if (cause.is_event() && cause.event() < event_rows_.size()) began = event_rows_[cause.event()];
-  if (cause.is_fault() && cause.fault() <= faults_.size()) began = faults_[cause.fault() - 1].row;
+  if (cause.is_fault() && cause.fault() < fault_rows_.size()) began = fault_rows_[cause.fault()];
   rows_.back.push_back(began < 0 ? 0 : last_row() - began);
 }
 
@@ -107,6 +117,8 @@ void PageTrace::add_details(ShapeColumn& column, Write write) {
 }
 
 void PageTrace::on_event(const sim::EventView& event) {
+  if (!begin_step()) return;
+  if (!focus_.is_whole()) rows_.event.push_back(static_cast<std::int64_t>(event.number));
   std::string_view what;
   switch (event.kind) {
     case sim::EventKind::message:
@@ -135,13 +147,16 @@ void PageTrace::on_event(const sim::EventView& event) {
   event_rows_.push_back(last_row());
   rows_.via.push_back(event.peer == model::kNoNode ? -1 : via_of(event.via));
   add_details(row_details_, [&] {
-    if (event.body != nullptr) line_.body(*event.body);
+    // A message of a large run may name thousands of partitions.
+    if (event.body != nullptr && focus_.is_whole()) line_.body(*event.body);
     if (event.kind == sim::EventKind::timer) line_.member("about", event.timer.about);
   });
   touched_.push_back(event.node);
 }
 
 void PageTrace::on_fact(sim::Time, model::NodeId node, const model::Fact& fact) {
+  state_.on_fact(node, fact);
+  if (!has_row_ || !focus_.shows(fact)) return;
   const bool is_notable = !sim::is_routine(fact) && !sim::cuts_nothing(fact);
   if (is_notable && !rows_.level.empty()) rows_.level.back() = kChange;
   facts_.notable += is_notable ? '1' : '0';
@@ -149,12 +164,15 @@ void PageTrace::on_fact(sim::Time, model::NodeId node, const model::Fact& fact) 
   facts_.node.push_back(index_of(node));
   facts_.what.push_back(texts_.number_of(model::name_of(fact)));
   add_details(fact_details_, [&] { line_.fact(fact); });
-  state_.on_fact(node, fact);
 }
 
 void PageTrace::on_fault(const sim::AppliedFault& applied) {
+  fault_rows_.push_back(begin_step() ? last_row() + 1 : -1);
+  if (!has_row_) return;
+  if (!focus_.is_whole()) rows_.event.push_back(0);
   const std::vector<model::NodeId>& subject = applied.who.empty() ? applied.from : applied.who;
-  add_row(applied.at, applied.undo ? kUndo : kFault, subject.empty() ? model::kNoNode : subject.front(), model::kNoNode,
+  add_row(applied.at, applied.undo ? kUndo : kFault,
+          subject.empty() || !focus_.shows(subject.front()) ? model::kNoNode : subject.front(), model::kNoNode,
           fault_text(plan_, applied));
   add_cause(applied.cause);
   rows_.level += kChange;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "reports/export/trace_line.h"
+#include "reports/page/page_focus.h"
 #include "reports/state/page_columns.h"
 #include "reports/state/page_state.h"
 #include "sim/kernel/observer.h"
@@ -26,6 +27,7 @@ class PageTrace final : public sim::Observer {
     std::vector<std::int64_t> at_us, kind, node, peer;  // node, peer: by NodeId; -1 none
     std::vector<std::int64_t> what, via;                // texts; via: -1 none
     std::vector<std::int64_t> back;                     // how many rows earlier its cause stands; 0: it has none
+    std::vector<std::int64_t> event;                    // its number, 0 for a fault; empty if every event has a row
     std::string level;                                  // a digit each: kChange, kMessage or kRoutine
   };
   struct Facts {
@@ -37,7 +39,7 @@ class PageTrace final : public sim::Observer {
     sim::AppliedFault applied;
   };
 
-  explicit PageTrace(const sim::Plan& plan);  // which outlives it
+  explicit PageTrace(const sim::Plan& plan, PageFocus focus = {});  // the plan outlives it
 
   // Between the two the world, which this observes, runs. Both look at every node.
   void begin(const sim::World& world);
@@ -47,9 +49,10 @@ class PageTrace final : public sim::Observer {
   bool wants_causes() const override { return true; }
   void on_event(const sim::EventView& event) override;
   void on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) override;
-  void on_step_over(sim::Time) override { is_cluster_due_ = true; }
+  void on_step_over(sim::Time) override { is_cluster_due_ |= has_row_; }
   void on_fault(const sim::AppliedFault& applied) override;
 
+  const PageFocus& focus() const { return focus_; }
   const TextTable& texts() const { return texts_; }
   const TextTable& shapes() const { return shapes_; }
   const Rows& rows() const { return rows_; }
@@ -62,6 +65,7 @@ class PageTrace final : public sim::Observer {
  private:
   std::int64_t last_row() const { return static_cast<std::int64_t>(rows_.at_us.size()) - 1; }
   void add_row(sim::Time at, std::int64_t kind, model::NodeId node, model::NodeId peer, std::string_view what);
+  bool begin_step();                 // false: it has no row
   void add_cause(sim::Cause cause);  // of the row that was added last
   void look();                       // at the nodes that may have changed
   std::int64_t via_of(const model::ConnectionId& via);
@@ -69,6 +73,9 @@ class PageTrace final : public sim::Observer {
   void add_details(ShapeColumn& column, Write write);
 
   const sim::Plan& plan_;
+  PageFocus focus_;
+  std::size_t steps_ = 0;  // events and faults so far
+  bool has_row_ = true;    // the last of them
   const sim::World* world_ = nullptr;
   TextTable texts_, shapes_;
   std::string written_;
@@ -79,6 +86,7 @@ class PageTrace final : public sim::Observer {
   std::vector<FaultRow> faults_;
   PageState state_;
   std::vector<std::int64_t> event_rows_{-1};  // by number of the event
+  std::vector<std::int64_t> fault_rows_{-1};  // by number of the fault
   std::vector<model::NodeId> touched_;
   std::map<model::ConnectionId, std::int64_t> connections_;
   bool is_cluster_due_ = false;

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "reports/story/outage_words.h"
+#include "reports/text/escape.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -35,7 +37,7 @@ std::string unanswered_text(const sim::ProducerFigures& figures) {
 
 // What was sent in the last second may still be answered.
 std::string open_text(const model::ProducerConfig& producer, const sim::ProducerFigures& figures) {
-  const bool are_on_their_way = producer.interval * figures.open <= model::seconds(1);
+  const bool are_on_their_way = producer.interval * (figures.open / producer.burst) <= model::seconds(1);
   return fmt::format(", {} {}", number(figures.open),
                      !are_on_their_way   ? "unanswered"
                      : figures.open == 1 ? "on its way"
@@ -71,12 +73,72 @@ std::string text_of_producer(const sim::Plan& plan, const sim::Outcome& outcome,
   const sim::ProducerFigures& figures = outcome.producers[i];
   std::string text = producer.name + ": ";
   text += producer.acks == model::Acks::none ? unanswered_text(figures) : answered_text(producer, figures);
+  if (figures.blocked > 0) text += fmt::format(", {} held up by a full buffer.memory", number(figures.blocked));
   // These records were not due yet when the run ended.
-  const std::int64_t rest = producer.count - figures.sent;
+  const std::int64_t rest = producer.count - figures.sent - figures.blocked;
   if (rest > 0) text += fmt::format(", {} still to come", number(rest));
   text += across_racks(plan, producer_node(plan.config, i), figures.bytes_across_racks);
   if (producer.acks == model::Acks::none || figures.silence.lasted.us == 0) return text;
   return text + silence_text(plan, outcome, figures.silence, "an acknowledgement");
+}
+
+// The keys that go to those partitions, which are sorted.
+std::vector<std::string> keys_of(const model::ClusterConfig& config, const model::ProducerConfig& producer,
+                                 const std::vector<model::PartitionId>& partitions) {
+  std::vector<std::string> keys;
+  for (std::size_t i = 0; i < producer.keys.size(); ++i) {
+    const model::PartitionId partition = config.partition_of(producer.topic, producer.partitions[i]);
+    if (std::binary_search(partitions.begin(), partitions.end(), partition)) keys.push_back(producer.keys[i]);
+  }
+  return keys;
+}
+
+// Which writes failed or waited for a second and more. Empty: none did, or the producer has no keys.
+std::string text_of_keys(const model::ClusterConfig& config, const model::ProducerConfig& producer,
+                         const sim::ProducerFigures& figures) {
+  constexpr std::size_t kNamed = 8;
+  std::vector<model::PartitionId> hit;
+  sim::PartitionWrites sum;
+  for (const sim::PartitionWrites& writes : figures.partitions) {
+    if (writes.failed == 0 && writes.slowest < model::seconds(1)) continue;
+    hit.push_back(writes.partition);
+    sum.failed += writes.failed;
+    sum.open += writes.open;
+    sum.slowest = std::max(sum.slowest, writes.slowest);
+  }
+  if (hit.empty()) return {};
+  std::vector<std::string> keys = keys_of(config, producer, hit);
+  const std::size_t count = keys.size();
+  if (count > kNamed) {
+    keys.resize(kNamed);
+    keys.back() = "…";
+  }
+  std::string text = fmt::format(
+      "{} to {}, {} of {} ({}): records waited up to {} s, {} failed", producer.name, partitions_text(hit, config),
+      grouped(count), counted(static_cast<std::int64_t>(producer.keys.size()), "key"), one_line(joined(keys, ", ")),
+      seconds_text(sum.slowest.us), sum.failed == 0 ? "none" : number(sum.failed));
+  if (sum.open > 0) text += fmt::format(", {} unanswered", number(sum.open));
+  return count == producer.keys.size() ? text : text + "; the other keys never waited for a second";
+}
+
+void write_partitions(JsonWriter& json, const model::ClusterConfig& config, const model::ProducerConfig& producer,
+                      const sim::ProducerFigures& figures) {
+  json.key("partitions");
+  json.begin_array();
+  for (const sim::PartitionWrites& writes : figures.partitions) {
+    json.begin_object();
+    json.member("partition", config.name_of(writes.partition));
+    json.key("keys");
+    json.begin_array();
+    for (const std::string& key : keys_of(config, producer, {writes.partition})) json.value(key);
+    json.end_array();
+    json.member("acknowledged", writes.acknowledged);
+    json.member("failed", writes.failed);
+    json.member("open", writes.open);
+    json.member("slowest_us", writes.slowest.us);
+    json.end_object();
+  }
+  json.end_array();
 }
 
 std::string text_of_consumer(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t i) {
@@ -129,6 +191,8 @@ std::vector<std::string> client_summaries(const sim::Plan& plan, const sim::Outc
   std::vector<std::string> texts;
   for (std::size_t i = 0; i < outcome.producers.size(); ++i) {
     texts.push_back(text_of_producer(plan, outcome, i));
+    std::string keys = text_of_keys(plan.config, plan.config.producers[i], outcome.producers[i]);
+    if (!keys.empty()) texts.push_back(std::move(keys));
   }
   for (std::size_t i = 0; i < outcome.consumers.size(); ++i) {
     texts.push_back(text_of_consumer(plan, outcome, i));
@@ -152,6 +216,8 @@ void write_clients(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
     json.member("lost", figures.lost);
     write_way(json, figures, figures.acknowledged > 0, plan.place_of(producer_node(plan.config, i)));
     write_silence(json, plan, outcome, figures.silence);
+    json.member("blocked", figures.blocked);
+    write_partitions(json, plan.config, plan.config.producers[i], figures);
     json.end_object();
   }
   json.end_array();

@@ -7,6 +7,7 @@
 #include "reports/story/outage_words.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
+#include "sim/run/alike.h"
 
 namespace reports {
 namespace {
@@ -81,6 +82,32 @@ void write_expectations(JsonWriter& json, const sim::Plan& plan, const sim::Outc
   json.end_array();
 }
 
+// Of a large cluster only one partition of each group has its facts.
+void write_facts(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
+  constexpr std::size_t kAllToldMax = 1'024;
+  const bool is_large = plan.config.partitions.size() > kAllToldMax;
+  std::vector<bool> is_told(plan.config.partitions.size(), !is_large);
+  json.key("alike");
+  json.begin_array();
+  for (const sim::Alike& alike :
+       is_large && !outcome.facts.empty() ? sim::alike_partitions(plan, outcome) : std::vector<sim::Alike>()) {
+    is_told[model::index(alike.partition)] = true;
+    json.begin_object();
+    json.member("partition", plan.config.name_of(alike.partition));
+    json.member("count", alike.count);
+    json.end_object();
+  }
+  json.end_array();
+  json.key("facts");
+  json.begin_array();
+  for (const sim::RecordedFact& told : outcome.facts) {
+    const model::PartitionId* partition = is_large ? model::partition_of(told.fact) : nullptr;
+    const bool is_loss = std::holds_alternative<model::RecordLost>(told.fact);
+    if (partition == nullptr || is_loss || is_told[model::index(*partition)]) write_fact(json, told, plan.config);
+  }
+  json.end_array();
+}
+
 void write_run(JsonWriter& json, const JsonRun& run) {
   const sim::Plan& plan = *run.plan;
   const sim::Outcome& outcome = *run.outcome;
@@ -109,10 +136,7 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   json.begin_array();
   for (const sim::RecordedFault& fault : outcome.faults) write_fault(json, fault, plan);
   json.end_array();
-  json.key("facts");
-  json.begin_array();
-  for (const sim::RecordedFact& told : outcome.facts) write_fact(json, told, plan.config);
-  json.end_array();
+  write_facts(json, plan, outcome);
 }
 
 std::string versioned(const JsonRun& run, int laid_out) {

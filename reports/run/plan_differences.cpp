@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
+#include "model/sizes.h"
 #include "model/text.h"
 #include "reports/run/settings.h"
 #include "reports/text/words.h"
@@ -105,20 +107,17 @@ class Differences {
     }
   }
 
-  static std::pair<bool, bool> own(const sim::Plan& plan, const model::TopicConfig& topic) {
+  static std::tuple<bool, bool, std::string, std::string> own(const sim::Plan& plan, const model::TopicConfig& topic) {
     const model::BrokerSettings& broker = plan.config.brokers.front();
     return {topic.min_insync_replicas != broker.min_insync_replicas,
-            topic.unclean_leader_election_enable != broker.unclean_leader_election_enable};
+            topic.unclean_leader_election_enable != broker.unclean_leader_election_enable,
+            topic.leader_replication_throttled_replicas, topic.follower_replication_throttled_replicas};
   }
 
   void topics() {
     by_name("topic", a_.config.topics, b_.config.topics, [&](const model::TopicConfig& a, const model::TopicConfig& b) {
-      const auto settings = [](const model::TopicConfig& topic) {
-        return Settings{{"min.insync.replicas", std::to_string(topic.min_insync_replicas)},
-                        {"unclean.leader.election.enable", topic.unclean_leader_election_enable ? "true" : "false"}};
-      };
       // Settings that a topic inherits from its brokers are compared there.
-      if (own(a_, a) != own(b_, b)) compare(a.name, settings(a), settings(b));
+      if (own(a_, a) != own(b_, b)) compare(a.name, settings_of(a), settings_of(b));
       if (a.assignment.size() != b.assignment.size()) {
         say(fmt::format("{} has {} partitions in A and {} in B", a.name, a.assignment.size(), b.assignment.size()));
       }
@@ -134,7 +133,9 @@ class Differences {
     by_name("producer", a_.config.producers, b_.config.producers,
             [&](const model::ProducerConfig& a, const model::ProducerConfig& b) {
               compare(a.name, settings_of(a), settings_of(b));
-              differ(a.name + " writes to", topic_of(a_, a.topic), topic_of(b_, b.topic));
+              differ(a.name + " writes to", destination_text(a_.config, a), destination_text(b_.config, b));
+              differ("a record of " + a.name + " has", model::bytes_text(model::record_bytes(a_.config, a)),
+                     model::bytes_text(model::record_bytes(b_.config, b)));
               differ(a.name + " has a record every", short_seconds(a.interval), short_seconds(b.interval));
               differ(a.name + " sends", counted(a.count, "record"), counted(b.count, "record"));
               differ("a batch of " + a.name + " holds at most", counted(a.batch_records, "record"),
@@ -166,6 +167,10 @@ class Differences {
       };
       differ(name + " stands in", place(a_), place(b_));
     }
+    const auto data = [](const sim::Plan& plan) {
+      return data_texts(plan).empty() ? "without limits" : joined(data_texts(plan), ", ");
+    };
+    differ("data:", data(a_), data(b_));
     differ("the run ends at", seconds_text(a_.until.us) + " s", seconds_text(b_.until.us) + " s");
   }
 

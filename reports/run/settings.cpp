@@ -4,9 +4,12 @@
 
 #include <algorithm>
 #include <concepts>
+#include <map>
 #include <type_traits>
+#include <utility>
 
 #include "model/rules.h"
+#include "model/sizes.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -42,7 +45,8 @@ std::string value_text(std::string_view, model::OffsetReset reset) {
 // False for members of the model that are no settings of Kafka.
 bool is_kafka_setting(std::string_view field) {
   return field != "name" && field != "topic" && field != "interval" && field != "count" && field != "batch_records" &&
-         field != "metadata_record_bytes" && field != "first_metadata_max" && field != "group_join";
+         field != "metadata_record_bytes" && field != "first_metadata_max" && field != "group_join" &&
+         field != "record_bytes" && field != "burst";
 }
 
 template <typename T>
@@ -96,6 +100,33 @@ std::string version_text(const sim::Plan& plan, model::NodeId client) {
   return version == plan.version ? "" : ", Kafka " + version;
 }
 
+// What brokers or topics have. What many of them have is said once, with their number.
+class Owners {
+ public:
+  void add(std::string owner, std::string text) {
+    ++counts_[text];
+    rows_.emplace_back(std::move(owner), std::move(text));
+  }
+  // What so many have as `all` says stands without an owner.
+  void append_to(std::vector<std::string>& texts, std::string_view noun, std::size_t all) {
+    constexpr std::size_t kNamedMax = 6;
+    for (const auto& [owner, text] : rows_) {
+      std::size_t& count = counts_[text];
+      if (count == 0) continue;
+      if (count != all && count <= kNamedMax) {
+        texts.push_back(owner + " " + text);
+        continue;
+      }
+      texts.push_back(count == all ? text : counted(static_cast<std::int64_t>(count), noun) + " " + text);
+      count = 0;
+    }
+  }
+
+ private:
+  std::vector<std::pair<std::string, std::string>> rows_;
+  std::map<std::string, std::size_t> counts_;
+};
+
 }  // namespace
 
 std::vector<Setting> settings_of(const model::BrokerSettings& settings) { return rows_of(settings); }
@@ -103,41 +134,35 @@ std::vector<Setting> settings_of(const model::ProducerConfig& producer) { return
 std::vector<Setting> settings_of(const model::ConsumerConfig& consumer) { return rows_of(consumer); }
 std::vector<Setting> settings_of(const model::QuorumSettings& settings) { return rows_of(settings); }
 
+std::vector<Setting> settings_of(const model::TopicConfig& topic) {
+  const auto list = [](const std::string& replicas) { return replicas.empty() ? "none" : replicas; };
+  return {{"min.insync.replicas", std::to_string(topic.min_insync_replicas)},
+          {"unclean.leader.election.enable", value_text("", topic.unclean_leader_election_enable)},
+          {"leader.replication.throttled.replicas", list(topic.leader_replication_throttled_replicas)},
+          {"follower.replication.throttled.replicas", list(topic.follower_replication_throttled_replicas)}};
+}
+
 std::vector<std::string> changed_settings(const sim::Plan& plan) {
   const model::Profile defaults = defaults_of(plan.version);
   const std::vector<Setting> usual = settings_of(defaults.broker);
-  std::vector<std::vector<std::string>> by_broker;
-  for (const model::BrokerSettings& broker : plan.config.brokers) {
-    by_broker.push_back(differences(settings_of(broker), usual));
-    // KRaft mode does not use it.
-    if (plan.config.is_kraft())
-      std::erase_if(by_broker.back(), [](const auto& text) { return text.starts_with("zookeeper."); });
-  }
-  std::vector<std::string> changed;
-  const auto everywhere = [&](const std::string& text) {
-    return std::all_of(by_broker.begin(), by_broker.end(), [&](const std::vector<std::string>& texts) {
-      return std::find(texts.begin(), texts.end(), text) != texts.end();
-    });
-  };
-  for (std::size_t i = 0; i < by_broker.size(); ++i) {
-    for (const std::string& text : by_broker[i]) {
-      if (!everywhere(text)) {
-        changed.push_back(fmt::format("b{} {}", i + 1, text));
-      } else if (i == 0) {
-        changed.push_back(text);
-      }
+  Owners brokers, topics;
+  for (std::size_t id = 1; id <= plan.config.brokers.size(); ++id) {
+    for (std::string& text : differences(settings_of(plan.config.brokers[id - 1]), usual)) {
+      if (plan.config.is_kraft() && text.starts_with("zookeeper.")) continue;
+      brokers.add(plan.config.name_of(model::node_id(id)), std::move(text));
     }
   }
   const model::BrokerSettings& first = plan.config.brokers.empty() ? defaults.broker : plan.config.brokers.front();
+  model::TopicConfig inherited;
+  inherited.min_insync_replicas = first.min_insync_replicas;
+  inherited.unclean_leader_election_enable = first.unclean_leader_election_enable;
   for (const model::TopicConfig& topic : plan.config.topics) {
-    if (topic.min_insync_replicas != first.min_insync_replicas) {
-      changed.push_back(fmt::format("{} min.insync.replicas={}", topic.name, topic.min_insync_replicas));
-    }
-    if (topic.unclean_leader_election_enable != first.unclean_leader_election_enable) {
-      changed.push_back(
-          fmt::format("{} unclean.leader.election.enable={}", topic.name, topic.unclean_leader_election_enable));
-    }
+    for (std::string& text : differences(settings_of(topic), settings_of(inherited)))
+      topics.add(topic.name, std::move(text));
   }
+  std::vector<std::string> changed;
+  brokers.append_to(changed, "broker", plan.config.brokers.size());
+  topics.append_to(changed, "topic", 0);
   if (plan.config.is_kraft()) {
     const std::vector<Setting> quorum = settings_of(defaults.quorum);
     for (std::string& text : differences(settings_of(plan.config.quorum), quorum)) changed.push_back(std::move(text));
@@ -149,10 +174,41 @@ std::vector<std::string> changed_settings(const sim::Plan& plan) {
   return changed;
 }
 
+std::vector<std::string> data_texts(const sim::Plan& plan) {
+  std::vector<std::string> texts;
+  for (const auto& [name, which] :
+       {std::pair{"network", &sim::Bandwidth::network}, std::pair{"disk", &sim::Bandwidth::disk}}) {
+    Owners by_rate;
+    for (std::size_t id = 0; id < plan.links.bandwidths.size(); ++id) {
+      const std::int64_t rate = plan.links.bandwidths[id].*which;
+      if (rate > 0)
+        by_rate.add(plan.config.name_of(model::node_id(id)), fmt::format("{} {}/s", name, model::bytes_text(rate)));
+    }
+    by_rate.append_to(texts, "broker", plan.config.brokers.size());
+  }
+  Owners by_size;
+  for (const model::TopicConfig& topic : plan.config.topics) {
+    if (topic.held_records > 0)
+      by_size.add(topic.name, model::bytes_text(topic.held_records * topic.record_bytes) + " a partition");
+  }
+  by_size.append_to(texts, "topic", plan.config.topics.size());
+  return texts;
+}
+
+std::string destination_text(const model::ClusterConfig& config, const model::ProducerConfig& producer) {
+  const std::string& topic = config.topics[model::index(producer.topic)].name;
+  if (!producer.keys.empty()) return topic + " by " + counted(static_cast<std::int64_t>(producer.keys.size()), "key");
+  return producer.partitions.empty() ? topic : fmt::format("{}-{}", topic, producer.partitions.front());
+}
+
 std::string producer_text(const sim::Plan& plan, const model::ProducerConfig& producer) {
-  std::string text = fmt::format("{} → {}, acks={}", producer.name,
-                                 plan.config.topics[model::index(producer.topic)].name, value_text("", producer.acks));
-  text += ", " + rate_text(producer.interval) + ", " + counted(producer.count, "record");
+  std::string text = fmt::format("{} → {}, acks={}", producer.name, destination_text(plan.config, producer),
+                                 value_text("", producer.acks));
+  const std::int64_t bytes = std::int64_t{producer.burst} * producer.record_bytes;
+  text += ", " + (producer.burst == 1 ? rate_text(producer.interval)
+                                      : model::bytes_text(bytes * 1'000'000 / producer.interval.us) + "/s");
+  text += ", " + counted(producer.count, "record");
+  if (producer.record_bytes > 0) text += " of " + model::bytes_text(producer.record_bytes);
   const model::NodeId id = named(plan, producer.name);
   text += version_text(plan, id);
   model::ProducerConfig defaults = defaults_of(sim::version_of(plan, id)).producer;

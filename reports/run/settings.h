@@ -16,6 +16,7 @@ struct Setting {
 };
 // In the order of the type's fields.
 std::vector<Setting> settings_of(const model::BrokerSettings& settings);
+std::vector<Setting> settings_of(const model::TopicConfig& topic);
 std::vector<Setting> settings_of(const model::ProducerConfig& producer);
 std::vector<Setting> settings_of(const model::ConsumerConfig& consumer);
 std::vector<Setting> settings_of(const model::QuorumSettings& settings);
@@ -29,5 +30,10 @@ std::string producer_text(const sim::Plan& plan, const model::ProducerConfig& pr
 
 // "tokyo ← t", then what differs from the defaults.
 std::string consumer_text(const sim::Plan& plan, const model::ConsumerConfig& consumer);
+
+// "network 125 MB/s", "t 20 GB a partition"
+std::vector<std::string> data_texts(const sim::Plan& plan);
+// "t", "t-3", "t by 100 keys"
+std::string destination_text(const model::ClusterConfig& config, const model::ProducerConfig& producer);
 
 }  // namespace reports

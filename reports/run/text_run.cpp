@@ -13,6 +13,7 @@
 #include "reports/run/verdict.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/narrate.h"
+#include "reports/story/story.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
@@ -60,14 +61,17 @@ void append_parts(std::string& text, const std::vector<std::string>& parts, std:
 // "east b1 b2, west b3"; empty without racks.
 std::string racks_text(const model::ClusterConfig& config) {
   std::vector<std::string> names;  // in the order of the brokers
-  std::map<std::string, std::string> brokers;
+  std::map<std::string, std::vector<std::string>> brokers;
   for (std::size_t i = 0; i < config.racks.size(); ++i) {
     if (config.racks[i].empty()) continue;
-    std::string& there = brokers[config.racks[i]];
+    std::vector<std::string>& there = brokers[config.racks[i]];
     if (there.empty()) names.push_back(config.racks[i]);
-    there += " " + config.name_of(model::node_id(i + 1));
+    there.push_back(config.name_of(model::node_id(i + 1)));
   }
-  for (std::string& name : names) name += brokers[name];
+  for (std::string& name : names) {
+    const std::vector<std::string>& there = brokers[name];
+    name += there.size() <= kNodesNamed ? " " + joined(there, " ") : fmt::format(" {} brokers", there.size());
+  }
   return joined(names, ", ");
 }
 
@@ -99,8 +103,8 @@ std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const Tex
   for (const model::ProducerConfig& producer : config.producers) clients.push_back(producer_text(plan, producer));
   for (const model::ConsumerConfig& consumer : config.consumers) clients.push_back(consumer_text(plan, consumer));
   for (std::size_t i = 0; i < clients.size(); ++i) row(i == 0 ? "clients" : "", clients[i]);
-  for (const auto& [name, values] :
-       {std::pair{"settings", changed_settings(plan)}, std::pair{"planted", plan.defects}}) {
+  for (const auto& [name, values] : {std::pair{"settings", changed_settings(plan)}, std::pair{"data", data_texts(plan)},
+                                     std::pair{"planted", plan.defects}}) {
     if (values.empty()) continue;
     text += paint(padded(name, kRowIndent), Ink::dim, options.colour);
     append_parts(text, values, kRowIndent, options.columns);

@@ -33,6 +33,11 @@ std::string until_text(const sim::Plan& plan, const sim::Outcome& outcome, model
   return fmt::format("{}s", (end + 999'999) / 1'000'000);
 }
 
+// No later end would let it be judged.
+bool is_left_to_data(const model::Invariant& row, const sim::Plan& plan) {
+  return plan.config.data_takes_time && row.was_tested != nullptr;
+}
+
 }  // namespace
 
 std::int64_t lost_by_design(const sim::Outcome& outcome) {
@@ -108,7 +113,7 @@ std::string unjudged_text(const sim::Plan& plan, const sim::Outcome& outcome) {
   for (const model::Invariant& row : model::invariants()) {
     if (row.kind != model::InvariantKind::liveness || !model::applies_to(row, plan.config)) continue;
     const model::Duration needed = model::quiet_needed(row, plan.config, had_faults(plan, outcome));
-    if (outcome.quiet >= needed) continue;
+    if (outcome.quiet >= needed || is_left_to_data(row, plan)) continue;
     ++unjudged;
     longest = std::max(longest, needed);
   }
@@ -123,6 +128,7 @@ std::string need_of(const model::Invariant& row, const sim::Plan& plan, const si
   if (row.kind == model::InvariantKind::safety) return std::string(row.precondition);
   if (outcome.quiet.us < 0) return "an end of every fault";
   const model::Duration needed = model::quiet_needed(row, plan.config, had_faults(plan, outcome));
+  if (is_left_to_data(row, plan)) return "a cluster whose data takes no time";
   return fmt::format(R"({}, not the {}; "until": "{}" gives it)", short_seconds(needed), quiet_text(plan, outcome),
                      until_text(plan, outcome, needed));
 }

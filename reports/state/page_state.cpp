@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <numeric>
+#include <utility>
 
 #include "model/ensure.h"
 #include "model/text.h"
@@ -91,12 +92,19 @@ constexpr std::size_t kReplicaFields = 8, kCommittedFields = 3;
 
 }  // namespace
 
-PageState::PageState(const model::ClusterConfig& config, TextTable& texts)
+PageState::PageState(const model::ClusterConfig& config, TextTable& texts, std::vector<model::PartitionId> partitions)
     : config_(config),
       texts_(texts),
+      partitions_(std::move(partitions)),
+      places_(config.partitions.size(), -1),
       subjects_(config.node_count() + 1),
       outcomes_(config.node_count()),
-      replicas_(config.node_count()) {}
+      replicas_(config.node_count()) {
+  if (partitions_.empty()) {
+    for (std::size_t p = 0; p < places_.size(); ++p) partitions_.push_back(model::partition_id(p));
+  }
+  for (std::size_t i = 0; i < partitions_.size(); ++i) places_[index(partitions_[i])] = static_cast<std::int32_t>(i);
+}
 
 void PageState::begin(std::size_t subject, std::int64_t row) {
   now_ = subject;
@@ -133,7 +141,9 @@ void PageState::on_fact(model::NodeId node, const model::Fact& fact) {
   std::array<std::int64_t, 2>& outcome = outcomes_[static_cast<std::size_t>(node)];
   if (const auto* f = std::get_if<model::RecordsAcknowledged>(&fact)) outcome[0] += f->count;
   if (const auto* f = std::get_if<model::RecordsFailed>(&fact)) outcome[1] += f->count;
-  if (const auto* f = std::get_if<model::PartitionStateChanged>(&fact)) committed_.push_back(index(f->partition));
+  const auto* changed = std::get_if<model::PartitionStateChanged>(&fact);
+  const std::int32_t place = changed == nullptr ? -1 : places_[index(changed->partition)];
+  if (place >= 0) committed_.push_back(static_cast<std::size_t>(place));
 }
 
 std::string_view PageState::process_of(const sim::World& world, model::NodeId node) const {
@@ -166,14 +176,14 @@ void PageState::sample_cluster(const sim::World& world, std::int64_t row) {
   const std::size_t first = at_;
   const bool is_known = subjects_[now_].is_known;
   if (!is_known) {
-    committed_.resize(config_.partitions.size());
+    committed_.resize(partitions_.size());
     std::iota(committed_.begin(), committed_.end(), std::size_t{0});
   }
   std::sort(committed_.begin(), committed_.end());
   for (const std::size_t p : committed_) {
     partition_ = static_cast<std::int32_t>(p);
     at_ = first + p * kCommittedFields;
-    committed(world.partition_state(model::partition_id(p)));
+    committed(world.partition_state(partitions_[p]));
     ENSURE(at_ == first + (p + 1) * kCommittedFields);
   }
   committed_.clear();
@@ -208,9 +218,9 @@ void PageState::broker(const model::Broker& broker) {
   }
   static const model::Partition kNone{};
   std::vector<Replica>& known = replicas_[now_];
-  known.resize(config_.partitions.size());
+  known.resize(partitions_.size());
   for (std::size_t p = 0; p < known.size(); ++p) {
-    const model::Partition& partition = p < memory.partitions.size() ? memory.partitions[p] : kNone;
+    const model::Partition& partition = memory.partitions.empty() ? kNone : memory.partitions[index(partitions_[p])];
     const bool proposes = partition.pending != model::PendingIsr::none;
     const Replica now{partition.role,
                       partition.fetch_state,
@@ -218,7 +228,7 @@ void PageState::broker(const model::Broker& broker) {
                       partition.leader_epoch,
                       partition.isr,
                       proposes ? partition.proposed : model::Replicas{},
-                      broker.disk.partitions[p].log.end(),
+                      broker.log(partitions_[p]).end(),
                       partition.high_watermark};
     if (subjects_[now_].is_known && now == known[p]) {
       at_ += kReplicaFields;
@@ -274,7 +284,8 @@ void PageState::consumer(const model::Consumer& consumer) {
   const model::TopicId topic = config_.consumer(consumer.id).topic;
   for (std::size_t i = 0; i < config_.topics[model::index(topic)].assignment.size(); ++i) {
     const model::ConsumerPartition& partition = i < memory.partitions.size() ? memory.partitions[i] : kUnknown;
-    partition_ = static_cast<std::int32_t>(model::index(config_.partition_of(topic, static_cast<std::int32_t>(i))));
+    partition_ = places_[model::index(config_.partition_of(topic, static_cast<std::int32_t>(i)))];
+    if (partition_ < 0) continue;
     text("position is", name_of(partition.state));
     number("position", partition.position);
     node("leader", partition.leader);

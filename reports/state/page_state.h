@@ -15,16 +15,16 @@
 namespace reports {
 
 struct PageField {
-  std::size_t node = 0;  // by NodeId; one more than the last: what is decided for the whole cluster
-  std::string name;      // "role"
-  std::int32_t partition = -1;
-  bool is_text = false;  // values are numbers of texts
+  std::size_t node = 0;         // by NodeId; one more than the last: what is decided for the whole cluster
+  std::string name;             // "role"
+  std::int32_t partition = -1;  // its place in PageState::partitions()
+  bool is_text = false;         // values are numbers of texts
 };
 
 class PageState {
  public:
-  // Both outlive it.
-  PageState(const model::ClusterConfig& config, TextTable& texts);
+  // The first two outlive it. `partitions`: those that it looks at; empty: all.
+  PageState(const model::ClusterConfig& config, TextTable& texts, std::vector<model::PartitionId> partitions = {});
 
   // Looks at a node, and at what is decided for the cluster, after the step of timeline row `row` (from 0; -1: before
   // the first one).
@@ -33,6 +33,7 @@ class PageState {
   // Counts a producer's records, and notes whose committed state has changed.
   void on_fact(model::NodeId node, const model::Fact& fact);
 
+  const std::vector<model::PartitionId>& partitions() const { return partitions_; }
   const std::vector<PageField>& fields() const { return fields_; }
   // The changes, in the order of their rows.
   const std::vector<std::int64_t>& rows() const { return rows_; }
@@ -74,11 +75,13 @@ class PageState {
 
   const model::ClusterConfig& config_;
   TextTable& texts_;
+  std::vector<model::PartitionId> partitions_;
+  std::vector<std::int32_t> places_;  // in partitions_, by PartitionId; -1: none
   std::vector<Subject> subjects_;
   std::vector<PageField> fields_;
   std::vector<std::int64_t> rows_, changed_, values_;
   std::vector<std::array<std::int64_t, 2>> outcomes_;  // of records, by node: acknowledged, failed
-  std::vector<std::vector<Replica>> replicas_;         // as they were last seen, by NodeId and PartitionId
+  std::vector<std::vector<Replica>> replicas_;         // as they were last seen, by NodeId and place
   std::vector<std::size_t> committed_;                 // partitions with a new state, since the cluster was looked at
   std::size_t now_ = 0, at_ = 0;                       // the subject that is looked at, and its next field
   std::int64_t row_ = 0;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "model/sizes.h"
 #include "model/text.h"
 #include "reports/text/words.h"
 
@@ -42,12 +43,20 @@ std::string ways(const sim::Fault& fault, const sim::AppliedFault& applied, cons
                      fault.one_way ? "to" : "and", other_side(fault, applied, config));
 }
 
-std::string altered(const model::AlterConfig& act, const model::ClusterConfig& config) {
+std::string throttle_text(std::int64_t rate) {
+  return rate == model::kUnthrottled ? "lift the throttle" : fmt::format("throttle to {}/s", model::bytes_text(rate));
+}
+
+std::string altered(const sim::Fault& fault, const model::ClusterConfig& config) {
+  const model::AlterConfig& act = fault.alteration;
   std::vector<std::string> settings;
   if (act.min_insync_replicas) settings.push_back(fmt::format("min.insync.replicas={}", *act.min_insync_replicas));
   if (act.unclean_leader_election_enable) {
     settings.push_back(fmt::format("unclean.leader.election.enable={}", *act.unclean_leader_election_enable));
   }
+  if (fault.throttled_leaders) settings.push_back("leader.replication.throttled.replicas=" + *fault.throttled_leaders);
+  if (fault.throttled_followers)
+    settings.push_back("follower.replication.throttled.replicas=" + *fault.throttled_followers);
   return fmt::format("{}: {}", config.topics[model::index(act.topic)].name, joined(settings, ", "));
 }
 
@@ -105,9 +114,12 @@ std::string beginning(const sim::Plan& plan, const sim::AppliedFault& applied, c
     case FaultKind::create_topic:
       return "create topic " + config.topics[model::index(fault.topic)].name;
     case FaultKind::alter_config:
-      return "alter the config of " + altered(fault.alteration, config);
+      return "alter the config of " + altered(fault, config);
     case FaultKind::reassign:
-      return fmt::format("reassign {} to {}", config.name_of(fault.partition), model::text_of(fault.replicas, config));
+      return fmt::format("reassign {} to {}", config.name_of(fault.partition), model::text_of(fault.replicas, config)) +
+             (fault.throttle ? ", " + throttle_text(*fault.throttle) : "");
+    case FaultKind::throttle:
+      return throttle_text(fault.throttle.value_or(model::kUnthrottled));
     case FaultKind::add_voter:
       return "add the voter " + who;
     case FaultKind::remove_voter:
@@ -169,6 +181,7 @@ std::string_view noun_of(FaultKind kind) {
     case FaultKind::heal:
     case FaultKind::delay:
     case FaultKind::reset:
+    case FaultKind::throttle:
     case FaultKind::wipe:
       return sim::name_of(kind);
   }
@@ -233,6 +246,8 @@ std::string effect_text(const sim::Plan& plan, const sim::RecordedFault& recorde
 
 std::string idle_text(const sim::Plan& plan, const sim::AppliedFault& applied) {
   const bool is_asked = plan.config.is_kraft() && sim::traits_of(plan.faults[applied.row].kind).is_asked;
+  if (plan.faults[applied.row].kind == FaultKind::throttle)
+    return "no topic and no reassignment names throttled replicas";
   if (is_asked) return "no active controller answered";
   if (!is_the_same(applied.from, applied.to)) return "nobody noticed it";
   return names_of(applied.from, plan.config) + " is on both sides";

@@ -117,14 +117,20 @@ void Narrator::boot_ends() {
     if (!is_full) leaders.back() += " isr " + names(state.isr);
     ++led[state.leader];
   }
-  if (leaders.size() > 6) {
+  if (led.size() > kNodesNamed) {
+    leaders = {fmt::format("{} brokers lead", led.size() - led.count(model::kNoNode))};
+    const auto leaderless = led[model::kNoNode];
+    if (leaderless > 0) leaders.push_back(fmt::format("{} without a leader", leaderless));
+  } else if (leaders.size() > 6) {
     leaders.clear();
     for (const auto& [node, count] : led) {
       leaders.push_back(node == model::kNoNode ? fmt::format("{} without a leader", count)
                                                : fmt::format("{} leads {}", name(node), count));
     }
   }
-  const std::string isrs = !isrs_are_full ? "" : leaders.size() == 1 ? " · isr full" : " · every isr full";
+  const std::string isrs = !isrs_are_full                           ? ""
+                           : led.size() == 1 && leaders.size() == 1 ? " · isr full"
+                                                                    : " · every isr full";
   story_.tell({.at = *boot_states_,
                .who = name(controller_),
                .what = joined(leaders, ", ") + isrs,

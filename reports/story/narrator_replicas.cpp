@@ -212,7 +212,11 @@ void Narrator::operator()(const model::HighWatermarkMoved& f) {
 bool Narrator::is_committed_later(PartitionId partition, const model::Replicas& isr) const {
   const std::vector<std::size_t>& states = partitions_[model::index(partition)].states;
   const auto next = std::upper_bound(states.begin(), states.end(), index_);
-  return next != states.end() && std::get<model::PartitionStateChanged>(facts_[*next].fact).state.isr == isr;
+  if (next == states.end()) return false;
+  const model::Replicas& stored = std::get<model::PartitionStateChanged>(facts_[*next].fact).state.isr;
+  // In KRaft mode the record that completes a reassignment also takes the old replicas out.
+  return stored == isr || (config_.is_kraft() &&
+                           stored == model::without(isr, partitions_[model::index(partition)].assignment.removing));
 }
 
 // Only a proposal that is not stored has a line of its own.

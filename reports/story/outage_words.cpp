@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "model/sizes.h"
 #include "model/text.h"
 #include "reports/story/fault_words.h"
 #include "reports/text/words.h"
@@ -75,6 +76,17 @@ std::vector<std::string> moving_texts(const std::vector<sim::MovingPartition>& m
     texts.push_back(std::move(text));
   }
   return texts;
+}
+
+// "b1 has 1.2 GB left to copy, b2 300 MB"
+std::string behind_text(std::vector<sim::BrokerBehind> behind, const model::ClusterConfig& config) {
+  std::stable_sort(behind.begin(), behind.end(), [](const auto& a, const auto& b) { return a.bytes > b.bytes; });
+  std::string text =
+      fmt::format("{} has {} left to copy", config.name_of(behind[0].broker), model::bytes_text(behind[0].bytes));
+  for (std::size_t i = 1; i < std::min(behind.size(), kNamed); ++i) {
+    text += fmt::format(", {} {}", config.name_of(behind[i].broker), model::bytes_text(behind[i].bytes));
+  }
+  return behind.size() <= kNamed ? text : fmt::format("{}, {} more have less", text, behind.size() - kNamed);
 }
 
 // Those of `all` that are not among `others`; both are sorted.
@@ -158,6 +170,7 @@ std::string ending_line(const sim::Plan& plan, const sim::Outcome& outcome) {
   add(without(without(ending.under_replicated, ending.leaderless), below), " is under-replicated",
       " are under-replicated");
   for (std::string& moving : moving_texts(ending.moving, config)) parts.push_back(std::move(moving));
+  if (!ending.behind.empty()) parts.push_back(behind_text(ending.behind, config));
   if (parts.empty()) return "at the end: every broker is up, every partition has a leader and a full isr";
   return "at the end: " + joined(parts, "; ");
 }
@@ -213,6 +226,15 @@ void write_outages(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
   write_names(json, "below_min_isr", names_of(outcome.ending.below_min_isr, config));
   write_names(json, "under_replicated", names_of(outcome.ending.under_replicated, config));
   write_names(json, "moving", moving);
+  json.key("behind");
+  json.begin_array();
+  for (const sim::BrokerBehind& behind : outcome.ending.behind) {
+    json.begin_object();
+    json.member("broker", config.name_of(behind.broker));
+    json.member("bytes", behind.bytes);
+    json.end_object();
+  }
+  json.end_array();
   json.end_object();
 }
 

@@ -59,7 +59,10 @@ std::string Story::sentence(const Told& told) {
     for (const std::string& subject : draft.subjects) text += subject + " ";
   }
   text += draft.what;
-  replace(text, kNodes, joined(draft.nodes, " "));
+  const auto& nodes = draft.nodes;
+  replace(text, kNodes,
+          nodes.size() <= kNodesNamed ? joined(nodes, " ")
+                                      : fmt::format("{} {} and {} more", nodes[0], nodes[1], nodes.size() - 2));
   replace(text, kRecords, counted(draft.records, draft.noun));
   if (told.others.size() > kNamesShown) {
     text += fmt::format(" ({} others too)", told.others.size());

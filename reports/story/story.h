@@ -14,6 +14,8 @@
 
 namespace reports {
 
+inline constexpr std::size_t kNodesNamed = 12;  // more of them are counted
+
 inline constexpr std::string_view kAct = "ACT";  // who acts in the line about an operator
 
 // Stand in a sentence for what may become more.

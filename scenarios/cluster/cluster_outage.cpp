@@ -138,11 +138,15 @@ ClusterStory crash_of_leader(const ClusterSketch& sketch, const SketchFacts& fac
                       "b" + std::to_string(leader) + " leads " + partition + " and dies"});
 }
 
-std::optional<ClusterStory> disk_lost(const ClusterSketch& sketch, const SketchFacts& facts) {
+std::optional<ClusterStory> disk_lost(ClusterSketch& sketch, const SketchFacts& facts) {
   const std::string partition = sketch.topics.front().name + "-0";
   const std::int32_t leader = sketch.topics.front().partitions.front().front();
   if (sketch.combined == Brokers{leader}) return std::nullopt;
   const std::string name = "b" + std::to_string(leader);
+  // A gigabyte in all: the network copies it in eight seconds, well before the story ends.
+  SketchTopic& topic = sketch.topics.front();
+  sketch.network = kGuessedNetwork;
+  topic.holds = std::to_string(1'000 / topic.partitions.size()) + "MB";
   return story_about(sketch, facts, "A broker of this cluster loses its disk",
                      {{leader},
                       "\"wipe\": " + quoted(name),

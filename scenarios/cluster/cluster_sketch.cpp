@@ -111,6 +111,7 @@ std::string text_of_topic(const SketchTopic& topic) {
   std::vector<std::string> partitions;
   for (const std::vector<std::int32_t>& partition : topic.partitions) partitions.push_back(list_of(partition));
   std::string text = "      " + quoted(topic.name) + ": {\"partitions\": " + lines_of(partitions, "      ");
+  if (!topic.holds.empty()) text += ", \"holds\": " + quoted(topic.holds);
   if (!topic.config.empty()) text += ", \"config\": {" + object_of(topic.config, ", ") + "}";
   return text + "}";
 }
@@ -121,6 +122,11 @@ std::vector<std::string> notes_on_cluster(const ClusterSketch& sketch) {
   if (!sketch.version_note.empty()) notes.push_back("version: " + sketch.version_note);
   if (!sketch.combined.empty()) notes.emplace_back("controllers: brokers with both roles.");
   if (!sketch.config.empty()) notes.emplace_back("config: Kafka's own keys.");
+  if (!sketch.network.empty()) {
+    notes.emplace_back(
+        "network: of each broker. The files say nothing of data, so this, the rates of producers and what partitions "
+        "hold are guesses. Write yours, also a \"disk\", and a later \"until\" if copying takes longer.");
+  }
   if (!sketch.others_note.empty()) notes.push_back("other_partitions: " + sketch.others_note);
   notes.emplace_back("topics: the replicas of each partition, the preferred leader first.");
   return notes;
@@ -136,6 +142,7 @@ std::string text_of_cluster(const ClusterSketch& sketch) {
   } else if (sketch.is_kraft) {
     text += "    \"controllers\": " + nodes_of(sketch.controllers) + ",\n";
   }
+  if (!sketch.network.empty()) text += "    \"network\": " + quoted(sketch.network) + ",\n";
   if (!sketch.racks.empty()) text += "    \"racks\": " + text_of_racks(sketch.racks) + ",\n";
   if (!sketch.config.empty()) {
     text += "    \"config\": {\n      " + object_of(sketch.config, ",\n      ") + "\n    },\n";

@@ -18,6 +18,7 @@ struct SketchTopic {
   std::string name;
   std::vector<std::vector<std::int32_t>> partitions;  // replicas, the preferred leader first
   std::vector<SketchSetting> config;
+  std::string holds{};  // "1GB"; empty: no data
 };
 struct SketchRack {
   std::string name;
@@ -34,6 +35,7 @@ struct ClusterSketch {
   std::vector<std::pair<std::int32_t, std::vector<SketchSetting>>> per_broker;
   std::vector<SketchRack> racks;
   std::vector<SketchTopic> topics;  // at least one, with at least one partition
+  std::string network;              // "1Gbit/s"; empty: no limit
   std::int64_t other_partitions = 0;
   std::string others_note;
   std::vector<std::string> notes;  // each a paragraph of the scenario's note

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "model/config.h"
@@ -40,14 +41,20 @@ struct ClusterStory {
   std::int64_t until = 60;
   std::vector<std::string> expectations;
 };
+// A story that takes the sketch to change it adds what the files do not say: a network, and data.
+inline constexpr std::string_view kGuessedNetwork = "1Gbit/s";
+
 // The leader of the first partition dies and returns: what everyday life looks like.
 ClusterStory crash_of_leader(const ClusterSketch& sketch, const SketchFacts& facts);
 // It comes back with an empty disk. nullopt: it is the only controller too, and nothing of the cluster would be left.
-std::optional<ClusterStory> disk_lost(const ClusterSketch& sketch, const SketchFacts& facts);
+std::optional<ClusterStory> disk_lost(ClusterSketch& sketch, const SketchFacts& facts);
 // Its rack loses power. nullopt: no rack is known.
 std::optional<ClusterStory> rack_outage(const ClusterSketch& sketch, const SketchFacts& facts);
-// Each broker in turn stops and starts, with producers of the first topic and of the one at `weakest`.
-ClusterStory rolling_restart(const ClusterSketch& sketch, const SketchFacts& facts, std::size_t weakest);
+// Each broker in turn stops and starts, with producers of the first topic and of the one at `weakest`. `waits`: for
+// the broker before to be in all its ISRs again.
+ClusterStory rolling_restart(ClusterSketch& sketch, const SketchFacts& facts, std::size_t weakest, bool waits);
+// Replicas of the first topic leave one broker under a throttle. A new broker joins if no other can take them.
+ClusterStory reassignment(ClusterSketch& sketch, const SketchFacts& facts);
 // The same cluster with the first partition of one topic alone, on which an attack is: a producer stays with one
 // partition for hundreds of records, and would miss the moment. `topic`: its place among the sketch's.
 ClusterSketch with_one_partition(ClusterSketch sketch, std::size_t topic);

@@ -30,9 +30,14 @@ class Chooser {
     for (std::size_t i = 0; i < described_.size(); ++i) {
       if (i != attacked) taken[i] = take(described_[i]);
     }
-    for (std::size_t i = 0; i < described_.size(); ++i) {
-      if (i == attacked) result_.attacked = result_.topics.size();
-      if (taken[i] > 0) write(described_[i], taken[i]);
+    // Stories are about the first topic, so Kafka's own come last. Alone they make no scenario.
+    for (const bool of_kafka : {false, true}) {
+      for (std::size_t i = 0; i < described_.size(); ++i) {
+        if (is_internal(described_[i].name) != of_kafka) continue;
+        if (i == attacked) result_.attacked = result_.topics.size();
+        if (taken[i] > 0) write(described_[i], taken[i]);
+      }
+      if (result_.topics.empty()) break;
     }
     tell_rest();
     return std::move(result_);
@@ -54,10 +59,6 @@ class Chooser {
     const std::size_t count = topic.partitions.size();
     if (topic.is_deleted) {
       if (++deleted_count_ <= kToldMax) deleted_ += " " + topic.name + ",";
-      return 0;
-    }
-    if (is_internal(topic.name)) {
-      internal_ += static_cast<std::int64_t>(count);
       return 0;
     }
     std::size_t taken = 0;
@@ -139,7 +140,8 @@ class Chooser {
     model::TopicConfig settings;
     apply_config(object, settings, problems_);
     for (const auto& row : topic_settings()) {
-      if (object.find(row.key) != nullptr) topic.config.push_back({std::string(row.key), value_text(row, settings)});
+      if (object.find(row.key) != nullptr)
+        topic.config.push_back({std::string(row.key), value_text(row, settings), row.kind == SettingKind::text});
     }
   }
 
@@ -166,13 +168,10 @@ class Chooser {
       note.back() = '.';
       result_.notes.push_back(note);
     }
-    result_.other_partitions = std::min(internal_ + others_, kOtherPartitionsMax);
-    if (internal_ > 0)
-      result_.others_note = "Partitions that only cost time. Of Kafka's own topics: " + std::to_string(internal_) + ".";
-    if (others_ > 0) {
-      result_.others_note += std::string(result_.others_note.empty() ? "" : " ") +
-                             "That a scenario has no room for: " + std::to_string(others_) + ".";
-    }
+    result_.other_partitions = std::min(others_, kOtherPartitionsMax);
+    if (others_ > 0)
+      result_.others_note =
+          "Partitions that only cost time. That a scenario has no room for: " + std::to_string(others_) + ".";
     if (!result_.topics.empty() || problems_.has_errors()) return;
     const DescribedTopic& first = described_.front();
     problems_.error("no-topic", first.at, first.end,
@@ -184,7 +183,7 @@ class Chooser {
   Problems& problems_;
   ClusterTopics result_;
   std::size_t topics_ = 0, replicas_ = 0, differences_ = 0, unknown_ = 0;
-  std::int64_t internal_ = 0, others_ = 0;
+  std::int64_t others_ = 0;
   std::size_t deleted_count_ = 0;
   std::string difference_, deleted_;
   std::set<std::string> without_effect_;

@@ -84,7 +84,10 @@ class Builder {
  private:
   std::optional<ClusterStory> story_of(ClusterScenario wanted) {
     const SketchFacts facts = facts_of(sketch_);
-    if (wanted == ClusterScenario::rolling_restart) return rolling_restart(sketch_, facts, attacked_);
+    const bool waits = wanted == ClusterScenario::rolling_restart;
+    if (waits || wanted == ClusterScenario::rolling_restart_no_wait)
+      return rolling_restart(sketch_, facts, attacked_, waits);
+    if (wanted == ClusterScenario::reassignment) return reassignment(sketch_, facts);
     if (wanted == ClusterScenario::crash) return crash_of_leader(sketch_, facts);
     const bool is_rack = wanted == ClusterScenario::rack_outage;
     std::optional<ClusterStory> story = is_rack ? rack_outage(sketch_, facts) : disk_lost(sketch_, facts);
@@ -469,12 +472,15 @@ class Builder {
 }  // namespace
 
 std::span<const ClusterStoryName> cluster_stories() {
-  static constexpr std::array kStories{
-      ClusterStoryName{"rolling-restart", "each broker in turn stops cleanly and starts again, while producers write",
-                       ClusterScenario::rolling_restart},
-      ClusterStoryName{"rack-outage", "the rack of a leader loses power", ClusterScenario::rack_outage},
-      ClusterStoryName{"disk-lost", "a leader comes back with an empty disk", ClusterScenario::disk_lost},
-  };
+  using enum ClusterScenario;
+  static constexpr auto kStories = std::to_array<ClusterStoryName>({
+      {"rolling-restart", "each broker in turn restarts, when the one before is in sync again", rolling_restart},
+      {"rolling-restart-no-wait", "each broker in turn restarts, whether the one before is in sync or not",
+       rolling_restart_no_wait},
+      {"rack-outage", "the rack of a leader loses power", rack_outage},
+      {"reassignment", "replicas move to other brokers under a throttle", reassignment},
+      {"disk-lost", "a leader comes back with an empty disk", disk_lost},
+  });
   return kStories;
 }
 

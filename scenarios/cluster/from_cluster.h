@@ -17,7 +17,15 @@ struct ClusterFile {
   std::string text;
 };
 // crash: a leader dies and comes back. attack: the same cluster, and what costs it acknowledged records.
-enum class ClusterScenario : std::uint8_t { crash, attack, rolling_restart, rack_outage, disk_lost };
+enum class ClusterScenario : std::uint8_t {
+  crash,
+  attack,
+  rolling_restart,
+  rolling_restart_no_wait,
+  rack_outage,
+  reassignment,
+  disk_lost
+};
 // Those that have to be asked for.
 struct ClusterStoryName {
   std::string_view name, about;

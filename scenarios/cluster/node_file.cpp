@@ -37,9 +37,6 @@ constexpr auto kReplicationKeys = std::to_array<std::string_view>({
     "metadata.max.retention.ms",
     "offsets.commit.required.acks",
     "remote.log.storage.system.enable",
-    "replica.fetch.response.max.bytes",
-    "replication.quota.window.num",
-    "replication.quota.window.size.seconds",
     "unclean.recovery.strategy",
     "zookeeper.metadata.migration.enable",
 });

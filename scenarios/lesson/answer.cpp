@@ -38,7 +38,8 @@ bool asks_for_number(const Question& question) {
 
 bool asks_yes_or_no(const Question& question) {
   const std::optional<Word> word = holed_word(question);
-  return word == Word::running || word == Word::registered || word == Word::believes_controller;
+  return word == Word::running || word == Word::registered || word == Word::in_sync ||
+         word == Word::believes_controller;
 }
 
 bool is_choice(const Question& question, std::string_view word) {
@@ -64,6 +65,7 @@ std::string form_of_row(const Member& holed) {
       return "a number";
     case Word::running:
     case Word::registered:
+    case Word::in_sync:
     case Word::believes_controller:
       return "\"yes\" or \"no\"";
   }

@@ -6,6 +6,7 @@
 
 #include "model/rules.h"
 #include "model/rules/changes.h"
+#include "model/throttles.h"
 #include "scenarios/json/lookalikes.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/suggest.h"
@@ -141,6 +142,10 @@ Complaint missing_in(std::string_view version, std::string_view key) {
 
 template <typename Owner>
 Complaint apply(const Setting<Owner>& row, std::string_view text, Owner& owner) {
+  if ((row.key == kThrottledLeaders || row.key == kThrottledFollowers) && !model::throttled_replicas_of(text)) {
+    return {false, false, "bad-value", std::string(row.key) + " is \"*\" or a list of partition:broker",
+            "write \"0:1,0:2,1:2\""};
+  }
   if (row.kind == SettingKind::text) {
     owner.*(row.text) = text;
     return {};

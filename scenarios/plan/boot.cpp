@@ -56,6 +56,7 @@ void add_boot(sim::Plan& plan, bool together) {
     creation.kind = sim::FaultKind::create_topic;
     creation.at = {-3'000'000};
     creation.topic = topic;
+    creation.is_old_topic = true;
     creation.text = "create topic " + plan.config.topics[i].name;
     creations.push_back(std::move(creation));
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "scenarios/json/bytes.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
@@ -261,7 +262,7 @@ void read_alteration(const Member& verb, const Value& object, Fault& fault, cons
   fault.text = "alter the config of " + verb.value.text;
   const Value* config = need(object, "config", verb, "{\"min.insync.replicas\": 2}", problems);
   if (config == nullptr) return;
-  read_altered_config(*config, fault.alteration, problems);
+  read_altered_config(*config, fault, problems);
   // A key that is wrong has been reported, one without effect has been warned of.
   const auto has_no_effect = [](const Member& member) {
     const auto keys = unmodelled_topic_keys();
@@ -280,6 +281,13 @@ void read_partition(const Member& verb, Fault& fault, const FaultContext& contex
   if (!name) return;
   const auto partition = context.names.find_partition(*name, value.at, value.end, context.problems);
   fault.partition = partition.value_or(model::PartitionId{});
+}
+
+// "10MB/s" or "none".
+void read_throttle(const Value& value, Fault& fault, Problems& problems) {
+  const bool is_lifted = value.is_string() && value.text == "none";
+  fault.throttle = is_lifted ? model::kUnthrottled : read_byte_rate(value, "\"throttle\"", kByteRates, problems);
+  fault.text += (fault.text.empty() ? "throttle " : ", throttle ") + value.text;
 }
 
 // "b4" or ["b2", "b3", 4], the preferred leader first.
@@ -342,9 +350,14 @@ void read_topic(const Member& verb, Fault& fault, const FaultContext& context) {
 
 }  // namespace
 
-void read_altered_config(const Value& config, model::AlterConfig& alteration, Problems& problems) {
+void read_altered_config(const Value& config, sim::Fault& fault, Problems& problems) {
+  model::AlterConfig& alteration = fault.alteration;
   model::TopicConfig altered;
   apply_config(config, altered, problems);
+  if (config.find(kThrottledLeaders) != nullptr)
+    fault.throttled_leaders = altered.leader_replication_throttled_replicas;
+  if (config.find(kThrottledFollowers) != nullptr)
+    fault.throttled_followers = altered.follower_replication_throttled_replicas;
   if (config.find("min.insync.replicas") != nullptr) alteration.min_insync_replicas = altered.min_insync_replicas;
   if (config.find("unclean.leader.election.enable") != nullptr) {
     alteration.unclean_leader_election_enable = altered.unclean_leader_election_enable;
@@ -391,7 +404,11 @@ void read_action(const Member& verb, const Value& object, sim::Fault& fault, con
     case FaultKind::alter_config:
       return read_alteration(verb, object, fault, context);
     case FaultKind::reassign:
-      return read_reassign(verb, object, fault, context);
+      read_reassign(verb, object, fault, context);
+      if (const Value* throttle = object.find("throttle")) read_throttle(*throttle, fault, context.problems);
+      return;
+    case FaultKind::throttle:
+      return read_throttle(verb.value, fault, context.problems);
     case FaultKind::add_voter:
     case FaultKind::remove_voter:
       return read_voter(verb, fault, context);

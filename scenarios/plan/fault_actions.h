@@ -17,6 +17,6 @@ struct FaultContext {
 void read_action(const Member& verb, const Value& object, sim::Fault& fault, const FaultContext& context);
 
 // Keys of a topic that get other values: of "config" in an `alter_config`.
-void read_altered_config(const Value& config, model::AlterConfig& alteration, Problems& problems);
+void read_altered_config(const Value& config, sim::Fault& fault, Problems& problems);
 
 }  // namespace scenarios

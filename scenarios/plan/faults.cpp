@@ -41,9 +41,10 @@ constexpr std::array<Verb, sim::kFaultKinds> kVerbs{{
     {"move_controller", FaultKind::move_controller, false},
     {"create_topic", FaultKind::create_topic, false},
     {"alter_config", FaultKind::alter_config, false, {"config"}},
-    {"reassign", FaultKind::reassign, false, {"to"}},
+    {"reassign", FaultKind::reassign, false, {"throttle", "to"}},
     {"add_voter", FaultKind::add_voter, false},
     {"remove_voter", FaultKind::remove_voter, false},
+    {"throttle", FaultKind::throttle, false},
 }};
 // These may stand in a fault of any kind.
 constexpr auto kCommonKeys = std::to_array<std::string_view>({"after", "at", "note", "times", "when"});
@@ -80,6 +81,7 @@ constexpr auto kFaultKeys = std::to_array<std::string_view>({
     "slow_disk",
     "start",
     "stop",
+    "throttle",
     "times",
     "to",
     "type",
@@ -93,6 +95,7 @@ const Member* find_verb(const Value& object, const Verb*& verb, Problems& proble
   const Member* found = nullptr;
   bool has_guess = false;
   for (const Member& member : object.members) {
+    if (member.key == "throttle" && object.find("reassign") != nullptr) continue;  // it is the tool's option there
     const auto row = std::find_if(kVerbs.begin(), kVerbs.end(), [&](const Verb& v) { return v.key == member.key; });
     if (row == kVerbs.end()) {
       if (std::find(kFaultKeys.begin(), kFaultKeys.end(), member.key) == kFaultKeys.end()) {

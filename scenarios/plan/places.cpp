@@ -99,7 +99,7 @@ struct PlacedClient {
 
 std::vector<PlacedClient> clients_of(const ClusterParts& parts, const model::ClusterConfig& config) {
   std::vector<PlacedClient> clients;
-  for (std::size_t i = 0; i < config.producers.size(); ++i) {
+  for (std::size_t i = 0; i < config.producers.size() - parts.loads; ++i) {
     clients.push_back({1 + config.brokers.size() + i, parts.producers[i].name, parts.producers[i].rack, nullptr, ""});
   }
   for (std::size_t i = 0; i < config.consumers.size(); ++i) {

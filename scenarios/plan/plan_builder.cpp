@@ -8,6 +8,7 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/consistency.h"
+#include "scenarios/plan/data.h"
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/places.h"
 #include "scenarios/plan/release.h"
@@ -346,20 +347,9 @@ void read_producer(const ProducerParts& parts, const ClusterParts& cluster, cons
   producer.topic =
       read_client_topic(parts.topic, *parts.name, "which topic does the producer write to?", plan.config, problems);
   if (parts.acks != nullptr) producer.acks = read_acks(*parts.acks, problems).value_or(producer.acks);
-  if (parts.rate != nullptr) producer.interval = read_rate(*parts.rate, problems).value_or(producer.interval);
   read_producer_props(parts, cluster, plan, start.node, producer, problems);
   start.at = read_client_start(parts.start, cluster, plan, problems);
-  const std::int64_t until_end = (plan.until.us - start.at.us) / producer.interval.us + 1;
-  producer.count = static_cast<std::int32_t>(std::min(until_end, kRecordsMax));
-  if (parts.count == nullptr && until_end > kRecordsMax) {
-    problems.error("missing-key", *parts.name,
-                   "until the end this producer would send more than " + std::to_string(kRecordsMax) + " records",
-                   "add \"count\"");
-  }
-  if (parts.count != nullptr) {
-    const auto count = read_integer(*parts.count, "\"count\"", 1, kRecordsMax, problems);
-    producer.count = static_cast<std::int32_t>(count.value_or(1));
-  }
+  read_records(parts, plan.until - start.at, plan.config, producer, problems);
   plan.config.producers.push_back(std::move(producer));
   plan.starts.push_back(start);
 }
@@ -410,9 +400,11 @@ void build_cluster(const ClusterParts& parts, sim::Plan& plan, Problems& problem
   const std::size_t producers = count_of(parts.producers, kProducersMax, "producers", problems);
   const std::size_t consumers = count_of(parts.consumers, kConsumersMax, "consumers", problems);
   for (std::size_t i = 0; i < producers; ++i) read_producer(parts.producers[i], parts, known, plan, problems);
+  plan.config.producers.insert(plan.config.producers.end(), parts.loads, known.producer);
   read_voters(parts, plan.config, problems);
   for (std::size_t i = 0; i < consumers; ++i) read_consumer(parts.consumers[i], parts, known, plan, problems);
   read_places(parts, plan, problems);
+  read_bandwidths(parts, plan, problems);
 }
 
 }  // namespace scenarios

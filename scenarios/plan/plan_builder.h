@@ -21,7 +21,7 @@ inline constexpr std::size_t kProducersMax = 500;
 inline constexpr std::size_t kConsumersMax = 500;
 // A request about more of them would take a broker longer than the controller waits for its answer.
 inline constexpr std::int64_t kOtherPartitionsMax = 500'000;
-inline constexpr std::int64_t kRecordsMax = 1'000'000;  // per producer
+inline constexpr std::int64_t kRecordsMax = 1'000'000;  // per producer, if it sends them one by one
 
 std::span<const std::string_view> modes();  // "zookeeper", "kraft"
 
@@ -32,17 +32,21 @@ struct TopicParts {
   const Value* partitions = nullptr;  // [[1, 2, 3], ["b2", "b3"]], or how many there are
   const Value* config = nullptr;
   const Value* replicas = nullptr;  // of each partition, if `partitions` is their number
+  const Value* record_size = nullptr;
+  const Value* holds = nullptr;  // each partition, when the run begins
 };
 struct ProducerParts {
   const Value* name = nullptr;
   const Value* topic = nullptr;
   const Value* acks = nullptr;   // 0, 1, -1, "all"
-  const Value* rate = nullptr;   // "20/s" or a number per second
+  const Value* rate = nullptr;   // "20/s", "40MB/s", or a number of records per second
   const Value* start = nullptr;  // "1s"; in a recording, a number of seconds
   const Value* count = nullptr;
   const Value* props = nullptr;
   const Value* rack = nullptr;     // where it stands
   const Value* version = nullptr;  // of Kafka; null: the cluster's
+  const Value* partition = nullptr;
+  const Value* keys = nullptr;
 };
 struct ConsumerParts {
   const Value* name = nullptr;
@@ -71,9 +75,12 @@ struct ClusterParts {
   const Value* per_broker = nullptr;
   const Value* racks = nullptr;    // {"us-east": [1, 2]}
   const Value* latency = nullptr;  // [{"between": ["us-east", "jp-tokyo"], "takes": "75ms"}]
+  const Value* network = nullptr;  // "1Gbit/s", or {"brokers": "10Gbit/s", "b3": "1Gbit/s"}
+  const Value* disk = nullptr;     // the same
   std::vector<TopicParts> topics;
   std::vector<ProducerParts> producers;
   std::vector<ConsumerParts> consumers;
+  std::size_t loads = 0;       // so many idle producers follow the others, for the loads of a recording
   bool plain_seconds = false;  // recordings write durations as numbers of seconds
   // A client program's own defaults (VerifiableProducer has 0 for both); empty: the version's.
   std::optional<std::int32_t> producer_retries;

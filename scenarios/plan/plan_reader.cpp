@@ -33,8 +33,10 @@ constexpr auto kClusterKeys = std::to_array<std::string_view>({
     "brokers",
     "config",
     "controllers",
+    "disk",
     "latency",
     "mode",
+    "network",
     "note",
     "other_partitions",
     "per_broker",
@@ -48,7 +50,9 @@ constexpr auto kProducerKeys = std::to_array<std::string_view>({
     "acks",
     "config",
     "count",
+    "keys",
     "note",
+    "partition",
     "producer",
     "props",
     "rack",
@@ -57,7 +61,8 @@ constexpr auto kProducerKeys = std::to_array<std::string_view>({
     "topic",
     "version",
 });
-constexpr auto kTopicKeys = std::to_array<std::string_view>({"config", "note", "partitions", "replicas"});
+constexpr auto kTopicKeys =
+    std::to_array<std::string_view>({"config", "holds", "note", "partitions", "record_size", "replicas"});
 constexpr auto kConsumerKeys = std::to_array<std::string_view>(
     {"config", "consumer", "note", "props", "rack", "seek", "start", "topic", "version"});
 
@@ -84,7 +89,8 @@ void check_members(const Value& object, std::span<const std::string_view> allowe
                    std::optional<KeyOwner> owner, Problems& problems) {
   for (const Member& member : object.members) {
     if (is_in(allowed, member.key)) continue;
-    const std::string home = home_of(member.key, owner);
+    // "partition" in a topic is a slip of the pen, although producers have that key.
+    const std::string home = is_in(allowed, member.key + "s") ? "" : home_of(member.key, owner);
     problems.error_at_key("unknown-key", member, "\"" + member.key + "\" is not a member of " + std::string(what),
                           home.empty() ? did_you_mean_or_list(member.key, allowed, "known") : home);
   }
@@ -123,6 +129,8 @@ TopicParts topic_parts(const Member& member, Problems& problems) {
     check_members(member.value, kTopicKeys, "a topic", KeyOwner::topic, problems);
     topic.partitions = member.value.find("partitions");
     topic.replicas = member.value.find("replicas");
+    topic.record_size = member.value.find("record_size");
+    topic.holds = member.value.find("holds");
     topic.config = member.value.find("config");
   } else {
     topic.partitions = &member.value;  // reported there as no list of partitions, unless it is one
@@ -142,6 +150,8 @@ void read_cluster_parts(const Value& cluster, ClusterParts& parts, bool& togethe
   parts.config = cluster.find("config");
   parts.per_broker = cluster.find("per_broker");
   parts.racks = cluster.find("racks");
+  parts.network = cluster.find("network");
+  parts.disk = cluster.find("disk");
   parts.latency = cluster.find("latency");
   if (const Value* boot = cluster.find("boot")) {
     constexpr auto kBoots = std::to_array<std::string_view>({"in_turn", "together"});
@@ -188,6 +198,8 @@ void read_client(const Value& client, ClusterParts& parts, Problems& problems) {
   producer.start = client.find("start");
   producer.count = client.find("count");
   producer.props = config_of(client, problems);
+  producer.partition = client.find("partition");
+  producer.keys = client.find("keys");
   producer.rack = client.find("rack");
   producer.version = client.find("version");
   if (producer.name == nullptr) {
@@ -243,6 +255,7 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
     problems.drop("unknown-topic");
   }
   add_boot(plan, together);
+  sim::note_data(plan);
 }
 
 std::string_view last_component(std::string_view path) {

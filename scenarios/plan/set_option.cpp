@@ -115,6 +115,7 @@ Complaint apply_to_cluster(const sim::Plan& plan, model::ClusterConfig& config, 
   if (is_key_of(KeyOwner::producer, key)) return apply_to_producers(plan, config, key, text);
   if (is_key_of(KeyOwner::consumer, key)) return apply_to_consumers(plan, config, key, text);
   if (is_key_of(KeyOwner::topic, key)) {
+    for (TopicConfig& topic : config.topics) apply_key({}, key, text, topic);
     TopicConfig probe;
     return apply_key({}, key, text, probe);
   }
@@ -134,6 +135,7 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
     const bool is_acks = key == "acks" || key == "producer.acks";
     complaint = is_acks ? apply_acks(plan, config, text) : apply_to_cluster(plan, config, key, text);
     if (complaint.message.empty() || complaint.is_applied) plan.config = std::move(config);
+    sim::note_data(plan);
     if (complaint.message.empty()) {
       complaint = {true, true, "no-effect", why_without_effect(key, plan), {}};
     }

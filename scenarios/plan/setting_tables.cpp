@@ -1,4 +1,5 @@
 // Kafka's keys that the model implements, with the member that each sets.
+#include <algorithm>
 #include <limits>
 #include <type_traits>
 #include <utility>
@@ -56,6 +57,17 @@ constexpr Setting<Owner> boolean(std::string_view key) {
           [](const Owner& owner) { return static_cast<std::int64_t>(owner.*kMember ? 1 : 0); }};
 }
 
+// Bytes: beyond 32 bits.
+template <typename Owner, std::int64_t Owner::*kMember>
+constexpr Setting<Owner> bytes(std::string_view key, std::int64_t min, std::int64_t max = std::int64_t{1} << 53) {
+  return {key,
+          SettingKind::integer,
+          min,
+          max,
+          [](Owner& owner, std::int64_t value) { owner.*kMember = value; },
+          [](const Owner& owner) { return owner.*kMember; }};
+}
+
 // An enumeration whose values are the places of its words.
 template <typename Owner, auto kMember>
 constexpr Setting<Owner> word(std::string_view key, std::span<const std::string_view> words) {
@@ -81,35 +93,29 @@ constexpr Setting<B> kBrokerSettings[] = {
     integer<B, &B::controlled_shutdown_max_retries>("controlled.shutdown.max.retries", 0),
     ms<B, &B::controlled_shutdown_retry_backoff>("controlled.shutdown.retry.backoff.ms"),
     ms<B, &B::controller_socket_timeout>("controller.socket.timeout.ms"),
+    bytes<B, &B::follower_replication_throttled_rate>("follower.replication.throttled.rate", 0, model::kUnthrottled),
     secs<B, &B::leader_imbalance_check_interval>("leader.imbalance.check.interval.seconds"),
     integer<B, &B::leader_imbalance_per_broker_percentage>("leader.imbalance.per.broker.percentage", 0, 100),
+    bytes<B, &B::leader_replication_throttled_rate>("leader.replication.throttled.rate", 0, model::kUnthrottled),
     integer<B, &B::min_insync_replicas>("min.insync.replicas", 1),
     integer<B, &B::num_replica_fetchers>("num.replica.fetchers", 1, 64),
     ms<B, &B::replica_fetch_backoff>("replica.fetch.backoff.ms", 0),
     integer<B, &B::replica_fetch_max_bytes>("replica.fetch.max.bytes", 0),
     integer<B, &B::replica_fetch_min_bytes>("replica.fetch.min.bytes", 0),
+    integer<B, &B::replica_fetch_response_max_bytes>("replica.fetch.response.max.bytes", 0),
     ms<B, &B::replica_fetch_wait_max>("replica.fetch.wait.max.ms", 0),
     ms<B, &B::replica_high_watermark_checkpoint_interval>("replica.high.watermark.checkpoint.interval.ms"),
     ms<B, &B::replica_lag_time_max>("replica.lag.time.max.ms"),
     word<B, &B::replica_selector_class>("replica.selector.class", kSelectors),
     ms<B, &B::replica_socket_timeout>("replica.socket.timeout.ms"),
+    integer<B, &B::replication_quota_window_num>("replication.quota.window.num", 1, 100'000),
+    integer<B, &B::replication_quota_window_size_seconds>("replication.quota.window.size.seconds", 1, 86'400),
     ms<B, &B::request_timeout>("request.timeout.ms"),
     ms<B, &B::socket_connection_setup_timeout_max>("socket.connection.setup.timeout.max.ms"),
     ms<B, &B::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms"),
     boolean<B, &B::unclean_leader_election_enable>("unclean.leader.election.enable"),
     ms<B, &B::zookeeper_session_timeout>("zookeeper.session.timeout.ms"),
 };
-
-// Bytes: beyond 32 bits.
-template <typename Owner, std::int64_t Owner::*kMember>
-constexpr Setting<Owner> bytes(std::string_view key, std::int64_t min) {
-  return {key,
-          SettingKind::integer,
-          min,
-          std::int64_t{1} << 53,
-          [](Owner& owner, std::int64_t value) { owner.*kMember = value; },
-          [](const Owner& owner) { return owner.*kMember; }};
-}
 
 using Q = QuorumSettings;
 constexpr Setting<Q> kQuorumSettings[] = {
@@ -132,11 +138,13 @@ constexpr Setting<Q> kQuorumSettings[] = {
 
 using T = TopicConfig;
 constexpr Setting<T> kTopicSettings[] = {
+    {.key = kThrottledFollowers, .kind = SettingKind::text, .text = &T::follower_replication_throttled_replicas},
+    {.key = kThrottledLeaders, .kind = SettingKind::text, .text = &T::leader_replication_throttled_replicas},
     integer<T, &T::min_insync_replicas>("min.insync.replicas", 1),
     boolean<T, &T::unclean_leader_election_enable>("unclean.leader.election.enable"),
 };
 
-// The model batches by records: all have the size of ClusterConfig::record_bytes.
+// The model counts a batch in records of ClusterConfig::record_bytes.
 constexpr std::int64_t kRecordBytes = 11;
 constexpr Setting<ProducerConfig> batch_size() {
   return {"batch.size",
@@ -155,12 +163,23 @@ constexpr Setting<ProducerConfig> batch_size() {
           }};
 }
 
+// People write Long.MAX_VALUE for a wait without end. No run lasts longer than a day.
+constexpr Setting<ProducerConfig> max_block() {
+  Setting<ProducerConfig> row = ms<ProducerConfig, &ProducerConfig::max_block>("max.block.ms", 0, INT64_MAX);
+  row.set = [](ProducerConfig& producer, std::int64_t value) {
+    producer.max_block = model::milliseconds(std::min(value, kDayMs));
+  };
+  return row;
+}
+
 using P = ProducerConfig;
 constexpr Setting<P> kProducerSettings[] = {
     batch_size(),
+    bytes<P, &P::buffer_memory>("buffer.memory", 0, INT64_MAX),
     ms<P, &P::delivery_timeout>("delivery.timeout.ms", 0),
     boolean<P, &P::enable_idempotence>("enable.idempotence"),
     ms<P, &P::linger>("linger.ms", 0),
+    max_block(),
     integer<P, &P::max_in_flight>("max.in.flight.requests.per.connection", 1, 1'000),
     ms<P, &P::metadata_max_age>("metadata.max.age.ms", 1),
     ms<P, &P::reconnect_backoff_max>("reconnect.backoff.max.ms", 0),

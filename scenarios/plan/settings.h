@@ -86,6 +86,9 @@ void apply_config(const Value& object, model::ConsumerConfig& consumer, Problems
 inline constexpr std::string_view kProtocolVersion = "inter.broker.protocol.version";
 inline constexpr std::string_view kMetadataVersion = "metadata.version";
 
+inline constexpr std::string_view kThrottledLeaders = "leader.replication.throttled.replicas";
+inline constexpr std::string_view kThrottledFollowers = "follower.replication.throttled.replicas";
+
 // Topics are never created by use in the model, so that only `true` asks for something else.
 inline constexpr std::string_view kAutoCreate = "auto.create.topics.enable";
 

@@ -40,7 +40,8 @@ bool read_holder(const Value& value, Condition& condition, const Names& names, P
 }
 
 bool read_isr(const Value& value, Condition& condition, const Names& names, Problems& problems) {
-  if (!value.is_array() || value.items.empty() || value.items.size() > names.config().brokers.size()) {
+  if (!value.is_array() || value.items.empty() ||
+      value.items.size() > std::min(names.config().brokers.size(), model::kReplicasMax)) {
     problems.error("wrong-type", value, "an ISR is a list of brokers, not " + describe(value),
                    "write [\"b1\", \"b2\"]");
     return false;
@@ -141,6 +142,7 @@ bool read_value(const Value& value, Condition& condition, const Names& names, Pr
       return read_role_value(value, condition, problems);
     case Condition::Word::running:
     case Condition::Word::registered:
+    case Condition::Word::in_sync:
     case Condition::Word::believes_controller: {
       const auto yes = read_boolean(value, "the state", problems);
       condition.yes = yes.value_or(true);
@@ -296,6 +298,7 @@ std::string text_of(const Condition& condition, const model::ClusterConfig& conf
                                                                : " is none");
     case Condition::Word::running:
     case Condition::Word::registered:
+    case Condition::Word::in_sync:
     case Condition::Word::believes_controller:
       return text + (condition.yes ? " is true" : " is false");
   }

@@ -3,7 +3,7 @@
 //   "leader(t-0)": "b2", "controller": "none" (or null)
 //   "high_watermark(t-0, b1)": 5, "log_end_offset(t-0, b1)": {"at_least": 5, "at_most": 9} (or ">= 5")
 //   "role(t-0, b1)": "leader", "follower", "none"
-//   "running(b1)": true, "registered(b1)": false, "believes_controller(b1)": true
+//   "running(b1)": true, "registered(b1)": false, "in_sync(b1)": true, "believes_controller(b1)": true
 //   "acknowledged(p1)": {"at_least": 100}, "consumed(c)": 5     numbers like the offsets; in "expect" only
 #pragma once
 
@@ -69,6 +69,11 @@ inline constexpr std::array kStateWords{
               .kind = sim::Condition::Word::registered,
               .takes_broker = true,
               .example = "registered(b1)",
+              .value = "true"},
+    StateWord{.word = "in_sync",
+              .kind = sim::Condition::Word::in_sync,
+              .takes_broker = true,
+              .example = "in_sync(b1)",
               .value = "true"},
     StateWord{.word = "believes_controller",
               .kind = sim::Condition::Word::believes_controller,

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "scenarios/json/decode.h"
+#include "scenarios/plan/data.h"
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/placement.h"
 #include "scenarios/plan/settings.h"
@@ -111,6 +112,7 @@ void read_topic(const TopicParts& parts, const model::BrokerSettings& usual, con
   if (topic.assignment.empty()) topic.assignment.push_back(model::Replicas{model::NodeId{1}});
   totals.partitions += topic.assignment.size();
   if (parts.config != nullptr) apply_config(*parts.config, topic, problems);
+  read_topic_data(parts, topic, problems);
   const model::TopicId id = model::topic_id(config.topics.size());
   for (std::size_t i = 0; i < topic.assignment.size(); ++i) {
     config.partitions.push_back({id, static_cast<std::int32_t>(i)});

@@ -23,8 +23,6 @@ constexpr std::string_view kConsumerKeys[] = {
 // In no list of KafkaConfig, since other classes of the broker read them.
 constexpr auto kMoreBrokerKeys = std::to_array<std::string_view>({
     // kafka-configs.sh sets them while a broker runs (DynamicConfig.Broker)
-    "follower.replication.throttled.rate",
-    "leader.replication.throttled.rate",
     "replica.alter.log.dirs.io.max.bytes.per.second",
     // AclAuthorizer, StandardAuthorizer
     "allow.everyone.if.no.acl.found",
@@ -55,9 +53,7 @@ constexpr std::string_view kTopicKeys[] = {
     "file.delete.delay.ms",
     "flush.messages",
     "flush.ms",
-    "follower.replication.throttled.replicas",
     "index.interval.bytes",
-    "leader.replication.throttled.replicas",
     "local.retention.bytes",
     "local.retention.ms",
     "max.compaction.lag.ms",

@@ -15,11 +15,16 @@ namespace {
 using sim::StoryFact;
 
 // What ZooKeeper and the nodes told beside what is judged; of these a row may hold anything.
-constexpr std::array<std::string_view, 7> kOtherMetadataFacts = {
-    "controller_elected", "controller_vacated", "topic_created",     "zk_create",
-    "zk_delete",          "zk_session_closed",  "zk_session_opened",
-};
-constexpr std::array<std::string_view, 12> kOtherNodeFacts = {
+constexpr auto kOtherMetadataFacts = std::to_array<std::string_view>({
+    "controller_elected",
+    "controller_vacated",
+    "topic_created",
+    "zk_create",
+    "zk_delete",
+    "zk_session_closed",
+    "zk_session_opened",
+});
+constexpr auto kOtherNodeFacts = std::to_array<std::string_view>({
     "became_follower",
     "became_leader",
     "believes_controller",
@@ -32,38 +37,80 @@ constexpr std::array<std::string_view, 12> kOtherNodeFacts = {
     "raft",
     "truncates",
     "zk_session_expired_seen",
-};
-constexpr std::array<std::string_view, 6> kStoryFacts = {
-    "broker_changed",   "broker_registered", "broker_unregistered",
-    "controller_epoch", "leader_change",     "partition_state",
-};
-constexpr std::array<std::string_view, 4> kAskedKeys = {"asks", "offset", "partition", "t"};
-constexpr std::array<std::string_view, 5> kPreferredKeys = {"last", "partition", "prefers", "t", "times"};
-constexpr std::array<std::string_view, 5> kReaderKeys = {"asked", "last_read", "preferred", "read", "silent"};
-constexpr std::array<std::string_view, 2> kJudgedNodeFacts = {"isr_shrink_proposed", "start_failed"};
+});
+constexpr auto kStoryFacts = std::to_array<std::string_view>({
+    "broker_changed",
+    "broker_registered",
+    "broker_unregistered",
+    "controller_epoch",
+    "leader_change",
+    "partition_state",
+});
+constexpr auto kAskedKeys = std::to_array<std::string_view>({"asks", "offset", "partition", "t"});
+constexpr auto kPreferredKeys = std::to_array<std::string_view>({"last", "partition", "prefers", "t", "times"});
+constexpr auto kReaderKeys = std::to_array<std::string_view>({"asked", "last_read", "preferred", "read", "silent"});
+constexpr auto kJudgedNodeFacts = std::to_array<std::string_view>({"isr_shrink_proposed", "start_failed"});
 // The second half of each: in KRaft mode.
-constexpr std::array<std::string_view, 13> kPartitionStateKeys = {
-    "controller_epoch", "fact", "isr",    "leader",          "leader_epoch", "partition", "t",
-    "zk_version",       "zxid", "offset", "partition_epoch", "raft_epoch",   "raw",
-};
-constexpr std::array<std::string_view, 9> kBrokerFactKeys = {
-    "broker", "fact", "session", "t", "zxid", "broker_epoch", "fenced", "offset", "raft_epoch",
-};
-constexpr std::array<std::string_view, 8> kBrokerChangedKeys = {
-    "broker", "broker_epoch", "fact", "fenced", "in_controlled_shutdown", "offset", "raft_epoch", "t",
-};
-constexpr std::array<std::string_view, 5> kLeaderChangeKeys = {"fact", "leader", "offset", "raft_epoch", "t"};
-constexpr std::array<std::string_view, 5> kControllerEpochKeys = {"broker", "epoch", "fact", "t", "zxid"};
-constexpr std::array<std::string_view, 9> kShrinkKeys = {
-    "fact", "high_watermark", "isr", "log_end_offset", "node", "out_of_sync", "partition", "t", "to",
-};
-constexpr std::array<std::string_view, 3> kStartFailedKeys = {"fact", "node", "t"};
-constexpr std::array<std::string_view, 2> kClientKeys = {"errors", "partitions"};
-constexpr std::array<std::string_view, 5> kClientPartitionKeys = {
-    "acked", "acked_but_missing", "first_ack", "last_ack", "silent",
-};
-constexpr std::array<std::string_view, 3> kErrorKeys = {"count", "first", "last"};
-constexpr std::array<std::string_view, 3> kLogKeys = {"epochs", "leo", "records"};
+constexpr auto kPartitionStateKeys = std::to_array<std::string_view>({
+    "controller_epoch",
+    "fact",
+    "isr",
+    "leader",
+    "leader_epoch",
+    "partition",
+    "t",
+    "zk_version",
+    "zxid",
+    "offset",
+    "partition_epoch",
+    "raft_epoch",
+    "raw",
+});
+constexpr auto kBrokerFactKeys = std::to_array<std::string_view>({
+    "broker",
+    "fact",
+    "session",
+    "t",
+    "zxid",
+    "broker_epoch",
+    "fenced",
+    "offset",
+    "raft_epoch",
+});
+constexpr auto kBrokerChangedKeys = std::to_array<std::string_view>({
+    "broker",
+    "broker_epoch",
+    "fact",
+    "fenced",
+    "in_controlled_shutdown",
+    "offset",
+    "raft_epoch",
+    "t",
+});
+constexpr auto kLeaderChangeKeys = std::to_array<std::string_view>({"fact", "leader", "offset", "raft_epoch", "t"});
+constexpr auto kControllerEpochKeys = std::to_array<std::string_view>({"broker", "epoch", "fact", "t", "zxid"});
+constexpr auto kShrinkKeys = std::to_array<std::string_view>({
+    "fact",
+    "high_watermark",
+    "isr",
+    "log_end_offset",
+    "node",
+    "out_of_sync",
+    "partition",
+    "t",
+    "to",
+});
+constexpr auto kStartFailedKeys = std::to_array<std::string_view>({"fact", "node", "t"});
+constexpr auto kClientKeys = std::to_array<std::string_view>({"errors", "partitions"});
+constexpr auto kClientPartitionKeys = std::to_array<std::string_view>({
+    "acked",
+    "acked_but_missing",
+    "first_ack",
+    "last_ack",
+    "silent",
+});
+constexpr auto kErrorKeys = std::to_array<std::string_view>({"count", "first", "last"});
+constexpr auto kLogKeys = std::to_array<std::string_view>({"epochs", "leo", "records"});
 
 // A misspelt fact would be ignored, and the recording judged without it.
 void check_fact_name(const Value& fact, std::span<const std::string_view> judged,
@@ -309,6 +356,7 @@ std::vector<model::EpochStart> read_epochs(const Value& rows, RecordingReader& r
 
 void read_final_logs(const Value& rows, sim::Observed& observed, RecordingReader& reader) {
   for (const Member& named : rows.members) {
+    if (named.key.ends_with("-delete")) continue;  // the folder of a deleted replica waits a minute under such a name
     const auto partition = reader.partition_named(named);
     const Value* replicas = reader.need(rows, named.key, Value::Kind::object);
     if (!partition || replicas == nullptr) continue;

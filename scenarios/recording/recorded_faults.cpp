@@ -11,20 +11,25 @@
 
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
+#include "scenarios/plan/data.h"
 #include "scenarios/plan/fault_actions.h"
 #include "scenarios/plan/faults.h"
 
 namespace scenarios {
 namespace {
 
-constexpr std::array<std::string_view, 3> kNodeFaultKeys = {"t", "what", "who"};
-constexpr std::array<std::string_view, 5> kCutKeys = {"from", "oneway", "t", "to", "what"};
+constexpr auto kNodeFaultKeys = std::to_array<std::string_view>({"t", "what", "who"});
+constexpr auto kCutKeys = std::to_array<std::string_view>({"from", "oneway", "t", "to", "what"});
 // `t` is when the tool had returned, `asked` when it was called: the replay elects at `t`.
-constexpr std::array<std::string_view, 6> kElectKeys = {"asked", "partition", "t", "topic", "type", "what"};
-constexpr std::array<std::string_view, 4> kDelayKeys = {"ms", "t", "what", "who"};
-constexpr std::array<std::string_view, 4> kConfigKeys = {"set", "t", "topic", "what"};
-constexpr std::array<std::string_view, 3> kTopicFaultKeys = {"t", "topic", "what"};
-constexpr std::array<std::string_view, 2> kBareFaultKeys = {"t", "what"};
+constexpr auto kElectKeys = std::to_array<std::string_view>({"asked", "partition", "t", "topic", "type", "what"});
+constexpr auto kReassignKeys =
+    std::to_array<std::string_view>({"asked", "partition", "t", "throttle", "to", "topic", "what"});
+constexpr auto kThrottleKeys = std::to_array<std::string_view>({"rate", "t", "what"});
+constexpr auto kLoadKeys = std::to_array<std::string_view>({"began", "records", "size", "t", "topic", "what"});
+constexpr auto kDelayKeys = std::to_array<std::string_view>({"ms", "t", "what", "who"});
+constexpr auto kConfigKeys = std::to_array<std::string_view>({"set", "t", "topic", "what"});
+constexpr auto kTopicFaultKeys = std::to_array<std::string_view>({"t", "topic", "what"});
+constexpr auto kBareFaultKeys = std::to_array<std::string_view>({"t", "what"});
 
 // "zk", "b1", "c1"; "app" is the host of all clients.
 void add_nodes(const Value& name, std::vector<sim::Target>& targets, RecordingReader& reader) {
@@ -61,16 +66,14 @@ std::string names_of(const std::vector<sim::Target>& targets) {
   return text;
 }
 
-void read_elect(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+std::optional<model::TopicId> topic_of(const Value& row, RecordingReader& reader) {
   const Value* topic = reader.need(row, "topic", Value::Kind::string);
-  const auto id = topic != nullptr ? reader.topic_named(*topic) : std::nullopt;
+  return topic != nullptr ? reader.topic_named(*topic) : std::nullopt;
+}
+
+void read_partition(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+  const auto id = topic_of(row, reader);
   if (!id) return;
-  if (const Value* type = reader.maybe(row, "type", Value::Kind::string)) {
-    fault.unclean = type->text == "unclean";
-    if (type->text != "unclean" && type->text != "preferred") {
-      reader.problems().error("out-of-range", *type, "an election is \"preferred\" or \"unclean\"");
-    }
-  }
   std::int64_t number = 0;
   if (const Value* partition = reader.maybe(row, "partition", Value::Kind::integer)) {
     number = partition->integer;
@@ -81,6 +84,53 @@ void read_elect(const Value& row, sim::Fault& fault, RecordingReader& reader) {
     }
   }
   fault.partition = reader.config().partition_of(*id, static_cast<std::int32_t>(number));
+}
+
+std::int64_t need_number(const Value& row, const std::string& key, std::int64_t most, RecordingReader& reader) {
+  const Value* number = reader.need(row, key, Value::Kind::integer);
+  return number == nullptr ? 1 : read_integer(*number, "\"" + key + "\"", 1, most, reader.problems()).value_or(1);
+}
+
+void read_throttle(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+  fault.throttle = need_number(row, "rate", model::kUnthrottled, reader);
+}
+
+void read_reassign(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+  read_partition(row, fault, reader);
+  if (const Value* to = reader.need(row, "to", Value::Kind::array)) {
+    for (const model::NodeId broker : reader.brokers_numbered(*to).value_or(model::Replicas{})) {
+      if (fault.replicas.contains(broker))
+        reader.problems().error("bad-assignment", *to, "a broker stands twice in one partition");
+      fault.replicas.push_back(broker);
+    }
+    if (to->items.empty()) reader.problems().error("out-of-range", *to, "names at least one broker");
+  }
+  if (reader.maybe(row, "throttle", Value::Kind::integer) != nullptr)
+    fault.throttle = need_number(row, "throttle", model::kUnthrottled, reader);
+  fault.text += " " + reader.config().name_of(fault.partition);
+}
+
+void read_load(const Value& row, sim::Millis ended, sim::RecordingSetup& setup, RecordingReader& reader) {
+  check_keys(row, kLoadKeys, "a \"load\"", reader.problems());
+  sim::RecordedLoad load{topic_of(row, reader).value_or(model::TopicId{}), reader.need_millis(row, "began").value_or(0),
+                         ended};
+  if (load.began < 0 || load.began > std::max<sim::Millis>(ended, 0))
+    reader.problems().error("out-of-range", *row.find("began"), "a load begins between 0 and its \"t\"");
+  load.records = static_cast<std::int32_t>(need_number(row, "records", 100 * kRecordsMax, reader));
+  load.size = static_cast<std::int32_t>(need_number(row, "size", kRecordBytesMax, reader));
+  setup.config.producers[setup.producers.size() + setup.loads.size()].name =
+      "load " + std::to_string(setup.loads.size() + 1);
+  setup.loads.push_back(load);
+}
+
+void read_elect(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+  read_partition(row, fault, reader);
+  if (const Value* type = reader.maybe(row, "type", Value::Kind::string)) {
+    fault.unclean = type->text == "unclean";
+    if (type->text != "unclean" && type->text != "preferred") {
+      reader.problems().error("out-of-range", *type, "an election is \"preferred\" or \"unclean\"");
+    }
+  }
   fault.text += (fault.unclean ? " unclean " : " preferred ") + reader.config().name_of(fault.partition);
 }
 
@@ -109,7 +159,10 @@ void read_config(const Value& row, sim::Fault& fault, RecordingReader& reader) {
   Value config = *set;  // each of its keys stands there
   config.kind = Value::Kind::object;
   for (std::size_t begin = 0; begin <= set->text.size();) {
-    const std::size_t end = std::min(set->text.find(',', begin), set->text.size());
+    std::size_t end = set->text.find_first_of(",[", begin);
+    if (end != std::string::npos && set->text[end] == '[')
+      end = set->text.find(',', set->text.find(']', end));  // a list
+    end = std::min(end, set->text.size());
     const std::string one = set->text.substr(begin, end - begin);
     const std::size_t equals = one.find('=');
     if (equals == std::string::npos) {
@@ -121,7 +174,7 @@ void read_config(const Value& row, sim::Fault& fault, RecordingReader& reader) {
     config.members.push_back(std::move(member));
     begin = end + 1;
   }
-  read_altered_config(config, fault.alteration, reader.problems());
+  read_altered_config(config, fault, reader.problems());
   fault.text = "alter the config of" + (topic != nullptr ? " " + topic->text : "") + ": " + set->text;
 }
 
@@ -152,7 +205,7 @@ struct FaultWord {
   std::span<const std::string_view> keys;
   void (*read)(const Value& row, sim::Fault& fault, RecordingReader& reader);
 };
-constexpr std::array<FaultWord, 13> kFaults = {{
+constexpr auto kFaults = std::to_array<FaultWord>({
     {"crash", sim::FaultKind::crash, kNodeFaultKeys, read_who},
     {"stop", sim::FaultKind::stop, kNodeFaultKeys, read_who},
     {"start", sim::FaultKind::start, kNodeFaultKeys, read_who},
@@ -166,7 +219,10 @@ constexpr std::array<FaultWord, 13> kFaults = {{
     {"move_controller", sim::FaultKind::move_controller, kBareFaultKeys, read_nothing},
     {"create_topic", sim::FaultKind::create_topic, kTopicFaultKeys, read_topic},
     {"config", sim::FaultKind::alter_config, kConfigKeys, read_config},
-}};
+    {"reassign", sim::FaultKind::reassign, kReassignKeys, read_reassign},
+    {"throttle", sim::FaultKind::throttle, kThrottleKeys, read_throttle},
+});
+constexpr std::string_view kLoad = "load";
 // The end of a delay.
 constexpr std::string_view kUndelay = "undelay";
 
@@ -210,11 +266,15 @@ void read_fault_rows(const Value& rows, sim::Recording& recording, RecordingRead
       recording.setup.faults.push_back(std::move(fault));
       continue;
     }
+    if (what->text == kLoad) {
+      read_load(row, t.value_or(0), recording.setup, reader);
+      continue;
+    }
     if (what->text == kUndelay) {
       read_undelay(row, sim::time_of(t.value_or(0)), recording.setup.faults, reader);
       continue;
     }
-    std::vector<std::string_view> words{kUndelay};
+    std::vector<std::string_view> words{kUndelay, kLoad};
     for (const FaultWord& known : kFaults) words.push_back(known.what);
     reader.problems().error("unknown-fault", *what, describe(*what) + " is not a fault",
                             did_you_mean_or_list(what->text, words, "faults"));
@@ -222,6 +282,14 @@ void read_fault_rows(const Value& rows, sim::Recording& recording, RecordingRead
 }
 
 }  // namespace
+
+std::size_t count_loads(const Value& rows) {
+  if (rows.items.size() > kFaultsMax) return 0;
+  return static_cast<std::size_t>(std::count_if(rows.items.begin(), rows.items.end(), [](const Value& row) {
+    const Value* what = row.find("what");
+    return what != nullptr && what->text == kLoad;
+  }));
+}
 
 void read_recorded_faults(const Value& rows, sim::Recording& recording, RecordingReader& reader) {
   read_fault_rows(rows, recording, reader);

@@ -10,4 +10,7 @@ namespace scenarios {
 // The set-up must have been read.
 void read_recorded_faults(const Value& rows, sim::Recording& recording, RecordingReader& reader);
 
+// Each load takes a producer, so the cluster has to know their number before they are read.
+std::size_t count_loads(const Value& rows);
+
 }  // namespace scenarios

@@ -20,22 +20,33 @@
 namespace scenarios {
 namespace {
 
-constexpr std::array<std::string_view, 22> kKeys = {
+constexpr auto kKeys = std::to_array<std::string_view>({
     "name",          "recorded_from",  "version",    "mode",      "brokers",   "controllers", "zookeeper_tick_ms",
     "broker_config", "per_broker",     "topics",     "producers", "consumers", "faults",      "end",
     "environment",   "metadata_facts", "node_facts", "clients",   "readers",   "final_logs",  "$schema",
     "note",
-};
-constexpr std::array<std::string_view, 3> kTopicKeys = {"assignment", "config", "name"};
-constexpr std::array<std::string_view, 7> kProducerKeys = {
-    "acks", "count", "name", "props", "rate", "start", "topic",
-};
-constexpr std::array<std::string_view, 4> kConsumerKeys = {"name", "props", "start", "topic"};
-constexpr std::array<std::string_view, 6> kEnvironmentKeys = {
-    "controller_at_0", "first_ack", "first_fetch", "quorum_leader_at_0", "starts", "topics_created",
-};
-constexpr std::array<std::string_view, 5> kStartKeys = {"isr_check_from", "node", "registered", "started", "up"};
-constexpr std::array<std::string_view, 4> kObserved = {"metadata_facts", "node_facts", "clients", "final_logs"};
+});
+constexpr auto kTopicKeys = std::to_array<std::string_view>({"assignment", "config", "name"});
+constexpr auto kProducerKeys = std::to_array<std::string_view>({
+    "acks",
+    "count",
+    "name",
+    "props",
+    "rate",
+    "start",
+    "topic",
+});
+constexpr auto kConsumerKeys = std::to_array<std::string_view>({"name", "props", "start", "topic"});
+constexpr auto kEnvironmentKeys = std::to_array<std::string_view>({
+    "controller_at_0",
+    "first_ack",
+    "first_fetch",
+    "quorum_leader_at_0",
+    "starts",
+    "topics_created",
+});
+constexpr auto kStartKeys = std::to_array<std::string_view>({"isr_check_from", "node", "registered", "started", "up"});
+constexpr auto kObserved = std::to_array<std::string_view>({"metadata_facts", "node_facts", "clients", "final_logs"});
 
 bool is_kraft(const Value& recording) {
   const Value* mode = recording.find("mode");
@@ -119,6 +130,7 @@ ClusterParts parts_of(const Value& recording, RecordingReader::Unknown& unknown,
   parts.config = recording.find("broker_config");
   parts.per_broker = recording.find("per_broker");
   parts.plain_seconds = true;
+  if (const Value* faults = recording.find("faults")) parts.loads = count_loads(*faults);
   parts.producer_retries = 0;
   parts.producer_linger = model::Duration{};
   const Value* topics = reader.need(recording, "topics", Value::Kind::array);
@@ -165,7 +177,8 @@ void read_environment(const Value& environment, sim::RecordingSetup& setup, Reco
   if (const Value* acks = reader.maybe(environment, "first_ack", Value::Kind::object)) {
     for (const Member& named : acks->members) {
       const auto producer = reader.producer_named(named);
-      if (producer) setup.producers[*producer].first_ack = reader.maybe_millis(*acks, named.key);
+      if (producer && *producer < setup.producers.size())
+        setup.producers[*producer].first_ack = reader.maybe_millis(*acks, named.key);
     }
   }
   if (const Value* fetches = reader.maybe(environment, "first_fetch", Value::Kind::object)) {
@@ -206,11 +219,12 @@ void read_set_up(const Value& json, sim::RecordingSetup& setup, RecordingReader:
   RecordingReader reader(plan.config, problems);
   setup.end = read_end(json, reader);
   plan.until = sim::time_of(setup.end);
-  build_cluster(parts_of(json, unknown, reader), plan, problems);
+  const ClusterParts parts = parts_of(json, unknown, reader);
+  build_cluster(parts, plan, problems);
   setup.version = plan.version;
   setup.config = std::move(plan.config);
   setup.rules = plan.rules;
-  setup.producers.resize(setup.config.producers.size());
+  setup.producers.resize(setup.config.producers.size() - parts.loads);
   setup.consumers.resize(setup.config.consumers.size());
   for (const sim::Start& start : plan.starts) {
     const auto node = static_cast<std::size_t>(start.node);

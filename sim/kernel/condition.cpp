@@ -76,7 +76,24 @@ bool believes_controller(const Condition& condition, const ClusterView& cluster)
   return broker->memory.controller.active_id == condition.broker;
 }
 
+bool is_in_sync(const model::Broker& broker, const ClusterView& cluster) {
+  std::size_t i = 0;
+  for (const model::TopicConfig& topic : cluster.config.topics) {
+    for (const model::Replicas& at_first : topic.assignment) {
+      const model::PartitionId p = model::partition_id(i++);
+      if (!at_first.contains(broker.id) && !broker.disk.partitions[index(p)].created) continue;
+      const model::PartitionState* state = state_of(cluster, p);
+      if (state == nullptr) continue;
+      const bool is_there =
+          state->isr.contains(broker.id) && (state->leader != model::kNoNode || is_registered(cluster, broker.id));
+      if (!is_there && assignment_of(cluster, p).contains(broker.id)) return false;
+    }
+  }
+  return true;
+}
+
 bool flag_of(const Condition& condition, const ClusterView& cluster) {
+  if (condition.word == Word::in_sync) return is_in_sync(*broker_of(condition, cluster), cluster);
   if (condition.word == Word::running) return is_running(condition, cluster);
   if (condition.word == Word::believes_controller) return believes_controller(condition, cluster);
   return is_registered(cluster, condition.broker);
@@ -108,6 +125,7 @@ bool holds(const Condition& condition, const ClusterView& cluster) {
       return role_of(condition, cluster) == condition.role;
     case Word::running:
     case Word::registered:
+    case Word::in_sync:
     case Word::believes_controller:
       return flag_of(condition, cluster) == condition.yes;
     case Word::acknowledged:
@@ -139,6 +157,7 @@ std::string value_text(const Condition& condition, const ClusterView& cluster) {
     }
     case Word::running:
     case Word::registered:
+    case Word::in_sync:
     case Word::believes_controller:
       return flag_of(condition, cluster) ? "true" : "false";
     case Word::acknowledged:
@@ -178,6 +197,8 @@ model::FactSet facts_about(Word word) {
       return bits<Stopped, StartFailed, QuorumFailed>();
     case Word::registered:
       return bits<BrokerRegistered, BrokerUnregistered, BrokerChanged>();
+    case Word::in_sync:
+      return bits<PartitionStateChanged, AssignmentChanged, BecameFollower>() | facts_about(Word::registered);
     case Word::believes_controller:
       return bits<BelievesController, ControllerResigned, Stopped, StartFailed>();
     case Word::acknowledged:

@@ -1,7 +1,6 @@
 // A state of the cluster, as scenarios name it: isr(t-0), leader(t-0), controller, high_watermark(t-0, b1),
-// log_end_offset(t-0, b1), role(t-0, b1), running(b1), registered(b1), believes_controller(b1); and the value that it
-// must have.
-// Triggers wait for one to come true, expectations judge one at a time.
+// log_end_offset(t-0, b1), role(t-0, b1), running(b1), registered(b1), in_sync(b1), believes_controller(b1); and the
+// value that it must have. Triggers wait for one to come true, expectations judge one at a time.
 #pragma once
 
 #include <cstdint>
@@ -27,6 +26,7 @@ struct Condition {
     role,                 // what the broker itself believes
     running,              // its process runs, paused or not
     registered,           // /brokers/ids/N exists; in KRaft mode the broker is registered and not fenced
+    in_sync,              // no ISR lacks the broker, and no partition without a leader waits for it
     believes_controller,  // what the process itself believes; another one may hold the role
     acknowledged,         // records acknowledged to the producer so far: a count of the run, of which no node knows
     consumed,             // records that the consumer has handed to its application so far: a count of the run as well

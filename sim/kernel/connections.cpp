@@ -5,6 +5,7 @@
 
 #include "model/ensure.h"
 #include "sim/kernel/delays.h"
+#include "sim/kernel/transfers.h"
 
 namespace sim {
 namespace {
@@ -32,7 +33,8 @@ Connections::Connections(const LinkSettings& links, std::uint64_t seed, std::siz
       cuts_(nodes),
       disturbances_(links, seed, nodes, effects),
       hosts_(nodes, Host::off),
-      sockets_(nodes) {}
+      sockets_(nodes),
+      last_used_(nodes) {}
 
 // The two streams of a link go on where the connection before has left them.
 std::uint32_t Connections::find_dice(const model::ConnectionId& id) {
@@ -56,6 +58,19 @@ std::uint32_t Connections::find(model::NodeId node, std::uint64_t name) {
     return sockets.back().connection;
   }
   return kNoSlot;
+}
+
+// A broker of a large cluster uses its hundreds of connections in turn, so the one that it wants is the last in line.
+std::uint32_t Connections::find_open(model::NodeId node, const model::ConnectionId& id) {
+  constexpr std::size_t kFew = 64;
+  if (open_connections(node) <= kFew || id.client == id.server) return find(node, name_at(node, id));
+  std::vector<std::uint32_t>& last_used = last_used_[static_cast<std::size_t>(node)];
+  last_used.resize(2 * nodes_, kNoSlot);
+  const std::size_t side = node == id.client ? kClient : kServer;
+  std::uint32_t& last = last_used[2 * static_cast<std::size_t>(side == kClient ? id.server : id.client) + side];
+  if (last == kNoSlot || connections_[last].id != id || !connections_[last].sides[side].open)
+    last = find(node, name_at(node, id));
+  return last;
 }
 
 void Connections::forget(model::NodeId node, std::uint64_t name) {
@@ -101,7 +116,7 @@ std::uint32_t Connections::new_packet(std::int64_t now_us, std::uint32_t connect
   return slot;
 }
 
-void Connections::release(std::uint32_t packet) {
+[[gnu::flatten]] void Connections::release(std::uint32_t packet) {
   const std::uint32_t connection = packets_[packet].connection;
   packets_.give_back(packet);
   --connections_[connection].packets;
@@ -110,6 +125,20 @@ void Connections::release(std::uint32_t packet) {
 
 // A packet that is sent now arrives behind everything before it, or stalls.
 void Connections::dispatch(std::int64_t now_us, std::uint32_t packet) {
+  const Packet& sent = packets_[packet];
+  Connection& c = connections_[sent.connection];
+  Direction& direction = c.directions[sent.direction];
+  const auto is_clear = [](const Direction& way) {
+    return way.first_stalled == kNoSlot && way.unacknowledged_since == INT64_MIN;
+  };
+  const bool is_calm =
+      !cuts_.any() && !disturbances_.any_way() && is_clear(c.directions[kClient]) && is_clear(c.directions[kServer]);
+  if (!is_calm) return dispatch_under_faults(now_us, packet);
+  direction.last_arrival = std::max(direction.last_arrival, now_us + sent.delay_us);
+  queue_.push(direction.last_arrival, Wake::packet, packet);
+}
+
+[[gnu::noinline]] void Connections::dispatch_under_faults(std::int64_t now_us, std::uint32_t packet) {
   const Packet& sent = packets_[packet];
   Connection& c = connections_[sent.connection];
   Direction& direction = c.directions[sent.direction];
@@ -145,8 +174,9 @@ void Connections::stall(std::uint32_t packet) {
   cuts_.count_stalled(node_of(c, sent.direction), node_of(c, 1U - sent.direction), effects_);
 }
 
-void Connections::send(std::int64_t now_us, model::NodeId from, const model::ConnectionId& id, model::Body&& body) {
-  const std::uint32_t connection = find(from, name_at(from, id));
+[[gnu::flatten]] void Connections::send(std::int64_t now_us, model::NodeId from, const model::ConnectionId& id,
+                                        model::Body&& body) {
+  const std::uint32_t connection = find_open(from, id);
   if (connection == kNoSlot) return;
   const Connection& c = connections_[connection];
   // A broker that talks to itself holds both ends: the server is the one that answers.
@@ -343,6 +373,30 @@ model::NodeId Connections::receiver(std::uint32_t packet) const {
   const Connection& c = connections_[arriving.connection];
   const std::size_t side = 1U - arriving.direction;
   return c.sides[side].open && !is_swept_away(arriving) ? node_of(c, side) : model::kNoNode;
+}
+
+bool Connections::is_in_transfer(std::int64_t now_us, std::uint32_t packet, Transfers& transfers) {
+  Packet& arriving = packets_[packet];
+  if (arriving.transferred || arriving.type > PacketType::fin) return false;
+  Connection& c = connections_[arriving.connection];
+  Direction& direction = c.directions[arriving.direction];
+  if (direction.first_in_transfer != packet) {
+    (direction.first_in_transfer == kNoSlot ? direction.first_in_transfer : packets_[direction.last_in_transfer].next) =
+        packet;
+    direction.last_in_transfer = packet;
+    if (direction.first_in_transfer != packet) return true;
+  }
+  const model::NodeId to = receiver(packet);
+  if (arriving.type != PacketType::data || to == model::kNoNode) {
+    transfers.forget(packet);
+  } else if (const auto left = transfers.left_us(now_us, packet, node_of(c, arriving.direction), to, arriving.body)) {
+    queue_.push(now_us + left, Wake::packet, packet);
+    return true;
+  }
+  arriving.transferred = true;
+  direction.first_in_transfer = std::exchange(arriving.next, kNoSlot);
+  if (direction.first_in_transfer != kNoSlot) queue_.push(now_us, Wake::packet, direction.first_in_transfer);
+  return false;
 }
 
 void Connections::hold(std::uint32_t packet) {

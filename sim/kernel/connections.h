@@ -26,6 +26,8 @@
 
 namespace sim {
 
+class Transfers;
+
 // What a packet means for the process it arrives at.
 struct Arrival {
   enum class What : std::uint8_t { nothing, message, connected, disconnected };
@@ -83,6 +85,9 @@ class Connections {
   bool heal_all(std::int64_t now_us);
 
   // --- events ---
+  // The packet's latency is over, but its records, or those of a packet before it, still take time. Then its event
+  // comes up again.
+  bool is_in_transfer(std::int64_t now_us, std::uint32_t packet, Transfers& transfers);
   // The process that the packet is for; kNoNode if none will notice it.
   model::NodeId receiver(std::uint32_t packet) const;
   // The receiver is paused: the packet waits, and so does what arrives behind it until it is delivered.
@@ -112,6 +117,7 @@ class Connections {
     std::int64_t last_redelivery = INT64_MIN;
     std::uint32_t next_ticket = 0, serving = 0;  // packets that were held are delivered in this order
     std::uint32_t first_stalled = kNoSlot, last_stalled = kNoSlot;
+    std::uint32_t first_in_transfer = kNoSlot, last_in_transfer = kNoSlot;
     bool retransmit_queued = false;
     // While the other direction is cut no acknowledgement returns: since when, and how much was sent.
     std::int64_t unacknowledged_since = INT64_MIN;
@@ -139,6 +145,7 @@ class Connections {
 
   static model::NodeId node_of(const Connection& c, std::size_t side) { return side == 0 ? c.id.client : c.id.server; }
   std::uint32_t find(model::NodeId node, std::uint64_t name);
+  std::uint32_t find_open(model::NodeId node, const model::ConnectionId& id);
   void forget(model::NodeId node, std::uint64_t name);
   std::uint32_t new_connection(const model::ConnectionId& id);
   void free_if_unused(std::uint32_t connection);
@@ -153,6 +160,7 @@ class Connections {
   std::uint32_t new_packet(std::int64_t now_us, std::uint32_t connection, PacketType type, std::size_t direction,
                            std::int64_t delay_us);
   void dispatch(std::int64_t now_us, std::uint32_t packet);
+  void dispatch_under_faults(std::int64_t now_us, std::uint32_t packet);
   void stall(std::uint32_t packet);
   std::int64_t takes_us(const Packet& packet);
   bool is_lost(const Connection& c, std::size_t direction) {
@@ -190,7 +198,9 @@ class Connections {
   std::vector<Host> hosts_;
   std::vector<Connection> connections_;
   std::vector<std::uint32_t> unused_;
-  std::vector<std::vector<Socket>> sockets_;             // by node, most recently used last
+  std::vector<std::vector<Socket>> sockets_;  // by node, most recently used last
+  // By node with many sockets, then by peer and side: the connection that was used last.
+  std::vector<std::vector<std::uint32_t>> last_used_;
   std::vector<Dice> dice_;                               // two for each (client, server, kind) that has connected
   std::map<std::uint64_t, std::uint32_t> dice_of_link_;  // places in dice_, by the name of the link
   Origins* origins_ = nullptr;

@@ -52,6 +52,7 @@ Engine::Engine(const Plan& run, Observer* watcher)
       connections(run.links, seed, nodes.size(), queue, fault_effects),
       writeback(seed, run.begins.us, run.config, std::any_of(run.faults.begin(), run.faults.end(), takes_power)) {
   for (std::size_t i = 0; i < processes.size(); ++i) {
+    processes[i].rules = &rules_of(run, model::node_id(i));
     processes[i].choices = Dice(stream_key(seed, StreamKind::choices, i));
     processes[i].resume = Dice(stream_key(seed, StreamKind::resume, i));
   }
@@ -60,6 +61,8 @@ Engine::Engine(const Plan& run, Observer* watcher)
     timers.note_origins(origins);
   }
   if (run.config.is_kraft()) committed.emplace(run.config);
+  if (!run.links.bandwidths.empty()) transfers.emplace(run);
+  if (has_throttled_replicas(run)) throttles = model::make_throttles(run.config);
   schedule_plan(*this);
 }
 
@@ -89,15 +92,18 @@ bool Engine::advance(std::int64_t limit_us) {
   return false;
 }
 
+// An event passes a dozen small functions. `flatten` makes them one, and `noinline` keeps out what is rare.
+
 // --- events ----------------------------------------------------------------------------------------
 
-void Engine::hold(Process& process, const Event& event) {
+[[gnu::noinline]] void Engine::hold(Process& process, const Event& event) {
   process.waiting.push_back(event);
   if (process.paused_by != Connections::kNoRow) ++fault_effects[static_cast<std::size_t>(process.paused_by)].held;
 }
 
-bool Engine::on_packet(const Event& event) {
+[[gnu::flatten]] bool Engine::on_packet(const Event& event) {
   const std::uint32_t packet = event.slot();
+  if (transfers && connections.is_in_transfer(now_us, packet, *transfers)) return false;
   const model::NodeId receiver = connections.receiver(packet);
   if (receiver != model::kNoNode) {
     Process& there = process(receiver);
@@ -136,7 +142,7 @@ bool Engine::on_packet(const Event& event) {
   return true;
 }
 
-bool Engine::on_timer(const Event& event) {
+[[gnu::flatten]] bool Engine::on_timer(const Event& event) {
   if (!timers.is_due(event)) return false;
   const model::NodeId node = timers.node(event.slot());
   Process& there = process(node);
@@ -188,7 +194,7 @@ void Engine::take_step(model::NodeId node, const model::Input& input) {
   const model::Clock clock(model::Instant{there.clock.shows_us(now_us)});
   const model::Choices choices{&pick, &there.choices};
   effects.clear();
-  const model::Context context{rules_of(plan, node), plan.config, clock, choices, effects};
+  const model::Context context{*there.rules, plan.config, clock, choices, effects, throttles ? &*throttles : nullptr};
   model::step(context, nodes[static_cast<std::size_t>(node)], input);
 }
 
@@ -226,7 +232,7 @@ void Engine::tell(model::NodeId node, const model::Fact& fact) {
   }
 }
 
-void Engine::tell_facts(model::NodeId node) {
+[[gnu::noinline, gnu::flatten]] void Engine::tell_facts(model::NodeId node) {
   model::FactSet told = 0;
   for (const model::Fact& fact : effects.facts) {
     tell(node, fact);
@@ -273,6 +279,9 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
   starting.running = true;
   starting.stopped_by = Connections::kNoRow;
   starting.pins = pins;
+  for (std::size_t topic = 0; throttles && topic < plan.config.topics.size(); ++topic) {
+    model::set_known(*throttles, model::topic_id(topic), node, true);
+  }
   const Cause cause = origins.now;  // a fault may have more to do
   connections.start(now_us, node);
   if (observer != nullptr) observer->on_start(now(), node);
@@ -284,7 +293,7 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
   return true;
 }
 
-bool Engine::end_process(model::NodeId node, std::int32_t row, bool power_loss) {
+[[gnu::noinline]] bool Engine::end_process(model::NodeId node, std::int32_t row, bool power_loss) {
   Process& ending = process(node);
   if (!ending.running) return false;
   ending.running = ending.paused = false;

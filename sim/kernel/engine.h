@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "model/node.h"
+#include "model/throttles.h"
 #include "sim/kernel/committed_metadata.h"
 #include "sim/kernel/connections.h"
 #include "sim/kernel/dice.h"
@@ -17,6 +18,7 @@
 #include "sim/kernel/plan.h"
 #include "sim/kernel/roles.h"
 #include "sim/kernel/timers.h"
+#include "sim/kernel/transfers.h"
 #include "sim/kernel/writeback.h"
 
 namespace sim {
@@ -38,6 +40,7 @@ struct Process {
   std::uint32_t skewed_in = 0;                   // ...and which application of it
   std::vector<Event> waiting;                    // what came up while it was paused, in order
   Dice choices, resume;
+  const model::Rules* rules = nullptr;
 };
 
 // A fault, or the end of one, or a planned start, or an operator's next attempt, that waits for its time.
@@ -79,6 +82,8 @@ struct Engine {
   Connections connections;
   model::Effects effects;  // of the step that is being carried out
   Writeback writeback;
+  std::optional<Transfers> transfers;         // if the plan has bandwidths
+  std::optional<model::Throttles> throttles;  // if it has throttled replicas
 
   std::vector<Control> controls;         // by the slot of their event
   std::vector<WaitingAct> acts;          // by the slot of their event

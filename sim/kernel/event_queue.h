@@ -1,7 +1,11 @@
-// What happens next: a 4-ary heap of 16-byte events. The order is total, by time and then by the sequence
+// What happens next: events of 16 bytes. The order is total, by time and then by the sequence
 // number drawn when the event was scheduled, so no run depends on how a heap breaks ties.
+//
+// Nearly all events that come up were scheduled a moment ago, and nearly all that wait are time-outs of seconds. So the
+// first have a short sorted row of their own, and never climb through the 4-ary heap of the others.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -46,12 +50,33 @@ class EventQueue {
   }
   void push(std::int64_t at_us, Wake wake, std::uint32_t slot) { push(Event{at_us, draw_order(wake, slot)}); }
 
-  void push(const Event& event) {
-    if (root_is_hole_) {
-      root_is_hole_ = false;
-      sink(event);
-      return;
-    }
+  void push(const Event event) {
+    if (event.at_us > soon_until_us_ || soon_count_ == soon_.size()) return push_later(event);
+    std::size_t at = soon_count_++;
+    for (; at != 0 && comes_before(soon_[at - 1], event); --at) soon_[at] = soon_[at - 1];
+    soon_[at] = event;
+  }
+
+  bool empty() const { return soon_count_ == 0 && heap_.empty(); }
+  std::size_t size() const { return soon_count_ + heap_.size(); }
+
+  // The queue must not be empty.
+  const Event& top() const { return is_soon_next() ? soon_[soon_count_ - 1] : heap_.front(); }
+  Event pop() {
+    const Event next = is_soon_next() ? soon_[--soon_count_] : pop_later();
+    soon_until_us_ = next.at_us + kSoonUs;
+    return next;
+  }
+
+ private:
+  static constexpr std::uint64_t kSequenceEnd = std::uint64_t{1} << 38;
+  static constexpr std::int64_t kSoonUs = 10'000;
+
+  bool is_soon_next() const {
+    return soon_count_ != 0 && (heap_.empty() || comes_before(soon_[soon_count_ - 1], heap_.front()));
+  }
+
+  [[gnu::noinline]] void push_later(const Event event) {
     heap_.push_back(event);
     std::size_t at = heap_.size() - 1;
     while (at != 0) {
@@ -63,30 +88,11 @@ class EventQueue {
     heap_[at] = event;
   }
 
-  bool empty() const { return size() == 0; }
-  std::size_t size() const { return heap_.size() - (root_is_hole_ ? 1U : 0U); }
-
-  // The queue must not be empty.
-  const Event& top() {
-    close_hole();
-    return heap_.front();
-  }
-  // Leaves a hole at the root: most events schedule another one, which then sinks in from there.
-  Event pop() {
-    close_hole();
-    root_is_hole_ = true;
-    return heap_.front();
-  }
-
- private:
-  static constexpr std::uint64_t kSequenceEnd = std::uint64_t{1} << 38;
-
-  void close_hole() {
-    if (!root_is_hole_) return;
-    root_is_hole_ = false;
-    const Event last = heap_.back();
+  [[gnu::noinline]] Event pop_later() {
+    const Event first = heap_.front(), last = heap_.back();
     heap_.pop_back();
     if (!heap_.empty()) sink(last);
+    return first;
   }
 
   // Puts `event` where the root was.
@@ -110,7 +116,9 @@ class EventQueue {
 
   std::vector<Event> heap_;
   std::uint64_t sequence_ = 0;
-  bool root_is_hole_ = false;
+  std::int64_t soon_until_us_ = INT64_MIN;
+  std::size_t soon_count_ = 0;
+  std::array<Event, 128> soon_;  // the earliest last
 };
 
 }  // namespace sim

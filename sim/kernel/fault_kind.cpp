@@ -31,6 +31,7 @@ constexpr auto kTraits = std::to_array<FaultTraits>({
     {.name = "reassign", .is_asked = true, .is_act = true},
     {.name = "add_voter", .is_asked = true, .is_act = true},
     {.name = "remove_voter", .is_asked = true, .is_act = true},
+    {.name = "throttle", .is_act = true},
 });
 static_assert(kTraits.size() == kFaultKinds);
 

@@ -30,8 +30,9 @@ enum class FaultKind : std::uint8_t {
   reassign,
   add_voter,
   remove_voter,
+  throttle,
 };
-inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::remove_voter) + 1;
+inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::throttle) + 1;
 
 struct FaultTraits {
   std::string_view name;  // its key in a scenario

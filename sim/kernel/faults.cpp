@@ -95,6 +95,7 @@ bool hit(Engine& engine, const Fault& fault, model::NodeId node, std::int32_t ro
     case FaultKind::reassign:
     case FaultKind::add_voter:
     case FaultKind::remove_voter:
+    case FaultKind::throttle:
       return false;  // not about single processes
   }
   return false;
@@ -203,10 +204,37 @@ model::NodeId tool_asks(Engine& engine, const Fault& fault, const AppliedFault& 
   return applied.who.empty() ? model::kNoNode : applied.who.front();
 }
 
+// A tool sets its throttles before it asks for the rest.
+void set_throttles(Engine& engine, const Fault& fault) {
+  if (!engine.throttles) return;
+  model::Throttles& throttles = *engine.throttles;
+  const model::ClusterConfig& config = engine.plan.config;
+  const bool is_missed = fault.kind == FaultKind::create_topic && !fault.is_old_topic && !config.is_kraft();
+  for (std::size_t id = 1; id <= config.brokers.size(); ++id) {
+    if (is_missed) model::set_known(throttles, fault.topic, model::node_id(id), false);
+    if (fault.kind == FaultKind::alter_config)
+      model::set_known(throttles, fault.alteration.topic, model::node_id(id), true);
+  }
+  const std::size_t topic = model::index(fault.alteration.topic);
+  if (fault.throttled_leaders)
+    throttles.leader.replicas[topic] = *model::throttled_replicas_of(*fault.throttled_leaders);
+  if (fault.throttled_followers)
+    throttles.follower.replicas[topic] = *model::throttled_replicas_of(*fault.throttled_followers);
+  if (!fault.throttle) return;
+  if (fault.kind == FaultKind::throttle) {
+    for (std::size_t id = 1; id <= config.brokers.size(); ++id)
+      model::set_rate(throttles, model::node_id(id), *fault.throttle);
+    return;
+  }
+  model::throttle_reassignment(throttles, config, fault.partition, assignment_of(engine.view(), fault.partition),
+                               fault.replicas, *fault.throttle);
+}
+
 // Whether somebody answered.
 bool ask(Engine& engine, const Fault& fault, const AppliedFault& applied) {
   const model::NodeId asked = tool_asks(engine, fault, applied);
   if (asked == model::kNoNode) return false;
+  set_throttles(engine, fault);
   bool any = false;
   for (const model::Act& act : acts_of(fault, applied.who)) any |= engine.act(asked, act);
   return any;
@@ -215,6 +243,10 @@ bool ask(Engine& engine, const Fault& fault, const AppliedFault& applied) {
 // Of an operator's act or of ZooKeeper: whether it reached somebody.
 bool act(Engine& engine, const Fault& fault, const AppliedFault& applied) {
   if (traits_of(fault.kind).is_asked) return ask(engine, fault, applied);
+  if (fault.kind == FaultKind::throttle) {
+    set_throttles(engine, fault);
+    return engine.throttles.has_value();
+  }
   if (fault.kind == FaultKind::expire_session) return expire_sessions(engine, applied.who);
   if (fault.kind == FaultKind::heal) return heal(engine, fault, applied);
   if (fault.kind != FaultKind::move_controller || applied.who.empty()) return false;
@@ -264,6 +296,7 @@ void disturb(Engine& engine, std::size_t row, std::uint32_t application, Applied
     case FaultKind::reassign:
     case FaultKind::add_voter:
     case FaultKind::remove_voter:
+    case FaultKind::throttle:
       return;  // acts
   }
 }
@@ -334,6 +367,7 @@ void undo(Engine& engine, const Control& control) {
     case FaultKind::reassign:
     case FaultKind::add_voter:
     case FaultKind::remove_voter:
+    case FaultKind::throttle:
       return;  // these do not last
   }
 }

@@ -11,6 +11,7 @@ sim_kernel_sources = files(
   'retransmission.cpp',
   'roles.cpp',
   'timers.cpp',
+  'transfers.cpp',
   'triggers.cpp',
   'world.cpp',
   'writeback.cpp',

@@ -50,4 +50,25 @@ void plant(const model::Defect& defect, Plan& plan) {
   for (ClientVersion& client : plan.clients) defect.plant(client.rules);
 }
 
+bool has_throttled_replicas(const Plan& plan) {
+  const auto lists = [](const model::TopicConfig& topic) {
+    return !topic.leader_replication_throttled_replicas.empty() ||
+           !topic.follower_replication_throttled_replicas.empty();
+  };
+  const auto names = [](const Fault& fault) {
+    return fault.throttled_leaders || fault.throttled_followers ||
+           (fault.kind == FaultKind::reassign && fault.throttle);
+  };
+  return std::any_of(plan.config.topics.begin(), plan.config.topics.end(), lists) ||
+         std::any_of(plan.faults.begin(), plan.faults.end(), names);
+}
+
+void note_data(Plan& plan) {
+  const auto has_size = [](const auto& row) { return row.record_bytes > 0; };
+  model::ClusterConfig& config = plan.config;
+  config.data_takes_time = !plan.links.bandwidths.empty() || has_throttled_replicas(plan) ||
+                           std::any_of(config.topics.begin(), config.topics.end(), has_size) ||
+                           std::any_of(config.producers.begin(), config.producers.end(), has_size);
+}
+
 }  // namespace sim

@@ -84,8 +84,11 @@ struct Fault {
   model::PartitionId partition{};  // elect, reassign
   bool unclean = false;            // elect
   model::TopicId topic{};          // create_topic
+  bool is_old_topic = false;       // create_topic: it stands for a topic that the cluster has had for long
   model::AlterConfig alteration;   // alter_config
   model::Replicas replicas;        // reassign: the target
+  std::optional<std::int64_t> throttle;  // throttle, reassign: bytes a second, or model::kUnthrottled
+  std::optional<std::string> throttled_leaders, throttled_followers;  // alter_config: the topic's new lists of replicas
   // Durations known beforehand, for a start that replays a real one: pins of single draws.
   std::optional<model::Duration> pin_connect, pin_register, pin_isr_check;
   std::string text;       // one line for people: "pause controller for 25 s"
@@ -116,6 +119,13 @@ struct Latency {
   model::Duration min, max;
 };
 
+// What a machine can move, in bytes a second. 0: any amount.
+struct Bandwidth {
+  std::int64_t network = 0;  // in each direction
+  std::int64_t disk = 0;     // reads and writes together
+  bool operator==(const Bandwidth&) const = default;
+};
+
 // Latencies and TCP's timers. Ranges are drawn uniformly; every one stands in `describe fidelity`.
 struct LinkSettings {
   model::Duration latency_min = model::microseconds(60), latency_max = model::microseconds(250);
@@ -134,6 +144,7 @@ struct LinkSettings {
   model::Duration control_per_partition = model::microseconds(45);  // of those that are not modelled
   model::Duration zk_write_min = model::milliseconds(1),
                   zk_write_max = model::milliseconds(9);  // fsync, the quorum's too
+  std::vector<Bandwidth> bandwidths{};                    // by NodeId; empty: bytes take no time
 };
 
 struct Start {
@@ -179,6 +190,10 @@ struct Plan {
 // Of that process.
 const model::Rules& rules_of(const Plan& plan, model::NodeId node);
 const std::string& version_of(const Plan& plan, model::NodeId node);
+// A topic or a fault names replicas that count against a throttle.
+bool has_throttled_replicas(const Plan& plan);
+// Sets ClusterConfig::data_takes_time.
+void note_data(Plan& plan);
 // In the rules of all processes.
 void plant(const model::Defect& defect, Plan& plan);
 

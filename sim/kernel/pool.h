@@ -29,24 +29,23 @@ struct Packet {
   std::int64_t sent_us = 0;
   std::int64_t delay_us = 0;  // latency and processing
   std::uint32_t connection = kNoSlot;
-  std::uint32_t next = kNoSlot;  // behind it in a stalled direction, or in the free list
+  std::uint32_t next = kNoSlot;  // behind it in a direction that stalls or transfers, or in the free list
   PacketType type = PacketType::data;
   std::uint8_t direction = 0;
-  bool held = false;  // has waited for a paused process, behind those with smaller tickets
+  bool held = false;         // has waited for a paused process, behind those with smaller tickets
+  bool transferred = false;  // its bytes have had their time
   std::uint32_t ticket = 0;
 };
 
 class PacketPool {
  public:
   std::uint32_t take() {
-    if (free_ == kNoSlot) {
-      packets_.emplace_back();
-      return static_cast<std::uint32_t>(packets_.size() - 1);
-    }
+    if (free_ == kNoSlot) return add();
     const std::uint32_t slot = free_;
     free_ = packets_[slot].next;
     packets_[slot].next = kNoSlot;
     packets_[slot].held = false;
+    packets_[slot].transferred = false;
     return slot;
   }
   void give_back(std::uint32_t slot) {
@@ -57,6 +56,11 @@ class PacketPool {
   const Packet& operator[](std::uint32_t slot) const { return packets_[slot]; }
 
  private:
+  [[gnu::noinline]] std::uint32_t add() {
+    packets_.emplace_back();
+    return static_cast<std::uint32_t>(packets_.size() - 1);
+  }
+
   std::vector<Packet> packets_;
   std::uint32_t free_ = kNoSlot;
 };

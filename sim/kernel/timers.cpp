@@ -23,9 +23,7 @@ std::uint32_t Timers::find(model::NodeId node, model::TimerKey key) const {
   return key.about < slots.size() ? slots[key.about] : kNoSlot;
 }
 
-std::uint32_t Timers::find_or_add(model::NodeId node, model::TimerKey key) {
-  const std::uint32_t found = find(node, key);
-  if (found != kNoSlot) return found;
+[[gnu::noinline]] std::uint32_t Timers::add(model::NodeId node, model::TimerKey key) {
   Table& table = tables_[static_cast<std::size_t>(node)];
   auto& slots = table.by_name[static_cast<std::size_t>(key.kind)];
   if (key.about >= slots.size()) slots.resize(key.about + std::size_t{1}, kNoSlot);
@@ -41,16 +39,18 @@ std::uint32_t Timers::find_or_add(model::NodeId node, model::TimerKey key) {
 
 void Timers::set_deadline(Timer& timer, std::uint32_t slot, std::int64_t at_us) {
   timer.armed = true;
-  timer.deadline = Event{at_us, queue_.draw_order(Wake::timer, slot)};
+  const Event deadline{at_us, queue_.draw_order(Wake::timer, slot)};
+  timer.deadline = deadline;
   // An entry that comes up earlier will be pushed again; one that would come up later is left to itself.
-  if (timer.queued && comes_before(timer.entry, timer.deadline)) return;
+  if (timer.queued && comes_before(timer.entry, deadline)) return;
   timer.queued = true;
-  timer.entry = timer.deadline;
-  queue_.push(timer.entry);
+  timer.entry = deadline;
+  queue_.push(deadline);
 }
 
-void Timers::arm(std::int64_t now_us, model::NodeId node, const model::Arm& arm) {
-  const std::uint32_t slot = find_or_add(node, arm.key);
+[[gnu::flatten]] void Timers::arm(std::int64_t now_us, model::NodeId node, const model::Arm& arm) {
+  std::uint32_t slot = find(node, arm.key);
+  if (slot == kNoSlot) slot = add(node, arm.key);
   Timer& timer = at(slot);
   const std::int64_t after = timer.dice.range(arm.min.us, arm.max.us);
   timer.grid_us = (arm.on_grid && timer.grid_us != kNever ? timer.grid_us : now_us) + after;

@@ -63,7 +63,7 @@ class Timers {
   Timer& at(std::uint32_t slot) { return timers_[slot]; }
   const Timer& at(std::uint32_t slot) const { return timers_[slot]; }
   std::uint32_t find(model::NodeId node, model::TimerKey key) const;
-  std::uint32_t find_or_add(model::NodeId node, model::TimerKey key);
+  std::uint32_t add(model::NodeId node, model::TimerKey key);
   void set_deadline(Timer& timer, std::uint32_t slot, std::int64_t at_us);
 
   std::uint64_t seed_;

@@ -34,11 +34,11 @@ void judge_states(Engine& engine) {
   if (engine.state_facts == 0) return;
   for (std::size_t row = 0; row < engine.plan.faults.size(); ++row) {
     const Fault& fault = engine.plan.faults[row];
-    if (!fault.when_state) continue;
+    if (!fault.when_state || engine.times_left[row] <= 0) continue;
     const bool holds_now = holds(*fault.when_state, engine.view());
     const bool came_true = holds_now && engine.held_before[row] == 0;
     engine.held_before[row] = holds_now ? 1 : 0;
-    if (!came_true || engine.times_left[row] <= 0 || engine.now_us < fault.waits_from.us) continue;
+    if (!came_true || engine.now_us < fault.waits_from.us) continue;
     --engine.times_left[row];
     schedule_fault(engine, engine.now_us + fault.after.us, row);
   }

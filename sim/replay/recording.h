@@ -47,6 +47,12 @@ struct ConsumerStart {
   Millis start = 0;                   // its process
   std::optional<Millis> first_fetch;  // empty: it never fetched
 };
+// kafka-producer-perf-test: records of one size with acks=1, as fast as the machine allows.
+struct RecordedLoad {
+  model::TopicId topic{};
+  Millis began = 0, ended = 0;  // its process
+  std::int32_t records = 0, size = 0;
+};
 struct TopicCreation {
   model::TopicId topic{};
   Millis t = 0;
@@ -60,8 +66,9 @@ struct RecordingSetup {
   std::vector<Fault> faults;         // in the order of the file
   Millis end = 0;
   std::vector<ProcessStart> starts;
-  std::vector<ProducerStart> producers;  // by ClusterConfig::producers
+  std::vector<ProducerStart> producers;  // by ClusterConfig::producers, without the loads
   std::vector<ConsumerStart> consumers;  // by ClusterConfig::consumers
+  std::vector<RecordedLoad> loads;       // the last of ClusterConfig::producers are theirs; no recording shows them
   std::vector<TopicCreation> topics_created;
   std::optional<model::NodeId> controller_at_0;  // in KRaft mode the leader of the quorum
 };

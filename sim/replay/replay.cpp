@@ -55,13 +55,13 @@ class ReplayObserver final : public Observer {
  public:
   ReplayObserver(const RecordingSetup& setup, bool keep_facts)
       : setup_(setup), keep_facts_(keep_facts), readers_(setup.config) {
-    simulated_.observed.clients.resize(setup.config.producers.size());
-    acks_.resize(setup.config.producers.size());
+    simulated_.observed.clients.resize(setup.producers.size());
+    acks_.resize(setup.producers.size());
     hosted_.assign(setup.config.brokers.size() * setup.config.partitions.size(), false);
   }
 
   void on_fact(Time at, model::NodeId node, const model::Fact& fact) override {
-    if (is_internal(fact)) return;
+    if (is_internal(fact) || is_load(node)) return;
     readers_.note(millis_of(at), node, fact, setup_.end);
     std::visit([&](const auto& told) { note(at, node, told, fact); }, fact);
   }
@@ -82,6 +82,10 @@ class ReplayObserver final : public Observer {
     std::int32_t first_value = 0;
     std::int32_t count = 0;
   };
+
+  bool is_load(model::NodeId node) const {
+    return setup_.config.is_producer(node) && producer_index(node) >= setup_.producers.size();
+  }
 
   // About a topic that no recording shows: Kafka's own.
   bool is_internal(const model::Fact& fact) const {
@@ -151,6 +155,8 @@ class ReplayObserver final : public Observer {
       observed.failed_starts.push_back(node);
     } else if constexpr (std::is_same_v<T, model::BecameLeader> || std::is_same_v<T, model::BecameFollower>) {
       hosted_[slot_of(node, told.partition)] = true;
+    } else if constexpr (std::is_same_v<T, model::ReplicaDeleted>) {
+      hosted_[slot_of(node, told.partition)] = false;
     }
   }
 

@@ -100,6 +100,27 @@ void add_producers(const RecordingSetup& setup, Plan& plan) {
   }
 }
 
+// A recording has only the life of the process. Its records are spread evenly over it, but for the start of the JVM.
+void add_loads(const RecordingSetup& setup, Plan& plan) {
+  constexpr std::int32_t kRecordHeader = 9, kBatchHeader = 61, kBatchSize = 16'384, kBurstBytes = 1 << 17;
+  // Without a throttle the recorder's brokers copy 110 to 200 MB a second.
+  if (!setup.loads.empty()) plan.links.bandwidths.assign(plan.config.node_count(), {.network = 150'000'000});
+  std::size_t i = setup.producers.size();
+  for (const RecordedLoad& load : setup.loads) {
+    model::ProducerConfig& producer = plan.config.producers[i];
+    producer.topic = load.topic;
+    producer.acks = model::Acks::leader;
+    producer.enable_idempotence = false;
+    producer.count = load.records;
+    producer.record_bytes = load.size + kRecordHeader + kBatchHeader / std::max(kBatchSize / load.size, 1);
+    producer.burst = std::max(kBurstBytes / producer.record_bytes, 1);
+    const Millis first = load.began + std::min(kUsualFirstAck, (load.ended - load.began) / 2);
+    producer.interval =
+        std::max(duration_of(load.ended - first) / (load.records / producer.burst + 1), model::microseconds(1));
+    plan.starts.push_back({plan.config.producer_id(i++), time_of(first), std::nullopt, std::nullopt, std::nullopt});
+  }
+}
+
 // The recorded one begins to fetch when its group has let it, three seconds (group.initial.rebalance.delay.ms) and a
 // little after it has found its coordinator, for which it needs metadata: these grow old from then on.
 void add_consumers(const RecordingSetup& setup, Plan& plan) {
@@ -309,10 +330,12 @@ Plan replay_plan(const RecordingSetup& setup) {
   plan.config.startup.first_office_max = model::milliseconds(85);
   add_servers(setup, plan);
   add_producers(setup, plan);
+  add_loads(setup, plan);
   add_consumers(setup, plan);
   add_offsets_topic(setup, plan);
   add_faults(setup, plan);
   if (!setup.config.is_kraft()) add_zookeeper(setup, plan);
+  note_data(plan);
   Time first{0};
   for (const Start& start : plan.starts) first = std::min(first, start.at);
   plan.begins = first - model::milliseconds(kBootRoom);

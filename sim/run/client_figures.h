@@ -2,11 +2,21 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "model/time.h"
 #include "sim/run/outages.h"
 
 namespace sim {
+
+// What one partition did with the records of a producer.
+struct PartitionWrites {
+  model::PartitionId partition{};
+  std::int64_t acknowledged = 0, failed = 0;
+  std::int64_t open = 0;      // in the producer when the run ended
+  model::Duration slowest{};  // the longest that a record was due and had no outcome
+  bool operator==(const PartitionWrites&) const = default;
+};
 
 // sent = acknowledged + failed + open
 struct ProducerFigures {
@@ -20,6 +30,8 @@ struct ProducerFigures {
   model::Duration median, p99;          // from the moment at which a record was due to its acknowledgement
   std::int64_t bytes_across_racks = 0;  // of acknowledged records whose leader stands in another rack
   Silence silence;                      // the longest time without an acknowledgement, while it lived and had records
+  std::int64_t blocked = 0;             // were due when the run ended, and send() had not taken them
+  std::vector<PartitionWrites> partitions{};  // ascending; only of a producer with keys
   bool operator==(const ProducerFigures&) const = default;
 };
 

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "model/client/accumulator.h"
+#include "model/sizes.h"
+
 namespace sim {
 namespace {
 
@@ -9,15 +12,30 @@ namespace {
 constexpr model::Duration kOnTheWay = model::seconds(2);
 
 // The smallest latency that `per_mille` of the records do not exceed. Sorted.
-model::Duration quantile(const std::vector<model::Duration>& latencies, std::size_t per_mille) {
-  return latencies.empty() ? model::Duration{} : latencies[(latencies.size() * per_mille + 999) / 1000 - 1];
+model::Duration quantile(const std::vector<Latencies>& latencies, std::int64_t per_mille) {
+  std::int64_t records = 0;
+  for (const Latencies& some : latencies) records += some.records;
+  std::int64_t rank = (records * per_mille + 999) / 1000;
+  for (const Latencies& some : latencies) {
+    rank -= some.records;
+    if (rank <= 0) return some.took;
+  }
+  return {};
+}
+
+// visit(number of the burst, its records), for values that begin with a burst.
+template <typename Visit>
+void for_each_burst(const model::ProducerConfig& producer, std::int32_t first_value, std::int32_t count,
+                    Visit&& visit) {
+  auto burst = static_cast<std::size_t>(first_value / producer.burst);
+  for (; count > 0; count -= producer.burst) visit(burst++, std::min(count, producer.burst));
 }
 
 template <typename Figures>
-void conclude(Figures& figures, std::vector<model::Duration>& latencies, Stopwatch& unheard, Time end) {
+void conclude(Figures& figures, std::vector<Latencies>& latencies, Stopwatch& unheard, Time end) {
   unheard.set(false, end);
   figures.silence = {unheard.outage().longest, unheard.from(), kNoFault};
-  std::sort(latencies.begin(), latencies.end());
+  std::sort(latencies.begin(), latencies.end(), [](const Latencies& a, const Latencies& b) { return a.took < b.took; });
   figures.median = quantile(latencies, 500);
   figures.p99 = quantile(latencies, 990);
 }
@@ -32,6 +50,9 @@ ClientTallier::ClientTallier(const Plan& plan)
       producers_(config_.producers.size()),
       consumers_(config_.consumers.size()) {
   for (const Start& start : plan.starts) starts_[static_cast<std::size_t>(start.node)] = start.at;
+  for (std::size_t p = 0; p < committed_.size(); ++p) {
+    committed_[p].ever = committed_[p].end = config_.topic_of(model::partition_id(p)).held_records;
+  }
   for (Reader& reader : consumers_) reader.reading.resize(config_.partitions.size());
 }
 
@@ -63,7 +84,9 @@ void ClientTallier::told(Time at, model::NodeId node, const model::RecordsAcknow
   Sending& producer = sending(node);
   heard(at, node, fact.count);
   producer.figures.acknowledged += fact.count;
-  producer.figures.bytes_across_racks += bytes_between(node, committed_[index(fact.partition)].leader, fact.count);
+  producer.figures.bytes_across_racks += bytes_between(node, committed_[index(fact.partition)].leader,
+                                                       fact.count * model::record_bytes(config_, fact.partition, node));
+  note_partition(at, node, fact.partition, fact.first_value, fact.count, &PartitionWrites::acknowledged);
   note_latencies(producer.latencies, at, node, fact.first_value, fact.count);
   if (config_.producer(node).acks == model::Acks::none && plan_.until - at > kOnTheWay) {
     producer.unanswered.push_back({fact.first_value, fact.count});
@@ -74,6 +97,7 @@ void ClientTallier::told(Time at, model::NodeId node, const model::RecordsFailed
   Sending& producer = sending(node);
   producer.figures.failed += fact.count;
   producer.done += fact.count;
+  note_partition(at, node, fact.partition, fact.first_value, fact.count, &PartitionWrites::failed);
   // Records that were given up had no answer.
   if (producer.done >= config_.producer(node).count) producer.unheard.set(false, at);
 }
@@ -129,7 +153,8 @@ void ClientTallier::told(Time at, model::NodeId node, const model::RecordsConsum
   const std::int64_t known = std::clamp<std::int64_t>(reading.seen - fact.base_offset, 0, fact.count);
   reader.figures.read += fact.count - known;
   reader.figures.read_again += known;
-  reader.figures.bytes_across_racks += bytes_between(node, fact.broker, fact.count);
+  reader.figures.bytes_across_racks +=
+      bytes_between(node, fact.broker, fact.count * model::record_bytes(config_, fact.partition, fact.producer));
   reading.seen = std::max(reading.seen, end);
   reading.next = reading.position = end;
   reader.unheard.set(false, at);
@@ -179,12 +204,24 @@ void ClientTallier::told(Time at, model::NodeId node, const model::PositionReset
 
 void ClientTallier::on_log(model::PartitionId partition, const model::Log& log) {
   for (const model::Batch& batch : log.batches) {
-    if (config_.partitions[index(partition)].topic != config_.producer(batch.producer).topic) continue;
-    std::vector<bool>& in_log = sending(batch.producer).in_log;
-    const auto end = static_cast<std::size_t>(batch.first_value + batch.count);
-    if (end > in_log.size()) in_log.resize(end, false);
-    std::fill(in_log.begin() + batch.first_value, in_log.begin() + static_cast<std::ptrdiff_t>(end), true);
+    if (batch.is_held() || config_.partitions[index(partition)].topic != config_.producer(batch.producer).topic)
+      continue;
+    Sending& producer = sending(batch.producer);
+    for_each_burst(config_.producer(batch.producer), batch.first_value, batch.count,
+                   [&](std::size_t burst, std::int32_t records) {
+                     if (burst >= producer.in_log.size()) producer.in_log.resize(burst + 1, false);
+                     if (!producer.in_log[burst]) producer.figures.in_log += records;
+                     producer.in_log[burst] = true;
+                   });
   }
+}
+
+void ClientTallier::on_end(Time at, const model::Producer& producer) {
+  const model::ProducerMemory& memory = producer.memory;
+  if (memory.buffer_is_full) sending(producer.id).figures.blocked = memory.due_records - memory.next_value;
+  model::for_each_batch(memory, [&](const model::ProducerBatch& batch) {
+    note_partition(at, producer.id, batch.partition, batch.first_value, batch.count, &PartitionWrites::open);
+  });
 }
 
 std::vector<ProducerFigures> ClientTallier::producers(Time end) {
@@ -193,13 +230,13 @@ std::vector<ProducerFigures> ClientTallier::producers(Time end) {
     ProducerFigures& figures = producer.figures;
     conclude(figures, producer.latencies, producer.unheard, end);
     figures.open = figures.sent - figures.acknowledged - figures.failed;
-    figures.in_log = std::count(producer.in_log.begin(), producer.in_log.end(), true);
     for (const Sending::Sent& sent : producer.unanswered) {
-      for (std::int32_t i = 0; i < sent.count; ++i) {
-        const auto value = static_cast<std::size_t>(sent.first_value + i);
-        if (value >= producer.in_log.size() || !producer.in_log[value]) ++figures.lost;
-      }
+      for_each_burst(config_.producers[all.size()], sent.first_value, sent.count,
+                     [&](std::size_t burst, std::int32_t records) {
+                       if (burst >= producer.in_log.size() || !producer.in_log[burst]) figures.lost += records;
+                     });
     }
+    for (const auto& entry : producer.partitions) figures.partitions.push_back(entry.second);
     all.push_back(figures);
   }
   return all;
@@ -223,17 +260,31 @@ std::vector<ConsumerFigures> ClientTallier::consumers(Time end) {
   return all;
 }
 
-void ClientTallier::note_latencies(std::vector<model::Duration>& latencies, Time at, model::NodeId producer,
+void ClientTallier::note_latencies(std::vector<Latencies>& latencies, Time at, model::NodeId producer,
                                    std::int32_t first_value, std::int32_t count) const {
+  if (producer == model::kNoNode) return;  // they were there before the run
   const Time start = starts_[static_cast<std::size_t>(producer)];
-  const model::Duration interval = config_.producer(producer).interval;
-  for (std::int32_t i = 0; i < count; ++i) latencies.push_back(at - (start + interval * (first_value + i)));
+  const model::ProducerConfig& config = config_.producer(producer);
+  for_each_burst(config, first_value, count, [&](std::size_t burst, std::int32_t records) {
+    latencies.push_back({at - (start + config.interval * static_cast<std::int64_t>(burst)), records});
+  });
 }
 
-std::int64_t ClientTallier::bytes_between(model::NodeId a, model::NodeId b, std::int32_t records) const {
+void ClientTallier::note_partition(Time at, model::NodeId producer, model::PartitionId partition,
+                                   std::int32_t first_value, std::int32_t count, std::int64_t PartitionWrites::*fate) {
+  const model::ProducerConfig& config = config_.producer(producer);
+  if (config.keys.empty()) return;
+  PartitionWrites& writes = sending(producer).partitions[partition];
+  writes.partition = partition;
+  writes.*fate += count;
+  writes.slowest =
+      std::max(writes.slowest, at - (starts_[static_cast<std::size_t>(producer)] + config.due_after(first_value)));
+}
+
+std::int64_t ClientTallier::bytes_between(model::NodeId a, model::NodeId b, std::int64_t bytes) const {
   if (plan_.places.empty() || b == model::kNoNode) return 0;
   const std::string_view here = plan_.place_of(a), there = plan_.place_of(b);
-  return here.empty() || there.empty() || here == there ? 0 : std::int64_t{records} * config_.record_bytes;
+  return here.empty() || there.empty() || here == there ? 0 : bytes;
 }
 
 }  // namespace sim

@@ -1,15 +1,23 @@
 // Gathers the figures of a run's clients while it runs.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <vector>
 
+#include "model/client/producer.h"
 #include "model/log.h"
 #include "sim/kernel/plan.h"
 #include "sim/run/client_figures.h"
 #include "sim/run/stopwatch.h"
 
 namespace sim {
+
+// So many records took that long.
+struct Latencies {
+  model::Duration took;
+  std::int32_t records = 0;
+};
 
 class ClientTallier {
  public:
@@ -20,6 +28,8 @@ class ClientTallier {
   void on_process(Time at, model::NodeId client, bool acts);
   // A producer's process or the run ends. `records`: how many its application had handed to the producer.
   void on_sent(model::NodeId producer, std::int64_t records);
+  // The run is over: what a producer still has.
+  void on_end(Time at, const model::Producer& producer);
   // The run is over: the log of a partition's leader, once for each partition.
   void on_log(model::PartitionId partition, const model::Log& log);
 
@@ -33,8 +43,9 @@ class ClientTallier {
     bool started = false;   // its process has
     std::int64_t done = 0;  // records of this process that were acknowledged or given up
     Stopwatch unheard;
-    std::vector<model::Duration> latencies;  // by record
-    std::vector<bool> in_log;                // by record
+    std::vector<Latencies> latencies;
+    std::vector<bool> in_log;                                  // by burst
+    std::map<model::PartitionId, PartitionWrites> partitions;  // if it has keys
     struct Sent {
       std::int32_t first_value = 0, count = 0;
     };
@@ -49,8 +60,8 @@ class ClientTallier {
   };
   struct Reader {
     ConsumerFigures figures;
-    std::vector<model::Duration> latencies;  // by record
-    std::vector<Reading> reading;            // by PartitionId
+    std::vector<Latencies> latencies;
+    std::vector<Reading> reading;  // by PartitionId
     bool acts = false;
     std::int32_t with_more = 0;  // partitions that have a record for it
     Stopwatch unheard;
@@ -75,9 +86,11 @@ class ClientTallier {
   void look_for_more(Time at, Reader& reader, model::PartitionId partition);
   Sending& sending(model::NodeId producer);
   // How long after they were due at their producer.
-  void note_latencies(std::vector<model::Duration>& latencies, Time at, model::NodeId producer,
-                      std::int32_t first_value, std::int32_t count) const;
-  std::int64_t bytes_between(model::NodeId a, model::NodeId b, std::int32_t records) const;  // 0 within a rack
+  void note_latencies(std::vector<Latencies>& latencies, Time at, model::NodeId producer, std::int32_t first_value,
+                      std::int32_t count) const;
+  void note_partition(Time at, model::NodeId producer, model::PartitionId partition, std::int32_t first_value,
+                      std::int32_t count, std::int64_t PartitionWrites::*fate);
+  std::int64_t bytes_between(model::NodeId a, model::NodeId b, std::int64_t bytes) const;  // 0 within a rack
 
   const Plan& plan_;
   const model::ClusterConfig& config_;

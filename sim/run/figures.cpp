@@ -43,6 +43,7 @@ void Figures::on_fact(Time at, NodeId node, const model::Fact& fact) {
 
 void Figures::on_fault(const AppliedFault& applied) {
   processes_.on_fault(applied);
+  if (plan_.faults[applied.row].kind == FaultKind::create_topic) return;  // thousands of them, and none hits anybody
   for (const NodeId node : applied.who) {
     if (!processes_.lives(node)) outages_.on_end(applied.at, node);
     clients_.on_process(applied.at, node, processes_.acts(node));

@@ -21,6 +21,7 @@ class Figures {
   // A producer's process is about to end, or the run is over. `records`: how many its application had handed to it.
   void on_sent(model::NodeId producer, std::int64_t records) { clients_.on_sent(producer, records); }
   // The run is over: the log of a partition's leader, once for each partition.
+  void on_end(Time at, const model::Producer& producer) { clients_.on_end(at, producer); }
   void on_log(model::PartitionId partition, const model::Log& log) { clients_.on_log(partition, log); }
 
   // Fills in the figures of an outcome that has its faults already.

@@ -81,6 +81,13 @@ struct MovingPartition {  // a reassignment that has not arrived
   bool operator==(const MovingPartition&) const = default;
 };
 
+// A running broker, and what its replicas outside the ISR have yet to copy.
+struct BrokerBehind {
+  model::NodeId broker{};
+  std::int64_t bytes = 0;
+  bool operator==(const BrokerBehind&) const = default;
+};
+
 // The last instant of a run.
 struct Ending {
   model::NodeId controller = model::kNoNode;  // who acts as controller; kNoNode: nobody
@@ -91,6 +98,7 @@ struct Ending {
   std::vector<model::PartitionId> leaderless, below_min_isr;
   std::vector<model::PartitionId> under_replicated;  // the ISR lacks a replica
   std::vector<MovingPartition> moving;
+  std::vector<BrokerBehind> behind{};  // by NodeId; only where data takes time
   bool operator==(const Ending&) const = default;
 };
 

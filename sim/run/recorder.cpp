@@ -1,8 +1,10 @@
 #include "sim/run/recorder.h"
 
 #include <algorithm>
+#include <map>
 
 #include "model/rules.h"
+#include "model/sizes.h"
 
 namespace sim {
 namespace {
@@ -14,6 +16,28 @@ bool is_record_fact(const model::Fact& fact) {
          std::holds_alternative<model::RecordsAcknowledged>(fact) ||
          std::holds_alternative<model::RecordsConsumed>(fact) || std::holds_alternative<model::AcksAllAnswered>(fact) ||
          std::holds_alternative<model::ControlRequestApplied>(fact);
+}
+
+std::vector<BrokerBehind> brokers_behind(const model::ClusterConfig& config, const World& world) {
+  std::map<model::NodeId, std::int64_t> bytes;
+  for (std::size_t i = 0; i < config.partitions.size(); ++i) {
+    const auto p = model::partition_id(i);
+    const auto log_of = [&](model::NodeId id) {
+      return &std::get<model::Broker>(world.nodes()[static_cast<std::size_t>(id)]).log(p);
+    };
+    const model::PartitionState* state = world.partition_state(p);
+    if (state == nullptr || state->leader == model::kNoNode) continue;
+    for (const model::NodeId replica : world.assignment(p)) {
+      if (state->isr.contains(replica) || !world.is_running(replica)) continue;
+      const std::int64_t lacks = model::bytes_of(config, p, log_of(state->leader)->batches, log_of(replica)->end());
+      bytes[replica] = std::min(bytes[replica], INT64_MAX - lacks) + lacks;
+    }
+  }
+  std::vector<BrokerBehind> behind;
+  for (const auto& [broker, sum] : bytes) {
+    if (sum > 0) behind.push_back({broker, sum});
+  }
+  return behind;
 }
 
 }  // namespace
@@ -107,9 +131,12 @@ void Recorder::sum_up() {
     figures_->on_log(id, std::get<model::Broker>(world_->nodes()[static_cast<std::size_t>(holder)]).log(id));
   }
   for (std::size_t i = 0; i < plan_.config.producers.size(); ++i) {
-    note_sent(model::node_id(1 + plan_.config.brokers.size() + i));
+    const model::NodeId id = plan_.config.producer_id(i);
+    note_sent(id);
+    figures_->on_end(plan_.until, std::get<model::Producer>(world_->nodes()[static_cast<std::size_t>(id)]));
   }
   figures_->conclude(plan_.until, outcome_);
+  if (plan_.config.data_takes_time) outcome_.ending.behind = brokers_behind(plan_.config, *world_);
 }
 
 void Recorder::take(Time at, model::NodeId node, const model::Fact& fact) {

@@ -151,6 +151,14 @@ DARK = {
     "until": "20s",
     "expect": [{"fact": "truncates"}],
 }
+# Many partitions, keys, and a broker that is still copying.
+LARGE = {
+    "cluster": {"network": "1MB/s",
+                "topics": {"t": {"partitions": [[1, 2]], "holds": "1GB"}, "u": {"partitions": 1030, "replicas": 1}}},
+    "clients": [{"producer": "p1", "topic": "t", "keys": 2}],
+    "faults": [{"at": "1s", "reassign": "t-0", "to": [1, 3]}],
+    "until": "5s",
+}
 CRASH = source("scenarios", "library", "leader-crash.json")
 
 
@@ -158,6 +166,7 @@ def prepare():
     PLACE.write("s/dark.json", json.dumps(DARK))
     PLACE.write("s/bad.json", CRASH.replace('"crash"', '"crsh"'))
     PLACE.write("s/good.json", CRASH)
+    PLACE.write("large.json", json.dumps(LARGE))
     PLACE.run("lab", "start", "1", "-o", "sheets/new.json")
     os.makedirs(PLACE.path("sheets"))
     for name in ("new", "checked"):
@@ -192,7 +201,7 @@ def documents_of(section):
     library = sorted(glob.glob(os.path.join(LIBRARY, "*.json")))
     late = os.path.join(ROOT, "tests", "random", "readers.json")
     if section == "run":
-        return printed("run", *library, late, "s/dark.json", "--format", "jsonl")
+        return printed("run", *library, late, "s/dark.json", "large.json", "--format", "jsonl")
     topics = [row["name"] for row in each(["describe"])[0]["topics"]] if section == "describe" else []
     return {
         "run --seeds": lambda: each(["run", "s/good.json", "--seeds", "1:2"], ["run", "s/good.json", "s/dark.json"]),

@@ -111,7 +111,8 @@ def test_stories():
     """--story makes another scenario of the cluster, one that passes; alone it lists what there is"""
     listed = run("new", "--story")
     names = re.findall(r"^  (\S+)  ", listed.out, re.M)
-    same((listed.returncode, names), (0, ["rolling-restart", "rack-outage", "disk-lost"]))
+    same((listed.returncode, names),
+         (0, ["rolling-restart", "rolling-restart-no-wait", "rack-outage", "reassignment", "disk-lost"]))
     for name in names:
         made = new(name, ZOOKEEPER, sample("topics-2.3.describe"), "--story", name)
         same((made.returncode, re.findall(r"^run it: \S+ (.*)$", made.out, re.M)), (0, [f"run {name}.json"]))
@@ -208,7 +209,7 @@ def test_wrong_usage():
             (["x", "--topics", "t.txt"], "go with --from server.properties"),
             (["x", "--from", "crash", "--kafka-version", "3.9"], "go with --from server.properties"),
             (["x", "--from", "crash", "--story", "disk-lost"], "--story goes with --from server.properties"),
-            (["x", "--from", ZOOKEEPER[0], "--story", "disk"], "rolling-restart, rack-outage or disk-lost"),
+            (["x", "--from", ZOOKEEPER[0], "--story", "disk"], "rack-outage, reassignment or disk-lost"),
             (["x", "--from", "crash", "--from", "pause"], "several --from"),
             (["x", "--from", ZOOKEEPER[0], "--from", "crash"], "\"crash\" is no file"),
             (["x", "--from", "other.json"], "neither a template nor in the library"),

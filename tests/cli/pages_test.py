@@ -309,6 +309,21 @@ def test_long():
     same(CHROMIUM.complaints(), [])
 
 
+def test_large():
+    """The page of thirty brokers with ten thousand partitions is small, and shows those that changed"""
+    scenario = os.path.join(PLACE.name, "large.json")
+    with open(scenario, "w", encoding="utf-8") as file:
+        json.dump({"cluster": {"mode": "kraft", "brokers": 30, "topics": {"t": {"partitions": 10_000, "replicas": 3}}},
+                   "faults": [{"at": "10s", "crash": "b17", "for": "20s"}], "until": "60s"}, file)
+    page = report(scenario)
+    same(os.path.getsize(page) < 8_000_000, True)
+    CHROMIUM.look()
+    CHROMIUM.open(page)
+    has(CHROMIUM.evaluate("document.querySelector('ol.story').innerText"), "b17 fenced")
+    picture("large")
+    same(CHROMIUM.complaints(), [])
+
+
 def measure():
     """How long that takes, some times: for people, since a shared machine decides with."""
     page = long_page()

@@ -1,5 +1,12 @@
 # What a real cluster did under faults, and the model with it.
 conformance_recordings = [
+  'd01-follower-returns-throttled',
+  'd04-follower-returns-throttled-zk',
+  'd11-follower-returns-unthrottled',
+  'd12-reassignment-throttled',
+  'd13-two-reassignments-zk',
+  'd14-leader-throttle-alone-zk',
+  'd15-two-reassignments-two-targets',
   'f02-follower-read-kraft',
   'g03-follower-cut-from-leader',
   'g05-follower-cut-from-leader-zk',

@@ -91,6 +91,7 @@ void check_release(Part part, const Keys& keys, const model::Profile& profile, c
                    std::span<const Setting<Owner>> rows) {
   for (const Setting<Owner>& row : rows) {
     if (kFeatureLevels.contains(row.key)) continue;
+    if (row.key.ends_with(".throttled.rate")) continue;  // of DynamicConfig, which KafkaConfig does not list
     CAPTURE(profile.version);
     CAPTURE(row.key);
     const std::optional<Default> kafkas = default_in(keys, row.key, profile.version);

@@ -79,8 +79,8 @@ TEST_CASE("brokers with files of their own and topics of 2.3 become a scenario w
   CHECK(plan.config.racks == std::vector<std::string>{"eu-west-1a", "eu-west-1b", "eu-west-1c"});
   CHECK(plan.config.brokers[2].num_replica_fetchers == 4);
   CHECK(plan.config.brokers[0].num_replica_fetchers == 2);
-  CHECK(plan.config.topics.size() == 2);
-  CHECK(plan.config.other_partitions.count == 2);
+  CHECK(plan.config.topics.size() == 3);
+  CHECK(plan.config.topics.back().name == "__consumer_offsets");
 }
 
 TEST_CASE("passwords are neither in the scenario nor in what is said about the files") {

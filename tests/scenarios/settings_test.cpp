@@ -155,7 +155,7 @@ TEST_CASE("No key of Kafka is refused, and none is accepted in silence if it doe
   };
   for (const std::string key :
        {"sasl.jaas.config", "group.share.enable", "advertised.host.name", "log.cleaner.min.cleanable.ratio",
-        "leader.replication.throttled.rate", "super.users", "listener.name.internal.ssl.keystore.location",
+        "replica.alter.log.dirs.io.max.bytes.per.second", "super.users", "listener.name.internal.ssl.keystore.location",
         "listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config", "confluent.balancer.enable"}) {
     CAPTURE(key);
     CHECK(only_warns(apply_text<BrokerSettings>("{\"" + key + "\": \"x\"}")));

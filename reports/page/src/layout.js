@@ -39,15 +39,16 @@ export function sceneOf(run) {
         .filter((replica) => replica.spans.length > 0),
     }));
   const copies = run.partitions.map((_, id) => lanes.filter((lane) => lane.replicas.some((one) => one.id === id)).length);
+  const alike = (id) => (run.data.alike?.[id] > 1 ? ` ×${run.data.alike[id].toLocaleString('en')}` : '');
   const strips = new Map();
   const stripOf = (id) => {
     if (!strips.has(id)) {
       const marks = highWatermarks(run, id);
-      strips.set(id, { name: run.partitions[id], id, isr: isrSpans(run, id), marks, rows: marks.map((mark) => mark[0]) });
+      strips.set(id, { name: run.partitions[id] + alike(id), id, isr: isrSpans(run, id), marks, rows: marks.map((mark) => mark[0]) });
     }
     return strips.get(id);
   };
-  const widest = Math.max(...lanes.map((lane) => widthOf(lane.name, 12, true)), ...run.partitions.map((name) => widthOf(name, 12, true) + 28));
+  const widest = Math.max(...lanes.map((lane) => widthOf(lane.name, 12, true)), ...run.partitions.map((name, id) => widthOf(name + alike(id), 12, true) + 28));
   return {
     lanes, stripOf, copies: Math.max(1, ...copies), partitions: run.partitions.length,
     markRows: Math.min(MARK_ROWS, run.marks.length), left: Math.round(Math.min(150, Math.max(92, widest + 14))), ...faultBars(run),

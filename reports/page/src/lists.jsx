@@ -24,6 +24,7 @@ export function Story({ run, row, go }) {
   return (
     <div class="scroll" ref={place}>
       {run.data.about && <p class="about">{run.data.about}</p>}
+      {run.data.focus && <p class="about">{run.data.focus}</p>}
       <ol class="story">
         {run.story.map((line, i) => (
           <li key={i} aria-current={i === current ? 'step' : undefined} class={i === begins && i > 0 ? 'begins' : ''}>

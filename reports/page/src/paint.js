@@ -194,7 +194,7 @@ function messages(p, { run, layout, x, rows, tone }, routine) {
     if (!to || !from) continue;
     const at = x(run.t[i]), sent = run.cause(i), start = sent >= 0 ? x(run.t[sent]) : at;
     // One that was long on its way is seen whatever else arrives at that pixel.
-    const key = (Math.round(at) * 256 + run.node[i]) * 256 + run.peer[i];
+    const key = (Math.round(at) * run.nodes.length + run.node[i]) * run.nodes.length + run.peer[i];
     if (seen.has(key) && at - start < 2) continue;
     seen.add(key);
     const [y1, y2] = endsOf(from, to);

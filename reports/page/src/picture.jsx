@@ -129,7 +129,7 @@ function Partitions({ run, layout: { first, count }, setPartition }) {
   for (let at = 0; at < run.partitions.length; at += count) groups.push(run.partitions.slice(at, at + count));
   return (
     <label class="partitions" title="Choose others (p)">Showing <select aria-label="Partitions that are shown" id="partitions" value={first} onChange={(event) => setPartition(+event.target.value)}>
-      {groups.map((names, i) => <option key={names[0]} value={i * count}>{range(names)}</option>)}
+      {groups.map((names, i) => <option key={names[0]} value={i * count}>{run.data.alike ? names.join(', ') : range(names)}</option>)}
     </select> of {run.partitions.length} partitions</label>
   );
 }

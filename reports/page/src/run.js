@@ -140,7 +140,7 @@ export class Run {
     this.fields = new Fields(data);
     this.number = new Int32Array(this.count);  // of events, from 1, as the program counts them
     let number = 0;
-    for (let i = 0; i < this.count; i++) this.number[i] = this.isFault(i) ? 0 : ++number;
+    for (let i = 0; i < this.count; i++) this.number[i] = rows.event?.[i] ?? (this.isFault(i) ? 0 : ++number);
     // 0: a change; 1: a message or a connection beyond routine; 2: everything else.
     this.level = Uint8Array.from(rows.level);
     this.firstRow = Math.max(0, after(this.t, -1));
@@ -161,8 +161,8 @@ export class Run {
   }
 
   rowOfEvent(number) {
-    // Faults have rows as well, hence the row is at or behind the number.
-    let i = number - 1;
+    // Faults have rows as well, and most events of a large run have none.
+    let i = 0;
     while (i < this.count && this.number[i] < number) i++;
     return Math.min(i, this.count - 1);
   }

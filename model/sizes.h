@@ -1,0 +1,32 @@
+// How large records are. Bytes are numbers: a batch says how many records it has, and the configuration how large each
+// of them is.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+
+#include "model/config.h"
+#include "model/log.h"
+
+namespace model {
+
+inline std::int64_t record_bytes(const ClusterConfig& config, const ProducerConfig& producer) {
+  return producer.record_bytes > 0 ? producer.record_bytes : config.record_bytes;
+}
+// `producer`: kNoNode for the records that the partition held when the run began.
+inline std::int64_t record_bytes(const ClusterConfig& config, PartitionId p, NodeId producer) {
+  if (config.is_producer(producer)) return record_bytes(config, config.producer(producer));
+  const std::int32_t of_topic = config.topic_of(p).record_bytes;
+  return of_topic > 0 ? of_topic : config.record_bytes;
+}
+// Of the records at and beyond `from`.
+std::int64_t bytes_of(const ClusterConfig& config, PartitionId p, std::span<const Batch> batches, Offset from = 0);
+
+// "11 B", "1.5 kB", "40 MB": in thousands, rounded to a tenth.
+std::string bytes_text(std::int64_t bytes);
+
+// A log with so many records of leader epoch 0, all of them flushed.
+Log held_log(Offset records);
+
+}  // namespace model
