@@ -2,7 +2,32 @@
 
 #include <algorithm>
 
+#include "model/rules.h"
+
 namespace model {
+namespace {
+
+bool has_epoch_of_dead_candidate(const View& view, LeaderEpoch epoch) {
+  bool is_known = false;
+  for (const NodeId voter : view.config.voters) {
+    const RaftMemory* raft = raft_at(view, voter);
+    if (raft != nullptr && raft->epoch >= epoch) return false;
+    // A voter with a new disk has forgotten its epochs.
+    const RaftDisk& disk = *raft_disk_at(view, voter);
+    is_known = is_known || disk.election.epoch >= epoch || disk.directory > 1;
+  }
+  return is_known;
+}
+
+bool has_registered_twice(const View& view, const Broker& broker) {
+  if (view.rules.kraft.repeated_registration == RepeatedRegistration::changes_nothing) return false;
+  const BrokerRegistration* known = find_broker(view.history.quorum.image, broker.id);
+  const auto& lifecycle = broker.memory.kraft->lifecycle;
+  return known != nullptr && lifecycle.registered && known->incarnation == lifecycle.incarnation &&
+         known->broker_epoch > broker.memory.broker_epoch;
+}
+
+}  // namespace
 
 bool can_be_controlled(const View& view) {
   if (view.config.is_kraft()) return majority_of_voters_runs(view);
@@ -10,8 +35,15 @@ bool can_be_controlled(const View& view) {
   return zookeeper_runs && !(view.history.vacancy_missed && view.history.controller == kNoNode);
 }
 
+bool is_stranded(const View& view, NodeId broker) {
+  const RaftMemory* raft = view.config.is_broker(broker) ? raft_at(view, broker) : nullptr;
+  return raft != nullptr &&
+         (has_epoch_of_dead_candidate(view, raft->epoch) || has_registered_twice(view, broker_at(view, broker)));
+}
+
 bool is_alive(const View& view, NodeId broker) {
-  return can_be_controlled(view) && broker_at(view, broker).memory.phase == BrokerPhase::running;
+  return can_be_controlled(view) && broker_at(view, broker).memory.phase == BrokerPhase::running &&
+         !is_stranded(view, broker);
 }
 
 bool is_stuck(const View& view, PartitionId p) {

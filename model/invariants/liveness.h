@@ -9,7 +9,13 @@ namespace model {
 // Whether the cluster can have a controller. It cannot without ZooKeeper, or without a majority of the quorum. It has
 // none either after all brokers missed that /controller was deleted: a known gap of Kafka.
 bool can_be_controlled(const View& view);
-// A broker that has come up and has not been asked to stop.
+// KRaft mode: the broker runs, but no controller will deal with it. Both ways there are known gaps of Kafka.
+// - It has learnt a quorum epoch from a candidate that then went down. The leader answers UNKNOWN_LEADER_EPOCH, which
+//   moves neither of them (KafkaRaftClient.validateLeaderOnlyRequest, maybeHandleCommonResponse).
+// - A late copy of its own registration has given it a broker epoch of which it knows nothing
+//   (ClusterControlManager.registerBroker, before KAFKA-16952).
+bool is_stranded(const View& view, NodeId broker);
+// A broker that has come up, has not been asked to stop, and is not stranded.
 bool is_alive(const View& view, NodeId broker);
 
 // The controller refused the leader's change of the ISR for a reason that no retry mends. The change stays pending

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "model/invariants/liveness.h"
 #include "model/invariants/rows.h"
 #include "model/rules.h"
 
@@ -160,6 +161,7 @@ bool quorum_has_a_leader(const View& view, Breach& breach) {
     const auto node = node_id(id);
     const RaftMemory* raft = raft_at(view, node);
     if (raft == nullptr || raft->shutting_down || (raft->epoch == epoch && leader_of(*raft) == leader)) continue;
+    if (is_stranded(view, node)) continue;
     breach.broker = node;
     breach.what = name_of(view, node) + " has not heard that " + name_of(view, leader) + " leads the quorum in epoch " +
                   number_text(epoch);
@@ -174,7 +176,7 @@ bool metadata_has_arrived(const View& view, Breach& breach) {
   for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
     const auto broker = node_id(id);
     const MetadataImage* published = published_at(view, broker);
-    if (published == nullptr || broker_at(view, broker).memory.phase != BrokerPhase::running) continue;
+    if (published == nullptr || !is_alive(view, broker)) continue;
     if (published->partitions == image.partitions && published->brokers == image.brokers) continue;
     breach.broker = broker;
     breach.what = name_of(view, broker) + " has read the metadata log up to offset " + number_text(published->offset) +
@@ -192,6 +194,7 @@ bool brokers_are_seen_as_they_are(const View& view, Breach& breach) {
     const bool runs = phase == BrokerPhase::running || phase == BrokerPhase::loading;
     const bool is_gone = phase == BrokerPhase::down;
     if ((!runs || !registration.fenced) && (!is_gone || registration.fenced)) continue;
+    if (is_stranded(view, registration.broker)) continue;
     breach.broker = registration.broker;
     breach.what = name_of(view, registration.broker) +
                   (runs ? " lives, and is still fenced" : " has been gone for long, and is not fenced");

@@ -5,6 +5,7 @@
 
 #include "model/invariants/liveness.h"
 #include "model/invariants/rows.h"
+#include "model/rules.h"
 #include "model/zookeeper/tree.h"
 
 namespace model {
@@ -87,6 +88,14 @@ bool notifications_are_gone(const View& view, Breach& breach) {
 
 // --- partitions -----------------------------------------------------------------------------------
 
+// KRaft mode: the last change of a partition without a leader only assigned a replica to its new disk. That elects
+// nobody (ReplicationControlManager.handleAssignReplicasToDirs): a known gap of Kafka.
+bool has_only_got_its_disk(const View& view, const PartitionHistory& past, NodeId member) {
+  if (!view.config.is_kraft() || !view.rules.kraft.leads_only_from_known_disk) return false;
+  return past.before.leader == kNoNode && past.stored.leader == kNoNode && past.before.isr == past.stored.isr &&
+         raft_disk_at(view, member)->directory > 1;
+}
+
 bool partition_is_led(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
   if (!past.created || current_leader(view, p) != kNoNode) return true;
@@ -102,7 +111,7 @@ bool partition_is_led(const View& view, PartitionId p, Breach& breach) {
   const bool is_awaited = !view.config.is_kraft();
   const bool can_lead = std::any_of(past.stored.isr.begin(), past.stored.isr.end(), [&](NodeId member) {
     return is_alive(view, member) && past.assignment.replicas.contains(member) &&
-           !(is_awaited && past.assignment.adding.contains(member));
+           !(is_awaited && past.assignment.adding.contains(member)) && !has_only_got_its_disk(view, past, member);
   });
   if (!can_lead) return true;  // offline because every member of the ISR is dead: as it must be
   breach.broker = past.stored.leader;
@@ -158,12 +167,19 @@ bool was_just_begun_anew(const View& view, const PartitionHistory& past) {
          !past.before.isr.contains(past.stored.leader);
 }
 
+// KRaft mode: a second reassignment removes a replica that the first one adds. The controller then waits for it in an
+// ISR from which it has just taken it (PartitionReassignmentReplicas.maybeCompleteReassignment). A known gap of Kafka.
+bool adds_what_it_removes(const View& view, const ReplicaAssignment& assignment) {
+  return view.config.is_kraft() && std::any_of(assignment.adding.begin(), assignment.adding.end(),
+                                               [&](NodeId id) { return assignment.removing.contains(id); });
+}
+
 bool reassignment_has_ended(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
   if (!is_being_reassigned(past.assignment) || current_leader(view, p) == kNoNode) return true;
   // The answer to the controller's own write got lost: it does not know that the new replicas are in the ISR.
   if (is_stuck(view, p) || past.change_unknown || was_just_begun_anew(view, past)) return true;
-  if (is_being_copied(view, p)) return true;
+  if (is_being_copied(view, p) || adds_what_it_removes(view, past.assignment)) return true;
   for (const NodeId replica : target_of(past.assignment)) {
     if (!is_alive(view, replica) || has_missed_its_leader(view, p, replica)) return true;
   }

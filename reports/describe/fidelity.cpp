@@ -127,6 +127,26 @@ void add_machines(std::vector<TableRow>& rows) {
                   "Clocks never jump; a pause stops a process, never its clock."});
 }
 
+void add_lasting_gaps(std::vector<TableRow>& rows) {
+  rows.push_back({"gap-new-disk",
+                  "KRaft mode: as in Kafka since 3.7, the last member of an ISR is not elected when it returns with a "
+                  "new disk, nor when its replica is then assigned to that disk.",
+                  "The partition has no leader until the next preferred election, or until a broker is unfenced."});
+  rows.push_back({"gap-dead-candidate",
+                  "KRaft mode: as in Kafka before pre-vote (4.0), a broker may learn a quorum epoch from a candidate "
+                  "that then goes down. The leader refuses its fetches, and neither changes its epoch "
+                  "(KafkaRaftClient.maybeHandleCommonResponse).",
+                  "The broker is fenced and gets no metadata until the quorum elects again."});
+  rows.push_back({"gap-late-registration",
+                  "KRaft mode: as in Kafka before KAFKA-16952 (3.9), a late copy of a broker's registration gives it a "
+                  "new broker epoch of which it knows nothing.",
+                  "Its heartbeats are refused, and it stays fenced until it starts again."});
+  rows.push_back({"gap-reassignment-replaced",
+                  "KRaft mode: as in Kafka, a second reassignment may remove a replica that the first one still adds "
+                  "(PartitionReassignmentReplicas).",
+                  "The partition keeps all replicas, and the reassignment never ends by itself."});
+}
+
 void add_data(std::vector<TableRow>& rows) {
   rows.push_back({"bandwidth",
                   "Connections share a broker's network card and disk evenly. Only records take time, and clients have "
@@ -339,6 +359,7 @@ Table fidelity_table() {
   add_cluster(table.rows);
   add_kraft(table.rows);
   add_gaps(table.rows);
+  add_lasting_gaps(table.rows);
   return table;
 }
 
