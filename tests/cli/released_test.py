@@ -1,0 +1,53 @@
+#!/usr/bin/env python3
+"""What people have stored or written against commit 78bbe2f keeps working. `released_test.py PROGRAM`; speaks TAP.
+
+The files of tests/released are those of that commit, and are never edited. Recordings are never edited either, so
+the suite `conform` holds them.
+"""
+
+import json
+import os
+import sys
+
+import tap
+from place import ROOT, Place, source
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+
+
+def released(name):
+    return os.path.join(ROOT, "tests", "released", name + ".json")
+
+
+def members(value, path=""):
+    if isinstance(value, dict):
+        return set().union(*({f"{path}.{key}"} | members(inner, f"{path}.{key}") for key, inner in value.items()))
+    return set().union(*(members(item, path) for item in value)) if isinstance(value, list) else set()
+
+
+def test_scenarios():
+    """Its scenarios pass, and the one with every key loads"""
+    names = ["zombie-controller", "tokyo-reads-locally", "kraft-leader-dies", "reassign-under-load"]
+    has(PLACE.run("test", *map(released, names), "--seeds", "1:2").out, "4 passed, 0 failed")
+    same(PLACE.run("validate", released("everything")).returncode, 0)
+
+
+def test_json():
+    """The golden JSON of a run has the members that it had"""
+    old, new = (json.loads(source("tests", folder, "zombie_run.json")) for folder in ("released", "golden"))
+    same(sorted(members(old) - members(new)), [])
+
+
+def test_sheet():
+    """Its answer sheet is judged, to the last answer"""
+    sheet = source("tests", "released", "lab_sheet.json")
+    for hole, answer in {"1a": 1, "1b": 1, "1c": 0, "1d": 1, "2a": 1, "2b": '"no"'}.items():
+        sheet = sheet.replace(f'"{hole}": null', f'"{hole}": {answer}')
+    same(PLACE.run("lab", "check", PLACE.write("right.json", sheet)).returncode, 0)
+    wrong = sheet.replace('"2b": "no"', '"2b": "yes"')
+    same(PLACE.run("lab", "check", PLACE.write("wrong.json", wrong)).returncode, 11)
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
