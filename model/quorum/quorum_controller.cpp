@@ -220,6 +220,7 @@ void renounce(const ControllerContext& c) {
   controller.working.reset();
   disarm_fence_checks(c);
   controller.contacts.clear();
+  controller.former_contacts.clear();
   controller.preferred_election_is_due = controller.unclean_election_is_due = false;
   for (const TimerKind kind : {TimerKind::write_no_op, TimerKind::elect_preferred, TimerKind::elect_unclean}) {
     c.context.disarm({kind});

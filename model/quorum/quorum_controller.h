@@ -50,14 +50,15 @@ struct DeferredAnswer {
 
 struct QuorumController {
   RaftListener listener;
-  MetadataImage stable;                  // the committed state
-  LeaderEpoch claim_epoch = kNoEpoch;    // the epoch in which it is active; -1: standby
-  std::optional<MetadataImage> working;  // active: the state with the records that are not committed yet
-  SmallVec<BrokerContact, 4> contacts;   // active: by NodeId
-  std::vector<DeferredAnswer> deferred;  // in the order of their offsets
+  MetadataImage stable;                          // the committed state
+  LeaderEpoch claim_epoch = kNoEpoch;            // the epoch in which it is active; -1: standby
+  std::optional<MetadataImage> working;          // active: the state with the records that are not committed yet
+  SmallVec<BrokerContact, 4> contacts;           // active: by NodeId
+  std::vector<BrokerContact> former_contacts{};  // active, since 4.0: in other broker epochs, until they expire
+  std::vector<DeferredAnswer> deferred;          // in the order of their offsets
   // Active, until 3.9: the timer of that periodic election runs.
   bool preferred_election_is_due = false, unclean_election_is_due = false;
-  FIELDS(listener, stable, claim_epoch, working, contacts, deferred, preferred_election_is_due,
+  FIELDS(listener, stable, claim_epoch, working, contacts, former_contacts, deferred, preferred_election_is_due,
          unclean_election_is_due);
 };
 
