@@ -150,14 +150,32 @@ void note_queues(Client& client) {
   }
 }
 
+const ProducerBatch* first_batch(const ProducerMemory& memory, PartitionId partition) {
+  for (const ProducerBatch& batch : memory.accumulated) {
+    if (batch.partition == partition) return &batch;
+  }
+  return nullptr;
+}
+
+SmallVec<TimerKey, 1> ready_timers(const Client& client) {
+  SmallVec<TimerKey, 1> timers;
+  for (const ProducerBatch& batch : client.memory.accumulated) {
+    const PartitionId p = batch.partition;
+    if (first_batch(client.memory, p) != &batch || state_of(client, p).leader == kNoNode || is_muted(client, p))
+      continue;
+    if (batch.retry_slot >= 0)
+      timers.push_back({TimerKind::produce_retry, static_cast<std::uint32_t>(batch.retry_slot)});
+    if (batch.lingering)
+      timers.push_back({TimerKind::produce_linger, static_cast<std::uint32_t>(number_of(client, p))});
+  }
+  return timers;
+}
+
 bool has_ready_batch(const Client& client, NodeId broker) {
-  const auto& queue = client.memory.accumulated;
-  for (std::size_t i = 0; i != queue.size(); ++i) {
-    const PartitionId partition = queue[i].partition;
-    if (state_of(client, partition).leader != broker) continue;
-    const bool is_first = std::none_of(queue.begin(), queue.begin() + i,
-                                       [&](const ProducerBatch& batch) { return batch.partition == partition; });
-    if (is_first && queue[i].retry_slot < 0 && !queue[i].lingering && !is_muted(client, partition)) return true;
+  for (const ProducerBatch& batch : client.memory.accumulated) {
+    const PartitionId p = batch.partition;
+    if (state_of(client, p).leader != broker || first_batch(client.memory, p) != &batch) continue;
+    if (batch.retry_slot < 0 && !batch.lingering && !is_muted(client, p)) return true;
   }
   return false;
 }

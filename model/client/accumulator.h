@@ -51,6 +51,10 @@ bool has_open_batch(const Client& client, PartitionId partition, std::int32_t va
 bool has_leaderless_batch(const Client& client);  // one whose partition has no known leader
 // Counts the batches of each partition, for the partitioner.
 void note_queues(Client& client);
+// Of those that wait; nullptr: there is none.
+const ProducerBatch* first_batch(const ProducerMemory& memory, PartitionId partition);
+// The timers after which a partition's first batch can be sent (ReadyCheckResult.nextReadyCheckDelayMs).
+SmallVec<TimerKey, 1> ready_timers(const Client& client);
 // Is there a batch that `broker` should have by now? It may have to wait for its sequence all the same.
 bool has_ready_batch(const Client& client, NodeId broker);
 // Takes the first batch of every partition that `broker` leads, as far as they can be sent.

@@ -103,7 +103,7 @@ ProducerRequest* first_request(Client& client, PartitionId partition) {
     for (ProducerRequest& request : link.in_flight) {
       const bool has_one = std::any_of(request.batches.begin(), request.batches.end(),
                                        [&](const ProducerBatch& batch) { return batch.partition == partition; });
-      if (has_one && (first == nullptr || client.context.clock.is_older(request.sent, first->sent))) first = &request;
+      if (has_one && (first == nullptr || request.number < first->number)) first = &request;
     }
   }
   return first;
@@ -173,6 +173,18 @@ bool expire_batches(Client& client) {
   }
   look_for_overdue(client);
   return any;
+}
+
+bool is_first_overdue(Client& client) {
+  bool found = false;
+  for_each_batch(client.memory, [&](const ProducerBatch& batch) {
+    if (found || !is_too_old(client, batch)) return;
+    const ProducerRequest* request = first_request(client, batch.partition);
+    const auto is_it = [&](const ProducerBatch& other) { return &other == &batch; };
+    found = first_batch(client.memory, batch.partition) == &batch ||
+            (request != nullptr && std::any_of(request->batches.begin(), request->batches.end(), is_it));
+  });
+  return found;
 }
 
 void await_expiry(Client& client) {

@@ -19,6 +19,8 @@ void complete_expired(Client& client, const ProducerBatch& batch, ErrorCode erro
 // Gives up every batch that is too old. Without KIP-91 that is one that has waited for request.timeout.ms, and none
 // that is in flight. Returns whether there was one.
 bool expire_batches(Client& client);
+// The first batch of a partition is too old, of those that wait or of those in flight.
+bool is_first_overdue(Client& client);
 // Arms the timer for the next batch to expire, unless it is armed.
 void await_expiry(Client& client);
 void expiry_timer_fired(Client& client);

@@ -48,6 +48,7 @@ bool is_in_flight(const Client& client, bool ProducerRequest::*kind) {
 
 void await_answer(Client& client, ProducerLink& link, ProducerRequest request) {
   request.sent = client.context.clock.now();
+  request.number = ++client.memory.requests;
   link.in_flight.push_back(std::move(request));
 }
 
@@ -159,8 +160,9 @@ bool send_and_expire(Client& client, std::size_t& in_vain) {
     is_ready = true;
     has_sent |= send_batches(client, link);
   }
-  const bool has_expired = expire_batches(client);
-  in_vain = has_sent || has_expired ? 0 : in_vain + 1;
+  if (memory.has_overdue_batch) memory.awaited = ready_timers(client);
+  memory.oversleeps = expire_batches(client);
+  in_vain = has_sent || memory.oversleeps ? 0 : in_vain + 1;
   return is_ready;
 }
 
@@ -338,6 +340,13 @@ void fire(Client& client, const TimerKey& key) {
   fire_of_broker(client, key);
 }
 
+bool sleeps_through(Client& client, const TimerKey& key) {
+  const ProducerMemory& memory = client.memory;
+  if (key == kExpiry) return !(memory.oversleeps ? is_first_overdue(client) : memory.has_overdue_batch);
+  if (key.kind != TimerKind::produce_retry && key.kind != TimerKind::produce_linger) return false;
+  return memory.oversleeps && std::find(memory.awaited.begin(), memory.awaited.end(), key) == memory.awaited.end();
+}
+
 }  // namespace
 
 void step(const Context& context, Producer& producer, const Input& input) {
@@ -355,7 +364,7 @@ void step(const Context& context, Producer& producer, const Input& input) {
   // (Sender.runOnce, Selector.poll).
   const TimerFired* fired = std::get_if<TimerFired>(&input);
   if (fired != nullptr && fired->key == kPace && !wakes) return;
-  if (fired != nullptr && fired->key == kExpiry && !producer.memory.has_overdue_batch) return await_expiry(client);
+  if (fired != nullptr && sleeps_through(client, fired->key)) return await_expiry(client);
   close_timed_out_links(client);
   run_sender(client);
   // Batches that have expired, or that wait for no answer, have made room.
@@ -363,7 +372,10 @@ void step(const Context& context, Producer& producer, const Input& input) {
     hand_over_due_records(client);
     run_sender(client);
   }
-  if (has_requests_in_flight(client)) context.arm(kPoll, client.config.request_timeout + milliseconds(1));
+  if (has_requests_in_flight(client)) return context.arm(kPoll, client.config.request_timeout + milliseconds(1));
+  // No sleep is longer (NetworkClient.poll).
+  if (producer.memory.oversleeps && !producer.memory.accumulated.empty())
+    context.arm(kPoll, client.config.request_timeout);
 }
 
 }  // namespace model

@@ -40,7 +40,8 @@ struct ProducerRequest {
   bool metadata = false;
   bool init_producer_id = false;
   Instant sent;
-  FIELDS(batches, expired, metadata, init_producer_id, sent);
+  std::uint32_t number = 0;  // orders the requests to all brokers
+  FIELDS(batches, expired, metadata, init_producer_id, sent, number);
 };
 
 using ProducerLink = ClientLink<ProducerRequest>;
@@ -70,6 +71,7 @@ struct ProducerMemory {
   bool delivery_timer_armed = false;
   bool has_overdue_batch = false;             // one may be older than delivery.timeout.ms
   std::uint32_t connections = 0;              // counts the connections to all brokers, so that no number is used twice
+  std::uint32_t requests = 0;                 // counts those that wait for an answer
   std::int32_t due_records = 0;               // how many records the application should have sent by now
   std::int32_t next_value = 0;                // how many it has passed to the client; <= due_records
   std::int32_t done_records = 0;              // how many of those have an outcome; the others fill buffer.memory
@@ -82,9 +84,14 @@ struct ProducerMemory {
   SmallVec<ProducerBatch, 2> accumulated;     // in order per partition; the last of a partition may grow
   SmallVec<ProducerLink, 2> links;            // by broker, from broker 1
   SmallVec<std::int32_t, 2> drain_turns;      // by broker: with which of its partitions the next request begins
+  // Batches expired when the sending thread last looked. It had chosen before that how long it sleeps: of the timers of
+  // batches only `awaited` wake it (Sender.sendProducerData).
+  bool oversleeps = false;
+  SmallVec<TimerKey, 1> awaited;
   FIELDS(started, has_producer_id, producer_id_backing_off, producer_epoch, metadata_needed, metadata_backing_off,
-         equal_metadata, delivery_timer_armed, has_overdue_batch, connections, due_records, next_value, done_records,
-         buffer_is_full, turn, chosen, chosen_bytes, brokers, partitions, accumulated, links, drain_turns);
+         equal_metadata, delivery_timer_armed, has_overdue_batch, connections, requests, due_records, next_value,
+         done_records, buffer_is_full, turn, chosen, chosen_bytes, brokers, partitions, accumulated, links, drain_turns,
+         oversleeps, awaited);
 };
 
 struct Producer {

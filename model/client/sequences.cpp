@@ -191,7 +191,8 @@ Recovery recovery_of(Client& client, const ProducerBatch& batch, ErrorCode error
 // Sender.failBatch, TransactionManager.handleFailedBatch
 void note_failed(Client& client, const ProducerBatch& batch, ErrorCode error, bool refused) {
   if (batch.first_sequence < 0) return;
-  const bool is_gap = error == ErrorCode::out_of_order_sequence_number;
+  // UnknownProducerIdException is an OutOfOrderSequenceException.
+  const bool is_gap = error == ErrorCode::out_of_order_sequence_number || error == ErrorCode::unknown_producer_id;
   const bool is_present = is_of_present_epoch(client, batch);
   if (takes_new_ids(client)) {
     if (is_gap && is_present) {

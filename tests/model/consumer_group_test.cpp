@@ -200,3 +200,23 @@ TEST_CASE("a member commits once, and joins again with another coordinator if th
   reader.reply(kB1, FindCoordinatorResponse{ErrorCode::none, kB1});
   CHECK(reader.take<JoinGroupRequest>(kB1));
 }
+
+TEST_CASE("only its own timer ends the back-off of a member") {
+  DrivenConsumer reader;
+  reader.settings().group_offsets = kP0;
+  reader.give(Started{});
+  reader.open(kB1);
+  reader.taken<FindCoordinatorRequest>(kB1);
+  reader.reply(kB1, FindCoordinatorResponse{ErrorCode::coordinator_not_available, kNoNode});
+  reader.fire({TimerKind::metadata_refresh, 0});
+  CHECK_FALSE(reader.take<FindCoordinatorRequest>(kB1));
+  reader.fire(kCoordinatorRetry);
+  CHECK(reader.take<FindCoordinatorRequest>(kB1));
+}
+
+TEST_CASE("an answer on a connection that the consumer does not have is ignored") {
+  DrivenConsumer reader = member_of_b2();
+  const Body answer = FetchResponse{};
+  reader.give(Received{{NodeId{99}, kB1, ChannelKind::client, 0, 999}, &answer});
+  CHECK(reader.effects().sends.empty());
+}

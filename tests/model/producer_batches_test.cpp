@@ -285,3 +285,36 @@ TEST_CASE("an answer to nothing changes nothing") {
   CHECK(hash_of(driven.producer) == before);
   CHECK(driven.acked.size() == 1);
 }
+
+// Sender.sendProducerData chooses how long it sleeps before it gives up what is too old.
+TEST_CASE("after an expiry only the age of a partition's first batch wakes the sending thread") {
+  Driven driven = to_two_partitions(seconds(10));
+  ProducerMemory& memory = driven.producer.memory;
+  REQUIRE(memory.accumulated.size() == 1);
+  memory.accumulated[0].lingering = false;
+  ProducerBatch overdue = memory.accumulated[0];
+  overdue.created.us -= driven.settings().delivery_timeout.us;
+  memory.accumulated.push_back(overdue);
+  memory.oversleeps = true;
+  SUBCASE("with nothing in flight") {}
+  SUBCASE("with a young batch in flight") {
+    ProducerRequest& request = memory.links[1].in_flight.emplace_back();
+    request.sent = driven.now;
+    request.batches.push_back(memory.accumulated[0]);
+  }
+  driven.give(TimerFired{{TimerKind::delivery_timeout, 0}});
+  CHECK(memory.accumulated.size() == 2);
+  memory.accumulated[0].created = overdue.created;
+  driven.give(TimerFired{{TimerKind::delivery_timeout, 0}});
+  CHECK(memory.accumulated.empty());
+}
+
+TEST_CASE("a batch lingers no longer when a record comes behind a full one that follows it") {
+  Driven driven = to_two_partitions(seconds(10));
+  ProducerBatch full = driven.producer.memory.accumulated[0];
+  full.count = driven.settings().batch_records;
+  full.lingering = false;
+  driven.producer.memory.accumulated.push_back(full);
+  write_to(driven, kP0);
+  CHECK(take_partition(driven, kB1) == kP0);
+}

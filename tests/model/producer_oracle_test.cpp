@@ -98,7 +98,11 @@ class Comparison {
       ++compared.agreed;
       return;
     }
-    compared.differences.push_back({seed_, operation_, line.dump() + text});
+    if (asked_->kafka_has_mistaken_a_batch()) {
+      ++compared.ended["Kafka takes one batch for another"];
+    } else {
+      compared.differences.push_back({seed_, operation_, line.dump() + text});
+    }
     asked_.reset();
   }
   Compared compared;

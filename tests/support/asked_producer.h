@@ -18,6 +18,8 @@
 
 #include <doctest/doctest.h>
 
+#include "model/client/metadata.h"
+#include "model/client/outcomes.h"
 #include "model/rules.h"
 #include "tests/support/driven_producer.h"
 #include "tests/support/json.h"
@@ -147,9 +149,15 @@ class AskedProducer {
   const Json& chosen() const { return chosen_; }
   const Outcomes& outcomes() const { return outcomes_; }
   bool has_new_ids() const { return has_new_ids_; }
+  // A fault of Kafka 2.6, which the model does not have: inflightBatchesBySequence compares sequences alone. So the end
+  // of an expired batch's request removes a batch of a later epoch from it.
+  bool kafka_has_mistaken_a_batch() const {
+    return mistakes_batches_ && driven_.rules.sequence_recovery == SequenceRecovery::new_epoch;
+  }
   bool wants_metadata() const { return driven_.producer.memory.metadata_needed; }
 
  private:
+  static constexpr TimerKey kLook{TimerKind::client_timeout, 0};
   struct Sent {
     std::int64_t at = 0;
     NodeId to{};
@@ -160,23 +168,51 @@ class AskedProducer {
   std::int64_t now() const { return driven_.now.us / 1'000; }
   ProducerLink& link(NodeId id) { return driven_.producer.memory.links[static_cast<std::size_t>(number(id)) - 1]; }
 
+  std::vector<ProducerBatch> expired_batches() const {
+    std::vector<ProducerBatch> all;
+    for (const ProducerLink& each : driven_.producer.memory.links) {
+      for (const ProducerRequest& request : each.in_flight)
+        all.insert(all.end(), request.expired.begin(), request.expired.end());
+    }
+    return all;
+  }
+  // Expired batches in flight whose sequence a batch of a later epoch has too.
+  std::size_t count_twins() const {
+    std::size_t count = 0;
+    for (const ProducerBatch& old : expired_batches()) {
+      for_each_batch(driven_.producer.memory, [&](const ProducerBatch& batch) {
+        count +=
+            old.first_sequence >= 0 && batch.partition == old.partition && batch.first_sequence == old.first_sequence;
+      });
+    }
+    return count;
+  }
+
   // One input, and what the network does about it at once.
   void give(const Input& input) {
     for (const NodeId id : kElsewhere) {  // they take their time
       for (ProducerRequest& request : link(id).in_flight) request.sent = driven_.now;
     }
+    const std::size_t twins = count_twins();
+    const std::size_t expired = expired_batches().size();
     driven_.give(input);
+    mistakes_batches_ |= count_twins() < twins && expired_batches().size() != expired;
     note_told();
+    if (!driven_.producer.memory.oversleeps) sleeps_until_ = 0;
     for (const Arm& arm : driven_.out.arms) {
+      // Without the millisecond that is for requests in flight.
+      if (arm.key == kLook && driven_.producer.memory.oversleeps)
+        sleeps_until_ = driven_.now.us + driven_.settings().request_timeout.us;
       if (arm.key.kind != TimerKind::produce_retry) continue;
       for (auto& timer : driven_.timers) {
         if (timer.key == arm.key) timer.due = driven_.now.us + without_draw(arm).us;
       }
     }
-    // These come from the test.
+    // These come from the test, and so does metadata.
+    driven_.producer.memory.metadata_backing_off = false;
     std::erase_if(driven_.timers, [](const auto& timer) {
       return timer.key.kind == TimerKind::client_timeout || timer.key.kind == TimerKind::client_connect_timeout ||
-             timer.key.kind == TimerKind::produce_next;
+             timer.key.kind == TimerKind::produce_next || timer.key == kMetadataRetry;
     });
     take_sent();
   }
@@ -277,14 +313,25 @@ class AskedProducer {
     driven_.rules.partitioner = own;
   }
 
+  // The partition's batch in the oldest request to that broker.
+  bool may_be_retried(NodeId to, PartitionId p) {
+    const auto& batches = link(to).in_flight.front().batches;
+    return std::any_of(batches.begin(), batches.end(), [&](const ProducerBatch& batch) {
+      return batch.partition == p && batch.attempts < driven_.settings().retries &&
+             driven_.now.us - batch.created.us < driven_.settings().delivery_timeout.us &&
+             (!has_new_ids_ || batch.producer_epoch == driven_.producer.memory.producer_epoch);
+    });
+  }
   void answer(NodeId from, const Json& got) {
     ProduceResponse response;
     for (const auto& [partition, said] : got.members()) {
       std::istringstream words(said.text());
       std::string error, word;
       words >> error;
-      if (error == "unknown_producer_id" && !knows_log_start(said.text())) error = "not_enough_replicas";
-      ProduceResult result{model::partition_id(std::stoi(partition)), error_of(error)};
+      const PartitionId p = model::partition_id(std::stoi(partition));
+      if (error == "unknown_producer_id" && !knows_log_start(said.text()) && may_be_retried(from, p))
+        error = "not_enough_replicas";
+      ProduceResult result{p, error_of(error)};
       if (result.error == ErrorCode::none) result.base_offset = 0;
       for (int value = 0; words >> word >> value;) {
         if (word == "leader") result.leader = model::node_id(value);
@@ -296,9 +343,21 @@ class AskedProducer {
     give(Received{connection_of(driven_.producer.id, link(from)), &body});
   }
 
+  // The producer's thread looks only when the connection is open again: until then it neither sends nor gives up.
+  void give_loss(NodeId id, const Input& input) {
+    bool& has_overdue = driven_.producer.memory.has_overdue_batch;
+    const bool had_overdue = std::exchange(has_overdue, false);
+    std::map<NodeId, LinkState> states;
+    for (const NodeId other : kBrokers) {
+      if (other != id) states[other] = std::exchange(link(other).state, LinkState::connecting);
+    }
+    give(input);
+    for (const auto& [other, state] : states) link(other).state = state;
+    has_overdue = had_overdue;
+  }
   void lose(NodeId id) {
     if (link(id).state == LinkState::open) {
-      give(Disconnected{connection_of(driven_.producer.id, link(id)), DisconnectReason::reset});
+      give_loss(id, Disconnected{connection_of(driven_.producer.id, link(id)), DisconnectReason::reset});
     }
     driven_.producer.memory.metadata_needed = true;
     open_again(id);
@@ -307,10 +366,23 @@ class AskedProducer {
   void open_again(NodeId id) {
     const TimerKey backoff = of_broker(TimerKind::client_backoff, id);
     std::erase_if(driven_.timers, [&](const auto& timer) { return timer.key == backoff; });
-    if (down_.count(id) != 0 || link(id).state == LinkState::open) return;
-    link(id).state = LinkState::open;
-    link(id).connection = ++driven_.producer.memory.connections;
-    give(TimerFired{backoff});
+    if (down_.count(id) == 0 && link(id).state != LinkState::open) {
+      link(id).state = LinkState::open;
+      link(id).connection = ++driven_.producer.memory.connections;
+    }
+    give(TimerFired{kLook});
+  }
+  // It looks again each millisecond at a batch that it may not send. That moves a turn which all brokers share.
+  bool spins() {
+    if (driven_.rules.drain_turns_by_broker || driven_.producer.memory.oversleeps) return false;
+    const Clock clock(driven_.now);
+    const Choices choices;
+    const Context context{driven_.rules, driven_.config, clock, choices, driven_.out};
+    const Client client{context, driven_.settings(), driven_.producer.id, driven_.producer.memory};
+    return std::any_of(kBrokers.begin(), kBrokers.end(), [&](NodeId id) {
+      return link(id).state == LinkState::open &&
+             std::cmp_less(link(id).in_flight.size(), client.config.max_in_flight) && has_ready_batch(client, id);
+    });
   }
 
   void learn(const Json& line) {
@@ -335,21 +407,20 @@ class AskedProducer {
     give(Received{connection_of(driven_.producer.id, link(from)), &body});
   }
 
-  void fire(TimerKey key) {
-    std::erase_if(driven_.timers, [&](const auto& timer) { return timer.key == key; });
-    give(TimerFired{key});
-  }
   void pass(Duration by) {
     const std::int64_t until = driven_.now.us + by.us;
     for (;;) {
-      std::int64_t next = until + 1;
+      const bool is_awake = spins();
+      std::int64_t next = is_awake ? driven_.now.us + 1'000 : until + 1;
+      if (sleeps_until_ > driven_.now.us) next = std::min(next, sleeps_until_);
       for (const auto& timer : driven_.timers) next = std::min(next, timer.due);
       for (const NodeId id : kBrokers) next = std::min(next, time_out_of(id));
       if (next > until) break;
       driven_.now.us = std::max(driven_.now.us, next);
       end_waits();
-      close_timed_out();
-      fire_due();
+      const std::vector<TimerKey> keys = due();
+      std::erase_if(driven_.timers, [&](const auto& timer) { return timer.due <= driven_.now.us; });
+      if (!close_timed_out()) give(TimerFired{is_awake || next == sleeps_until_ ? kLook : waking(keys)});
     }
     driven_.now.us = until;
   }
@@ -357,8 +428,9 @@ class AskedProducer {
     if (link(id).in_flight.empty()) return std::numeric_limits<std::int64_t>::max();
     return link(id).in_flight.front().sent.us + driven_.settings().request_timeout.us + 1'000;
   }
-  // One connection after the other, and the producer's thread looks after each.
-  void close_timed_out() {
+  // One connection after the other, and the producer's thread looks after each. Returns whether there was one.
+  bool close_timed_out() {
+    bool any = false;
     for (const NodeId id : kBrokers) {
       if (time_out_of(id) > driven_.now.us) continue;
       std::vector<std::pair<NodeId, Instant>> others;
@@ -366,10 +438,12 @@ class AskedProducer {
         if (other == id || time_out_of(other) > driven_.now.us) continue;
         others.emplace_back(other, std::exchange(link(other).in_flight.front().sent, driven_.now));
       }
-      give(TimerFired{{TimerKind::client_timeout, 0}});
+      give_loss(id, TimerFired{kLook});
       open_again(id);
       for (const auto& [other, sent] : others) link(other).in_flight.front().sent = sent;
+      any = true;
     }
+    return any;
   }
   std::vector<TimerKey> due() const {
     std::vector<TimerKey> keys;
@@ -381,6 +455,10 @@ class AskedProducer {
   // What is due at one instant is seen at one look of the producer's thread.
   void end_waits() {
     for (const TimerKey& key : due()) {
+      if (key == kExpiry) {
+        driven_.producer.memory.has_overdue_batch = true;
+        driven_.producer.memory.delivery_timer_armed = false;
+      }
       for (ProducerBatch& batch : driven_.producer.memory.accumulated) {
         if (key.kind == TimerKind::produce_retry && static_cast<std::uint32_t>(batch.retry_slot) == key.about)
           batch.retry_slot = -1;
@@ -388,16 +466,20 @@ class AskedProducer {
       }
     }
   }
-  // In that look it sends before it gives up what is too old.
-  void fire_due() {
-    std::vector<TimerKey> keys = due();
-    std::stable_partition(keys.begin(), keys.end(),
-                          [](const TimerKey& key) { return key.kind == TimerKind::delivery_timeout; });
-    for (const TimerKey& key : keys) fire(key);
+  // The one of them that wakes the thread, if any does.
+  TimerKey waking(const std::vector<TimerKey>& keys) const {
+    const ProducerMemory& memory = driven_.producer.memory;
+    for (const TimerKey& key : keys) {
+      const bool is_awaited = std::find(memory.awaited.begin(), memory.awaited.end(), key) != memory.awaited.end();
+      if (memory.oversleeps ? is_awaited : key != kExpiry) return key;
+    }
+    return std::find(keys.begin(), keys.end(), kExpiry) != keys.end() ? kExpiry : keys.front();
   }
 
   Driven driven_;
   bool has_new_ids_;
+  std::int64_t sleeps_until_ = 0;
+  bool mistakes_batches_ = false;
   std::vector<std::int32_t> records_;
   std::size_t led_ = 0;
   std::set<NodeId> down_;

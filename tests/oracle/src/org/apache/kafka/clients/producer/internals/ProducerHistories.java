@@ -83,7 +83,10 @@ public final class ProducerHistories {
         for (int port = 1; ; port++) {
             List<Node> brokers = new ArrayList<>();
             for (int id = 1; id <= BROKERS; id++) brokers.add(new Node(id, "b", port * id));
-            if (new ArrayList<>(new HashSet<>(brokers)).equals(brokers)) return brokers;
+            // Last to first: brokers in one bucket keep the order in which they came, and must not pass.
+            Set<Node> hashed = new HashSet<>();
+            for (int i = BROKERS - 1; i >= 0; i--) hashed.add(brokers.get(i));
+            if (new ArrayList<>(hashed).equals(brokers)) return brokers;
         }
     }
 
