@@ -1,5 +1,7 @@
 #include "model/broker/broker.h"
 
+#include <algorithm>
+
 #include "model/ensure.h"
 #include "model/rules.h"
 
@@ -121,6 +123,15 @@ bool on_common_timer(const Context& context, Broker& broker, TimerKey key) {
   return on_fetcher_timer(context, broker, key) || on_alter_partition_timer(context, broker, key);
 }
 
+// ISR changes stay on the list until their notification is written (ReplicaManager.maybePropagateIsrChanges).
+void on_notification_reply(Broker& broker, const IsrChangeInfo& changes, const ZkResponse& response) {
+  if (response.code == ZkCode::ok) return;
+  auto& listed = broker.memory.isr_changes;
+  for (const PartitionId p : changes.partitions) {
+    if (std::find(listed.begin(), listed.end(), p) == listed.end()) listed.push_back(p);
+  }
+}
+
 void on_zookeeper_mode_timer(const Context& context, Broker& broker, TimerKey key) {
   if (key.kind == TimerKind::zk_start) return open_session(context, broker);
   if (key.kind == TimerKind::register_broker) return start_registration(context, broker);
@@ -190,6 +201,8 @@ void on_zk_reply(const Context& context, Broker& broker, ZkOwner owner, std::uin
     case ZkOwner::controller:
       return on_controller_reply(context, broker, tag, request, response);
     case ZkOwner::isr_change:
+      if (const auto* changes = std::get_if<IsrChangeInfo>(&request.ops.front().data))
+        return on_notification_reply(broker, *changes, response);
       return on_isr_write_reply(context, broker, tag, response);
     case ZkOwner::topic_config:
       return on_topic_config_reply(context, broker, tag, response);

@@ -215,6 +215,10 @@ void add_cluster(std::vector<TableRow>& rows) {
   rows.push_back({"log-retention",
                   "No segments, retention, compaction or tiered storage: a log always starts at offset 0.",
                   "Followers never fall behind the start of their leader's log."});
+  rows.push_back({"rebalance-before-2.6",
+                  "ZooKeeper mode: in all versions the controller tries a preferred election only if it knows the "
+                  "replica to be in sync, as since 2.6.",
+                  "An older Kafka may give the leadership back one check earlier."});
   rows.push_back({"log-directories", "One log directory for each broker (no JBOD), which never fails.",
                   "LogDirFailure and moves between directories cannot be studied."});
   rows.push_back(

@@ -220,3 +220,17 @@ TEST_CASE("changes of ISRs are announced five seconds after the last one, or a m
     CHECK(leader.effects().arms[0].min == model::milliseconds(2'500));
   }
 }
+
+TEST_CASE("ISR changes are announced again if their notification was not written") {
+  const Settled settled;
+  Leader leader(settled);
+  leader->memory.isr_changes = {kT1, kT0};
+  leader->memory.last_isr_change = model::Instant{settled.cluster.world().now().us - 6'000'000};
+  leader.fire(TimerKind::isr_change_propagation);
+  leader->memory.isr_changes = {kT0};
+  leader.answer(leader.sent<ZkRequest>(), ZkCode::no_node, {});
+  CHECK(leader->memory.isr_changes.size() == 2);
+  leader.fire(TimerKind::isr_change_propagation);
+  leader.answer(leader.sent<ZkRequest>(), ZkCode::ok, {});
+  CHECK(leader->memory.isr_changes.empty());
+}
