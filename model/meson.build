@@ -117,6 +117,8 @@ model_lib = static_library(
   cpp_pch: 'precompiled/precompiled.h',
   include_directories: root,
   implicit_include_directories: false,
+  # Smaller groups: these files change most often.
+  override_options: ['unity_size=8'],
   dependencies: fmt_dep,
 )
 model_dep = declare_dependency(

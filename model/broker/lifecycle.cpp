@@ -40,7 +40,7 @@ void after_failure(const Context& context, Broker& broker) {
 }
 
 // The controller is lost: the outstanding request is sent again, to the next one.
-void ask_next_controller(const Context& context, Broker& broker) {
+void turn_to_next_controller(const Context& context, Broker& broker) {
   LifecycleChannel& channel = lifecycle_of(broker).channel;
   channel.sent = false;
   if (channel.in_flight) context.arm({TimerKind::lifecycle_send}, kReconnectBackoff, kReconnectBackoff);
@@ -99,7 +99,7 @@ bool is_answered(const Context& context, Broker& broker, ErrorCode error) {
   if (!channel.sent) return false;
   if (error == ErrorCode::not_controller) {
     leave_controller(context, broker, ChannelKind::broker_lifecycle);
-    ask_next_controller(context, broker);
+    turn_to_next_controller(context, broker);
     return false;
   }
   channel.in_flight = false;
@@ -161,7 +161,7 @@ bool on_lifecycle_disconnected(const Context& context, Broker& broker, const Con
   const LifecycleChannel& channel = lifecycle_of(broker).channel;
   if (via.number != channel.connection || channel.state == LifecycleChannel::State::closed) return false;
   lose_controller(context, broker, ChannelKind::broker_lifecycle);
-  ask_next_controller(context, broker);
+  turn_to_next_controller(context, broker);
   return true;
 }
 
@@ -175,7 +175,7 @@ bool on_lifecycle_timer(const Context& context, Broker& broker, TimerKey key) {
   if (key.kind == TimerKind::lifecycle_timeout) {
     if (channel.state == LifecycleChannel::State::closed) return true;
     leave_controller(context, broker, ChannelKind::broker_lifecycle);
-    ask_next_controller(context, broker);
+    turn_to_next_controller(context, broker);
     return true;
   }
   if (key.kind == TimerKind::lifecycle_give_up) {

@@ -12,7 +12,7 @@ constexpr TimerKey kPing{TimerKind::zk_ping, 0};
 // If a message has woken an idle send thread, the thread wakes once more, one second before its ping is due.
 constexpr TimerKey kEarlyPing{TimerKind::zk_ping, 1};
 constexpr TimerKey kReadTimeout{TimerKind::zk_read_timeout, 0};
-constexpr TimerKey kConnectTimeout{TimerKind::zk_connect_timeout, 0};
+constexpr TimerKey kZkConnectTimer{TimerKind::zk_connect_timeout, 0};
 constexpr TimerKey kReconnect{TimerKind::zk_reconnect, 0};
 
 constexpr Duration kReconnectMin = milliseconds(1'000);  // StaticHostProvider.next, at the end of the server list
@@ -50,14 +50,14 @@ void send_pending(const Context& context, Broker& broker, ZkPending& pending) {
 }
 
 void disarm_all(const Context& context) {
-  for (const TimerKey key : {kPing, kEarlyPing, kReadTimeout, kConnectTimeout, kReconnect}) context.disarm(key);
+  for (const TimerKey key : {kPing, kEarlyPing, kReadTimeout, kZkConnectTimer, kReconnect}) context.disarm(key);
 }
 
 void connect(const Context& context, Broker& broker) {
   ZkClient& zk = broker.memory.zk;
   zk.connection = connect_to(context, broker, kZooKeeper, ChannelKind::zookeeper).number;
   zk.state = ZkClient::State::connecting;
-  context.arm(kConnectTimeout, zk.timeout);  // divided by the number of servers, which is 1
+  context.arm(kZkConnectTimer, zk.timeout);  // divided by the number of servers, which is 1
 }
 
 // The connection is lost or was given up. Requests without an answer are sent again, in order, although the server may
@@ -148,7 +148,7 @@ void on_handshake_answer(const Context& context, Broker& broker, const ZkConnect
   zk.session = response.session;
   zk.timeout = response.timeout;
   zk.state = ZkClient::State::connected;
-  context.disarm(kConnectTimeout);
+  context.disarm(kZkConnectTimer);
   heard(context, zk);
   note_sent(context, zk);  // the handshake
   if (!is_new && !zk.watches.empty()) send_set_watches(context, broker);
@@ -235,7 +235,7 @@ bool on_zk_connected(const Context& context, Broker& broker, const ConnectionId&
   ZkClient& zk = broker.memory.zk;
   if (zk.state != ZkClient::State::connecting || via != current(broker)) return true;
   zk.state = ZkClient::State::handshake;
-  context.arm(kConnectTimeout, zk.timeout);  // begins again here (ClientCnxnSocket.updateLastSendAndHeard)
+  context.arm(kZkConnectTimer, zk.timeout);  // begins again here (ClientCnxnSocket.updateLastSendAndHeard)
   const Duration asked = context.config.broker(broker.id).zookeeper_session_timeout;
   context.send(via, ZkConnectRequest{zk.session, asked, zk.last_zxid});
   return true;
@@ -251,7 +251,7 @@ bool on_zk_timer(const Context& context, Broker& broker, TimerKey key) {
   const bool connected = zk.state == ZkClient::State::connected;
   if (key == kReconnect) {
     if (zk.state == ZkClient::State::waiting) connect(context, broker);
-  } else if (key == kConnectTimeout) {
+  } else if (key == kZkConnectTimer) {
     if (has_connection(zk) && !connected) close_and_wait(context, broker);
   } else if (key == kReadTimeout) {
     if (!connected) return true;

@@ -18,7 +18,7 @@ namespace {
 constexpr TimerKey kPace{TimerKind::produce_next, 0};
 constexpr TimerKey kBlocked{TimerKind::metadata_timeout, 0};
 
-constexpr TimerKey kPoll{TimerKind::client_timeout, 0};
+constexpr TimerKey kSenderPoll{TimerKind::client_timeout, 0};
 constexpr TimerKey kProducerIdRetry{TimerKind::producer_id_retry, 0};
 
 Network network_of(Client& client) {
@@ -372,10 +372,10 @@ void step(const Context& context, Producer& producer, const Input& input) {
     hand_over_due_records(client);
     run_sender(client);
   }
-  if (has_requests_in_flight(client)) return context.arm(kPoll, client.config.request_timeout + milliseconds(1));
+  if (has_requests_in_flight(client)) return context.arm(kSenderPoll, client.config.request_timeout + milliseconds(1));
   // No sleep is longer (NetworkClient.poll).
   if (producer.memory.oversleeps && !producer.memory.accumulated.empty())
-    context.arm(kPoll, client.config.request_timeout);
+    context.arm(kSenderPoll, client.config.request_timeout);
 }
 
 }  // namespace model

@@ -8,8 +8,6 @@
 namespace model {
 namespace {
 
-constexpr Offset kNoBound = std::numeric_limits<Offset>::max();
-
 void look_at_replicas(PartitionHistory& past, const View& view, PartitionId p) {
   for (const NodeId replica : past.hosts) look_at_replica(past, view, p, replica);
 }

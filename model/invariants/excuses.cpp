@@ -12,8 +12,6 @@
 namespace model {
 namespace {
 
-constexpr Offset kNoBound = std::numeric_limits<Offset>::max();
-
 const ReplicaHistory& replica_of(const PartitionHistory& past, NodeId id) {
   return past.replicas[static_cast<std::size_t>(id)];
 }

@@ -2,6 +2,7 @@
 // observer looks at the nodes' logs. Invariants compare the present with it.
 #pragma once
 
+#include <limits>
 #include <vector>
 
 #include "model/config.h"
@@ -15,6 +16,8 @@
 #include "model/sparse_vec.h"
 
 namespace model {
+
+inline constexpr Offset kNoBound = std::numeric_limits<Offset>::max();  // beyond the end of every log
 
 struct View;
 struct Told;

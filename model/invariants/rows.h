@@ -8,6 +8,11 @@
 
 namespace model {
 
+inline constexpr std::string_view kQuiet = "the faults are over, and there was time";  // what exposes a row of liveness
+
+inline const QuorumHistory& quorum(const View& view) { return view.history.quorum; }
+inline std::string number_text(std::int64_t value) { return std::to_string(value); }
+
 std::span<const Invariant> control_rows();      // stored states, the controller, epochs
 std::span<const Invariant> replication_rows();  // logs, high watermark, ISR
 std::span<const Invariant> committed_rows();    // what has been committed

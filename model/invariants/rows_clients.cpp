@@ -143,7 +143,7 @@ bool has_acknowledged(const View& view, const Told& told) {
 bool commits(const View&, const Told& told) { return std::get<HighWatermarkMoved>(told.fact).as_leader; }
 bool is_definite(const View&, const Told& told) { return !std::get<RecordsFailed>(told.fact).outcome_unknown; }
 
-const std::array kRows{
+const std::array kClientsRows{
     Invariant{
         .name = "acked-record-not-lost",
         .statement = "A record acknowledged with acks=all is in the log of every later leader.",
@@ -190,6 +190,6 @@ const std::array kRows{
 
 }  // namespace
 
-std::span<const Invariant> client_rows() { return kRows; }
+std::span<const Invariant> client_rows() { return kClientsRows; }
 
 }  // namespace model

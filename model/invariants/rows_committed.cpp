@@ -8,8 +8,6 @@
 namespace model {
 namespace {
 
-constexpr Offset kNoBound = std::numeric_limits<Offset>::max();
-
 bool leader_is_complete(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
   const NodeId id = current_leader(view, p);
@@ -100,7 +98,7 @@ bool leaves_a_zombie(const View& view, const Told& told) {
          leader_at(view, changed.partition, past.stored.leader) != nullptr;
 }
 
-const std::array kRows{
+const std::array kCommittedRows{
     Invariant{
         .name = "leader-complete",
         .statement = "A leader's log reaches beyond every committed record.",
@@ -147,6 +145,6 @@ const std::array kRows{
 
 }  // namespace
 
-std::span<const Invariant> committed_rows() { return kRows; }
+std::span<const Invariant> committed_rows() { return kCommittedRows; }
 
 }  // namespace model

@@ -168,7 +168,7 @@ bool epoch_is_young(const View& view, const Told& told) {
   return history_of(view, answered.partition).stored.leader_epoch > 0;
 }
 
-const std::array kRows{
+const std::array kConsumersRows{
     Invariant{
         .name = "committed-reads",
         .statement = "A consumer is given committed records only, by a leader and by a follower.",
@@ -222,6 +222,6 @@ const std::array kRows{
 
 }  // namespace
 
-std::span<const Invariant> consumer_rows() { return kRows; }
+std::span<const Invariant> consumer_rows() { return kConsumersRows; }
 
 }  // namespace model

@@ -270,7 +270,7 @@ bool gains_a_member(const View& view, const Told& told) {
   return past.created && changed.state.isr.size() > past.stored.isr.size();
 }
 
-const std::array kRows{
+const std::array kControlRows{
     Invariant{
         .name = "controller-epoch-grows",
         .statement = "Every controller election raises /controller_epoch by one.",
@@ -412,6 +412,6 @@ const std::array kRows{
 
 }  // namespace
 
-std::span<const Invariant> control_rows() { return kRows; }
+std::span<const Invariant> control_rows() { return kControlRows; }
 
 }  // namespace model

@@ -9,9 +9,6 @@
 namespace model {
 namespace {
 
-const QuorumHistory& quorum(const View& view) { return view.history.quorum; }
-std::string number_text(std::int64_t value) { return std::to_string(value); }
-
 // --- the controller -------------------------------------------------------------------------------
 
 bool controller_claims_its_own_epoch(const View& view, const Told& told, Breach& breach) {
@@ -215,16 +212,14 @@ Duration fencing_time(const ClusterConfig& config) {
 // --- preconditions --------------------------------------------------------------------------------
 
 bool is_in_kraft_mode(const View& view, const Told&) { return view.config.is_kraft(); }
-bool has_registered_before(const View& view, const Told& told) {
+bool has_registered_in_the_log(const View& view, const Told& told) {
   const auto& registered = std::get<BrokerRegistered>(told.fact);
   return view.config.is_kraft() && view.history.brokers[static_cast<std::size_t>(registered.broker)].registrations > 0;
 }
 bool fences(const View&, const Told& told) { return std::get<BrokerChanged>(told.fact).fenced; }
 bool is_elr(const View&, const Told& told) { return !std::get<ElrChanged>(told.fact).eligible_leader_replicas.empty(); }
 
-constexpr std::string_view kQuiet = "the faults are over, and there was time";
-
-const std::array kRows{
+const std::array kKraftRows{
     Invariant{
         .name = "controller-leads-quorum",
         .statement = "A controller acts only in an epoch in which its node leads the quorum, and alone in it.",
@@ -261,7 +256,7 @@ const std::array kRows{
         .precondition = "a broker registers again",
         .facts = facts_of<BrokerRegistered>(),
         .exposed_by = facts_of<BrokerRegistered>(),
-        .occurs = has_registered_before,
+        .occurs = has_registered_in_the_log,
         .allows = broker_epochs_grow,
         .broken_by = "broker-epoch-reused",
     },
@@ -329,6 +324,6 @@ const std::array kRows{
 
 }  // namespace
 
-std::span<const Invariant> kraft_rows() { return kRows; }
+std::span<const Invariant> kraft_rows() { return kKraftRows; }
 
 }  // namespace model

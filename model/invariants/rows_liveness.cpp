@@ -238,9 +238,7 @@ bool every_record_has_an_outcome(const View& view, Breach& breach) {
   return true;
 }
 
-constexpr std::string_view kQuiet = "the faults are over, and there was time";
-
-const std::array kRows{
+const std::array kLivenessRows{
     Invariant{
         .name = "one-controller",
         .statement = "One live broker acts as controller, and every live broker has heard its epoch.",
@@ -319,6 +317,6 @@ const std::array kRows{
 
 }  // namespace
 
-std::span<const Invariant> liveness_rows() { return kRows; }
+std::span<const Invariant> liveness_rows() { return kLivenessRows; }
 
 }  // namespace model

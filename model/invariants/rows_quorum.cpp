@@ -9,11 +9,9 @@
 namespace model {
 namespace {
 
-const QuorumHistory& quorum(const View& view) { return view.history.quorum; }
 const MemberHistory& member_history(const View& view, NodeId id) {
   return quorum(view).members[static_cast<std::size_t>(id)];
 }
-std::string number_text(std::int64_t value) { return std::to_string(value); }
 
 // The member has another disk than the one that its history is about: it is another voter now.
 bool has_new_disk(const View& view, NodeId id) {
@@ -254,7 +252,7 @@ bool is_binding(const View&, const Told& told) { return !std::get<VoteAnswered>(
 bool is_of_leader(const View&, const Told& told) { return std::get<MetadataHighWatermarkMoved>(told.fact).as_leader; }
 bool is_of_follower(const View&, const Told& told) { return !std::get<MetadataAppended>(told.fact).as_leader; }
 
-const std::array kRows{
+const std::array kQuorumRows{
     Invariant{
         .name = "one-quorum-leader-per-epoch",
         .statement = "No two members of the metadata quorum are ever named leader of the same epoch.",
@@ -394,6 +392,6 @@ const std::array kRows{
 
 }  // namespace
 
-std::span<const Invariant> quorum_rows() { return kRows; }
+std::span<const Invariant> quorum_rows() { return kQuorumRows; }
 
 }  // namespace model

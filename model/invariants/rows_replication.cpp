@@ -9,8 +9,6 @@
 namespace model {
 namespace {
 
-constexpr Offset kNoBound = std::numeric_limits<Offset>::max();
-
 // --- one replica ----------------------------------------------------------------------------------
 
 bool offsets_in_order(const View& view, PartitionId p, Breach& breach) {
@@ -251,7 +249,7 @@ bool is_isr_change(const View& view, const Told& told) {
   return past.created && !(changed.state.isr == past.stored.isr);
 }
 
-const std::array kRows{
+const std::array kReplicationRows{
     Invariant{
         .name = "offset-order",
         .statement = "On every replica, log start <= high watermark <= log end.",
@@ -372,6 +370,6 @@ const std::array kRows{
 
 }  // namespace
 
-std::span<const Invariant> replication_rows() { return kRows; }
+std::span<const Invariant> replication_rows() { return kReplicationRows; }
 
 }  // namespace model

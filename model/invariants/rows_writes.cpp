@@ -99,7 +99,7 @@ bool has_undisturbed_writes(const View& view) {
       view, [&](NodeId producer, const ProducerBatch& batch) { return !is_overdue(view, producer, batch); });
 }
 
-const std::array kRows{
+const std::array kWritesRows{
     Invariant{
         .name = "writes-committed",
         .statement = "With min.insync.replicas in sync the high watermark reaches the end of the leader's log.",
@@ -125,6 +125,6 @@ const std::array kRows{
 
 }  // namespace
 
-std::span<const Invariant> write_rows() { return kRows; }
+std::span<const Invariant> write_rows() { return kWritesRows; }
 
 }  // namespace model

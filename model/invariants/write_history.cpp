@@ -20,7 +20,7 @@ bool can_take_writes(const View& view, PartitionId p) {
   return static_cast<std::int32_t>(past.stored.isr.size()) >= wanted;
 }
 
-struct Fold {
+struct WriteFold {
   WriteHistory& history;
   const View& view;
   NodeId teller;
@@ -134,7 +134,7 @@ bool is_undisturbed(const WriteHistory& history, PartitionId p, Instant since) {
 }
 
 void observe(WriteHistory& history, const View& view, const Told& told) {
-  std::visit(Fold{history, view, told.teller}, told.fact);
+  std::visit(WriteFold{history, view, told.teller}, told.fact);
 }
 
 }  // namespace model

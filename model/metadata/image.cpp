@@ -68,14 +68,14 @@ bool apply(MetadataImage& image, const TopicRecord& record, Offset) {
   return true;
 }
 
-constexpr std::uint32_t kFirstDirectory = 1;
+constexpr std::uint32_t kFormattedDirectory = 1;
 
 void move_log(PartitionRegistration& partition, ReplicaKey where) {
   SmallVec<ReplicaKey, 1> directories;
   for (const ReplicaKey& other : partition.directories) {
     if (other.node != where.node) directories.push_back(other);
   }
-  if (where.directory != kFirstDirectory) directories.push_back(where);
+  if (where.directory != kFormattedDirectory) directories.push_back(where);
   partition.directories = std::move(directories);
 }
 
@@ -185,7 +185,7 @@ std::uint32_t directory_of(const PartitionRegistration& partition, NodeId replic
   for (const ReplicaKey& log : partition.directories) {
     if (log.node == replica) return log.directory;
   }
-  return kFirstDirectory;
+  return kFormattedDirectory;
 }
 
 bool is_active(const MetadataImage& image, NodeId broker) {

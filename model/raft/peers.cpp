@@ -10,7 +10,7 @@
 namespace model {
 namespace {
 
-constexpr Duration kReconnectBackoff = milliseconds(50), kReconnectBackoffMax = milliseconds(500);
+constexpr Duration kPeerReconnectBackoff = milliseconds(50), kReconnectBackoffMax = milliseconds(500);
 
 // A timer of a node is about a number of its own: bit 8 tells a request that was sent from one that was only made, and
 // the node's number fills the bits around it.
@@ -99,7 +99,7 @@ void lose(const Context& context, Peer& peer) {
   peer.on_wire = 0;
   stop_awaiting(context, peer);
   arm_reconnect(context, peer,
-                count_failure(peer, peer.link == Peer::Link::connecting, kReconnectBackoff, kReconnectBackoffMax));
+                count_failure(peer, peer.link == Peer::Link::connecting, kPeerReconnectBackoff, kReconnectBackoffMax));
   peer.link = Peer::Link::backing_off;
 }
 

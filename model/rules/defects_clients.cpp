@@ -19,7 +19,7 @@ bool take_writes_only_without_a_fresh_session(Instant heard, Duration session_ti
 
 Offset log_end(const Partition&, const Log& log) { return log.end(); }
 
-constexpr std::array kDefects{
+constexpr std::array kClientsDefects{
     Defect{"woken-leader-refuses-produce", Modes::zookeeper,
            "A leader that wakes refuses the writes that queued while it slept.",
            [](Rules& rules) { rules.may_take_write = take_writes_only_with_a_fresh_session; }},
@@ -53,6 +53,6 @@ constexpr std::array kDefects{
 
 }  // namespace
 
-std::span<const Defect> client_defects() { return kDefects; }
+std::span<const Defect> client_defects() { return kClientsDefects; }
 
 }  // namespace model

@@ -40,7 +40,7 @@ Replicas first_isr_of_all_live(const Replicas& assignment, const Brokers& online
   return isr;
 }
 
-constexpr std::array kDefects{
+constexpr std::array kControlDefects{
     Defect{"controller-epoch-skips", Modes::zookeeper, "A new controller raises /controller_epoch by two.",
            [](Rules& rules) { rules.next_controller_epoch = [](ControllerEpoch stored) { return stored + 2; }; }},
     // The first controller of a cluster still begins with 1: 0 means that there was none.
@@ -106,6 +106,6 @@ constexpr std::array kDefects{
 
 }  // namespace
 
-std::span<const Defect> control_defects() { return kDefects; }
+std::span<const Defect> control_defects() { return kControlDefects; }
 
 }  // namespace model

@@ -6,7 +6,7 @@
 namespace model {
 namespace {
 
-constexpr std::array kDefects{
+constexpr std::array kKraftDefects{
     Defect{"keeps-uncommitted-on-renounce", Modes::kraft,
            "A controller that leaves office keeps what was never committed (before KAFKA-13100).",
            [](Rules& rules) { rules.kraft.renouncing_reverts = false; }},
@@ -74,6 +74,6 @@ constexpr std::array kDefects{
 
 }  // namespace
 
-std::span<const Defect> kraft_defects() { return kDefects; }
+std::span<const Defect> kraft_defects() { return kKraftDefects; }
 
 }  // namespace model

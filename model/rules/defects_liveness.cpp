@@ -6,7 +6,7 @@
 namespace model {
 namespace {
 
-constexpr std::array kDefects{
+constexpr std::array kLivenessDefects{
     Defect{"vacancy-ignored", Modes::zookeeper, "No broker runs for controller when /controller is deleted.",
            [](Rules& rules) { rules.brokers_run_for_vacancy = false; }},
     Defect{"broker-failure-ignored", Modes::zookeeper,
@@ -41,6 +41,6 @@ constexpr std::array kDefects{
 
 }  // namespace
 
-std::span<const Defect> liveness_defects() { return kDefects; }
+std::span<const Defect> liveness_defects() { return kLivenessDefects; }
 
 }  // namespace model

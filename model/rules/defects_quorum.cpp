@@ -9,7 +9,7 @@ namespace {
 // "Half of us is enough." But then two leaders can have half each.
 std::int32_t half(std::int32_t voters) { return voters < 2 ? 1 : voters / 2; }
 
-constexpr std::array kDefects{
+constexpr std::array kQuorumDefects{
     Defect{"quorum-minority-elects", Modes::kraft, "Half of the voters elect a leader, and commit records.",
            [](Rules& rules) { rules.quorum.majority = half; }},
     Defect{"votes-twice", Modes::kraft, "A member votes for every candidate that asks, also twice in an epoch.",
@@ -64,6 +64,6 @@ constexpr std::array kDefects{
 
 }  // namespace
 
-std::span<const Defect> quorum_defects() { return kDefects; }
+std::span<const Defect> quorum_defects() { return kQuorumDefects; }
 
 }  // namespace model

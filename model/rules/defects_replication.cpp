@@ -27,7 +27,7 @@ bool moves_above_min_isr(const Partition& partition, std::int32_t min_isr) {
 
 bool joins_with_any_fetch(const Partition&, const Remote&, bool alive) { return alive; }
 
-ErrorCode check_no_epoch(LeaderEpoch, LeaderEpoch) { return ErrorCode::none; }
+ErrorCode accept_any_epoch(LeaderEpoch, LeaderEpoch) { return ErrorCode::none; }
 
 LeaderEpoch last_epoch_but_one(const Log& log, LeaderEpoch own) {
   for (std::size_t i = log.batches.size(); i-- > 0;) {
@@ -106,20 +106,20 @@ constexpr std::array kLogs{
     Defect{"truncation-unfenced", Modes::both, "A leader answers where an epoch ends in whatever epoch it is asked.",
            [](Rules& rules) {
              rules.truncation = TruncationProtocol::offsets_for_leader_epoch;
-             rules.check_truncation_epoch = check_no_epoch;
+             rules.check_truncation_epoch = accept_any_epoch;
            }},
     Defect{"fetch-unfenced", Modes::both, "A leader serves and counts a fetch of a follower in another epoch.",
-           [](Rules& rules) { rules.check_fetch_epoch = check_no_epoch; }},
+           [](Rules& rules) { rules.check_fetch_epoch = accept_any_epoch; }},
     Defect{"high-watermark-counts-other-epochs", Modes::both,
            "What a follower in another epoch fetches moves the high watermark, but does not let it into the ISR.",
            [](Rules& rules) {
-             rules.check_fetch_epoch = check_no_epoch;
+             rules.check_fetch_epoch = accept_any_epoch;
              rules.other_epochs_join_isr = false;
            }},
     Defect{"isr-admits-other-epochs", Modes::both,
            "A follower in another epoch joins the ISR, but does not move the high watermark.",
            [](Rules& rules) {
-             rules.check_fetch_epoch = check_no_epoch;
+             rules.check_fetch_epoch = accept_any_epoch;
              rules.other_epochs_move_high_watermark = false;
            }},
     Defect{"stamps-older-epoch", Modes::both,

@@ -9,7 +9,7 @@
 namespace reports {
 namespace {
 
-struct Totals {
+struct ConformTotals {
   std::int64_t reproduced = 0, refuted = 0, not_supported = 0;
 };
 
@@ -25,7 +25,7 @@ Ink ink_of(sim::ConformStatus status) {
   return Ink::dim;
 }
 
-void count(sim::ConformStatus status, Totals& totals) {
+void count(sim::ConformStatus status, ConformTotals& totals) {
   switch (status) {
     case sim::ConformStatus::reproduced:
       ++totals.reproduced;
@@ -39,7 +39,7 @@ void count(sim::ConformStatus status, Totals& totals) {
   }
 }
 
-std::string_view word_of(sim::ConformStatus status) {
+std::string_view status_word(sim::ConformStatus status) {
   return status == sim::ConformStatus::not_supported ? "not supported" : sim::name_of(status);
 }
 
@@ -54,7 +54,7 @@ std::string criteria_text(const sim::Judgement& judgement) {
 
 std::string text_of_row(const ConformedRecording& row, std::size_t width, bool colour) {
   const sim::Conformance& found = *row.conformance;
-  const std::string status = fmt::format("{:<13}", word_of(found.status));
+  const std::string status = fmt::format("{:<13}", status_word(found.status));
   std::string text =
       fmt::format("{:<{}}  {}", row.recording->setup.name, width, paint(status, ink_of(found.status), colour));
   if (found.status == sim::ConformStatus::not_supported) return text + "  " + found.reason + "\n";
@@ -75,7 +75,7 @@ std::string text_of_row(const ConformedRecording& row, std::size_t width, bool c
 
 std::string text_of_conformance(const std::vector<ConformedRecording>& rows, bool colour) {
   std::size_t width = 0;
-  Totals totals;
+  ConformTotals totals;
   for (const ConformedRecording& row : rows) {
     width = std::max(width, row.recording->setup.name.size());
     count(row.conformance->status, totals);

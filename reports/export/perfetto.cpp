@@ -14,10 +14,10 @@
 namespace reports {
 namespace {
 
-constexpr int kFaults = 999;     // the process of faults
-constexpr int kEvents = 1;       // tracks of a node
-constexpr int kController = 2;   // and of its role
-constexpr int kPartitions = 10;  // from here on by partition
+constexpr int kFaultsTrack = 999;  // the process of faults
+constexpr int kEvents = 1;         // tracks of a node
+constexpr int kController = 2;     // and of its role
+constexpr int kPartitions = 10;    // from here on by partition
 
 class Perfetto {
  public:
@@ -73,7 +73,7 @@ class Perfetto {
       name("process_name", pid, 0, plan_.config.name_of(node));
       name("thread_name", pid, kEvents, "steps");
     }
-    name("process_name", kFaults, 0, "faults");
+    name("process_name", kFaultsTrack, 0, "faults");
   }
 
   void steps() {
@@ -174,7 +174,7 @@ class Perfetto {
 
   void faults() {
     for (std::uint32_t n = 1; n <= run_.outcome.faults.size(); ++n) {
-      begin("i", words_.what(sim::Cause::fault(n)), kFaults, 1);
+      begin("i", words_.what(sim::Cause::fault(n)), kFaultsTrack, 1);
       json_.member("s", "g");
       time(run_.at(sim::Cause::fault(n)));
       json_.end_object();

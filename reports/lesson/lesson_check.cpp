@@ -48,7 +48,7 @@ Ink ink_of(State state) {
   return Ink::yellow;
 }
 
-std::string_view word_of(State state) {
+std::string_view answer_word(State state) {
   switch (state) {
     case State::open:
       return "not answered";
@@ -64,17 +64,18 @@ std::string_view word_of(State state) {
   return "";
 }
 
-constexpr std::size_t kIndent = 6;
+constexpr std::size_t kAnswerIndent = 6;
 
 void append_answer(std::string& out, const CheckedAnswer& answer, std::size_t columns, bool colour) {
   out += "\n  " + paint(answer.id, Ink::bold, colour) + "  ";
-  append_wrapped(out, answer.ask, kIndent, columns);
+  append_wrapped(out, answer.ask, kAnswerIndent, columns);
   const std::string given = answer.answer.empty() ? "" : one_line(answer.answer) + "  ";
-  out += std::string(kIndent, ' ') + given + paint(word_of(answer.state), ink_of(answer.state), colour) + "\n";
+  out +=
+      std::string(kAnswerIndent, ' ') + given + paint(answer_word(answer.state), ink_of(answer.state), colour) + "\n";
   const auto paragraph = [&](const std::string& text) {
     if (text.empty()) return;
-    out += std::string(kIndent, ' ');
-    append_wrapped(out, text, kIndent, columns);
+    out += std::string(kAnswerIndent, ' ');
+    append_wrapped(out, text, kAnswerIndent, columns);
   };
   if (answer.state == State::too_wide) {
     paragraph(
@@ -85,7 +86,7 @@ void append_answer(std::string& out, const CheckedAnswer& answer, std::size_t co
   paragraph(answer.because);
   paragraph(answer.contradiction);
   // A command stays on one line, or it could not be pasted.
-  if (!answer.command.empty()) out += std::string(kIndent, ' ') + paint(answer.command, Ink::cyan, colour) + "\n";
+  if (!answer.command.empty()) out += std::string(kAnswerIndent, ' ') + paint(answer.command, Ink::cyan, colour) + "\n";
 }
 
 std::string score(const std::vector<CheckedAnswer>& answers, std::size_t begin, std::size_t end) {

@@ -14,7 +14,7 @@
 namespace reports {
 namespace {
 
-constexpr std::size_t kColumns = 100;
+constexpr std::size_t kSheetColumns = 100;
 
 // Lines that stand as they are, on the page or behind "//".
 class Sheet {
@@ -28,7 +28,7 @@ class Sheet {
   // `head` stands before the text, whose further lines are as far in.
   void words(std::string_view head, std::string_view text) {
     std::string wrapped = "    " + std::string(head);
-    append_wrapped(wrapped, text, wrapped.size(), kColumns - margin().size());
+    append_wrapped(wrapped, text, wrapped.size(), kSheetColumns - margin().size());
     lines(wrapped);
   }
   void lines(std::string_view text) {
@@ -93,7 +93,7 @@ std::string render(const LessonPage& page, bool is_json) {
   sheet.words("", "Goal: " + page.goal);
   sheet.line("");
   std::string picture;
-  for (const char c : cluster_picture(*page.plan, kColumns - 10))
+  for (const char c : cluster_picture(*page.plan, kSheetColumns - 10))
     picture += c == '\n' ? std::string("\n    ") : std::string(1, c);
   sheet.lines("    " + picture);
   sheet.box(2, "PREDICT, before anything runs");

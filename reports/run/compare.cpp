@@ -23,7 +23,7 @@ struct Row {
 };
 
 std::string seconds(model::Duration d) { return seconds_text(d.us) + " s"; }
-std::string number(std::int64_t n) { return grouped(static_cast<std::uint64_t>(n)); }
+std::string figure_text(std::int64_t n) { return grouped(static_cast<std::uint64_t>(n)); }
 
 // Of all partitions together.
 sim::Outage summed(const std::vector<sim::Outage>& partitions) {
@@ -105,15 +105,15 @@ std::vector<Row> rows_of(const Comparison& comparison) {
         [](std::int64_t us) { return seconds(model::microseconds(us)); });
   }
   if (!config.producers.empty()) {
-    rows.add("records acknowledged", [](const sim::Tally& tally) { return number(tally.acknowledged); });
-    rows.add("records given up", [](const sim::Tally& tally) { return number(tally.failed); });
-    rows.add("records lost", [](const sim::Tally& tally) { return number(tally.lost); });
+    rows.add("records acknowledged", [](const sim::Tally& tally) { return figure_text(tally.acknowledged); });
+    rows.add("records given up", [](const sim::Tally& tally) { return figure_text(tally.failed); });
+    rows.add("records lost", [](const sim::Tally& tally) { return figure_text(tally.lost); });
     rows.add_worst([](const ComparedMode& mode) { return std::pair(mode.lost, mode.tally.lost); }, number);
   }
   if (comparison.is_of_sides) return rows.all();
   for (std::size_t i = 0; i < sim::kMessageGroups; ++i) {
     rows.add(fmt::format("messages, {}", sim::name_of(static_cast<sim::MessageGroup>(i))),
-             [i](const sim::Tally& tally) { return number(tally.messages[i]); });
+             [i](const sim::Tally& tally) { return figure_text(tally.messages[i]); });
   }
   rows.add("events", [](const sim::Tally& tally) { return grouped(tally.events); });
   return rows.all();
@@ -147,12 +147,12 @@ class Contrast {
   static model::Duration longest(const std::vector<model::Duration>& silences) {
     return silences.empty() ? model::Duration{} : *std::max_element(silences.begin(), silences.end());
   }
-  static std::string some(std::int64_t n) { return n == 0 ? "none" : number(n); }
+  static std::string some(std::int64_t n) { return n == 0 ? "none" : figure_text(n); }
   // A median of 0 would hide that some seeds lose records.
   static std::string lost(const ComparedMode& side) {
     const std::string usual = some(side.tally.lost);
     return side.lost.value > side.tally.lost
-               ? fmt::format("{} ({} with seed {})", usual, number(side.lost.value), side.lost.seed)
+               ? fmt::format("{} ({} with seed {})", usual, figure_text(side.lost.value), side.lost.seed)
                : usual;
   }
   void count(std::string_view what, const std::string& in_a, const std::string& in_b) {

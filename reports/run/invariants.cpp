@@ -15,12 +15,6 @@ namespace {
 using model::Invariant;
 using model::InvariantKind;
 
-bool is_expected(const sim::Plan& plan, std::size_t row) {
-  return std::any_of(plan.expectations.begin(), plan.expectations.end(), [&](const sim::Expectation& wanted) {
-    return wanted.form == sim::Expectation::Form::violates && static_cast<std::size_t>(wanted.invariant) == row;
-  });
-}
-
 std::string fact_line(const sim::Plan& plan, const sim::RecordedFact& told) {
   std::string text = fmt::format("{:>8}  {}  {}", seconds_text(told.at.us), short_name(told.node, plan.config),
                                  model::name_of(told.fact));

@@ -11,7 +11,7 @@ namespace reports {
 namespace {
 
 // A broker that a consumer leaves again at once has not served it.
-constexpr model::Duration kMoment = model::seconds(2);
+constexpr model::Duration kReadersMoment = model::seconds(2);
 
 std::string reset_text(model::ResetReason reason) {
   switch (reason) {
@@ -36,7 +36,7 @@ void Narrator::operator()(const model::FetchesFrom& f) {
     return other != nullptr && told.node == now_->node && other->partition == f.partition;
   });
   ReadingStory& story = consumer().reading[index(f.partition)];
-  if (next != facts_.end() && next->at - now_->at < kMoment) {
+  if (next != facts_.end() && next->at - now_->at < kReadersMoment) {
     ++story.turns;
     return;
   }

@@ -14,7 +14,7 @@ using model::QuorumRole;
 
 namespace {
 
-std::string fault_text(model::QuorumFault fault) {
+std::string quorum_fault_text(model::QuorumFault fault) {
   switch (fault) {
     case model::QuorumFault::two_leaders:
       return "it learnt of two leaders of one epoch";
@@ -34,7 +34,7 @@ std::string fault_text(model::QuorumFault fault) {
   return "";
 }
 
-std::string_view reason_text(model::VoterChangeRefusal reason) {
+std::string_view refusal_text(model::VoterChangeRefusal reason) {
   switch (reason) {
     case model::VoterChangeRefusal::not_leader:
       return "it is not the active controller";
@@ -308,7 +308,7 @@ void Narrator::operator()(const model::MetadataLogLost& f) {
 }
 
 void Narrator::operator()(const model::QuorumFailed& f) {
-  say(teller(), fmt::format("epoch {}: {}; the process ends", f.epoch, fault_text(f.fault)), Ink::red);
+  say(teller(), fmt::format("epoch {}: {}; the process ends", f.epoch, quorum_fault_text(f.fault)), Ink::red);
 }
 
 void Narrator::operator()(const model::RegistrationRefused& f) {
@@ -335,7 +335,7 @@ void Narrator::operator()(const model::VotersChanged& f) {
 
 void Narrator::operator()(const model::VoterChangeRefused& f) {
   tell_again({.what = fmt::format("refuses to {} the voter {}: {} ({})", f.adds ? "add" : "remove", name(f.voter),
-                                  reason_text(f.reason), model::name_of(f.error)),
+                                  refusal_text(f.reason), model::name_of(f.error)),
               .ink = Ink::cyan});
 }
 

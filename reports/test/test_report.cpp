@@ -68,12 +68,6 @@ void fold_fault(Check& check, const sim::Plan& plan, std::size_t row, const sim:
   fold(check, Standing::idle, seed, fmt::format("never came: {}", absence_text(plan.faults[row])));
 }
 
-bool is_expected(const sim::Plan& plan, std::size_t invariant) {
-  return std::any_of(plan.expectations.begin(), plan.expectations.end(), [&](const sim::Expectation& row) {
-    return row.form == sim::Expectation::Form::violates && static_cast<std::size_t>(row.invariant) == invariant;
-  });
-}
-
 bool has_to_be_exposed(const sim::Plan& plan, std::size_t invariant) {
   return std::any_of(plan.exposes.begin(), plan.exposes.end(),
                      [&](model::InvariantId id) { return static_cast<std::size_t>(id) == invariant; });

@@ -37,7 +37,9 @@ Totals totals_of(const std::vector<ValidatedFile>& files) {
   return totals;
 }
 
-std::string number(std::size_t count, std::string_view noun) { return counted(static_cast<std::int64_t>(count), noun); }
+std::string count_text(std::size_t count, std::string_view noun) {
+  return counted(static_cast<std::int64_t>(count), noun);
+}
 
 }  // namespace
 
@@ -74,8 +76,8 @@ std::string text_of_validation(const std::vector<ValidatedFile>& files) {
     for (const FileProblem& problem : file.problems) out += text_of(problem, 0);
   }
   const Totals totals = totals_of(files);
-  return out + fmt::format("{}, {}, {}\n", number(files.size(), "file"), number(totals.errors, "error"),
-                           number(totals.warnings, "warning"));
+  return out + fmt::format("{}, {}, {}\n", count_text(files.size(), "file"), count_text(totals.errors, "error"),
+                           count_text(totals.warnings, "warning"));
 }
 
 std::string json_of_validation(const std::vector<ValidatedFile>& files) {

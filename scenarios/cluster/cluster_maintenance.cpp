@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "scenarios/cluster/cluster_story.h"
+#include "scenarios/cluster/cluster_topics.h"
 
 namespace scenarios {
 namespace {
@@ -11,10 +12,6 @@ namespace {
 using Brokers = std::vector<std::int32_t>;
 
 constexpr std::int64_t kCertainUntil = 600, kDay = 86'400;
-
-bool contains(const Brokers& brokers, std::int32_t id) {
-  return std::find(brokers.begin(), brokers.end(), id) != brokers.end();
-}
 
 bool has_replica(const ClusterSketch& sketch, std::int32_t broker) {
   return std::any_of(sketch.topics.begin(), sketch.topics.end(), [&](const SketchTopic& topic) {

@@ -5,16 +5,13 @@
 #include <utility>
 
 #include "scenarios/cluster/cluster_story.h"
+#include "scenarios/cluster/cluster_topics.h"
 #include "scenarios/cluster/cluster_weakness.h"
 
 namespace scenarios {
 namespace {
 
 using Brokers = std::vector<std::int32_t>;
-
-bool contains(const Brokers& brokers, std::int32_t id) {
-  return std::find(brokers.begin(), brokers.end(), id) != brokers.end();
-}
 
 // What becomes of the records on their disks.
 enum class Disks : std::uint8_t { kept, cut, emptied };

@@ -15,9 +15,7 @@ namespace {
 
 using Ids = std::vector<std::int32_t>;
 
-constexpr std::size_t kToldMax = 12;  // of a kind, by name
-
-bool contains(const Ids& ids, std::int32_t id) { return std::find(ids.begin(), ids.end(), id) != ids.end(); }
+constexpr std::size_t kTopicsToldMax = 12;  // of a kind, by name
 
 class Chooser {
  public:
@@ -58,7 +56,7 @@ class Chooser {
   std::size_t take(const DescribedTopic& topic) {
     const std::size_t count = topic.partitions.size();
     if (topic.is_deleted) {
-      if (++deleted_count_ <= kToldMax) deleted_ += " " + topic.name + ",";
+      if (++deleted_count_ <= kTopicsToldMax) deleted_ += " " + topic.name + ",";
       return 0;
     }
     std::size_t taken = 0;
@@ -108,7 +106,8 @@ class Chooser {
     if (!partition.removing.empty()) moves += " removing " + scenarios::text_of(partition.removing);
     if (!moves.empty()) add("being reassigned:" + moves);
     if (text.empty()) return;
-    if (++differences_ <= kToldMax) difference_ += " " + topic + "-" + std::to_string(partition.number) + text + ";";
+    if (++differences_ <= kTopicsToldMax)
+      difference_ += " " + topic + "-" + std::to_string(partition.number) + text + ";";
   }
 
   void read_config(const DescribedTopic& described, SketchTopic& topic) {
@@ -148,9 +147,10 @@ class Chooser {
   void tell_rest() {
     if (!deleted_.empty()) {
       deleted_.pop_back();
-      result_.notes.push_back(
-          "Marked for deletion, and left out:" + deleted_ +
-          (deleted_count_ > kToldMax ? ", and " + std::to_string(deleted_count_ - kToldMax) + " more." : "."));
+      result_.notes.push_back("Marked for deletion, and left out:" + deleted_ +
+                              (deleted_count_ > kTopicsToldMax
+                                   ? ", and " + std::to_string(deleted_count_ - kTopicsToldMax) + " more."
+                                   : "."));
     }
     if (!difference_.empty()) {
       std::string note =
@@ -158,7 +158,8 @@ class Chooser {
           "described it was not so:" +
           difference_;
       note.back() = '.';
-      if (differences_ > kToldMax) note += " " + std::to_string(differences_ - kToldMax) + " more partitions.";
+      if (differences_ > kTopicsToldMax)
+        note += " " + std::to_string(differences_ - kTopicsToldMax) + " more partitions.";
       result_.notes.push_back(note);
     }
     if (!without_effect_.empty() || unknown_ > 0) {
@@ -205,6 +206,8 @@ Ids with_replicas(const Ids& brokers, const std::vector<DescribedTopic>& describ
   }
   return {all.begin(), all.end()};
 }
+
+bool contains(const Ids& ids, std::int32_t id) { return std::find(ids.begin(), ids.end(), id) != ids.end(); }
 
 std::string text_of(const Ids& ids) {
   constexpr std::size_t kShortest = 4;  // of a row that only its ends are told of

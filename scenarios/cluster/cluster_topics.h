@@ -33,4 +33,6 @@ std::vector<std::int32_t> with_replicas(const std::vector<std::int32_t>& brokers
 // "101, 102, 200 to 260"
 std::string text_of(const std::vector<std::int32_t>& ids);
 
+bool contains(const std::vector<std::int32_t>& ids, std::int32_t id);
+
 }  // namespace scenarios

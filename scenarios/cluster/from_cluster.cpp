@@ -29,7 +29,7 @@ using Ids = std::vector<std::int32_t>;
 constexpr std::string_view kVoters = "kraft.version";
 constexpr std::int32_t kAssumedBrokers = 3, kAssumedControllers = 3;
 
-std::string last_component(std::string_view path) {
+std::string file_name_of(std::string_view path) {
   const std::size_t slash = path.rfind('/');
   return std::string(slash == std::string_view::npos ? path : path.substr(slash + 1));
 }
@@ -204,7 +204,7 @@ class Builder {
       reading.node.id = id;
       seen.insert(id);
       // The placeholder of the number has been reported with its line.
-      sketch_.notes.push_back(last_component(reading.node.name) + " is taken as the file of number " +
+      sketch_.notes.push_back(file_name_of(reading.node.name) + " is taken as the file of number " +
                               std::to_string(id) + ".");
     }
   }
@@ -352,9 +352,9 @@ class Builder {
     std::string made = "Made from";
     constexpr std::size_t kToldMax = 12;
     const std::size_t count = files_.properties.size(), told = count > kToldMax + 1 ? kToldMax : count;
-    for (std::size_t i = 0; i < told; ++i) made += " " + last_component(files_.properties[i].name) + ",";
+    for (std::size_t i = 0; i < told; ++i) made += " " + file_name_of(files_.properties[i].name) + ",";
     if (told < count) made += " " + std::to_string(count - told) + " more like these,";
-    if (files_.topics) made += " " + last_component(files_.topics->name) + ",";
+    if (files_.topics) made += " " + file_name_of(files_.topics->name) + ",";
     made.back() = '.';
     sketch_.notes.push_back(made);
     if (assumed_.empty()) return;
@@ -395,7 +395,7 @@ class Builder {
       if (reading.node.id) std::erase(without, *reading.node.id);
     }
     if (first == nullptr || without.empty()) return;
-    sketch_.notes.push_back("Brokers without a file of their own are set up as " + last_component(first->name) +
+    sketch_.notes.push_back("Brokers without a file of their own are set up as " + file_name_of(first->name) +
                             " says: " + scenarios::text_of(without) + ".");
   }
 

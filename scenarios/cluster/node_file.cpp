@@ -63,7 +63,7 @@ std::string lower(std::string_view text) {
   return out;
 }
 
-std::vector<std::string_view> split(std::string_view text) {
+std::vector<std::string_view> list_entries(std::string_view text) {
   std::vector<std::string_view> parts;
   for (std::size_t begin = 0; begin <= text.size();) {
     const std::size_t end = std::min(text.find(',', begin), text.size());
@@ -91,7 +91,7 @@ class NodeReader {
     read_roles(node);
     read_voters(node);
     if (const Property* servers = find("controller.quorum.bootstrap.servers")) {
-      node.bootstrap_servers = split(servers->value).size();
+      node.bootstrap_servers = list_entries(servers->value).size();
       node.says_kraft = node.says_kraft || node.bootstrap_servers > 0;
     }
     node.says_zookeeper = find("zookeeper.connect") != nullptr;
@@ -148,7 +148,7 @@ class NodeReader {
     constexpr auto kRoles = std::to_array<std::string_view>({"broker", "controller"});
     node.says_kraft = true;
     node.is_broker = false;
-    for (const std::string_view role : split(roles->value)) {
+    for (const std::string_view role : list_entries(roles->value)) {
       if (!is_among(kRoles, role)) {
         error("bad-value", *roles, "a role is broker or controller", did_you_mean(role, kRoles));
       }
@@ -161,7 +161,7 @@ class NodeReader {
   void read_voters(NodeFile& node) {
     const Property* voters = find("controller.quorum.voters");
     if (voters == nullptr) return;
-    for (const std::string_view voter : split(voters->value)) {
+    for (const std::string_view voter : list_entries(voters->value)) {
       const auto id = number_of(voter.substr(0, voter.find('@')));
       if (!id || *id < 0 || voter.find('@') == std::string_view::npos) {
         error("bad-value", *voters, "a voter is written id@host:port", "write 1@host1:9093,2@host2:9093");

@@ -12,7 +12,7 @@
 namespace scenarios {
 namespace {
 
-bool is_blank(char c) { return c == ' ' || c == '\t' || c == '\f'; }
+bool is_properties_blank(char c) { return c == ' ' || c == '\t' || c == '\f'; }
 bool is_line_end(char c) { return c == '\n' || c == '\r'; }
 
 // The text of a key and its value. Lines that end in a backslash are joined, and each byte keeps its place in the file.
@@ -67,7 +67,7 @@ class Lines {
 
  private:
   void skip_blanks() {
-    while (at_ < text_.size() && is_blank(text_[at_])) ++at_;
+    while (at_ < text_.size() && is_properties_blank(text_[at_])) ++at_;
   }
   void skip_line_end() {
     const bool is_pair = text_.substr(at_, 2) == "\r\n";
@@ -175,13 +175,13 @@ Property split(const LogicalLine& line, std::vector<BadEscape>& bad) {
   std::size_t key_end = 0;
   for (bool is_escaped = false; key_end < text.size(); ++key_end) {
     const char c = text[key_end];
-    if (!is_escaped && (c == '=' || c == ':' || is_blank(c))) break;
+    if (!is_escaped && (c == '=' || c == ':' || is_properties_blank(c))) break;
     is_escaped = c == '\\' && !is_escaped;
   }
   std::size_t value = key_end;
   for (bool has_separator = false; value < text.size(); ++value) {
     const bool is_separator = !has_separator && (text[value] == '=' || text[value] == ':');
-    if (!is_separator && !is_blank(text[value])) break;
+    if (!is_separator && !is_properties_blank(text[value])) break;
     has_separator = has_separator || is_separator;
   }
   Property property;
@@ -212,7 +212,7 @@ std::string without_values(std::string_view text, const PropertiesText& properti
   std::string shown(text);
   bool is_at_start = true;
   for (char& c : shown) {
-    is_at_start = is_line_end(c) || (is_at_start && is_blank(c));
+    is_at_start = is_line_end(c) || (is_at_start && is_properties_blank(c));
     if (!is_at_start) c = '*';
   }
   for (const Property& property : properties.entries) {

@@ -10,24 +10,24 @@
 namespace scenarios {
 namespace {
 
-struct Unit {
+struct ByteUnit {
   std::string_view name;
   std::int64_t bytes;
 };
 constexpr std::int64_t kKilo = 1'000, kMega = kKilo * kKilo, kGiga = kMega * kKilo, kTera = kGiga * kKilo;
-constexpr auto kUnits = std::to_array<Unit>({{"B", 1},
-                                             {"kB", kKilo},
-                                             {"KB", kKilo},
-                                             {"MB", kMega},
-                                             {"GB", kGiga},
-                                             {"TB", kTera},
-                                             {"KiB", 1LL << 10},
-                                             {"MiB", 1LL << 20},
-                                             {"GiB", 1LL << 30},
-                                             {"TiB", 1LL << 40},
-                                             {"kbit", kKilo / 8},
-                                             {"Mbit", kMega / 8},
-                                             {"Gbit", kGiga / 8}});
+constexpr auto kByteUnits = std::to_array<ByteUnit>({{"B", 1},
+                                                     {"kB", kKilo},
+                                                     {"KB", kKilo},
+                                                     {"MB", kMega},
+                                                     {"GB", kGiga},
+                                                     {"TB", kTera},
+                                                     {"KiB", 1LL << 10},
+                                                     {"MiB", 1LL << 20},
+                                                     {"GiB", 1LL << 30},
+                                                     {"TiB", 1LL << 40},
+                                                     {"kbit", kKilo / 8},
+                                                     {"Mbit", kMega / 8},
+                                                     {"Gbit", kGiga / 8}});
 
 // Rounded down to whole bytes; INT64_MAX if it is larger. nullopt: it is no size, or no rate.
 std::optional<std::int64_t> bytes_in(std::string_view text, bool is_rate) {
@@ -37,8 +37,9 @@ std::optional<std::int64_t> bytes_in(std::string_view text, bool is_rate) {
   if (name.ends_with("bps")) name = name.substr(0, name.size() - 2) + "it/s";
   if (!number || name.ends_with("/s") != is_rate) return std::nullopt;
   if (is_rate) name.resize(name.size() - 2);
-  const auto unit = std::find_if(kUnits.begin(), kUnits.end(), [&](const Unit& row) { return row.name == name; });
-  if (unit == kUnits.end()) return std::nullopt;
+  const auto unit =
+      std::find_if(kByteUnits.begin(), kByteUnits.end(), [&](const ByteUnit& row) { return row.name == name; });
+  if (unit == kByteUnits.end()) return std::nullopt;
   __extension__ using Wide = __int128;
   Wide bytes = Wide{number->value} * unit->bytes;
   for (int i = 0; i < number->decimals; ++i) bytes /= 10;

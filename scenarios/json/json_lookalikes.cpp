@@ -4,17 +4,17 @@
 #include <array>
 
 #include "scenarios/json/lookalikes.h"
+#include "scenarios/json/quantities.h"
 #include "scenarios/json/text_parts.h"
 
 namespace scenarios {
 namespace {
 
 bool is_of_number(char c) { return (c >= '0' && c <= '9') || c == '-' || c == '+' || c == '.'; }
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool ends_value(char c) { return std::string_view(",:;={}[]\"\r\n").find(c) != std::string_view::npos; }
 
 // In JSON's quotes, as far as it can be shown.
-std::string in_quotes(std::string_view words) {
+std::string as_json_string(std::string_view words) {
   constexpr std::size_t kShownMax = 60;
   const bool is_plain = words.size() <= kShownMax && words.find_first_of("\"\\") == std::string_view::npos;
   return is_plain ? "write \"" + std::string(words) + "\"" : "put it between \" and \"";
@@ -24,7 +24,7 @@ std::string in_quotes(std::string_view words) {
 struct Sign {
   std::string_view sign, message, hint;
 };
-constexpr std::array kSigns{
+constexpr std::array kLookalikeSigns{
     Sign{"\u00A0", "a no-break space, as web pages have them", "write a usual one"},
     Sign{"\u202F", "a no-break space, as web pages have them", "write a usual one"},
     Sign{"\u200B", "an invisible space, as web pages have them", "delete it"},
@@ -34,7 +34,7 @@ constexpr std::array kSigns{
     Sign{"=", "a colon stands between a key and its value", "write a colon in the place of ="},
 };
 std::optional<Lookalike> sign_at(std::string_view text, std::size_t at) {
-  for (const Sign& row : kSigns) {
+  for (const Sign& row : kLookalikeSigns) {
     if (!text.substr(at).starts_with(row.sign)) continue;
     return Lookalike{at, at + row.sign.size(), std::string(row.message), std::string(row.hint)};
   }
@@ -57,7 +57,7 @@ std::optional<Lookalike> quotes_at(std::string_view text, std::size_t at) {
   return Lookalike{
       at, at + quoted->end,
       is_curly ? "curly quotes, as word processors make them, are no quotes of JSON" : "JSON has double quotes alone",
-      in_quotes(quoted->word)};
+      as_json_string(quoted->word)};
 }
 
 // A string that its line does not end.
@@ -128,7 +128,7 @@ std::optional<Lookalike> lookalike_at(std::string_view text, std::size_t at) {
   }
   return Lookalike{begin, begin + words.size(),
                    is_digit(words.front()) ? "a number with its unit stands in quotes" : "a word stands in quotes",
-                   in_quotes(words)};
+                   as_json_string(words)};
 }
 
 }  // namespace scenarios

@@ -40,7 +40,7 @@ class CountingIterator {
   std::size_t* taken_;
 };
 
-bool is_blank(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; }
+bool is_json_blank(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; }
 bool belongs_to_number(char c) {
   return (c >= '0' && c <= '9') || std::string_view("+-.eE").find(c) != std::string_view::npos;
 }
@@ -48,7 +48,7 @@ bool belongs_to_number(char c) {
 // The next offset at or after `i` that is neither white space nor comment.
 std::size_t skip_blank(std::string_view text, std::size_t i) {
   while (i < text.size()) {
-    if (is_blank(text[i])) {
+    if (is_json_blank(text[i])) {
       ++i;
     } else if (text.substr(i, 2) == "//") {
       i = std::min(text.find_first_of("\r\n", i), text.size());

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "scenarios/json/quantities.h"
 #include "scenarios/json/text_parts.h"
 
 namespace scenarios {
@@ -10,10 +11,9 @@ namespace {
 
 bool is_letter(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; }
 bool is_upper(char c) { return (c >= 'A' && c <= 'Z') || c == '_'; }
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
 // "BROKER_ID", "broker.id", "broker-id"; with blanks also "your broker id".
-bool is_name(std::string_view text, bool with_blanks) {
+bool looks_like_a_name(std::string_view text, bool with_blanks) {
   return !text.empty() && is_letter(text.front()) && std::all_of(text.begin(), text.end(), [&](char c) {
     return is_letter(c) || is_digit(c) || c == '.' || c == '-' || (with_blanks && c == ' ');
   });
@@ -41,8 +41,9 @@ std::string_view bracketed_at(std::string_view text, const Brackets& row) {
   const std::size_t close = text.find(row.close, row.open.size());
   if (close == std::string_view::npos) return {};
   const std::string_view inside = text.substr(row.open.size(), close - row.open.size());
-  const bool is_one = row.inside == Brackets::Inside::anything ? !trimmed(inside).empty()
-                                                               : is_name(inside, row.inside == Brackets::Inside::words);
+  const bool is_one = row.inside == Brackets::Inside::anything
+                          ? !trimmed(inside).empty()
+                          : looks_like_a_name(inside, row.inside == Brackets::Inside::words);
   return is_one ? text.substr(0, close + row.close.size()) : std::string_view{};
 }
 

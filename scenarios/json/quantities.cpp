@@ -11,9 +11,7 @@ namespace scenarios {
 namespace {
 
 constexpr std::size_t kDigitsMax = 15;
-constexpr std::size_t kShownMax = 40;
-
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
+constexpr std::size_t kQuantityShownMax = 40;
 
 struct Unit {
   std::string_view name;
@@ -35,8 +33,8 @@ constexpr std::array kOtherNames{
     OtherName{"S", "s"},       OtherName{"M", "m"},       OtherName{"H", "h"},
 };
 
-std::string quoted(std::string_view text) {
-  return text.size() <= kShownMax ? "\"" + std::string(text) + "\"" : "a long string";
+std::string quoted_quantity(std::string_view text) {
+  return text.size() <= kQuantityShownMax ? "\"" + std::string(text) + "\"" : "a long string";
 }
 
 std::string decimal_text(std::int64_t us, std::int64_t unit) {
@@ -156,10 +154,10 @@ std::variant<model::Duration, Mistake> duration_of(std::string_view text, bool b
       hint = "write \"" + std::string(digits) + std::string(other->unit) + "\"";
     }
     if (hint.empty()) hint = "write a number and us, ms, s, m or h: \"250ms\", \"1.5s\"";
-    return Mistake{"bad-duration", quoted(text) + " is not a duration", std::move(hint)};
+    return Mistake{"bad-duration", quoted_quantity(text) + " is not a duration", std::move(hint)};
   }
   const std::optional<std::int64_t> us = scaled(*number, unit->us);
-  if (!us) return Mistake{"bad-duration", quoted(text) + " is too long, or finer than a microsecond", {}};
+  if (!us) return Mistake{"bad-duration", quoted_quantity(text) + " is too long, or finer than a microsecond", {}};
   return model::Duration{is_negative ? -*us : *us};
 }
 
@@ -173,7 +171,7 @@ std::optional<std::uint64_t> grouped_number(std::string_view text) {
 }
 
 std::string advice_on_number(std::string_view text, bool whole) {
-  if (text.size() > kShownMax) return {};
+  if (text.size() > kQuantityShownMax) return {};
   const std::string_view bare = trimmed(text, " \t");
   const Groups groups = groups_of(bare);
   const std::size_t count = groups.digits.size();

@@ -12,6 +12,8 @@
 
 namespace scenarios {
 
+constexpr bool is_digit(char c) { return c >= '0' && c <= '9'; }  // in every locale
+
 // Why a text is not what it should be, and what to write.
 struct Mistake {
   std::string_view code;  // of the problem that it becomes

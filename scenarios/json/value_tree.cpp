@@ -6,8 +6,8 @@
 namespace scenarios {
 namespace {
 
-constexpr std::size_t kColumns = 100;
-constexpr std::size_t kStep = 2;
+constexpr std::size_t kTreeColumns = 100;
+constexpr std::size_t kTreeIndent = 2;
 
 std::string scalar_text(const Value& value) {
   switch (value.kind) {
@@ -121,15 +121,15 @@ std::string json_of(const Value& value) {
 std::string json_text_of(const Value& value, std::size_t indent) {
   const std::string line = json_of(value);
   const bool is_container = value.is_array() || value.is_object();
-  if (!is_container || indent + line.size() <= kColumns) return line;
-  const std::string margin(indent + kStep, ' ');
+  if (!is_container || indent + line.size() <= kTreeColumns) return line;
+  const std::string margin(indent + kTreeIndent, ' ');
   std::string text;
   for (const Value& item : value.items) {
-    text += (text.empty() ? "\n" : ",\n") + margin + json_text_of(item, indent + kStep);
+    text += (text.empty() ? "\n" : ",\n") + margin + json_text_of(item, indent + kTreeIndent);
   }
   for (const Member& member : value.members) {
     text += (text.empty() ? "\n" : ",\n") + margin + json_string(member.key) + ": " +
-            json_text_of(member.value, indent + kStep);
+            json_text_of(member.value, indent + kTreeIndent);
   }
   text += "\n" + std::string(indent, ' ');
   return value.is_array() ? "[" + text + "]" : "{" + text + "}";

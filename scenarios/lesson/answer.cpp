@@ -11,7 +11,7 @@
 namespace scenarios {
 namespace {
 
-using Word = sim::Condition::Word;
+using AnswerWord = sim::Condition::Word;
 
 // The key whose value the answer fills. Null: the answer is a choice, or changes the scenario.
 const Member* find_holed(const Question& question) {
@@ -24,22 +24,22 @@ const Member* find_holed(const Question& question) {
   return nullptr;
 }
 
-std::optional<Word> holed_word(const Question& question) {
+std::optional<AnswerWord> holed_word(const Question& question) {
   const Member* holed = find_holed(question);
   const StateWord* word = holed == nullptr ? nullptr : state_word_of(holed->key);
   return word == nullptr ? std::nullopt : std::optional(word->kind);
 }
 
 bool asks_for_number(const Question& question) {
-  const std::optional<Word> word = holed_word(question);
-  return word == Word::high_watermark || word == Word::log_end_offset || word == Word::acknowledged ||
-         word == Word::consumed;
+  const std::optional<AnswerWord> word = holed_word(question);
+  return word == AnswerWord::high_watermark || word == AnswerWord::log_end_offset || word == AnswerWord::acknowledged ||
+         word == AnswerWord::consumed;
 }
 
 bool asks_yes_or_no(const Question& question) {
-  const std::optional<Word> word = holed_word(question);
-  return word == Word::running || word == Word::registered || word == Word::in_sync ||
-         word == Word::believes_controller;
+  const std::optional<AnswerWord> word = holed_word(question);
+  return word == AnswerWord::running || word == AnswerWord::registered || word == AnswerWord::in_sync ||
+         word == AnswerWord::believes_controller;
 }
 
 bool is_choice(const Question& question, std::string_view word) {
@@ -51,22 +51,22 @@ std::string form_of_row(const Member& holed) {
   const StateWord* word = state_word_of(holed.key);
   if (word == nullptr) return holed.key == "times" ? "a number" : "a value, in quotes unless it is a number";
   switch (word->kind) {
-    case Word::isr:
+    case AnswerWord::isr:
       return "a list of brokers in quotes: [..., ...]";
-    case Word::leader:
-    case Word::controller:
+    case AnswerWord::leader:
+    case AnswerWord::controller:
       return "one name in quotes, or \"none\"";
-    case Word::role:
+    case AnswerWord::role:
       return "\"leader\", \"follower\" or \"none\"";
-    case Word::high_watermark:
-    case Word::log_end_offset:
-    case Word::acknowledged:
-    case Word::consumed:
+    case AnswerWord::high_watermark:
+    case AnswerWord::log_end_offset:
+    case AnswerWord::acknowledged:
+    case AnswerWord::consumed:
       return "a number";
-    case Word::running:
-    case Word::registered:
-    case Word::in_sync:
-    case Word::believes_controller:
+    case AnswerWord::running:
+    case AnswerWord::registered:
+    case AnswerWord::in_sync:
+    case AnswerWord::believes_controller:
       return "\"yes\" or \"no\"";
   }
   return {};

@@ -8,12 +8,13 @@
 namespace scenarios {
 namespace {
 
-struct Range {
+struct SheetRange {
   std::size_t begin = 0, end = 0;  // of the run's expectations
 };
 
 // The run that the question is about: one of its own if its answer changes the scenario, else that of its part.
-std::size_t run_of(Judgement& judgement, const Question& question, sim::Plan plan, const Value& answer, Range& rows) {
+std::size_t run_of(Judgement& judgement, const Question& question, sim::Plan plan, const Value& answer,
+                   SheetRange& rows) {
   const bool is_own = !question.change.is(Value::Kind::null);
   const std::string name = is_own ? question.id : std::to_string(question.part());
   std::vector<JudgedRun>& runs = judgement.runs;
@@ -30,7 +31,7 @@ std::size_t run_of(Judgement& judgement, const Question& question, sim::Plan pla
   return static_cast<std::size_t>(known - runs.begin());
 }
 
-void mark(JudgedAnswer& judged, const JudgedRun& run, Range rows) {
+void mark(JudgedAnswer& judged, const JudgedRun& run, SheetRange rows) {
   if (is_too_wide(*judged.question, judged.answer)) {
     judged.mark = Mark::too_wide;
     return;
@@ -53,7 +54,7 @@ void mark(JudgedAnswer& judged, const JudgedRun& run, Range rows) {
 
 std::optional<Judgement> judge(const Lesson& lesson, const std::vector<Member>& answers, Problems& problems) {
   Judgement judgement;
-  std::vector<Range> rows(lesson.questions.size());
+  std::vector<SheetRange> rows(lesson.questions.size());
   const bool is_part_1_open = std::any_of(
       lesson.questions.begin(), lesson.questions.end(),
       [&](const Question& question) { return question.part() == 1 && find_answer(answers, question.id) == nullptr; });

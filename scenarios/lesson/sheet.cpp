@@ -49,7 +49,7 @@ Checked read_checked(const Value& value, Problems& problems) {
   return checked;
 }
 
-std::string text_of(const std::vector<Member>& answers) {
+std::string json_of(const std::vector<Member>& answers) {
   std::string text;
   for (const Member& member : answers) {
     text += (text.empty() ? "\n      " : ",\n      ") + json_string(member.key) + ": " + json_of(member.value);
@@ -57,13 +57,13 @@ std::string text_of(const std::vector<Member>& answers) {
   return text.empty() ? "{}" : "{" + text + "\n    }";
 }
 
-std::string text_of(const Checked& checked) {
+std::string json_of(const Checked& checked) {
   std::string runs;
   for (const auto& [name, fingerprint] : checked.runs) {
     runs += (runs.empty() ? "\"" : ", \"") + name + "\": \"" + fingerprint + "\"";
   }
   return "{\n    \"version\": \"" + checked.version + "\",\n    \"runs\": {" + runs +
-         "},\n    \"first\": " + text_of(checked.first) + ",\n    \"last\": " + text_of(checked.last) + "\n  }";
+         "},\n    \"first\": " + json_of(checked.first) + ",\n    \"last\": " + json_of(checked.last) + "\n  }";
 }
 
 }  // namespace
@@ -128,7 +128,7 @@ void check_questions(const Sheet& sheet, const Lesson& lesson, Problems& problem
 std::string with_checked(std::string_view text, const Sheet& sheet, const Checked& checked) {
   std::string out(text.substr(0, sheet.checked_begin));
   if (!sheet.has_checked) out += ",\n\n  // Written by \"fencepost lab check\".\n  \"checked\": ";
-  out += text_of(checked);
+  out += json_of(checked);
   return out + std::string(text.substr(sheet.checked_end));
 }
 

@@ -79,7 +79,7 @@ const Value* need(const Value& object, std::string_view key, const Member& verb,
   return nullptr;
 }
 
-std::string text_of(const model::AlterConfig& act) {
+std::string alteration_text(const model::AlterConfig& act) {
   std::string text;
   if (act.min_insync_replicas) text += ": min.insync.replicas=" + std::to_string(*act.min_insync_replicas);
   if (act.unclean_leader_election_enable) {
@@ -272,7 +272,7 @@ void read_alteration(const Member& verb, const Value& object, Fault& fault, cons
     problems.error("bad-value", *config, "no key with an effect is altered",
                    "known: min.insync.replicas, unclean.leader.election.enable");
   }
-  fault.text += text_of(fault.alteration);
+  fault.text += alteration_text(fault.alteration);
 }
 
 void read_partition(const Member& verb, Fault& fault, const FaultContext& context) {

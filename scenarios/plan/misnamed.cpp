@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 
+#include "scenarios/json/quantities.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/names.h"
 
@@ -12,8 +13,7 @@ namespace {
 
 constexpr std::string_view kSeparators = " \t-_.:#=/";
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-std::string lower(std::string_view text) {
+std::string in_lower_case(std::string_view text) {
   std::string out(text);
   for (char& c : out) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   return out;
@@ -29,7 +29,7 @@ std::optional<Numbered> numbered(std::string_view name) {
   while (digits > 0 && is_digit(name[digits - 1])) --digits;
   const auto number = whole_number<std::int32_t>(name.substr(digits));
   if (!number) return std::nullopt;
-  return Numbered{lower(trimmed(name.substr(0, digits), kSeparators)), *number};
+  return Numbered{in_lower_case(trimmed(name.substr(0, digits), kSeparators)), *number};
 }
 
 constexpr auto kBrokers = std::to_array<std::string_view>(
@@ -43,12 +43,13 @@ bool is_among(const Words& words, std::string_view word) {
 
 // What a role has in its parentheses.
 enum class Argument : std::uint8_t { rack, partition };
-struct Role {
+struct MisnamedRole {
   std::string_view word;
   Argument argument;
 };
-constexpr std::array kRoles{Role{"rack", Argument::rack}, Role{"leader", Argument::partition},
-                            Role{"follower", Argument::partition}, Role{"isr", Argument::partition}};
+constexpr std::array kMisnamedRoles{MisnamedRole{"rack", Argument::rack}, MisnamedRole{"leader", Argument::partition},
+                                    MisnamedRole{"follower", Argument::partition},
+                                    MisnamedRole{"isr", Argument::partition}};
 
 std::string written(std::string_view role, std::string_view argument) {
   return "write \"" + std::string(role) + "(" + std::string(argument) + ")\"";
@@ -94,7 +95,7 @@ std::string meant_partition(std::string_view name, const Names& names) {
 
 std::string advice_on_target(std::string_view text, const Names& names) {
   text = trimmed(text);
-  for (const Role& role : kRoles) {
+  for (const MisnamedRole& role : kMisnamedRoles) {
     if (!text.starts_with(role.word) || text.size() == role.word.size()) continue;
     std::string_view rest = text.substr(role.word.size());
     if (kSeparators.find(rest.front()) == std::string_view::npos) continue;

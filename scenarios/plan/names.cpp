@@ -15,7 +15,7 @@ using sim::Target;
 
 std::vector<std::string_view> views_of(const std::vector<std::string>& words) { return {words.begin(), words.end()}; }
 
-std::string quoted(std::string_view name) {
+std::string quoted_name(std::string_view name) {
   constexpr std::size_t kShownMax = 60;
   return "\"" + std::string(name.substr(0, kShownMax)) + (name.size() > kShownMax ? "...\"" : "\"");
 }
@@ -26,7 +26,7 @@ struct Role {
   std::size_t arguments;
   std::string_view example;
 };
-constexpr std::array kRoles{
+constexpr std::array kTargetRoles{
     Role{"controller", Target::Form::controller, 0, "controller"},
     Role{"quorum_leader", Target::Form::controller, 0, "quorum_leader"},
     Role{"controllers", Target::Form::controllers, 0, "controllers"},
@@ -49,7 +49,7 @@ bool is_missing(std::string_view role, const Names& names) {
 std::optional<Target> read_role(const Role& role, const Call& call, const Value& value, const Names& names,
                                 Problems& problems) {
   if (is_missing(role.word, names)) {
-    problems.error("unknown-role", value, "with ZooKeeper there is no " + quoted(role.word),
+    problems.error("unknown-role", value, "with ZooKeeper there is no " + quoted_name(role.word),
                    "write \"controller\", or add \"mode\": \"kraft\" to the cluster");
     return std::nullopt;
   }
@@ -57,7 +57,7 @@ std::optional<Target> read_role(const Role& role, const Call& call, const Value&
   target.form = role.form;
   target.text = trimmed(value.text);
   if (call.arguments.size() != role.arguments || call.has_parentheses != (role.arguments > 0)) {
-    problems.error("bad-target", value, quoted(value.text) + " is incomplete",
+    problems.error("bad-target", value, quoted_name(value.text) + " is incomplete",
                    "write \"" + std::string(role.example) + "\"");
     return std::nullopt;
   }
@@ -82,7 +82,7 @@ std::optional<Target> read_role(const Role& role, const Call& call, const Value&
     const auto rank = whole_number<std::int32_t>(text);
     if (!rank || *rank < 0 || static_cast<std::size_t>(*rank) >= replicas) {
       problems.error("bad-target", value,
-                     quoted(text) + " is not the place of a replica in the assignment; they count from 0 to " +
+                     quoted_name(text) + " is not the place of a replica in the assignment; they count from 0 to " +
                          std::to_string(replicas - 1));
       return std::nullopt;
     }
@@ -101,17 +101,17 @@ std::optional<Target> read_target(const Value& value, const Names& names, Proble
   }
   const std::optional<Call> call = parse_call(value.text);
   if (!call) {
-    problems.error("bad-target", value, quoted(value.text) + " is not a target",
+    problems.error("bad-target", value, quoted_name(value.text) + " is not a target",
                    "write a name or a role: \"b1\", \"controller\", \"leader(t-0)\"");
     return std::nullopt;
   }
-  for (const Role& role : kRoles) {
+  for (const Role& role : kTargetRoles) {
     if (role.word == call->role) return read_role(role, *call, value, names, problems);
   }
   if (call->has_parentheses) {
     std::vector<std::string_view> words;
-    for (const Role& role : kRoles) words.push_back(role.word);
-    problems.error("unknown-role", value, quoted(call->role) + " is not a role",
+    for (const Role& role : kTargetRoles) words.push_back(role.word);
+    problems.error("unknown-role", value, quoted_name(call->role) + " is not a role",
                    did_you_mean_or_list(call->role, words, "known"));
     return std::nullopt;
   }
@@ -175,7 +175,7 @@ std::string Names::advice_on_node(std::string_view name) const {
   std::string list = did_you_mean_or_list(name, words, "nodes");
   // "broker-9" is near to "brokers", and that is all of them.
   if (is_numbered_broker(name)) return list;
-  for (const Role& role : kRoles) words.push_back(role.word);
+  for (const Role& role : kTargetRoles) words.push_back(role.word);
   const std::string guess = did_you_mean(name, words);
   return guess.empty() ? list : guess;
 }
@@ -197,14 +197,14 @@ std::optional<model::NodeId> Names::find_node(std::string_view name, const Value
                    "write \"controllers\", or leave out \"mode\"");
     return std::nullopt;
   }
-  problems.error("unknown-node", at, quoted(name) + " is not a node", advice_on_node(name));
+  problems.error("unknown-node", at, quoted_name(name) + " is not a node", advice_on_node(name));
   return std::nullopt;
 }
 
 std::optional<model::NodeId> Names::find_broker(std::string_view name, const Value& at, Problems& problems) const {
   const auto found = node(name);
   if (found && config_.is_broker(*found)) return found;
-  problems.error("unknown-node", at, quoted(name) + " is not a broker", advice_on_broker(name));
+  problems.error("unknown-node", at, quoted_name(name) + " is not a broker", advice_on_broker(name));
   return std::nullopt;
 }
 
@@ -234,7 +234,7 @@ std::optional<model::NodeId> Names::find_controller(std::string_view name, const
     const auto id = static_cast<model::NodeId>(i);
     if (config_.is_controller(id) || config_.voters.contains(id)) words.push_back(nodes_[i]);
   }
-  problems.error("unknown-node", at, quoted(name) + " is not a controller",
+  problems.error("unknown-node", at, quoted_name(name) + " is not a controller",
                  did_you_mean_or_list(name, words, "controllers"));
   return std::nullopt;
 }
@@ -259,7 +259,7 @@ std::optional<model::PartitionId> Names::find_partition(std::string_view name, P
   std::string hint = meant.empty() ? nearest_partition(name) : "did you mean \"" + meant + "\"?";
   if (hint.empty()) hint = advice_on_text(name);
   if (hint.empty()) hint = "partitions are written topic-number, as in \"t-0\"";
-  problems.error("unknown-partition", at, end, quoted(name) + " is not a partition", hint);
+  problems.error("unknown-partition", at, end, quoted_name(name) + " is not a partition", hint);
   return std::nullopt;
 }
 
@@ -267,14 +267,15 @@ std::optional<model::TopicId> Names::find_topic(std::string_view name, const Val
   if (const auto found = topic(name)) return found;
   std::vector<std::string_view> words;
   for (const model::TopicConfig& topic : config_.topics) words.push_back(topic.name);
-  problems.error("unknown-topic", at, quoted(name) + " is not a topic", did_you_mean_or_list(name, words, "topics"));
+  problems.error("unknown-topic", at, quoted_name(name) + " is not a topic",
+                 did_you_mean_or_list(name, words, "topics"));
   return std::nullopt;
 }
 
 std::optional<std::string> Names::find_rack(std::string_view name, const Value& at, Problems& problems) const {
   const auto rack = std::find(racks_.begin(), racks_.end(), name);
   if (rack != racks_.end()) return *rack;
-  problems.error("unknown-rack", at, quoted(name) + " is not a rack",
+  problems.error("unknown-rack", at, quoted_name(name) + " is not a rack",
                  racks_.empty() ? "add \"racks\": {\"us-east\": [1, 2]} to the cluster"
                                 : did_you_mean_or_list(name, views_of(racks_), "racks"));
   return std::nullopt;

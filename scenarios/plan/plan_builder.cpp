@@ -25,7 +25,7 @@ using model::TopicConfig;
 
 constexpr std::int64_t kOffsetMax = 2'000'000'000;
 
-constexpr auto kModes = std::to_array<std::string_view>({"zookeeper", "kraft"});
+constexpr auto kModeWords = std::to_array<std::string_view>({"zookeeper", "kraft"});
 
 void read_mode(const ClusterParts& parts, sim::Plan& plan, Problems& problems) {
   if (parts.mode == nullptr && parts.asked_mode.empty()) return;
@@ -33,11 +33,11 @@ void read_mode(const ClusterParts& parts, sim::Plan& plan, Problems& problems) {
   const auto mode =
       parts.asked_mode.empty() ? read_text(place, "\"mode\"", problems) : std::optional<std::string>(parts.asked_mode);
   if (!mode) return;
-  if (std::find(kModes.begin(), kModes.end(), *mode) != kModes.end()) {
+  if (std::find(kModeWords.begin(), kModeWords.end(), *mode) != kModeWords.end()) {
     plan.mode = *mode;
   } else {
     problems.error("unknown-mode", place, describe(place) + " is not a mode",
-                   did_you_mean_or_list(*mode, kModes, "modes"));
+                   did_you_mean_or_list(*mode, kModeWords, "modes"));
   }
 }
 
@@ -381,7 +381,7 @@ std::size_t count_of(const std::vector<Parts>& parts, std::size_t most, const st
 
 }  // namespace
 
-std::span<const std::string_view> modes() { return kModes; }
+std::span<const std::string_view> modes() { return kModeWords; }
 
 void build_cluster(const ClusterParts& parts, sim::Plan& plan, Problems& problems) {
   read_mode(parts, plan, problems);

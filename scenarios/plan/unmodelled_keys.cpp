@@ -13,10 +13,10 @@ namespace {
 constexpr std::string_view kBrokerKeys[] = {
 #include "scenarios/plan/broker_keys.inc"
 };
-constexpr std::string_view kProducerKeys[] = {
+constexpr std::string_view kIdleProducerKeys[] = {
 #include "scenarios/plan/producer_keys.inc"
 };
-constexpr std::string_view kConsumerKeys[] = {
+constexpr std::string_view kIdleConsumerKeys[] = {
 #include "scenarios/plan/consumer_keys.inc"
 };
 
@@ -43,7 +43,7 @@ constexpr auto kMoreBrokerKeys = std::to_array<std::string_view>({
 });
 
 // LogConfig, from the configuration tables of Kafka 0.10.2 to 4.3.
-constexpr std::string_view kTopicKeys[] = {
+constexpr std::string_view kIdleTopicKeys[] = {
     "cleanup.policy",
     "compression.gzip.level",
     "compression.lz4.level",
@@ -131,9 +131,9 @@ std::span<const std::string_view> unmodelled_broker_keys() {
   static const std::vector<std::string_view> kAll = all_broker_keys();
   return kAll;
 }
-std::span<const std::string_view> unmodelled_topic_keys() { return kTopicKeys; }
-std::span<const std::string_view> unmodelled_producer_keys() { return kProducerKeys; }
-std::span<const std::string_view> unmodelled_consumer_keys() { return kConsumerKeys; }
+std::span<const std::string_view> unmodelled_topic_keys() { return kIdleTopicKeys; }
+std::span<const std::string_view> unmodelled_producer_keys() { return kIdleProducerKeys; }
+std::span<const std::string_view> unmodelled_consumer_keys() { return kIdleConsumerKeys; }
 
 std::span<const std::string_view> key_families(KeyOwner owner) {
   const std::span<const std::string_view> all(kFamilies);

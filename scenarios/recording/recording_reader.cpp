@@ -32,10 +32,10 @@ std::string_view name_of_kind(Value::Kind kind) {
   return "an object";
 }
 
-std::string quoted(std::string_view text) { return "\"" + std::string(text) + "\""; }
+std::string in_quotes(std::string_view text) { return "\"" + std::string(text) + "\""; }
 
 // "12": without sign, at most six digits.
-std::optional<std::int32_t> number_in(std::string_view digits) {
+std::optional<std::int32_t> id_in(std::string_view digits) {
   if (digits.empty() || digits.size() > 6) return std::nullopt;
   std::int32_t number = 0;
   for (const char c : digits) {
@@ -50,7 +50,7 @@ std::optional<std::int32_t> number_in(std::string_view digits) {
 bool RecordingReader::has_kind(const Value& value, Value::Kind kind, std::string_view key) {
   if (value.is(kind) || (kind == Value::Kind::number && value.is_integer())) return true;
   problems_.error("wrong-type", value,
-                  quoted(key) + " is " + describe(value) + "; expected " + std::string(name_of_kind(kind)));
+                  in_quotes(key) + " is " + describe(value) + "; expected " + std::string(name_of_kind(kind)));
   return false;
 }
 
@@ -66,7 +66,7 @@ bool RecordingReader::is_object(const Value& value) {
 const Value* RecordingReader::need(const Value& object, std::string_view key) {
   if (!is_object(object)) return nullptr;
   const Value* value = object.find(key);
-  if (value == nullptr) problems_.error("missing-key", object.at, object.at.offset + 1, quoted(key) + " is missing");
+  if (value == nullptr) problems_.error("missing-key", object.at, object.at.offset + 1, in_quotes(key) + " is missing");
   return value;
 }
 
@@ -107,7 +107,7 @@ std::optional<std::int32_t> RecordingReader::need_integer(const Value& object, s
   const Value* value = need(object, key, Value::Kind::integer);
   if (value == nullptr) return std::nullopt;
   if (value->integer < -1 || value->integer > INT32_MAX) {
-    problems_.error("out-of-range", *value, quoted(key) + " must lie between -1 and 2147483647");
+    problems_.error("out-of-range", *value, in_quotes(key) + " must lie between -1 and 2147483647");
     return std::nullopt;
   }
   return static_cast<std::int32_t>(value->integer);
@@ -115,14 +115,14 @@ std::optional<std::int32_t> RecordingReader::need_integer(const Value& object, s
 
 std::optional<model::NodeId> RecordingReader::broker_of(std::string_view name) const {
   if (name.empty() || name.front() != 'b') return std::nullopt;
-  const std::optional<std::int32_t> id = number_in(name.substr(1));
+  const std::optional<std::int32_t> id = id_in(name.substr(1));
   if (!id || *id < 1 || static_cast<std::size_t>(*id) > config_.brokers.size()) return std::nullopt;
   return model::node_id(*id);
 }
 
 std::optional<model::NodeId> RecordingReader::controller_of(std::string_view name) const {
   if (name.empty() || name.front() != 'c') return std::nullopt;
-  const std::optional<std::int32_t> number = number_in(name.substr(1));
+  const std::optional<std::int32_t> number = id_in(name.substr(1));
   if (!number || *number < 1 || *number > config_.controllers) return std::nullopt;
   return config_.controller(*number);
 }
@@ -138,7 +138,7 @@ std::optional<model::PartitionId> RecordingReader::partition_of(std::string_view
   const std::size_t dash = name.rfind('-');
   if (dash == std::string_view::npos) return std::nullopt;
   const std::optional<model::TopicId> topic = topic_of(name.substr(0, dash));
-  const std::optional<std::int32_t> number = number_in(name.substr(dash + 1));
+  const std::optional<std::int32_t> number = id_in(name.substr(dash + 1));
   if (!topic || !number) return std::nullopt;
   if (static_cast<std::size_t>(*number) >= config_.topics[model::index(*topic)].assignment.size()) return std::nullopt;
   return config_.partition_of(*topic, *number);
@@ -152,7 +152,7 @@ std::optional<model::NodeId> RecordingReader::broker_named(const Value& name) {
 
 std::optional<model::NodeId> RecordingReader::broker_named(const Member& named) {
   const auto id = broker_of(named.key);
-  if (!id) problems_.error_at_key("unknown-node", named, quoted(named.key) + " is not a broker of this recording");
+  if (!id) problems_.error_at_key("unknown-node", named, in_quotes(named.key) + " is not a broker of this recording");
   return id;
 }
 
@@ -206,7 +206,7 @@ std::optional<model::TopicId> RecordingReader::topic_named(const Value& name) {
 std::optional<model::TopicId> RecordingReader::topic_named(const Member& named) {
   const auto id = topic_of(named.key);
   if (!id && !unknown_.topics)
-    problems_.error_at_key("unknown-topic", named, quoted(named.key) + " is not a topic of this recording");
+    problems_.error_at_key("unknown-topic", named, in_quotes(named.key) + " is not a topic of this recording");
   return id;
 }
 
@@ -220,7 +220,7 @@ std::optional<model::PartitionId> RecordingReader::partition_named(const Value& 
 std::optional<model::PartitionId> RecordingReader::partition_named(const Member& named) {
   const auto id = partition_of(named.key);
   if (!id && !unknown_.topics) {
-    problems_.error_at_key("unknown-partition", named, quoted(named.key) + " is not a partition of this recording");
+    problems_.error_at_key("unknown-partition", named, in_quotes(named.key) + " is not a partition of this recording");
   }
   return id;
 }
@@ -230,7 +230,7 @@ std::optional<std::size_t> RecordingReader::producer_named(const Member& named) 
     if (config_.producers[i].name == named.key) return i;
   }
   if (unknown_.producers) return std::nullopt;
-  problems_.error_at_key("unknown-node", named, quoted(named.key) + " is not a producer of this recording");
+  problems_.error_at_key("unknown-node", named, in_quotes(named.key) + " is not a producer of this recording");
   return std::nullopt;
 }
 
@@ -239,7 +239,7 @@ std::optional<std::size_t> RecordingReader::consumer_named(const Member& named) 
     if (config_.consumers[i].name == named.key) return i;
   }
   if (unknown_.consumers) return std::nullopt;
-  problems_.error_at_key("unknown-node", named, quoted(named.key) + " is not a consumer of this recording");
+  problems_.error_at_key("unknown-node", named, in_quotes(named.key) + " is not a consumer of this recording");
   return std::nullopt;
 }
 

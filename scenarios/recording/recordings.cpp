@@ -26,8 +26,8 @@ constexpr auto kKeys = std::to_array<std::string_view>({
     "environment",   "metadata_facts", "node_facts", "clients",   "readers",   "final_logs",  "$schema",
     "note",
 });
-constexpr auto kTopicKeys = std::to_array<std::string_view>({"assignment", "config", "name"});
-constexpr auto kProducerKeys = std::to_array<std::string_view>({
+constexpr auto kRecordedTopicKeys = std::to_array<std::string_view>({"assignment", "config", "name"});
+constexpr auto kRecordedProducerKeys = std::to_array<std::string_view>({
     "acks",
     "count",
     "name",
@@ -36,7 +36,7 @@ constexpr auto kProducerKeys = std::to_array<std::string_view>({
     "start",
     "topic",
 });
-constexpr auto kConsumerKeys = std::to_array<std::string_view>({"name", "props", "start", "topic"});
+constexpr auto kRecordedConsumerKeys = std::to_array<std::string_view>({"name", "props", "start", "topic"});
 constexpr auto kEnvironmentKeys = std::to_array<std::string_view>({
     "controller_at_0",
     "first_ack",
@@ -59,7 +59,7 @@ void read_topics(const Value& topics, ClusterParts& parts, RecordingReader::Unkn
   for (const Value& topic : topics.items) {
     const Value* name = reader.need(topic, "name", Value::Kind::string);
     const Value* assignment = reader.need(topic, "assignment", Value::Kind::array);
-    check_keys(topic, kTopicKeys, "a topic", reader.problems());
+    check_keys(topic, kRecordedTopicKeys, "a topic", reader.problems());
     if (name == nullptr || assignment == nullptr) {
       unknown.topics = true;
       continue;
@@ -75,7 +75,7 @@ void read_producers(const Value& rows, ClusterParts& parts, RecordingReader::Unk
                     RecordingReader& reader) {
   for (const Value& row : rows.items) {
     const Value* name = reader.need(row, "name", Value::Kind::string);
-    check_keys(row, kProducerKeys, "a producer", reader.problems());
+    check_keys(row, kRecordedProducerKeys, "a producer", reader.problems());
     if (name == nullptr) {
       unknown.producers = true;
       continue;
@@ -89,7 +89,7 @@ void read_consumers(const Value& rows, ClusterParts& parts, RecordingReader::Unk
                     RecordingReader& reader) {
   for (const Value& row : rows.items) {
     const Value* name = reader.need(row, "name", Value::Kind::string);
-    check_keys(row, kConsumerKeys, "a consumer", reader.problems());
+    check_keys(row, kRecordedConsumerKeys, "a consumer", reader.problems());
     if (name == nullptr) {
       unknown.consumers = true;
       continue;

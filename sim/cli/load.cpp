@@ -59,7 +59,7 @@ void explain_missing(const std::string& path, std::vector<scenarios::Problem>& e
     if (problem.code != "no-file") continue;
     if (std::filesystem::is_directory(path, error)) {
       problem.message = "this is a folder";
-      problem.hint = "\"fencepost test " + quoted(path) + "\" runs all scenarios below it";
+      problem.hint = "\"fencepost test " + shell_word(path) + "\" runs all scenarios below it";
       continue;
     }
     const std::string nearest = nearest_scenario(path);
@@ -152,7 +152,7 @@ bool change_plan(const RunArguments& arguments, sim::Plan& plan) {
   return set(arguments, plan) && plant(arguments, plan) && forbid(arguments, plan);
 }
 
-std::string quoted(const std::string& word) {
+std::string shell_word(const std::string& word) {
   constexpr std::string_view kPlain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./=:,+@%";
   if (!word.empty() && word.find_first_not_of(kPlain) == std::string::npos) return word;
   std::string text = "'";
@@ -197,8 +197,8 @@ std::string changes_of(const RunArguments& arguments) {
   std::string text = arguments.mode.empty() ? "" : " --mode " + arguments.mode;
   if (!arguments.version.empty()) text += " --kafka-version " + arguments.version;
   for (const std::string& change : arguments.without) text += " --without " + change;
-  for (const std::string& setting : arguments.settings) text += " --set " + quoted(setting);
-  for (const std::string& defect : arguments.defects) text += " --defect " + quoted(defect);
+  for (const std::string& setting : arguments.settings) text += " --set " + shell_word(setting);
+  for (const std::string& defect : arguments.defects) text += " --defect " + shell_word(defect);
   return text;
 }
 
@@ -207,11 +207,11 @@ std::string repeat_command(const RunArguments& arguments, std::string_view comma
   // A name that begins with a dash would be taken for an option.
   const bool is_like_option = path.starts_with('-') && path != kStandardInput;
   const std::string file = is_like_option ? "./" + path : call_of(path);
-  std::string text = quoted(arguments.program) + " " + std::string(command) + " " + quoted(file) + " --seed " +
+  std::string text = shell_word(arguments.program) + " " + std::string(command) + " " + shell_word(file) + " --seed " +
                      std::to_string(seed) + changes_of(arguments);
   // The others judge no expectation.
   if (command != "run") return text;
-  for (const std::string& words : arguments.never) text += " --never " + quoted(words);
+  for (const std::string& words : arguments.never) text += " --never " + shell_word(words);
   return text;
 }
 

@@ -35,7 +35,7 @@ scenarios::Result<sim::Plan> load_plan(const std::string& path, const scenarios:
 // What --set, --defect and --never change. False: they are wrong, which is said on standard error.
 bool change_plan(const RunArguments& arguments, sim::Plan& plan);
 
-std::string quoted(const std::string& word);  // for a shell
+std::string shell_word(const std::string& word);  // for a shell
 // " --mode kraft --set acks=1": what the command line changes in a scenario, but for its seed, quoted for a shell.
 std::string changes_of(const RunArguments& arguments);
 // A command that repeats one run, quoted for a shell.

@@ -104,10 +104,8 @@ bool is_within(model::Offset found, const Condition& condition) {
 }
 
 // The ISR is a set: its order depends on who came back first.
-bool same_set(model::Replicas a, model::Replicas b) {
-  std::sort(a.begin(), a.end());
-  std::sort(b.begin(), b.end());
-  return a == b;
+bool same_set(const model::Replicas& a, const model::Replicas& b) {
+  return std::is_permutation(a.begin(), a.end(), b.begin(), b.end());
 }
 
 }  // namespace

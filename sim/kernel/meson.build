@@ -20,7 +20,6 @@ sim_kernel_sources = files(
 sim_kernel_lib = static_library(
   'sim_kernel',
   sim_kernel_sources,
-  cpp_pch: 'precompiled/precompiled.h',
   include_directories: root,
   implicit_include_directories: false,
   dependencies: [model_dep],

@@ -20,7 +20,7 @@ void arm_triggers(Engine& engine) {
   }
 }
 
-void pull_triggers(Engine& engine, model::NodeId teller, const model::Fact& fact) {
+[[gnu::noinline]] void pull_triggers(Engine& engine, model::NodeId teller, const model::Fact& fact) {
   for (std::size_t row = 0; row < engine.plan.faults.size(); ++row) {
     const Fault& fault = engine.plan.faults[row];
     if (!fault.when || engine.times_left[row] <= 0 || engine.now_us < fault.waits_from.us) continue;
@@ -30,7 +30,7 @@ void pull_triggers(Engine& engine, model::NodeId teller, const model::Fact& fact
   }
 }
 
-void judge_states(Engine& engine) {
+[[gnu::noinline]] void judge_states(Engine& engine) {
   if (engine.state_facts == 0) return;
   for (std::size_t row = 0; row < engine.plan.faults.size(); ++row) {
     const Fault& fault = engine.plan.faults[row];

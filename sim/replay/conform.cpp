@@ -98,7 +98,7 @@ std::string cause_of(const Miss& miss, const Recording& recording) {
   return "the producer's way to the new leader (its time-outs, back-off and metadata refresh)";
 }
 
-struct Tally {
+struct SeedCounts {
   std::uint64_t seeds = 0;
   Miss like;
   std::optional<Millis> earliest, latest;  // where those runs have it
@@ -108,11 +108,11 @@ struct Tally {
 // theirs between 13.1 and 17.9". A seed counts for the first thing in which it parts, since the rest follows.
 std::string race_text(const std::vector<Judgement>& judgements, const Recording& recording) {
   const model::ClusterConfig& config = recording.setup.config;
-  std::map<std::string, Tally> tallies;
+  std::map<std::string, SeedCounts> tallies;
   for (const Judgement& judgement : judgements) {
     if (judgement.reproduces()) continue;
     const Miss& miss = first_miss(judgement);
-    Tally& tally = tallies[name_of(miss, config) + seconds_text(miss.kind == Miss::Kind::extra ? 0 : miss.t)];
+    SeedCounts& tally = tallies[name_of(miss, config) + seconds_text(miss.kind == Miss::Kind::extra ? 0 : miss.t)];
     if (tally.seeds++ == 0) tally.like = miss;
     if (!miss.simulated) continue;
     tally.earliest = std::min(tally.earliest.value_or(miss.simulated->t), miss.simulated->t);
@@ -121,7 +121,7 @@ std::string race_text(const std::vector<Judgement>& judgements, const Recording&
   const auto top = std::max_element(tallies.begin(), tallies.end(),
                                     [](const auto& a, const auto& b) { return a.second.seeds < b.second.seeds; });
   ENSURE(top != tallies.end());
-  const Tally& tally = top->second;
+  const SeedCounts& tally = top->second;
   std::string text = cause_of(tally.like, recording) + ": " + std::to_string(tally.seeds * 100 / judgements.size()) +
                      " % of the seeds part from the recording first at " + name_of(tally.like, config) + " at " +
                      seconds_text(tally.like.t);

@@ -5,7 +5,7 @@
 namespace sim {
 namespace {
 
-constexpr Millis kSilent = 1'000, kSame = 2'000, kShortStay = 2'000;
+constexpr Millis kReaderSilent = 1'000, kSame = 2'000, kShortStay = 2'000;
 constexpr std::size_t kAskedMax = 60;  // a recording holds no more
 
 }  // namespace
@@ -16,7 +16,7 @@ ReaderResult& ReaderLog::result_of(model::NodeId consumer) { return results_[con
 
 void ReaderLog::consumed(Millis t, ReaderResult& result, const model::RecordsConsumed& told, Millis end) const {
   result.read += told.count;
-  if (result.last_read && t - *result.last_read > kSilent && *result.last_read < end) {
+  if (result.last_read && t - *result.last_read > kReaderSilent && *result.last_read < end) {
     result.silent.push_back({*result.last_read, std::min(t, end)});
   }
   result.last_read = t;

@@ -9,7 +9,7 @@ namespace sim {
 namespace {
 
 // Records that are sent this shortly before the end of a run may still be on their way.
-constexpr model::Duration kOnTheWay = model::seconds(2);
+constexpr model::Duration kStillOnTheWay = model::seconds(2);
 
 // The smallest latency that `per_mille` of the records do not exceed. Sorted.
 model::Duration quantile(const std::vector<Latencies>& latencies, std::int64_t per_mille) {
@@ -88,7 +88,7 @@ void ClientTallier::told(Time at, model::NodeId node, const model::RecordsAcknow
                                                        fact.count * model::record_bytes(config_, fact.partition, node));
   note_partition(at, node, fact.partition, fact.first_value, fact.count, &PartitionWrites::acknowledged);
   note_latencies(producer.latencies, at, node, fact.first_value, fact.count);
-  if (config_.producer(node).acks == model::Acks::none && plan_.until - at > kOnTheWay) {
+  if (config_.producer(node).acks == model::Acks::none && plan_.until - at > kStillOnTheWay) {
     producer.unanswered.push_back({fact.first_value, fact.count});
   }
 }

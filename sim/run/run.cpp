@@ -13,12 +13,6 @@
 namespace sim {
 namespace {
 
-bool is_expected(const Plan& plan, std::size_t invariant) {
-  return std::any_of(plan.expectations.begin(), plan.expectations.end(), [&](const Expectation& row) {
-    return row.form == Expectation::Form::violates && static_cast<std::size_t>(row.invariant) == invariant;
-  });
-}
-
 Verdict judge(const Plan& plan, const Outcome& outcome, const std::vector<FaultEffect>& effects) {
   const auto& results = outcome.expectations;
   bool is_lively = std::none_of(results.begin(), results.end(), [](const auto& r) { return r.decided && !r.met; });
@@ -45,6 +39,12 @@ bool expects_loss(const Plan& plan, const RecordedFact& loss) {
 }
 
 }  // namespace
+
+bool is_expected(const Plan& plan, std::size_t invariant) {
+  return std::any_of(plan.expectations.begin(), plan.expectations.end(), [&](const Expectation& row) {
+    return row.form == Expectation::Form::violates && static_cast<std::size_t>(row.invariant) == invariant;
+  });
+}
 
 std::string_view name_of(Verdict verdict) {
   switch (verdict) {

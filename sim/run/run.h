@@ -83,4 +83,7 @@ Outcome run(const Plan& plan, const RunOptions& options);
 std::vector<Outcome> run_seeds(const Plan& plan, std::uint64_t first, std::uint64_t last, int jobs,
                                const RunOptions& options);
 
+// Whether the plan expects a violation of this row of the invariants.
+bool is_expected(const Plan& plan, std::size_t invariant);
+
 }  // namespace sim

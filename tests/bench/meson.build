@@ -1,3 +1,6 @@
+# The compiler must not see the bare loop together with its caller.
+apart = ['unity=off']
+
 bench_model = executable(
   'bench_model',
   files(
@@ -8,6 +11,7 @@ bench_model = executable(
   ),
   include_directories: root,
   implicit_include_directories: false,
+  override_options: apart,
   dependencies: [sim_dep, reports_dep, fmt_dep],
 )
 
@@ -18,6 +22,7 @@ bench_states = executable(
   files('bench_states.cpp', 'node_costs.cpp', 'times.cpp'),
   include_directories: root,
   implicit_include_directories: false,
+  override_options: apart,
   dependencies: [sim_dep, fmt_dep],
 )
 
@@ -32,6 +37,7 @@ bench_events = executable(
   ),
   include_directories: root,
   implicit_include_directories: false,
+  override_options: apart,
   dependencies: [sim_dep],
 )
 

@@ -30,7 +30,7 @@ std::vector<std::string> command_names(const std::vector<CommandShape>& commands
 }
 
 // A word of a shell, in single quotes.
-std::string quoted(std::string_view text) {
+std::string single_quoted(std::string_view text) {
   std::string out = "'";
   for (const char c : text) out += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return out + "'";
@@ -42,7 +42,7 @@ bool goes_on(const OptionShape& option) { return !option.values.empty() && optio
 // What completes a value: words, files, both, or neither.
 std::string bash_values(const OptionShape& option) {
   if (option.values.empty()) return option.takes_file ? "_fencepost_files" : "COMPREPLY=()";
-  const std::string words = fmt::format("($(compgen -W {} -- \"$word\"))", quoted(joined(option.values, " ")));
+  const std::string words = fmt::format("($(compgen -W {} -- \"$word\"))", single_quoted(joined(option.values, " ")));
   if (goes_on(option)) return "COMPREPLY=" + words + "; compopt -o nospace 2>/dev/null";
   return option.takes_file ? "_fencepost_files; COMPREPLY+=" + words : "COMPREPLY=" + words;
 }
@@ -64,12 +64,12 @@ std::string bash_command(const CommandShape& command) {
   }
   text +=
       fmt::format("      esac\n      if [[ $word == -* ]]; then\n        COMPREPLY=($(compgen -W {} -- \"$word\"))\n",
-                  quoted(joined(names_of(command), " ")));
+                  single_quoted(joined(names_of(command), " ")));
   if (places.empty()) return text + "      fi\n      ;;\n";
   return text +
          fmt::format(
              "      else\n        _fencepost_place {}\n        case $place in\n{}        esac\n      fi\n      ;;\n",
-             quoted(" " + joined(with_value, " ") + " "), places);
+             single_quoted(" " + joined(with_value, " ") + " "), places);
 }
 
 // Text inside [...] of zsh's _arguments.
@@ -95,12 +95,12 @@ std::string zsh_command(const CommandShape& command) {
   for (const OptionShape& option : command.options) {
     if (is_positional(option)) {
       ++place;
-      text += " \\\n        " + quoted((option.takes_many ? "*" : std::to_string(place)) + zsh_values(option));
+      text += " \\\n        " + single_quoted((option.takes_many ? "*" : std::to_string(place)) + zsh_values(option));
       continue;
     }
     for (const std::string& name : option.names) {
-      text += " \\\n        " + quoted(fmt::format("*{}[{}]{}", name, zsh_about(option.about),
-                                                   option.takes_value ? zsh_values(option) : ""));
+      text += " \\\n        " + single_quoted(fmt::format("*{}[{}]{}", name, zsh_about(option.about),
+                                                          option.takes_value ? zsh_values(option) : ""));
     }
   }
   return text + "\n      ;;\n";
@@ -113,8 +113,8 @@ std::string fish_option(const std::string& condition, const OptionShape& option)
   }
   if (option.takes_value && !is_positional(option)) text += " -r";
   if (option.takes_file || option.takes_value) text += option.takes_file ? " -F" : " -f";
-  if (option.takes_value && !option.values.empty()) text += " -a " + quoted(joined(option.values, " "));
-  return text + (option.about.empty() ? "" : " -d " + quoted(option.about)) + "\n";
+  if (option.takes_value && !option.values.empty()) text += " -a " + single_quoted(joined(option.values, " "));
+  return text + (option.about.empty() ? "" : " -d " + single_quoted(option.about)) + "\n";
 }
 
 }  // namespace
@@ -153,7 +153,7 @@ std::string bash_completion(const std::vector<CommandShape>& commands) {
   std::vector<std::string> first = command_names(commands);
   const std::vector<std::string> own = names_of(commands.front());
   first.insert(first.end(), own.begin(), own.end());
-  text += fmt::format("    '') COMPREPLY=($(compgen -W {} -- \"$word\")) ;;\n", quoted(joined(first, " ")));
+  text += fmt::format("    '') COMPREPLY=($(compgen -W {} -- \"$word\")) ;;\n", single_quoted(joined(first, " ")));
   return text +
          "  esac\n"
          "}\n"
@@ -168,7 +168,7 @@ std::string zsh_completion(const std::vector<CommandShape>& commands) {
       "  local -a commands\n"
       "  commands=(\n";
   for (const CommandShape& command : commands) {
-    if (!command.name.empty()) text += "    " + quoted(command.name + ":" + zsh_about(command.about)) + "\n";
+    if (!command.name.empty()) text += "    " + single_quoted(command.name + ":" + zsh_about(command.about)) + "\n";
   }
   text += "  )\n  if (( CURRENT == 2 )); then\n    _describe command commands\n";
   text += fmt::format("    compadd -- {}\n    return\n  fi\n", joined(names_of(commands.front()), " "));
@@ -192,7 +192,7 @@ std::string fish_completion(const std::vector<CommandShape>& commands) {
       continue;
     }
     text += fmt::format("complete -c fencepost -n __fish_use_subcommand -a {} -d {}\n", command.name,
-                        quoted(command.about));
+                        single_quoted(command.about));
     const std::string condition = fmt::format("-n '__fish_seen_subcommand_from {}'", command.name);
     for (const OptionShape& option : command.options) text += fish_option(condition, option);
   }

@@ -16,7 +16,7 @@ namespace cli {
 namespace {
 
 // Seeds are run in blocks of this size, to limit memory.
-constexpr std::uint64_t kSeedsAtOnce = 200;
+constexpr std::uint64_t kComparedAtOnce = 200;
 
 // A file, and what stands side by side of it.
 struct Sides {
@@ -73,9 +73,9 @@ int load_sides(const CompareArguments& arguments, std::vector<Sides>& files) {
 reports::ComparedMode run_side(const RunArguments& arguments, const sim::Plan& plan,
                                const reports::Comparison& comparison, Progress& progress) {
   std::vector<sim::Tally> tallies;
-  for (std::uint64_t from = comparison.first_seed;; from += kSeedsAtOnce) {
+  for (std::uint64_t from = comparison.first_seed;; from += kComparedAtOnce) {
     const std::uint64_t to =
-        comparison.last_seed - from < kSeedsAtOnce ? comparison.last_seed : from + kSeedsAtOnce - 1;
+        comparison.last_seed - from < kComparedAtOnce ? comparison.last_seed : from + kComparedAtOnce - 1;
     std::vector<sim::Tally> more = sim::run_tallied(plan, from, to, arguments.jobs);
     std::move(more.begin(), more.end(), std::back_inserter(tallies));
     progress.add(to - from + 1);

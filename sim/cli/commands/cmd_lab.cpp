@@ -34,7 +34,7 @@ int list_lessons(const LabArguments& arguments) {
   const std::string text =
       arguments.format == Format::json
           ? reports::json_of_lessons(lessons)
-          : reports::text_of_lessons(lessons) + "begin: " + quoted(arguments.run.program) + " lab start 1\n";
+          : reports::text_of_lessons(lessons) + "begin: " + shell_word(arguments.run.program) + " lab start 1\n";
   return print(text) ? kGood : kInternal;
 }
 
@@ -53,9 +53,9 @@ reports::LessonPage page_of(const scenarios::Lesson& lesson, const std::string& 
     (question.part() == 1 ? page.questions : page.switched)
         .push_back({question.id, question.ask, scenarios::form_of(question)});
   }
-  const std::string call = quoted(program) + " ";
-  page.commands = {call + "lab check " + quoted(sheet), call + "run " + quoted(path), call + "step " + quoted(path),
-                   call + "report " + quoted(path)};
+  const std::string call = shell_word(program) + " ";
+  page.commands = {call + "lab check " + shell_word(sheet), call + "run " + shell_word(path),
+                   call + "step " + shell_word(path), call + "report " + shell_word(path)};
   return page;
 }
 

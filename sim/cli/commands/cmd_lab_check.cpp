@@ -97,7 +97,7 @@ reports::CheckedAnswer answer_of(const LabArguments& arguments, const LoadedShee
   if (judged.known != nullptr) answer.because = judged.known->because;
   const std::string event = event_of(run, judged);
   answer.command = event.empty() ? command_of(arguments, names[judged.run], run, "run")
-                                 : command_of(arguments, names[judged.run], run, "why") + " " + quoted(event);
+                                 : command_of(arguments, names[judged.run], run, "why") + " " + shell_word(event);
   return answer;
 }
 

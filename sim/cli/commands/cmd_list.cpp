@@ -28,7 +28,7 @@ int list_command(const ListArguments& arguments) {
   }
   if (arguments.format == Format::json) return print(reports::json_of_list(rows)) ? kGood : kInternal;
   const std::string run =
-      first_good == nullptr ? "" : quoted(arguments.program) + " run " + quoted(call_of(first_good->path));
+      first_good == nullptr ? "" : shell_word(arguments.program) + " run " + shell_word(call_of(first_good->path));
   return print(reports::text_of_list(rows, columns(), is_coloured(arguments.colour), run)) ? kGood : kInternal;
 }
 

@@ -77,7 +77,7 @@ std::optional<std::string> text_of_name(const std::string& name, int& exit) {
 }
 
 std::string next_step(const NewArguments& arguments, const std::string& path, const std::string& shows) {
-  return "wrote " + path + shows + "\nrun it: " + quoted(arguments.program) + " run " + quoted(path) + "\n";
+  return "wrote " + path + shows + "\nrun it: " + shell_word(arguments.program) + " run " + shell_word(path) + "\n";
 }
 
 // Writes two scenarios unless a story was asked for: surviving a crash does not show whether the settings can lose

@@ -59,15 +59,15 @@ struct Work {
   std::size_t scenario = 0;
   std::uint64_t first = 0, last = 0;
 };
-constexpr std::uint64_t kSeedsAtOnce = 16;
+constexpr std::uint64_t kTestedAtOnce = 16;
 
 std::vector<Work> work_of(const Tests& tests) {
   std::vector<Work> work;
   for (std::size_t i = 0; i < tests.files.size(); ++i) {
     if (!tests.files[i].plan) continue;
     const std::uint64_t last = tests.scenarios[i].last_seed;
-    for (std::uint64_t from = tests.scenarios[i].first_seed;; from += kSeedsAtOnce) {
-      const std::uint64_t to = last - from < kSeedsAtOnce ? last : from + kSeedsAtOnce - 1;
+    for (std::uint64_t from = tests.scenarios[i].first_seed;; from += kTestedAtOnce) {
+      const std::uint64_t to = last - from < kTestedAtOnce ? last : from + kTestedAtOnce - 1;
       work.push_back({i, from, to});
       if (to == last) break;
     }

@@ -12,7 +12,7 @@
 namespace cli {
 namespace {
 
-int refuse(const std::string& sentence) {
+int refuse_question(const std::string& sentence) {
   std::string text;
   reports::append_wrapped(text, "fencepost why: " + sentence, 0, columns());
   print_error(text + "Try \"fencepost why --help\".\n");
@@ -35,11 +35,11 @@ int why_command(const WhyArguments& arguments) {
   const sim::CausalRun run = sim::run_with_causes(plan);
   const std::string event = arguments.event.empty() ? default_event(run) : arguments.event;
   if (event.empty()) {
-    return refuse("which EVENT? Every invariant held and no record was lost; the facts of this run are: " +
-                  reports::joined(told_facts(run), ", "));
+    return refuse_question("which EVENT? Every invariant held and no record was lost; the facts of this run are: " +
+                           reports::joined(told_facts(run), ", "));
   }
   const NamedEvent named = find_event(plan, run, event);
-  if (named.question.empty()) return refuse(named.wrong);
+  if (named.question.empty()) return refuse_question(named.wrong);
   const sim::Explanation explanation = sim::explain(plan, run, named.asked);
   const bool is_state = named.asked.finding.kind == sim::Finding::Kind::state;
   const reports::WhyOptions options{is_coloured(arguments.run.colour), columns(), named.question, is_state};
