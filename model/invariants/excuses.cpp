@@ -74,6 +74,9 @@ LossReason loss_by(const PartitionHistory& past, const View& view, PartitionId p
       (is_unnoticed || nobody_else_could_lead(past, view, p))) {
     return LossReason::power_loss;
   }
+  // The controller asks only when the broker registers again. Before that a late heartbeat of the dead process may
+  // unfence it, and it is still eligible (ReplicationControlManager.handleBrokerUnfenced).
+  if (is_eligible && !replica.registered_since && misses_what_it_lost(view, p, leader)) return LossReason::power_loss;
   if (const Behind* behind = find_behind(past, leader)) return behind->why;
   return replica.deleted && !view.config.is_kraft() ? LossReason::reassignment : LossReason::none;
 }

@@ -141,6 +141,10 @@ void add_lasting_gaps(std::vector<TableRow>& rows) {
                   "KRaft mode: as in Kafka before KAFKA-16952 (3.9), a late copy of a broker's registration gives it a "
                   "new broker epoch of which it knows nothing.",
                   "Its heartbeats are refused, and it stays fenced until it starts again."});
+  rows.push_back({"gap-eligible-but-dead",
+                  "KRaft mode: as in Kafka, a broker that has lost power stays an eligible leader replica until it "
+                  "registers again. A late heartbeat of its dead process gets it elected.",
+                  "Records that it had not flushed may be lost."});
   rows.push_back({"gap-reassignment-replaced",
                   "KRaft mode: as in Kafka, a second reassignment may remove a replica that the first one still adds "
                   "(PartitionReassignmentReplicas).",

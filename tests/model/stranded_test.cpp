@@ -48,6 +48,10 @@ TEST_CASE("a reassignment that removes a replica which is still being added neve
   CHECK(ending_of("4.4", 5'004'909).moving.size() == 1);
 }
 
+TEST_CASE("an eligible replica that is elected while it has no power loses its records by design") {
+  CHECK(ending_of("4.4", 5'056'645).leaderless.empty());
+}
+
 TEST_CASE("the last member of an ISR does not lead from a new disk") {
   const sim::Plan plan = plan_of_text(R"({"cluster": {"mode": "kraft",
       "config": {"auto.leader.rebalance.enable": false}, "topics": {"t": {"partitions": [[2, 3]]}}},
