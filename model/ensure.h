@@ -3,7 +3,7 @@
 #pragma once
 
 namespace model {
-[[noreturn]] void ensure_failed(const char* condition, const char* file, int line);
+[[noreturn, gnu::cold]] void ensure_failed(const char* condition, const char* file, int line);
 }  // namespace model
 
 #define ENSURE(condition)                                                     \

@@ -146,7 +146,7 @@ class SmallVec {
   T* inline_items() { return reinterpret_cast<T*>(storage_); }
   bool is_on_heap() const { return static_cast<const void*>(items_) != storage_; }
   template <typename... A>
-  [[gnu::noinline]] T& grow_and_emplace(A&&... arguments) {
+  [[gnu::noinline, gnu::cold]] T& grow_and_emplace(A&&... arguments) {
     T made{std::forward<A>(arguments)...};  // may refer to an element that moves now
     grow(std::size_t{capacity_} * 2 + 1);
     return *::new (static_cast<void*>(items_ + size_++)) T(std::move(made));

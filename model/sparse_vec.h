@@ -81,7 +81,7 @@ class SparseVec {
 
  private:
   // Out of line: it is rare, and must not keep the common case from being inlined.
-  [[gnu::noinline]] void use(std::size_t stretch) {
+  [[gnu::noinline, gnu::cold]] void use(std::size_t stretch) {
     stretches_[stretch].assign(std::min(kStretch, size_ - stretch * kStretch), usual_);
   }
 

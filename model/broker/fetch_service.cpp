@@ -125,7 +125,8 @@ void read_partition(const Context& context, Broker& broker, const FetchRequest& 
 
 // The answer is too large. Partitions fill it in turn, and only its first batch may exceed the limit
 // (ReplicaManager.readFromLog).
-void share_answer(const Context& context, const Broker& broker, const FetchRequest& request, FetchResponse& response) {
+[[gnu::noinline]] void share_answer(const Context& context, const Broker& broker, const FetchRequest& request,
+                                    FetchResponse& response) {
   std::int64_t bytes = 0;
   for (const bool is_turn : {true, false}) {
     for (FetchData& data : response.partitions) {
@@ -142,7 +143,7 @@ void share_answer(const Context& context, const Broker& broker, const FetchReque
   }
 }
 
-[[gnu::flatten]] Read read_all(const Context& context, Broker& broker, const FetchRequest& request) {
+Read read_all(const Context& context, Broker& broker, const FetchRequest& request) {
   Read read;
   for (const FetchPartition& asked : request.partitions) read_partition(context, broker, request, asked, read);
   return read;
@@ -189,8 +190,8 @@ bool is_from_older_incarnation(const Broker& broker, const FetchRequest& request
   return request.replica_epoch != -1 && request.replica_epoch < published_broker_epoch(broker, request.replica);
 }
 
-void refuse_older_incarnation(const Context& context, const Broker& broker, const FetchRequest& request, Read& read,
-                              FetchData& data) {
+[[gnu::cold]] void refuse_older_incarnation(const Context& context, const Broker& broker, const FetchRequest& request,
+                                            Read& read, FetchData& data) {
   const PartitionId p = data.partition;
   data = {};
   data.partition = p;
@@ -205,7 +206,7 @@ bool is_enough(const Read& read, const FetchRequest& request) {
 }
 
 // KafkaApis.sizeOfThrottledPartitions
-void count_throttled(const Context& context, Broker& broker, const FetchResponse& response) {
+[[gnu::noinline]] void count_throttled(const Context& context, Broker& broker, const FetchResponse& response) {
   std::int64_t bytes = 0;
   for (const FetchData& data : response.partitions) {
     if (!is_throttled(context.throttles->leader, context.config, data.partition, broker.id)) continue;
@@ -249,7 +250,8 @@ bool serve_partitions(const Context& context, Broker& broker, Served& served, co
   if (is_enough(read, request) || is_empty || request.max_wait.us <= 0) {
     answer_fetch(context, broker, served, request, read);
   } else {
-    park(context, broker, served, ParkedFetch{request}, TimerKind::fetch_wait, request.max_wait);
+    served.parked.emplace<ParkedFetch>().request = request;  // in place: it is large
+    context.arm({TimerKind::fetch_wait, slot_of(broker, served)}, request.max_wait);
   }
   return true;
 }

@@ -173,7 +173,7 @@ void ask_records(const Context& context, Broker& broker, Fetcher& fetcher) {
   ask(context, broker, fetcher, Fetcher::Asked::fetch, std::move(request));
 }
 
-[[gnu::flatten]] void ask_leader(const Context& context, Broker& broker, Fetcher& fetcher) {
+void ask_leader(const Context& context, Broker& broker, Fetcher& fetcher) {
   if (fetcher.leader == kNoNode || fetcher.asked != Fetcher::Asked::nothing) return;
   if (fetcher.state == Fetcher::State::connecting) return;
   if (fetcher.state == Fetcher::State::closed) {

@@ -70,6 +70,20 @@ bool read_committed(const Context& context, Broker& broker) {
   return true;
 }
 
+// An idle controller writes two a second. They must not cost a look at every broker and topic.
+bool has_only_no_ops(Broker& broker) {
+  const Raft raft = raft_of(broker);
+  RaftListener listener = broker.memory.kraft->listener;
+  if (snapshot_to_load(raft, listener) != nullptr) return false;
+  while (const MetadataBatch* batch = next_committed(raft, listener)) {
+    for (const MetadataRecord& record : batch->records) {
+      if (!std::holds_alternative<NoOpRecord>(record)) return false;
+    }
+    listener.next_offset = batch->end();
+  }
+  return true;
+}
+
 bool has_something_to_read(Broker& broker) {
   const Raft raft = raft_of(broker);
   const RaftListener& listener = broker.memory.kraft->listener;
@@ -197,11 +211,16 @@ void load_metadata(const Context& context, Broker& broker) {
   KraftMemory& kraft = *broker.memory.kraft;
   const bool has_more = has_something_to_read(broker);
   if (!has_more && kraft.published) return;
-  const Before before = remember(kraft);
+  const bool is_idle = kraft.published && has_only_no_ops(broker);
+  const Before before = is_idle ? Before{} : remember(kraft);
   if (!read_committed(context, broker)) return;
   make_snapshot_if_due(context, raft_of(broker), kraft.image);
   note_catching_up(kraft);
-  if (may_publish(context, broker)) publish(context, broker, before);
+  if (!may_publish(context, broker)) return;
+  if (!is_idle) return publish(context, broker, before);
+  broker.memory.cached_controller = known_controller(broker);
+  drop_idle_fetchers(context, broker);
+  run_fetchers(context, broker);
 }
 
 BrokerEpoch published_broker_epoch(const Broker& broker, NodeId replica) {

@@ -195,11 +195,10 @@ SmallVec<ProducerBatch, 1> drain(Client& client, NodeId broker) {
     turn = static_cast<std::int32_t>(client.context.rules.drain_turns_by_broker ? at : next);
     at = next;
     auto& queue = client.memory.accumulated;
-    ProducerBatch* first = std::find_if(queue.begin(), queue.end(),
-                                        [&](const ProducerBatch& batch) { return batch.partition == partition; });
-    if (first == queue.end() || first->retry_slot >= 0 || is_muted(client, partition)) continue;
+    const ProducerBatch* first = first_batch(client.memory, partition);
+    if (first == nullptr || first->retry_slot >= 0 || is_muted(client, partition)) continue;
     if (waits_for_sequences(client, *first)) break;
-    take(client, first, drained);
+    take(client, queue.begin() + (first - queue.begin()), drained);
   } while (at != start);
   return drained;
 }

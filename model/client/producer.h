@@ -71,7 +71,7 @@ struct ProducerMemory {
   bool delivery_timer_armed = false;
   bool has_overdue_batch = false;             // one may be older than delivery.timeout.ms
   std::uint32_t connections = 0;              // counts the connections to all brokers, so that no number is used twice
-  std::uint32_t requests = 0;                 // counts those that wait for an answer
+  std::uint32_t requests = 0;                 // the running number of the last one
   std::int32_t due_records = 0;               // how many records the application should have sent by now
   std::int32_t next_value = 0;                // how many it has passed to the client; <= due_records
   std::int32_t done_records = 0;              // how many of those have an outcome; the others fill buffer.memory

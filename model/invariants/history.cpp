@@ -228,11 +228,13 @@ struct Fold {
 
   template <typename Visit>
   void for_partitions_of(TopicId topic, Visit&& visit) {
-    for (std::size_t p = 0; p < history.partitions.size(); ++p) {
-      if (view.config.partitions[p].topic == topic) visit(history.partitions[p]);
-    }
+    const std::size_t count = view.config.topics[index(topic)].assignment.size();
+    for (std::size_t i = 0; i < count; ++i) visit(past(view.config.partition_of(topic, static_cast<std::int32_t>(i))));
   }
-  PartitionHistory& past(PartitionId p) { return history.partitions[index(p)]; }
+  PartitionHistory& past(PartitionId p) {
+    history.has_partitions = true;
+    return history.partitions[index(p)];
+  }
   ReplicaHistory& replica(PartitionId p) { return past(p).replicas[static_cast<std::size_t>(teller)]; }
   BrokerHistory& broker(NodeId id) { return history.brokers[static_cast<std::size_t>(id)]; }
   void end_excuses_of(PartitionId p) { history.excuse_ended |= end_excuses(past(p), view, p, lost); }
@@ -303,6 +305,7 @@ struct Fold {
   // In the partitions where the broker may have a replica.
   template <typename Visit>
   void for_replicas_of(NodeId broker, Visit&& visit) {
+    if (!history.has_partitions) return;
     for (PartitionHistory& past : history.partitions) {
       if (ReplicaHistory* replica = past.replicas.find(static_cast<std::size_t>(broker))) visit(*replica);
     }
@@ -351,7 +354,7 @@ struct Fold {
     registered.incarnation = incarnation_of(view, teller, f);
     registered.unfenced_while_stopping = false;
     if (view.rules.kraft.new_incarnation_leaves_isr) note_gone(f.broker);
-    for (std::size_t p = 0; p < history.partitions.size(); ++p) {
+    for (std::size_t p = 0; history.has_partitions && p < history.partitions.size(); ++p) {
       note_known(history.partitions[p], view, partition_id(p), f.broker, lost);
     }
   }
@@ -405,6 +408,7 @@ void observe_start(History& history, NodeId node) {
   history.brokers[id].highest_controller_epoch = 0;
   history.brokers[id].process_broker_epoch = -1;
   history.brokers[id].metadata_is_late = false;
+  if (!history.has_partitions) return;
   for (PartitionHistory& past : history.partitions) {
     ReplicaHistory* replica = past.replicas.find(id);
     if (replica == nullptr) continue;

@@ -168,6 +168,7 @@ struct BrokerHistory {
 };
 
 struct History {
+  bool has_partitions = false;  // a fact has named one; until then hundreds of brokers boot without a look at each
   std::vector<PartitionHistory> partitions;  // by PartitionId
   std::vector<BrokerHistory> brokers;        // by NodeId
   ControllerEpoch controller_epoch = 0;      // stored

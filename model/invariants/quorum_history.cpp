@@ -8,7 +8,7 @@
 namespace model {
 namespace {
 
-std::uint64_t content_of(const MetadataBatch& batch) { return hash_of(batch.records); }
+std::uint64_t content_of(const MetadataBatch& batch) { return batch.records.content(); }
 
 MetadataPlace place_of(const MetadataLog& log, std::size_t at) {
   const MetadataBatch& batch = log.batches[at];
@@ -51,6 +51,7 @@ void commit(QuorumHistory& history, const View& view, NodeId teller, Offset high
     history.committed.push_back(place_of(log, i));
     Offset offset = batch.base_offset;
     for (const MetadataRecord& record : batch.records) {
+      if (!std::holds_alternative<NoOpRecord>(record)) history.idle_since = batch.end();
       if (!replay(history.image, record, offset++)) continue;  // its process ends: QuorumFailed says so
     }
     history.images.push_back({batch.end(), hash_of(history.image)});

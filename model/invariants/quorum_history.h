@@ -46,6 +46,7 @@ struct QuorumHistory {
   std::vector<MetadataPlace> committed;  // by offset: below some leader's high watermark
   MetadataImage image;                   // of what is committed
   std::vector<ImageAt> images;           // at the ends of committed batches, by offset
+  Offset idle_since = 0;                 // all committed records from here on are no-ops
   std::vector<LeaderEpoch> claimed;      // epochs in which a controller began to act
 };
 

@@ -115,7 +115,8 @@ bool leader_epoch_has_one_leader(const View& view, PartitionId p, Breach& breach
                   ", which has been " + name_of(view, owner_of(past.stored.leader_epoch)) + "'s";
     return false;
   }
-  for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
+  // Every broker that has ever taken a role has a history.
+  for (std::size_t id = past.replicas.next_used(1); id < past.replicas.size(); id = past.replicas.next_used(id + 1)) {
     const auto broker = node_id(id);
     const Partition* leader = leader_at(view, p, broker);
     if (leader == nullptr || owner_of(leader->leader_epoch) == broker) continue;

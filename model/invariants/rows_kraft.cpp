@@ -26,6 +26,7 @@ bool controller_claims_its_own_epoch(const View& view, const Told& told, Breach&
 
 // Whether the image is what the log says up to the offset that the image has read.
 bool is_the_logs_word(const View& view, const MetadataImage& image) {
+  if (image.offset >= quorum(view).idle_since && is_equal_but_for_no_ops(image, quorum(view).image)) return true;
   const auto& images = quorum(view).images;
   const auto at = std::lower_bound(images.begin(), images.end(), image.offset,
                                    [](const ImageAt& known, Offset offset) { return known.offset < offset; });

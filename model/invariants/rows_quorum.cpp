@@ -111,7 +111,7 @@ bool metadata_logs_match(const View& view, const Told& told, Breach& breach) {
     const MetadataPlace* known = find_appended(quorum(view), batch.epoch, batch.base_offset);
     if (known == nullptr) continue;
     const bool same_before = i == 0 || log.batches[i - 1].epoch == known->epoch_before;
-    if (known->end == batch.end() && known->content == hash_of(batch.records) && same_before) continue;
+    if (known->end == batch.end() && known->content == batch.records.content() && same_before) continue;
     breach.broker = told.teller;
     breach.what = name_of(view, told.teller) + " has another record of epoch " + number_text(batch.epoch) +
                   " at offset " + number_text(batch.base_offset) + " than the leader of that epoch appended";
@@ -206,7 +206,7 @@ bool committed_metadata_stays(const View& view, const Told& told, Breach& breach
     if (batch.end() > moved.to) break;
     const MetadataPlace* known = find_committed(quorum(view), batch.base_offset);
     if (known == nullptr) continue;
-    if (known->epoch == batch.epoch && known->content == hash_of(batch.records)) continue;
+    if (known->epoch == batch.epoch && known->content == batch.records.content()) continue;
     breach.broker = told.teller;
     breach.what = name_of(view, told.teller) + " takes the record of epoch " + number_text(batch.epoch) +
                   " at offset " + number_text(batch.base_offset) + " for committed, where one of epoch " +

@@ -64,7 +64,7 @@ inline NodeId current_leader(const View& view, PartitionId p) {
 // The partition that a fact is about.
 const PartitionId* partition_of(const Fact& fact);
 
-// "b2"
-inline std::string name_of(const View& view, NodeId id) { return view.config.name_of(id); }
+// "b2". Only a breach needs it: `cold` keeps the words of breaches out of the code that runs with each record.
+[[gnu::cold]] inline std::string name_of(const View& view, NodeId id) { return view.config.name_of(id); }
 
 }  // namespace model

@@ -13,6 +13,8 @@ namespace {
 // Registrations are in the order of their brokers.
 template <typename Registrations>
 auto* find_in(Registrations& all, NodeId broker) {
+  const std::size_t usual = static_cast<std::size_t>(broker) - 1;  // once all have registered
+  if (usual < all.size() && all[usual].broker == broker) return &all[usual];
   const auto at = std::lower_bound(all.begin(), all.end(), broker,
                                    [](const BrokerRegistration& one, NodeId wanted) { return one.broker < wanted; });
   return at != all.end() && at->broker == broker ? &*at : nullptr;
@@ -27,8 +29,10 @@ bool apply(MetadataImage& image, const RegisterBrokerRecord& record, Offset offs
     return true;
   }
   image.brokers.push_back(registration);
-  std::sort(image.brokers.begin(), image.brokers.end(),
-            [](const BrokerRegistration& a, const BrokerRegistration& b) { return a.broker < b.broker; });
+  auto* last = image.brokers.end() - 1;
+  auto* place = std::partition_point(image.brokers.begin(), last,
+                                     [&](const BrokerRegistration& one) { return one.broker < record.broker; });
+  std::rotate(place, last, image.brokers.end());
   return true;
 }
 
@@ -71,6 +75,7 @@ bool apply(MetadataImage& image, const TopicRecord& record, Offset) {
 constexpr std::uint32_t kFormattedDirectory = 1;
 
 void move_log(PartitionRegistration& partition, ReplicaKey where) {
+  if (partition.directories.empty() && where.directory == kFormattedDirectory) return;
   SmallVec<ReplicaKey, 1> directories;
   for (const ReplicaKey& other : partition.directories) {
     if (other.node != where.node) directories.push_back(other);
@@ -150,12 +155,8 @@ PartitionTable::PartitionTable(std::size_t size) {
   if (size == 0) return;  // as every empty table
   Root root;
   root.size = size;
-  for (std::size_t begin = 0; begin < size; begin += kBlock) {
-    Block block;
-    block.rows.resize(std::min(kBlock, size - begin));
-    root.blocks.emplace_back(std::move(block));
-  }
-  for (std::size_t i = 0; i < size; ++i) root.content += hash_of_row(i, {});
+  const Shared<Block> empty(Block{std::vector<PartitionRegistration>(std::min(kBlock, size))});
+  root.blocks.assign((size + kBlock - 1) / kBlock, empty);
   root_ = Shared(std::move(root));
 }
 
@@ -186,6 +187,13 @@ std::uint32_t directory_of(const PartitionRegistration& partition, NodeId replic
     if (log.node == replica) return log.directory;
   }
   return kFormattedDirectory;
+}
+
+bool is_equal_but_for_no_ops(const MetadataImage& a, const MetadataImage& b) {
+  static_assert(kFieldCount<MetadataImage> == 8);
+  return a.offset - a.data_records == b.offset - b.data_records && a.metadata_version == b.metadata_version &&
+         a.eligible_leader_replicas_version == b.eligible_leader_replicas_version && a.partitions == b.partitions &&
+         a.controllers == b.controllers && a.brokers == b.brokers && a.topics == b.topics;
 }
 
 bool is_active(const MetadataImage& image, NodeId broker) {

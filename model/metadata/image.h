@@ -70,4 +70,7 @@ Brokers active_brokers(const MetadataImage& image);  // in the order of ids
 // The disk of the replica's log, by the metadata.
 std::uint32_t directory_of(const PartitionRegistration& partition, NodeId replica);
 
+// Whether no-op records would make one of the other.
+bool is_equal_but_for_no_ops(const MetadataImage& a, const MetadataImage& b);
+
 }  // namespace model

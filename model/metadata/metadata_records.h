@@ -19,10 +19,13 @@ class MetadataRecords {
   using List = SmallVec<MetadataRecord, 1>;
   using value_type = MetadataRecord;
   MetadataRecords() = default;
-  MetadataRecords(std::initializer_list<MetadataRecord> records) : list_(List(records)) {}
-  MetadataRecords(List records) : list_(std::move(records)) {}
+  MetadataRecords(std::initializer_list<MetadataRecord> records) : MetadataRecords(List(records)) {}
+  MetadataRecords(List records) : size_(records.size()), list_(std::move(records)) {
+    for (const MetadataRecord& record : *list_) hash_append(content_, record);
+  }
 
-  std::size_t size() const { return list_.is_empty() ? 0 : list_->size(); }
+  std::size_t size() const { return size_; }
+  std::uint64_t content() const { return content_.value(); }  // a hash of all records
   bool empty() const { return size() == 0; }
   const MetadataRecord& operator[](std::size_t i) const { return (*list_)[i]; }
   const MetadataRecord* begin() const { return list_.is_empty() ? nullptr : list_->begin(); }
@@ -34,9 +37,14 @@ class MetadataRecords {
   void push_back(const MetadataRecord& record) {
     if (list_.is_empty()) list_ = Shared(List{});
     list_.own().push_back(record);
+    ++size_;
+    hash_append(content_, record);
   }
 
  private:
+  // Hundreds of logs hold the same records, and each is searched and judged.
+  std::size_t size_ = 0;
+  Hasher content_;
   Shared<List> list_;
 };
 

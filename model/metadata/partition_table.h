@@ -39,14 +39,18 @@ class PartitionTable {
   std::size_t size() const { return root_.is_empty() ? 0 : root_->size; }
   const PartitionRegistration& operator[](std::size_t i) const { return root_->blocks[i / kBlock]->rows[i % kBlock]; }
 
+  // Whether a partition is not led by its preferred replica; whether one has no leader.
+  bool any_imbalanced() const { return !root_.is_empty() && root_->imbalanced > 0; }
+  bool any_leaderless() const { return !root_.is_empty() && root_->leaderless > 0; }
+
   // Lets `edit` change row i, for this table alone.
   template <typename Edit>
   void change(std::size_t i, Edit&& edit) {
     Root& root = root_.own();
     PartitionRegistration& row = root.blocks[i / kBlock].own().rows[i % kBlock];
-    root.content -= hash_of_row(i, row);
+    count(root, i, row, -1);
     edit(row);
-    root.content += hash_of_row(i, row);
+    count(root, i, row, 1);
   }
 
   // Visits the places at which two tables of one size differ, ascending, and perhaps some at which they do not.
@@ -99,15 +103,20 @@ class PartitionTable {
   };
   struct Root {
     std::size_t size = 0;
-    std::uint64_t content = 0;  // the sum of all rows' hashes
+    std::uint64_t content = 0;  // the sum of the hashes of all rows that are not empty
+    std::int32_t imbalanced = 0, leaderless = 0;
     std::vector<Shared<Block>> blocks;
   };
 
-  static std::uint64_t hash_of_row(std::size_t i, const PartitionRegistration& row) {
+  static void count(Root& root, std::size_t i, const PartitionRegistration& row, std::int32_t sign) {
+    if (!row.exists && row == PartitionRegistration{}) return;
     Hasher hasher;
     hasher.add(i);
     hash_append(hasher, row);
-    return hasher.value();
+    root.content += static_cast<std::uint64_t>(sign) * hasher.value();
+    if (!row.exists) return;
+    if (row.leader != row.assignment.replicas.front()) root.imbalanced += sign;
+    if (row.leader == kNoNode) root.leaderless += sign;
   }
 
   Shared<Root> root_;

@@ -146,12 +146,8 @@ void arm_unclean_elections(const ControllerContext& c) {
 // maybeScheduleNextElectUncleanLeaders).
 void arm_needed_elections(const ControllerContext& c) {
   if (!c.context.rules.kraft.periodic_elections_wait_for_need) return;
-  bool is_imbalanced = false, is_leaderless = false;
-  for (const PartitionRegistration& partition : c.image().partitions) {
-    if (!partition.exists) continue;
-    is_imbalanced = is_imbalanced || partition.leader != partition.assignment.replicas.front();
-    is_leaderless = is_leaderless || partition.leader == kNoNode;
-  }
+  const bool is_imbalanced = c.image().partitions.any_imbalanced();
+  const bool is_leaderless = c.image().partitions.any_leaderless();
   if (is_imbalanced && !std::exchange(c.controller.preferred_election_is_due, true)) arm_preferred_elections(c);
   if (is_leaderless && !std::exchange(c.controller.unclean_election_is_due, true)) arm_unclean_elections(c);
 }

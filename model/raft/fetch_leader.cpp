@@ -29,6 +29,9 @@ QuorumFetchResponse empty_answer(const RaftMemory& memory, ErrorCode error) {
 // Adds the observer if it is new, and forgets observers that have not fetched for long.
 VoterProgress& observer_of(const Context& context, Leader& leader, ReplicaKey replica) {
   auto& observers = leader.observers;
+  // One look at hundreds of them for each round of fetches is enough: the first and the last of them take it.
+  VoterProgress* usual = find(observers, replica);
+  if (usual != nullptr && usual != &observers.front() && usual != &observers.back()) return *usual;
   for (VoterProgress* at = observers.begin(); at != observers.end();) {
     const bool stays =
         is_same_replica(at->voter, replica) || !context.clock.has_elapsed(at->last_fetch, kObserverSession);

@@ -73,7 +73,7 @@ std::uint32_t Connections::find_open(model::NodeId node, const model::Connection
   return last;
 }
 
-void Connections::forget(model::NodeId node, std::uint64_t name) {
+[[gnu::noinline, gnu::cold]] void Connections::forget(model::NodeId node, std::uint64_t name) {
   if (find(node, name) != kNoSlot) sockets_[static_cast<std::size_t>(node)].pop_back();
 }
 
@@ -209,7 +209,8 @@ void Connections::send_fin(std::int64_t now_us, std::uint32_t connection, std::s
   dispatch(now_us, new_packet(now_us, connection, PacketType::fin, direction, latency));
 }
 
-void Connections::close(std::int64_t now_us, model::NodeId from, const model::ConnectionId& id) {
+[[gnu::noinline, gnu::cold]] void Connections::close(std::int64_t now_us, model::NodeId from,
+                                                     const model::ConnectionId& id) {
   const std::uint32_t connection = find(from, name_at(from, id));
   if (connection == kNoSlot) return;
   // To itself: whichever end it was that closed, the node is told once for the other one.
@@ -228,7 +229,7 @@ void Connections::close_side(std::int64_t now_us, std::uint32_t connection, std:
 
 // --- connecting ------------------------------------------------------------------------------------
 
-void Connections::connect(std::int64_t now_us, const model::ConnectionId& id) {
+[[gnu::noinline, gnu::cold]] void Connections::connect(std::int64_t now_us, const model::ConnectionId& id) {
   const std::uint64_t name = name_at(id.client, id);
   ENSURE(find(id.client, name) == kNoSlot);
   const std::uint32_t connection = new_connection(id);
@@ -250,7 +251,7 @@ void Connections::wait_for_heal(Connection& c) {
   if (!is_cut(c, kClient)) cuts_.count_stalled(c.id.server, c.id.client, effects_);
 }
 
-void Connections::attempt(std::int64_t now_us, std::uint32_t connection) {
+[[gnu::noinline, gnu::cold]] void Connections::attempt(std::int64_t now_us, std::uint32_t connection) {
   Connection& c = connections_[connection];
   if (attempt_is_blocked(c)) {
     wait_for_heal(c);
@@ -264,7 +265,7 @@ void Connections::attempt(std::int64_t now_us, std::uint32_t connection) {
 }
 
 // Runs at the server's machine. A connection to a paused process succeeds, since the kernel accepts it.
-void Connections::on_syn(std::int64_t now_us, std::uint32_t connection) {
+[[gnu::noinline, gnu::cold]] void Connections::on_syn(std::int64_t now_us, std::uint32_t connection) {
   Connection& c = connections_[connection];
   if (!c.sides[kClient].open) return;
   if (is_cut(c, kServer) || host(c.id.server) == Host::dark) {
@@ -348,7 +349,8 @@ void Connections::reset(std::int64_t now_us, std::size_t row, model::NodeId a, m
   }
 }
 
-void Connections::on_lost_data(std::int64_t now_us, std::uint32_t connection, std::size_t receiving_side) {
+[[gnu::noinline, gnu::cold]] void Connections::on_lost_data(std::int64_t now_us, std::uint32_t connection,
+                                                            std::size_t receiving_side) {
   Connection& c = connections_[connection];
   const Side& side = c.sides[receiving_side];
   if (side.died_by != kNoRow) ++effects_[static_cast<std::size_t>(side.died_by)].lost;
@@ -375,7 +377,7 @@ model::NodeId Connections::receiver(std::uint32_t packet) const {
   return c.sides[side].open && !is_swept_away(arriving) ? node_of(c, side) : model::kNoNode;
 }
 
-bool Connections::is_in_transfer(std::int64_t now_us, std::uint32_t packet, Transfers& transfers) {
+[[gnu::noinline]] bool Connections::is_in_transfer(std::int64_t now_us, std::uint32_t packet, Transfers& transfers) {
   Packet& arriving = packets_[packet];
   if (arriving.transferred || arriving.type > PacketType::fin) return false;
   Connection& c = connections_[arriving.connection];
@@ -406,7 +408,7 @@ void Connections::hold(std::uint32_t packet) {
   waiting.ticket = connections_[waiting.connection].directions[waiting.direction].next_ticket++;
 }
 
-void Connections::redeliver(std::uint32_t packet, std::int64_t at_us) {
+[[gnu::noinline, gnu::cold]] void Connections::redeliver(std::uint32_t packet, std::int64_t at_us) {
   const Packet& waiting = packets_[packet];
   Direction& direction = connections_[waiting.connection].directions[waiting.direction];
   if (direction.last_redelivery != INT64_MIN) at_us = std::max(at_us, direction.last_redelivery + 1);

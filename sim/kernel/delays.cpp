@@ -68,7 +68,7 @@ bool writes_quorum(const model::Body& body) {
 
 }  // namespace
 
-bool is_written(const model::Body& body) {
+[[gnu::noinline]] bool is_written(const model::Body& body) {
   if (const auto* request = std::get_if<model::ZkRequest>(&body)) return writes(*request);
   // A new session is a transaction, one that is taken up again is not.
   if (const auto* connect = std::get_if<model::ZkConnectRequest>(&body)) return connect->session == 0;

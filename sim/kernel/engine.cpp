@@ -67,9 +67,11 @@ Engine::Engine(const Plan& run, Observer* watcher)
 }
 
 bool Engine::advance(std::int64_t limit_us) {
-  while (!queue.empty() && queue.top().at_us <= limit_us) {
-    while (writeback.next_us() <= queue.top().at_us) writeback.wake(nodes);
+  while (!queue.empty()) {
+    const std::int64_t next_us = queue.top().at_us;
+    if (next_us > limit_us) break;
     const Event event = queue.pop();
+    while (writeback.next_us() <= next_us) writeback.wake(nodes);
     now_us = event.at_us;
     bool seen = false;
     switch (event.wake()) {
@@ -92,11 +94,12 @@ bool Engine::advance(std::int64_t limit_us) {
   return false;
 }
 
-// An event passes a dozen small functions. `flatten` makes them one, and `noinline` keeps out what is rare.
+// An event passes a dozen small functions, and their code does not fit the processor's first cache. `flatten` joins
+// them. `noinline` keeps out what is rare, and keeps one copy of what all events share.
 
 // --- events ----------------------------------------------------------------------------------------
 
-[[gnu::noinline]] void Engine::hold(Process& process, const Event& event) {
+[[gnu::noinline, gnu::cold]] void Engine::hold(Process& process, const Event& event) {
   process.waiting.push_back(event);
   if (process.paused_by != Connections::kNoRow) ++fault_effects[static_cast<std::size_t>(process.paused_by)].held;
 }
@@ -171,7 +174,7 @@ bool Engine::on_act(const Event& event) {
 // --- steps -----------------------------------------------------------------------------------------
 
 // Every event is part of the fingerprint, with or without an observer.
-void Engine::begin(const EventView& view) {
+[[gnu::noinline]] void Engine::begin(const EventView& view) {
   ++events;
   // Small ids fill the first word, and fingerprints of small clusters stay as they were when all ids had eight bits.
   const auto node = static_cast<std::uint64_t>(view.node), peer = static_cast<std::uint64_t>(view.peer);
@@ -189,7 +192,7 @@ void Engine::begin(const EventView& view) {
   observer->on_event(numbered);
 }
 
-void Engine::take_step(model::NodeId node, const model::Input& input) {
+[[gnu::noinline]] void Engine::take_step(model::NodeId node, const model::Input& input) {
   Process& there = process(node);
   const model::Clock clock(model::Instant{there.clock.shows_us(now_us)});
   const model::Choices choices{&pick, &there.choices};
@@ -198,17 +201,19 @@ void Engine::take_step(model::NodeId node, const model::Input& input) {
   model::step(context, nodes[static_cast<std::size_t>(node)], input);
 }
 
-void Engine::carry_out(model::NodeId node) {
-  if (committed) {
-    const model::QuorumMember member = member_of(nodes[static_cast<std::size_t>(node)]);
-    if (member.memory != nullptr && model::is_leader(*member.memory)) {
-      // What is committed comes first: what the step did besides may be its consequence.
-      const std::size_t own = effects.facts.size();
-      committed->take_in(*member.disk, *member.memory, effects.facts);
-      std::rotate(effects.facts.begin(), effects.facts.begin() + static_cast<std::ptrdiff_t>(own), effects.facts.end());
-    }
+[[gnu::noinline]] void Engine::note_committed(model::NodeId node) {
+  const model::QuorumMember member = member_of(nodes[static_cast<std::size_t>(node)]);
+  if (member.memory != nullptr && model::is_leader(*member.memory)) {
+    // What is committed comes first: what the step did besides may be its consequence.
+    const std::size_t own = effects.facts.size();
+    committed->take_in(*member.disk, *member.memory, effects.facts);
+    std::rotate(effects.facts.begin(), effects.facts.begin() + static_cast<std::ptrdiff_t>(own), effects.facts.end());
   }
-  if (committed) model::share_partitions(committed->image().partitions, nodes[static_cast<std::size_t>(node)]);
+  model::share_partitions(committed->image().partitions, nodes[static_cast<std::size_t>(node)]);
+}
+
+[[gnu::noinline, gnu::flatten]] void Engine::carry_out(model::NodeId node) {
+  if (committed) note_committed(node);
   if (!effects.facts.empty()) tell_facts(node);
   for (const model::ConnectionId& id : effects.closes) connections.close(now_us, node, id);
   for (const model::ConnectionId& id : effects.connects) connections.connect(now_us, id);
@@ -243,6 +248,12 @@ void Engine::tell(model::NodeId node, const model::Fact& fact) {
 }
 
 void Engine::arm(model::NodeId node, const model::Arm& wanted) {
+  const Process& there = process(node);
+  if (!there.clock.is_as_usual() || there.pins.any()) return arm_skewed_or_pinned(node, wanted);
+  timers.arm(now_us, node, wanted);
+}
+
+[[gnu::noinline, gnu::cold]] void Engine::arm_skewed_or_pinned(model::NodeId node, const model::Arm& wanted) {
   Process& there = process(node);
   if (!there.clock.is_as_usual()) {
     if (there.skewed_by != Connections::kNoRow) ++fault_effects[static_cast<std::size_t>(there.skewed_by)].skewed;
@@ -253,10 +264,6 @@ void Engine::arm(model::NodeId node, const model::Arm& wanted) {
     return;
   }
   Pins& pins = there.pins;
-  if (!pins.any()) {
-    timers.arm(now_us, node, wanted);
-    return;
-  }
   model::Arm pinned = wanted;
   std::optional<model::Duration>* pin = nullptr;
   if (wanted.key.kind == model::TimerKind::zk_start || wanted.key.kind == model::TimerKind::quorum_start) {

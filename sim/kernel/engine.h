@@ -123,8 +123,10 @@ struct Engine {
   void begin(const EventView& view);
   void take_step(model::NodeId node, const model::Input& input);
   void carry_out(model::NodeId node);
+  void note_committed(model::NodeId node);
   void tell_facts(model::NodeId node);
   void arm(model::NodeId node, const model::Arm& arm);
+  void arm_skewed_or_pinned(model::NodeId node, const model::Arm& wanted);
 };
 
 }  // namespace sim

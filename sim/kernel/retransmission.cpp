@@ -133,7 +133,8 @@ void Connections::retry_attempt(std::int64_t now_us, std::uint32_t connection) {
 }
 
 // The first stalled packet gets through, and with it the ones behind it.
-void Connections::retransmit(std::int64_t now_us, std::uint32_t connection, std::size_t direction) {
+[[gnu::noinline, gnu::cold]] void Connections::retransmit(std::int64_t now_us, std::uint32_t connection,
+                                                          std::size_t direction) {
   Direction& stalled = connections_[connection].directions[direction];
   stalled.retransmit_queued = false;
   if (is_held_up(connections_[connection], direction)) return;

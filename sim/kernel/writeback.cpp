@@ -46,13 +46,14 @@ void Writeback::wake(std::vector<model::Node>& nodes) {
   }
 }
 
-void Writeback::on_shorter(model::NodeId node, model::PartitionId partition, model::Offset end) {
+[[gnu::noinline, gnu::cold]] void Writeback::on_shorter(model::NodeId node, model::PartitionId partition,
+                                                        model::Offset end) {
   const std::size_t i = static_cast<std::size_t>(node) - 1;
   if (i >= machines_.size()) return;
   for (model::Offset& kept : machines_[i].logs[index(partition)].ends) kept = std::min(kept, end);
 }
 
-void Writeback::on_shorter_metadata(model::NodeId node, model::Offset end) {
+[[gnu::noinline, gnu::cold]] void Writeback::on_shorter_metadata(model::NodeId node, model::Offset end) {
   const std::size_t i = static_cast<std::size_t>(node) - 1;
   if (i >= machines_.size()) return;
   for (model::Offset& kept : machines_[i].metadata.ends) kept = std::min(kept, end);
