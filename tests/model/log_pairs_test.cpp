@@ -19,7 +19,6 @@ using sim::test::kT1;
 namespace {
 
 constexpr NodeId kP{4};
-constexpr Offset kNoBound = std::numeric_limits<Offset>::max();
 
 ClusterConfig two_partitions() {
   sim::Plan plan = sim::test::three_brokers();
