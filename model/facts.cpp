@@ -18,6 +18,8 @@ std::string_view name_of(LossReason reason) {
       return "reassignment";
     case LossReason::forgotten_isr_change:
       return "forgotten_isr_change";
+    case LossReason::raised_min_isr:
+      return "raised_min_isr";
   }
   return "";
 }

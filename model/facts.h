@@ -32,6 +32,7 @@ enum class LossReason : std::uint8_t {
   lost_isr_write,        // before KIP-497: the leader's session expired before the answer to its ISR change came
   reassignment,          // a replica that a reassignment removes led, and the leader before no longer waited for it
   forgotten_isr_change,  // KRaft mode: new metadata made the leader forget an ISR change that was carried out
+  raised_min_isr,        // KIP-966: the controller knew of a higher min.insync.replicas before the leader did
 };
 std::string_view name_of(LossReason reason);
 

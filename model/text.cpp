@@ -85,6 +85,11 @@ std::vector<FieldText> fields_of(const Fact& fact, const ClusterConfig& config) 
 }
 
 std::string text_of(const Path& path, const ClusterConfig& config) {
+  if (path.depth() == 3) {
+    const NodeId broker = node_id(path.name(2).value);
+    if (config.is_broker(broker) && path == paths::broker_id(broker))
+      return "/brokers/ids/" + std::to_string(config.kafka_id(broker));
+  }
   return text_of(
       path, [&](TopicId topic) { return config.topics[index(topic)].name; },
       [](int word) { return "word" + std::to_string(word); });

@@ -144,10 +144,19 @@ void follow(const Context& context, Broker& broker, PartitionId p, const Partiti
   if (stays_away) stop_fetching(context, broker, p);
 }
 
+void report_directories(const Context& context, const Broker& broker) {
+  constexpr Duration kAssignMin = milliseconds(100), kAssignMax = milliseconds(120);
+  const bool reports = context.rules.kraft.directory_reports != DirectoryReports::never;
+  if (reports && !logs_elsewhere(broker).empty()) {
+    context.arm({TimerKind::assign_directories}, kAssignMin, kAssignMax);
+  }
+}
+
 void apply_partitions(const Context& context, Broker& broker, const Before& before) {
   const MetadataImage& image = broker.memory.kraft->image;
   SmallVec<PartitionId, 4> to_follow;
   SmallVec<PartitionId, 4> to_lead;
+  bool is_any_misplaced = false;
   for_each_changed(image, before, [&](std::size_t i) {
     const PartitionId p = partition_id(i);
     const PartitionRegistration& partition = image.partitions[i];
@@ -158,8 +167,12 @@ void apply_partitions(const Context& context, Broker& broker, const Before& befo
       delete_replica(context, broker, p);
     } else {
       (partition.leader == broker.id ? to_lead : to_follow).push_back(p);
+      const bool is_new = before.published && !before.partitions[i].assignment.replicas.contains(broker.id);
+      is_any_misplaced |= is_new && directory_of(partition, broker.id) != broker.disk.raft->directory;
     }
   });
+  // The controller took it for the disk of an earlier process (ReplicaManager.maybeUpdateTopicAssignment).
+  if (is_any_misplaced) report_directories(context, broker);
   for (const PartitionId p : to_lead) make_leader(context, broker, item_of(context, p, image.partitions[index(p)]));
   for (const PartitionId p : to_follow) follow(context, broker, p, image.partitions[index(p)]);
   drop_idle_fetchers(context, broker);
@@ -186,11 +199,7 @@ void publish(const Context& context, Broker& broker, const Before& before) {
   broker.disk.clean_shutdown_epoch = -1;
   start_checkpoints(context, broker);
   finish_startup(context, broker);
-  constexpr Duration kAssignMin = milliseconds(100), kAssignMax = milliseconds(120);
-  const bool reports = context.rules.kraft.directory_reports != DirectoryReports::never;
-  if (reports && !logs_elsewhere(broker).empty()) {
-    context.arm({TimerKind::assign_directories}, kAssignMin, kAssignMax);
-  }
+  report_directories(context, broker);
 }
 
 }  // namespace

@@ -109,6 +109,9 @@ void note_answer(PartitionHistory& past, const View& view, NodeId broker, const 
   const Partition* leader = leader_at(view, told.partition, broker);
   LossReason why = LossReason::none;
   if (leader != nullptr && leader->leader_epoch < past.loss_epoch) why = past.loss_reason;
+  if (leader != nullptr && leader->leader_epoch == past.replicas[static_cast<std::size_t>(broker)].revived_in) {
+    why = LossReason::reassignment;
+  }
   const Replicas& unaware_of = past.replicas[static_cast<std::size_t>(broker)].unaware_of;
   if (!unaware_of.empty()) {
     why = view.config.is_kraft() ? LossReason::forgotten_isr_change : LossReason::lost_isr_write;

@@ -203,7 +203,7 @@ void note_admitted(PartitionHistory& past) {
 
 void note_election(PartitionHistory& past, const View& view, PartitionId p) {
   const LossReason loss = loss_by(past, view, p);
-  past.unclean_requested = false;
+  if (loss == LossReason::unclean_election && past.unclean_requests > 0) --past.unclean_requests;
   if (loss == LossReason::none) {
     // The election before lost no records if its leader never acted.
     if (past.stored.leader != past.loss_leader) past.loss = LossReason::none;

@@ -27,7 +27,9 @@ bool misses_what_it_lost(const View& view, PartitionId p, NodeId replica);
 bool misses_it_unnoticed(const View& view, PartitionId p, NodeId replica);
 bool is_behind(const PartitionHistory& past, NodeId replica);
 // Whether the topic's configuration or the operator allows an election from outside the ISR.
-inline bool may_lose_records(const PartitionHistory& past) { return past.unclean_configured || past.unclean_requested; }
+inline bool may_lose_records(const PartitionHistory& past) {
+  return past.unclean_configured || past.unclean_requests > 0;
+}
 
 void fall_behind(PartitionHistory& past, NodeId replica, LossReason why);
 // `broker` has been told which replicas the partition has. With ZooKeeper it may know the target of a reassignment

@@ -25,6 +25,8 @@ void note_state(PartitionHistory& past, const View& view, const PartitionStateCh
     if (past.leader_of_epoch[epoch] == kNoNode) past.leader_of_epoch[epoch] = state.leader;
     if (past.created && is_new_epoch) note_election(past, view, told.partition);
   }
+  if (state.leader != kNoNode && view.history.writes.moment.now.us > past.unclean_until.us) past.unclean_requests = 0;
+  if (state.isr.size() == past.assignment.replicas.size()) past.min_insync_changed = false;
   note_admitted(past);
   note_isr_stored(past, view, told);
   // The metadata log never names a leader that its assignment does not.
@@ -75,6 +77,12 @@ void note_leader(PartitionHistory& past, const View& view, NodeId broker, const 
   ReplicaHistory& replica = past.replicas[static_cast<std::size_t>(broker)];
   replica.stuck_pending = replica.must_look_again = false;
   begin_isr_changes(replica, told.partition_epoch);
+  // With its replica a broker forgets the leader epoch that would fence a late order (ReplicaManager.stopReplicas).
+  if (replica.deleted && !view.config.is_kraft() && told.leader_epoch < past.stored.leader_epoch) {
+    replica.revived_in = told.leader_epoch;
+    if (!past.hosts.contains(broker)) past.hosts.push_back(broker);
+    past.reused_epoch = std::max(past.reused_epoch, told.leader_epoch);
+  }
   replica.deleted = false;
   replica.highest_epoch = std::max(replica.highest_epoch, told.leader_epoch);
   replica.reign_high_watermark = std::max(replica.reign_high_watermark, told.high_watermark);
@@ -106,6 +114,10 @@ void note_high_watermark(PartitionHistory& past, const View& view, NodeId broker
   ReplicaHistory& replica = past.replicas[static_cast<std::size_t>(broker)];
   replica.reign_high_watermark = std::max(replica.reign_high_watermark, told.to);
   if (past.loss == LossReason::none && current_leader(view, told.partition) == broker) {
+    // The controller keeps them eligible because it believes that this leader cannot commit.
+    if (replica.min_insync_replicas < past.min_insync_replicas) {
+      for (const NodeId member : past.eligible_leader_replicas) fall_behind(past, member, LossReason::raised_min_isr);
+    }
     commit(past, view, told.partition, broker, told.to);
   }
 }
@@ -219,6 +231,22 @@ History make_history(const ClusterConfig& config) {
 
 namespace {
 
+// The operator's tool asks for a minute (default.api.timeout.ms).
+void allow_unclean_election(const History& history, PartitionHistory& past) {
+  ++past.unclean_requests;
+  past.unclean_until = {history.writes.moment.now.us + seconds(60).us};
+}
+
+bool may_deposed_controller_write(const View& view) {
+  const auto is_unfenced = [](const KnownGap& gap) { return gap.invariant == "zombie-controller-writes-nothing"; };
+  if (std::none_of(view.rules.known_gaps.begin(), view.rules.known_gaps.end(), is_unfenced)) return false;
+  for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
+    const Controller& controller = broker_at(view, node_id(id)).memory.controller;
+    if (is_active(controller, node_id(id)) && controller.epoch < view.history.controller_epoch) return true;
+  }
+  return false;
+}
+
 // One overload for each fact that changes the history.
 struct Fold {
   History& history;
@@ -254,7 +282,16 @@ struct Fold {
     forget_isr_changes(follower);
     follower.deleted = false;
   }
-  void operator()(const AssignmentChanged& f) { note_assignment(past(f.partition), f); }
+  void operator()(const AssignmentChanged& f) {
+    // Before KAFKA-6082 a deposed controller may store the end of a reassignment, though it failed to change the ISR.
+    if (may_deposed_controller_write(view)) {
+      for (const NodeId member :
+           without(without(past(f.partition).stored.isr, f.replicas), past(f.partition).given_up)) {
+        past(f.partition).given_up.push_back(member);
+      }
+    }
+    note_assignment(past(f.partition), f);
+  }
   void operator()(const ReplicaDeleted& f) { note_deleted(past(f.partition), view, f.partition, teller); }
   void operator()(const HighWatermarkMoved& f) { note_high_watermark(past(f.partition), view, teller, f); }
   void operator()(const RecordsAppended& f) {
@@ -293,6 +330,9 @@ struct Fold {
   void operator()(const IsrChangeRefused& f) { note_isr_refused(past(f.partition), view, teller, f); }
   void operator()(const TopicConfigChanged& f) {
     for_partitions_of(f.topic, [&](PartitionHistory& past) {
+      past.min_insync_changed |= past.min_insync_replicas != f.min_insync_replicas && view.config.is_kraft();
+      if (past.unclean_configured && !f.unclean_leader_election_enable && !view.config.is_kraft())
+        allow_unclean_election(history, past);
       past.min_insync_replicas = f.min_insync_replicas;
       past.unclean_configured = f.unclean_leader_election_enable;
     });
@@ -421,12 +461,8 @@ void observe_start(History& history, NodeId node) {
   }
 }
 
-// A partition with a live leader needs no election (ELECTION_NOT_NEEDED), and the request is over.
 void observe_unclean_request(History& history, PartitionId p) {
-  PartitionHistory& past = history.partitions[index(p)];
-  const NodeId leader = past.stored.leader;
-  if (leader == kNoNode || !history.brokers[static_cast<std::size_t>(leader)].is_registered)
-    past.unclean_requested = true;
+  allow_unclean_election(history, history.partitions[index(p)]);
 }
 
 void observe_end(History& history, const View& view, std::vector<RecordLost>& lost) {

@@ -69,6 +69,7 @@ struct ReplicaHistory {
   ControllerEpoch noticed_under = 0;     // of the controller that saw its broker go after that loss; 0: none did
   std::int32_t min_insync_replicas = 1;  // as its broker knows the topic
   bool deleted = false;                  // by order of the controller, and not created again since
+  LeaderEpoch revived_in = kNoEpoch;     // a late order of this epoch made it leader again after it was deleted
 };
 
 // A replica for which a leader did not wait, although the replica may lead next. `why`: the reason that a loss has if
@@ -112,7 +113,12 @@ struct PartitionHistory {
   std::int32_t min_insync_replicas = 1;  // of the topic
   std::int32_t configured_at_start = 1;  // the same before anybody changed it: a new process begins with it
   bool unclean_configured = false;       // of the topic
-  bool unclean_requested = false;        // by the operator, until the next election
+  // A controller may come late to an operator's request, or to a setting that is off again by now. Each allows one
+  // unclean election, until `unclean_until`.
+  std::int32_t unclean_requests = 0;
+  Instant unclean_until;
+  // A change of min.insync.replicas has cleared the eligible leader replicas, and no full ISR has been stored since.
+  bool min_insync_changed = false;
 
   // Records that some current leader held below its high watermark, so that consumers may have read them. It is cut
   // where a legitimate loss took records away. LogPairs knows it as the log of kCommitted.

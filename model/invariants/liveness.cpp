@@ -51,6 +51,11 @@ bool is_stuck(const View& view, PartitionId p) {
   if (id == kNoNode) return false;
   const Partition& leader = *leader_at(view, p, id);
   const PartitionHistory& past = history_of(view, p);
+  // Before KAFKA-19522 the last known leader is elected even while it shuts down. No ISR with it is accepted.
+  if (view.config.is_kraft() && !view.rules.kraft.last_known_leader_must_be_active && past.before.isr.empty() &&
+      broker_at(view, id).memory.phase == BrokerPhase::stopping) {
+    return true;
+  }
   return leader.pending != PendingIsr::none && leader.partition_epoch < past.stored_epoch &&
          past.replicas[static_cast<std::size_t>(id)].stuck_pending;
 }

@@ -76,7 +76,9 @@ MemberHistory& member_of(QuorumHistory& history, const View& view, NodeId node) 
   MemberHistory& member = history.members[static_cast<std::size_t>(node)];
   const RaftDisk* disk = raft_disk_at(view, node);
   if (disk == nullptr || disk->directory == member.directory) return member;
+  const Incarnation lost_with = member.lost_with;
   member = {};
+  member.lost_with = lost_with;
   member.directory = disk->directory;
   return member;
 }

@@ -44,6 +44,9 @@ bool truncation_is_bounded(const View& view, const Told& told, Breach& breach) {
   if (cut.to >= std::min(held, cut.from) || past.loss != LossReason::none || epochs_are_reused(view, cut.partition)) {
     return true;
   }
+  // The answer may be from before those records were committed. That does no harm to a replica that cannot be elected.
+  const bool may_lead = past.stored.isr.contains(told.teller) || past.eligible_leader_replicas.contains(told.teller);
+  if (cut.leader_epoch < past.stored.leader_epoch && !may_lead) return true;
   // Only records that its leader has too count here: a leader that lacks them breaks another invariant.
   const Partition* follower = replica_at(view, cut.partition, told.teller);
   if (follower == nullptr || follower->leader == kNoNode) return true;

@@ -204,6 +204,8 @@ bool isr_is_not_empty(const View& view, PartitionId p, Breach& breach) {
   if (!past.created || !past.stored.isr.empty()) return true;
   // With eligible leader replicas it may be empty: they, or the last known leader, have the records (KIP-966).
   if (!past.eligible_leader_replicas.empty() || !past.last_known_elr.empty()) return true;
+  // A change of min.insync.replicas clears both: a gap of Kafka (ReplicationControlManager.removeTopicElrs).
+  if (past.min_insync_changed && quorum(view).image.eligible_leader_replicas_version > 0) return true;
   breach.what = "the stored ISR of leader epoch " + epoch_text(past.stored.leader_epoch) +
                 " is empty: nobody can ever be elected cleanly";
   return false;

@@ -178,7 +178,12 @@ bool high_watermark_is_covered(const View& view, const Told& told, Breach& breac
 
 // min.insync.replicas as the leader knows it, and at most the number of replicas that the leader knows.
 std::int32_t wanted_in_sync(const View& view, PartitionId p, NodeId id) {
-  const std::int32_t wanted = history_of(view, p).replicas[static_cast<std::size_t>(id)].min_insync_replicas;
+  std::int32_t wanted = history_of(view, p).replicas[static_cast<std::size_t>(id)].min_insync_replicas;
+  // In KRaft mode a broker acts on a new setting before it tells of it.
+  if (const MetadataImage* image = view.config.topic_configs_change ? published_at(view, id) : nullptr) {
+    wanted =
+        std::min(wanted, image->topics[index(view.config.partitions[index(p)].topic)].settings.min_insync_replicas);
+  }
   const Partition* leader = leader_at(view, p, id);
   return leader == nullptr ? wanted : std::min(wanted, static_cast<std::int32_t>(leader->replicas.size()));
 }

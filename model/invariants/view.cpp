@@ -18,9 +18,20 @@ const QuorumController* controller_at(const View& view, NodeId id) {
 }
 
 bool majority_of_voters_runs(const View& view) {
-  std::size_t running = 0;
-  for (const NodeId voter : view.config.voters) running += raft_at(view, voter) != nullptr ? 1U : 0U;
-  return running > view.config.voters.size() / 2;
+  const auto has_majority = [&](const Replicas& voters) {
+    std::size_t running = 0;
+    for (const NodeId voter : voters) running += raft_at(view, voter) != nullptr ? 1U : 0U;
+    return running > voters.size() / 2;
+  };
+  // Voters may have changed (KIP-853). Each process goes by those of its own log.
+  for (const NodeId voter : view.config.voters) {
+    const RaftMemory* raft = view.config.quorum.kraft_version > 0 ? raft_at(view, voter) : nullptr;
+    if (raft == nullptr || raft->voters.empty()) continue;
+    Replicas known;
+    for (const ReplicaKey& key : raft->voters) known.push_back(key.node);
+    if (!has_majority(known)) return false;
+  }
+  return has_majority(view.config.voters);
 }
 
 const MetadataImage* published_at(const View& view, NodeId id) {

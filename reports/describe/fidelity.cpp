@@ -145,6 +145,27 @@ void add_lasting_gaps(std::vector<TableRow>& rows) {
                   "KRaft mode: as in Kafka, a broker that has lost power stays an eligible leader replica until it "
                   "registers again. A late heartbeat of its dead process gets it elected.",
                   "Records that it had not flushed may be lost."});
+  rows.push_back({"gap-voter-disk",
+                  "KRaft mode: as in Kafka without kraft.version 1 (KIP-853), a voter that comes back with a new disk "
+                  "votes as if it had its log. A leader that hears of its own reign then ends its process.",
+                  "Committed metadata may be lost. A search for broken invariants leaves the disks of voters alone."});
+  rows.push_back(
+      {"gap-cleared-eligible",
+       "KRaft mode: as in Kafka, a change of min.insync.replicas clears the eligible leader replicas, even if "
+       "the ISR is empty.",
+       "Only an unclean election gives that partition a leader again."});
+  rows.push_back(
+      {"gap-stopping-leader",
+       "KRaft mode: as in Kafka before KAFKA-19522, the last known leader may be elected while it shuts down.",
+       "Its ISR does not grow until its process has ended."});
+  rows.push_back({"gap-revived-replica",
+                  "ZooKeeper mode: as in Kafka, a broker that has deleted a replica obeys a LeaderAndIsr that a cut "
+                  "held back, and leads with an empty log.",
+                  "What it acknowledges is lost: reason reassignment."});
+  rows.push_back({"gap-raised-min-isr",
+                  "KRaft mode: the controller knows of a higher min.insync.replicas before a leader does. It keeps "
+                  "replicas eligible while that leader commits without them.",
+                  "If one of them leads next, acknowledged records are lost: raised_min_isr. No recording shows it."});
   rows.push_back({"gap-reassignment-replaced",
                   "KRaft mode: as in Kafka, a second reassignment may remove a replica that the first one still adds "
                   "(PartitionReassignmentReplicas).",

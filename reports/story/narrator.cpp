@@ -184,7 +184,7 @@ void Narrator::operator()(const model::BrokerUnregistered& f) {
   alive_.erase(f.broker);
   were_dead_.insert(f.broker);
   say(committer(), config_.is_kraft() ? name(f.broker) + " is unregistered"
-                                      : fmt::format("/brokers/ids/{} is gone", model::number(f.broker)));
+                                      : fmt::format("/brokers/ids/{} is gone", config_.kafka_id(f.broker)));
 }
 
 // A vacated controller's name is still known by its epoch.
@@ -259,7 +259,7 @@ void Narrator::operator()(const model::StartFailed&) {
   }
   say(teller(),
       fmt::format("cannot register: an older session still owns /brokers/ids/{}; the process exits",
-                  model::number(now_->node)),
+                  config_.kafka_id(now_->node)),
       Ink::red);
 }
 void Narrator::operator()(const model::Stopped&) { say(teller(), "stopped after a controlled shutdown"); }

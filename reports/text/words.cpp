@@ -91,6 +91,8 @@ std::string loss_text(model::LossReason reason) {
       return "reassignment, a replica that was being removed leads";
     case model::LossReason::forgotten_isr_change:
       return "older metadata made the leader forget an ISR change that it had asked for";
+    case model::LossReason::raised_min_isr:
+      return "the leader had not heard yet that min.insync.replicas was raised";
   }
   return "";
 }

@@ -372,13 +372,15 @@ TEST_CASE("a record of acks=1 is owed once it is committed") {
   CHECK(told.lost[1].count == 2);
 }
 
-TEST_CASE("an operator's request for an unclean election is void while the leader lives") {
-  for (const bool lives : {true, false}) {
+TEST_CASE("an operator's request for an unclean election outlasts a clean election for a minute") {
+  for (const int after : {59, 61}) {
     ToldByHand told;
     told.commit_ten();
-    if (!lives) told.tell(kZooKeeper, BrokerUnregistered{30, kB1});
+    CHECK_FALSE(may_lose_records(told.past()));
     observe_unclean_request(told.history, kT0);
-    CHECK(may_lose_records(told.past()) == !lives);
+    told.history.writes.moment.now.us += seconds(after).us;
+    told.elect(kB2, 1, {kB2, kB3});
+    CHECK(may_lose_records(told.past()) == (after < 60));
   }
 }
 
