@@ -16,6 +16,12 @@ inputs:
   junit:
     description: File for a JUnit report; '' writes none
     default: junit.xml
+  audit:
+    description: Arguments of `fencepost audit`, such as --from kafka/server.properties; '' audits nothing
+    default: ''
+  tolerate:
+    description: The audit fails if so many failures lose records that were acknowledged with acks=all
+    default: '1'
   url:
     description: Address of a tarball to take instead of the release of this action
     default: ''
@@ -51,3 +57,15 @@ runs:
       run: |
         fencepost test $SCENARIOS ${SEEDS:+--seeds "$SEEDS"} --jobs 0 --format github \
           --summary "$GITHUB_STEP_SUMMARY" ${JUNIT:+--junit "$JUNIT"} $ARGUMENTS
+    - name: Audit the cluster
+      if: inputs.audit != ''
+      shell: sh
+      env:
+        AUDIT: ${{ inputs.audit }}
+        TOLERATE: ${{ inputs.tolerate }}
+      run: |
+        code=0
+        fencepost audit $AUDIT --tolerate "$TOLERATE" >"$RUNNER_TEMP/audit.txt" || code=$?
+        cat "$RUNNER_TEMP/audit.txt"
+        sed 's/^/    /' "$RUNNER_TEMP/audit.txt" >>"$GITHUB_STEP_SUMMARY"
+        exit $code

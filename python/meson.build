@@ -4,6 +4,7 @@
 import('python').find_installation(pure: true).install_sources(
   'fencepost/__init__.py',
   'fencepost/__main__.py',
+  'fencepost/audits.py',
   'fencepost/program.py',
   'fencepost/py.typed',
   'fencepost/pytest_plugin.py',

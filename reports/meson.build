@@ -31,6 +31,8 @@ reports_sources = files(
   'run/settings.cpp',
   'run/text_run.cpp',
   'run/verdict.cpp',
+  'search/audit_report.cpp',
+  'search/search_report.cpp',
   'state/page_columns.cpp',
   'state/page_state.cpp',
   'state/state_fields.cpp',

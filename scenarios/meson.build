@@ -57,6 +57,13 @@ scenarios_sources = files(
   'recording/recording_reader.cpp',
   'recording/recordings.cpp',
   'schema.cpp',
+  'search/audit.cpp',
+  'search/cuts.cpp',
+  'search/probes.cpp',
+  'search/record_file.cpp',
+  'search/shrink.cpp',
+  'search/survey.cpp',
+  'search/writer.cpp',
 )
 
 # `fencepost schema` needs no file beside the program.

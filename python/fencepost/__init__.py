@@ -4,16 +4,19 @@
 >>> run.ok, run["producers"][0]["acknowledged"]
 """
 
+from fencepost.audits import Audit, audit
 from fencepost.program import FencepostError, ProgramNotFoundError, ScenarioError, ScenarioWarning
 from fencepost.result import Run, Runs, library, run, runs
 
 __all__ = [
+    "Audit",
     "FencepostError",
     "ProgramNotFoundError",
     "Run",
     "Runs",
     "ScenarioError",
     "ScenarioWarning",
+    "audit",
     "library",
     "run",
     "runs",

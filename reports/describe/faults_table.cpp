@@ -35,7 +35,7 @@ constexpr std::array<FaultRow, sim::kFaultKinds> kFaults{{
     {FaultKind::stop,
      "SIGTERM: a broker hands its leaderships over (controlled shutdown, with retries), flushes its logs, closes its "
      "session and exits in its own time. A paused broker begins when it wakes.",
-     "", "no process was there", R"j({"at": "10s", "stop": "b2"})j"},
+     "starts the process again, if it has ended by then", "no process was there", R"j({"at": "10s", "stop": "b2"})j"},
     {FaultKind::start,
      "Starts a process that does not run. A broker whose id is still registered by the session of its killed "
      "predecessor fails to start and exits.",

@@ -44,6 +44,13 @@ class JsonWriter {
     key(name);
     value(held);
   }
+  template <typename T>
+  void list(std::string_view name, const std::vector<T>& items) {
+    key(name);
+    begin_array();
+    for (const T& item : items) value(item);
+    end_array();
+  }
 
  private:
   void open(char bracket);

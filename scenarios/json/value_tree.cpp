@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "model/ensure.h"
+
 namespace scenarios {
 namespace {
 
@@ -56,6 +58,28 @@ void merge_patch(Value& target, const Value& patch) {
       target.members.push_back(std::move(added));
     }
   }
+}
+
+Value tree_of_json(std::string_view json) {
+  const Source source("", json);
+  Problems problems(source);
+  std::optional<Value> tree = parse_json(problems);
+  ENSURE(tree.has_value());
+  return std::move(*tree);
+}
+
+Value& member_in(Value& object, std::string_view key) {
+  for (Member& member : object.members) {
+    if (member.key == key) return member.value;
+  }
+  Member& added = object.members.emplace_back();
+  added.key = key;
+  added.value.kind = Value::Kind::object;
+  return added.value;
+}
+
+void erase_member(Value& object, std::string_view key) {
+  std::erase_if(object.members, [&](const Member& member) { return member.key == key; });
 }
 
 std::size_t count_holes(const Value& tree) {
@@ -125,6 +149,11 @@ std::string json_text_of(const Value& value, std::size_t indent) {
   const std::string margin(indent + kTreeIndent, ' ');
   std::string text;
   for (const Value& item : value.items) {
+    // Short lists, such as the replicas of partitions, share their lines.
+    if (item.is_array() && !text.empty() && text.size() - text.rfind('\n') + json_of(item).size() + 2 <= kTreeColumns) {
+      text += ", " + json_of(item);
+      continue;
+    }
     text += (text.empty() ? "\n" : ",\n") + margin + json_text_of(item, indent + kTreeIndent);
   }
   for (const Member& member : value.members) {

@@ -15,6 +15,12 @@ inline constexpr std::string_view kHole = "?";
 // RFC 7396: members of `patch` replace those of `target`, objects member by member; null takes a member away.
 void merge_patch(Value& target, const Value& patch);
 
+// Of JSON that the program has made itself.
+Value tree_of_json(std::string_view json);
+// The member of that name. A new one is an empty object, and comes last.
+Value& member_in(Value& object, std::string_view key);
+void erase_member(Value& object, std::string_view key);
+
 std::size_t count_holes(const Value& tree);
 void fill_holes(Value& tree, const Value& filling);
 // Everything in `tree` stands where `place` stands: what is wrong with it is then told there.

@@ -5,6 +5,7 @@
 
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
+#include "scenarios/json/value_tree.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/fault_actions.h"
 #include "scenarios/plan/state_words.h"
@@ -24,7 +25,7 @@ struct Verb {
 constexpr std::array<Verb, sim::kFaultKinds> kVerbs{{
     {"crash", FaultKind::crash, true},
     {"power_loss", FaultKind::power_loss, true},
-    {"stop", FaultKind::stop, false},
+    {"stop", FaultKind::stop, true},
     {"start", FaultKind::start, false},
     {"pause", FaultKind::pause, true},
     {"resume", FaultKind::resume, false},
@@ -47,7 +48,7 @@ constexpr std::array<Verb, sim::kFaultKinds> kVerbs{{
     {"throttle", FaultKind::throttle, false},
 }};
 // These may stand in a fault of any kind.
-constexpr auto kCommonKeys = std::to_array<std::string_view>({"after", "at", "note", "times", "when"});
+constexpr auto kCommonKeys = std::to_array<std::string_view>({"after", "at", "note", "since", "times", "when"});
 constexpr auto kFaultKeys = std::to_array<std::string_view>({
     "add_voter",
     "after",
@@ -71,6 +72,7 @@ constexpr auto kFaultKeys = std::to_array<std::string_view>({
     "note",
     "one_way",
     "pause",
+    "pins",
     "power_loss",
     "rate",
     "ratio",
@@ -78,6 +80,7 @@ constexpr auto kFaultKeys = std::to_array<std::string_view>({
     "remove_voter",
     "reset",
     "resume",
+    "since",
     "slow_disk",
     "start",
     "stop",
@@ -127,10 +130,9 @@ void check_members(const Value& object, const Verb& verb, Problems& problems) {
     // Another verb, or no key of a fault at all, has been reported.
     if (is_verb || !has(kFaultKeys, member.key) || has(kCommonKeys, member.key) || has(verb.also, member.key)) continue;
     if (member.key == "for" && verb.can_last) continue;
-    std::string hint;
-    if (member.key == "for" && verb.kind == FaultKind::stop) hint = "add a \"start\" entry";
+    if (member.key == "pins" && (verb.kind == FaultKind::start || sim::traits_of(verb.kind).ends_process)) continue;
     problems.error_at_key("unknown-key", member,
-                          "\"" + member.key + "\" has no meaning for \"" + std::string(verb.key) + "\"", hint);
+                          "\"" + member.key + "\" has no meaning for \"" + std::string(verb.key) + "\"");
   }
 }
 
@@ -142,6 +144,7 @@ void read_when(const Member& when, Fault& fault, const FaultContext& context) {
                    "write {\"fact\": \"became_leader\", \"node\": \"b2\"} or {\"isr(t-0)\": [\"b1\"]}");
     return;
   }
+  fault.when_text = json_of(when.value);
   if (const Member* fact = when.value.find_member("fact")) {
     auto pattern = read_pattern(when.value, *fact, {}, context.names, problems);
     fault.when = pattern ? std::move(pattern) : sim::FactPattern{};
@@ -187,17 +190,33 @@ void read_trigger(const Value& object, Fault& fault, const FaultContext& context
     if (time) fault.at.us = time->us;
   }
   if (when != nullptr) read_when(*when, fault, context);
-  for (const std::string_view key : {std::string_view("after"), std::string_view("times")}) {
+  for (const std::string_view key : {std::string_view("after"), std::string_view("since"), std::string_view("times")}) {
     const Member* member = object.find_member(key);
     if (member == nullptr) continue;
     if (when == nullptr) {
       problems.error_at_key("unknown-key", *member, "\"" + member->key + "\" needs a \"when\"");
+    } else if (key == "since") {
+      fault.waits_from.us = read_duration(member->value, "\"since\"", kLater, problems).value_or(model::Duration{}).us;
     } else if (key == "after") {
       fault.after = read_duration(member->value, "\"after\"", kLater, problems).value_or(model::Duration{});
     } else {
       const auto times = read_integer(member->value, "\"times\"", 1, kFaultsMax, problems);
       fault.times = static_cast<std::int32_t>(times.value_or(1));
     }
+  }
+}
+
+// How long the steps of a start take, in place of a draw.
+void read_pins(const Value& pins, Fault& fault, Problems& problems) {
+  constexpr auto kSteps = std::to_array<std::string_view>({"connect", "registration", "isr_check"});
+  if (!pins.is_object()) {
+    return problems.error("wrong-type", pins, "\"pins\" is an object, not " + describe(pins),
+                          "write {\"connect\": \"500ms\"}");
+  }
+  check_keys(pins, kSteps, "\"pins\"", problems);
+  const std::array places{&fault.pin_connect, &fault.pin_register, &fault.pin_isr_check};
+  for (std::size_t i = 0; i < kSteps.size(); ++i) {
+    if (const Value* pin = pins.find(kSteps[i])) *places[i] = read_duration(*pin, "a pin", kLater, problems);
   }
 }
 
@@ -215,6 +234,7 @@ void read_fault(const Value& object, const FaultContext& context, std::vector<Fa
   fault.kind = verb->kind;
   check_members(object, *verb, context.problems);
   read_action(*member, object, fault, context);
+  if (const Value* pins = object.find("pins")) read_pins(*pins, fault, context.problems);
   const Value* lasts = object.find("for");
   if (lasts != nullptr && verb->can_last) {
     fault.lasts = read_duration(*lasts, "\"for\"", {{1}, kLater.max}, context.problems);

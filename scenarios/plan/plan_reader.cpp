@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "model/rules.h"
+#include "model/rules/changes.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/suggest.h"
@@ -19,17 +21,20 @@ constexpr auto kScenarioKeys = std::to_array<std::string_view>({
     "$schema",
     "clients",
     "cluster",
+    "defects",
     "expect",
     "exposes",
     "faults",
     "lesson",
     "note",
+    "seed",
     "story",
     "title",
     "until",
 });
 constexpr auto kClusterKeys = std::to_array<std::string_view>({
     "boot",
+    "boots_first",
     "brokers",
     "config",
     "controllers",
@@ -44,6 +49,7 @@ constexpr auto kClusterKeys = std::to_array<std::string_view>({
     "topics",
     "version",
     "voters",
+    "without",
     "zookeeper_tick_ms",
 });
 constexpr auto kProducerKeys = std::to_array<std::string_view>({
@@ -116,8 +122,45 @@ void read_header(const Value& root, const LoadOptions& options, sim::Plan& plan,
     // After a wrong end, the largest one avoids follow-up errors.
     plan.until.us = end.value_or(kUntilMax).us;
   }
+  if (const Value* seed = root.find("seed")) {
+    plan.seed = static_cast<std::uint64_t>(read_integer(*seed, "\"seed\"", 0, INT64_MAX, problems).value_or(1));
+  }
   const Value* exposes = options.without_expectations ? nullptr : root.find("exposes");
   if (exposes != nullptr) read_exposes(*exposes, plan, problems);
+}
+
+// The names of a list that stand in the table `fencepost describe TABLE`.
+std::vector<std::string> read_listed(const Member* list, const std::vector<std::string_view>& known,
+                                     const std::string& table, Problems& problems) {
+  std::vector<std::string> names;
+  if (!list->value.is_array())
+    problems.error("wrong-type", list->value, "\"" + list->key + "\" is a list of names, not " + describe(list->value));
+  for (const Value& item : list->value.items) {
+    if (item.is_string() && is_in(known, item.text)) {
+      names.push_back(item.text);
+    } else {
+      problems.error("bad-value", item, describe(item) + " is not in \"fencepost describe " + table + "\"",
+                     did_you_mean(item.text, known));
+    }
+  }
+  return names;
+}
+
+void read_without(const Member* list, std::vector<std::string>& without, Problems& problems) {
+  if (list == nullptr) return;
+  std::vector<std::string_view> known;
+  for (const model::Change& change : model::changes()) known.push_back(change.id);
+  for (const std::string& id : read_listed(list, known, "history", problems)) {
+    if (std::find(without.begin(), without.end(), id) == without.end()) without.push_back(id);
+  }
+}
+
+void read_defects(const Member* list, sim::Plan& plan, Problems& problems) {
+  if (list == nullptr) return;
+  std::vector<std::string_view> known;
+  for (const model::Defect& defect : model::defects()) known.push_back(defect.name);
+  plan.defects = read_listed(list, known, "defects", problems);
+  for (const std::string& name : plan.defects) sim::plant(*model::find_defect(name), plan);
 }
 
 TopicParts topic_parts(const Member& member, Problems& problems) {
@@ -153,6 +196,7 @@ void read_cluster_parts(const Value& cluster, ClusterParts& parts, bool& togethe
   parts.network = cluster.find("network");
   parts.disk = cluster.find("disk");
   parts.latency = cluster.find("latency");
+  read_without(cluster.find_member("without"), parts.without, problems);
   if (const Value* boot = cluster.find("boot")) {
     constexpr auto kBoots = std::to_array<std::string_view>({"in_turn", "together"});
     const auto word = read_text(*boot, "\"boot\"", problems);
@@ -246,6 +290,7 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
     for (const Value& client : clients->items) read_client(client, parts, problems);
   }
   build_cluster(parts, plan, problems);
+  read_defects(root.find_member("defects"), plan, problems);
   const Names names(plan);
   if (const Value* faults = root.find("faults")) read_faults(*faults, names, plan, problems);
   const Value* expect = options.without_expectations ? nullptr : root.find("expect");
@@ -255,6 +300,9 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
     problems.drop("unknown-topic");
   }
   add_boot(plan, together);
+  const Value* first = root.find("cluster") == nullptr ? nullptr : root.find("cluster")->find("boots_first");
+  if (const auto broker = first == nullptr ? std::nullopt : names.find_replica(*first, problems))
+    sim::boot_first(plan, *broker);
   sim::note_data(plan);
 }
 

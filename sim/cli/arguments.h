@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/time.h"
 #include "sim/run/exit_codes.h"
 
 namespace cli {
@@ -89,6 +90,30 @@ struct TestArguments {
   std::string out;      // where the report goes, the text then to standard output; empty: there
   std::string summary;  // Markdown is appended to this file; empty: none
   std::string junit;    // a report for GitLab or Jenkins beside the one of `out`; empty: none
+};
+
+// At most one of them is given.
+struct GoalArguments {
+  bool lost = false, unmet = false;
+  std::optional<model::Duration> silent, offline;
+  std::string breaks;  // an invariant, or "any"
+  std::string expect;  // an expectation in JSON, or the name of a fact
+  int count() const {
+    return lost + unmet + silent.has_value() + offline.has_value() + !breaks.empty() + !expect.empty();
+  }
+};
+
+// Of audit, find, shrink and merge.
+struct SearchArguments {
+  RunArguments run;  // has one file; of merge, records and their folders; of audit none if it has `from`
+  GoalArguments goal;
+  std::string out;  // a folder; of shrink, a file; empty: named after the scenario
+  int failures = 2, runs = 10'000, shard = 1, shards = 1;
+  bool finds_all = false, keeps_record = false;
+  std::vector<std::string> from;  // as of `new`
+  std::string topics;
+  model::Duration repair = model::seconds(600);
+  int pairs = 100, tolerate = 0;
 };
 
 struct ListArguments {

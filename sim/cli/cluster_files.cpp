@@ -8,6 +8,9 @@
 #include "scenarios/cluster/from_cluster.h"
 #include "scenarios/cluster/topic_description.h"
 #include "scenarios/json/source.h"
+#include "scenarios/loader.h"
+#include "scenarios/search/audit.h"
+#include "scenarios/search/writer.h"
 #include "sim/cli/output.h"
 #include "sim/cli/standard_input.h"
 #include "sim/cli/templates.h"
@@ -99,7 +102,7 @@ std::vector<std::string> story_names() {
   return names;
 }
 
-std::optional<ClusterScenarios> scenarios_of_files(const NewArguments& arguments, int& exit) {
+std::optional<ClusterScenarios> scenarios_of_files(const NewArguments& arguments, int& exit, bool with_attack) {
   scenarios::ClusterFiles files;
   files.version = arguments.version;
   bool is_read = arguments.topics.empty() || read_file(arguments.topics, Unmarked::refused, files.topics.emplace());
@@ -118,9 +121,14 @@ std::optional<ClusterScenarios> scenarios_of_files(const NewArguments& arguments
   }
   if (!made.ok()) return std::nullopt;
   exit = kGood;
-  if (!arguments.story.empty()) return ClusterScenarios{std::move(*made.value), ""};
+  if (!arguments.story.empty() || !with_attack) return ClusterScenarios{std::move(*made.value), ""};
+  const sim::Plan cluster = *scenarios::load_scenario("cluster", *made.value).value;
+  std::string attack =
+      scenarios::worst_loss(cluster, scenarios::scenario_of(cluster, scenarios::tree_of_json(*made.value)));
+  // Two failures lose nothing. Jobs that guard settings also rely on what more of them lose, by an unclean election.
   files.wanted = scenarios::ClusterScenario::attack;
-  return ClusterScenarios{std::move(*made.value), scenarios::scenario_from_cluster(files).value.value_or("")};
+  if (attack.empty()) attack = scenarios::scenario_from_cluster(files).value.value_or("");
+  return ClusterScenarios{std::move(*made.value), std::move(attack)};
 }
 
 }  // namespace cli

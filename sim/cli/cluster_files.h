@@ -21,6 +21,6 @@ struct ClusterScenarios {
   std::string attack;  // of the one that goes for acknowledged records; may be empty, and is if a story was asked for
 };
 // What is made of them; what there is to say about the files, on standard error. Empty: `exit` says why.
-std::optional<ClusterScenarios> scenarios_of_files(const NewArguments& arguments, int& exit);
+std::optional<ClusterScenarios> scenarios_of_files(const NewArguments& arguments, int& exit, bool with_attack = true);
 
 }  // namespace cli

@@ -55,4 +55,10 @@ std::vector<std::string> library_names() {
   return names;
 }
 
+std::vector<std::string> goal_invariants() {
+  std::vector<std::string> names{"any"};
+  for (const model::Invariant& row : model::invariants()) names.emplace_back(row.name);
+  return names;
+}
+
 }  // namespace cli

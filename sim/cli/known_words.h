@@ -14,4 +14,7 @@ std::vector<std::string> event_names();  // of `why`: facts, invariants, "violat
 std::vector<std::string> lesson_names();
 std::vector<std::string> library_names();  // of scenarios that need no folder
 
+// What --breaks takes: every invariant, and "any".
+std::vector<std::string> goal_invariants();
+
 }  // namespace cli

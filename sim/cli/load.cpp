@@ -100,6 +100,7 @@ bool plant(const RunArguments& arguments, sim::Plan& plan) {
       is_good = false;
       continue;
     }
+    if (std::find(plan.defects.begin(), plan.defects.end(), name) != plan.defects.end()) continue;  // by the file
     const std::string idle = idle_defect(*defect, plan.config.is_kraft());
     if (!idle.empty() && !is_shared) print_error(option + ": warning[no-effect]: " + idle + "\n");
     sim::plant(*defect, plan);
@@ -186,8 +187,9 @@ LoadedPlans load_plans(const RunArguments& arguments, bool without_expectations)
     if (arguments.seed) plan.seed = *arguments.seed;
     const model::HeldRules rules = plan.rules;
     const std::vector<sim::ClientVersion> clients = plan.clients;
+    const std::vector<std::string> defects = plan.defects;
     if (loaded.exit == kGood && !change_plan(arguments, plan)) loaded.exit = kUsage;
-    loaded.plans.push_back({path, std::move(plan), rules, clients});
+    loaded.plans.push_back({path, std::move(plan), rules, clients, defects});
   }
   if (loaded.exit != kGood) loaded.plans.clear();
   return loaded;

@@ -18,6 +18,7 @@ struct LoadedPlan {
   sim::Plan plan;
   model::HeldRules rules;                   // before --defect
   std::vector<sim::ClientVersion> clients;  // the same
+  std::vector<std::string> defects;         // of the file
 };
 struct LoadedPlans {
   std::vector<LoadedPlan> plans;  // by RunArguments::files; empty unless all are good

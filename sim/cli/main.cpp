@@ -30,6 +30,14 @@ int dispatch(const cli::CommandLine& line) {
       return cli::twice_command(line.run);
     case cli::CommandLine::Command::compare:
       return cli::compare_command(line.compare);
+    case cli::CommandLine::Command::audit:
+      return cli::audit_command(line.audit);
+    case cli::CommandLine::Command::find:
+      return cli::find_command(line.find);
+    case cli::CommandLine::Command::shrink:
+      return cli::shrink_command(line.shrink);
+    case cli::CommandLine::Command::merge:
+      return cli::merge_command(line.merge);
     case cli::CommandLine::Command::why:
       return cli::why_command(line.why);
     case cli::CommandLine::Command::step:

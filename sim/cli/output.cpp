@@ -72,7 +72,7 @@ bool create_file(std::string_view command, const std::string& path, std::string_
 }
 
 bool replace_file(const std::string& path, std::string_view text) {
-  const std::string beside = path + ".new";
+  const std::string beside = path + ".new" + std::to_string(getpid());  // shards of a search share a folder
   if (!put(beside, text, "wb")) return false;
   if (std::rename(beside.c_str(), path.c_str()) == 0) return true;
   print_error("fencepost: cannot write to " + path + ": " + std::strerror(errno) + "\n");

@@ -34,13 +34,23 @@ bool Progress::is_due() {
   return true;
 }
 
+std::uint64_t Progress::rate() const {
+  const double seconds = std::chrono::duration<double>(clock_->shown - clock_->start).count();
+  return static_cast<std::uint64_t>(static_cast<double>(done_) / std::max(seconds, 1e-3));
+}
+
 void Progress::add(std::uint64_t runs) {
   done_ += runs;
   if (!is_due()) return;
-  const double seconds = std::chrono::duration<double>(clock_->shown - clock_->start).count();
-  const auto rate = static_cast<std::uint64_t>(static_cast<double>(done_) / std::max(seconds, 1e-3));
   show(fmt::format("{} of {} runs, {} seeds/s", reports::grouped(done_), reports::grouped(total_),
-                   reports::grouped(rate)));
+                   reports::grouped(rate())));
+}
+
+void Progress::add(std::uint64_t runs, const std::string& state) {
+  done_ += runs;
+  if (!is_due()) return;
+  show(fmt::format("{}{} runs, {} runs/s{}", reports::grouped(done_),
+                   total_ == 0 ? "" : " of " + reports::grouped(total_), reports::grouped(rate()), state));
 }
 
 void Progress::reach(sim::Time now, const sim::Plan& plan) {

@@ -19,12 +19,15 @@ class Progress {
   Progress& operator=(const Progress&) = delete;
 
   void add(std::uint64_t runs);
+  // A search: `state` follows the count and the speed. A total of 0 is not shown.
+  void add(std::uint64_t runs, const std::string& state);
   void reach(sim::Time now, const sim::Plan& plan);  // of the run that is under way
   void clear();  // before something else is printed; the next add() may show it again
 
  private:
   struct Clock;
   bool is_due();
+  std::uint64_t rate() const;  // runs a second
   void show(const std::string& text);
 
   std::unique_ptr<Clock> clock_;  // null: no terminal

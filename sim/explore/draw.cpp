@@ -33,13 +33,6 @@ struct Draw {
   std::vector<Target> side();
 };
 
-Target node_target(const Plan& plan, model::NodeId node) {
-  Target target;
-  target.node = node;
-  target.text = plan.config.name_of(node);
-  return target;
-}
-
 // Roles matter more than names: most of what goes wrong happens to a leader, a controller or a follower at a
 // bad moment.
 Target Draw::one_broker() {
@@ -86,9 +79,7 @@ std::vector<Target> Draw::side() {
   if (form < 7 && !plan.config.consumers.empty() && chance(50)) return {consumer()};
   if (form < 6 && !plan.config.producers.empty()) {
     const std::size_t clients = plan.config.producers.size();
-    const std::size_t first = 1 + plan.config.brokers.size();
-    const auto client = static_cast<std::uint8_t>(first + dice.below(clients));
-    return {node_target(plan, model::NodeId(client))};
+    return {node_target(plan, plan.config.producer_id(dice.below(clients)))};
   }
   return {one_broker()};
 }
@@ -248,6 +239,22 @@ Fault draw_fault(Draw& draw) {
 }
 
 }  // namespace
+
+Target node_target(const Plan& plan, model::NodeId node) {
+  Target target;
+  target.node = node;
+  target.text = plan.config.name_of(node);
+  return target;
+}
+
+Fault drawn_fault(const Plan& plan, std::uint64_t seed, Time at, model::Duration longest) {
+  const DrawLimits limits{.longest = longest};
+  Draw draw{plan, limits, Dice(seed), 0, INT64_MAX / 2};
+  Fault fault = draw_fault(draw);
+  fault.at = at;
+  fault.when.reset();
+  return fault;
+}
 
 Plan with_drawn_faults(const Plan& plan, std::uint64_t seed, const DrawLimits& limits) {
   Plan drawn = plan;

@@ -22,4 +22,9 @@ struct DrawLimits {
 // story. Time is added if the limits leave less than ten seconds for faults.
 Plan with_drawn_faults(const Plan& plan, std::uint64_t seed, const DrawLimits& limits);
 
+// One more fault for this plan, at `at`. It may be one that a scenario refuses, such as the slow disk of a consumer.
+Fault drawn_fault(const Plan& plan, std::uint64_t seed, Time at, model::Duration longest);
+
+Target node_target(const Plan& plan, model::NodeId node);
+
 }  // namespace sim

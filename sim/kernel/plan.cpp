@@ -63,6 +63,19 @@ bool has_throttled_replicas(const Plan& plan) {
          std::any_of(plan.faults.begin(), plan.faults.end(), names);
 }
 
+model::NodeId first_to_boot(const Plan& plan) {
+  const auto first = std::find_if(plan.starts.begin(), plan.starts.end(),
+                                  [&](const Start& start) { return plan.config.is_broker(start.node); });
+  return first == plan.starts.end() ? model::kNoNode : first->node;
+}
+
+void boot_first(Plan& plan, model::NodeId broker) {
+  const model::NodeId first = first_to_boot(plan);
+  for (Start& start : plan.starts) {
+    if (start.node == first || start.node == broker) start.node = start.node == first ? broker : first;
+  }
+}
+
 void note_data(Plan& plan) {
   const auto has_size = [](const auto& row) { return row.record_bytes > 0; };
   model::ClusterConfig& config = plan.config;

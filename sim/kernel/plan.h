@@ -92,6 +92,7 @@ struct Fault {
   // Durations known beforehand, for a start that replays a real one: pins of single draws.
   std::optional<model::Duration> pin_connect, pin_register, pin_isr_check;
   std::string text;       // one line for people: "pause controller for 25 s"
+  std::string when_text;  // the JSON of its "when", if a file had one
   std::int32_t line = 0;  // where it stands in the scenario file; 0 unknown
 };
 
@@ -194,6 +195,9 @@ const std::string& version_of(const Plan& plan, model::NodeId node);
 bool has_throttled_replicas(const Plan& plan);
 // Sets ClusterConfig::data_takes_time.
 void note_data(Plan& plan);
+// Where brokers can be the controller, the one that boots first becomes it.
+model::NodeId first_to_boot(const Plan& plan);
+void boot_first(Plan& plan, model::NodeId broker);  // it trades its start with that one
 // In the rules of all processes.
 void plant(const model::Defect& defect, Plan& plan);
 

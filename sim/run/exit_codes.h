@@ -6,8 +6,8 @@
 
 namespace sim {
 
-inline constexpr int kGood = 0, kRefuted = 10, kNotMet = 11, kVacuous = 12, kNondeterminism = 13, kUsage = 64,
-                     kBadScenario = 65, kInternal = 70, kInterrupted = 130;
+inline constexpr int kGood = 0, kRefuted = 10, kNotMet = 11, kVacuous = 12, kNondeterminism = 13, kBudgetOver = 14,
+                     kUsage = 64, kBadScenario = 65, kInternal = 70, kInterrupted = 130;
 
 struct ExitCode {
   int code;
@@ -19,6 +19,7 @@ inline constexpr auto kExitCodes = std::to_array<ExitCode>({
     {kNotMet, "not met", "an expectation or a liveness invariant was not met"},
     {kVacuous, "vacuous", "a fault had no effect, or an expectation or invariant was not put to the test"},
     {kNondeterminism, "nondeterminism", "two runs of the same scenario and seed differ"},
+    {kBudgetOver, "budget over", "a search found nothing, and has not tried everything"},
     {kUsage, "usage", "the command line is wrong, or the output cannot be written"},
     {kBadScenario, "bad scenario", "a scenario or another input file is wrong"},
     {kInternal, "bug", "Fencepost itself failed"},

@@ -1,6 +1,7 @@
 #include "sim/run/recorder.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 
 #include "model/rules.h"
@@ -38,6 +39,26 @@ std::vector<BrokerBehind> brokers_behind(const model::ClusterConfig& config, con
     if (sum > 0) behind.push_back({broker, sum});
   }
   return behind;
+}
+
+// A known gap may break a second invariant later in the same run. In every other run that one has to hold.
+void name_aftermaths(std::vector<InvariantResult>& results) {
+  struct Aftermath {
+    std::string_view gap, follows;
+  };
+  constexpr std::array kAftermaths{
+      Aftermath{"believed-isr-complete", "high-watermark-covered"},  // the leader counts a member that has cut its log
+      Aftermath{"partition-led", "preferred-leaders"},  // the controller takes an idle broker for the leader
+  };
+  const auto result_of = [&](std::string_view name) {
+    return &results[static_cast<std::size_t>(model::id_of(*model::find_invariant(name)))];
+  };
+  for (const Aftermath& row : kAftermaths) {
+    InvariantResult *gap = result_of(row.gap), *later = result_of(row.follows);
+    if (gap->promised || !gap->broken || !later->broken || later->at < gap->at) continue;
+    later->promised = false;
+    later->closed_by = gap->closed_by;
+  }
 }
 
 }  // namespace
@@ -80,7 +101,7 @@ void Recorder::on_step_over(Time at) {
 void Recorder::on_fault(const AppliedFault& applied) {
   tell(*judge_, plan_, applied);
   quiet_.on_fault(plan_, applied);
-  outcome_.faults.push_back({applied, {}, outcome_.facts.size()});
+  outcome_.faults.push_back({applied, {}, outcome_.facts.size(), world_->events()});
   if (figures_) {
     const FaultKind kind = plan_.faults[applied.row].kind;
     // It is told before it happens: a process that it ends still has its memory.
@@ -114,6 +135,7 @@ void Recorder::conclude() {
       outcome_.invariants[i].closed_by = gap.closed_by;
     }
   }
+  name_aftermaths(outcome_.invariants);
 }
 
 void Recorder::note_sent(model::NodeId producer) {

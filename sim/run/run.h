@@ -23,6 +23,7 @@ struct RecordedFault {
   AppliedFault applied;
   FaultEffect effect;
   std::size_t facts_before = 0;  // of Outcome::facts, those that had been told when it happened
+  std::uint64_t events_before = 0;
 };
 struct ExpectationResult {
   bool decided = false;  // false: the run ended before it could be judged

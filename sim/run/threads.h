@@ -1,6 +1,8 @@
 // Runs are independent of each other: they are spread over threads.
 #pragma once
 
+#include <algorithm>
+#include <atomic>
 #include <cstddef>
 #include <thread>
 #include <vector>
@@ -14,6 +16,15 @@ void on_threads(std::size_t count, const Work& work) {
   for (std::size_t i = 1; i < count; ++i) threads.emplace_back([&work, i] { work(i); });
   work(0);
   for (std::thread& thread : threads) thread.join();
+}
+
+// Calls work(i) for each i below `count`, on at most `jobs` threads.
+template <typename Work>
+void for_each_on_threads(std::size_t count, int jobs, const Work& work) {
+  std::atomic<std::size_t> next{0};
+  on_threads(std::min(count, static_cast<std::size_t>(jobs)), [&](std::size_t) {
+    for (std::size_t i = next++; i < count; i = next++) work(i);
+  });
 }
 
 }  // namespace sim

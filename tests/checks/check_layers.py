@@ -18,6 +18,7 @@ ROOMS = {
     "sim/replay": ["model", "sim/kernel", "sim/run"],
     "sim/why": ["model", "sim/kernel", "sim/run"],
     "sim/explore": ["model", "sim/kernel", "sim/run"],
+    "sim/search": ["model", "sim/kernel", "sim/run", "sim/explore"],
     "sim/precompiled": ["sim/run"],
 
     "scenarios/json": ["model"],
@@ -26,6 +27,7 @@ ROOMS = {
     "scenarios": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios/lesson"],
     "scenarios/cluster": ["model", "scenarios", "scenarios/json", "scenarios/plan"],
     "scenarios/recording": ["model", "sim/replay", "scenarios/json", "scenarios/plan"],
+    "scenarios/search": ["model", "sim/kernel", "sim/run", "sim/search", "scenarios", "scenarios/json", "scenarios/plan"],
     "scenarios/precompiled": ["sim/run"],
 
     "reports/text": ["model", "sim/kernel"],
@@ -41,11 +43,12 @@ ROOMS = {
     "reports/describe": ["model", "sim/kernel", "reports/text", "reports/run"],
     "reports/page": ["model", "sim/kernel", "sim/run", "sim/why", "reports/text", "reports/state", "reports/story",
                      "reports/run", "reports/export", "reports/why"],
+    "reports/search": ["sim/run", "sim/search", "reports/text"],
     "reports/precompiled": ["model", "sim/run"],
 
     "sim/cli": ["model", "sim/kernel", "sim/run", "scenarios", "scenarios/json", "scenarios/plan", "scenarios/cluster",
-                "scenarios/lesson", "reports/text", "reports/test", "reports/describe"],
-    "sim/cli/arguments": ["sim/run", "scenarios/json", "scenarios/plan", "sim/cli", "reports/text"],
+                "scenarios/lesson", "scenarios/search", "reports/text", "reports/test", "reports/describe"],
+    "sim/cli/arguments": ["sim/run", "sim/search", "scenarios/json", "scenarios/plan", "sim/cli", "reports/text"],
     "sim/cli/commands": ...,
     "sim/cli/main.cpp": ["sim/cli", "sim/cli/arguments", "sim/cli/commands"],
     "sim/cli/precompiled": ["sim/run"],
@@ -56,7 +59,7 @@ MAY_INCLUDE = {room: list(ROOMS)[:list(ROOMS).index(room)] if below is ... else 
 LIBRARIES = {
     "fmt": ["model", "sim", "scenarios", "reports", "tests"],
     "nlohmann": ["scenarios", "tests"],
-    "CLI": ["sim/cli/arguments/options.cpp"],
+    "CLI": ["sim/cli/arguments/options.cpp", "sim/cli/arguments/shared_options.h"],
     "doctest": ["tests"],
 }
 # A protocol step can reach no clock, no dice, no file, no thread.

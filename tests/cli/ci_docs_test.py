@@ -92,7 +92,7 @@ def test_gitlab():
 
 def test_settings():
     """The jobs that guard settings are green with safe ones, and red once acknowledged records can be lost"""
-    on_github, on_gitlab = blocks("yaml")[2:]
+    on_github, on_gitlab = blocks("yaml")[2:4]
     for properties, exit_code in [("min.insync.replicas=2\n", 0), ("min.insync.replicas=1\n", 11),
                                   ("min.insync.replicas=2\nunclean.leader.election.enable=true\n", 11),
                                   ("min.insync.replicas=1\nunclean.leader.election.enable=true\n", 11)]:
@@ -109,6 +109,19 @@ def test_settings():
             os.remove(place.path(made))
         same((properties, gitlab(on_gitlab, "settings", place)[0]), (properties, exit_code))
         same(f'failures="{int(exit_code != 0)}"' in place.read("junit.xml").splitlines()[1], True)
+
+
+def test_tolerate():
+    """The job that audits a cluster is green with two replicas, and red with one"""
+    steps = yaml.load(blocks("yaml")[4], yaml.BaseLoader)["audit"]["steps"]
+    for replicas, exit_code in [("1,2", 0), ("1", 10)]:
+        place = Place(PROGRAM)
+        place.write("kafka/server.properties", "broker.id=1\nzookeeper.connect=zk:2181\n")
+        place.write("kafka/topics.txt", "Topic: t\tPartitionCount: 1\tConfigs:\n"
+                                        f"\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: {replicas}\tIsr: {replicas}\n")
+        code, out, _ = github(place).job(steps)
+        same(code, exit_code)
+        has(out, "TWO FAILURES")
 
 
 def test_upgrade():

@@ -159,6 +159,7 @@ LARGE = {
     "faults": [{"at": "1s", "reassign": "t-0", "to": [1, 3]}],
     "until": "5s",
 }
+SINGLE = {"cluster": {"brokers": 2, "racks": {"a": [1], "b": [2]}, "topics": {"t": {"partitions": [[2]]}}}}
 CRASH = source("scenarios", "library", "leader-crash.json")
 
 
@@ -166,6 +167,7 @@ def prepare():
     PLACE.write("s/dark.json", json.dumps(DARK))
     PLACE.write("s/bad.json", CRASH.replace('"crash"', '"crsh"'))
     PLACE.write("s/good.json", CRASH)
+    PLACE.write("single.json", json.dumps(SINGLE))
     PLACE.write("large.json", json.dumps(LARGE))
     PLACE.run("lab", "start", "1", "-o", "sheets/new.json")
     os.makedirs(PLACE.path("sheets"))
@@ -215,6 +217,9 @@ def documents_of(section):
                             ["why", "reassign-under-load", "records_acknowledged"]),
         "diff": lambda: each(["diff", "s/good.json"], ["diff", "s/good.json", "--seed-b", "2"],
                              ["diff", "s/good.json", "--defect-b", "controller-epoch-skips"]),
+        "audit": lambda: each(["audit", "single.json", "--pairs", "2", "--repair", "40s"]),
+        "find": lambda: each(["find", "s/good.json", "--defect", "controller-epoch-reused", "--shard", "1/1"],
+                             ["merge", "good-found"]),
         "twice": lambda: each(["twice", "s/good.json"]),
         "conform": conformed,
         "lab list": lambda: each(["lab", "list"]),
@@ -249,7 +254,7 @@ def test_every_command():
     commands = re.findall(r"^  (\w+)  +\w", PLACE.run("--help").out.split("Subcommands:")[1].split("Exit codes")[0], re.MULTILINE)
     for command in commands:
         if re.search(r"--format \S*\bjson\b", PLACE.run(command, "--help").out):
-            has({section.split()[0] for section in PRINTED}, command)
+            has({section.split()[0] for section in PRINTED}, "find" if command == "merge" else command)
 
 
 def test_one_shape():

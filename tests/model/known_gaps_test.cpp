@@ -121,3 +121,19 @@ TEST_CASE("that run breaks it, and nothing that the version promises") {
     }
   }
 }
+
+TEST_CASE("what follows from a known gap in the same run is that gap too") {
+  const auto loaded =
+      scenarios::load_scenario_file("tests/random/small/zookeeper.json", {.mode = "", .version = "0.10.2"});
+  int aftermaths = 0;
+  for (const std::uint64_t seed : {5'060'719U, 5'060'904U, 5'086'782U, 5'094'128U}) {
+    const sim::Outcome outcome = sim::run(sim::campaign_plan({loaded.value.value()}, seed, {}), {});
+    for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
+      const std::string_view name = model::invariants()[i].name;
+      CHECK_MESSAGE((!outcome.invariants[i].broken || !outcome.invariants[i].promised), seed, name);
+      aftermaths +=
+          (name == "high-watermark-covered" || name == "preferred-leaders") && !outcome.invariants[i].promised;
+    }
+  }
+  CHECK(aftermaths == 2);
+}

@@ -16,6 +16,7 @@ inline constexpr const char* kFirstSteps =
     "  fencepost list                                          list the scenarios of the library\n"
     "  fencepost run scenarios/library/zombie-controller.json  run one and tell what happens\n"
     "  fencepost new mine && fencepost run mine.json           write a scenario of your own\n"
+    "  fencepost audit --from server.properties                find the worst for your cluster\n"
     "  fencepost test scenarios/library                        run all of them, as CI does\n"
     "  fencepost COMMAND --help                                show options and examples of a command";
 
@@ -70,6 +71,38 @@ inline constexpr const char* kCompare =
     "  fencepost compare scenarios/library/controller-crash.json\n"
     "  fencepost compare scenarios/library/leader-crash.json --set-b zookeeper.session.timeout.ms=18000\n"
     "  fencepost compare scenarios/library/controller-crash.json --seeds 1:100 --jobs 0 --format json";
+inline constexpr const char* kAudit =
+    "Tries every single failure, and the most dangerous pairs, on each kind of topic of a cluster. One\n"
+    "table says whether acknowledged records can be lost, for how long writes are refused, and for how\n"
+    "long nobody leads. Each answer names its failure and a scenario that shows it. Below the table stand\n"
+    "the settings that would change it most. Of a scenario only the cluster counts. docs/search.md\n"
+    "explains the table.\n"
+    "\nExamples:\n"
+    "  fencepost audit scenarios/library/leader-crash.json\n"
+    "  fencepost audit --from kafka/*.properties --topics topics.txt --tolerate 1";
+inline constexpr const char* kFind =
+    "Adds faults to a scenario until a run reaches the goal, shrinks that run, and writes it as a scenario.\n"
+    "Single failures come first. Without a goal it looks for any broken invariant. --lost counts records\n"
+    "of acks=all, or those of acks=1 if no producer has acks=all.\n"
+    "\nThe result is the same with any --jobs. After an interruption the same command continues the search.\n"
+    "\nExit codes: 10 if records are lost or a safety invariant is broken, 11 for another goal, 0 if every\n"
+    "single failure was tried in vain (--failures 1), 14 if the budget is over.\n"
+    "\nExamples:\n"
+    "  fencepost find scenarios/library/leader-crash.json --lost\n"
+    "  fencepost find scenarios/library/leader-crash.json --offline 60s --failures 3\n"
+    "  fencepost find scenarios/library/leader-crash.json --defect commits-alone --breaks isr-complete";
+inline constexpr const char* kShrink =
+    "Writes a smaller scenario that fails for the same reason: fewer and shorter faults at rounder times,\n"
+    "fewer brokers, partitions, clients and records, default settings and an earlier end. Without a goal\n"
+    "it keeps the first broken invariant, or else an unmet expectation, or else the loss of records. If\n"
+    "the run shows none of these, the exit code is 12.\n"
+    "\nExample:\n"
+    "  fencepost shrink scenarios/library/all-isr-die-unclean.json --out -";
+inline constexpr const char* kMerge =
+    "Prints the result of a search that ran in shards, with the exit code of find. It names the shards that\n"
+    "are missing. docs/campaigns.md has recipes for Slurm and GNU parallel.\n"
+    "\nExample:\n"
+    "  fencepost merge ours-found";
 inline constexpr const char* kWhy =
     "Explains one event of a run, from the faults that caused it to the event itself, oldest step first.\n"
     "It runs the scenario again without each fault, and so finds out without which faults the event does\n"
@@ -147,8 +180,8 @@ inline constexpr const char* kNew =
     "\nThe command can also describe a cluster that you have. It reads the server.properties of brokers\n"
     "and controllers (one file for all, several, or a folder; the variables of a Docker image work too),\n"
     "and the output of kafka-topics.sh --describe. Broker 101 is b101. In NAME.json the first leader\n"
-    "crashes. NAME-attack.json tries to lose acknowledged records of the topic whose settings protect\n"
-    "them least. With --story something else happens, and it is in NAME.json alone. The file lists what\n"
+    "crashes. In NAME-attack.json the fewest failures that a brief audit finds lose acknowledged\n"
+    "records. With --story something else happens, and it is in NAME.json alone. The file lists what\n"
     "the model does not have. Passwords are never copied.\n"
     "\nExamples:\n"
     "  fencepost new mine && fencepost run mine.json\n"

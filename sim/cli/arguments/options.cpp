@@ -11,6 +11,7 @@
 #include "scenarios/plan/release.h"
 #include "sim/cli/arguments/help.h"
 #include "sim/cli/arguments/inputs.h"
+#include "sim/cli/arguments/shared_options.h"
 #include "sim/cli/arguments/unknown_argument.h"
 #include "sim/cli/arguments/values.h"
 #include "sim/cli/cluster_files.h"
@@ -22,80 +23,6 @@
 
 namespace cli {
 namespace {
-
-// What completion has to know about an option beyond what CLI11 keeps.
-struct Meaning {
-  bool is_file = false;
-  std::vector<std::string> values;
-};
-
-struct Options {
-  Texts texts;
-  CommandLine line;
-  std::map<const CLI::Option*, Meaning> meanings;
-  std::vector<std::string> library = library_names();
-
-  void file(CLI::Option* option) { meanings[option].is_file = true; }
-  void scenario(CLI::Option* option) { meanings[option] = {true, library}; }
-  void choice(CLI::Option* option, const std::vector<std::string>& values) { meanings[option].values = values; }
-};
-
-std::string alternatives(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& word : words) text += (text.empty() ? "" : "|") + word;
-  return text;
-}
-
-void add_format(CLI::App& app, Options& options, const std::vector<std::string>& known = formats(),
-                const char* about = "text (for people) or json (for programs; with a \"version\")") {
-  CLI::Option* format = app.add_option("--format", options.texts.format, about);
-  options.choice(format->option_text(alternatives(known)), known);
-}
-
-void add_colour(CLI::App& app, Options& options) {
-  CLI::Option* colour = app.add_option("--color", options.texts.colour,
-                                       "auto heeds NO_COLOR, FORCE_COLOR, CLICOLOR_FORCE and the terminal");
-  options.choice(colour->option_text(alternatives(colours())), colours());
-}
-
-void add_jobs(CLI::App& app, Options& options, const char* about) {
-  app.add_option("--jobs,-j", options.texts.jobs, about)->option_text("N");
-}
-
-void add_defect(CLI::App& app, Options& options, std::vector<std::string>& defects) {
-  CLI::Option* defect = app.add_option("--defect", defects, "plant a wrong decision (fencepost describe defects)");
-  options.choice(defect->option_text("NAME")->allow_extra_args(false), defect_names());
-}
-
-void add_set(CLI::App& app, Options& options, const char* name, std::vector<std::string>& settings, const char* about) {
-  CLI::Option* set = app.add_option(name, settings, about);
-  options.choice(set->option_text("KEY=VALUE")->allow_extra_args(false), setting_names());
-}
-
-void add_never(CLI::App& app, Options& options, RunArguments& run) {
-  CLI::Option* never = app.add_option("--never", run.never, "fail if a run has this fact, such as record_lost");
-  options.choice(never->option_text("FACT")->allow_extra_args(false), fact_names());
-}
-
-constexpr const char* kModeAbout = "use this mode instead of the file's";
-constexpr const char* kVersionAbout = "use the rules of this version instead of the file's";
-constexpr const char* kWithoutAbout = "undo a change of Kafka, such as KIP-101 (fencepost describe history)";
-constexpr const char* kSetAbout = "change a setting of Kafka everywhere; repeat it for more";
-
-void add_mode(CLI::App& app, Options& options, const char* name, RunArguments& run, const std::string& about) {
-  CLI::Option* mode = app.add_option(name, run.mode, about);
-  options.choice(mode->option_text(alternatives(mode_names())), mode_names());
-}
-
-void add_version(CLI::App& app, Options& options, const char* name, std::string& text, const std::string& about) {
-  CLI::Option* version = app.add_option(name, text, about);
-  options.choice(version->option_text("VERSION"), scenarios::known_versions());
-}
-
-void add_without(CLI::App& app, Options& options, const char* name, RunArguments& run, const std::string& about) {
-  CLI::Option* without = app.add_option(name, run.without, about);
-  options.choice(without->option_text("CHANGE")->allow_extra_args(false), change_ids());
-}
 
 // Of every command that runs scenarios.
 void add_runs(CLI::App& app, Options& options, RunArguments& run, const char* files, const char* about) {
@@ -153,18 +80,6 @@ void add_compare(CLI::App& app, Options& options) {
     modes->excludes(app.get_option(of_b));
   }
   add_format(app, options);
-}
-
-// Of every command that looks into one run.
-void add_one_run(CLI::App& app, Options& options, RunArguments& run) {
-  run.files.resize(1);
-  options.scenario(app.add_option("FILE", run.files.front(), "a scenario")->required()->option_text(" "));
-  app.add_option("--seed", options.texts.seed, "this seed instead of the scenario's")->option_text("N");
-  add_mode(app, options, "--mode", run, kModeAbout);
-  add_version(app, options, "--kafka-version", run.version, kVersionAbout);
-  add_without(app, options, "--without", run, kWithoutAbout);
-  add_set(app, options, "--set", run.settings, kSetAbout);
-  add_defect(app, options, run.defects);
 }
 
 void add_why(CLI::App& app, Options& options) {
@@ -340,6 +255,14 @@ constexpr CommandRow kCommands[] = {
     {CommandLine::Command::compare, "compare", "run scenarios in both modes, or with another setting, side by side",
      help::kCompare, add_compare,
      [](const Texts& texts, CommandLine& line) { return read_compare(texts, line.compare); }},
+    {CommandLine::Command::audit, "audit", "find the worst that one or two failures do to a cluster", help::kAudit,
+     add_audit, [](const Texts& texts, CommandLine& line) { return read_audit(texts, line.audit); }},
+    {CommandLine::Command::find, "find", "search for the smallest schedule of faults that reaches a goal", help::kFind,
+     add_find, [](const Texts& texts, CommandLine& line) { return read_search(texts, line.find); }},
+    {CommandLine::Command::shrink, "shrink", "make a failing scenario small", help::kShrink, add_shrink,
+     [](const Texts& texts, CommandLine& line) { return read_search(texts, line.shrink); }},
+    {CommandLine::Command::merge, "merge", "join the results of the shards of a search", help::kMerge, add_merge,
+     [](const Texts& texts, CommandLine& line) { return read_search(texts, line.merge); }},
     {CommandLine::Command::why, "why", "explain an event, back to the faults that caused it", help::kWhy, add_why,
      [](const Texts& texts, CommandLine& line) { return read_why(texts, line.why); }},
     {CommandLine::Command::step, "step", "walk through a run, forwards and back, and fork it", help::kStep, add_step,

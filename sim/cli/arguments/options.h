@@ -17,6 +17,10 @@ struct CommandLine {
     test,
     twice,
     compare,
+    audit,
+    find,
+    shrink,
+    merge,
     why,
     step,
     diff,
@@ -35,6 +39,7 @@ struct CommandLine {
   int exit = kGood;
   RunArguments run;  // of run and twice
   CompareArguments compare;
+  SearchArguments audit, find, shrink, merge;
   WhyArguments why;
   StepArguments step;
   DiffArguments diff;

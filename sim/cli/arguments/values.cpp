@@ -12,6 +12,7 @@
 #include "scenarios/plan/release.h"
 #include "sim/cli/cluster_files.h"
 #include "sim/cli/known_words.h"
+#include "sim/search/record.h"
 
 namespace cli {
 namespace {
@@ -74,6 +75,27 @@ Wrong read_without(std::string_view option, const std::vector<std::string>& with
 Wrong read_mode(std::string_view option, const std::string& mode) {
   std::size_t ignored = 0;
   return mode.empty() ? std::nullopt : choose(option, mode, mode_names(), ignored);
+}
+
+Wrong read_length(const std::string& option, const std::string& text, std::optional<model::Duration>& length) {
+  if (text.empty()) return std::nullopt;
+  const auto read = scenarios::duration_of(text);
+  if (const auto* mistake = std::get_if<scenarios::Mistake>(&read))
+    return option + ": " + scenarios::sentence_of(*mistake);
+  length = std::get<model::Duration>(read);
+  if (*length < model::milliseconds(100) || *length > model::seconds(43'200))
+    return option + " takes 100ms to 12h, not \"" + text + "\"";
+  return std::nullopt;
+}
+
+Wrong read_shard(const std::string& text, SearchArguments& search) {
+  if (text.empty()) return std::nullopt;
+  const std::size_t slash = std::min(text.find('/'), text.size() - 1);
+  search.shard = scenarios::whole_number<int>(text.substr(0, slash)).value_or(0);
+  search.shards = scenarios::whole_number<int>(text.substr(slash + 1)).value_or(0);
+  if (1 <= search.shard && search.shard <= search.shards && search.shards <= sim::kShardsMax) return std::nullopt;
+  return "--shard takes K/N, such as 3/16, with K from 1 to N and N up to " + std::to_string(sim::kShardsMax) +
+         ", not \"" + text + "\"";
 }
 
 // A shell makes several words of *.properties, so --from takes all that follow, and a NAME behind them too.
@@ -182,6 +204,38 @@ Wrong read_runs(const Texts& texts, RunArguments& run) {
   if (auto wrong = read_version("--kafka-version", run.version)) return wrong;
   if (auto wrong = read_without("--without", run.without)) return wrong;
   return read_colour(texts, run.colour);
+}
+
+Wrong read_search(const Texts& texts, SearchArguments& search) {
+  search.run.jobs = 0;
+  if (auto wrong = read_runs(texts, search.run)) return wrong;
+  // The scenario of a finding has to hold it.
+  if (search.run.seed > UINT32_MAX) return "--seed of a search takes a number of at most 32 bits";
+  if (auto wrong = read_count("--failures", texts.failures, 1, 50, search.failures)) return wrong;
+  if (auto wrong = read_count("--runs", texts.runs, 1, 2'000'000'000, search.runs)) return wrong;
+  if (auto wrong = read_shard(texts.shard, search)) return wrong;
+  if (auto wrong = read_length("--silent", texts.silent, search.goal.silent)) return wrong;
+  if (auto wrong = read_length("--offline", texts.offline, search.goal.offline)) return wrong;
+  if (search.goal.count() > 1) return "one goal at a time: --lost, --silent, --offline, --breaks, --expect or --unmet";
+  const std::vector<std::string> names = goal_invariants();
+  const std::string& name = search.goal.breaks;
+  if (!name.empty() && std::find(names.begin(), names.end(), name) == names.end()) {
+    return "--breaks: \"" + name + "\" is not in \"fencepost describe invariants\"" + suggestion(name, names);
+  }
+  search.keeps_record = !texts.shard.empty();
+  return read_format(texts, formats(), search.run.format);
+}
+
+Wrong read_audit(const Texts& texts, SearchArguments& audit) {
+  std::erase(audit.run.files, "");
+  if (audit.run.files.empty() == audit.from.empty()) return "give either a scenario or --from server.properties";
+  if (audit.from.empty() && !audit.topics.empty()) return "--topics goes with --from server.properties";
+  std::optional<model::Duration> repair;
+  if (auto wrong = read_length("--repair", texts.repair, repair)) return wrong;
+  audit.repair = repair.value_or(audit.repair);
+  if (auto wrong = read_count("--pairs", texts.pairs, 1, 100'000, audit.pairs)) return wrong;
+  if (auto wrong = read_count("--tolerate", texts.tolerate, 0, 2, audit.tolerate)) return wrong;
+  return read_search(texts, audit);
 }
 
 Wrong read_upgrade(const DescribeArguments& describe) {

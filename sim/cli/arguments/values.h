@@ -15,7 +15,8 @@ namespace cli {
 // Texts of options before they are checked.
 struct Texts {
   std::string seed, seeds, jobs, format = "text", colour = "auto", tries, modes = "zookeeper,kraft";
-  std::string seed_a, seed_b;  // of diff
+  std::string seed_a, seed_b;                                                   // of diff
+  std::string failures, runs, shard, silent, offline, repair, pairs, tolerate;  // of searches
 };
 
 using Wrong = std::optional<std::string>;
@@ -45,6 +46,8 @@ Wrong read_runs(const Texts& texts, RunArguments& run);  // what all commands th
 Wrong read_run(const Texts& texts, RunArguments& run);
 Wrong read_twice(const Texts& texts, RunArguments& run);
 Wrong read_compare(const Texts& texts, CompareArguments& compare);
+Wrong read_search(const Texts& texts, SearchArguments& search);
+Wrong read_audit(const Texts& texts, SearchArguments& audit);
 Wrong read_why(const Texts& texts, WhyArguments& why);
 Wrong read_diff(const Texts& texts, DiffArguments& diff);
 Wrong read_export(const Texts& texts, ExportArguments& arguments);

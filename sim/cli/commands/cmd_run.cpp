@@ -130,6 +130,7 @@ std::vector<std::string> whys_of(const Runs& runs, const LoadedPlan& loaded, sim
 std::vector<std::string> idle_defects(const Runs& runs, const LoadedPlan& loaded, std::uint64_t fingerprint) {
   std::vector<std::string> idle;
   for (const std::string& name : runs.arguments.defects) {
+    if (std::count(loaded.defects.begin(), loaded.defects.end(), name) > 0) continue;
     sim::Plan without = loaded.plan;
     without.rules = loaded.rules;
     without.clients = loaded.clients;

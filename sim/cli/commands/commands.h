@@ -8,6 +8,10 @@ namespace cli {
 
 int run_command(const RunArguments& arguments);
 int twice_command(const RunArguments& arguments);
+int audit_command(const SearchArguments& arguments);
+int find_command(const SearchArguments& arguments);
+int shrink_command(const SearchArguments& arguments);
+int merge_command(const SearchArguments& arguments);
 int why_command(const WhyArguments& arguments);
 int diff_command(const DiffArguments& arguments);
 int export_command(const ExportArguments& arguments);

@@ -1,0 +1,105 @@
+"""The worst that can happen to a cluster, as Python has it: what `fencepost audit --format json` prints."""
+
+from __future__ import annotations
+
+import html
+import json
+import os
+from collections.abc import Iterable, Mapping
+from typing import Any, Union
+
+from fencepost.program import ScenarioError, as_argument, require
+from fencepost.result import Scenario, _asked, _warn
+
+File = Union[str, "os.PathLike[str]"]
+
+HARMS = {
+    "records_lost": "acks=all lost",
+    "acks1_records_lost": "acks=1 lost",
+    "writes_refused_us": "writes refused",
+    "leaderless_us": "no leader",
+}
+COLUMNS = {1: "one_failure", 2: "two_failures"}
+
+
+class Audit(dict[str, Any]):
+    """What `fencepost audit --format json` prints, parsed. A notebook shows it as a table."""
+
+    def tolerates(self, failures: int) -> bool:
+        """Whether no schedule with so many failures, 1 or 2, lost records that were acknowledged with acks=all."""
+        if failures not in COLUMNS:
+            raise ValueError("an audit tries one failure and two")
+        return all(kind[COLUMNS[failures]]["records_lost"] == 0 for kind in self["kinds"])
+
+    def records(self) -> list[dict[str, Any]]:
+        """A row for each kind of topic and number of failures: `pandas.DataFrame(audit.records())` is the table."""
+        return [
+            {"topics": ", ".join(kind["topics"]), "partitions": kind["partitions"], "failures": failures}
+            | {harm: kind[column][harm] for harm in HARMS}
+            for kind in self["kinds"]
+            for failures, column in COLUMNS.items()
+        ]
+
+    def __repr__(self) -> str:
+        return f"<Audit: {self['answer']}>"
+
+    def _repr_html_(self) -> str:
+        rows = "<tr><th>topics</th><th></th><th>one failure</th><th>two failures</th></tr>"
+        for kind in self["kinds"]:
+            head = f'<th rowspan="{len(HARMS) + len(kind["racks"])}">{html.escape(", ".join(kind["topics"]))}</th>'
+            for harm, label in HARMS.items():
+                cells = "".join(f"<td>{_cell(kind[column], harm)}</td>" for column in COLUMNS.values())
+                rows += f"<tr>{head}<td>{label}</td>{cells}</tr>"
+                head = ""
+            for rack in kind["racks"]:
+                text = f"without {rack['rack']}, writes are refused by {', '.join(rack['refusing'])}"
+                rows += f'<tr><td>rack outage</td><td colspan="2">{html.escape(text)}</td></tr>'
+        below = [f"{row['setting']}: {'; '.join(row['effects'])}" for row in self["settings"]]
+        below.append("Not tried: " + "; ".join(self["not_tried"]))
+        items = "".join(f"<li>{html.escape(line)}</li>" for line in below)
+        return f"<p><b>{html.escape(self['answer'])}</b></p><table>{rows}</table><ul>{items}</ul>"
+
+
+def audit(
+    scenario: Scenario | None = None,
+    *,
+    properties: File | Iterable[File] = (),
+    topics: File | None = None,
+    repair: str | None = None,
+    pairs: int | None = None,
+    settings: Mapping[str, object] | None = None,
+    kafka_version: str | None = None,
+    mode: str | None = None,
+    out: File | None = None,
+    jobs: int = 0,
+) -> Audit:
+    """Audits the cluster of `scenario`, as run() takes it, or that of the files `properties` and `topics`.
+
+    repair: when a failed machine is back, such as "10m". pairs: schedules with two failures for each class of
+    partitions. out: the folder for the scenarios that the table names. The others are those of run().
+
+    Raises ScenarioError if one of them is wrong.
+    """
+    files = [properties] if isinstance(properties, (str, os.PathLike)) else list(properties)
+    if (scenario is None) != bool(files):
+        raise ScenarioError("give either a scenario or properties")
+    asked = _asked("" if scenario is None else scenario, settings, kafka_version, mode, ())
+    cluster = ["--from", *(as_argument(os.fspath(file)) for file in files)] if files else [asked.scenario]
+    named = {"topics": topics, "repair": repair, "pairs": pairs, "out": out, "jobs": jobs, "format": "json"}
+    options = [f"--{name}={value}" for name, value in named.items() if value is not None]
+    answer = require("audit", *cluster, *options, *asked.changes, text=asked.text)
+    _warn(answer)
+    return Audit(json.loads(answer.out))
+
+
+def _cell(column: Mapping[str, Any], harm: str) -> str:
+    if column[harm] == 0:
+        return f"in none of {column['tried']:,} schedules"
+    if harm in column["endless"]:
+        worst = "to the end of the run"
+    elif harm in column["until_repair"]:
+        worst = "until it is back"
+    else:
+        worst = f"{column[harm] / 1e6:.1f} s" if harm.endswith("_us") else f"yes, {column[harm]:,}"
+    failure, file = (html.escape(column[part][harm]) for part in ("failures", "scenarios"))
+    return f"<b>{worst}</b>: {failure}<br><code>{file}</code>"

@@ -1,0 +1,90 @@
+#include "scenarios/search/record_file.h"
+
+#include "scenarios/json/decode.h"
+#include "scenarios/search/writer.h"
+
+namespace scenarios {
+namespace {
+
+// After the first mistake it returns empty values and says no more.
+struct RecordFields {
+  const Value& object;
+  Problems& problems;
+  Value none{};
+
+  const Value& get(const std::string& key, Value::Kind kind) const {
+    const Value* value = object.find(key);
+    if (value != nullptr && value->is(kind)) return *value;
+    if (!problems.has_errors()) {
+      problems.error("wrong-file", object.at, object.at.offset + 1,
+                     "this is no record of a search: \"" + key + "\" is missing or wrong",
+                     "\"fencepost find --shard\" writes them");
+    }
+    return none;
+  }
+  std::string text(const std::string& key) const { return get(key, Value::Kind::string).text; }
+  bool flag(const std::string& key) const { return get(key, Value::Kind::boolean).boolean; }
+  std::int64_t number(const std::string& key, std::int64_t least = 0, std::int64_t most = INT64_MAX / 16'384) const {
+    const Value& value = get(key, Value::Kind::integer);
+    return problems.has_errors() ? least
+                                 : read_integer(value, "\"" + key + "\"", least, most, problems).value_or(least);
+  }
+  std::vector<std::string> texts(const std::string& key) const {
+    std::vector<std::string> all;
+    for (const Value& item : get(key, Value::Kind::array).items)
+      all.push_back(read_text(item, "it", problems).value_or(""));
+    return all;
+  }
+  std::vector<std::int64_t> shards(const std::string& key, std::int64_t count) const {
+    std::vector<std::int64_t> all;
+    for (const Value& item : get(key, Value::Kind::array).items) {
+      all.push_back(
+          read_integer(item, "the next shard", all.empty() ? 1 : all.back() + 1, count, problems).value_or(1));
+    }
+    return all;
+  }
+};
+
+sim::Discovery read_discovery(const RecordFields& fields) {
+  sim::Discovery found;
+  found.cause = fields.text("cause");
+  found.sentence = fields.text("sentence");
+  found.broken = fields.texts("broken");
+  found.faults = fields.texts("faults");
+  found.run = fields.number("run");
+  found.times = fields.number("times");
+  found.faults_before = fields.number("faults_before");
+  found.is_unsafe = fields.flag("unsafe");
+  for (const std::string& line : fields.texts("lines")) found.scenario += line + "\n";
+  found.file = file_name_for(found.cause, found.scenario);  // no file says where we write
+  return found;
+}
+
+}  // namespace
+
+Result<sim::SearchRecord> read_search_record(std::string_view file_name, std::string_view text) {
+  const Source source(file_name, text);
+  Problems problems(source);
+  sim::SearchRecord record;
+  if (const std::optional<Value> root = parse_json(problems)) {
+    const RecordFields fields{*root, problems};
+    record.campaign = fields.text("campaign");
+    fields.number("version", 1, 1);
+    record.goal = fields.text("goal");
+    record.failures = fields.number("failures");
+    record.budget = fields.number("budget");
+    record.shards = fields.number("shards", 1, sim::kShardsMax);
+    record.shards_seen = fields.shards("shards_seen", record.shards);
+    record.shards_done = fields.shards("shards_done", record.shards);
+    record.is_exhaustive = fields.flag("exhaustive");
+    record.blocks = fields.number("blocks");
+    record.runs = fields.number("runs");
+    record.events = fields.number("events");
+    record.simulated_us = fields.number("simulated_us", 0, INT64_MAX);
+    for (const Value& item : fields.get("causes", Value::Kind::array).items)
+      sim::add_discovery(record, read_discovery({item, problems}));
+  }
+  return problems.finish(std::move(record));
+}
+
+}  // namespace scenarios

@@ -1,0 +1,38 @@
+// Makes a scenario smaller while it reaches its goal for the same reason.
+//
+// The reason is the cause that the goal names (the invariant, or why records were lost) and the faults that it needs,
+// as `why` finds them. First all other faults go. After that a change of the cluster counts only if the goal still
+// needs every fault that is left: a topic with one replica less may lose records too, but by another story.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "scenarios/json/value_tree.h"
+#include "sim/search/goal.h"
+
+namespace scenarios {
+
+// Each includes those before it.
+enum class Shrinks : std::uint8_t {
+  faults,   // fewer of them, and an earlier end
+  load,     // shorter faults at rounder times; fewer topics, partitions, clients and records
+  cluster,  // fewer brokers; settings go back to their defaults
+};
+
+struct Shrunk {
+  Value scenario;
+  sim::Plan plan;
+  sim::Reached reached;
+  std::int64_t runs = 0;
+};
+
+// `scenario`: as scenario_of() writes it. nullopt: it does not reach the goal. The work is bounded by a count of
+// events.
+std::optional<Shrunk> shrink(const Value& scenario, const sim::Goal& goal, Shrinks how_far);
+
+// The text of its file, with a title and a story that say what happens.
+std::string file_text(const Shrunk& shrunk);
+
+}  // namespace scenarios

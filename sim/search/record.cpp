@@ -1,0 +1,79 @@
+#include "sim/search/record.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "sim/run/exit_codes.h"
+
+namespace sim {
+namespace {
+
+bool is_simpler(const Discovery& a, const Discovery& b) {
+  return std::tie(a.faults_before, a.run) < std::tie(b.faults_before, b.run);
+}
+
+template <typename T>
+void unite(std::vector<T>& all, const std::vector<T>& more) {
+  all.insert(all.end(), more.begin(), more.end());
+  std::sort(all.begin(), all.end());
+  all.erase(std::unique(all.begin(), all.end()), all.end());
+}
+
+}  // namespace
+
+bool is_best(const SearchRecord& record, const Discovery& found) {
+  return std::none_of(record.discoveries.begin(), record.discoveries.end(),
+                      [&](const Discovery& known) { return known.cause == found.cause && is_simpler(known, found); });
+}
+
+void add_discovery(SearchRecord& record, Discovery found) {
+  auto& all = record.discoveries;
+  const auto known =
+      std::find_if(all.begin(), all.end(), [&](const Discovery& one) { return one.cause == found.cause; });
+  if (known != all.end()) {
+    if (is_simpler(*known, found)) std::swap(*known, found);
+    found.times += known->times;
+    unite(found.broken, known->broken);
+    all.erase(known);
+  }
+  unite(found.broken, {});
+  const auto place = std::upper_bound(all.begin(), all.end(), found, is_simpler);
+  all.insert(place, std::move(found));
+}
+
+void merge_records(SearchRecord& record, const SearchRecord& other) {
+  unite(record.shards_seen, other.shards_seen);
+  unite(record.shards_done, other.shards_done);
+  record.blocks += other.blocks;
+  record.runs += other.runs;
+  record.events += other.events;
+  record.simulated_us += std::min(other.simulated_us, INT64_MAX - record.simulated_us);
+  for (const Discovery& found : other.discoveries) add_discovery(record, found);
+}
+
+std::vector<Discovery> findings_in(const SearchRecord& record) {
+  std::vector<Discovery> findings;
+  for (const Discovery& found : record.discoveries) {
+    const auto same = std::find_if(findings.begin(), findings.end(), [&](const Discovery& known) {
+      return std::find_first_of(known.broken.begin(), known.broken.end(), found.broken.begin(), found.broken.end()) !=
+             known.broken.end();
+    });
+    if (same == findings.end()) {
+      findings.push_back(found);
+      continue;
+    }
+    same->times += found.times;
+    unite(same->broken, found.broken);
+  }
+  return findings;
+}
+
+int exit_code(const SearchRecord& record) {
+  const auto& all = record.discoveries;
+  if (std::any_of(all.begin(), all.end(), [](const Discovery& found) { return found.is_unsafe; })) return kRefuted;
+  if (!all.empty()) return kNotMet;
+  return record.is_exhaustive && std::cmp_equal(record.shards_done.size(), record.shards) ? kGood : kBudgetOver;
+}
+
+}  // namespace sim

@@ -1,0 +1,42 @@
+// What a search has done and found so far. It is printed, resumed from, and merged with the records of other shards.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace sim {
+
+inline constexpr std::int64_t kShardsMax = 10'000;
+
+struct Discovery {
+  std::string cause, sentence;      // as in Reached
+  std::vector<std::string> broken;  // invariants, before shrinking
+  std::vector<std::string> faults;  // after shrinking, in words
+  std::string file, scenario;       // the name and the text of the scenario that shows it
+  std::int64_t run = 0, times = 0;  // the number of the run; how many runs had this cause
+  std::int64_t faults_before = 0;   // shrinking
+  bool is_unsafe = false;
+};
+
+struct SearchRecord {
+  std::string campaign;  // equal for searches of the same plan, goal, budget and release of Fencepost
+  std::string goal;      // in words: "loses records that were acknowledged with acks=all"
+  std::int64_t failures = 0, budget = 0, shards = 1;
+  std::vector<std::int64_t> shards_seen, shards_done;  // ascending
+  bool is_exhaustive = false;                          // once all shards are done, everything was tried
+  std::int64_t blocks = 0, runs = 0, events = 0, simulated_us = 0;
+  std::vector<Discovery> discoveries;  // one for each cause: the fewest faults, then the first run. In that order
+};
+
+// Whether a run would be the one that stands for its cause.
+bool is_best(const SearchRecord& record, const Discovery& found);
+void add_discovery(SearchRecord& record, Discovery found);
+// Of two records of one campaign that have no shard in common.
+void merge_records(SearchRecord& record, const SearchRecord& other);
+// One mistake of a protocol breaks several invariants, and not always the same one first. Discoveries that have a
+// broken invariant in common are one finding.
+std::vector<Discovery> findings_in(const SearchRecord& record);
+int exit_code(const SearchRecord& record);
+
+}  // namespace sim

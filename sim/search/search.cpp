@@ -1,0 +1,95 @@
+#include "sim/search/search.h"
+
+#include <algorithm>
+#include <atomic>
+#include <map>
+#include <mutex>
+
+#include "sim/run/threads.h"
+#include "sim/search/aim.h"
+
+namespace sim {
+namespace {
+
+constexpr std::uint64_t kPatientEvery = 8;  // of drawn runs
+
+void add_hit(Block& block, Hit hit) {
+  for (Hit& known : block.hits) {
+    if (known.reached.cause != hit.reached.cause) continue;
+    hit.times = ++known.times;
+    if (hit.faults < known.faults) known = std::move(hit);
+    return;
+  }
+  block.hits.push_back(std::move(hit));
+}
+
+void count_run(Block& block, const Schedule& schedule, const Outcome& outcome) {
+  ++block.runs;
+  block.events += outcome.events;
+  block.simulated = block.simulated + outcome.simulated;
+  const auto newest = std::find_if(outcome.faults.begin(), outcome.faults.end(), [&](const RecordedFault& fault) {
+    return !schedule.faults.empty() && fault.applied.at == schedule.faults.back().at;
+  });
+  if (newest != outcome.faults.end()) block.events_shared += newest->events_before;
+}
+
+Block search_block(const Space& space, const SearchOptions& options, std::uint64_t first, std::uint64_t end,
+                   const std::atomic<bool>& is_over) {
+  Block block;
+  const std::uint64_t listed = count_enumerated(space), number = first / kBlockRuns;
+  // Two failures come before three. Then every other block may take all that are allowed.
+  const auto drawn = static_cast<std::int64_t>(number - std::min(number, listed / kBlockRuns));
+  const bool is_full = drawn >= options.failures && drawn % 2 == 1;
+  const auto failures =
+      is_full ? options.failures : 2 + static_cast<std::int32_t>(drawn / 2 % std::max(options.failures - 1, 1));
+  Aim aim(space, stream_key(space.plan.seed, StreamKind::faults, number), failures);
+  for (std::uint64_t i = first; i < end && !is_over && (options.finds_all || block.hits.empty()); ++i) {
+    Schedule schedule = i < listed ? enumerated(space, i) : aim.next();
+    Plan plan = plan_in(space, schedule, i < listed || i % kPatientEvery == 0);
+    Scout scout;
+    RunOptions watched = options_for(space.goal);
+    watched.observer = &scout;
+    const Outcome outcome = run(plan, watched);
+    count_run(block, schedule, outcome);
+    if (std::optional<Reached> reached = reached_by(space.goal, plan, outcome)) {
+      add_hit(block, {std::move(plan), std::move(*reached), i + 1, static_cast<std::int64_t>(schedule.faults.size())});
+      continue;
+    }
+    const std::int64_t near = space.goal.kind == Goal::Kind::lost
+                                  ? 100 / static_cast<std::int64_t>(1 + scout.smallest_isr)
+                                  : nearness(space.goal, plan, outcome);
+    block.nearest = std::max(block.nearest, near);
+    if (i >= listed) aim.learn(std::move(schedule), std::move(scout), near);
+  }
+  return block;
+}
+
+}  // namespace
+
+bool is_exhaustive(const Space& space, const SearchOptions& options) {
+  return options.failures == 1 && count_enumerated(space) <= options.runs;
+}
+
+void search(const Space& space, const SearchOptions& options, const std::function<bool(const Block&)>& take) {
+  const std::uint64_t runs = is_exhaustive(space, options) ? count_enumerated(space) : options.runs;
+  std::atomic<std::uint64_t> next{options.blocks_done};
+  std::atomic<bool> is_over{false};
+  std::mutex turn;
+  std::map<std::uint64_t, Block> early;  // done before one that comes first
+  std::uint64_t taken = options.blocks_done;
+  on_threads(static_cast<std::size_t>(std::max(options.jobs, 1)), [&](std::size_t) {
+    while (!is_over) {
+      const std::uint64_t own = next++, first = (own * options.shards + options.shard - 1) * kBlockRuns;
+      if (first >= runs) return;
+      Block block = search_block(space, options, first, std::min(first + kBlockRuns, runs), is_over);
+      const std::lock_guard lock(turn);
+      early.emplace(own, std::move(block));
+      for (; !is_over && early.contains(taken); early.erase(taken++)) {
+        if (!options.finds_all && !early[taken].hits.empty()) is_over = true;
+        if (!take(early[taken])) is_over = true;
+      }
+    }
+  });
+}
+
+}  // namespace sim

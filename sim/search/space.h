@@ -1,0 +1,32 @@
+// The schedules that a search may try on a plan: which failures, when, for how long, and when their runs end.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "sim/search/failures.h"
+#include "sim/search/goal.h"
+
+namespace sim {
+
+struct Space {
+  Plan plan;  // without expectations, unless the goal is about them
+  Goal goal;
+  Pace pace;
+  std::vector<Failure> failures;
+  Time first, busy_until, last;  // faults begin from `first` to `last`; clients have work until `busy_until`
+  model::Duration longest;       // that a fault lasts
+  Time earliest_end;             // of a run
+  model::Duration settles;       // after the last fault, until the goal's liveness invariants can be judged
+};
+Space space_of(const Plan& plan, const Goal& goal);
+
+// The plan as it is, then each failure with three lengths at two moments.
+std::uint64_t count_enumerated(const Space& space);
+Schedule enumerated(const Space& space, std::uint64_t number);
+
+// The run ends once the cluster had time to recover. Liveness takes longer to judge: a search for any invariant waits
+// for it only if `is_patient`.
+Plan plan_in(const Space& space, const Schedule& schedule, bool is_patient);
+
+}  // namespace sim

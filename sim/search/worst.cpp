@@ -1,0 +1,245 @@
+#include "sim/search/worst.h"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "sim/run/threads.h"
+#include "sim/search/goal.h"
+
+namespace sim {
+namespace {
+
+// The second moment has another phase of heartbeats and ISR checks, and a record on its way.
+constexpr std::array kFailureMoments{Time{5'000'000}, Time{12'000'400}};
+constexpr model::Duration kAWhile = model::seconds(5);  // for records to be written in a new state
+constexpr std::size_t kRanksOfKind = 100;
+
+// What a single failure has made of the partition, before its repair.
+struct Weakened {
+  std::size_t attempt = 0;
+  Time since;
+  model::PartitionState state;
+  bool lacks_controller = false;
+};
+
+class Weakening final : public Observer {
+ public:
+  explicit Weakening(Time repair) : repair_(repair) {}
+  void on_fact(Time at, model::NodeId, const model::Fact& fact) override {
+    const auto* changed = std::get_if<model::PartitionStateChanged>(&fact);
+    if (changed == nullptr || at >= repair_) return;
+    found.since = at;
+    found.state = changed->state;
+  }
+  Weakened found;
+
+ private:
+  Time repair_;
+};
+
+std::size_t rank_of(const Failure& failure) {
+  constexpr std::array kByFrequency{FaultKind::crash, FaultKind::power_loss, FaultKind::stop, FaultKind::pause,
+                                    FaultKind::wipe};
+  const auto kind = std::find(kByFrequency.begin(), kByFrequency.end(), failure.fault.kind) - kByFrequency.begin();
+  return 1 + 3 * static_cast<std::size_t>(kind) + (failure.hits.size() > 1 ? 1U : 0U) +
+         (failure.fault.one_way ? 1U : 0U);
+}
+
+// When the first machine comes back; nullopt: none has to.
+std::optional<Time> first_repair(const Plan& plan, const Attempt& attempt) {
+  const std::size_t own = plan.faults.size() - attempt.failures.size();
+  for (std::size_t i = 0; i < attempt.failures.size(); ++i) {
+    if (attempt.failures[i].needs_repair) return plan.faults[own + i].at + *plan.faults[own + i].lasts;
+  }
+  return std::nullopt;
+}
+
+ByHarm<Damage> damage_in(const Plan& plan, const Attempt& attempt, const Outcome& outcome) {
+  ByHarm<Damage> damage;
+  damage[Harm::records_lost].amount = records_lost(plan, outcome, model::Acks::all);
+  damage[Harm::acks1_records_lost].amount = records_lost(plan, outcome, model::Acks::leader);
+  const std::optional<Time> repair = first_repair(plan, attempt);
+  const Silence& silence = outcome.producers.front().silence;
+  const Time heard = silence.from + silence.lasted;
+  // The time between two records is no refusal.
+  if (silence.lasted <= plan.config.producers.front().interval * 2) return damage;
+  const bool waits = repair && silence.from < *repair && *repair <= heard;
+  damage[Harm::writes_refused] = {silence.lasted.us, waits, heard >= plan.until};
+  if (outcome.outages.empty()) return damage;
+  const model::Duration leaderless = outcome.outages.front().leaderless.longest;
+  // A controller that hears no broker takes all leaders away on paper. They do not learn of it, and take writes.
+  if (leaderless > silence.lasted + kAWhile) return damage;
+  // A leader that is cut off counts as leader until its session is over.
+  const bool is_unled = waits && leaderless >= (*repair - attempt.failures.back().fault.at) / 2;
+  damage[Harm::leaderless] = {leaderless.us, is_unled, !outcome.ending.leaderless.empty()};
+  return damage;
+}
+
+Weakened try_out(const Plan& probe, Attempt& attempt, const WorstOptions& options) {
+  const Plan plan = plan_of(probe, attempt, options.repair, false);
+  const Fault& last = plan.faults.back();
+  Weakening weakening(first_repair(plan, attempt).value_or(last.lasts ? last.at + *last.lasts : plan.until));
+  const Outcome outcome = run(plan, {.keep_figures = true, .observer = &weakening});
+  attempt.damage = damage_in(plan, attempt, outcome);
+  // A producer may need longer than an early repair takes. Only the whole time tells whether it waits for the repair.
+  const model::PartitionState& state = weakening.found.state;
+  const bool is_stuck = state.leader == model::kNoNode ||
+                        std::cmp_less(state.isr.size(), probe.config.topics.front().min_insync_replicas);
+  const Damage refused = attempt.damage[Harm::writes_refused];
+  if (!options.is_brief && (refused.until_repair ? !is_stuck : refused.is_endless)) {
+    const ByHarm<Damage> whole = damage_of(plan_of(probe, attempt, options.repair, true), attempt);
+    for (const Harm harm : kHarms) {
+      if (!is_loss(harm) || whole[harm].amount > 0) attempt.damage[harm] = whole[harm];
+    }
+  }
+  weakening.found.lacks_controller = outcome.controller.longest > pace_of(probe.config).notice;
+  return weakening.found;
+}
+
+// The files of a cluster do not say which broker is the controller, and tomorrow it is another.
+model::NodeId controller_at(const Plan& probe, std::size_t moment) {
+  const model::Replicas& replicas = first_replicas(probe.config, {});
+  const model::NodeId broker = moment == 0 ? replicas.front() : replicas.back();
+  return !probe.config.is_kraft() || probe.config.voters.contains(broker) ? broker : model::kNoNode;
+}
+
+bool hits(const Failure& failure, model::NodeId node) {
+  return std::count(failure.hits.begin(), failure.hits.end(), node) > 0;
+}
+
+bool takes_copies(const Failure& failure, const model::Replicas& replicas) {
+  const Fault& fault = failure.fault;
+  if (fault.kind == FaultKind::crash) return hits(failure, replicas.back());
+  const bool sheds_followers =
+      fault.kind == FaultKind::cut && !fault.one_way && fault.to.front().form == Target::Form::others;
+  return (fault.kind == FaultKind::power_loss || sheds_followers) && hits(failure, replicas.front());
+}
+
+// The most dangerous first. Of failures that leave the partition in the same state, one comes before all the others.
+void sort_by_danger(std::vector<Weakened>& all) {
+  std::set<std::uint64_t> seen;
+  std::vector<std::pair<bool, std::size_t>> danger(all.back().attempt + 1);
+  for (const Weakened& one : all) {
+    const bool is_new = seen.insert(model::hash_of(one.state) + (one.lacks_controller ? 1 : 0)).second;
+    const std::size_t copies = one.state.leader == model::kNoNode ? model::kReplicasMax : one.state.isr.size();
+    danger[one.attempt] = {!is_new, one.lacks_controller ? 1 : copies};
+  }
+  std::stable_sort(all.begin(), all.end(),
+                   [&](const Weakened& a, const Weakened& b) { return danger[a.attempt] < danger[b.attempt]; });
+}
+
+// What destroys the remaining copies comes first, then what keeps their leader away.
+std::vector<const Failure*> seconds_for(const Weakened& first, const std::vector<Failure>& failures) {
+  std::vector<const Failure*> seconds;
+  for (const Failure& failure : failures) seconds.push_back(&failure);
+  const auto mildness = [&](const Failure* failure) {
+    const FaultKind kind = failure->fault.kind;
+    const bool destroys = kind == FaultKind::power_loss || kind == FaultKind::wipe;
+    const auto spared = std::count_if(first.state.isr.begin(), first.state.isr.end(),
+                                      [&](model::NodeId id) { return !hits(*failure, id); });
+    const bool is_grave = destroys || kind == FaultKind::crash || kind == FaultKind::cut;
+    return std::tuple(!is_grave, !hits(*failure, first.state.leader), kind == FaultKind::cut, spared, !destroys,
+                      failure->fault.one_way);
+  };
+  std::stable_sort(seconds.begin(), seconds.end(),
+                   [&](const Failure* a, const Failure* b) { return mildness(a) < mildness(b); });
+  return seconds;
+}
+
+std::vector<Attempt> pairs_after(const std::vector<Attempt>& singles, std::vector<Weakened> firsts,
+                                 const std::vector<Failure>& failures, const WorstOptions& options, Pace pace) {
+  struct Pair {
+    std::size_t cost, first;
+    const Failure* second;
+    Time at;
+  };
+  std::vector<Pair> pairs;
+  sort_by_danger(firsts);
+  for (std::size_t i = 0; i < firsts.size(); ++i) {
+    const Failure& first = singles[firsts[i].attempt].failures.front();
+    // A brief search is for a scenario that holds with every seed.
+    const Time settled = options.is_brief ? first.fault.at + pace.notice : std::max(firsts[i].since, first.fault.at);
+    const Time later = first.fault.at + model::seconds((settled - first.fault.at).us / 1'000'000) + kAWhile;
+    std::size_t cost = 0;
+    for (const Failure* second : seconds_for(firsts[i], failures)) {
+      if (second->words == first.words) continue;
+      cost += i + 1;
+      pairs.push_back({cost, firsts[i].attempt, second, later});
+      // Before the cluster has noticed the first failure.
+      if (!options.is_brief) pairs.push_back({2 * cost, firsts[i].attempt, second, first.fault.at + model::seconds(1)});
+    }
+  }
+  std::stable_sort(pairs.begin(), pairs.end(), [](const Pair& a, const Pair& b) { return a.cost < b.cost; });
+  std::vector<Attempt> attempts;
+  for (std::size_t i = 0; i < std::min(pairs.size(), options.pairs); ++i) {
+    Attempt& attempt = attempts.emplace_back(singles[pairs[i].first]);
+    attempt.failures.push_back(*pairs[i].second);
+    attempt.failures.back().fault.at = pairs[i].at;
+    attempt.rank += kRanksOfKind + rank_of(*pairs[i].second);
+  }
+  return attempts;
+}
+
+}  // namespace
+
+bool is_worse(Harm harm, const Attempt& a, const Attempt& b) {
+  const auto weight = [harm](const Attempt& attempt) {
+    const Damage& damage = attempt.damage[harm];
+    const std::int64_t size = is_loss(harm) || damage.until_repair ? 0 : damage.amount / 1'000'000;
+    return std::tuple(damage.amount > 0, damage.until_repair, size, SIZE_MAX - attempt.rank, damage.amount);
+  };
+  return weight(a) > weight(b);
+}
+
+Plan plan_of(const Plan& probe, const Attempt& attempt, model::Duration repair, bool is_whole) {
+  const Pace pace = pace_of(probe.config);
+  Schedule schedule{attempt.seed};
+  for (const Failure& failure : attempt.failures) {
+    const model::Duration apart = attempt.failures.back().fault.at - attempt.failures.front().fault.at;
+    Fault& fault = schedule.faults.emplace_back(failure.fault);
+    if (failure.needs_repair) fault.lasts = is_whole ? repair : std::min(repair, apart + pace.notice + kAWhile * 3);
+  }
+  // TCP tries again two minutes after a long cut at the latest.
+  const model::Duration tail = is_whole ? pace.notice + probe.links.retransmit_max : pace.session + kAWhile * 2;
+  Plan plan = with_schedule(probe, schedule, Time{end_of(schedule).us / 1'000'000 * 1'000'000} + tail);
+  if (attempt.controller != model::kNoNode) boot_first(plan, attempt.controller);
+  return plan;
+}
+
+ByHarm<Damage> damage_of(const Plan& plan, const Attempt& attempt) {
+  return damage_in(plan, attempt, run(plan, {.keep_figures = true}));
+}
+
+std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options) {
+  const std::vector<Failure> failures = single_failures(probe);
+  std::vector<Attempt> attempts(1);
+  for (std::size_t moment = 0; moment < (options.is_brief ? 1 : kFailureMoments.size()); ++moment) {
+    for (const Failure& failure : failures) {
+      if (options.is_brief && !takes_copies(failure, first_replicas(probe.config, {}))) continue;
+      attempts.push_back({{failure}, probe.seed + moment, rank_of(failure), controller_at(probe, moment)});
+      attempts.back().failures.front().fault.at = kFailureMoments[moment];
+    }
+  }
+  std::vector<Weakened> firsts(attempts.size());
+  for_each_on_threads(attempts.size(), options.jobs, [&](std::size_t i) {
+    firsts[i] = try_out(probe, attempts[i], options);
+    firsts[i].attempt = i;
+  });
+  std::erase_if(firsts, [&](const Weakened& one) {
+    return one.attempt == 0 || (one.attempt > failures.size() && probe.config.controllers > 0);
+  });
+  std::vector<Attempt> pairs = pairs_after(attempts, std::move(firsts), failures, options, pace_of(probe.config));
+  if (!options.is_brief)
+    for_each_on_threads(pairs.size(), options.jobs, [&](std::size_t i) { try_out(probe, pairs[i], options); });
+  const auto loses = [](const Attempt& attempt) { return attempt.damage[Harm::records_lost].amount > 0; };
+  for (Attempt& pair : pairs) {
+    if (options.is_brief && std::any_of(attempts.begin(), attempts.end(), loses)) break;
+    if (options.is_brief) try_out(probe, pair, options);
+    attempts.push_back(std::move(pair));
+  }
+  return attempts;
+}
+
+}  // namespace sim

@@ -1,0 +1,65 @@
+// The worst that one failure and two failures do to one partition.
+//
+// A probe is a plan without faults. It has one partition, to which its first producer writes with acks=all and its
+// second with acks=1. Nothing new happens once the cluster has noticed a failure, so the search repairs machines early.
+// The worst schedules then run again with the time that a repair really takes.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/search/failures.h"
+
+namespace sim {
+
+// Two numbers of records, and two times in microseconds: the longest without an acknowledgement of acks=all, and the
+// longest without a leader.
+enum class Harm : std::uint8_t { records_lost, acks1_records_lost, writes_refused, leaderless };
+inline constexpr std::array kHarms{Harm::records_lost, Harm::acks1_records_lost, Harm::writes_refused,
+                                   Harm::leaderless};
+constexpr bool is_loss(Harm harm) { return harm <= Harm::acks1_records_lost; }
+
+template <typename T>
+struct ByHarm {
+  std::array<T, kHarms.size()> each{};
+  T& operator[](Harm harm) { return each[static_cast<std::size_t>(harm)]; }
+  const T& operator[](Harm harm) const { return each[static_cast<std::size_t>(harm)]; }
+};
+
+struct Damage {
+  std::int64_t amount = 0;
+  bool until_repair = false;  // of a time: the cluster did not end it by itself
+  bool is_endless = false;    // of a time: the repair did not end it either
+};
+
+struct Attempt {
+  std::vector<Failure> failures;  // with their times
+  std::uint64_t seed = 1;
+  std::size_t rank = 0;                       // commoner failures have smaller ones
+  model::NodeId controller = model::kNoNode;  // the broker that is it; kNoNode: as the probe boots
+  ByHarm<Damage> damage{};
+};
+
+// Of losses, and of times that last until the repair, the commoner failure is the worse.
+bool is_worse(Harm harm, const Attempt& a, const Attempt& b);
+
+struct WorstOptions {
+  model::Duration repair = model::seconds(600);
+  std::size_t pairs = 100;  // schedules with two failures
+  bool is_brief = false;    // only failures that take copies away, and only until records of acks=all are lost
+  int jobs = 1;
+};
+
+// The first has no failure. Then each single failure comes at two moments. Where brokers can be the controller, the
+// leader is it at the first and a follower at the second. Then come the pairs: first failures by how few copies they
+// leave, second ones by what they do to those copies.
+std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options);
+
+// `is_whole`: with the whole time of the repair.
+Plan plan_of(const Plan& probe, const Attempt& attempt, model::Duration repair, bool is_whole);
+// Runs such a plan.
+ByHarm<Damage> damage_of(const Plan& plan, const Attempt& attempt);
+
+}  // namespace sim

@@ -1,0 +1,121 @@
+#!/usr/bin/env python3
+"""What `audit` says of a cluster, and whether its scenarios show it. `audit_test.py PROGRAM`; speaks TAP."""
+
+import json
+import sys
+
+import tap
+from place import Place
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+TWO = {"min.insync.replicas": 2}
+TOPICS = {
+    "spread": {"partitions": [[1, 2, 3], [2, 3, 4]], "config": TWO},
+    "spread-too": {"partitions": [[3, 4, 2]], "config": TWO},
+    "lopsided": {"partitions": [[1, 2, 3], [1, 4, 2]], "config": TWO},
+    "lax": {"partitions": [[1, 2, 3]]},
+    "single": {"partitions": [[2]]},
+}
+OPTIONS = ["--repair", "2m", "--pairs", "20"]
+
+
+def cluster(*topics):
+    made = {
+        "mode": "kraft",
+        "version": "4.4",
+        "brokers": 4,
+        "controllers": 1,
+        "racks": {"a": [1, 4], "b": [2], "c": [3]},
+        "config": {"replica.lag.time.max.ms": 6000, "request.timeout.ms": 5000},
+        "topics": {name: TOPICS[name] for name in topics},
+    }
+    return PLACE.write("s.json", json.dumps({"cluster": made}))
+
+
+AUDIT = json.loads(PLACE.run("audit", cluster(*TOPICS), *OPTIONS, "--format", "json").out)
+KINDS = {kind["topics"][0]: kind for kind in AUDIT["kinds"]}
+
+
+def test_losses():
+    """One copy is lost by one failure, a lax or lopsided topic by two, and topics that fare alike share a row"""
+    loses = {
+        name: [kind[column]["records_lost"] > 0 for column in ("one_failure", "two_failures")]
+        for name, kind in KINDS.items()
+    }
+    same(loses, {"single": [True, True], "lax": [False, True], "lopsided": [False, True], "spread": [False, False]})
+    same((KINDS["spread"]["topics"], KINDS["spread"]["partitions"]), (["spread", "spread-too"], 3))
+    same(KINDS["single"]["one_failure"]["failures"]["records_lost"], "b2 loses power")
+    has(AUDIT["answer"], "acks=all, in single. Two failures can also lose them in lax and lopsided.")
+
+
+def test_outages():
+    """Times that wait for the repair say so, and a rack names the partitions that refuse writes"""
+    same(KINDS["single"]["one_failure"]["until_repair"], ["writes_refused_us", "leaderless_us"])
+    same(KINDS["lopsided"]["racks"], [{"rack": "a", "refusing": ["lopsided-1"]}])
+    same((KINDS["spread"]["racks"], KINDS["lax"]["racks"]), ([], []))
+    same(7_000_000 < KINDS["lax"]["one_failure"]["leaderless_us"] < 15_000_000, True)
+
+
+def test_scenarios():
+    """Each figure is what `run` says of its scenario, and a cell without a finding has none"""
+    for kind in AUDIT["kinds"]:
+        for most, column in [(1, kind["one_failure"]), (2, kind["two_failures"])]:
+            for name, file in column["scenarios"].items():
+                same((file is None, column["failures"][name] is None), (column[name] == 0, column[name] == 0))
+                if file is None:
+                    continue
+                run = json.loads(PLACE.run("run", file, "--format", "json").out)
+                shown = {
+                    "records_lost": run["producers"][0]["lost"],
+                    "acks1_records_lost": run["producers"][1]["lost"],
+                    "writes_refused_us": run["producers"][0]["longest_silence_us"],
+                    "leaderless_us": max((outage["leaderless_us"] for outage in run["outages"]), default=0),
+                }
+                same((file, name, shown[name]), (file, name, column[name]))
+                same(len(json.loads(PLACE.read(file))["faults"]) <= most, True)
+
+
+def test_settings():
+    """The settings that help are named, the best first, and an audit with one of them agrees"""
+    same(
+        [row["setting"] for row in AUDIT["settings"]],
+        ["replication.factor=3", "replicas placed by broker.rack", "min.insync.replicas=2"],
+    )
+    same(
+        PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "2", "--set", "min.insync.replicas=2").returncode, 0
+    )
+
+
+def test_policy():
+    """--tolerate decides the exit code, and the number of workers changes nothing"""
+    one = PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "1", "--jobs", "1")
+    two = PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "2", "--jobs", "3")
+    same((one.returncode, two.returncode, one.out), (0, 10, two.out))
+    for words in ("schedules with one failure loses records", "until it is back", "Not tried: three failures"):
+        has(one.out, words)
+
+
+def test_any_controller():
+    """With ZooKeeper a loss is found that needs the leader to be the controller"""
+    file = PLACE.write("z.json", json.dumps({"cluster": {"topics": {"t": {"partitions": [[2, 3, 1]]}}}}))
+    two = json.loads(PLACE.run("audit", file, *OPTIONS, "--format", "json").out)["kinds"][0]["two_failures"]
+    has(two["failures"]["records_lost"], "b2 (the controller) is cut off from the other brokers")
+    has(PLACE.run("run", two["scenarios"]["records_lost"]).out, "\nLOST")
+
+
+def test_mistakes():
+    """Each mistake is named"""
+    for arguments, code, words in [
+        ([], 64, "either a scenario or --from"),
+        (["--from", "none.properties"], 65, "none.properties"),
+        ([cluster()], 65, "has no topic"),
+        (["s.json", "--repair", "10"], 64, "--repair"),
+    ]:
+        ended = PLACE.run("audit", *arguments)
+        same((arguments, ended.returncode), (arguments, code))
+        has(ended.err, words)
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))

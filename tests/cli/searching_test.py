@@ -1,0 +1,181 @@
+#!/usr/bin/env python3
+"""find, shrink and merge, as people call them. `searching_test.py PROGRAM`; speaks TAP."""
+
+import glob
+import json
+import random
+import subprocess
+import sys
+import time
+
+import tap
+from place import Place, source
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+SHORT = {"zookeeper.session.timeout.ms": 4000, "replica.lag.time.max.ms": 4000, "request.timeout.ms": 4000}
+DEFECT = ["--defect", "election-outside-isr"]
+
+
+def cluster(replicas, **more):
+    scenario = {
+        "cluster": {
+            "config": {**SHORT, "auto.leader.rebalance.enable": False, "leader.imbalance.check.interval.seconds": 5},
+            "topics": {"t": {"partitions": [replicas]}},
+        },
+        "clients": [
+            {
+                "producer": "p1",
+                "acks": "all",
+                "rate": "1/s",
+                "config": {"request.timeout.ms": 9000, "delivery.timeout.ms": 20000},
+            }
+        ],
+        "until": "20s",
+    }
+    return PLACE.write("s.json", json.dumps({**scenario, **more}))
+
+
+def printed(*arguments):
+    result = PLACE.run(*arguments, "--format", "json")
+    return result.returncode, json.loads(result.out)
+
+
+def test_one_failure_first():
+    """One copy is lost by one failure, and every command opens what was found"""
+    code, result = printed("find", cluster([2]), "--lost", "--failures", "4")
+    (found,) = result["findings"]
+    same((code, len(found["faults"])), (10, 1))
+    has(PLACE.run("run", found["scenario"]).out, "\nLOST")
+    has(PLACE.run("why", found["scenario"], "record_lost").out, "power loss of b2")
+    for command in ("step", "report", "compare", "validate"):
+        same((command, PLACE.run(command, found["scenario"]).returncode), (command, 0))
+
+
+def test_honest_no():
+    """Nothing found ends with 0 if everything was tried, and with 14 if the budget is over"""
+    file = cluster([1, 2, 3])
+    ended = PLACE.run("find", file, "--offline", "60s", "--failures", "1")
+    same(ended.returncode, 0)
+    has(ended.out, "schedules with one failure leaves a partition without a leader for 60 s")
+    same(PLACE.run("find", file, "--offline", "60s", "--failures", "1", "--runs", "20").returncode, 14)
+    code, result = printed("find", file, "--offline", "60s")
+    same((code, len(result["findings"][0]["faults"])), (11, 2))
+    outages = printed("run", result["findings"][0]["scenario"])[1]["outages"]
+    same(outages[0]["leaderless_us"] >= 60_000_000, True)
+
+
+def test_other_goals():
+    """Silence, an expectation that comes true and one that fails are goals"""
+    file = cluster([1, 2, 3], expect=[{"at": "19s", "leader(t-0)": "b1"}])
+    for goal, verdict in [
+        (["--silent", "3s"], 0),
+        (["--expect", '{"at": "19s", "isr(t-0)": ["b1"]}'], 0),
+        (["--expect", "controller_elected"], 0),
+        (["--unmet"], 11),
+    ]:
+        code, result = printed("find", file, *goal)
+        (found,) = result["findings"]
+        same((goal, code, len(found["faults"]), PLACE.run("run", found["scenario"]).returncode), (goal, 11, 1, verdict))
+
+
+def test_workers_and_shards():
+    """One worker, three workers and three merged shards find the same; one defect is one finding"""
+    search = ["find", cluster([2, 3]), *DEFECT, "--all", "--runs", "750", "--out", "shards"]
+    code, whole = printed(*search, "--jobs", "1")
+    same((code, len(whole["findings"]), whole["findings"][0]["times"] > 1), (10, 1, True))
+    same(PLACE.run("run", whole["findings"][0]["scenario"]).returncode, 10)
+    same(printed(*search, "--jobs", "3")[1], whole)
+    for shard in ("3/3", "1/3"):
+        PLACE.run(*search, "--shard", shard)
+    has(PLACE.run("merge", "shards").out, "not in this result: 2.")
+    PLACE.run(*search, "--shard", "2/3")
+    code, merged = printed("merge", "shards")
+    for member in ("runs", "events", "findings", "causes"):
+        same((code, merged[member]), (10, whole[member]))
+    has(PLACE.run("merge", "shards", "shards").err, "shard 1 is given twice")
+    PLACE.run("find", "s.json", "--runs", "1", "--shard", "1/3", "--out", "shards")
+    has(PLACE.run("merge", "shards").err, "another search")
+
+
+def test_resume():
+    """A search that is killed goes on where it was, and ends as one that was not"""
+    search = ["find", cluster([2]), "--lost", "--all", "--runs", "1500", "--jobs", "1", "--out", "killed"]
+    with subprocess.Popen([PLACE.program, *search], cwd=PLACE.name) as process:
+        while process.poll() is None and not glob.glob(PLACE.path("killed", "*.campaign")):
+            time.sleep(0.002)
+        process.kill()
+    resumed, fresh = PLACE.run(*search), PLACE.run(*search)
+    has(resumed.err, "continuing after")
+    same((resumed.out, fresh.err), (fresh.out, ""))
+
+
+def test_shrink():
+    """Of thirty faults the two that break the invariant are left, in a small cluster and at round times"""
+    scenario = json.loads(source("tests", "random", "neutral.json"))
+    scenario["cluster"]["topics"]["u"]["partitions"][0] = [4, 2]
+    dice = random.Random(1)
+    scenario["faults"] = [
+        {"at": f"{dice.randrange(2000, 40000)}ms", "delay": f"b{dice.randrange(1, 5)}", "by": "7ms", "for": "1234ms"}
+        for _ in range(28)
+    ]
+    scenario["faults"] += [
+        {"at": "9123ms", "cut": [["b2"], ["b4"]], "for": "23456ms"},
+        {"at": "21234ms", "crash": "b4", "for": "17321ms"},
+    ]
+    same(PLACE.run("shrink", PLACE.write("big.json", json.dumps(scenario)), *DEFECT).returncode, 0)
+    small = json.loads(PLACE.read("big-small.json"))
+    same([list(fault)[1] for fault in small["faults"]], ["cut", "crash"])
+    same([fault for fault in small["faults"] if not (fault["at"][:-1] + fault["for"][:-1]).isdigit()], [])
+    same((small["cluster"]["brokers"], list(small["cluster"]["topics"])), ([2, 4], ["u"]))
+    same(len(small["cluster"].get("config", {})) < 4 and int(small["until"][:-1]) < 30, True)
+    for words in ("VIOLATED clean-election", "/brokers/ids/4 "):
+        has(PLACE.run("run", "big-small.json").out, words)
+    same(PLACE.run("shrink", "big.json", *DEFECT, "--out", "big.json").returncode, 64)
+    same(json.loads(PLACE.read("big.json")), scenario)
+
+
+def test_same_reason():
+    """Shrinking keeps both replicas, though one alone would lose records by fewer faults"""
+    faults = [{"at": "3s", "crash": "b3", "for": "40s"}, {"at": "15s", "power_loss": "b2", "for": "10s"}]
+    small = json.loads(PLACE.run("shrink", cluster([2, 3], faults=faults, until="60s"), "--out", "-").out)
+    same((len(small["faults"]), small["cluster"]["topics"]["t"]["partitions"]), (2, [[2, 3]]))
+
+
+def test_mistakes():
+    """Each mistake is named"""
+    file = cluster([1], clients=[])
+    for arguments, code, words in [
+        (["find", "leader-crsh"], 65, 'did you mean "leader-crash"'),
+        (["find", file, "--breaks", "isr-complte"], 64, 'did you mean "isr-complete"'),
+        (["find", file, "--breaks", "quorum-led"], 64, "no invariant of zookeeper mode"),
+        (["find", file, "--lost"], 64, "needs a producer"),
+        (["find", file, "--lost", "--unmet"], 64, "one goal at a time"),
+        (["find", file, "--offline", "1,5s"], 64, "1.5s"),
+        (["find", file, "--shard", "0/4"], 64, "K from 1 to N"),
+        (["find", file, "--expect", "truncated"], 64, "truncates"),
+        (["find", file, "--out", file], 64, "cannot make the folder"),
+        (["shrink", file], 12, "nothing in this scenario"),
+        (["merge", file], 65, "no record of a search"),
+    ]:
+        ended = PLACE.run(*arguments)
+        same((arguments, ended.returncode), (arguments, code))
+        has(ended.err, words)
+    has(PLACE.run("run", cluster([1], defects=["commit-alone"])).err, 'did you mean "commits-alone"')
+
+
+def test_damaged_records():
+    """A damaged record is read or refused"""
+    text = PLACE.run("find", cluster([2]), "--lost", "--format", "json").out
+    dice = random.Random(2)
+    codes = set()
+    for _ in range(60):
+        record = json.loads(text)
+        part = dice.choice([record, record["causes"][0]])
+        part[dice.choice(list(part))] = dice.choice([None, -1, 2**63 - 1, "../x", [], [0], [[]], {}])
+        codes.add(PLACE.run("merge", PLACE.write("damaged/r.campaign", json.dumps(record))).returncode)
+    same(codes - {14}, {10, 65})
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
