@@ -14,7 +14,8 @@ def blocks(language):
     return re.findall(rf"^```{language}\n(.*?)^```$", PAGE, re.M | re.S)
 
 
-def test_the_examples_in_python_run(capsys):
+def test_the_examples_in_python_run(capsys, monkeypatch, tmp_path):
+    monkeypatch.chdir(tmp_path)  # an audit writes its scenarios
     names = {}
     for block in blocks("python"):
         exec(compile(block, "docs/python.md", "exec"), names)

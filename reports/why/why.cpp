@@ -238,12 +238,12 @@ std::vector<ReasonedStep> reasoned_steps(const StepWords& words, const sim::Caus
 
 std::string short_why(const sim::Plan& plan, const sim::CausalRun& run, std::size_t invariant,
                       const std::string& command) {
-  constexpr std::size_t kLines = 8;
+  constexpr std::size_t kBriefLines = 8;
   const sim::Question question = sim::question_of_breach(run, invariant);
   if (question.targets.empty()) return "";
   const sim::Explanation explanation = sim::explain(plan, run, question);
   const sim::Slice& story = explanation.story;
-  const std::vector<Cause> steps = sim::essence_of(story, kLines - 2);
+  const std::vector<Cause> steps = sim::essence_of(story, kBriefLines - 2);
   std::string text = fmt::format("why: {}\n", command);
   const StepWords words(plan, run);
   const Told told(words, run, story, explanation.partition, steps);

@@ -33,11 +33,12 @@ class Shrinker {
   Shrinker(Shrunk start, const sim::Goal& goal, std::uint64_t events)
       : best_(std::move(start)), goal_(goal), events_most_(std::max(kShrinkEvents, events * kShrinkRuns)) {}
 
-  Shrunk shrink(Shrinks how_far) {
+  Shrunk shrink(Shrinks how_far, FaultsAre origin) {
     drop_items("expect", Change::of_faults);
     end_earlier();
     keep_needed_faults();
     if (how_far != Shrinks::faults) {
+      keeps_faults_ = origin == FaultsAre::kept;
       simplify_faults();
       drop_faults();
       end_earlier();
@@ -89,7 +90,7 @@ class Shrinker {
       if (seed != best_.plan.seed) reached = reach(*plan);
     }
     if (!reached) return false;
-    for (std::size_t i = 0; change == Change::of_cluster && i < faults_in(scenario).size(); ++i) {
+    for (std::size_t i = 0; (keeps_faults_ || change == Change::of_cluster) && i < faults_in(scenario).size(); ++i) {
       if (!needs_fault(scenario, i)) return false;
     }
     best_ = {std::move(scenario), std::move(*plan), std::move(*reached), best_.runs};
@@ -284,18 +285,19 @@ class Shrinker {
 
   Shrunk best_;
   sim::Goal goal_;
+  bool keeps_faults_ = false;  // each that is left has to stay necessary
   std::uint64_t events_ = 0, events_most_;
 };
 
 }  // namespace
 
-std::optional<Shrunk> shrink(const Value& scenario, const sim::Goal& goal, Shrinks how_far) {
+std::optional<Shrunk> shrink(const Value& scenario, const sim::Goal& goal, Shrinks how_far, FaultsAre origin) {
   std::optional<sim::Plan> plan = plan_of_tree(scenario);
   if (!plan) return std::nullopt;
   const sim::Outcome outcome = sim::run(*plan, sim::options_for(goal));
   std::optional<sim::Reached> reached = sim::reached_by(goal, *plan, outcome);
   if (!reached) return std::nullopt;
-  return Shrinker({scenario, std::move(*plan), std::move(*reached), 1}, goal, outcome.events).shrink(how_far);
+  return Shrinker({scenario, std::move(*plan), std::move(*reached), 1}, goal, outcome.events).shrink(how_far, origin);
 }
 
 std::string file_text(const Shrunk& shrunk) {

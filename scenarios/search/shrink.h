@@ -1,7 +1,7 @@
 // Makes a scenario smaller while it reaches its goal for the same reason.
 //
 // The reason is the cause that the goal names (the invariant, or why records were lost) and the faults that it needs,
-// as `why` finds them. First all other faults go. After that a change of the cluster counts only if the goal still
+// as `why` finds them. First all other faults go. After that a change counts only if the goal still
 // needs every fault that is left: a topic with one replica less may lose records too, but by another story.
 #pragma once
 
@@ -21,6 +21,10 @@ enum class Shrinks : std::uint8_t {
   cluster,  // fewer brokers; settings go back to their defaults
 };
 
+// A drawn schedule has no story that anybody wants to keep: if rounder times make one of its faults needless, that
+// goes.
+enum class FaultsAre : std::uint8_t { kept, drawn };
+
 struct Shrunk {
   Value scenario;
   sim::Plan plan;
@@ -30,7 +34,8 @@ struct Shrunk {
 
 // `scenario`: as scenario_of() writes it. nullopt: it does not reach the goal. The work is bounded by a count of
 // events.
-std::optional<Shrunk> shrink(const Value& scenario, const sim::Goal& goal, Shrinks how_far);
+std::optional<Shrunk> shrink(const Value& scenario, const sim::Goal& goal, Shrinks how_far,
+                             FaultsAre origin = FaultsAre::kept);
 
 // The text of its file, with a title and a story that say what happens.
 std::string file_text(const Shrunk& shrunk);

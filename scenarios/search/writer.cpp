@@ -238,7 +238,7 @@ std::string file_text(Value scenario, const std::string& title, const std::strin
     std::string lines;  // a client, a fault or an expectation has a line
     for (const Value& item : value->items) lines += (lines.empty() ? "[\n    " : ",\n    ") + json_of(item);
     text += (text.empty() ? "{\n  " : ",\n  ") + json_string(key) + ": " +
-            (lines.empty() ? json_text_of(*value, 2) : lines + "\n  ]");
+            (lines.empty() || key == "defects" ? json_text_of(*value, 2) : lines + "\n  ]");
   }
   return text + "\n}\n";
 }

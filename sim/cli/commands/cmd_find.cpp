@@ -42,8 +42,8 @@ bool take_hit(const sim::Hit& hit, const Searched& searched, const sim::Goal& go
   if (sim::is_best(record, found)) {
     // An invariant holds in every cluster. The other goals ask about this one, so it keeps its brokers and settings.
     const auto how_far = goal.kind == sim::Goal::Kind::breaks ? scenarios::Shrinks::cluster : scenarios::Shrinks::load;
-    const std::optional<scenarios::Shrunk> small =
-        scenarios::shrink(scenarios::scenario_of(hit.plan, searched.scenario), goal, how_far);
+    const std::optional<scenarios::Shrunk> small = scenarios::shrink(
+        scenarios::scenario_of(hit.plan, searched.scenario), goal, how_far, scenarios::FaultsAre::drawn);
     ENSURE(small.has_value());
     found.sentence = small->reached.sentence;
     found.is_unsafe = small->reached.is_unsafe;

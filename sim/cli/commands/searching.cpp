@@ -81,7 +81,7 @@ std::optional<Searched> load_searched(const SearchArguments& arguments, int& exi
 }
 
 std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Plan& plan) {
-  using Kind = sim::Goal::Kind;
+  using Wanted = sim::Goal::Kind;
   const auto& producers = plan.config.producers;
   const auto writes = [&](model::Acks acks) {
     return std::any_of(producers.begin(), producers.end(),
@@ -95,17 +95,17 @@ std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Pla
   if (arguments.lost) {
     return unless(!writes(acks),
                   "--lost needs a producer that waits for acknowledgements; \"fencepost audit\" brings its own",
-                  {.kind = Kind::lost, .acks = acks});
+                  {.kind = Wanted::lost, .acks = acks});
   }
   if (arguments.silent)
     return unless(producers.empty(), "--silent needs a scenario with a producer",
-                  {.kind = Kind::silent, .least = *arguments.silent});
+                  {.kind = Wanted::silent, .least = *arguments.silent});
   if (arguments.offline)
     return unless(plan.config.topics.empty(), "--offline needs a scenario with a topic",
-                  {.kind = Kind::offline, .least = *arguments.offline});
+                  {.kind = Wanted::offline, .least = *arguments.offline});
   if (arguments.unmet)
-    return unless(plan.expectations.empty(), "--unmet needs a scenario with expectations", {.kind = Kind::unmet});
-  if (!arguments.expect.empty()) return sim::Goal{.kind = Kind::met};
+    return unless(plan.expectations.empty(), "--unmet needs a scenario with expectations", {.kind = Wanted::unmet});
+  if (!arguments.expect.empty()) return sim::Goal{.kind = Wanted::met};
   const model::Invariant* row = model::find_invariant(arguments.breaks);
   if (row == nullptr) return sim::Goal{};
   return unless(!model::applies_to(*row, plan.config),
