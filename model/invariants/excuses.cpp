@@ -214,6 +214,15 @@ void note_election(PartitionHistory& past, const View& view, PartitionId p) {
   past.loss_leader = past.stored.leader;
 }
 
+void note_truncated(PartitionHistory& past, NodeId replica, const Truncated& cut) {
+  const bool is_late = cut.leader_epoch == past.loss_epoch && past.loss_epoch < past.stored.leader_epoch;
+  if (!is_late || past.loss != LossReason::none || cut.to >= std::min(cut.from, past.committed.end())) return;
+  if (replica != past.stored.leader) return fall_behind(past, replica, past.loss_reason);
+  past.loss = past.loss_reason;
+  past.loss_epoch = past.stored.leader_epoch;
+  past.loss_leader = replica;
+}
+
 void owe_only_until(PartitionHistory& past, Offset end) {
   past.replicas.for_each_used(
       [&](std::size_t, ReplicaHistory& replica) { replica.lost_end = std::min(replica.lost_end, end); });

@@ -39,6 +39,10 @@ void note_left_out(PartitionHistory& past, const View& view, PartitionId p, Node
 void note_admitted(PartitionHistory& past);
 void note_election(PartitionHistory& past, const View& view, PartitionId p);
 
+// A replica may still follow the leader of an election that loses records, though a later election has replaced that
+// one.
+void note_truncated(PartitionHistory& past, NodeId replica, const Truncated& cut);
+
 // No log reaches beyond `end` now: a machine that lost records has to get back only those below it.
 void owe_only_until(PartitionHistory& past, Offset end);
 

@@ -308,6 +308,7 @@ struct Fold {
     end_excuses_of(f.partition);
   }
   void operator()(const Truncated& f) {
+    note_truncated(past(f.partition), teller, f);
     note_cut(past(f.partition), view, f.partition, teller, f.to, lost);
     end_excuses_of(f.partition);
   }

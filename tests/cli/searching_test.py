@@ -137,7 +137,7 @@ def test_shrink():
 
 def test_same_reason():
     """Shrinking keeps both replicas, though one alone would lose records by fewer faults"""
-    faults = [{"at": "3s", "crash": "b3", "for": "40s"}, {"at": "15s", "power_loss": "b2", "for": "10s"}]
+    faults = [{"at": "3s", "crash": "follower(t-0)", "for": "40s"}, {"at": "15s", "power_loss": "b2", "for": "10s"}]
     small = json.loads(PLACE.run("shrink", cluster([2, 3], faults=faults, until="60s"), "--out", "-").out)
     same((len(small["faults"]), small["cluster"]["topics"]["t"]["partitions"]), (2, [[2, 3]]))
 
