@@ -108,7 +108,7 @@ std::vector<Row> rows_of(const Comparison& comparison) {
     rows.add("records acknowledged", [](const sim::Tally& tally) { return figure_text(tally.acknowledged); });
     rows.add("records given up", [](const sim::Tally& tally) { return figure_text(tally.failed); });
     rows.add("records lost", [](const sim::Tally& tally) { return figure_text(tally.lost); });
-    rows.add_worst([](const ComparedMode& mode) { return std::pair(mode.lost, mode.tally.lost); }, number);
+    rows.add_worst([](const ComparedMode& mode) { return std::pair(mode.lost, mode.tally.lost); }, figure_text);
   }
   if (comparison.is_of_sides) return rows.all();
   for (std::size_t i = 0; i < sim::kMessageGroups; ++i) {
