@@ -1,7 +1,6 @@
 #include "model/invariants/committed.h"
 
 #include <algorithm>
-#include <limits>
 
 #include "model/invariants/view.h"
 

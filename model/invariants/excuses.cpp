@@ -1,7 +1,6 @@
 #include "model/invariants/excuses.h"
 
 #include <algorithm>
-#include <limits>
 #include <utility>
 
 #include "model/invariants/acknowledged.h"

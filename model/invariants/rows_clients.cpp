@@ -1,7 +1,6 @@
 // What producers were told, and what becomes of what they sent.
 #include <algorithm>
 #include <array>
-#include <limits>
 
 #include "model/invariants/rows.h"
 

@@ -1,7 +1,6 @@
 // Committed records stay, whichever replica leads.
 #include <algorithm>
 #include <array>
-#include <limits>
 
 #include "model/invariants/rows.h"
 

@@ -1,7 +1,6 @@
 // Logs, the high watermark and the ISR.
 #include <algorithm>
 #include <array>
-#include <limits>
 
 #include "model/invariants/rows.h"
 #include "model/rules.h"

@@ -27,9 +27,7 @@ bool majority_of_voters_runs(const View& view) {
   for (const NodeId voter : view.config.voters) {
     const RaftMemory* raft = view.config.quorum.kraft_version > 0 ? raft_at(view, voter) : nullptr;
     if (raft == nullptr || raft->voters.empty()) continue;
-    Replicas known;
-    for (const ReplicaKey& key : raft->voters) known.push_back(key.node);
-    if (!has_majority(known)) return false;
+    if (!has_majority(nodes_of(raft->voters))) return false;
   }
   return has_majority(view.config.voters);
 }

@@ -106,6 +106,11 @@ struct NoOpRecord {  // KIP-835: keeps high watermarks and fetch timers fresh
 };
 
 using Voters = FixedVec<ReplicaKey, kReplicasMax>;
+inline Replicas nodes_of(const Voters& voters) {
+  Replicas nodes;
+  for (const ReplicaKey voter : voters) nodes.push_back(voter.node);
+  return nodes;
+}
 
 // Control records belong to raft. The image skips them.
 struct LeaderChangeRecord {

@@ -10,12 +10,6 @@
 namespace model {
 namespace {
 
-Replicas nodes_of(const Voters& voters) {
-  Replicas nodes;
-  for (const ReplicaKey voter : voters) nodes.push_back(voter.node);
-  return nodes;
-}
-
 MetadataBatch& add_batch(const Context& context, Raft raft, Leader& leader) {
   Accumulator& accumulator = leader.accumulator;
   MetadataBatch& batch = accumulator.batches.emplace_back();

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "scenarios/json/quantities.h"
+#include "scenarios/search/writer.h"
 
 namespace scenarios {
 namespace {
@@ -13,7 +14,7 @@ namespace {
 Value ids_value(std::span<const model::NodeId> nodes, const model::ClusterConfig& config) {
   Value list;
   list.kind = Value::Kind::array;
-  for (const model::NodeId node : nodes) list.items.push_back(tree_of_json(std::to_string(config.kafka_id(node))));
+  for (const model::NodeId node : nodes) list.items.push_back(integer_value(config.kafka_id(node)));
   return list;
 }
 

@@ -86,7 +86,7 @@ class Shrinker {
     std::optional<sim::Reached> reached = reach(*plan);
     for (std::uint64_t seed = 1; !reached && change == Change::of_cluster && seed <= 3; ++seed) {
       plan->seed = seed;
-      member_in(scenario, "seed") = tree_of_json(std::to_string(seed));
+      member_in(scenario, "seed") = integer_value(static_cast<std::int64_t>(seed));
       if (seed != best_.plan.seed) reached = reach(*plan);
     }
     if (!reached) return false;
@@ -277,7 +277,7 @@ class Shrinker {
       };
       if (best_.plan.config.producers[p].interval < model::seconds(1)) set("rate", string_value("1/s"));
       for (const std::int32_t count : {1, 5, 20, 100, 1'000}) {
-        if (count >= best_.plan.config.producers[p].count || set("count", tree_of_json(std::to_string(count)))) break;
+        if (count >= best_.plan.config.producers[p].count || set("count", integer_value(count))) break;
       }
       ++p;
     }

@@ -13,8 +13,6 @@
 namespace scenarios {
 namespace {
 
-Value integer_value(std::int64_t number) { return tree_of_json(std::to_string(number)); }
-
 Value strings_value(const std::vector<std::string>& texts) {
   Value list = tree_of_json("[]");
   for (const std::string& text : texts) list.items.push_back(string_value(text));
@@ -180,6 +178,8 @@ void spell_out_topics(Value& cluster) {
 }
 
 }  // namespace
+
+Value integer_value(std::int64_t number) { return tree_of_json(std::to_string(number)); }
 
 Value string_value(const std::string& text) {
   Value value;

@@ -24,6 +24,7 @@ std::string file_name_for(const std::string& words, const std::string& text);
 // "at 5 s: crash b1 for 2 s", for each fault that is no part of the boot.
 std::vector<std::string> fault_lines(const sim::Plan& plan);
 
+Value integer_value(std::int64_t number);
 Value string_value(const std::string& text);
 Value time_value(model::Duration time);  // "1.5s", "20ms"
 

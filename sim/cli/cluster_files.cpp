@@ -11,6 +11,7 @@
 #include "scenarios/loader.h"
 #include "scenarios/search/audit.h"
 #include "scenarios/search/writer.h"
+#include "sim/cli/load.h"
 #include "sim/cli/output.h"
 #include "sim/cli/standard_input.h"
 #include "sim/cli/templates.h"
@@ -23,7 +24,7 @@ using scenarios::Unmarked;
 
 bool read_file(const std::string& path, Unmarked unmarked, scenarios::ClusterFile& file) {
   auto text = read_input(path, scenarios::kDescriptionBytesMax, unmarked);
-  for (const scenarios::Problem& problem : text.errors) print_error(scenarios::text_of(problem) + "\n");
+  print_problems(text.errors);
   if (text.ok()) file = {shown_name(path), std::move(*text.value)};
   return text.ok();
 }

@@ -21,10 +21,6 @@
 namespace cli {
 namespace {
 
-void tell(const std::vector<scenarios::Problem>& problems) {
-  for (const scenarios::Problem& problem : problems) print_error(scenarios::text_of(problem) + "\n");
-}
-
 // Scenarios that lie where the user looked, and those of the library, which need no folder.
 std::string nearest_scenario(const std::string& path) {
   namespace fs = std::filesystem;
@@ -142,6 +138,10 @@ bool forbid(const RunArguments& arguments, sim::Plan& plan) {
 
 }  // namespace
 
+void print_problems(const std::vector<scenarios::Problem>& problems) {
+  for (const scenarios::Problem& problem : problems) print_error(scenarios::text_of(problem) + "\n");
+}
+
 scenarios::Result<sim::Plan> load_plan(const std::string& path, const scenarios::LoadOptions& options) {
   scenarios::Result<std::string> text = read_input(path, scenarios::kTextBytesMax);
   if (text.ok()) return scenarios::load_scenario(shown_name(path), *text.value, options);
@@ -177,8 +177,8 @@ LoadedPlans load_plans(const RunArguments& arguments, bool without_expectations)
   options.without_expectations = without_expectations;
   for (const std::string& path : arguments.files) {
     scenarios::Result<sim::Plan> result = load_plan(path, options);
-    tell(result.errors);
-    tell(result.warnings);
+    print_problems(result.errors);
+    print_problems(result.warnings);
     if (!result.ok()) {
       loaded.exit = kBadScenario;
       continue;

@@ -13,6 +13,8 @@
 
 namespace cli {
 
+void print_problems(const std::vector<scenarios::Problem>& problems);  // on standard error
+
 struct LoadedPlan {
   std::string path;  // as given
   sim::Plan plan;

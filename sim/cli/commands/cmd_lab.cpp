@@ -18,7 +18,7 @@ int refuse(const std::string& sentence) {
 // Empty: it is bad, which is said.
 std::optional<scenarios::Lesson> load(const std::string& path) {
   auto lesson = scenarios::load_lesson_file(path);
-  for (const scenarios::Problem& problem : lesson.errors) print_error(scenarios::text_of(problem) + "\n");
+  print_problems(lesson.errors);
   return std::move(lesson.value);
 }
 

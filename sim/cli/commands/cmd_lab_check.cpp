@@ -122,7 +122,7 @@ bool show(const LabArguments& arguments, const LoadedSheet& loaded, const std::v
 
 int check_sheet(const LabArguments& arguments, const std::string& path) {
   const LoadedSheet loaded = load_sheet(path, false);
-  for (const scenarios::Problem& problem : loaded.problems) print_error(scenarios::text_of(problem) + "\n");
+  print_problems(loaded.problems);
   if (!is_good(loaded)) return kBadScenario;
   std::vector<RunName> names;
   for (const scenarios::JudgedRun& run : loaded.now->runs) names.push_back(name_run(loaded, run));

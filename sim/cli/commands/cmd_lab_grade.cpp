@@ -4,6 +4,7 @@
 #include "scenarios/json/value_tree.h"
 #include "sim/cli/find.h"
 #include "sim/cli/lessons.h"
+#include "sim/cli/load.h"
 #include "sim/cli/output.h"
 #include "sim/cli/targets.h"
 
@@ -79,7 +80,7 @@ int grade_sheets(const LabArguments& arguments) {
     // In a folder of sheets lie the scenarios that `check` has written beside them.
     if (!is_named && kind_of_file(path) == scenarios::FileKind::scenario) continue;
     const LoadedSheet loaded = load_sheet(path, true);
-    for (const scenarios::Problem& problem : loaded.problems) print_error(scenarios::text_of(problem) + "\n");
+    print_problems(loaded.problems);
     if (is_good(loaded)) {
       sheets.push_back(graded_of(loaded));
     } else {

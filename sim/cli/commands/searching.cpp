@@ -15,10 +15,6 @@
 namespace cli {
 namespace {
 
-void print_problems(const std::vector<scenarios::Problem>& problems) {
-  for (const scenarios::Problem& problem : problems) print_error(scenarios::text_of(problem) + "\n");
-}
-
 // The expectation of --expect takes the place of the file's.
 bool take_expectation(const std::string& words, Searched& searched) {
   const std::string json = words.find('{') != std::string::npos
