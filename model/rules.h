@@ -12,6 +12,7 @@
 #include "model/config.h"
 #include "model/errors.h"
 #include "model/log.h"
+#include "model/modes.h"
 #include "model/rules_kraft.h"
 #include "model/time.h"
 #include "model/znode.h"
@@ -217,12 +218,6 @@ struct Profile {
 std::span<const Profile> profiles();
 // "3.7" and each patch release of it, such as "3.7.1". nullptr: there is no such release, or it is not known here.
 const Profile* find_profile(std::string_view version);
-
-// The modes of a cluster that a row of a table is about.
-enum class Modes : std::uint8_t { both, zookeeper, kraft };
-constexpr bool applies_in(Modes modes, bool is_kraft) {
-  return modes == Modes::both || (modes == Modes::kraft) == is_kraft;
-}
 
 // A planted defect replaces entries of a profile's table.
 struct Defect {

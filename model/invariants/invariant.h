@@ -14,7 +14,7 @@
 
 #include "model/facts.h"
 #include "model/invariants/view.h"
-#include "model/rules.h"
+#include "model/modes.h"
 
 namespace model {
 
