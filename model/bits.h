@@ -10,6 +10,8 @@ __extension__ typedef unsigned __int128 Bits;
 
 inline constexpr std::size_t kBits = 128;
 
-constexpr bool contains(Bits bits, std::size_t i) { return ((bits >> i) & 1U) != 0; }
+constexpr bool contains(Bits bits, std::size_t i) {
+  return ((static_cast<std::uint64_t>(i < 64 ? bits : bits >> 64U) >> (i % 64)) & 1U) != 0;
+}
 
 }  // namespace model

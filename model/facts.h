@@ -442,6 +442,12 @@ using Fact = OneOf<std::variant<
     PositionReset, ConsumerFailed, LatestOffsetAnswered, ControllerRaceLost, VotersChanged, VoterChangeRefused>>;
 extern template class OneOf<Fact::Alternatives>;
 
+// The same as visit_some, for the facts that come with each write.
+template <typename Visit>
+[[gnu::always_inline]] inline bool visit_write_fact(Visit&& visit, const Fact& fact) {
+  return visit_some<RecordsAppended, HighWatermarkMoved, AcksAllAnswered, RecordsAcknowledged>(visit, fact);
+}
+
 inline constexpr std::size_t kFactKinds = Fact::kSize;
 using FactSet = Bits;  // bit i: the i-th kind of fact
 static_assert(kFactKinds <= kBits);

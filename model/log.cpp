@@ -10,7 +10,7 @@ void assign_epoch(SmallVec<EpochStart, 2>& epochs, LeaderEpoch epoch, Offset off
   epochs.push_back({epoch, offset});
 }
 
-void append(Log& log, const Batch& batch) {
+[[gnu::flatten]] void append(Log& log, const Batch& batch) {
   ENSURE(batch.base_offset == log.end());
   ENSURE(batch.count > 0);
   assign_epoch(log, batch.epoch, batch.base_offset);

@@ -54,7 +54,7 @@ struct Log {
   FIELDS(batches, epochs, start, flushed);
   bool operator==(const Log&) const = default;
 
-  Offset end() const { return batches.empty() ? start : batches.back().end(); }
+  [[gnu::always_inline]] Offset end() const { return batches.empty() ? start : batches.back().end(); }
   LeaderEpoch latest_epoch() const { return epochs.empty() ? kNoEpoch : epochs.back().epoch; }
 };
 
@@ -78,15 +78,21 @@ void truncate(Log& log, Offset offset);
 
 // Index of the first batch that holds `from` or lies beyond it; the number of batches if there is none.
 template <typename Batches>
-std::size_t first_batch_in(const Batches& batches, Offset from) {
-  // A replica that keeps up asks for the last batch, or for the end. So look there before searching.
-  const std::size_t size = batches.size();
-  if (size == 0 || from >= batches.back().end()) return size;
-  if (from >= batches.back().base_offset) return size - 1;
+[[gnu::noinline]] std::size_t search_batch(const Batches& batches, Offset from) {
   const auto at = std::upper_bound(batches.begin(), batches.end(), from,
                                    [](Offset offset, const auto& batch) { return offset < batch.end(); });
   return static_cast<std::size_t>(at - batches.begin());
 }
-inline std::size_t first_batch_at(const Log& log, Offset from) { return first_batch_in(log.batches, from); }
+// The same. A replica that keeps up asks for the last batch, or for the end, so this looks there first.
+template <typename Batches>
+[[gnu::always_inline]] inline std::size_t first_batch_in(const Batches& batches, Offset from) {
+  const std::size_t size = batches.size();
+  if (size == 0 || from >= batches.back().end()) return size;
+  if (from >= batches.back().base_offset) return size - 1;
+  return search_batch(batches, from);
+}
+[[gnu::always_inline]] inline std::size_t first_batch_at(const Log& log, Offset from) {
+  return first_batch_in(log.batches, from);
+}
 
 }  // namespace model

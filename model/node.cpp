@@ -53,7 +53,8 @@ std::vector<Node> make_cluster(const ClusterConfig& config) {
 }
 
 void step(const Context& context, Node& node, const Input& input) {
-  std::visit([&](auto& held) { step(context, held, input); }, node);
+  const auto take = [&](auto& held) { step(context, held, input); };
+  if (!visit_some<Broker, Producer>(take, node)) std::visit(take, node);
 }
 
 void crash(const ClusterConfig&, Node& node) {

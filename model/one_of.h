@@ -7,6 +7,7 @@
 // base.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <type_traits>
 #include <utility>
@@ -37,7 +38,19 @@ class OneOf<std::variant<A...>> : public std::variant<A...> {
   ~OneOf();
 
   void append_to(Hasher& hasher) const;
+  // False: the destructor would do nothing, and a container may spare the call.
+  bool needs_destructor() const { return kNeedsDestructor[this->index()]; }
+
+ private:
+  static constexpr std::array<bool, kSize> kNeedsDestructor{!std::is_trivially_destructible_v<A>...};
 };
+
+// Calls visit(held) if `value` holds one of Some, and returns whether it does. The compiler can inline this, while
+// std::visit calls through a table.
+template <typename... Some, typename Visit, typename Value>
+[[gnu::always_inline]] inline bool visit_some(Visit&& visit, Value& value) {
+  return ((std::holds_alternative<Some>(value) && (visit(*std::get_if<Some>(&value)), true)) || ...);
+}
 
 template <typename... A>
 void hash_append(Hasher& hasher, const OneOf<std::variant<A...>>& value) {

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdlib>
 #include <initializer_list>
 #include <memory>
 #include <new>
@@ -19,6 +20,15 @@
 #include "model/value.h"
 
 namespace model {
+
+// std::any_of for sequences of two or three elements: its unrolled loop takes longer to set up than to run there.
+template <typename Items, typename Which>
+[[gnu::always_inline]] inline bool has_any(const Items& items, Which&& which) {
+  for (const auto& item : items) {
+    if (which(item)) return true;
+  }
+  return false;
+}
 
 template <typename T, std::size_t N>
 class FixedVec {
@@ -51,7 +61,9 @@ class FixedVec {
     std::copy(at + 1, static_cast<const T*>(end()), begin() + (at - begin()));
     --size_;
   }
-  bool contains(const T& value) const { return std::find(begin(), end(), value) != end(); }
+  bool contains(const T& value) const {
+    return has_any(*this, [&](const T& item) { return item == value; });
+  }
   void remove(const T& value) {
     const T* at = std::find(begin(), end(), value);
     if (at != end()) erase(at);
@@ -109,18 +121,28 @@ class SmallVec {
   void push_back(const T& value) { emplace_back(value); }
   void push_back(T&& value) { emplace_back(std::move(value)); }
   template <typename... A>
-  T& emplace_back(A&&... arguments) {
-    if (size_ == capacity_) return grow_and_emplace(std::forward<A>(arguments)...);
-    T* at = ::new (static_cast<void*>(data() + size_)) T{std::forward<A>(arguments)...};
-    ++size_;
-    return *at;
+  [[gnu::always_inline]] T& emplace_back(A&&... arguments) {
+    // The value is made first: an argument may refer to an element that moves.
+    if (size_ == capacity_) return grow_and_push(T{std::forward<A>(arguments)...});
+    void* const at = data() + size_++;
+    // Braces would zero the whole of a large value first. `new const T` compiles only if no member needs that.
+    if constexpr (sizeof...(A) == 0 && requires { new const T; }) {
+      return *::new (at) T;
+    } else {
+      return *::new (at) T{std::forward<A>(arguments)...};
+    }
   }
   void pop_back() {
     --size_;
     std::destroy_at(data() + size_);
   }
   void clear() {
-    std::destroy(begin(), end());
+    for (T& item : *this) {
+      if constexpr (requires { item.needs_destructor(); }) {
+        if (!item.needs_destructor()) continue;
+      }
+      std::destroy_at(&item);
+    }
     size_ = 0;
   }
   T* erase(T* at) {
@@ -133,7 +155,9 @@ class SmallVec {
     while (end() != kept) pop_back();
     return first;
   }
-  bool contains(const T& value) const { return std::find(begin(), end(), value) != end(); }
+  bool contains(const T& value) const {
+    return has_any(*this, [&](const T& item) { return item == value; });
+  }
   void remove(const T& value) {
     T* at = std::find(begin(), end(), value);
     if (at != end()) erase(at);
@@ -145,9 +169,7 @@ class SmallVec {
  private:
   T* inline_items() { return reinterpret_cast<T*>(storage_); }
   bool is_on_heap() const { return static_cast<const void*>(items_) != storage_; }
-  template <typename... A>
-  [[gnu::noinline, gnu::cold]] T& grow_and_emplace(A&&... arguments) {
-    T made{std::forward<A>(arguments)...};  // may refer to an element that moves now
+  [[gnu::noinline, gnu::cold]] T& grow_and_push(T&& made) {
     grow(std::size_t{capacity_} * 2 + 1);
     return *::new (static_cast<void*>(items_ + size_++)) T(std::move(made));
   }
@@ -157,29 +179,39 @@ class SmallVec {
     size_ = other.size_;
   }
   void take(SmallVec& other) noexcept {
-    if (other.is_on_heap()) {
+    if (other.is_on_heap()) [[unlikely]] {
       items_ = std::exchange(other.items_, other.inline_items());
       size_ = std::exchange(other.size_, 0U);
       capacity_ = std::exchange(other.capacity_, static_cast<std::uint32_t>(N));
       return;
     }
-    std::uninitialized_move(other.begin(), other.end(), inline_items());
-    size_ = other.size_;
-    other.clear();
+    const std::uint32_t size = size_ = std::exchange(other.size_, 0U);
+    T* const from = other.items_;
+    for (std::size_t i = 0; i < size; ++i) {
+      std::construct_at(inline_items() + i, std::move(from[i]));
+      std::destroy_at(from + i);
+    }
   }
   // Out of line: it is rare, and must not keep the common case from being inlined.
   [[gnu::noinline]] void grow(std::size_t wanted) {
-    static_assert(alignof(T) <= __STDCPP_DEFAULT_NEW_ALIGNMENT__);
-    T* items = static_cast<T*>(::operator new(wanted * sizeof(T)));
-    std::uninitialized_move(begin(), end(), items);
-    std::destroy(begin(), end());
-    if (is_on_heap()) ::operator delete(items_);
+    static_assert(alignof(T) <= alignof(std::max_align_t));
+    // A long log grows where it is: realloc moves its pages without touching them.
+    const bool is_moved = std::is_trivially_copyable_v<T> && is_on_heap();
+    T* items = static_cast<T*>(std::realloc(is_moved ? static_cast<void*>(items_) : nullptr, wanted * sizeof(T)));
+    if (items == nullptr) throw std::bad_alloc();
+    if (!is_moved) {
+      std::uninitialized_move(begin(), end(), items);
+      std::destroy(begin(), end());
+      if (is_on_heap()) std::free(items_);
+    }
     items_ = items;
     capacity_ = static_cast<std::uint32_t>(wanted);
   }
   void release() {
     clear();
-    if (is_on_heap()) ::operator delete(items_);
+    if (!is_on_heap()) [[likely]]
+      return;
+    std::free(items_);
     items_ = inline_items();
     capacity_ = static_cast<std::uint32_t>(N);
   }

@@ -20,21 +20,17 @@ class SparseVec {
     size_ = size;
     usual_ = usual;
     stretches_.assign((size + kStretch - 1) / kStretch, {});
+    first_ = {};
   }
 
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
 
-  const T& operator[](std::size_t i) const {
-    const std::vector<T>& stretch = stretches_[i / kStretch];
-    return stretch.empty() ? usual_ : stretch[i % kStretch];
+  [[gnu::always_inline]] const T& operator[](std::size_t i) const {
+    return i < first_.size ? first_.places[i] : look_up(i);
   }
-  // Whoever may change a place uses it.
-  T& operator[](std::size_t i) {
-    std::vector<T>& stretch = stretches_[i / kStretch];
-    if (stretch.empty()) use(i / kStretch);
-    return stretch[i % kStretch];
-  }
+  // A caller that may change a place uses it.
+  [[gnu::always_inline]] T& operator[](std::size_t i) { return i < first_.size ? first_.places[i] : use(i); }
   T& front() { return (*this)[0]; }
   // Null: no place of its stretch is used.
   T* find(std::size_t i) {
@@ -80,11 +76,33 @@ class SparseVec {
   Iterator end() const { return {*this, size_}; }
 
  private:
-  // Out of line: it is rare, and must not keep the common case from being inlined.
-  [[gnu::noinline, gnu::cold]] void use(std::size_t stretch) {
-    stretches_[stretch].assign(std::min(kStretch, size_ - stretch * kStretch), usual_);
+  // The short way to the first stretch, which is all that a small cluster has. A copy has to find its own.
+  struct Shortcut {
+    Shortcut() = default;
+    Shortcut(const Shortcut&) noexcept {}
+    Shortcut& operator=(const Shortcut&) noexcept {
+      size = 0;
+      return *this;
+    }
+    T* places = nullptr;
+    std::size_t size = 0;
+  };
+
+  [[gnu::noinline, gnu::cold, gnu::pure]] const T& look_up(std::size_t i) const {
+    const std::vector<T>& stretch = stretches_[i / kStretch];
+    return stretch.empty() ? usual_ : stretch[i % kStretch];
+  }
+  [[gnu::noinline, gnu::cold]] T& use(std::size_t i) {
+    std::vector<T>& stretch = stretches_[i / kStretch];
+    if (stretch.empty()) stretch.assign(std::min(kStretch, size_ - i / kStretch * kStretch), usual_);
+    if (i < kStretch) {
+      first_.places = stretch.data();
+      first_.size = stretch.size();
+    }
+    return stretch[i % kStretch];
   }
 
+  Shortcut first_;
   std::size_t size_ = 0;
   T usual_{};
   std::vector<std::vector<T>> stretches_;  // empty: each of its places has the usual value

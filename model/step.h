@@ -183,6 +183,7 @@ struct Send {
   Send(const ConnectionId& connection, B&& content) : via(connection), body(std::forward<B>(content)) {}
   ConnectionId via;
   Body body;
+  bool needs_destructor() const { return body.needs_destructor(); }
 };
 // Arms a timer. It fires once, after a time between min and max that the driver chooses. If the key is armed already,
 // the new timer replaces the old one.
@@ -195,13 +196,14 @@ struct Arm {
   Duration min, max;
   bool on_grid = false;
 };
+using Facts = SmallVec<Fact, 1>;
 struct Effects {
-  std::vector<Send> sends;
-  std::vector<Arm> arms;
-  std::vector<TimerKey> disarms;
-  std::vector<ConnectionId> connects;  // by the client end
-  std::vector<ConnectionId> closes;    // by either end
-  std::vector<Fact> facts;
+  SmallVec<Send, 1> sends;
+  SmallVec<Arm, 1> arms;
+  SmallVec<TimerKey, 1> disarms;
+  SmallVec<ConnectionId, 1> connects;  // by the client end
+  SmallVec<ConnectionId, 1> closes;    // by either end
+  Facts facts;
   bool stops_listening = false;  // from now on connection attempts are refused
   bool exits = false;            // the process ends by its own will
   void clear() {
@@ -238,18 +240,10 @@ struct Context {
   void send(const ConnectionId& via, B&& body) const {
     out.sends.emplace_back(via, std::forward<B>(body));
   }
-  void arm(TimerKey key, Duration after) const { add_arm(key, after, after, false); }
-  void arm(TimerKey key, Duration min, Duration max) const { add_arm(key, min, max, false); }
-  void arm_on_grid(TimerKey key, Duration period) const { add_arm(key, period, period, true); }
-  // Written in place: a copy would read in wide words what was just stored in narrow ones, and wait for each.
-  void add_arm(TimerKey key, Duration min, Duration max, bool on_grid) const {
-    Arm& added = out.arms.emplace_back();
-    added.key = key;
-    added.min = min;
-    added.max = max;
-    added.on_grid = on_grid;
-  }
-  void disarm(TimerKey key) const { out.disarms.push_back(key); }
+  void arm(TimerKey key, Duration after) const { out.arms.emplace_back(key, after, after, false); }
+  void arm(TimerKey key, Duration min, Duration max) const { out.arms.emplace_back(key, min, max, false); }
+  void arm_on_grid(TimerKey key, Duration period) const { out.arms.emplace_back(key, period, period, true); }
+  void disarm(TimerKey key) const { out.disarms.emplace_back(key.kind, key.about); }
   template <typename F>
   void tell(F&& fact) const {
     out.facts.emplace_back(std::forward<F>(fact));

@@ -28,7 +28,6 @@ sim_sources = files(
   'run/run.cpp',
   'run/story_facts.cpp',
   'run/tally.cpp',
-  'run/trace_ring.cpp',
   'search/aim.cpp',
   'search/failures.cpp',
   'search/goal.cpp',

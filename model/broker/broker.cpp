@@ -8,7 +8,7 @@
 namespace model {
 namespace {
 
-void start(const Context& context, Broker& broker) {
+[[gnu::noinline, gnu::cold]] void start(const Context& context, Broker& broker) {
   BrokerMemory& memory = broker.memory;
   memory.phase = BrokerPhase::connecting;
   memory.partitions.assign(context.config.partitions.size(), {});
@@ -168,9 +168,9 @@ void on_act(const Context& context, Broker& broker, const Act& act) {
 
 }  // namespace
 
-void step(const Context& context, Broker& broker, const Input& input) {
-  if (std::holds_alternative<Started>(input)) return start(context, broker);
-  if (broker.memory.phase == BrokerPhase::down) return;
+namespace {
+
+[[gnu::noinline]] void take_input(const Context& context, Broker& broker, const Input& input) {
   std::visit(overloaded{
                  [&](const Started&) {},
                  [&](const Received& r) {
@@ -186,6 +186,24 @@ void step(const Context& context, Broker& broker, const Input& input) {
                  [&](const Act& act) { on_act(context, broker, act); },
              },
              input);
+}
+
+// Most inputs are messages about records, which a broker that serves takes alike in both modes. False: this is none of
+// them.
+bool take_records(const Context& context, Broker& broker, const Received& r) {
+  const overloaded take{[&](const FetchResponse& answer) { on_fetch_answer(context, broker, r.via, answer); },
+                        [&](const auto&) { on_request(context, broker, r.via, *r.body); }};
+  return visit_some<FetchRequest, FetchResponse, ProduceRequest>(take, *r.body);
+}
+
+}  // namespace
+
+void step(const Context& context, Broker& broker, const Input& input) {
+  if (std::holds_alternative<Started>(input)) return start(context, broker);
+  if (broker.memory.phase == BrokerPhase::down) return;
+  const Received* received = std::get_if<Received>(&input);
+  if (received == nullptr || !broker.memory.serving || !take_records(context, broker, *received))
+    take_input(context, broker, input);
   if (broker.memory.requests_queued > 0) serve_queued_requests(context, broker);
   if (broker.memory.kraft) run_kraft(context, broker);
   remember_controller(broker);

@@ -95,6 +95,12 @@ class SlotFinder {
   auto* find(Slots& slots, NodeId node, IsRight&& is_right) {
     const auto at = static_cast<std::size_t>(node);
     if (at < last_.size() && last_[at] < slots.size() && is_right(slots[last_[at]])) return &slots[last_[at]];
+    return search(slots, at, is_right);
+  }
+
+ private:
+  template <typename Slots, typename IsRight>
+  [[gnu::noinline, gnu::cold]] auto* search(Slots& slots, std::size_t at, IsRight is_right) {
     auto* found = std::find_if(slots.begin(), slots.end(), is_right);
     if (found == slots.end()) return static_cast<decltype(found)>(nullptr);
     if (at >= last_.size()) last_.resize(at + 1);
@@ -102,7 +108,6 @@ class SlotFinder {
     return found;
   }
 
- private:
   std::vector<std::uint32_t> last_;  // by NodeId
 };
 
@@ -292,7 +297,7 @@ std::int32_t effective_min_isr(const Context& context, const Broker& broker, Par
 
 // --- fetch_service.cpp ---------------------------------------------------------------------------
 // Returns false if the request must wait for a frozen partition.
-bool serve_fetch(const Context& context, Broker& broker, const ConnectionId& via, const FetchRequest& request);
+bool serve_fetch(const Context& context, Broker& broker, Served& served, const FetchRequest& request);
 // Fetches can be answered when there is enough to read, or when they fail.
 void complete_parked_fetches(const Context& context, Broker& broker, PartitionId p);
 void on_fetch_wait_over(const Context& context, Broker& broker, std::uint32_t slot);

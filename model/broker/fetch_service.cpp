@@ -19,12 +19,12 @@ struct Read {
 
 // Reads whole batches that end at or below `bound`, and returns their bytes. The first one is cut so that it begins at
 // `from`, and is read even if it is larger than `bytes_max` (KIP-74).
-std::int64_t read_records(const ClusterConfig& config, const Log& log, Offset from, Offset bound,
-                          std::int64_t bytes_max, FetchData& data) {
+[[gnu::always_inline]] inline std::int64_t read_records(const ClusterConfig& config, const Log& log, Offset from,
+                                                        Offset bound, std::int64_t bytes_max, FetchData& data) {
   std::int64_t bytes = 0;
   for (std::size_t i = first_batch_at(log, from); i < log.batches.size(); ++i) {
-    Batch batch = log.batches[i];
-    if (batch.end() > bound) break;
+    if (log.batches[i].end() > bound) break;
+    Batch& batch = data.records.emplace_back(log.batches[i]);
     if (batch.base_offset < from) {
       const std::int32_t skip = static_cast<std::int32_t>(from - batch.base_offset);
       batch.base_offset = from;
@@ -35,9 +35,11 @@ std::int64_t read_records(const ClusterConfig& config, const Log& log, Offset fr
     const std::int64_t each = record_bytes(config, data.partition, batch.producer);
     if (batch.is_held())
       batch.count = static_cast<std::int32_t>(std::clamp<Offset>((bytes_max - bytes) / each, 1, batch.count));
-    if (bytes > 0 && bytes + batch.count * each > bytes_max) break;
+    if (bytes > 0 && bytes + batch.count * each > bytes_max) {
+      data.records.pop_back();
+      break;
+    }
     bytes += batch.count * each;
-    data.records.push_back(batch);
     if (batch.end() < log.batches[i].end()) break;
   }
   return bytes;
@@ -52,14 +54,14 @@ bool is_held_back(const Context& context, Broker& broker, PartitionId p, NodeId 
 using EpochCheck = ErrorCode (*)(LeaderEpoch requested, LeaderEpoch local);
 
 // `replica`: kNoNode for a consumer, which may read from a follower too. `asker`: the consumer or the replica.
-ErrorCode check_fetch(const Context& context, Broker& broker, NodeId replica, NodeId asker, const FetchPartition& asked,
-                      EpochCheck check_epoch) {
+[[gnu::always_inline]] inline ErrorCode check_fetch(const Context& context, Broker& broker, NodeId replica,
+                                                    NodeId asker, const FetchPartition& asked, EpochCheck check_epoch) {
   const Partition& partition = broker.partition(asked.partition);
   if (!broker.memory.cached[index(asked.partition)].known) return ErrorCode::unknown_topic_or_partition;
   if (partition.role == Role::none) return ErrorCode::not_leader_or_follower;
   // The epoch is checked before the role, so that a sender in another epoch learns of that first.
   const ErrorCode fenced = check_epoch(asked.current_leader_epoch, partition.leader_epoch);
-  if (fenced != ErrorCode::none) {
+  if (fenced != ErrorCode::none) [[unlikely]] {
     context.tell(
         RequestFenced{asker, fenced, true, asked.partition, asked.current_leader_epoch, partition.leader_epoch});
     return fenced;
@@ -175,12 +177,14 @@ void learn_from_fetch(const Context& context, Broker& broker, const FetchRequest
   const bool same_epoch =
       asked.current_leader_epoch == kNoEpoch || asked.current_leader_epoch == partition.leader_epoch;
   if (remote->rest) wake_follower(broker, p, *remote);  // in the session of another connection
-  const Remote before = *remote;
+  const Offset end_before = remote->log_end;
+  std::optional<Remote> kept;
+  if (!same_epoch && !context.rules.other_epochs_move_high_watermark) kept = *remote;
   note_fetch(context, *remote, asked.fetch_offset, broker.log(p).end());
   remote->broker_epoch = request.replica_epoch;
   if (same_epoch || context.rules.other_epochs_join_isr) maybe_expand_isr(context, broker, p, request.replica);
-  if (!same_epoch && !context.rules.other_epochs_move_high_watermark) *remote = before;
-  if (before.log_end == remote->log_end) return;
+  if (kept) *remote = *kept;
+  if (end_before == remote->log_end) return;
   advance_high_watermark(context, broker, p);
 }
 
@@ -250,7 +254,7 @@ bool serve_partitions(const Context& context, Broker& broker, Served& served, co
   if (is_enough(read, request) || is_empty || request.max_wait.us <= 0) {
     answer_fetch(context, broker, served, request, read);
   } else {
-    served.parked.emplace<ParkedFetch>().request = request;  // in place: it is large
+    served.parked.emplace<ParkedFetch>(ParkedFetch{request});
     context.arm({TimerKind::fetch_wait, slot_of(broker, served)}, request.max_wait);
   }
   return true;
@@ -258,8 +262,7 @@ bool serve_partitions(const Context& context, Broker& broker, Served& served, co
 
 }  // namespace
 
-bool serve_fetch(const Context& context, Broker& broker, const ConnectionId& via, const FetchRequest& request) {
-  Served& served = *find_served(broker, via);
+bool serve_fetch(const Context& context, Broker& broker, Served& served, const FetchRequest& request) {
   if (request.kind != FetchKind::incremental && served.session.fetches > 0) end_fetch_session(broker, served);
   const bool is_older = is_from_older_incarnation(broker, request);
   if (request.kind != FetchKind::incremental) return serve_partitions(context, broker, served, request, is_older);
@@ -268,12 +271,11 @@ bool serve_fetch(const Context& context, Broker& broker, const ConnectionId& via
 }
 
 void complete_parked_fetches(const Context& context, Broker& broker, PartitionId p) {
-  for (std::size_t i = 0; i < broker.memory.served.size(); ++i) {
-    Served& served = broker.memory.served[i];
+  for (Served& served : broker.memory.served) {
     const ParkedFetch* parked = std::get_if<ParkedFetch>(&served.parked);
     if (parked == nullptr) continue;
-    const bool concerned = std::any_of(parked->request.partitions.begin(), parked->request.partitions.end(),
-                                       [&](const FetchPartition& asked) { return asked.partition == p; });
+    const bool concerned =
+        has_any(parked->request.partitions, [&](const FetchPartition& asked) { return asked.partition == p; });
     if (!concerned) continue;
     Read read = read_all(context, broker, parked->request);
     if (is_enough(read, parked->request)) answer_fetch(context, broker, served, parked->request, read);

@@ -61,7 +61,7 @@ void note_resting_fetches(const Broker& broker, Remote& remote) {
   remote.last_fetch_leader_end = std::max(remote.last_fetch_leader_end, remote.log_end);
 }
 
-void wake_follower(Broker& broker, PartitionId p, Remote& remote) {
+[[gnu::noinline]] void wake_follower(Broker& broker, PartitionId p, Remote& remote) {
   note_resting_fetches(broker, remote);
   const Rest rest = *std::exchange(remote.rest, std::nullopt);
   const auto add_to = [&](auto& partitions) {

@@ -14,12 +14,14 @@ namespace {
 
 std::uint8_t fetcher_id(const Context& context, const Broker& broker, PartitionId p) {
   const int fetchers = context.config.broker(broker.id).num_replica_fetchers;
-  if (fetchers == 1) return 0;  // spares a division for every partition of every fetch
+  if (fetchers == 1) [[likely]]
+    return 0;  // spares a division for every partition of every fetch
   const PartitionConfig& config = context.config.partitions[index(p)];
   return static_cast<std::uint8_t>((31 * static_cast<int>(index(config.topic)) + config.number) % fetchers);
 }
 
-bool is_fetched_by(const Context& context, const Broker& broker, const Fetcher& fetcher, PartitionId p) {
+[[gnu::always_inline]] inline bool is_fetched_by(const Context& context, const Broker& broker, const Fetcher& fetcher,
+                                                 PartitionId p) {
   const Partition& partition = broker.memory.partitions[index(p)];
   return partition.leader == fetcher.leader &&
          (partition.fetch_state == FetchState::fetching || partition.fetch_state == FetchState::truncating) &&
@@ -54,9 +56,8 @@ void for_each_partition(const Context& context, Broker& broker, Fetcher& fetcher
       [&](PartitionId p) { visit(p, broker.partition(p)); });
 }
 
-// As Fetcher::request has it.
-FetchPartition asked_of(PartitionId p, const Partition& partition) {
-  return {p, partition.leader_epoch, partition.last_fetched_epoch, partition.fetch_offset};
+inline void note_asked(Fetcher& fetcher, PartitionId p, const Partition& partition) {
+  fetcher.request.emplace_back(p, partition.leader_epoch, partition.last_fetched_epoch, partition.fetch_offset);
 }
 
 // The partition was part of the outstanding request without being named. The caller orders that request again.
@@ -64,7 +65,7 @@ void end_rest(Broker& broker, Fetcher& fetcher, PartitionId p) {
   broker.partition(p).rests = false;
   --fetcher.resting;
   fetcher.given.add(p);
-  fetcher.request.push_back(asked_of(p, broker.partition(p)));
+  note_asked(fetcher, p, broker.partition(p));
 }
 
 // The next fetch names all partitions.
@@ -137,7 +138,10 @@ void ask(const Context& context, Broker& broker, Fetcher& fetcher, Fetcher::Aske
 
 void ask_records(const Context& context, Broker& broker, Fetcher& fetcher) {
   const BrokerSettings& settings = context.config.broker(broker.id);
-  FetchRequest request{broker.id, settings.replica_fetch_wait_max, settings.replica_fetch_min_bytes, {}};
+  FetchRequest request;
+  request.replica = broker.id;
+  request.max_wait = settings.replica_fetch_wait_max;
+  request.min_bytes = settings.replica_fetch_min_bytes;
   request.partition_max_bytes = settings.replica_fetch_max_bytes;
   request.max_bytes = settings.replica_fetch_response_max_bytes;
   request.turn = fetcher.turn;
@@ -154,8 +158,8 @@ void ask_records(const Context& context, Broker& broker, Fetcher& fetcher) {
     }
     const LeaderEpoch current = context.rules.fetch_names_leader_epoch ? partition.leader_epoch : kNoEpoch;
     const LeaderEpoch last = name_last_epoch ? partition.last_fetched_epoch : kNoEpoch;
-    request.partitions.push_back({p, current, last, partition.fetch_offset});
-    fetcher.request.push_back(asked_of(p, partition));
+    request.partitions.emplace_back(p, current, last, partition.fetch_offset);
+    note_asked(fetcher, p, partition);
   });
   if (request.partitions.empty() && fetcher.resting == 0) {
     if (!is_any_held_back) return;
@@ -228,7 +232,8 @@ void append_fetched(const Context& context, Broker& broker, PartitionId p, const
   if (context.rules.followers_wake_fetches) complete_parked_fetches(context, broker, p);
 }
 
-void on_fetch_error(const Context& context, Broker& broker, const FetchPartition& asked, ErrorCode error) {
+[[gnu::cold]] void on_fetch_error(const Context& context, Broker& broker, const FetchPartition& asked,
+                                  ErrorCode error) {
   Partition& partition = broker.partition(asked.partition);
   if (error == ErrorCode::offset_out_of_range) {
     partition.out_of_range = true;
@@ -278,7 +283,7 @@ void pass_turn(Fetcher& fetcher, const FetchResponse& response) {
 }
 
 // The leader names a resting partition when it has changed.
-void end_rests(Broker& broker, Fetcher& fetcher, const FetchResponse& response) {
+[[gnu::noinline]] void end_rests(Broker& broker, Fetcher& fetcher, const FetchResponse& response) {
   const std::size_t named = fetcher.request.size();
   for (const FetchData& data : response.partitions) {
     if (broker.partition(data.partition).rests) end_rest(broker, fetcher, data.partition);

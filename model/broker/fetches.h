@@ -31,7 +31,7 @@ class GivenPartitions {
       ids_[kept++] = p;
       visit(p);
     }
-    ids_.erase(ids_.begin() + kept, ids_.end());
+    while (ids_.size() > kept) ids_.pop_back();
   }
 
  private:

@@ -124,7 +124,8 @@ bool is_isr_eligible(const Broker& broker, const Remote& remote) {
 
 void maybe_expand_isr(const Context& context, Broker& broker, PartitionId p, NodeId replica) {
   Partition& partition = broker.partition(p);
-  if (partition.pending != PendingIsr::none || partition.isr.contains(replica)) return;
+  if (partition.pending != PendingIsr::none || partition.isr.contains(replica)) [[likely]]
+    return;
   const Remote* remote = find_remote(partition, replica);
   if (!context.rules.may_join_isr(partition, *remote, is_isr_eligible(broker, *remote))) return;
   Replicas larger = partition.isr;

@@ -105,17 +105,15 @@ void name_leader(const Context& context, const Broker& broker, ProduceResult& re
 void answer_produce(const Context& context, Broker& broker, const ConnectionId& via, const ParkedProduce& parked) {
   ProduceResponse response;
   for (const ParkedProduce::Wait& wait : parked.waits) {
-    ProduceResult result{wait.partition, wait.error};
+    ProduceResult& result = response.partitions.emplace_back(wait.partition, wait.error);
     if (wait.error == ErrorCode::none) result.base_offset = wait.base_offset;
     name_leader(context, broker, result);
-    response.partitions.push_back(result);
   }
   answer(context, broker, via, std::move(response));
 }
 
 bool all_decided(const ParkedProduce& parked) {
-  return std::all_of(parked.waits.begin(), parked.waits.end(),
-                     [](const ParkedProduce::Wait& wait) { return wait.decided; });
+  return !has_any(parked.waits, [](const ParkedProduce::Wait& wait) { return !wait.decided; });
 }
 
 struct Appended {
@@ -170,7 +168,7 @@ std::int32_t effective_min_isr(const Context& context, const Broker& broker, Par
   return std::min(wanted, static_cast<std::int32_t>(broker.memory.partitions[index(p)].replicas.size()));
 }
 
-bool maybe_advance_high_watermark(const Context& context, Broker& broker, PartitionId p) {
+[[gnu::flatten]] bool maybe_advance_high_watermark(const Context& context, Broker& broker, PartitionId p) {
   Partition& partition = broker.partition(p);
   if (partition.frozen) return false;  // end_isr_write advances it when ZooKeeper has answered
   if (!context.rules.high_watermark_may_move(partition, effective_min_isr(context, broker, p))) return false;
@@ -235,8 +233,7 @@ bool serve_produce(const Context& context, Broker& broker, const ConnectionId& v
 }
 
 void complete_parked_produces(const Context& context, Broker& broker, PartitionId p) {
-  for (std::size_t i = 0; i < broker.memory.served.size(); ++i) {
-    Served& served = broker.memory.served[i];
+  for (Served& served : broker.memory.served) {
     ParkedProduce* parked = std::get_if<ParkedProduce>(&served.parked);
     if (parked == nullptr) continue;
     for (ParkedProduce::Wait& wait : parked->waits) {

@@ -7,8 +7,7 @@
 namespace model {
 namespace {
 
-Served& served_for(Broker& broker, const ConnectionId& via) {
-  if (Served* served = find_served(broker, via)) return *served;
+[[gnu::noinline, gnu::cold]] Served& add_served(Broker& broker, const ConnectionId& via) {
   Served* unused = nullptr;
   for (Served& served : broker.memory.served) {
     if (!served.used && unused == nullptr) unused = &served;
@@ -26,12 +25,9 @@ void forget(const Context& context, Broker& broker, Served& served) {
   served = {};
 }
 
-// False: it waits for a frozen partition.
-bool serve(const Context& context, Broker& broker, const ConnectionId& via, const Body& body) {
+[[gnu::noinline]] bool serve_other(const Context& context, Broker& broker, const ConnectionId& via, const Body& body) {
   return std::visit(
       overloaded{
-          [&](const FetchRequest& r) { return serve_fetch(context, broker, via, r); },
-          [&](const ProduceRequest& r) { return serve_produce(context, broker, via, r); },
           [&](const LeaderAndIsrRequest& r) { return on_leader_and_isr(context, broker, via, r); },
           [&](const UpdateMetadataRequest& r) { return on_update_metadata(context, broker, via, r), true; },
           [&](const StopReplicaRequest& r) { return on_stop_replica(context, broker, via, r); },
@@ -61,15 +57,25 @@ bool serve(const Context& context, Broker& broker, const ConnectionId& via, cons
       body);
 }
 
+// False: it waits for a frozen partition.
+inline bool serve(const Context& context, Broker& broker, Served& served, const Body& body) {
+  if (const auto* fetch = std::get_if<FetchRequest>(&body)) return serve_fetch(context, broker, served, *fetch);
+  const ConnectionId via = served.via;  // the request may close its connection
+  if (const auto* produce = std::get_if<ProduceRequest>(&body)) return serve_produce(context, broker, via, *produce);
+  return serve_other(context, broker, via, body);
+}
+
 bool is_free(const Served& served) { return std::holds_alternative<std::monostate>(served.parked); }
 
 }  // namespace
 
 void on_request(const Context& context, Broker& broker, const ConnectionId& via, const Body& body) {
   if (broker.memory.shutdown.stage == ShutdownProgress::Stage::closing) return;
-  Served& served = served_for(broker, via);
+  Served* known = find_served(broker, via);
+  Served& served = known != nullptr ? *known : add_served(broker, via);
   const bool is_next = broker.memory.serving && is_free(served) && served.queue.empty();
-  if (is_next && serve(context, broker, via, body)) return;
+  if (is_next && serve(context, broker, served, body)) [[likely]]
+    return;
   served.queue.push_back(body);
   ++broker.memory.requests_queued;
 }
@@ -83,7 +89,7 @@ Served* find_served(Broker& broker, const ConnectionId& via) {
                                          [&](const Served& served) { return served.via == via; });
 }
 
-void end_request(const Context& context, Broker& broker, Served& served) {
+[[gnu::flatten]] void end_request(const Context& context, Broker& broker, Served& served) {
   if (std::holds_alternative<ParkedFetch>(served.parked))
     context.disarm({TimerKind::fetch_wait, slot_of(broker, served)});
   if (std::holds_alternative<ParkedProduce>(served.parked))
@@ -102,11 +108,10 @@ void serve_queued_requests(const Context& context, Broker& broker) {
   for (std::size_t i = 0; i < broker.memory.served.size(); ++i) {
     while (is_free(broker.memory.served[i]) && !broker.memory.served[i].queue.empty()) {
       Served& served = broker.memory.served[i];
-      const ConnectionId via = served.via;
       Body body = std::move(served.queue.front());
       served.queue.erase(served.queue.begin());
       --broker.memory.requests_queued;
-      if (serve(context, broker, via, body)) continue;
+      if (serve(context, broker, served, body)) continue;
       served.parked = Blocked{};
       served.queue.insert(served.queue.begin(), std::move(body));
       ++broker.memory.requests_queued;

@@ -30,8 +30,8 @@ bool is_muted(const Client& client, PartitionId partition) {
   const auto is_of_partition = [&](const ProducerBatch& batch) { return batch.partition == partition; };
   for (const ProducerLink& link : client.memory.links) {
     for (const ProducerRequest& request : link.in_flight) {
-      if (std::any_of(request.batches.begin(), request.batches.end(), is_of_partition)) return true;
-      if (std::any_of(request.expired.begin(), request.expired.end(), is_of_partition)) return true;
+      if (has_any(request.batches, is_of_partition)) return true;
+      if (has_any(request.expired, is_of_partition)) return true;
     }
   }
   return false;
@@ -39,8 +39,8 @@ bool is_muted(const Client& client, PartitionId partition) {
 
 std::int16_t free_slot(const ProducerMemory& memory) {
   for (std::int16_t slot = 0;; ++slot) {
-    const bool taken = std::any_of(memory.accumulated.begin(), memory.accumulated.end(),
-                                   [&](const ProducerBatch& batch) { return batch.retry_slot == slot; });
+    const bool taken =
+        has_any(memory.accumulated, [&](const ProducerBatch& batch) { return batch.retry_slot == slot; });
     if (!taken) return slot;
   }
 }
@@ -57,14 +57,13 @@ void stop_waiting(Client& client, ProducerBatch& batch) {
 }
 
 [[gnu::noinline]] void start_batch(Client& client, PartitionId partition, std::int32_t value, bool arms_linger) {
-  ProducerBatch batch;
+  ProducerBatch& batch = client.memory.accumulated.emplace_back();
   batch.partition = partition;
   batch.first_value = value;
   batch.count = burst_at(client, value);
   batch.created = client.context.clock.now();
   batch.queued = batch.created;
   batch.lingering = client.config.linger > Duration{} && !is_full(client, batch);
-  client.memory.accumulated.push_back(batch);
   if (batch.lingering && arms_linger) {
     const auto about = static_cast<std::uint32_t>(number_of(client, partition));
     client.context.arm({TimerKind::produce_linger, about}, client.config.linger);
@@ -111,16 +110,18 @@ bool has_open_batch(const Client& client, PartitionId partition, std::int32_t va
   return last != nullptr && last->attempts == 0 && !is_full(client, *last) && last->first_value + last->count == value;
 }
 
-[[gnu::flatten]] bool append(Client& client, PartitionId partition, std::int32_t value) {
-  if (!has_open_batch(client, partition, value)) {
-    // A batch of the model holds records that follow one another. One that would join a lingering batch in Kafka begins
-    // its own, which waits no longer than that one.
-    const ProducerBatch* last = last_batch(client.memory, partition);
-    const bool waits_with_last = last != nullptr && last->lingering;
-    if (!waits_with_last) end_linger(client, number_of(client, partition));
-    start_batch(client, partition, value, !waits_with_last);
-    return !waits_with_last;
-  }
+bool append(Client& client, PartitionId partition, std::int32_t value) {
+  if (has_open_batch(client, partition, value)) return append_to_open_batch(client, partition, value);
+  // A batch of the model holds records that follow one another. One that would join a lingering batch in Kafka begins
+  // its own, which waits no longer than that one.
+  const ProducerBatch* last = last_batch(client.memory, partition);
+  const bool waits_with_last = last != nullptr && last->lingering;
+  if (!waits_with_last) end_linger(client, number_of(client, partition));
+  start_batch(client, partition, value, !waits_with_last);
+  return !waits_with_last;
+}
+
+[[gnu::flatten]] bool append_to_open_batch(Client& client, PartitionId partition, std::int32_t value) {
   auto& queue = client.memory.accumulated;
   std::size_t of_partition = 0;
   ProducerBatch* last = nullptr;
@@ -136,8 +137,8 @@ bool has_open_batch(const Client& client, PartitionId partition, std::int32_t va
 
 bool has_leaderless_batch(const Client& client) {
   const auto& queue = client.memory.accumulated;
-  return std::any_of(queue.begin(), queue.end(),
-                     [&](const ProducerBatch& batch) { return state_of(client, batch.partition).leader == kNoNode; });
+  return has_any(queue,
+                 [&](const ProducerBatch& batch) { return state_of(client, batch.partition).leader == kNoNode; });
 }
 
 void note_queues(Client& client) {
@@ -175,7 +176,7 @@ bool has_ready_batch(const Client& client, NodeId broker) {
   for (const ProducerBatch& batch : client.memory.accumulated) {
     const PartitionId p = batch.partition;
     if (state_of(client, p).leader != broker || first_batch(client.memory, p) != &batch) continue;
-    if (batch.retry_slot < 0 && !batch.lingering && !is_muted(client, p)) return true;
+    if (is_done_waiting(batch) && !is_muted(client, p)) return true;
   }
   return false;
 }
@@ -191,7 +192,7 @@ SmallVec<ProducerBatch, 1> drain(Client& client, NodeId broker) {
   do {
     const auto number = static_cast<std::int32_t>(led[at]);
     const PartitionId partition = client.context.config.partition_of(client.config.topic, number);
-    const std::size_t next = (at + 1) % led.size();
+    const std::size_t next = at + 1 == led.size() ? 0 : at + 1;
     turn = static_cast<std::int32_t>(client.context.rules.drain_turns_by_broker ? at : next);
     at = next;
     auto& queue = client.memory.accumulated;

@@ -45,6 +45,8 @@ inline std::int64_t batch_size(const Client& client) {
 // A burst joins the last batch of its partition or begins a new one. Returns whether that wakes the sending thread,
 // which is not told of a record in a batch that waits anyway (KafkaProducer.doSend).
 bool append(Client& client, PartitionId partition, std::int32_t value);
+// The same, if has_open_batch().
+bool append_to_open_batch(Client& client, PartitionId partition, std::int32_t value);
 // Can the next record join a batch that is there already?
 bool has_open_batch(const Client& client, PartitionId partition, std::int32_t value);
 
@@ -55,6 +57,7 @@ void note_queues(Client& client);
 const ProducerBatch* first_batch(const ProducerMemory& memory, PartitionId partition);
 // The timers after which a partition's first batch can be sent (ReadyCheckResult.nextReadyCheckDelayMs).
 SmallVec<TimerKey, 1> ready_timers(const Client& client);
+inline bool is_done_waiting(const ProducerBatch& batch) { return batch.retry_slot < 0 && !batch.lingering; }
 // Is there a batch that `broker` should have by now? It may have to wait for its sequence all the same.
 bool has_ready_batch(const Client& client, NodeId broker);
 // Takes the first batch of every partition that `broker` leads, as far as they can be sent.

@@ -37,7 +37,7 @@ PartitionId partition_at(const Client& client, std::int32_t number) {
 }
 
 // DefaultPartitioner before KIP-480
-bool hand_over_in_turn(Client& client, std::int32_t value) {
+[[gnu::noinline]] bool hand_over_in_turn(Client& client, std::int32_t value) {
   const Numbers numbers = candidates(client);
   std::int32_t& turn = client.memory.turn;
   if (turn < 0) {
@@ -58,7 +58,7 @@ void choose_another(Client& client) {
 }
 
 // KIP-480. A record that needs a new batch takes it to another partition, where an older one may be open still.
-bool hand_over_by_batch(Client& client, std::int32_t value) {
+[[gnu::noinline]] bool hand_over_by_batch(Client& client, std::int32_t value) {
   const bool stays =
       client.memory.chosen >= 0 && has_open_batch(client, partition_at(client, client.memory.chosen), value);
   if (!stays) choose_another(client);
@@ -94,11 +94,11 @@ bool hand_over_by_bytes(Client& client, std::int32_t value) {
   if (memory.chosen < 0 || memory.chosen_bytes >= 2 * stays_for) choose_by_queues(client);
   if (has_open_batch(client, partition_at(client, memory.chosen), value)) {
     memory.chosen_bytes += bytes;
-  } else {
-    // It changes the partition only when a batch is full, so that it leaves no half-filled batch.
-    if (memory.chosen_bytes >= stays_for) choose_by_queues(client);
-    memory.chosen_bytes += kBatchHeader + bytes;
+    return append_to_open_batch(client, partition_at(client, memory.chosen), value);
   }
+  // It changes the partition only when a batch is full, so that it leaves no half-filled batch.
+  if (memory.chosen_bytes >= stays_for) choose_by_queues(client);
+  memory.chosen_bytes += kBatchHeader + bytes;
   return append(client, partition_at(client, memory.chosen), value);
 }
 

@@ -46,36 +46,37 @@ bool is_in_flight(const Client& client, bool ProducerRequest::*kind) {
   return false;
 }
 
-void await_answer(Client& client, ProducerLink& link, ProducerRequest request) {
+ProducerRequest& await_answer(Client& client, ProducerLink& link) {
+  ProducerRequest& request = link.in_flight.emplace_back();
   request.sent = client.context.clock.now();
   request.number = ++client.memory.requests;
-  link.in_flight.push_back(std::move(request));
+  return request;
 }
 
 // Returns false if every batch has to wait after all.
 bool send_batches(Client& client, ProducerLink& link) {
-  ProducerRequest request;
-  request.batches = drain(client, link.broker);
-  if (request.batches.empty()) return false;
+  SmallVec<ProducerBatch, 1> batches = drain(client, link.broker);
+  if (batches.empty()) return false;
   ProduceRequest body;
   body.acks = client.config.acks;
   body.timeout = client.config.request_timeout;
-  for (const ProducerBatch& batch : request.batches) {
-    Batch records;
+  for (const ProducerBatch& batch : batches) {
+    ProduceData& data = body.partitions.emplace_back();
+    data.partition = batch.partition;
+    Batch& records = data.batch;
     records.count = batch.count;
     records.first_value = batch.first_value;
     records.first_sequence = batch.first_sequence;
     records.producer_epoch = batch.producer_epoch;
     records.producer = client.id;
-    body.partitions.push_back({batch.partition, records});
   }
   client.context.send(connection_of(client.id, link), std::move(body));
   if (client.config.acks != Acks::none) {
-    await_answer(client, link, std::move(request));
+    await_answer(client, link).batches = std::move(batches);
     return true;
   }
   // With acks=0 there is no answer. Records count as acknowledged when they are sent.
-  for (const ProducerBatch& batch : request.batches) complete(client, batch, ErrorCode::none, kUnknownOffset);
+  for (const ProducerBatch& batch : batches) complete(client, batch, ErrorCode::none, kUnknownOffset);
   return true;
 }
 
@@ -92,9 +93,7 @@ void ask_for_metadata(Client& client) {
   ProducerLink* link = least_loaded(client);
   if (link == nullptr) return;
   client.context.send(connection_of(client.id, *link), MetadataRequest{client.config.topic});
-  ProducerRequest request;
-  request.metadata = true;
-  await_answer(client, *link, std::move(request));
+  await_answer(client, *link).metadata = true;
 }
 
 void ask_for_producer_id(Client& client) {
@@ -104,9 +103,7 @@ void ask_for_producer_id(Client& client) {
   ProducerLink* link = least_loaded(client);
   if (link == nullptr) return;
   client.context.send(connection_of(client.id, *link), InitProducerIdRequest{});
-  ProducerRequest request;
-  request.init_producer_id = true;
-  await_answer(client, *link, std::move(request));
+  await_answer(client, *link).init_producer_id = true;
 }
 
 // BufferPool. An empty buffer takes any burst.
@@ -118,7 +115,7 @@ bool has_buffer(const Client& client) {
 
 // send() blocks until the producer knows the partitions of its topic, and while buffer.memory is full. Then the records
 // that have become due meanwhile follow at once. Returns whether they wake the sending thread.
-bool hand_over_due_records(Client& client) {
+inline bool hand_over_due_records(Client& client) {
   ProducerMemory& memory = client.memory;
   if (memory.partitions.empty()) return true;
   bool wakes = false;
@@ -137,14 +134,15 @@ bool hand_over_due_records(Client& client) {
 }
 
 bool has_requests_in_flight(const Client& client) {
-  return std::any_of(client.memory.links.begin(), client.memory.links.end(),
-                     [](const ProducerLink& link) { return !link.in_flight.empty(); });
+  return has_any(client.memory.links, [](const ProducerLink& link) { return !link.in_flight.empty(); });
 }
+
+bool is_unsettled(const ProducerPartition& partition) { return partition.unresolved || partition.wants_producer_epoch; }
 
 // What Sender.sendProducerData does. Returns whether the thread looks again at once.
 bool send_and_expire(Client& client, std::size_t& in_vain) {
   ProducerMemory& memory = client.memory;
-  settle_sequences(client);
+  if (has_any(memory.partitions, is_unsettled)) settle_sequences(client);
   if (client.config.enable_idempotence && !memory.has_producer_id) {  // it connects to no leader before it has one
     expire_batches(client);
     return false;
@@ -153,7 +151,7 @@ bool send_and_expire(Client& client, std::size_t& in_vain) {
   if (has_leaderless_batch(client)) memory.metadata_needed = true;
   bool is_ready = false, has_sent = false;
   for (ProducerLink& link : memory.links) {
-    if (memory.accumulated.empty()) break;
+    if (!has_any(memory.accumulated, is_done_waiting)) break;
     if (!has_ready_batch(client, link.broker)) continue;
     if (link.state == LinkState::closed) connect(network_of(client), link);
     if (!has_room(client, link)) continue;
@@ -329,7 +327,6 @@ void fire_of_broker(Client& client, const TimerKey& key) {
 
 void fire(Client& client, const TimerKey& key) {
   ProducerMemory& memory = client.memory;
-  if (key == kPace) return next_record(client);
   if (key == kBlocked) fail_blocked_record(client);
   if (key == kExpiry) expiry_timer_fired(client);
   if (key == kMetadataRetry) memory.metadata_backing_off = false;
@@ -347,10 +344,7 @@ bool sleeps_through(Client& client, const TimerKey& key) {
   return memory.oversleeps && std::find(memory.awaited.begin(), memory.awaited.end(), key) == memory.awaited.end();
 }
 
-}  // namespace
-
-void step(const Context& context, Producer& producer, const Input& input) {
-  Client client{context, context.config.producer(producer.id), producer.id, producer.memory};
+[[gnu::noinline]] void take_input(Client& client, const Input& input) {
   std::visit(overloaded{
                  [&](const Started&) { start(client); }, [&](const Received& received) { receive(client, received); },
                  [&](const TimerFired& timer) { fire(client, timer.key); },
@@ -359,23 +353,39 @@ void step(const Context& context, Producer& producer, const Input& input) {
                  [&](const Act&) {},  // operators act on brokers and ZooKeeper
              },
              input);
-  const bool wakes = hand_over_due_records(client);
-  // The sending thread notices time-outs only when an answer, a new batch or the end of its sleep wakes it
-  // (Sender.runOnce, Selector.poll).
-  const TimerFired* fired = std::get_if<TimerFired>(&input);
-  if (fired != nullptr && fired->key == kPace && !wakes) return;
-  if (fired != nullptr && sleeps_through(client, fired->key)) return await_expiry(client);
+}
+
+// The sending thread notices time-outs only when an answer, a new batch or the end of its sleep wakes it
+// (Sender.runOnce, Selector.poll).
+[[gnu::noinline]] void wake_sender(Client& client) {
+  const Context& context = client.context;
   close_timed_out_links(client);
   run_sender(client);
   // Batches that have expired, or that wait for no answer, have made room.
-  while (producer.memory.buffer_is_full && has_buffer(client)) {
+  while (client.memory.buffer_is_full && has_buffer(client)) {
     hand_over_due_records(client);
     run_sender(client);
   }
   if (has_requests_in_flight(client)) return context.arm(kSenderPoll, client.config.request_timeout + milliseconds(1));
   // No sleep is longer (NetworkClient.poll).
-  if (producer.memory.oversleeps && !producer.memory.accumulated.empty())
+  if (client.memory.oversleeps && !client.memory.accumulated.empty())
     context.arm(kSenderPoll, client.config.request_timeout);
+}
+
+}  // namespace
+
+void step(const Context& context, Producer& producer, const Input& input) {
+  Client client{context, context.config.producer(producer.id), producer.id, producer.memory};
+  const TimerFired* fired = std::get_if<TimerFired>(&input);
+  if (fired != nullptr && fired->key == kPace) {
+    next_record(client);
+    if (hand_over_due_records(client)) wake_sender(client);
+    return;
+  }
+  take_input(client, input);
+  hand_over_due_records(client);
+  if (fired != nullptr && sleeps_through(client, fired->key)) return await_expiry(client);
+  wake_sender(client);
 }
 
 }  // namespace model

@@ -87,8 +87,7 @@ void ask_for_epoch(Client& client, PartitionId partition) {
 // TransactionManager.bumpIdempotentProducerEpoch
 void begin_wanted_epoch(Client& client) {
   auto& partitions = client.memory.partitions;
-  const bool is_wanted = std::any_of(partitions.begin(), partitions.end(),
-                                     [](const ProducerPartition& each) { return each.wants_producer_epoch; });
+  const bool is_wanted = has_any(partitions, [](const ProducerPartition& each) { return each.wants_producer_epoch; });
   if (!is_wanted) return;
   begin_next_epoch(client);
   for (std::size_t number = 0; number != partitions.size(); ++number) {

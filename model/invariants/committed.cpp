@@ -24,21 +24,22 @@ void note_committed_values(PartitionHistory& past, const ClusterConfig& config, 
       view.logs.agree_until(p, kCommitted, past.committed, replica, log_at(view, p, replica), kNoBound);
 }
 
-void commit(PartitionHistory& past, const View& view, PartitionId p, NodeId leader, Offset high_watermark) {
+[[gnu::flatten]] void commit(PartitionHistory& past, const View& view, PartitionId p, NodeId leader,
+                             Offset high_watermark) {
   const Log& log = log_at(view, p, leader);
   const Offset bound = std::min(high_watermark, log.end());
   if (past.committed.end() >= bound) return;
   if (past.committed.batches.empty()) past.committed.start = log.start;
   for (std::size_t i = first_batch_at(log, past.committed.end()); i < log.batches.size(); ++i) {
-    Batch batch = log.batches[i];
-    if (batch.base_offset >= bound) break;
+    if (log.batches[i].base_offset >= bound) break;
+    const Offset from = past.committed.end();
+    Batch& batch = past.committed.batches.emplace_back(log.batches[i]);
     const Offset end = std::min(batch.end(), bound);
-    const auto skipped = static_cast<std::int32_t>(std::max<Offset>(0, past.committed.end() - batch.base_offset));
+    const auto skipped = static_cast<std::int32_t>(std::max<Offset>(0, from - batch.base_offset));
     batch.base_offset += skipped;
     batch.first_value += skipped;
     if (batch.first_sequence >= 0) batch.first_sequence += skipped;
     batch.count = static_cast<std::int32_t>(end - batch.base_offset);
-    past.committed.batches.push_back(batch);
     note_committed_values(past, view.config, batch);
   }
   look_at_replicas(past, view, p);

@@ -300,7 +300,8 @@ struct Fold {
     // The leader looks at its high watermark: at once, or when this follower fetches again.
     const NodeId leader = past(f.partition).stored.leader;
     if (leader != kNoNode) past(f.partition).replicas[static_cast<std::size_t>(leader)].must_look_again = false;
-    look_at_replica(past(f.partition), view, f.partition, teller);
+    if (appender.committed_held != past(f.partition).committed.end())
+      look_at_replica(past(f.partition), view, f.partition, teller);
     if (appender.lost_end > 0 && !misses_what_it_lost(view, f.partition, teller)) {
       appender.lost_end = 0;
       history.excuse_ended = true;
@@ -434,11 +435,12 @@ struct Fold {
 
 }  // namespace
 
-void observe(History& history, const View& view, const Told& told, std::vector<RecordLost>& lost) {
+[[gnu::noinline]] void observe(History& history, const View& view, const Told& told, std::vector<RecordLost>& lost) {
   history.excuse_ended = false;
   if (!history.quorum.members.empty()) observe_quorum(history.quorum, view, told);
-  observe(history.readers, view.config, told.teller, told.fact);
-  std::visit(Fold{history, view, told.teller, lost}, told.fact);
+  if (!history.readers.progress.empty()) observe(history.readers, view.config, told.teller, told.fact);
+  Fold fold{history, view, told.teller, lost};
+  if (!visit_write_fact(fold, told.fact)) std::visit(fold, told.fact);
   observe(history.writes, view, told);
 }
 

@@ -49,10 +49,11 @@ std::size_t kind_of(const Fact& fact) {
 
 template <typename Visit>
 void for_each_row(RowSet rows, Visit&& visit) {
-  for (std::size_t first = 0; rows != 0; rows >>= 64U, first += 64) {
-    for (auto half = static_cast<std::uint64_t>(rows); half != 0; half &= half - 1) {
-      visit(first + static_cast<std::size_t>(std::countr_zero(half)));
-    }
+  for (auto low = static_cast<std::uint64_t>(rows); low != 0; low &= low - 1) {
+    visit(static_cast<std::size_t>(std::countr_zero(low)));
+  }
+  for (auto high = static_cast<std::uint64_t>(rows >> 64U); high != 0; high &= high - 1) {
+    visit(64 + static_cast<std::size_t>(std::countr_zero(high)));
   }
 }
 
@@ -69,18 +70,24 @@ Judge::Judge(const ClusterConfig& config, const Rules& rules, const std::vector<
       unbroken_((RowSet{1} << rows_.size()) - 1),
       is_due_(config.partitions.size()) {}
 
-void Judge::note(std::size_t row, Breach breach) {
+[[gnu::noinline, gnu::cold]] void Judge::note(std::size_t row) {
   unbroken_ &= ~(RowSet{1} << row);
   verdicts_[row].broken = true;
-  verdicts_[row].breach = std::move(breach);
+  verdicts_[row].breach = std::exchange(breach_, {});
   broken_.push_back(InvariantId(static_cast<std::uint16_t>(row)));
 }
 
-void Judge::on_fact(const Told& told) {
+Breach& Judge::breach_at(const PartitionId* p) {
+  breach_.broker = kNoNode;
+  breach_.has_partition = p != nullptr;
+  breach_.partition = p != nullptr ? *p : PartitionId{};
+  return breach_;
+}
+
+[[gnu::flatten]] void Judge::on_fact(const Told& told) {
   const std::size_t kind = kind_of(told.fact);
   for_each_row(concerns_.changes[kind] & unbroken_, [&](std::size_t row) {
-    Breach breach;
-    if (!rows_[row].allows(view_, told, breach)) note(row, std::move(breach));
+    if (!rows_[row].allows(view_, told, breach_at(nullptr))) note(row);
   });
   if (counting_) {
     for_each_row(concerns_.exposes[kind], [&](std::size_t row) {
@@ -106,7 +113,7 @@ void Judge::on_fact(const Told& told) {
   }
 }
 
-void Judge::add_due(PartitionId p) {
+inline void Judge::add_due(PartitionId p) {
   if (std::exchange(is_due_[index(p)], true)) return;
   due_partitions_.push_back(p);
 }
@@ -118,11 +125,8 @@ void Judge::clear_due() {
 }
 
 void Judge::judge_partition(RowSet rows, PartitionId p) {
-  for_each_row(rows & unbroken_, [&](std::size_t row) {
-    const Invariant& invariant = rows_[row];
-    if (invariant.holds == nullptr) return;
-    Breach breach{kNoNode, true, p, {}};
-    if (!invariant.holds(view_, p, breach)) note(row, std::move(breach));
+  for_each_row(rows & unbroken_ & ~concerns_.of_cluster, [&](std::size_t row) {
+    if (!rows_[row].holds(view_, p, breach_at(&p))) note(row);
   });
 }
 
@@ -132,8 +136,7 @@ void Judge::judge_partition(RowSet rows, PartitionId p) {
     for (const PartitionId p : due_partitions_) judge_partition(rows, p);
     for_each_row(rows & unbroken_ & concerns_.of_cluster, [&](std::size_t row) {
       const Invariant& invariant = rows_[row];
-      Breach breach;
-      if (!invariant.holds_everywhere(view_, breach)) note(row, std::move(breach));
+      if (!invariant.holds_everywhere(view_, breach_at(nullptr))) note(row);
     });
   }
   clear_due();
@@ -157,8 +160,7 @@ void Judge::conclude(Duration quiet) {
     ++verdicts_[row].exposures;
     const Invariant& invariant = rows_[row];
     if (invariant.holds_everywhere == nullptr) return;
-    Breach breach;
-    if (!invariant.holds_everywhere(view_, breach)) note(row, std::move(breach));
+    if (!invariant.holds_everywhere(view_, breach_at(nullptr))) note(row);
   });
   for (std::size_t p = 0; p < history_.partitions.size(); ++p) {
     judge_partition(settled, partition_id(p));

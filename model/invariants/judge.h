@@ -27,6 +27,7 @@ class Judge {
 
   // Before the facts of that moment are told.
   void on_time(const Moment& moment) { history_.writes.moment = moment; }
+  void on_time(Instant now) { history_.writes.moment.now = now; }  // no fault has come or gone since the last call
   // From now on the producer's clock runs too fast or too slow.
   void on_other_clock(NodeId producer) { history_.writes.other_clock[index_of_producer(config_, producer)] = true; }
   void on_start(NodeId node) { observe_start(history_, node); }
@@ -53,8 +54,9 @@ class Judge {
   const History& history() const { return history_; }
 
  private:
-  void note(std::size_t row, Breach breach);
+  void note(std::size_t row);
   void judge_partition(RowSet rows, PartitionId p);
+  Breach& breach_at(const PartitionId* p);
   void add_due(PartitionId p);
   void clear_due();
 
@@ -67,6 +69,7 @@ class Judge {
   std::vector<RowVerdict> verdicts_;
   std::vector<InvariantId> broken_;
   std::vector<RecordLost> lost_;
+  Breach breach_;  // the predicate that is asked fills it in; its text is empty before
   bool counting_ = false;
   RowSet unbroken_;                          // invariants that still hold: the others are judged no more
   RowSet due_ = 0;                           // invariants to be judged when the step is over...

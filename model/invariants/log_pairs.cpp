@@ -21,11 +21,12 @@ LogPairs::LogPairs(const ClusterConfig& config) : pairs_(config.partitions.size(
 
 void LogPairs::cut(PartitionId p, NodeId replica, Offset end) {
   for (Pair& pair : pairs_[index(p)]) {
-    if (pair.low == replica || pair.high == replica) pair.agreed = std::min(pair.agreed, end);
+    if (pair.has(replica)) pair.agreed = std::min(pair.agreed, end);
   }
 }
 
-[[gnu::flatten]] Offset LogPairs::compare(Offset& known, const Log& log_a, const Log& log_b, Offset end) {
+[[gnu::noinline, gnu::flatten]] Offset LogPairs::compare(Offset& known, const Log& log_a, const Log& log_b,
+                                                         Offset end) {
   std::size_t i = first_batch_at(log_a, known);
   std::size_t j = first_batch_at(log_b, known);
   while (known < end && same_stretch(log_a.batches[i], log_b.batches[j], known)) {

@@ -19,24 +19,32 @@ class LogPairs {
   // The replica's log was cut back to `end`.
   void cut(PartitionId p, NodeId replica, Offset end);
   // The first offset at which the logs hold different records, or where the shorter one or `bound` ends.
-  Offset agree_until(PartitionId p, NodeId a, const Log& log_a, NodeId b, const Log& log_b, Offset bound) {
+  [[gnu::always_inline]] Offset agree_until(PartitionId p, NodeId a, const Log& log_a, NodeId b, const Log& log_b,
+                                            Offset bound) {
     Offset& known = agreed(p, a, b);
-    const Offset end = std::min({log_a.end(), log_b.end(), bound});
-    return known >= end ? end : compare(known, log_a, log_b, end);
+    const Offset end = std::min(std::min(log_a.end(), log_b.end()), bound);
+    if (known >= end) return end;
+    // Replicas that keep up differ from the last look by one batch.
+    const Batch& last = log_a.batches.back();
+    if (last.base_offset > known || last != log_b.batches.back()) [[unlikely]]
+      return compare(known, log_a, log_b, end);
+    known = last.end();
+    return end;
   }
 
  private:
   struct Pair {
-    NodeId low{}, high{};
-    Offset agreed = 0;  // compared and equal below
+    std::uint32_t ids = 0;  // of both replicas, the lower one first
+    Offset agreed = 0;      // compared and equal below
+    bool has(NodeId replica) const { return node_id(ids >> 16U) == replica || node_id(ids & 0xffffU) == replica; }
   };
-  Offset& agreed(PartitionId p, NodeId a, NodeId b) {
-    const NodeId low = std::min(a, b), high = std::max(a, b);
+  [[gnu::always_inline]] Offset& agreed(PartitionId p, NodeId a, NodeId b) {
+    const auto ids = static_cast<std::uint32_t>(std::min(a, b)) << 16U | static_cast<std::uint32_t>(std::max(a, b));
     SmallVec<Pair, 6>& pairs = pairs_[index(p)];
     for (Pair& pair : pairs) {
-      if (pair.low == low && pair.high == high) return pair.agreed;
+      if (pair.ids == ids) return pair.agreed;
     }
-    return pairs.emplace_back(low, high).agreed;
+    return pairs.emplace_back(ids).agreed;
   }
   static Offset compare(Offset& known, const Log& log_a, const Log& log_b, Offset end);
 

@@ -89,7 +89,6 @@ Offset first_difference(std::span<const Batch> known, const Batch& given) {
 }
 
 void observe(ReaderHistory& history, const ClusterConfig& config, NodeId teller, const Fact& fact) {
-  if (history.progress.empty()) return;
   if (const auto* reset = std::get_if<PositionReset>(&fact)) {
     progress_of(history, config, teller, reset->partition).next = reset->to;
   }

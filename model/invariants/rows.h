@@ -28,7 +28,7 @@ std::span<const Invariant> kraft_rows();        // KRaft mode: the controller ab
 // Calls visit(broker) for each broker that has a replica of the partition, or may have one, until one returns false;
 // returns whether none did.
 template <typename Visit>
-bool all_replicas(const View& view, PartitionId p, Visit&& visit) {
+[[gnu::always_inline]] inline bool all_replicas(const View& view, PartitionId p, Visit&& visit) {
   for (const NodeId replica : history_of(view, p).hosts) {
     if (!visit(replica)) return false;
   }
@@ -41,8 +41,11 @@ inline bool may_have_changed(const View& view, NodeId broker) {
 
 // The same for an invariant that each replica keeps by itself: only one that has changed can break it.
 template <typename Visit>
-bool changed_replicas(const View& view, PartitionId p, Visit&& visit) {
-  return all_replicas(view, p, [&](NodeId id) { return !may_have_changed(view, id) || visit(id); });
+[[gnu::always_inline]] inline bool changed_replicas(const View& view, PartitionId p, Visit&& visit) {
+  for (const NodeId replica : history_of(view, p).hosts) {
+    if (may_have_changed(view, replica) && !visit(replica)) return false;
+  }
+  return true;
 }
 
 inline std::string offset_text(Offset offset) { return std::to_string(offset); }

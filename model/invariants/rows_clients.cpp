@@ -47,7 +47,7 @@ bool each_newly_committed(const View& view, const Told& told, Visit&& visit) {
 }
 
 bool is_refused(const PartitionHistory& past, NodeId producer, std::int32_t first, std::int32_t end) {
-  return std::any_of(past.refused.begin(), past.refused.end(), [&](const AcknowledgedRange& range) {
+  return has_any(past.refused, [&](const AcknowledgedRange& range) {
     return range.producer == producer && range.first < end && first < range.end;
   });
 }
@@ -55,7 +55,9 @@ bool is_refused(const PartitionHistory& past, NodeId producer, std::int32_t firs
 bool committed_was_sent(const View& view, const Told& told, Breach& breach) {
   const PartitionId p = *partition_of(told.fact);
   const PartitionHistory& past = history_of(view, p);
-  breach = {told.teller, true, p, {}};
+  breach.broker = told.teller;
+  breach.has_partition = true;
+  breach.partition = p;
   if (const auto* failed = std::get_if<RecordsFailed>(&told.fact)) {
     if (failed->outcome_unknown) return true;
     const std::int32_t end = failed->first_value + failed->count;

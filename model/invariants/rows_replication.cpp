@@ -52,39 +52,42 @@ bool epochs_in_order(const View& view, PartitionId p, Breach& breach) {
 
 // --- pairs of replicas ----------------------------------------------------------------------------
 
+// The logs of a and b differ at `parted`.
+[[gnu::noinline, gnu::cold]] bool stay_apart(const View& view, PartitionId p, NodeId a, NodeId b, Offset parted,
+                                             Breach& breach) {
+  const Log &log_a = log_at(view, p, a), &log_b = log_at(view, p, b);
+  const Offset end = std::min(log_a.end(), log_b.end());
+  // Epochs grow along a log: if any later pair is equal, the search from the end meets it first.
+  for (Offset at = end - 1; at >= parted; --at) {
+    const Batch* in_a = batch_at(log_a, at);
+    const Batch* in_b = batch_at(log_b, at);
+    if (in_a == nullptr || in_b == nullptr) break;
+    if (in_a->epoch != in_b->epoch) {
+      at = std::max(in_a->base_offset, in_b->base_offset);
+      continue;
+    }
+    breach.broker = b;
+    breach.what = name_of(view, a) + " and " + name_of(view, b) + " both have epoch " + std::to_string(in_a->epoch) +
+                  " at offset " + offset_text(at) + ", but their logs part at offset " + offset_text(parted);
+    return false;
+  }
+  return true;
+}
+
 // The records of one epoch come from one leader. So two logs that have the same epoch at the same offset must be equal
 // up to there, and beyond their first difference they never have the same epoch at the same offset.
 bool logs_match(const View& view, PartitionId p, Breach& breach) {
   if (epochs_are_reused(view, p)) return true;
-  const auto& replicas = history_of(view, p).hosts;
-  for (std::size_t i = 0; i < replicas.size(); ++i) {
-    for (std::size_t j = i + 1; j < replicas.size(); ++j) {
-      const NodeId a = std::min(replicas[i], replicas[j]);
-      const NodeId b = std::max(replicas[i], replicas[j]);
-      if (!may_have_changed(view, a) && !may_have_changed(view, b)) continue;
-      const Log& log_a = log_at(view, p, a);
+  return changed_replicas(view, p, [&](NodeId a) {
+    const Log& log_a = log_at(view, p, a);
+    return all_replicas(view, p, [&](NodeId b) {
+      if (a == b) return true;
       const Log& log_b = log_at(view, p, b);
       const Offset end = std::min(log_a.end(), log_b.end());
       const Offset parted = view.logs.agree_until(p, a, log_a, b, log_b, kNoBound);
-      if (parted >= end) continue;
-      // Epochs grow along a log: if any later pair is equal, the search from the end meets it first.
-      for (Offset at = end - 1; at >= parted; --at) {
-        const Batch* in_a = batch_at(log_a, at);
-        const Batch* in_b = batch_at(log_b, at);
-        if (in_a == nullptr || in_b == nullptr) break;
-        if (in_a->epoch != in_b->epoch) {
-          at = std::max(in_a->base_offset, in_b->base_offset);
-          continue;
-        }
-        breach.broker = b;
-        breach.what = name_of(view, a) + " and " + name_of(view, b) + " both have epoch " +
-                      std::to_string(in_a->epoch) + " at offset " + offset_text(at) +
-                      ", but their logs part at offset " + offset_text(parted);
-        return false;
-      }
-    }
-  }
-  return true;
+      return parted >= end || stay_apart(view, p, std::min(a, b), std::max(a, b), parted, breach);
+    });
+  });
 }
 
 // A member of the ISR that `leader` does not have to wait for: it is no longer elected, or its election is a known gap
@@ -162,12 +165,12 @@ bool high_watermark_is_covered(const View& view, const Told& told, Breach& breac
   if (!moved.as_leader) return true;
   const Partition* leader = leader_at(view, p, told.teller);
   if (leader == nullptr) return true;
-  breach = {told.teller, true, p, {}};
   if (leader->leader_epoch < history_of(view, p).stored.leader_epoch) return true;  // zombie-harmless has it
   for (const NodeId member : leader->isr) {
     const Offset end = log_at(view, p, member).end();
     if (member == told.teller || end >= moved.to) continue;
     if (misses_it_unnoticed(view, p, member) || is_written_off(view, p, *leader, member)) continue;
+    breach = {told.teller, true, p, {}};
     breach.what = name_of(view, told.teller) + " moves its high watermark to " + offset_text(moved.to) + " while " +
                   name_of(view, member) + " of its ISR has a log up to " + offset_text(end);
     return false;

@@ -45,7 +45,7 @@ bool is_election(const View& view, const Told& told) {
          changed.state.leader != past.stored.leader;
 }
 
-const PartitionId* partition_of(const Fact& fact) {
+const PartitionId* partition_of_any(const Fact& fact) {
   return std::visit(
       [](const auto& held) -> const PartitionId* {
         if constexpr (requires { held.partition; }) {

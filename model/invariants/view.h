@@ -29,19 +29,21 @@ struct Told {
   const Fact& fact;
 };
 
-inline const Broker& broker_at(const View& view, NodeId id) {
+[[gnu::always_inline]] inline const Broker& broker_at(const View& view, NodeId id) {
   return std::get<Broker>(view.nodes[static_cast<std::size_t>(id)]);
 }
-inline const Log& log_at(const View& view, PartitionId p, NodeId id) { return broker_at(view, id).log(p); }
+[[gnu::always_inline]] inline const Log& log_at(const View& view, PartitionId p, NodeId id) {
+  return broker_at(view, id).log(p);
+}
 // Null: no process runs there, or it has not been told of the partition yet.
-inline const Partition* replica_at(const View& view, PartitionId p, NodeId id) {
+[[gnu::always_inline]] inline const Partition* replica_at(const View& view, PartitionId p, NodeId id) {
   const Broker& broker = broker_at(view, id);
   if (broker.memory.partitions.empty()) return nullptr;
   const Partition& replica = broker.memory.partitions[index(p)];
   return replica.hosted ? &replica : nullptr;
 }
 // Null: the broker does not act as leader.
-inline const Partition* leader_at(const View& view, PartitionId p, NodeId id) {
+[[gnu::always_inline]] inline const Partition* leader_at(const View& view, PartitionId p, NodeId id) {
   const Partition* replica = replica_at(view, p, id);
   return replica != nullptr && replica->role == Role::leader ? replica : nullptr;
 }
@@ -53,16 +55,22 @@ const QuorumController* controller_at(const View& view, NodeId id);
 bool majority_of_voters_runs(const View& view);  // of KRaft mode
 // The metadata that a broker acts on; null: it has none yet.
 const MetadataImage* published_at(const View& view, NodeId id);
-inline const PartitionHistory& history_of(const View& view, PartitionId p) { return view.history.partitions[index(p)]; }
+[[gnu::always_inline]] inline const PartitionHistory& history_of(const View& view, PartitionId p) {
+  return view.history.partitions[index(p)];
+}
 // The stored leader, if it acts as such. kNoNode: no broker does.
-inline NodeId current_leader(const View& view, PartitionId p) {
+[[gnu::always_inline]] inline NodeId current_leader(const View& view, PartitionId p) {
   const PartitionState& stored = history_of(view, p).stored;
   if (stored.leader == kNoNode) return kNoNode;
   const Partition* leader = leader_at(view, p, stored.leader);
   return leader != nullptr && leader->leader_epoch == stored.leader_epoch ? stored.leader : kNoNode;
 }
 // The partition that a fact is about.
-const PartitionId* partition_of(const Fact& fact);
+const PartitionId* partition_of_any(const Fact& fact);
+[[gnu::always_inline]] inline const PartitionId* partition_of(const Fact& fact) {
+  const PartitionId* p = nullptr;
+  return visit_write_fact([&](const auto& held) { p = &held.partition; }, fact) ? p : partition_of_any(fact);
+}
 
 // "b2". Only a breach needs it: `cold` keeps the words of breaches out of the code that runs with each record.
 [[gnu::cold]] inline std::string name_of(const View& view, NodeId id) { return view.config.name_of(id); }

@@ -134,7 +134,8 @@ bool is_undisturbed(const WriteHistory& history, PartitionId p, Instant since) {
 }
 
 void observe(WriteHistory& history, const View& view, const Told& told) {
-  std::visit(WriteFold{history, view, told.teller}, told.fact);
+  WriteFold fold{history, view, told.teller};
+  if (!visit_write_fact(fold, told.fact)) std::visit(fold, told.fact);
 }
 
 }  // namespace model

@@ -11,7 +11,7 @@ struct Teller {
   const model::MetadataImage& image;  // with the record
   model::Offset offset;
   model::LeaderEpoch epoch;
-  std::vector<model::Fact>& facts;
+  model::Facts& facts;
 
   void operator()(const model::RegisterBrokerRecord& record) const {
     facts.emplace_back(model::BrokerRegistered{offset, record.broker, record.broker_epoch});
@@ -87,8 +87,7 @@ void CommittedMetadata::load(const model::Snapshot& snapshot) {
   }
 }
 
-void CommittedMetadata::apply(const model::MetadataRecord& record, model::LeaderEpoch epoch,
-                              std::vector<model::Fact>& facts) {
+void CommittedMetadata::apply(const model::MetadataRecord& record, model::LeaderEpoch epoch, model::Facts& facts) {
   const model::Offset offset = image_.offset;
   // A record that contradicts the state is skipped here. A node that reads it reports that and exits.
   if (!model::replay(image_, record, offset)) return;
@@ -97,8 +96,7 @@ void CommittedMetadata::apply(const model::MetadataRecord& record, model::Leader
   std::visit(Teller{image_, offset, epoch, facts}, record);
 }
 
-void CommittedMetadata::take_in(const model::RaftDisk& disk, const model::RaftMemory& leader,
-                                std::vector<model::Fact>& facts) {
+void CommittedMetadata::take_in(const model::RaftDisk& disk, const model::RaftMemory& leader, model::Facts& facts) {
   if (leader.high_watermark <= image_.offset) return;
   const model::MetadataLog& log = disk.log;
   if (log.start > image_.offset) {

@@ -11,6 +11,7 @@
 #include "model/metadata/image.h"
 #include "model/node.h"
 #include "model/raft/raft.h"
+#include "model/step.h"
 #include "model/znode.h"
 
 namespace sim {
@@ -22,7 +23,7 @@ class CommittedMetadata {
   // `leader` leads the quorum: what its high watermark has passed is taken in, and each record told once, in the order
   // of offsets. Where its log begins only beyond what is known here, the snapshot is taken in whose end that is, and
   // its records stay untold.
-  void take_in(const model::RaftDisk& disk, const model::RaftMemory& leader, std::vector<model::Fact>& facts);
+  void take_in(const model::RaftDisk& disk, const model::RaftMemory& leader, model::Facts& facts);
 
   const model::MetadataImage& image() const { return image_; }
   // As ZooKeeper would store it, the controller's epoch being that of the quorum in which it was written. Null: the
@@ -31,7 +32,7 @@ class CommittedMetadata {
 
  private:
   void load(const model::Snapshot& snapshot);
-  void apply(const model::MetadataRecord& record, model::LeaderEpoch epoch, std::vector<model::Fact>& facts);
+  void apply(const model::MetadataRecord& record, model::LeaderEpoch epoch, model::Facts& facts);
   void note_state(model::PartitionId partition, model::LeaderEpoch epoch);
 
   model::MetadataImage image_;

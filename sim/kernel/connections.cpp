@@ -63,7 +63,12 @@ std::uint32_t Connections::find(model::NodeId node, std::uint64_t name) {
 // A broker of a large cluster uses its hundreds of connections in turn, so the one that it wants is the last in line.
 std::uint32_t Connections::find_open(model::NodeId node, const model::ConnectionId& id) {
   constexpr std::size_t kFew = 64;
-  if (open_connections(node) <= kFew || id.client == id.server) return find(node, name_at(node, id));
+  if (open_connections(node) <= kFew || id.client == id.server) [[likely]]
+    return find(node, name_at(node, id));
+  return find_among_many(node, id);
+}
+
+[[gnu::noinline]] std::uint32_t Connections::find_among_many(model::NodeId node, const model::ConnectionId& id) {
   std::vector<std::uint32_t>& last_used = last_used_[static_cast<std::size_t>(node)];
   last_used.resize(2 * nodes_, kNoSlot);
   const std::size_t side = node == id.client ? kClient : kServer;
@@ -93,7 +98,7 @@ std::uint32_t Connections::new_connection(const model::ConnectionId& id) {
   return slot;
 }
 
-void Connections::free_if_unused(std::uint32_t connection) {
+[[gnu::noinline, gnu::cold]] void Connections::free_if_unused(std::uint32_t connection) {
   Connection& c = connections_[connection];
   if (!c.used || c.packets != 0 || c.sides[kClient].open || c.sides[kServer].open) return;
   c.used = false;
@@ -120,7 +125,7 @@ std::uint32_t Connections::new_packet(std::int64_t now_us, std::uint32_t connect
   const std::uint32_t connection = packets_[packet].connection;
   packets_.give_back(packet);
   --connections_[connection].packets;
-  free_if_unused(connection);
+  if (!connections_[connection].sides[kClient].open) free_if_unused(connection);
 }
 
 // A packet that is sent now arrives behind everything before it, or stalls.
@@ -133,7 +138,8 @@ void Connections::dispatch(std::int64_t now_us, std::uint32_t packet) {
   };
   const bool is_calm =
       !cuts_.any() && !disturbances_.any_way() && is_clear(c.directions[kClient]) && is_clear(c.directions[kServer]);
-  if (!is_calm) return dispatch_under_faults(now_us, packet);
+  if (!is_calm) [[unlikely]]
+    return dispatch_under_faults(now_us, packet);
   direction.last_arrival = std::max(direction.last_arrival, now_us + sent.delay_us);
   queue_.push(direction.last_arrival, Wake::packet, packet);
 }
@@ -181,22 +187,24 @@ void Connections::stall(std::uint32_t packet) {
   const Connection& c = connections_[connection];
   // A broker that talks to itself holds both ends: the server is the one that answers.
   std::size_t side = from == id.client ? kClient : kServer;
-  if (id.client == id.server) side = model::is_answer(body) ? kServer : kClient;
+  if (id.client == id.server) [[unlikely]]
+    side = model::is_answer(body) ? kServer : kClient;
   if (!c.sides[side].open || (side == kClient && !c.established) || c.torn) return;
   Dice& link = dice(c, side);
   const std::int64_t latency = draw_latency_us(c, side, link);
   std::int64_t processing = draw_processing_us(links_, body, link);
-  if (disturbances_.any() && is_written(body)) {
+  if (disturbances_.any() && is_written(body)) [[unlikely]] {
     processing += disturbances_.draw_write_us(node_of(c, 1 - side), processing);
   }
   const std::uint32_t packet = new_packet(now_us, connection, PacketType::data, side, latency + processing);
-  packets_[packet].body = std::move(body);
+  packets_.put(packet, std::move(body));
   dispatch(now_us, packet);
 }
 
 // Always one draw, so that the link does not change what is drawn later.
 std::int64_t Connections::draw_latency_us(const Connection& c, std::size_t direction, Dice& dice) const {
-  if (links_.by_way.empty()) return dice.range(links_.latency_min.us, links_.latency_max.us);
+  if (links_.by_way.empty()) [[likely]]
+    return dice.range(links_.latency_min.us, links_.latency_max.us);
   const auto from = static_cast<std::size_t>(node_of(c, direction));
   const auto to = static_cast<std::size_t>(node_of(c, 1 - direction));
   const Latency& way = links_.by_way[from * nodes_ + to];
@@ -424,6 +432,16 @@ bool Connections::must_wait(std::int64_t now_us, std::uint32_t packet) {
   hold(packet);
   redeliver(packet, now_us);
   return true;
+}
+
+Arrival Connections::plain_arrival(std::uint32_t packet) const {
+  const Packet& arriving = packets_[packet];
+  const Connection& c = connections_[arriving.connection];
+  const Direction& way = c.directions[arriving.direction];
+  const std::size_t side = 1U - arriving.direction;
+  if (arriving.type != PacketType::data || way.next_ticket != way.serving || c.torn || !c.sides[side].open) [[unlikely]]
+    return {};
+  return {Arrival::What::message, node_of(c, side), node_of(c, arriving.direction), c.id, {}, &arriving.body};
 }
 
 Arrival Connections::arrive(std::int64_t now_us, std::uint32_t packet) {

@@ -96,6 +96,8 @@ class Connections {
   void redeliver(std::uint32_t packet, std::int64_t at_us);
   // The packet's event comes up before that of a packet that was held: it goes behind, and true is returned.
   bool must_wait(std::int64_t now_us, std::uint32_t packet);
+  // What arrive() would return for a message that has nothing to wait for, and finds its end open. Otherwise no body.
+  Arrival plain_arrival(std::uint32_t packet) const;
   // Carries the packet out. It keeps its slot, hence its body, until it is released.
   Arrival arrive(std::int64_t now_us, std::uint32_t packet);
   void release(std::uint32_t packet);
@@ -146,6 +148,7 @@ class Connections {
   static model::NodeId node_of(const Connection& c, std::size_t side) { return side == 0 ? c.id.client : c.id.server; }
   std::uint32_t find(model::NodeId node, std::uint64_t name);
   std::uint32_t find_open(model::NodeId node, const model::ConnectionId& id);
+  std::uint32_t find_among_many(model::NodeId node, const model::ConnectionId& id);
   void forget(model::NodeId node, std::uint64_t name);
   std::uint32_t new_connection(const model::ConnectionId& id);
   void free_if_unused(std::uint32_t connection);

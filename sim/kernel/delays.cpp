@@ -89,9 +89,7 @@ std::int64_t others_us(const LinkSettings& links, const model::Body& body) {
   return 0;
 }
 
-}  // namespace
-
-std::int64_t draw_processing_us(const LinkSettings& links, const model::Body& body, Dice& dice) {
+[[gnu::noinline]] std::int64_t draw_work_us(const LinkSettings& links, const model::Body& body, Dice& dice) {
   switch (kWork[body.index()]) {
     case Work::none:
       return 0;
@@ -109,6 +107,14 @@ std::int64_t draw_processing_us(const LinkSettings& links, const model::Body& bo
       return dice.range(links.control_min.us / 4, links.control_max.us / 4) + others_us(links, body);
   }
   return dice.range(links.request_min.us, links.request_max.us);
+}
+
+}  // namespace
+
+std::int64_t draw_processing_us(const LinkSettings& links, const model::Body& body, Dice& dice) {
+  const Work work = kWork[body.index()];
+  if (work == Work::request) return dice.range(links.request_min.us, links.request_max.us);
+  return work == Work::none ? 0 : draw_work_us(links, body, dice);
 }
 
 }  // namespace sim

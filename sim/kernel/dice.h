@@ -42,9 +42,9 @@ __extension__ using Wide = unsigned __int128;  // both compilers have it, ISO C+
 class Dice {
  public:
   Dice() = default;
-  explicit constexpr Dice(std::uint64_t key) : key_(key) {}
+  explicit constexpr Dice(std::uint64_t key) : state_(key) {}
 
-  constexpr std::uint64_t next() { return mix(key_ + kGoldenGamma * ++drawn_); }
+  constexpr std::uint64_t next() { return mix(state_ += kGoldenGamma); }
   // 0 <= result < n. The bias of multiply-shift is below n / 2^64.
   constexpr std::uint64_t below(std::uint64_t n) {
     return static_cast<std::uint64_t>((static_cast<Wide>(next()) * n) >> 64);
@@ -57,8 +57,7 @@ class Dice {
   }
 
  private:
-  std::uint64_t key_ = 0;
-  std::uint64_t drawn_ = 0;
+  std::uint64_t state_ = 0;
 };
 
 }  // namespace sim

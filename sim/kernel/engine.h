@@ -32,6 +32,7 @@ struct Pins {
 struct Process {
   bool running = false;
   bool paused = false;
+  bool has_plain_timers = true;                   // no pins are left, and its clock runs as usual
   std::int32_t paused_by = Connections::kNoRow;   // fault row
   std::int32_t stopped_by = Connections::kNoRow;  // fault row that asked it to end
   Pins pins;
@@ -41,6 +42,7 @@ struct Process {
   std::vector<Event> waiting;                    // what came up while it was paused, in order
   Dice choices, resume;
   const model::Rules* rules = nullptr;
+  void note_timers() { has_plain_timers = clock.is_as_usual() && !pins.any(); }
 };
 
 // A fault, or the end of one, or a planned start, or an operator's next attempt, that waits for its time.
@@ -66,6 +68,7 @@ struct Engine {
   const Plan& plan;
   Observer* observer;
   bool wants_events, wants_causes;
+  TraceRing* ring;
   std::uint64_t seed;  // of every stream
 
   std::int64_t now_us;
@@ -116,13 +119,17 @@ struct Engine {
   void tell(model::NodeId node, const model::Fact& fact);
 
  private:
+  void on_message(std::uint32_t packet, const Arrival& arrival);
   bool on_packet(const Event& event);
   bool on_timer(const Event& event);
   bool on_act(const Event& event);
   void hold(Process& process, const Event& event);
   void begin(const EventView& view);
+  void show(EventView view);
   void take_step(model::NodeId node, const model::Input& input);
   void carry_out(model::NodeId node);
+  void open_and_close(model::NodeId node);
+  void note_unusual(model::NodeId node, const model::Fact& fact);
   void note_committed(model::NodeId node);
   void tell_facts(model::NodeId node);
   void arm(model::NodeId node, const model::Arm& arm);

@@ -35,9 +35,9 @@ struct Event {
 static_assert(sizeof(Event) == 16);
 
 inline bool comes_before(const Event& a, const Event& b) {
-  __extension__ using Signed = __int128;  // both compilers have it, ISO C++ does not
-  const auto whole = [](const Event& e) { return (static_cast<Signed>(e.at_us) << 64) | e.order; };
-  return whole(a) < whole(b);
+  if (a.at_us != b.at_us) [[likely]]
+    return a.at_us < b.at_us;
+  return a.order < b.order;
 }
 
 class EventQueue {
@@ -51,30 +51,44 @@ class EventQueue {
   void push(std::int64_t at_us, Wake wake, std::uint32_t slot) { push(Event{at_us, draw_order(wake, slot)}); }
 
   void push(const Event event) {
-    if (event.at_us > soon_until_us_ || soon_count_ == soon_.size()) return push_later(event);
-    std::size_t at = soon_count_++;
-    for (; at != 0 && comes_before(soon_[at - 1], event); --at) soon_[at] = soon_[at - 1];
-    soon_[at] = event;
+    if (event.at_us > soon_until_us_ || soon_count_ == kSoonMost) [[unlikely]]
+      return push_later(event);
+    Event* at = &soon_[++soon_count_];
+    for (; comes_before(at[-1], event); --at) *at = {at[-1].at_us, at[-1].order};
+    *at = event;
   }
 
   bool empty() const { return soon_count_ == 0 && heap_.empty(); }
   std::size_t size() const { return soon_count_ + heap_.size(); }
 
   // The queue must not be empty.
-  const Event& top() const { return is_soon_next() ? soon_[soon_count_ - 1] : heap_.front(); }
+  const Event& top() const {
+    return comes_before(soon_[soon_count_], first_later_) ? soon_[soon_count_] : first_later_;
+  }
   Event pop() {
-    const Event next = is_soon_next() ? soon_[--soon_count_] : pop_later();
-    soon_until_us_ = next.at_us + kSoonUs;
+    Event next;
+    ENSURE(pop_until(kEnd.at_us - 1, next));
     return next;
+  }
+  // False: no event comes at or before `limit_us`.
+  bool pop_until(std::int64_t limit_us, Event& next) {
+    next = {soon_[soon_count_].at_us, soon_[soon_count_].order};
+    if (comes_before(next, first_later_)) [[likely]] {
+      if (next.at_us > limit_us) return false;
+      --soon_count_;
+    } else {
+      if (heap_.empty() || first_later_.at_us > limit_us) return false;
+      next = pop_later();
+    }
+    soon_until_us_ = next.at_us + kSoonUs;
+    return true;
   }
 
  private:
   static constexpr std::uint64_t kSequenceEnd = std::uint64_t{1} << 38;
   static constexpr std::int64_t kSoonUs = 10'000;
-
-  bool is_soon_next() const {
-    return soon_count_ != 0 && (heap_.empty() || comes_before(soon_[soon_count_ - 1], heap_.front()));
-  }
+  static constexpr std::size_t kSoonMost = 128;
+  static constexpr Event kEnd{INT64_MAX, UINT64_MAX};  // after every event
 
   [[gnu::noinline]] void push_later(const Event event) {
     heap_.push_back(event);
@@ -86,12 +100,14 @@ class EventQueue {
       at = parent;
     }
     heap_[at] = event;
+    first_later_ = heap_.front();
   }
 
   [[gnu::noinline]] Event pop_later() {
     const Event first = heap_.front(), last = heap_.back();
     heap_.pop_back();
     if (!heap_.empty()) sink(last);
+    first_later_ = heap_.empty() ? kEnd : heap_.front();
     return first;
   }
 
@@ -118,7 +134,8 @@ class EventQueue {
   std::uint64_t sequence_ = 0;
   std::int64_t soon_until_us_ = INT64_MIN;
   std::size_t soon_count_ = 0;
-  std::array<Event, 128> soon_;  // the earliest last
+  Event first_later_ = kEnd;                     // the root of the heap
+  std::array<Event, kSoonMost + 1> soon_{kEnd};  // the earliest last
 };
 
 }  // namespace sim

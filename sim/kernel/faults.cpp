@@ -391,7 +391,7 @@ void schedule_plan(Engine& engine) {
   }
 }
 
-void carry_out_control(Engine& engine, std::uint32_t slot) {
+[[gnu::noinline]] void carry_out_control(Engine& engine, std::uint32_t slot) {
   const Control control = engine.controls[slot];
   switch (control.what) {
     case Control::What::start: {

@@ -14,7 +14,8 @@ class LocalClock {
   bool is_as_usual() const { return per_mille_ == kAsUsual; }
   // What it shows at this moment of virtual time.
   std::int64_t shows_us(std::int64_t now_us) const {
-    if (is_as_usual()) return now_us + ahead_us_;
+    if (is_as_usual()) [[likely]]
+      return now_us + ahead_us_;
     return now_us + ahead_us_ + (now_us - changed_us_) * (per_mille_ - kAsUsual) / kAsUsual;
   }
   // How much virtual time passes until this clock has advanced by `local_us`.

@@ -7,10 +7,12 @@ sim_kernel_sources = files(
   'engine.cpp',
   'fault_kind.cpp',
   'faults.cpp',
+  'machines.cpp',
   'plan.cpp',
   'retransmission.cpp',
   'roles.cpp',
   'timers.cpp',
+  'trace_ring.cpp',
   'transfers.cpp',
   'triggers.cpp',
   'world.cpp',
@@ -22,6 +24,8 @@ sim_kernel_lib = static_library(
   sim_kernel_sources,
   include_directories: root,
   implicit_include_directories: false,
+  # One group: the loop of engine.cpp inlines connections and timers.
+  override_options: ['unity_size=32'],
   dependencies: [model_dep],
 )
 sim_kernel_dep = declare_dependency(

@@ -80,6 +80,8 @@ inline void hash_append(model::Hasher& hasher, const EventView& event) {
   if (event.body != nullptr) model::hash_append(hasher, *event.body);
 }
 
+class TraceRing;
+
 class Observer {
  public:
   virtual ~Observer() = default;
@@ -94,6 +96,8 @@ class Observer {
   // That EventView::cause is filled in, which takes memory for each message and timer. Asked once, at the start.
   virtual bool wants_causes() const { return false; }
   virtual void on_event(const EventView&) {}
+  // Where the kernel keeps the last events, which costs less than being told of each. Asked once, at the start.
+  virtual TraceRing* trace_ring() { return nullptr; }
 };
 
 }  // namespace sim

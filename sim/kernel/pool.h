@@ -1,8 +1,9 @@
-// Everything that travels on a connection waits in a slot of this pool. Slots are reused and keep their
-// capacity, so messages cost no allocation after the first moments of a run.
+// Everything that travels on a connection waits in a slot of this pool. Slots are reused, so small
+// messages cost no allocation after the first moments of a run.
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <utility>
 #include <vector>
 
@@ -25,7 +26,7 @@ enum class PacketType : std::uint8_t {
 inline constexpr std::uint32_t kNoSlot = UINT32_MAX;
 
 struct Packet {
-  model::Body body;  // data only
+  model::Body body = model::ZkPing{};  // data only; that of a free slot owns nothing
   std::int64_t sent_us = 0;
   std::int64_t delay_us = 0;  // latency and processing
   std::uint32_t connection = kNoSlot;
@@ -48,7 +49,19 @@ class PacketPool {
     packets_[slot].transferred = false;
     return slot;
   }
+  // Into a slot that was just taken. `body` owns nothing afterwards, or what a move has left.
+  void put(std::uint32_t slot, model::Body&& body) {
+    model::Body& place = packets_[slot].body;
+    const auto move = [&](auto& held) {
+      std::construct_at(&place, std::move(held));
+      std::construct_at(&body, model::ZkPing{});  // a move has left these nothing to destroy
+    };
+    if (!visit_usual(move, body)) std::construct_at(&place, std::move(body));
+  }
   void give_back(std::uint32_t slot) {
+    model::Body& body = packets_[slot].body;
+    if (!visit_usual([](auto& held) { std::destroy_at(&held); }, body)) std::destroy_at(&body);
+    std::construct_at(&body, model::ZkPing{});
     packets_[slot].next = free_;
     free_ = slot;
   }
@@ -56,7 +69,12 @@ class PacketPool {
   const Packet& operator[](std::uint32_t slot) const { return packets_[slot]; }
 
  private:
-  [[gnu::noinline]] std::uint32_t add() {
+  template <typename Visit>
+  static bool visit_usual(Visit&& visit, model::Body& body) {
+    using namespace model;
+    return visit_some<FetchRequest, FetchResponse, ProduceRequest, ProduceResponse>(visit, body);
+  }
+  [[gnu::noinline, gnu::cold]] std::uint32_t add() {
     packets_.emplace_back();
     return static_cast<std::uint32_t>(packets_.size() - 1);
   }

@@ -23,10 +23,10 @@ std::uint32_t Timers::find(model::NodeId node, model::TimerKey key) const {
   return key.about < slots.size() ? slots[key.about] : kNoSlot;
 }
 
-[[gnu::noinline]] std::uint32_t Timers::add(model::NodeId node, model::TimerKey key) {
+[[gnu::noinline, gnu::cold]] std::uint32_t Timers::add(model::NodeId node, model::TimerKey key) {
   Table& table = tables_[static_cast<std::size_t>(node)];
   auto& slots = table.by_name[static_cast<std::size_t>(key.kind)];
-  if (key.about >= slots.size()) slots.resize(key.about + std::size_t{1}, kNoSlot);
+  while (key.about >= slots.size()) slots.push_back(kNoSlot);
   const auto slot = static_cast<std::uint32_t>(timers_.size());
   slots[key.about] = slot;
   table.slots.push_back(slot);

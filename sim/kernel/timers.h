@@ -56,7 +56,7 @@ class Timers {
   // The timers of one node.
   struct Table {
     // Slots by kind, then by `about`; kNoSlot: it has never armed one of that name.
-    std::array<std::vector<std::uint32_t>, static_cast<std::size_t>(model::TimerKind::kinds)> by_name;
+    std::array<model::SmallVec<std::uint32_t, 4>, static_cast<std::size_t>(model::TimerKind::kinds)> by_name;
     std::vector<std::uint32_t> slots;  // in the order in which they were armed first
   };
 

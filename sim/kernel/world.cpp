@@ -10,6 +10,7 @@ namespace sim {
 World::World(const Plan& plan, Observer* observer) : engine_(std::make_unique<Engine>(plan, observer)) {}
 World::~World() = default;
 
+bool World::step() { return engine_->advance(engine_->plan.until.us); }
 bool World::step_until(Time t) { return engine_->advance(std::min(t, engine_->plan.until).us); }
 
 void World::run_until(Time t) {

@@ -22,7 +22,7 @@ class World {
   World& operator=(const World&) = delete;
 
   // Carries out the next event. False: no event is left before Plan::until.
-  bool step() { return step_until(plan_end()); }
+  bool step();
   bool step_until(Time t);  // the same, if it comes at or before t
   void run_until(Time t);   // every event at or before t
   void run() { run_until(plan_end()); }

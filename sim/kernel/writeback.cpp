@@ -33,7 +33,7 @@ void Writeback::write_back(Machine& machine, model::Broker& broker) {
   machine.oldest = (machine.oldest + 1) % kTicks;
 }
 
-void Writeback::wake(std::vector<model::Node>& nodes) {
+[[gnu::noinline, gnu::cold]] void Writeback::wake(std::vector<model::Node>& nodes) {
   const std::int64_t now = next_us_;
   next_us_ = INT64_MAX;
   for (std::size_t i = 0; i < machines_.size(); ++i) {

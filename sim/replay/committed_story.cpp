@@ -61,7 +61,7 @@ std::vector<CommittedFact> read_committed(const std::vector<model::Node>& nodes,
   if (source.memory == nullptr) return committed;
   CommittedMetadata replayed(config);
   model::RaftMemory up_to;  // one batch further each time
-  std::vector<model::Fact> facts;
+  model::Facts facts;
   for (const model::MetadataBatch& batch : source.disk->log.batches) {
     if (batch.base_offset >= source.memory->high_watermark) break;
     up_to.high_watermark = std::min(batch.end(), source.memory->high_watermark);

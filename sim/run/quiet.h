@@ -13,6 +13,8 @@ class Quiet {
   void on_fault(const Plan& plan, const AppliedFault& applied);
   // Asks the world only after a fault, since only a fault can end the quiet.
   const model::Moment& at(Time now, const World& world);
+  // No fault has come since at() was called: only the time has changed.
+  bool is_known() const { return is_known_; }
   // From the end of the last fault to `now`, or from the start of the run; negative: one is still at work.
   model::Duration lasts(Time now, const World& world);
 

@@ -64,12 +64,7 @@ void name_aftermaths(std::vector<InvariantResult>& results) {
 }  // namespace
 
 Recorder::Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome, StoryFacts* story)
-    : plan_(plan),
-      options_(options),
-      outcome_(outcome),
-      story_(story),
-      expectations_(plan),
-      passes_events_on_(options.observer != nullptr && options.observer->wants_events()) {
+    : plan_(plan), options_(options), outcome_(outcome), story_(story), expectations_(plan) {
   outcome_.invariants.resize(model::invariants().size());
   if (options.keep_facts || options.keep_figures) figures_.emplace(plan);
 }
@@ -86,7 +81,11 @@ void Recorder::on_start(Time at, model::NodeId node) {
 }
 
 void Recorder::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
-  judge_->on_time(quiet_.at(at, *world_));
+  if (quiet_.is_known()) {
+    judge_->on_time(model::Instant{at.us});
+  } else {
+    judge_->on_time(quiet_.at(at, *world_));
+  }
   judge_->count_exposures(at.us >= 0);
   judge_->on_fact({node, fact});
   take(at, node, fact);
@@ -111,11 +110,6 @@ void Recorder::on_fault(const AppliedFault& applied) {
     figures_->on_fault(applied);
   }
   if (options_.observer != nullptr) options_.observer->on_fault(applied);
-}
-
-void Recorder::on_event(const EventView& event) {
-  ring_.add(event);
-  if (passes_events_on_) options_.observer->on_event(event);
 }
 
 void Recorder::conclude() {
@@ -161,15 +155,19 @@ void Recorder::sum_up() {
   if (plan_.config.data_takes_time) outcome_.ending.behind = brokers_behind(plan_.config, *world_);
 }
 
-void Recorder::take(Time at, model::NodeId node, const model::Fact& fact) {
-  expectations_.on_fact(at, node, fact);
+inline void Recorder::take(Time at, model::NodeId node, const model::Fact& fact) {
+  if (!plan_.expectations.empty()) expectations_.on_fact(at, node, fact);
+  if (figures_ || story_ != nullptr || options_.keep_record_facts) keep(at, node, fact);
+  if (options_.observer != nullptr) options_.observer->on_fact(at, node, fact);
+}
+
+void Recorder::keep(Time at, model::NodeId node, const model::Fact& fact) {
   if (figures_) figures_->on_fact(at, node, fact);
   if (story_ != nullptr) {
     story_->take({at, node, fact}, outcome_.facts);
   } else if (is_record_fact(fact) ? options_.keep_record_facts : options_.keep_facts) {
     outcome_.facts.push_back({at, node, fact});
   }
-  if (options_.observer != nullptr) options_.observer->on_fact(at, node, fact);
 }
 
 // The findings of the judge become facts, told by the node that they are about.

@@ -5,13 +5,13 @@
 
 #include "model/invariants/judge.h"
 #include "sim/kernel/observer.h"
+#include "sim/kernel/trace_ring.h"
 #include "sim/kernel/world.h"
 #include "sim/run/expect.h"
 #include "sim/run/figures.h"
 #include "sim/run/quiet.h"
 #include "sim/run/run.h"
 #include "sim/run/story_facts.h"
-#include "sim/run/trace_ring.h"
 
 namespace sim {
 
@@ -30,12 +30,14 @@ class Recorder final : public Observer {
   void on_fact(Time at, model::NodeId node, const model::Fact& fact) override;
   void on_step_over(Time at) override;
   void on_fault(const AppliedFault& applied) override;
-  bool wants_events() const override { return true; }
+  bool wants_events() const override { return options_.observer != nullptr && options_.observer->wants_events(); }
   bool wants_causes() const override { return options_.observer != nullptr && options_.observer->wants_causes(); }
-  void on_event(const EventView& event) override;
+  void on_event(const EventView& event) override { options_.observer->on_event(event); }
+  TraceRing* trace_ring() override { return &ring_; }
 
  private:
   void take(Time at, model::NodeId node, const model::Fact& fact);
+  void keep(Time at, model::NodeId node, const model::Fact& fact);
   void take_news(Time at);
   void note_sent(model::NodeId producer);
   void sum_up();
@@ -49,7 +51,6 @@ class Recorder final : public Observer {
   std::optional<Figures> figures_;  // if facts or figures are kept
   TraceRing ring_;
   const World* world_ = nullptr;
-  bool passes_events_on_;
   Quiet quiet_;
   bool at_end_ = false;
 };

@@ -7,10 +7,10 @@
 #include "model/invariants/invariant.h"
 #include "sim/kernel/observer.h"
 #include "sim/kernel/plan.h"
+#include "sim/kernel/trace_ring.h"
 #include "sim/kernel/world.h"
 #include "sim/run/client_figures.h"
 #include "sim/run/outages.h"
-#include "sim/run/trace_ring.h"
 
 namespace sim {
 

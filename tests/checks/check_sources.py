@@ -217,7 +217,7 @@ def misplaced(root, paths):
                 source = section.group(1) and os.path.join(os.path.dirname(path), section.group(1))
                 text = read(root, source) if source in paths else ""
             elif source and not line.endswith("{") and (declared := DECLARED.match(line)):
-                if not re.search(rf"(?m)^(?! )[\w:<>,*& ]+[ *&]{declared.group(1)}\(", text):
+                if not re.search(rf"(?m)^(?! )[\w:<>,*& \[\]]+[ *&]{declared.group(1)}\(", text):
                     yield path, number, f"{declared.group(1)} is not in {source}"
 
 

@@ -87,7 +87,7 @@ TEST_CASE("a session expires at the first tick strictly later than its timeout")
     REQUIRE(driver.facts<ZkSessionClosed>().size() == 1);
     CHECK(driver.facts<ZkSessionClosed>()[0].session == session);
     CHECK(driver.facts<ZkSessionClosed>()[0].expired);
-    CHECK(driver.out.closes == std::vector<ConnectionId>{kOne});
+    CHECK(driver.out.closes == model::SmallVec<model::ConnectionId, 1>{kOne});
   }
 }
 
@@ -231,7 +231,7 @@ TEST_CASE("a session moves to a new connection, with its ephemerals and without 
   driver.request(kOne, {zk_read(ZkOpType::get, paths::controller(), true)});
   const ConnectionId moved = zk_connection(1, 2);
   CHECK(driver.connect(moved, 6'000, session) == session);
-  CHECK(driver.out.closes == std::vector<ConnectionId>{kOne});
+  CHECK(driver.out.closes == model::SmallVec<model::ConnectionId, 1>{kOne});
   CHECK(driver.facts<ZkSessionOpened>().empty());
   CHECK(driver.request(kOne, {zk_delete(paths::controller())}).code == ZkCode::session_expired);
   driver.disconnect(kOne);  // late news of the old one
@@ -261,7 +261,7 @@ TEST_CASE("who comes while the session's end is on its way to the disk may be cu
   driver.now_ms += 7;
   const ConnectionId early = zk_connection(1, 2);
   CHECK(driver.connect(early, 4'000, session) == -1);  // nothing came back
-  CHECK(driver.out.closes == std::vector<ConnectionId>{early});
+  CHECK(driver.out.closes == model::SmallVec<model::ConnectionId, 1>{early});
   driver.now_ms += 2;
   CHECK(driver.connect(zk_connection(1, 3), 4'000, session) == 0);
 }

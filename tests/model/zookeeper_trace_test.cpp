@@ -363,7 +363,7 @@ void replay_line(Replay& replay, const std::string& text) {
     const TraceClient moved = replay.clients.at('C');
     replay.open('D', moved.session);
     CHECK(replay.clients.at('D').session == moved.session);
-    CHECK(replay.driver.out.closes == std::vector<ConnectionId>{moved.via});
+    CHECK(replay.driver.out.closes == model::SmallVec<model::ConnectionId, 1>{moved.via});
     replay.clients.erase('C');
     ++replay.checked;
   } else if (starts_with(text, "asked")) {

@@ -1,4 +1,4 @@
-#include "sim/run/trace_ring.h"
+#include "sim/kernel/trace_ring.h"
 
 #include <algorithm>
 

@@ -25,9 +25,10 @@ class TraceRing {
  public:
   static constexpr std::size_t kSize = 256;
 
+  // Every event of the run, in order.
   void add(const EventView& event) {
     PastEvent& slot = events_[count_++ % kSize];
-    slot = {event.at, event.number, event.kind, event.node, event.peer, 0, event.timer};
+    slot = {event.at, count_, event.kind, event.node, event.peer, 0, event.timer};
     if (event.body != nullptr) slot.body = static_cast<std::uint8_t>(event.body->index());
   }
   // The last `most` events at this node, or at all nodes for kNoNode, oldest first.
