@@ -160,6 +160,7 @@ struct AlterConfig {  // kafka-configs --alter --add-config; a setting that is n
   std::optional<std::int32_t> min_insync_replicas;
   std::optional<bool> unclean_leader_election_enable;
   FIELDS(topic, min_insync_replicas, unclean_leader_election_enable);
+  bool operator==(const AlterConfig&) const = default;
 };
 struct Reassign {  // kafka-reassign-partitions --execute
   PartitionId partition{};

@@ -30,6 +30,7 @@ sim_sources = files(
   'run/tally.cpp',
   'search/aim.cpp',
   'search/failures.cpp',
+  'search/futures.cpp',
   'search/goal.cpp',
   'search/record.cpp',
   'search/scout.cpp',

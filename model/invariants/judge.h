@@ -22,7 +22,8 @@ struct RowVerdict {
 class Judge {
  public:
   Judge(const ClusterConfig& config, const Rules& rules, const std::vector<Node>& nodes);
-  Judge(const Judge&) = delete;
+  // A copy still refers to members of the original. It may only be kept, and copied back to that address.
+  explicit Judge(const Judge&) = default;
   Judge& operator=(const Judge&) = delete;
 
   // Before the facts of that moment are told.

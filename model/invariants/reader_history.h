@@ -27,6 +27,7 @@ struct ReaderHistory {
 };
 
 ReaderHistory make_reader_history(const ClusterConfig& config);
+// The cluster must have a consumer.
 void observe(ReaderHistory& history, const ClusterConfig& config, NodeId teller, const Fact& fact);
 
 ReaderProgress& progress_of(ReaderHistory& history, const ClusterConfig& config, NodeId consumer, PartitionId p);

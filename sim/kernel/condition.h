@@ -42,6 +42,7 @@ struct Condition {
   std::int64_t most = kNoLimit;           // ...to here; a single value is both
   model::Role role = model::Role::none;   // role
   bool yes = true;                        // running, registered, believes_controller
+  bool operator==(const Condition&) const = default;
 };
 
 // Not for `acknowledged` and `consumed`: their judge counts records itself and compares with `least` and `most`.

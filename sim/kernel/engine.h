@@ -62,7 +62,8 @@ struct WaitingAct {
 
 struct Engine {
   Engine(const Plan& run, Observer* watcher);
-  Engine(const Engine&) = delete;
+  // A copy still refers to members of the original. It may only be kept, and copied back to that address.
+  explicit Engine(const Engine&) = default;
   Engine& operator=(const Engine&) = delete;
 
   const Plan& plan;

@@ -14,6 +14,11 @@ namespace {
 
 using Nodes = std::vector<model::NodeId>;
 
+void schedule_planned(Engine& engine, Time at, Control::What what, std::size_t row) {
+  engine.controls.push_back({what, row, 0, {}});
+  engine.queue.push_planned(at.us, static_cast<std::uint32_t>(engine.controls.size() - 1));
+}
+
 void schedule(Engine& engine, std::int64_t at_us, Control control) {
   if (engine.wants_causes && control.applied.number == 0) control.applied.cause = engine.origins.now;
   engine.controls.push_back(std::move(control));
@@ -378,16 +383,25 @@ void schedule_fault(Engine& engine, std::int64_t at_us, std::size_t row) {
   schedule(engine, at_us, {Control::What::fault, row, 0, {}});
 }
 
+void schedule_added_fault(Engine& engine) {
+  const std::size_t row = engine.fault_effects.size();
+  ENSURE(row + 1 == engine.plan.faults.size());
+  const Fault& fault = engine.plan.faults[row];
+  ENSURE(can_be_added(fault) && fault.at > engine.now());
+  engine.fault_effects.emplace_back();
+  schedule_planned(engine, fault.at, Control::What::fault, row);
+}
+
 void schedule_plan(Engine& engine) {
   const Plan& plan = engine.plan;
   arm_triggers(engine);
   for (std::size_t row = 0; row < plan.starts.size(); ++row) {
-    schedule(engine, plan.starts[row].at.us, {Control::What::start, row, 0, {}});
+    schedule_planned(engine, plan.starts[row].at, Control::What::start, row);
   }
   for (std::size_t row = 0; row < plan.faults.size(); ++row) {
     const Fault& fault = plan.faults[row];
     if (fault.when || fault.when_state) continue;
-    schedule_fault(engine, fault.at.us, row);
+    schedule_planned(engine, fault.at, Control::What::fault, row);
   }
 }
 

@@ -51,12 +51,14 @@ struct Target {
   std::int32_t rank = 0;                // replica(t-0, 2): position in the assignment, from 0
   std::string rack;                     // rack(us-east): brokers whose broker.rack it is
   std::string text;                     // as written: "leader(t-0)"
+  bool operator==(const Target&) const = default;
 };
 
 // A fact with some of its fields given, as text: {"broker", "b2"}, {"epoch", "2"}, {"isr", "b1 b2"}.
 struct FactPattern {
   std::size_t fact = 0;                                     // index of model::Fact
   std::vector<std::pair<std::string, std::string>> fields;  // "node": who told it
+  bool operator==(const FactPattern&) const = default;
 };
 // How many of the given fields the fact has as they are given; it is one of the pattern's kind.
 std::size_t agreeing_fields(const FactPattern& pattern, const model::ClusterConfig& config, model::NodeId teller,
@@ -94,7 +96,13 @@ struct Fault {
   std::string text;       // one line for people: "pause controller for 25 s"
   std::string when_text;  // the JSON of its "when", if a file had one
   std::int32_t line = 0;  // where it stands in the scenario file; 0 unknown
+  bool operator==(const Fault&) const = default;
 };
+
+// Whether a world that runs already can take it. Triggers and throttles are set up before the first event.
+inline bool can_be_added(const Fault& fault) {
+  return !fault.when && !fault.when_state && !fault.throttle && !fault.throttled_leaders && !fault.throttled_followers;
+}
 
 struct Expectation {
   enum class Form : std::uint8_t {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/kernel/engine.h"
+#include "sim/kernel/faults.h"
 #include "sim/kernel/roles.h"
 
 namespace sim {
@@ -43,5 +44,24 @@ model::Replicas World::assignment(model::PartitionId partition) const {
   return assignment_of(engine_->view(), partition);
 }
 const std::vector<FaultEffect>& World::fault_effects() const { return engine_->fault_effects; }
+
+// One of them may take the power away.
+void World::expect_more_faults() {
+  ENSURE(events() == 0);
+  engine_->writeback = Writeback(engine_->seed, engine_->plan.begins.us, engine_->plan.config, true);
+}
+
+void World::take_added_fault() { schedule_added_fault(*engine_); }
+
+World::Snapshot::Snapshot(const World& world)
+    : origin_(&world), state_(std::make_unique<const Engine>(*world.engine_)) {}
+World::Snapshot::~Snapshot() = default;
+
+void World::rewind(const Snapshot& snapshot) {
+  ENSURE(snapshot.origin_ == this);
+  Engine* const place = engine_.release();  // if memory runs out below, there is no engine to destroy
+  std::destroy_at(place);
+  engine_.reset(std::construct_at(place, *snapshot.state_));
+}
 
 }  // namespace sim

@@ -47,6 +47,26 @@ class World {
   // Effects by Plan::faults row, counted so far.
   const std::vector<FaultEffect>& fault_effects() const;
 
+  // --- several futures of one past ---
+  // Before the first event: faults will be added to the plan while it runs.
+  void expect_more_faults();
+  // The plan has got one more fault, which can_be_added() and comes later than now(). The run is the same as if the
+  // plan had always had it.
+  void take_added_fault();
+
+  class Snapshot {
+   public:
+    explicit Snapshot(const World& world);
+    ~Snapshot();
+
+   private:
+    friend class World;
+    const World* origin_;
+    std::unique_ptr<const Engine> state_;
+  };
+  // Only the world that made it can take it. The caller puts the plan and the observer back as they were.
+  void rewind(const Snapshot& snapshot);
+
  private:
   std::unique_ptr<Engine> engine_;
 };

@@ -8,9 +8,6 @@
 namespace sim {
 namespace {
 
-// Records that are sent this shortly before the end of a run may still be on their way.
-constexpr model::Duration kStillOnTheWay = model::seconds(2);
-
 // The smallest latency that `per_mille` of the records do not exceed. Sorted.
 model::Duration quantile(const std::vector<Latencies>& latencies, std::int64_t per_mille) {
   std::int64_t records = 0;

@@ -13,6 +13,9 @@
 
 namespace sim {
 
+// Records that are sent this shortly before the end of a run may still be on their way.
+inline constexpr model::Duration kStillOnTheWay = model::seconds(2);
+
 // So many records took that long.
 struct Latencies {
   model::Duration took;

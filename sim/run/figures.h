@@ -12,7 +12,8 @@ namespace sim {
 class Figures {
  public:
   explicit Figures(const Plan& plan);  // outlives it
-  Figures(const Figures&) = delete;
+  // A copy still refers to members of the original. It may only be kept, and copied back to that address.
+  explicit Figures(const Figures&) = default;
   Figures& operator=(const Figures&) = delete;
 
   void on_start(Time at, model::NodeId node);

@@ -74,13 +74,7 @@ int exit_code(Verdict verdict) {
   return kInternal;
 }
 
-namespace {
-
-Outcome carry_out(const Plan& plan, const RunOptions& options, StoryFacts* story) {
-  Outcome outcome;
-  Recorder recorder(plan, options, outcome, story);
-  World world(plan, &recorder);
-  recorder.watch(world);
+void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& outcome) {
   recorder.expectations().run(world);
   recorder.conclude();
 
@@ -94,6 +88,16 @@ Outcome carry_out(const Plan& plan, const RunOptions& options, StoryFacts* story
   outcome.losses_are_expected =
       !outcome.losses.empty() && std::all_of(outcome.losses.begin(), outcome.losses.end(),
                                              [&](const RecordedFact& loss) { return expects_loss(plan, loss); });
+}
+
+namespace {
+
+Outcome carry_out(const Plan& plan, const RunOptions& options, StoryFacts* story) {
+  Outcome outcome;
+  Recorder recorder(plan, options, outcome, story);
+  World world(plan, &recorder);
+  recorder.watch(world);
+  finish_run(plan, world, recorder, outcome);
   return outcome;
 }
 

@@ -80,6 +80,10 @@ struct RunOptions {
 };
 Outcome run(const Plan& plan, const RunOptions& options);
 
+class Recorder;
+// The rest of run(), for a world that the recorder watches. The world may have begun if the plan has no expectations.
+void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& outcome);
+
 // Many seeds of one plan, on `jobs` threads; results in the order of the seeds.
 std::vector<Outcome> run_seeds(const Plan& plan, std::uint64_t first, std::uint64_t last, int jobs,
                                const RunOptions& options);

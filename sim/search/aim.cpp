@@ -11,12 +11,15 @@ namespace {
 
 // A focus may leave nothing to draw. After so many draws anything is taken.
 constexpr int kDrawsMost = 200;
+// Only runs of one seed can share their beginning. The next Aim has other seeds.
+constexpr std::uint64_t kSeedsOfAim = 2;
 
 }  // namespace
 
 Aim::Aim(const Space& space, std::uint64_t seed, std::int32_t failures)
     : space_(space), dice_(seed), failures_(static_cast<std::size_t>(failures)) {
   const model::ClusterConfig& config = space.plan.config;
+  first_seed_ = 1 + dice_.below(99'998);
   if (chance(60)) kinds_ = dice_.next();
   if (config.is_kraft() && chance(25)) {
     focus_.assign(config.voters.begin(), config.voters.end());
@@ -129,7 +132,7 @@ const Opening& Aim::opening_of(const Known& known) {
 Schedule Aim::next() {
   constexpr std::size_t kFirstLooks = 8;
   if (known_.size() < kFirstLooks || chance(25)) {
-    Schedule fresh{1 + dice_.below(9'999)};
+    Schedule fresh{first_seed_ + dice_.below(kSeedsOfAim)};
     const model::Duration busy = space_.busy_until - space_.first;
     const model::Duration span = chance(75) ? std::min(busy, space_.pace.notice) : busy;
     for (std::uint64_t count = 1 + dice_.below(failures_); count > 0; --count) {

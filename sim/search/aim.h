@@ -49,6 +49,7 @@ class Aim {
   const Space& space_;
   Dice dice_;
   std::size_t failures_;
+  std::uint64_t first_seed_ = 1;
   std::uint64_t kinds_ = ~std::uint64_t{0};  // bit i: FaultKind i is drawn
   std::vector<model::NodeId> focus_;         // empty: the whole cluster
   std::vector<Known> known_;

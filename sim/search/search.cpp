@@ -7,6 +7,7 @@
 
 #include "sim/run/threads.h"
 #include "sim/search/aim.h"
+#include "sim/search/futures.h"
 
 namespace sim {
 namespace {
@@ -23,16 +24,6 @@ void add_hit(Block& block, Hit hit) {
   block.hits.push_back(std::move(hit));
 }
 
-void count_run(Block& block, const Schedule& schedule, const Outcome& outcome) {
-  ++block.runs;
-  block.events += outcome.events;
-  block.simulated = block.simulated + outcome.simulated;
-  const auto newest = std::find_if(outcome.faults.begin(), outcome.faults.end(), [&](const RecordedFault& fault) {
-    return !schedule.faults.empty() && fault.applied.at == schedule.faults.back().at;
-  });
-  if (newest != outcome.faults.end()) block.events_shared += newest->events_before;
-}
-
 Block search_block(const Space& space, const SearchOptions& options, std::uint64_t first, std::uint64_t end,
                    const std::atomic<bool>& is_over) {
   Block block;
@@ -43,14 +34,15 @@ Block search_block(const Space& space, const SearchOptions& options, std::uint64
   const auto failures =
       is_full ? options.failures : 2 + static_cast<std::int32_t>(drawn / 2 % std::max(options.failures - 1, 1));
   Aim aim(space, stream_key(space.plan.seed, StreamKind::faults, number), failures);
+  Futures futures(space.plan, options_for(space.goal));
   for (std::uint64_t i = first; i < end && !is_over && (options.finds_all || block.hits.empty()); ++i) {
     Schedule schedule = i < listed ? enumerated(space, i) : aim.next();
     Plan plan = plan_in(space, schedule, i < listed || i % kPatientEvery == 0);
-    Scout scout;
-    RunOptions watched = options_for(space.goal);
-    watched.observer = &scout;
-    const Outcome outcome = run(plan, watched);
-    count_run(block, schedule, outcome);
+    auto [outcome, scout, events_shared] = futures.run(plan);
+    ++block.runs;
+    block.events += outcome.events;
+    block.events_shared += events_shared;
+    block.simulated = block.simulated + outcome.simulated;
     if (std::optional<Reached> reached = reached_by(space.goal, plan, outcome)) {
       add_hit(block, {std::move(plan), std::move(*reached), i + 1, static_cast<std::int64_t>(schedule.faults.size())});
       continue;

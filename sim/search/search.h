@@ -32,7 +32,7 @@ struct Hit {
 
 struct Block {
   std::uint64_t runs = 0, events = 0;
-  std::uint64_t events_shared = 0;  // those before the newest fault of each schedule
+  std::uint64_t events_shared = 0;  // those that were not run again (futures.h)
   model::Duration simulated;
   std::int64_t nearest = 0;  // from 0 to 100
   std::vector<Hit> hits;     // for each cause the first of those with the fewest faults

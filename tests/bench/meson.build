@@ -41,6 +41,17 @@ bench_events = executable(
   dependencies: [sim_dep],
 )
 
+bench_futures = executable(
+  'bench_futures',
+  files('bench_futures.cpp', 'times.cpp'),
+  include_directories: root,
+  implicit_include_directories: false,
+  override_options: apart,
+  dependencies: [scenarios_dep, sim_dep, fmt_dep],
+)
+
+benchmark('futures', bench_futures, args: files('../random/neutral.json', '../random/kraft.json'), timeout: 300)
+
 benchmark('instructions', python, args: [files('count_instructions.py'), bench_events], timeout: 300)
 
 benchmark('pages', python, args: [files('../cli/pages_test.py'), fencepost, '--measure'], timeout: 300)

@@ -1,0 +1,95 @@
+// A run that starts from the past of another one ends as if it had started from its boot.
+#include "sim/search/futures.h"
+
+#include <cstdlib>
+
+#include <doctest/doctest.h>
+
+#include "scenarios/json/text_file.h"
+#include "sim/search/aim.h"
+#include "tests/support/plan_of_text.h"
+
+using namespace sim;
+
+namespace {
+
+constexpr RunOptions kWithFigures{.keep_figures = true};
+
+std::vector<std::int64_t> numbers_in(const Outcome& outcome, const Scout& scout) {
+  std::vector<std::int64_t> numbers{exit_code(outcome.verdict), outcome.quiet.us, std::ssize(outcome.losses)};
+  for (const InvariantResult& row : outcome.invariants)
+    numbers.insert(numbers.end(), {row.exposures, row.broken, row.at.us});
+  for (const RecordedFault& fault : outcome.faults) numbers.push_back(fault.effect.count());
+  for (const ProducerFigures& one : outcome.producers)
+    numbers.insert(numbers.end(), {one.acknowledged, one.silence.lasted.us});
+  for (const PartitionOutage& outage : outcome.outages) numbers.push_back(outage.longest().us);
+  for (const Opening& opening : scout.openings) numbers.push_back(opening.at.us);
+  return numbers;
+}
+
+Future checked_future(Futures& futures, const Plan& plan) {
+  Scout scout;
+  const Outcome alone = run(plan, {.keep_figures = true, .observer = &scout});
+  Future future = futures.run(plan);
+  REQUIRE(future.outcome.fingerprint == alone.fingerprint);
+  REQUIRE((numbers_in(future.outcome, future.scout) == numbers_in(alone, scout)));
+  return future;
+}
+
+Plan writing_at(const std::string& rate) {
+  return test::plan_of_text(R"({"cluster": {"topics": {"t": [[1, 2, 3]]}}, "clients": [{"producer": "p1", "rate": ")" +
+                            rate + R"("}]})");
+}
+
+Plan with_crash(const Plan& base, std::int64_t at_s, std::int64_t until_s) {
+  Fault crash = single_failures(base).front().fault;
+  crash.at = Time{} + model::seconds(at_s);
+  return with_schedule(base, {1, {crash}}, Time{} + model::seconds(until_s));
+}
+
+}  // namespace
+
+TEST_CASE("drawn schedules have the same outcome from a snapshot as from the boot") {
+  const std::uint64_t rounds = std::getenv("FENCEPOST_SEEDS") == nullptr ? 4 : 1;
+  for (const std::string name : {"neutral", "kraft", "kraft-combined", "readers", "reassign", "version-2.6"}) {
+    INFO(name);
+    const auto text = scenarios::read_file("tests/random/" + name + ".json", 100'000);
+    const Space space = space_of(test::plan_of_text(text.value.value()), {});
+    std::uint64_t events = 0, shared = 0;
+    for (std::uint64_t round = 0; round < rounds; ++round) {
+      Aim aim(space, model::hash_of(name) + round, 4);
+      Futures futures(space.plan, kWithFigures);
+      for (int i = 0; i < 30; ++i) {
+        const Schedule schedule = aim.next();
+        const Future future = checked_future(futures, plan_in(space, schedule, false));
+        events += future.outcome.events;
+        shared += future.events_shared;
+        aim.learn(schedule, future.scout, 0);
+      }
+    }
+    CHECK(shared > events / 50);
+  }
+}
+
+TEST_CASE("a run starts from the last snapshot before its own fault") {
+  const Plan base = writing_at("10/s");  // a record is due at the very moment of each crash
+  Futures futures(base, kWithFigures);
+  const Future first = checked_future(futures, with_crash(base, 20, 60));
+  CHECK(first.events_shared == 0);
+  CHECK(checked_future(futures, with_crash(base, 10, 60)).events_shared == 0);
+  CHECK(checked_future(futures, with_crash(base, 30, 90)).events_shared == first.outcome.faults.back().events_before);
+}
+
+TEST_CASE("a producer that had reached its last record is no past of a longer run") {
+  const Plan base = writing_at("0.05/s");
+  Futures futures(base, kWithFigures);
+  checked_future(futures, with_crash(base, 45, 55));
+  CHECK(checked_future(futures, with_crash(base, 46, 120)).events_shared == 0);
+}
+
+TEST_CASE("a cluster that is too large for snapshots runs from its boot") {
+  const Plan base = writing_at("10/s");
+  Futures futures(base, kWithFigures, 100'000);
+  checked_future(futures, with_crash(base, 20, 60));
+  CHECK(checked_future(futures, with_crash(base, 30, 60)).events_shared == 0);
+}
