@@ -54,7 +54,7 @@ void add_boot(sim::Plan& plan, bool together) {
     if (std::any_of(plan.faults.begin(), plan.faults.end(), creates_it)) continue;
     sim::Fault creation;
     creation.kind = sim::FaultKind::create_topic;
-    creation.at = {-3'000'000};
+    creation.at = std::max(sim::Time{-3'000'000}, plan.begins);
     creation.topic = topic;
     creation.is_old_topic = true;
     creation.text = "create topic " + plan.config.topics[i].name;

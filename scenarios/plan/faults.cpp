@@ -8,6 +8,7 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/fault_actions.h"
+#include "scenarios/plan/pins.h"
 #include "scenarios/plan/state_words.h"
 
 namespace scenarios {
@@ -206,20 +207,6 @@ void read_trigger(const Value& object, Fault& fault, const FaultContext& context
   }
 }
 
-// How long the steps of a start take, in place of a draw.
-void read_pins(const Value& pins, Fault& fault, Problems& problems) {
-  constexpr auto kSteps = std::to_array<std::string_view>({"connect", "registration", "isr_check"});
-  if (!pins.is_object()) {
-    return problems.error("wrong-type", pins, "\"pins\" is an object, not " + describe(pins),
-                          "write {\"connect\": \"500ms\"}");
-  }
-  check_keys(pins, kSteps, "\"pins\"", problems);
-  const std::array places{&fault.pin_connect, &fault.pin_register, &fault.pin_isr_check};
-  for (std::size_t i = 0; i < kSteps.size(); ++i) {
-    if (const Value* pin = pins.find(kSteps[i])) *places[i] = read_duration(*pin, "a pin", kLater, problems);
-  }
-}
-
 void read_fault(const Value& object, const FaultContext& context, std::vector<Fault>& faults) {
   if (!object.is_object()) {
     context.problems.error("wrong-type", object, "a fault is an object, not " + describe(object));
@@ -234,7 +221,7 @@ void read_fault(const Value& object, const FaultContext& context, std::vector<Fa
   fault.kind = verb->kind;
   check_members(object, *verb, context.problems);
   read_action(*member, object, fault, context);
-  if (const Value* pins = object.find("pins")) read_pins(*pins, fault, context.problems);
+  if (const Value* pins = object.find("pins")) read_fault_pins(*pins, fault, context.problems);
   const Value* lasts = object.find("for");
   if (lasts != nullptr && verb->can_last) {
     fault.lasts = read_duration(*lasts, "\"for\"", {{1}, kLater.max}, context.problems);

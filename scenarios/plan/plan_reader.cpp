@@ -11,6 +11,7 @@
 #include "scenarios/plan/expectations.h"
 #include "scenarios/plan/faults.h"
 #include "scenarios/plan/names.h"
+#include "scenarios/plan/pins.h"
 #include "scenarios/plan/plan_builder.h"
 #include "scenarios/plan/settings.h"
 
@@ -27,6 +28,7 @@ constexpr auto kScenarioKeys = std::to_array<std::string_view>({
     "faults",
     "lesson",
     "note",
+    "pins",
     "seed",
     "story",
     "title",
@@ -292,6 +294,8 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
   build_cluster(parts, plan, problems);
   read_defects(root.find_member("defects"), plan, problems);
   const Names names(plan);
+  std::vector<sim::Start> pinned;
+  if (const Value* pins = root.find("pins")) pinned = read_boot_pins(*pins, names, plan, problems);
   if (const Value* faults = root.find("faults")) read_faults(*faults, names, plan, problems);
   const Value* expect = options.without_expectations ? nullptr : root.find("expect");
   if (expect != nullptr) read_expectations(*expect, names, plan, problems);
@@ -303,6 +307,7 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
   const Value* first = root.find("cluster") == nullptr ? nullptr : root.find("cluster")->find("boots_first");
   if (const auto broker = first == nullptr ? std::nullopt : names.find_replica(*first, problems))
     sim::boot_first(plan, *broker);
+  if (!pinned.empty()) plan.starts = std::move(pinned);
   sim::note_data(plan);
 }
 

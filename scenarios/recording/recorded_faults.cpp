@@ -119,7 +119,7 @@ void read_load(const Value& row, sim::Millis ended, sim::RecordingSetup& setup, 
   load.records = static_cast<std::int32_t>(need_number(row, "records", 100 * kRecordsMax, reader));
   load.size = static_cast<std::int32_t>(need_number(row, "size", kRecordBytesMax, reader));
   setup.config.producers[setup.producers.size() + setup.loads.size()].name =
-      "load " + std::to_string(setup.loads.size() + 1);
+      "load-" + std::to_string(setup.loads.size() + 1);
   setup.loads.push_back(load);
 }
 

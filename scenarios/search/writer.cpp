@@ -207,6 +207,7 @@ Value scenario_of(const sim::Plan& plan, const Value& origin) {
   for (const char* key : {"$schema", "lesson", "note", "exposes", "faults", "defects"}) erase_member(scenario, key);
   if (plan.expectations.empty()) erase_member(scenario, "expect");
   write_release(plan, member_in(scenario, "cluster"));
+  if (scenario.find("pins") != nullptr) erase_member(member_in(scenario, "cluster"), "boots_first");
   spell_out_topics(member_in(scenario, "cluster"));
   if (!plan.defects.empty()) member_in(scenario, "defects") = strings_value(plan.defects);
   Value& faults = member_in(scenario, "faults") = tree_of_json("[]");
@@ -226,8 +227,8 @@ Value scenario_of(const sim::Plan& plan, const Value& origin) {
 }
 
 std::string file_text(Value scenario, const std::string& title, const std::string& story) {
-  constexpr auto kOrder = std::to_array<std::string_view>(
-      {"$schema", "title", "story", "note", "cluster", "defects", "clients", "faults", "until", "seed", "expect"});
+  constexpr auto kOrder = std::to_array<std::string_view>({"$schema", "title", "story", "note", "cluster", "defects",
+                                                           "clients", "faults", "until", "seed", "expect", "pins"});
   member_in(scenario, "$schema") = string_value(std::string(kSchemaFile));
   member_in(scenario, "title") = string_value(title);
   member_in(scenario, "story") = string_value(story.substr(0, kStringBytesMax));

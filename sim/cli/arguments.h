@@ -70,6 +70,7 @@ struct StepArguments {
 struct ConformArguments {
   std::vector<std::string> files;
   std::optional<std::uint64_t> seed;  // print this seed's run instead of the best one's
+  std::string out;                    // write that run as a scenario; empty: no
   int seeds = 200;
   int jobs = 0;  // 0: as many as there are cores
   std::vector<std::string> defects;

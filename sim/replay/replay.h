@@ -39,4 +39,8 @@ inline constexpr std::uint64_t kBootDraws = 200;
 
 Simulated replay(const RecordingSetup& setup, const Plan& plan, std::uint64_t seed, bool keep_facts);
 
+// A plan with the events of that replay. The recorder cuts and heals one direction at a time; faults that changed
+// nothing are left out, since they would make a run vacuous.
+Plan plan_of_replay(const RecordingSetup& setup, const Simulated& simulated);
+
 }  // namespace sim

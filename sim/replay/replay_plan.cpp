@@ -233,6 +233,10 @@ void add_heal(const RecordingSetup& setup, const Fault& fault, Plan& plan) {
     if (hosts[i].empty()) continue;
     Fault one = fault;
     one.from = everybody;
+    std::erase_if(one.from, [&](const Target& target) {
+      const bool is_there = target.node != model::kZooKeeper || !config.is_kraft();
+      return !is_there || std::find(hosts[i].begin(), hosts[i].end(), target) != hosts[i].end();
+    });
     one.to = hosts[i];
     one.one_way = true;
     one.at = fault.at - each * static_cast<std::int64_t>(hosts.size() - 1 - i);
@@ -304,6 +308,32 @@ void add_zookeeper(const RecordingSetup& setup, Plan& plan) {
   plan.starts.insert(plan.starts.begin(), {model::kZooKeeper, at, std::nullopt, std::nullopt, std::nullopt});
 }
 
+// Digests the events of a run, which its fingerprint does together with the faults.
+struct EventDigest final : Observer {
+  bool wants_events() const override { return true; }
+  void on_event(const EventView& event) override { hash_append(hasher, event); }
+  model::Hasher hasher;
+};
+
+std::pair<std::uint64_t, std::vector<FaultEffect>> events_and_effects(const Plan& plan) {
+  EventDigest digest;
+  World world(plan, &digest);
+  world.run();
+  return {digest.hasher.value(), world.fault_effects()};
+}
+
+// Returns whether it found any. A cut that stalls nothing may still hold back acknowledgements, so each is tried.
+bool drop_idle_faults(Plan& plan) {
+  const auto [events, effects] = events_and_effects(plan);
+  for (std::size_t row = effects.size(); row-- > 0;) {
+    if (effects[row].any() || plan.faults[row].kind == FaultKind::create_topic) continue;
+    Plan fewer = plan;
+    fewer.faults.erase(fewer.faults.begin() + static_cast<std::ptrdiff_t>(row));
+    if (events_and_effects(fewer).first == events) plan = std::move(fewer);
+  }
+  return plan.faults.size() < effects.size();
+}
+
 }  // namespace
 
 void draw_coordinators(const RecordingSetup& setup, Plan& plan) {
@@ -339,6 +369,17 @@ Plan replay_plan(const RecordingSetup& setup) {
   Time first{0};
   for (const Start& start : plan.starts) first = std::min(first, start.at);
   plan.begins = first - model::milliseconds(kBootRoom);
+  return plan;
+}
+
+Plan plan_of_replay(const RecordingSetup& setup, const Simulated& simulated) {
+  Plan plan = replay_plan(setup);
+  plan.seed = simulated.seed;
+  plan.boot_draw = simulated.boot_draw;
+  draw_coordinators(setup, plan);
+  // Without a cut, the heal that ended it may have nothing left to do.
+  while (drop_idle_faults(plan)) {
+  }
   return plan;
 }
 

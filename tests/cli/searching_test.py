@@ -164,6 +164,32 @@ def test_mistakes():
     has(PLACE.run("run", cluster([1], defects=["commit-alone"])).err, 'did you mean "commits-alone"')
 
 
+def test_replay_as_scenario():
+    """conform --out writes a scenario that other commands open, and replaces no file"""
+    recording = PLACE.write("real.json", source("tests/recordings/v26-leader-cut-from-zk.json"))
+    same(PLACE.run("conform", recording, "--seeds", "10", "--out", "night.json").returncode, 0)
+    same(PLACE.run("run", "night.json").returncode, 0)
+    same(PLACE.run("report", "night.json").returncode, 0)
+    same(PLACE.run("conform", recording, "--seeds", "1", "--out", cluster([1])).returncode, 64)
+    has(PLACE.run("conform", recording, recording, "--out", "two.json").err, "one recording")
+
+
+def test_wrong_pins():
+    """Mistakes in the pins of a boot are named"""
+    start = {"node": "b1", "at": "-9s"}
+    for pins, words in [
+        ([], "is an object"),
+        ({}, "processes that start"),
+        ({"starts": [3]}, "which process starts"),
+        ({"starts": [start, start]}, "stands twice"),
+        ({"starts": [{**start, "burst": 2}]}, "the start of a server"),
+        ({"starts": [start], "begins": "-5s"}, '"at"'),
+    ]:
+        ended = PLACE.run("run", cluster([1], pins=pins))
+        same(ended.returncode, 65)
+        has(ended.err, words)
+
+
 def test_damaged_records():
     """A damaged record is read or refused"""
     text = PLACE.run("find", cluster([2]), "--lost", "--format", "json").out

@@ -1,5 +1,7 @@
 // What the writer makes of a plan has the same run.
 #include "scenarios/search/writer.h"
+#include "scenarios/recording/recordings.h"
+#include "scenarios/search/replay_writer.h"
 
 #include <cstdlib>
 #include <filesystem>
@@ -12,6 +14,7 @@
 #include "scenarios/loader.h"
 #include "scenarios/plan/settings.h"
 #include "sim/explore/draw.h"
+#include "sim/replay/replay.h"
 #include "sim/search/aim.h"
 
 namespace {
@@ -112,6 +115,22 @@ TEST_CASE("pinned draws of a start are written") {
   const sim::Plan pinned = sim::with_schedule(origin.plan, {7, {crash}}, origin.plan.until);
   CHECK(fingerprint_of(pinned) != drawn);
   check_written(pinned, origin);
+}
+
+TEST_CASE("the replay of every recording is written with the same run") {
+  std::uint64_t seed = 0;
+  for (const std::string& path : scenarios_in("tests/recordings")) {
+    const std::string text = scenarios::read_file(path, scenarios::kTextBytesMax).value.value();
+    const sim::RecordingSetup setup = scenarios::load_recording(path, text).value.value().setup;
+    if (sim::nothing_comes_up(setup)) continue;
+    sim::Plan plan = sim::replay_plan(setup);
+    plan.seed = ++seed;
+    plan.boot_draw = seed % 3;
+    sim::draw_coordinators(setup, plan);
+    INFO(path);
+    check_written(plan, {scenarios::scenario_of_replay(plan), plan});
+  }
+  CHECK(seed >= 100);
 }
 
 TEST_CASE("times are written as people write them") {

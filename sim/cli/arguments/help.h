@@ -150,7 +150,8 @@ inline constexpr const char* kExport =
     "  fencepost export scenarios/library/leader-crash.json --format csv > facts.csv";
 inline constexpr const char* kConform =
     "Replays the faults of a recorded real cluster in the model, with many seeds, and compares the\n"
-    "model's facts with what the cluster did.\n"
+    "model's facts with what the cluster did. With --out it writes the run that it shows as a scenario,\n"
+    "which why, step and report open.\n"
     "\nExample:\n"
     "  fencepost conform tests/recordings/z02-controller-pause.json";
 inline constexpr const char* kReport =

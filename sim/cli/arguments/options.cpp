@@ -155,6 +155,7 @@ void add_conform(CLI::App& app, Options& options) {
   app.add_option("--seed", options.texts.seed, "show this seed's run instead of the best one's")->option_text("N");
   app.add_option("--seeds", options.texts.tries, "seeds to try (200)")->option_text("N");
   add_jobs(app, options, "seeds to run at the same time; 0: as many as there are cores (0)");
+  options.file(app.add_option("--out,-o", conform.out, "write the shown run as a scenario")->option_text("FILE"));
   add_defect(app, options, conform.defects);
   add_format(app, options);
   add_colour(app, options);

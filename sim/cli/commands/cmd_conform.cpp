@@ -4,8 +4,12 @@
 #include "reports/conform/conform.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
+#include "scenarios/loader.h"
 #include "scenarios/recording/recordings.h"
+#include "scenarios/search/replay_writer.h"
+#include "scenarios/search/writer.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/searching.h"
 #include "sim/cli/find.h"
 #include "sim/cli/output.h"
 #include "sim/cli/progress.h"
@@ -76,6 +80,24 @@ sim::ConformOptions options_of(const ConformArguments& arguments) {
   return options;
 }
 
+// False: it is not written, and standard error says why.
+bool write_replay(const std::string& path, const sim::RecordingSetup& setup, const sim::Conformance& found) {
+  if (!found.has_run) {
+    complain("fencepost conform: there is no run to write: " + found.reason);
+    return false;
+  }
+  const std::string text = scenarios::file_text(
+      scenarios::scenario_of_replay(sim::plan_of_replay(setup, found.simulated)), setup.name,
+      "This run replays the faults of a real cluster. Its processes start as they did in the recording.");
+  if (const auto read = scenarios::load_scenario(path, text); !read.ok()) {
+    complain("fencepost conform: no scenario can hold this run: " + scenarios::sentences_of(read.errors));
+    return false;
+  }
+  if (!put_scenario("conform", path, text)) return false;
+  print_error("wrote " + path + "\n");
+  return true;
+}
+
 }  // namespace
 
 int conform_command(const ConformArguments& arguments) {
@@ -85,6 +107,10 @@ int conform_command(const ConformArguments& arguments) {
   }
   std::vector<sim::Recording> recordings = load_all(files_below(arguments.files));
   if (recordings.empty()) return kBadScenario;
+  if (!arguments.out.empty() && (recordings.size() > 1 || arguments.out == "-")) {
+    complain("fencepost conform: --out writes the run of one recording to a file");
+    return kUsage;
+  }
   if (!plant(arguments.defects, recordings)) return kUsage;
 
   const sim::ConformOptions options = options_of(arguments);
@@ -105,6 +131,7 @@ int conform_command(const ConformArguments& arguments) {
                                ? reports::json_of_conformance(rows)
                                : reports::text_of_conformance(rows, is_coloured(arguments.colour));
   if (!print(text)) return kInternal;
+  if (!arguments.out.empty() && !write_replay(arguments.out, recordings.front().setup, found.front())) return kUsage;
   return is_refuted ? kRefuted : kGood;
 }
 
