@@ -158,6 +158,10 @@ void end_reuse(PartitionHistory& past, const View& view, PartitionId p, std::vec
 
 }  // namespace
 
+bool has_known_gap(const View& view, std::string_view invariant) {
+  return has_any(view.rules.known_gaps, [&](const KnownGap& gap) { return gap.invariant == invariant; });
+}
+
 bool misses_what_it_lost(const View& view, PartitionId p, NodeId replica) {
   const ReplicaHistory& past = history_of(view, p).replicas[static_cast<std::size_t>(replica)];
   return past.lost_end > 0 && log_at(view, p, replica).end() < past.lost_end;

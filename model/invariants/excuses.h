@@ -13,6 +13,10 @@
 //   a leader kept using an       every replica that may hold the old records of that epoch holds those of a later
 //   epoch after losing its       epoch's leader instead
 //   records (reused_epoch)
+//   a late order made a leader   the same: its epoch counts as reused
+//   of an emptied replica
+//   an unclean election was      one such election has happened, or a leader is stored more than a minute later
+//   asked for
 //
 // isr_changes.h has what leaders do not know of the ISR.
 #pragma once
@@ -20,6 +24,9 @@
 #include "model/invariants/history.h"
 
 namespace model {
+
+// This version of Kafka does not keep that invariant.
+bool has_known_gap(const View& view, std::string_view invariant);
 
 // The machine lost records of this replica, and the replica does not hold them again yet.
 bool misses_what_it_lost(const View& view, PartitionId p, NodeId replica);

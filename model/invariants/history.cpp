@@ -89,7 +89,11 @@ void note_leader(PartitionHistory& past, const View& view, NodeId broker, const 
   note_left_out(past, view, told.partition, broker);
   // Perhaps it leads again in the epoch in which it had led before.
   const bool is_unnoticed = leads_on(past, view, told.partition, broker);
-  if (is_unnoticed && told.leader_epoch <= replica.lost_in_epoch) {
+  // Before KIP-380 a new process also obeys an order that was meant for the one before.
+  const bool is_misled = told.leader_epoch < past.stored.leader_epoch &&
+                         misses_what_it_lost(view, told.partition, broker) &&
+                         has_known_gap(view, "older-incarnations-fenced");
+  if (is_misled || (is_unnoticed && told.leader_epoch <= replica.lost_in_epoch)) {
     past.reused_epoch = std::max(past.reused_epoch, told.leader_epoch);
   }
   if (current_leader(view, told.partition) != broker) return;
@@ -238,8 +242,7 @@ void allow_unclean_election(const History& history, PartitionHistory& past) {
 }
 
 bool may_deposed_controller_write(const View& view) {
-  const auto is_unfenced = [](const KnownGap& gap) { return gap.invariant == "zombie-controller-writes-nothing"; };
-  if (std::none_of(view.rules.known_gaps.begin(), view.rules.known_gaps.end(), is_unfenced)) return false;
+  if (!has_known_gap(view, "zombie-controller-writes-nothing")) return false;
   for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
     const Controller& controller = broker_at(view, node_id(id)).memory.controller;
     if (is_active(controller, node_id(id)) && controller.epoch < view.history.controller_epoch) return true;
@@ -341,7 +344,9 @@ struct Fold {
   }
   void operator()(const TopicConfigApplied& f) {
     for_partitions_of(f.topic, [&](PartitionHistory& past) {
-      past.replicas[static_cast<std::size_t>(teller)].min_insync_replicas = f.min_insync_replicas;
+      ReplicaHistory& replica = past.replicas[static_cast<std::size_t>(teller)];
+      replica.must_look_again |= std::ssize(past.stored.isr) < replica.min_insync_replicas;
+      replica.min_insync_replicas = f.min_insync_replicas;
     });
   }
   // In the partitions where the broker may have a replica.

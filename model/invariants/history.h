@@ -52,10 +52,12 @@ struct ReplicaHistory {
   // leader is told of another epoch.
   bool stuck_pending = false;
   // The larger ISR that it had waited for was refused, and it has not looked at its high watermark since:
-  // Partition.handleAlterPartitionError returns to the ISR before and does not look.
+  // Partition.handleAlterPartitionError returns to the ISR before and does not look. Neither does a lower
+  // min.insync.replicas make it look.
   bool must_look_again = false;
-  IsrChange proposed;   // the change of the ISR that it last asked for as leader
-  IsrChange forgotten;  // a change that it asked for, and that metadata made it forget (see note_isr_learnt)
+  IsrChange proposed;       // the change of the ISR that it last asked for as leader
+  IsrChange forgotten;      // a change that it asked for, and that metadata made it forget (see note_isr_learnt)
+  Replicas last_asked_isr;  // by any of its processes: the request may outlive the one that sent it
   // Members of the ISR that it does not wait for, although its own change admitted them (see isr_changes.h).
   Replicas unaware_of;
   // It could not follow the leader of this epoch, because its metadata showed that leader dead.

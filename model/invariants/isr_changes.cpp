@@ -51,6 +51,7 @@ void note_isr_proposed(PartitionHistory& past, const View& view, PartitionId p, 
   ReplicaHistory& replica = replica_of(past, leader);
   const Partition* partition = leader_at(view, p, leader);
   replica.stuck_pending = false;
+  replica.last_asked_isr = to;
   replica.proposed = {
       partition != nullptr ? partition->partition_epoch : past.stored_epoch, to, without(to, isr), {}, false};
 }

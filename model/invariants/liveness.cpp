@@ -41,6 +41,12 @@ bool is_stranded(const View& view, NodeId broker) {
          (has_epoch_of_dead_candidate(view, raft->epoch) || has_registered_twice(view, broker_at(view, broker)));
 }
 
+bool has_ineligible_member(const View& view, PartitionId p) {
+  return has_any(history_of(view, p).stored.isr, [&](NodeId member) {
+    return raft_at(view, member) != nullptr && has_registered_twice(view, broker_at(view, member));
+  });
+}
+
 bool is_alive(const View& view, NodeId broker) {
   return can_be_controlled(view) && broker_at(view, broker).memory.phase == BrokerPhase::running &&
          !is_stranded(view, broker);

@@ -15,6 +15,9 @@ bool can_be_controlled(const View& view);
 // - A late copy of its own registration has given it a broker epoch of which it knows nothing
 //   (ClusterControlManager.registerBroker, before KAFKA-16952).
 bool is_stranded(const View& view, NodeId broker);
+// A member of the ISR is fenced by such a late registration. The controller refuses every ISR that names it, so no
+// replica joins until it restarts.
+bool has_ineligible_member(const View& view, PartitionId p);
 // A broker that has come up, has not been asked to stop, and is not stranded.
 bool is_alive(const View& view, NodeId broker);
 

@@ -43,7 +43,7 @@ bool is_leaders_own_write(const View& view, const PartitionStateChanged& changed
   const PartitionState& state = changed.state;
   if (view.rules.isr_channel != IsrChannel::zookeeper || state.leader == kNoNode) return false;
   return state.leader == past.stored.leader && state.leader_epoch == past.stored.leader_epoch &&
-         state.isr == past.replicas[static_cast<std::size_t>(state.leader)].proposed.isr;
+         state.isr == past.replicas[static_cast<std::size_t>(state.leader)].last_asked_isr;
 }
 
 bool zombie_controller_writes_nothing(const View& view, const Told& told, Breach& breach) {

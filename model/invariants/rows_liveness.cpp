@@ -57,13 +57,20 @@ bool one_quorum_controller_acts(const View& view, Breach& breach) {
   });
 }
 
+// Before KIP-380 the controller misses a broker that goes and registers again between two looks, and tells it nothing.
+bool has_bounced_unseen(const View& view, NodeId id) {
+  return broker_at(view, id).memory.controller_epoch == 0 &&
+         view.history.brokers[static_cast<std::size_t>(id)].registrations > 1 &&
+         has_known_gap(view, "older-incarnations-fenced");
+}
+
 bool one_controller_acts(const View& view, Breach& breach) {
   if (view.config.is_kraft()) return one_quorum_controller_acts(view, breach);
   std::int32_t acting = 0;
   const bool agreed = all_live_brokers(view, [&](NodeId id) {
     const BrokerMemory& memory = broker_at(view, id).memory;
     if (is_active(memory.controller, id) && memory.controller.epoch == view.history.controller_epoch) ++acting;
-    if (memory.controller_epoch == view.history.controller_epoch) return true;
+    if (memory.controller_epoch == view.history.controller_epoch || has_bounced_unseen(view, id)) return true;
     breach.broker = id;
     breach.what = name_of(view, id) + " has heard of controller epoch " + std::to_string(memory.controller_epoch) +
                   ", not of " + std::to_string(view.history.controller_epoch);
@@ -135,6 +142,7 @@ bool replicas_are_in_sync(const View& view, PartitionId p, Breach& breach) {
   for (const NodeId replica : past.assignment.replicas) {
     if (!is_alive(view, replica) || has_missed_its_leader(view, p, replica)) continue;
     if (is_missed_by_its_leader(view, leader, replica)) continue;
+    if (!past.stored.isr.contains(replica) && has_ineligible_member(view, p)) continue;
     breach.broker = replica;
     if (!past.stored.isr.contains(replica)) {
       breach.what = name_of(view, replica) + " lives and is not in the ISR";
@@ -179,7 +187,8 @@ bool reassignment_has_ended(const View& view, PartitionId p, Breach& breach) {
   if (!is_being_reassigned(past.assignment) || current_leader(view, p) == kNoNode) return true;
   // The answer to the controller's own write got lost: it does not know that the new replicas are in the ISR.
   if (is_stuck(view, p) || past.change_unknown || was_just_begun_anew(view, past)) return true;
-  if (is_being_copied(view, p) || adds_what_it_removes(view, past.assignment)) return true;
+  if (is_being_copied(view, p) || adds_what_it_removes(view, past.assignment) || has_ineligible_member(view, p))
+    return true;
   for (const NodeId replica : target_of(past.assignment)) {
     if (!is_alive(view, replica) || has_missed_its_leader(view, p, replica)) return true;
   }

@@ -140,7 +140,13 @@ void add_lasting_gaps(std::vector<TableRow>& rows) {
   rows.push_back({"gap-late-registration",
                   "KRaft mode: as in Kafka before KAFKA-16952 (3.9), a late copy of a broker's registration gives it a "
                   "new broker epoch of which it knows nothing.",
-                  "Its heartbeats are refused, and it stays fenced until it starts again."});
+                  "Its heartbeats are refused, and it stays fenced until it starts again. No replica joins an ISR that "
+                  "still has it."});
+  rows.push_back({"gap-unseen-restart",
+                  "ZooKeeper mode: as in Kafka before KIP-380 (2.2), the controller may miss a quick restart of a "
+                  "broker, and a new process obeys orders for the one before.",
+                  "The broker is told nothing. Or it leads in an old epoch without the records that its disk lost, and "
+                  "its followers cut them off too."});
   rows.push_back({"gap-eligible-but-dead",
                   "KRaft mode: as in Kafka, a broker that has lost power stays an eligible leader replica until it "
                   "registers again. A late heartbeat of its dead process gets it elected.",
@@ -361,7 +367,7 @@ void add_gaps(std::vector<TableRow>& rows) {
       {"gap-high-watermark-rests",
        "As in Kafka, the high watermark waits for a live replica outside the ISR that has caught up. If that "
        "one dies, the leader looks again only with the next write, fetch of something new or change of the "
-       "ISR (Partition.updateFollowerFetchState).",
+       "ISR (Partition.updateFollowerFetchState). Neither does it look when min.insync.replicas is lowered.",
        "After the last write the last records may stay uncommitted, though every member of the ISR has them."});
   rows.push_back({"gap-power-loss",
                   "As in Kafka, a member of the ISR that comes back without its records may lead: only KIP-966 (4.0) "
