@@ -12,6 +12,14 @@ namespace reports {
 using model::NodeId;
 using model::PartitionId;
 
+namespace {
+
+bool wipes_a_disk(const sim::Plan& plan) {
+  return model::has_any(plan.faults, [](const sim::Fault& fault) { return fault.kind == sim::FaultKind::wipe; });
+}
+
+}  // namespace
+
 // The controller, or the leader itself where it writes its ISR to ZooKeeper.
 NodeId Narrator::writer_of(const model::PartitionState& before, const model::PartitionState& after) const {
   const bool only_isr = before.leader == after.leader && before.leader_epoch == after.leader_epoch;
@@ -42,10 +50,12 @@ std::string Narrator::reason(PartitionId partition, const model::PartitionState&
   for (const NodeId node : before.isr) {
     if (after.isr.contains(node)) continue;
     const bool led = config_.is_kraft() && node == before.leader && after.leader != node;
+    const bool is_wiped = config_.is_kraft() && alive_.contains(node) &&
+                          !partitions_[model::index(partition)].found_lagging.contains(node) && wipes_a_disk(plan_);
     const char* what = !alive_.contains(node)     ? dead
                        : stopping_.contains(node) ? " is stopping"
                        : is_to_go(node)           ? " is being removed"
-                       : led                      ? " has another disk"
+                       : led || is_wiped          ? " has another disk"
                                                   : nullptr;
     if (what == nullptr) {
       lagging.push_back(node);
@@ -232,7 +242,10 @@ void Narrator::proposal(PartitionId partition, const model::Replicas& isr, const
               .why = shrinks ? lag_text(moved, now_->node) : names(moved) + " caught up",
               .alike = fmt::format("proposes {}, which is not stored", isr_change(isr, to))});
 }
-void Narrator::operator()(const model::IsrShrinkProposed& f) { proposal(f.partition, f.isr, f.to); }
+void Narrator::operator()(const model::IsrShrinkProposed& f) {
+  partitions_[model::index(f.partition)].found_lagging = model::without(f.isr, f.to);
+  proposal(f.partition, f.isr, f.to);
+}
 void Narrator::operator()(const model::IsrExpandProposed& f) { proposal(f.partition, f.isr, f.to); }
 
 void Narrator::operator()(const model::IsrChangeRefused& f) {

@@ -33,6 +33,13 @@ def why_of(text):
     return run(*command[1:])
 
 
+def test_new_disk():
+    """A follower that leaves the ISR for its new disk is not said to lag"""
+    text = run("run", os.path.join(ROOT, "tests/random/gaps/two-new-disks.json")).out
+    has(text, "b2 has another disk")
+    same("has not caught up" in text, False)
+
+
 def test_loss():
     """A run that expects nothing and loses records says LOST, and names a command that tells why"""
     result = run("run", "losing.json")
