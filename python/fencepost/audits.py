@@ -46,7 +46,9 @@ class Audit(dict[str, Any]):
     def _repr_html_(self) -> str:
         rows = "<tr><th>topics</th><th></th><th>one failure</th><th>two failures</th></tr>"
         for kind in self["kinds"]:
-            head = f'<th rowspan="{len(HARMS) + len(kind["racks"])}">{html.escape(", ".join(kind["topics"]))}</th>'
+            topics = html.escape(", ".join(kind["topics"]))
+            style = "width: 20%; text-align: left; vertical-align: top; border-top: 1px solid"
+            head = f'<th rowspan="{len(HARMS) + len(kind["racks"])}" style="{style}">{topics}</th>'
             for harm, label in HARMS.items():
                 cells = "".join(f"<td>{_cell(kind[column], harm)}</td>" for column in COLUMNS.values())
                 rows += f"<tr>{head}<td>{label}</td>{cells}</tr>"
