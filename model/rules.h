@@ -10,6 +10,7 @@
 
 #include "model/broker/partition.h"
 #include "model/config.h"
+#include "model/defect.h"
 #include "model/errors.h"
 #include "model/log.h"
 #include "model/modes.h"
@@ -218,15 +219,5 @@ struct Profile {
 std::span<const Profile> profiles();
 // "3.7" and each patch release of it, such as "3.7.1". nullptr: there is no such release, or it is not known here.
 const Profile* find_profile(std::string_view version);
-
-// A planted defect replaces entries of a profile's table.
-struct Defect {
-  std::string_view name;
-  Modes modes;              // in which the decision is taken
-  std::string_view breaks;  // one sentence
-  void (*plant)(Rules&);
-};
-std::span<const Defect> defects();
-const Defect* find_defect(std::string_view name);
 
 }  // namespace model

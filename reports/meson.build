@@ -1,12 +1,18 @@
-reports_sources = files(
+# These include model/rules.h. They share their unity groups, so that a new rule recompiles few others.
+with_rules = files(
+  'describe/history.cpp',
+  'describe/tables.cpp',
+  'run/settings.cpp',
+  'story/narrator.cpp',
+  'story/narrator_replicas.cpp',
+)
+reports_sources = with_rules + files(
   'conform/conform_json.cpp',
   'conform/conform_readers.cpp',
   'conform/conform_text.cpp',
   'describe/faults_table.cpp',
   'describe/fidelity.cpp',
-  'describe/history.cpp',
   'describe/scenario_list.cpp',
-  'describe/tables.cpp',
   'describe/targets_table.cpp',
   'export/export.cpp',
   'export/mermaid.cpp',
@@ -28,7 +34,6 @@ reports_sources = files(
   'run/invariants.cpp',
   'run/json_run.cpp',
   'run/plan_differences.cpp',
-  'run/settings.cpp',
   'run/text_run.cpp',
   'run/verdict.cpp',
   'search/audit_report.cpp',
@@ -40,10 +45,8 @@ reports_sources = files(
   'state/state_fields_roles.cpp',
   'story/fault_words.cpp',
   'story/narrate.cpp',
-  'story/narrator.cpp',
   'story/narrator_consumers.cpp',
   'story/narrator_quorum.cpp',
-  'story/narrator_replicas.cpp',
   'story/outage_words.cpp',
   'story/step_words.cpp',
   'story/story.cpp',

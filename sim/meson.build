@@ -1,11 +1,16 @@
 subdir('kernel')
 
-sim_sources = files(
+# These include model/rules.h. They share their unity groups, so that a new rule recompiles few others.
+with_rules = files(
   'explore/actors.cpp',
-  'explore/campaign.cpp',
   'explore/check_world.cpp',
-  'explore/draw.cpp',
   'explore/explore.cpp',
+  'run/outage_tallier.cpp',
+  'run/recorder.cpp',
+)
+sim_sources = files(
+  'explore/campaign.cpp',
+  'explore/draw.cpp',
   'replay/committed_story.cpp',
   'replay/conform.cpp',
   'replay/judge.cpp',
@@ -20,11 +25,9 @@ sim_sources = files(
   'run/fault_spans.cpp',
   'run/figures.cpp',
   'run/node_digests.cpp',
-  'run/outage_tallier.cpp',
   'run/outages.cpp',
   'run/processes.cpp',
   'run/quiet.cpp',
-  'run/recorder.cpp',
   'run/run.cpp',
   'run/story_facts.cpp',
   'run/tally.cpp',
@@ -47,9 +50,18 @@ sim_sources = files(
   'why/time_machine.cpp',
 )
 
+# They are too few to fill a group.
+sim_with_rules = static_library(
+  'sim_with_rules',
+  with_rules,
+  include_directories: root,
+  implicit_include_directories: false,
+  dependencies: sim_kernel_dep,
+)
 sim_lib = static_library(
   'sim',
   sim_sources,
+  link_whole: sim_with_rules,
   cpp_pch: 'precompiled/precompiled.h',
   include_directories: root,
   implicit_include_directories: false,

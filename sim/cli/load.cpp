@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "model/rules.h"
+#include "model/defect.h"
 #include "reports/text/escape.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/suggest.h"

@@ -1,18 +1,23 @@
-cli_sources = files(
+# These include model/rules.h. They share their unity groups, so that a new rule recompiles few others.
+with_rules = files(
+  'arguments/options.cpp',
+  'arguments/shared_options.cpp',
+  'arguments/values.cpp',
+  'commands/cmd_describe.cpp',
+  'describe_topics.cpp',
+  'known_words.cpp',
+)
+cli_sources = with_rules + files(
   'arguments/completion.cpp',
   'arguments/help.cpp',
   'arguments/inputs.cpp',
-  'arguments/options.cpp',
   'arguments/search_options.cpp',
-  'arguments/shared_options.cpp',
   'arguments/unknown_argument.cpp',
-  'arguments/values.cpp',
   'cluster_files.cpp',
   'commands/cmd_audit.cpp',
   'commands/cmd_compare.cpp',
   'commands/cmd_completion.cpp',
   'commands/cmd_conform.cpp',
-  'commands/cmd_describe.cpp',
   'commands/cmd_diff.cpp',
   'commands/cmd_export.cpp',
   'commands/cmd_find.cpp',
@@ -38,9 +43,7 @@ cli_sources = files(
   'commands/step_session.cpp',
   'commands/step_session_forks.cpp',
   'commands/step_session_shows.cpp',
-  'describe_topics.cpp',
   'find.cpp',
-  'known_words.cpp',
   'lessons.cpp',
   'load.cpp',
   'main.cpp',

@@ -1,6 +1,6 @@
 #include <thread>
 
-#include "model/rules.h"
+#include "model/defect.h"
 #include "reports/conform/conform.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"

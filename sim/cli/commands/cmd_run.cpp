@@ -7,7 +7,7 @@
 #include <memory>
 #include <optional>
 
-#include "model/rules.h"
+#include "model/defect.h"
 #include "reports/export/trace_jsonl.h"
 #include "reports/run/closing.h"
 #include "reports/run/invariants.h"
