@@ -56,6 +56,10 @@ void owe_only_until(PartitionHistory& past, Offset end);
 // Whether `broker` lost records and came back before any controller noticed that it was away.
 bool leads_on(const PartitionHistory& past, const View& view, PartitionId p, NodeId broker);
 
+// False: end_excuses() has nothing to do.
+inline bool has_excuses(const PartitionHistory& past) {
+  return !past.behind.empty() || !past.given_up.empty() || past.reused_epoch != kNoEpoch;
+}
 // Ends the excuses that are over, and returns whether there were any. Records that are lost by it are appended to
 // `lost`.
 bool end_excuses(PartitionHistory& past, const View& view, PartitionId p, std::vector<RecordLost>& lost);

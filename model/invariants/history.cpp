@@ -268,7 +268,9 @@ struct Fold {
   }
   ReplicaHistory& replica(PartitionId p) { return past(p).replicas[static_cast<std::size_t>(teller)]; }
   BrokerHistory& broker(NodeId id) { return history.brokers[static_cast<std::size_t>(id)]; }
-  void end_excuses_of(PartitionId p) { history.excuse_ended |= end_excuses(past(p), view, p, lost); }
+  void end_excuses_of(PartitionId p) {
+    history.excuse_ended |= has_excuses(past(p)) && end_excuses(past(p), view, p, lost);
+  }
 
   void operator()(const PartitionStateChanged& f) {
     note_state(past(f.partition), view, f);
@@ -303,7 +305,7 @@ struct Fold {
     // The leader looks at its high watermark: at once, or when this follower fetches again.
     const NodeId leader = past(f.partition).stored.leader;
     if (leader != kNoNode) past(f.partition).replicas[static_cast<std::size_t>(leader)].must_look_again = false;
-    if (appender.committed_held != past(f.partition).committed.end())
+    if (appender.committed_held != past(f.partition).committed.end()) [[unlikely]]
       look_at_replica(past(f.partition), view, f.partition, teller);
     if (appender.lost_end > 0 && !misses_what_it_lost(view, f.partition, teller)) {
       appender.lost_end = 0;

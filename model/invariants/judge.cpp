@@ -8,9 +8,12 @@ namespace model {
 
 // Which rows a kind of fact concerns.
 struct Concerns {
-  std::array<RowSet, kBits> states{};   // can break the state that the row is about
-  std::array<RowSet, kBits> changes{};  // is a change that the row may forbid
-  std::array<RowSet, kBits> exposes{};
+  struct OfFact {
+    RowSet states = 0;                  // can break the state that the row is about
+    std::vector<std::uint8_t> changes;  // is a change that the row may forbid
+    std::vector<std::uint8_t> exposes;
+  };
+  std::array<OfFact, kBits> by_fact{};
   RowSet safety_states = 0;
   RowSet liveness = 0;
   RowSet of_cluster = 0;  // are about no single partition
@@ -30,8 +33,14 @@ Concerns find_concerns() {
     }
     if (rows[i].allows == nullptr) found.safety_states |= bit;
     for (std::size_t kind = 0; kind < kBits; ++kind) {
-      if (contains(rows[i].facts, kind)) (rows[i].allows != nullptr ? found.changes : found.states)[kind] |= bit;
-      if (contains(rows[i].exposed_by, kind)) found.exposes[kind] |= bit;
+      Concerns::OfFact& of_fact = found.by_fact[kind];
+      if (contains(rows[i].exposed_by, kind)) of_fact.exposes.push_back(static_cast<std::uint8_t>(i));
+      if (!contains(rows[i].facts, kind)) continue;
+      if (rows[i].allows == nullptr) {
+        of_fact.states |= bit;
+      } else {
+        of_fact.changes.push_back(static_cast<std::uint8_t>(i));
+      }
     }
   }
   return found;
@@ -86,18 +95,19 @@ Breach& Judge::breach_at(const PartitionId* p) {
 
 [[gnu::flatten]] void Judge::on_fact(const Told& told) {
   const std::size_t kind = kind_of(told.fact);
-  for_each_row(concerns_.changes[kind] & unbroken_, [&](std::size_t row) {
-    if (!rows_[row].allows(view_, told, breach_at(nullptr))) note(row);
-  });
+  const Concerns::OfFact& concerned = concerns_.by_fact[kind];
+  for (const std::uint8_t row : concerned.changes) {
+    if (!verdicts_[row].broken && !rows_[row].allows(view_, told, breach_at(nullptr))) note(row);
+  }
   if (counting_) {
-    for_each_row(concerns_.exposes[kind], [&](std::size_t row) {
-      const Invariant& invariant = rows_[row];
-      if (invariant.occurs == nullptr || invariant.occurs(view_, told)) ++verdicts_[row].exposures;
-    });
+    for (const std::uint8_t row : concerned.exposes) {
+      if (rows_[row].occurs == nullptr || rows_[row].occurs(view_, told)) ++verdicts_[row].exposures;
+    }
   }
   observe(history_, view_, told, lost_);
-  RowSet states = concerns_.states[kind];
-  if (history_.excuse_ended) states |= concerns_.states[kExcuseEnded];
+  RowSet states = concerned.states;
+  if (history_.excuse_ended) [[unlikely]]
+    states |= concerns_.by_fact[kExcuseEnded].states;
   if (states == 0) return;
   const bool is_of_records =
       std::holds_alternative<RecordsAppended>(told.fact) || std::holds_alternative<HighWatermarkMoved>(told.fact);
@@ -105,7 +115,7 @@ Breach& Judge::breach_at(const PartitionId* p) {
   view_.changed = is_alone ? told.teller : kNoNode;
   due_ |= states;
   const PartitionId* partition = partition_of(told.fact);
-  if (partition == nullptr) {
+  if (partition == nullptr) [[unlikely]] {
     // A fact about the cluster or a broker concerns every partition.
     for (std::size_t p = 0; p < history_.partitions.size(); ++p) add_due(partition_id(p));
   } else {

@@ -64,10 +64,11 @@ bool truncation_is_bounded(const View& view, const Told& told, Breach& breach) {
 bool zombies_commit_nothing(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
   if (past.stored.leader == kNoNode || past.loss != LossReason::none || epochs_are_reused(view, p)) return true;
-  if (misses_what_it_lost(view, p, past.stored.leader)) return true;
   return all_replicas(view, p, [&](NodeId id) {
     const Partition* zombie = leader_at(view, p, id);
-    if (zombie == nullptr || zombie->leader_epoch >= past.stored.leader_epoch) return true;
+    if (zombie == nullptr || zombie->leader_epoch >= past.stored.leader_epoch) [[likely]]
+      return true;
+    if (misses_what_it_lost(view, p, past.stored.leader)) return true;
     if (!counts_as_leader(view, p, *zombie) || id == past.stored.leader) return true;
     if (past.replicas[static_cast<std::size_t>(id)].unaware_of.contains(past.stored.leader)) return true;
     // It knows only the target of a reassignment, and does not wait for the present leader

@@ -83,9 +83,9 @@ bool logs_match(const View& view, PartitionId p, Breach& breach) {
     return all_replicas(view, p, [&](NodeId b) {
       if (a == b) return true;
       const Log& log_b = log_at(view, p, b);
-      const Offset end = std::min(log_a.end(), log_b.end());
       const Offset parted = view.logs.agree_until(p, a, log_a, b, log_b, kNoBound);
-      return parted >= end || stay_apart(view, p, std::min(a, b), std::max(a, b), parted, breach);
+      return parted >= log_b.end() || parted >= log_a.end() ||
+             stay_apart(view, p, std::min(a, b), std::max(a, b), parted, breach);
     });
   });
 }
@@ -112,7 +112,9 @@ bool held_by_all(const View& view, PartitionId p, NodeId leader, const Partition
   for (const NodeId member : isr) {
     if (member == leader) continue;
     const Offset held = view.logs.agree_until(p, leader, log, member, log_at(view, p, member), bound);
-    if (held >= bound || misses_what_it_lost(view, p, member) || is_written_off(view, p, replica, member)) continue;
+    if (held >= bound) [[likely]]
+      continue;
+    if (misses_what_it_lost(view, p, member) || is_written_off(view, p, replica, member)) continue;
     breach.broker = member;
     breach.what = name_of(view, leader) + " counts offsets below " + offset_text(bound) + " as committed (epoch " +
                   std::to_string(replica.leader_epoch) + "), but " + name_of(view, member) +
