@@ -7,8 +7,11 @@
 #include "model/ids.h"
 
 namespace scenarios {
+namespace {
 
 using Ids = std::vector<std::int32_t>;
+
+}  // namespace
 
 Ids continue_ids(std::size_t count, const Ids& taken, Ids& ids) {
   const auto has = [](const Ids& all, std::int32_t id) { return std::find(all.begin(), all.end(), id) != all.end(); };
