@@ -150,6 +150,8 @@ bool quorum_covers_isr(const View& view, PartitionId p, Breach& breach) {
   const NodeId id = current_leader(view, p);
   if (id == kNoNode) return true;
   const Partition& leader = *leader_at(view, p, id);
+  // A new process may lead by a snapshot before it has read the log behind it. It takes no write and no fetch yet.
+  if (!broker_at(view, id).memory.serving && leader.partition_epoch < history_of(view, p).stored_epoch) return true;
   const Replicas& unaware_of = history_of(view, p).replicas[static_cast<std::size_t>(id)].unaware_of;
   for (const NodeId member : history_of(view, p).stored.isr) {
     if (in_maximal_isr(leader, member) || unaware_of.contains(member)) continue;
