@@ -124,13 +124,17 @@ class SmallVec {
   [[gnu::always_inline]] T& emplace_back(A&&... arguments) {
     // The value is made first: an argument may refer to an element that moves.
     if (size_ == capacity_) return grow_and_push(T{std::forward<A>(arguments)...});
-    void* const at = data() + size_++;
+    const auto before = size_;
+    void* const at = data() + before;
+    T* made = nullptr;
     // Braces would zero the whole of a large value first. `new const T` compiles only if no member needs that.
     if constexpr (sizeof...(A) == 0 && requires { new const T; }) {
-      return *::new (at) T;
+      made = ::new (at) T;
     } else {
-      return *::new (at) T{std::forward<A>(arguments)...};
+      made = ::new (at) T{std::forward<A>(arguments)...};
     }
+    size_ = before + 1;  // only now: a value that could not be made must not be destroyed
+    return *made;
   }
   void pop_back() {
     --size_;

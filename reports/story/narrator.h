@@ -226,7 +226,7 @@ class Narrator {
   std::string change_in_common(const std::optional<model::PartitionState>& before, const model::PartitionState& after,
                                bool is_unclean) const;
   std::string lag_text(const model::Replicas& lagging, model::NodeId leader) const;
-  bool is_wiped_now(model::NodeId node) const;
+  bool was_wiped(model::NodeId node, sim::Time since) const;  // from then until now
   bool was_controller(model::NodeId node) const;
   model::NodeId leader_in(model::PartitionId partition, model::LeaderEpoch epoch) const;  // kNoNode: none is known
   std::string_view refused_request(const model::RequestFenced& f) const;

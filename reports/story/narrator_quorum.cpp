@@ -303,7 +303,8 @@ void Narrator::operator()(const model::MetadataSnapshot& f) {
 
 void Narrator::operator()(const model::MetadataLogLost& f) {
   const std::string what = counted(f.from - f.to, "record") + " of the metadata log";
-  const std::string with = is_wiped_now(now_->node) ? " with its disk" : " that had not been written to its disk";
+  const std::string with =
+      was_wiped(now_->node, now_->at) ? " with its disk" : " that had not been written to its disk";
   say(teller(), fmt::format("loses {}{} (log end {} -> {})", what, with, f.from, f.to), Ink::red);
 }
 

@@ -12,14 +12,6 @@ namespace reports {
 using model::NodeId;
 using model::PartitionId;
 
-namespace {
-
-bool wipes_a_disk(const sim::Plan& plan) {
-  return model::has_any(plan.faults, [](const sim::Fault& fault) { return fault.kind == sim::FaultKind::wipe; });
-}
-
-}  // namespace
-
 // The controller, or the leader itself where it writes its ISR to ZooKeeper.
 NodeId Narrator::writer_of(const model::PartitionState& before, const model::PartitionState& after) const {
   const bool only_isr = before.leader == after.leader && before.leader_epoch == after.leader_epoch;
@@ -51,7 +43,8 @@ std::string Narrator::reason(PartitionId partition, const model::PartitionState&
     if (after.isr.contains(node)) continue;
     const bool led = config_.is_kraft() && node == before.leader && after.leader != node;
     const bool is_wiped = config_.is_kraft() && alive_.contains(node) &&
-                          !partitions_[model::index(partition)].found_lagging.contains(node) && wipes_a_disk(plan_);
+                          !partitions_[model::index(partition)].found_lagging.contains(node) &&
+                          was_wiped(node, sim::Time{INT64_MIN});
     const char* what = !alive_.contains(node)     ? dead
                        : stopping_.contains(node) ? " is stopping"
                        : is_to_go(node)           ? " is being removed"
@@ -369,17 +362,18 @@ void Narrator::operator()(const model::LeaderUnavailable& f) {
         .alike = fmt::format("cannot follow {}", kNodes)});
 }
 
-bool Narrator::is_wiped_now(NodeId node) const {
+bool Narrator::was_wiped(NodeId node, sim::Time since) const {
   return std::any_of(faults_.begin(), faults_.end(), [&](const sim::RecordedFault& recorded) {
     const sim::AppliedFault& applied = recorded.applied;
     const bool is_wipe = plan_.faults[applied.row].kind == sim::FaultKind::wipe && !applied.undo;
-    return is_wipe && applied.at == now_->at &&
+    return is_wipe && since <= applied.at && applied.at <= now_->at &&
            std::find(applied.who.begin(), applied.who.end(), node) != applied.who.end();
   });
 }
 
 void Narrator::operator()(const model::LogLost& f) {
-  const std::string_view with = is_wiped_now(now_->node) ? "with its disk" : "that had not been written to its disk";
+  const std::string_view with =
+      was_wiped(now_->node, now_->at) ? "with its disk" : "that had not been written to its disk";
   tell({.subjects = {config_.name_of(f.partition)},
         .what = fmt::format("loses {} {}", kRecords, with),
         .why = fmt::format("log end {} -> {}", f.from, f.to),

@@ -72,8 +72,7 @@ bool Disturbances::draw_loss(model::NodeId from, model::NodeId to) {
   return is_lost;
 }
 
-[[gnu::noinline, gnu::cold]] [[gnu::noinline]] std::int64_t Disturbances::draw_write_us(model::NodeId node,
-                                                                                        std::int64_t own_us) {
+[[gnu::noinline, gnu::cold]] std::int64_t Disturbances::draw_write_us(model::NodeId node, std::int64_t own_us) {
   std::int64_t added = 0;
   for (const Disk& disk : disks_) {
     if (disk.node != node) continue;
