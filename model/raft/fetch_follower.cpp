@@ -142,7 +142,7 @@ void move_follower_high_watermark(const Context& context, Raft raft, Offset lead
 // for an observer that may become a voter (KAFKA-17332).
 void flush_if_voter(const Context& context, Raft raft) {
   if (!context.rules.quorum.voters_flush_before_fetching) return;
-  const bool can_become_voter = context.config.is_controller(raft.id);
+  const bool can_become_voter = context.config.is_controller(raft.id) || context.config.voters.contains(raft.id);
   if (is_voter(context, raft) || can_become_voter) raft.disk.log.flushed = raft.disk.log.end();
 }
 

@@ -263,6 +263,8 @@ void take_role_from_disk(const Context& context, Raft raft) {
   }
   write_election(context, raft);
   tell_role(context, memory);
+  // Also a leader that had removed itself from the voters: only this timer ends the role (QuorumState.initialize).
+  if (std::holds_alternative<Resigned>(memory.state)) return arm_election(context, raft);
   if (!std::holds_alternative<Follower>(memory.state)) return wait_for_election(context, raft);
   context.arm({TimerKind::quorum_fetch}, context.config.quorum.controller_quorum_fetch_timeout);
 }

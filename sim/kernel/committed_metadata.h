@@ -20,9 +20,9 @@ class CommittedMetadata {
  public:
   explicit CommittedMetadata(const model::ClusterConfig& config);
 
-  // `leader` leads the quorum: what its high watermark has passed is taken in, and each record told once, in the order
-  // of offsets. Where its log begins only beyond what is known here, the snapshot is taken in whose end that is, and
-  // its records stay untold.
+  // `leader` leads the quorum, or has just resigned: what its high watermark has passed is taken in, and each record
+  // told once, in the order of offsets. Where its log begins only beyond what is known here, the snapshot is taken in
+  // whose end that is, and its records stay untold.
   void take_in(const model::RaftDisk& disk, const model::RaftMemory& leader, model::Facts& facts);
 
   const model::MetadataImage& image() const { return image_; }

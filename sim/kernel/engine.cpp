@@ -194,7 +194,9 @@ void Engine::take_step(model::NodeId node, const model::Input& input) {
 
 [[gnu::noinline]] void Engine::note_committed(model::NodeId node) {
   const model::QuorumMember member = member_of(nodes[static_cast<std::size_t>(node)]);
-  if (member.memory != nullptr && model::is_leader(*member.memory)) {
+  // A leader that has removed itself from the voters resigns in the step that commits this.
+  if (member.memory != nullptr &&
+      (model::is_leader(*member.memory) || std::holds_alternative<model::Resigned>(member.memory->state))) {
     // What is committed comes first: what the step did besides may be its consequence.
     const std::size_t own = effects.facts.size();
     committed->take_in(*member.disk, *member.memory, effects.facts);

@@ -40,6 +40,13 @@ def test_new_disk():
     same("has not caught up" in text, False)
 
 
+def test_removed_leader():
+    """A leader that commits its own removal from the voters resigns for that reason"""
+    text = run("run", os.path.join(ROOT, "tests/random/gaps/commits-and-resigns.json")).out
+    has(text, "resigns: it is no longer a voter")
+    same("never committed" in text, False)
+
+
 def test_loss():
     """A run that expects nothing and loses records says LOST, and names a command that tells why"""
     result = run("run", "losing.json")

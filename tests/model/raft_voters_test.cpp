@@ -152,6 +152,18 @@ TEST_CASE("a leader that removes itself leads until that is committed") {
   CHECK(quorum[1].role<Unattached>() != nullptr);  // it may not stand for election
 }
 
+TEST_CASE("a leader that has removed itself and restarts does not stay resigned") {
+  Dynamic dynamic(3, 3);
+  SteppedMember& former = dynamic.quorum[1];
+  REQUIRE(dynamic.remove(1) == ErrorCode::none);
+  dynamic.settle();
+  former.crash();
+  former.start();
+  REQUIRE(former.role<Resigned>() != nullptr);
+  former.fire(TimerKind::quorum_election);
+  CHECK(former.role<Unattached>() != nullptr);
+}
+
 TEST_CASE("a change of the voters is under way until its own record is committed") {
   Dynamic dynamic(3, 4);
   SteppedMember& leader = dynamic.quorum[1];
