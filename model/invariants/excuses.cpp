@@ -200,11 +200,19 @@ void note_admitted(PartitionHistory& past) {
     const bool was_seen =
         past.before.leader == kNoNode || !replica_of(past, past.before.leader).proposed.bereft.contains(member);
     if (replica.registered_since && was_seen) replica.lost_end = 0;
+    // Before KIP-497 a leader also admits a broker that is not registered. No controller sees that one go again.
+    if (replica.lost_end == 0) replica.noticed_under = 0;
     if (!past.left_out.contains(member)) remove_behind(past, [&](const Behind& one) { return one.replica == member; });
   }
 }
 
 void note_election(PartitionHistory& past, const View& view, PartitionId p) {
+  // A leader names its new disk. One record then completes a reassignment, and the next elects a replica that has just
+  // been removed: both are made from the state before (ReplicationControlManager.handleAssignReplicasToDirs).
+  if (view.config.is_kraft() && past.before.leader != kNoNode &&
+      raft_disk_at(view, past.before.leader)->directory > 1 && !past.assignment.replicas.contains(past.stored.leader)) {
+    past.given_up.push_back(past.stored.leader);
+  }
   const LossReason loss = loss_by(past, view, p);
   if (loss == LossReason::unclean_election && past.unclean_requests > 0) --past.unclean_requests;
   if (loss == LossReason::none) {

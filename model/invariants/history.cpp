@@ -36,6 +36,7 @@ void note_state(PartitionHistory& past, const View& view, const PartitionStateCh
   } else if (has_moved && !view.config.is_kraft()) {
     past.leader_moved_away = true;
   }
+  past.just_eligible.clear();
   past.created = true;
 }
 
@@ -174,8 +175,9 @@ void note_log_lost(PartitionHistory& past, const View& view, NodeId broker, cons
   past.replicas.for_each_used([&](std::size_t, ReplicaHistory& leader) {
     if (leader.proposed.joining.contains(broker)) leader.proposed.bereft.push_back(broker);
   });
-  // If the broker is not registered, a controller saw it go earlier, and it has not come back since.
-  if (view.history.brokers[static_cast<std::size_t>(broker)].is_registered) replica.noticed_under = 0;
+  // If the broker is not registered, a controller saw it go earlier. It has not come back since, unless it was elected.
+  if (view.history.brokers[static_cast<std::size_t>(broker)].is_registered || past.stored.leader == broker)
+    replica.noticed_under = 0;
   note_cut(past, view, told.partition, broker, told.to, lost);
 }
 
@@ -374,11 +376,18 @@ struct Fold {
         !f.fenced && f.in_controlled_shutdown && (!changed.is_registered || changed.unfenced_while_stopping);
     changed.is_registered = !f.fenced;
     changed.is_coming_back = false;
-    if (f.fenced) note_gone(f.broker);
+    if (f.fenced) return note_gone(f.broker);
+    // A late heartbeat of a dead process makes the controller forget that it was away.
+    for_replicas_of(f.broker, [](ReplicaHistory& replica) {
+      if (!replica.registered_since) replica.noticed_under = 0;
+    });
   }
   void operator()(const ElrChanged& f) {
-    past(f.partition).eligible_leader_replicas = f.eligible_leader_replicas;
-    past(f.partition).last_known_elr = f.last_known_elr;
+    PartitionHistory& changed = past(f.partition);
+    if (!view.rules.kraft.assigned_directory_keeps_elr && changed.before.isr == changed.stored.isr)
+      changed.just_eligible = changed.eligible_leader_replicas;
+    changed.eligible_leader_replicas = f.eligible_leader_replicas;
+    changed.last_known_elr = f.last_known_elr;
   }
   void operator()(const LeaderChange& f) {
     history.controller = f.leader;
@@ -421,6 +430,7 @@ struct Fold {
   void operator()(const ControllerElected& f) {
     history.controller = f.broker;
     history.vacancy_missed = false;
+    history.elected_at = history.writes.moment.now;
     for (PartitionHistory& past : history.partitions) past.change_unknown = false;
     end_moved_away();
     broker(f.broker).elected = f.epoch;
@@ -432,7 +442,9 @@ struct Fold {
   void operator()(const ControllerVacated& f) {
     history.controller = kNoNode;
     const Controller& holder = broker_at(view, f.broker).memory.controller;
-    history.vacancy_missed = holder.busy || !holder.queue.empty();
+    const bool has_just_died = broker_at(view, f.broker).memory.phase != BrokerPhase::running &&
+                               !Clock(history.writes.moment.now).has_elapsed(history.elected_at, seconds(1));
+    history.vacancy_missed = holder.busy || !holder.queue.empty() || has_just_died;
   }
   void operator()(const ControllerEpochChanged& f) { history.controller_epoch = f.epoch; }
   void operator()(const ControlRequestApplied& f) { note_control_request(broker(teller), view, teller, f); }

@@ -105,8 +105,11 @@ struct PartitionHistory {
   PartitionEpoch stored_epoch = -1;
   PartitionState before;                              // the state before `stored`
   Replicas eligible_leader_replicas, last_known_elr;  // KIP-966
-  std::vector<NodeId> leader_of_epoch;                // by leader epoch: the first leader that was stored with it
-  ReplicaAssignment assignment;                       // before the topic is created: the assignment that it will have
+  // Eligible until the last change, which only assigned a replica to its disk (assigned_directory_keeps_elr). The next
+  // change was made before that one was applied, and may elect them.
+  Replicas just_eligible;
+  std::vector<NodeId> leader_of_epoch;  // by leader epoch: the first leader that was stored with it
+  ReplicaAssignment assignment;         // before the topic is created: the assignment that it will have
   // The brokers that are assigned now, and those that were and have not deleted their replica yet.
   SmallVec<NodeId, 4> hosts;
   // Replicas that a reassignment had added before another reassignment took its place. The ISR in ZooKeeper may still
@@ -182,8 +185,9 @@ struct History {
   ControllerEpoch controller_epoch = 0;      // stored
   NodeId controller = kNoNode;               // the broker that holds /controller
   std::vector<NodeId> controller_of_epoch;   // by epoch
-  // /controller was deleted while its holder was still taking over. A broker that had heard of its creation, and had
-  // not looked again yet, missed the deletion: then no broker runs for controller
+  Instant elected_at = kNever;               // of the last controller
+  // /controller was deleted while its holder was still taking over, or had just died in that. A broker that had heard
+  // of its creation, and had not looked again yet, missed the deletion: then no broker runs for controller
   // (KafkaController.processControllerChange).
   bool vacancy_missed = false;
   // The last fact ended an excuse: from now on a replica counts that did not count before.

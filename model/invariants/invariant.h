@@ -64,6 +64,8 @@ struct Invariant {
   Duration (*settles_without_fault)(const ClusterConfig&) = nullptr;
   // Liveness: whether the run had anything that the invariant is about. Null: always.
   bool (*was_tested)(const View&) = nullptr;
+  // Liveness: a periodic task brings it about, minutes after everything else has recovered.
+  bool is_periodic = false;
 
   // A planted defect that must break it in random runs. Which others do is measured: see sightings.h.
   std::string_view broken_by;

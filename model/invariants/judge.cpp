@@ -4,6 +4,8 @@
 #include <bit>
 #include <utility>
 
+#include "model/invariants/liveness.h"
+
 namespace model {
 
 // Which rows a kind of fact concerns.
@@ -157,6 +159,20 @@ void Judge::judge_all() {
   clear_due();
   for (std::size_t p = 0; p < history_.partitions.size(); ++p) add_due(partition_id(p));
   on_step_over();
+}
+
+bool Judge::has_recovered() const {
+  bool holds = is_at_work(view_);
+  Breach unused;
+  for_each_row(concerns_.liveness, [&](std::size_t number) {
+    const Invariant& row = rows_[number];
+    if (!holds || row.is_periodic || !applies_to(row, config_)) return;
+    if (row.holds_everywhere != nullptr) holds = row.holds_everywhere(view_, unused);
+    for (std::size_t p = 0; holds && row.holds != nullptr && p < history_.partitions.size(); ++p) {
+      holds = row.holds(view_, partition_id(p), unused);
+    }
+  });
+  return holds;
 }
 
 void Judge::conclude(Duration quiet) {

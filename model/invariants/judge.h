@@ -42,6 +42,9 @@ class Judge {
   void on_step_over();
   // Judges every safety invariant for every partition.
   void judge_all();
+  // Nothing is left of any fault: brokers and writers are at work, and what liveness asks for holds already. Periodic
+  // rows are not waited for. It judges nothing.
+  bool has_recovered() const;
   // The run is over. `quiet`: how long ago the last fault ended; negative: one never did.
   void conclude(Duration quiet);
 
@@ -70,7 +73,7 @@ class Judge {
   std::vector<RowVerdict> verdicts_;
   std::vector<InvariantId> broken_;
   std::vector<RecordLost> lost_;
-  Breach breach_;  // the predicate that is asked fills it in; its text is empty before
+  Breach breach_;  // the predicate that is asked fills it in; its text counts only if that returns false
   bool counting_ = false;
   RowSet unbroken_;                          // invariants that still hold: the others are judged no more
   RowSet due_ = 0;                           // invariants to be judged when the step is over...

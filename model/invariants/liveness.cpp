@@ -20,14 +20,34 @@ bool has_epoch_of_dead_candidate(const View& view, LeaderEpoch epoch) {
 }
 
 bool has_registered_twice(const View& view, const Broker& broker) {
-  if (view.rules.kraft.repeated_registration == RepeatedRegistration::changes_nothing) return false;
   const BrokerRegistration* known = find_broker(view.history.quorum.image, broker.id);
   const auto& lifecycle = broker.memory.kraft->lifecycle;
-  return known != nullptr && lifecycle.registered && known->incarnation == lifecycle.incarnation &&
-         known->broker_epoch > broker.memory.broker_epoch;
+  if (known == nullptr || !lifecycle.registered || known->broker_epoch <= broker.memory.broker_epoch) return false;
+  return known->incarnation != lifecycle.incarnation ||
+         view.rules.kraft.repeated_registration != RepeatedRegistration::changes_nothing;
+}
+
+bool is_seen_as_it_is(const View& view, NodeId id) {
+  const BrokerMemory& memory = broker_at(view, id).memory;
+  if (!view.history.brokers[static_cast<std::size_t>(id)].is_registered) return memory.phase == BrokerPhase::down;
+  return memory.phase == BrokerPhase::running &&
+         (view.config.is_kraft() || memory.zk.state == ZkClient::State::connected);
 }
 
 }  // namespace
+
+bool is_at_work(const View& view) {
+  for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
+    if (!is_seen_as_it_is(view, node_id(id))) return false;
+  }
+  const Clock clock(view.history.writes.moment.now);
+  for (std::size_t i = 0; i < view.config.producers.size(); ++i) {
+    const Duration usual = view.config.producers[i].linger + seconds(1);
+    const auto is_young = [&](const ProducerBatch& batch) { return !clock.has_elapsed(batch.created, usual); };
+    if (!all_open_batches(view, i, is_young)) return false;
+  }
+  return can_be_controlled(view);
+}
 
 bool can_be_controlled(const View& view) {
   if (view.config.is_kraft()) return majority_of_voters_runs(view);
@@ -62,8 +82,9 @@ bool is_stuck(const View& view, PartitionId p) {
       broker_at(view, id).memory.phase == BrokerPhase::stopping) {
     return true;
   }
-  return leader.pending != PendingIsr::none && leader.partition_epoch < past.stored_epoch &&
-         past.replicas[static_cast<std::size_t>(id)].stuck_pending;
+  if (leader.pending == PendingIsr::none) return false;
+  return is_stranded(view, id) ||
+         (leader.partition_epoch < past.stored_epoch && past.replicas[static_cast<std::size_t>(id)].stuck_pending);
 }
 
 bool has_missed_its_leader(const View& view, PartitionId p, NodeId replica) {
@@ -93,7 +114,11 @@ bool waits_for_the_dead(const View& view, PartitionId p) {
   };
   bool anybody = false;
   for (std::size_t i = 1; i <= view.config.brokers.size(); ++i) anybody |= runs(node_id(i));
-  return !(anybody && can_be_controlled(view)) && !std::all_of(stored.isr.begin(), stored.isr.end(), takes_part);
+  if (anybody && can_be_controlled(view)) return false;
+  const Partition* leader = stored.leader == kNoNode ? nullptr : leader_at(view, p, stored.leader);
+  const auto is_asked_for = [&](NodeId broker) { return in_maximal_isr(*leader, broker) && !takes_part(broker); };
+  return !std::all_of(stored.isr.begin(), stored.isr.end(), takes_part) ||
+         (leader != nullptr && has_any(leader->replicas, is_asked_for));
 }
 
 bool has_forgotten_leader(const View& view, PartitionId p) {

@@ -2,6 +2,8 @@
 // undone for good.
 #pragma once
 
+#include <algorithm>
+
 #include "model/invariants/view.h"
 
 namespace model {
@@ -12,8 +14,8 @@ bool can_be_controlled(const View& view);
 // KRaft mode: the broker runs, but no controller will deal with it. Both ways there are known gaps of Kafka.
 // - It has learnt a quorum epoch from a candidate that then went down. The leader answers UNKNOWN_LEADER_EPOCH, which
 //   moves neither of them (KafkaRaftClient.validateLeaderOnlyRequest, maybeHandleCommonResponse).
-// - A late copy of its own registration has given it a broker epoch of which it knows nothing
-//   (ClusterControlManager.registerBroker, before KAFKA-16952).
+// - A late registration has given it a broker epoch of which it knows nothing (ClusterControlManager.registerBroker).
+//   That is one of the process before it, or a copy of its own before KAFKA-16952.
 bool is_stranded(const View& view, NodeId broker);
 // A member of the ISR is fenced by such a late registration. The controller refuses every ISR that names it, so no
 // replica joins until it restarts.
@@ -23,7 +25,7 @@ bool is_alive(const View& view, NodeId broker);
 
 // The controller refused the leader's change of the ISR for a reason that no retry mends. The change stays pending
 // until the next LeaderAndIsr: a known gap of Kafka (Partition.handleAlterPartitionError). Only a leader that does not
-// know the stored state can be refused like that.
+// know the stored state can be refused like that. A leader that is stranded is refused for good as well.
 bool is_stuck(const View& view, PartitionId p);
 // The replica does not follow its leader, because its metadata shows that leader dead. A late UpdateMetadata may
 // replace a newer one, since no epoch fences it, and the replica tries again only in the next leader epoch. A known gap
@@ -35,12 +37,33 @@ bool has_missed_its_leader(const View& view, PartitionId p, NodeId replica);
 // is written, a member of the ISR fetches more or the ISR changes. Without writes that does not happen
 // (Partition.updateFollowerFetchState). A known gap of Kafka.
 bool is_held_back_from_outside(const View& view, PartitionId p);
-// A member of the ISR is down or does not know its leader, and no controller can remove or tell it.
+// A member of the ISR, or one that the leader has asked for, is down or does not know its leader, and no controller can
+// remove or tell it.
 bool waits_for_the_dead(const View& view, PartitionId p);
 // A broker still leads, although a reassignment removed its replica while it slept. The controller tells a broker that
 // comes back only of the replicas that it has (KafkaController.onBrokerStartup). So clients with old metadata still
 // write to it. In KRaft mode the broker learns of it from the metadata log.
 bool has_forgotten_leader(const View& view, PartitionId p);
+
+// Calls visit(batch) for each batch without an answer of the producer with that index, until one returns false; returns
+// whether none did.
+template <typename Visit>
+bool all_open_batches(const View& view, std::size_t producer, const Visit& visit) {
+  const auto all = [&](const auto& batches) { return std::all_of(batches.begin(), batches.end(), visit); };
+  const Node& node = view.nodes[static_cast<std::size_t>(view.config.producer_id(producer))];
+  const ProducerMemory& memory = std::get<Producer>(node).memory;
+  if (!all(memory.accumulated)) return false;
+  for (const ProducerLink& link : memory.links) {
+    for (const ProducerRequest& request : link.in_flight) {
+      if (!all(request.batches)) return false;
+    }
+  }
+  return true;
+}
+
+// Liveness invariants ask nothing of a broker that is starting, and little of a write that is slow. This does: there is
+// a controller, each broker runs and is registered or is down and known to be, and no record has waited for a second.
+bool is_at_work(const View& view);
 
 // The longest value that a broker has for the setting.
 Duration longest(const ClusterConfig& config, Duration BrokerSettings::*setting);

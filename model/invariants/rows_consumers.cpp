@@ -20,9 +20,12 @@ const ConsumerPartition* reader_at(const View& view, NodeId consumer, PartitionI
 }
 
 // Given by a leader that such an election has deposed, or by a replica that still follows it, to a reader that has not
-// heard of the election either.
+// heard of the election either. Or by any deposed leader, while its successor lacks what its machine lost.
 bool is_from_before_loss(const View& view, NodeId consumer, PartitionId p, const Batch& given) {
   const PartitionHistory& past = history_of(view, p);
+  const PartitionState& stored = past.stored;
+  if (given.epoch < stored.leader_epoch && stored.leader != kNoNode && misses_what_it_lost(view, p, stored.leader))
+    return true;
   if (given.epoch >= past.loss_epoch) return false;
   const ConsumerPartition* reader = reader_at(view, consumer, p);
   return reader == nullptr || reader->position_leader_epoch < past.loss_epoch;
@@ -42,7 +45,7 @@ std::string by_whom(const View& view, const RecordsConsumed& consumed) {
 // If the stored leader has these records too, they are as good as committed (see zombie-harmless).
 bool is_held_by_successor(const View& view, const PartitionHistory& past, PartitionId p, const Batch& given) {
   if (given.epoch >= past.stored.leader_epoch) return false;
-  if (past.stored.leader == kNoNode || misses_what_it_lost(view, p, past.stored.leader)) return true;
+  if (past.stored.leader == kNoNode) return true;
   const Log& log = log_at(view, p, past.stored.leader);
   return log.end() >= given.end() && first_difference({log.batches.begin(), log.batches.size()}, given) >= given.end();
 }
@@ -75,7 +78,10 @@ Offset first_not_repeated(const View& view, PartitionId p, const Batch& given) {
   if (first >= given.end() || past.loss_epoch == kNoEpoch) return first;
   for (const Batch& batch : shown) {
     const Offset other = first_difference({&batch, 1}, given);
-    if (other < given.end() && committed_epoch_at(past, other) == batch.epoch) return other;
+    if (other >= given.end() || committed_epoch_at(past, other) != batch.epoch) continue;
+    // The epoch does not tell: a leader that has lost its power may lead on in it.
+    const Batch& committed = past.committed.batches[first_batch_at(past.committed, other)];
+    if (first_difference({&committed, 1}, batch) > other) return other;
   }
   return given.end();
 }
@@ -117,7 +123,9 @@ bool has_lost_its_place(const View& view, const Told& told, PartitionId p) {
   // A position that was looked up has no epoch. The log was cut below it, and has grown again since.
   if (reset != nullptr && reset->reason == ResetReason::out_of_range) return committed > 0;
   const ConsumerPartition* reader = reader_at(view, told.teller, p);
-  return reader == nullptr || reader->position_epoch < committed;
+  if (reader == nullptr || reader->position_epoch < committed) return true;
+  // It has asked a later leader that lacked the record. Another unclean election has brought the record back since.
+  return reader->position_epoch < reader->position_leader_epoch && reader->position_leader_epoch < past.loss_epoch;
 }
 
 bool position_is_kept(const View& view, const Told& told, Breach& breach) {

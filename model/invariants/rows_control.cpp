@@ -155,12 +155,14 @@ bool leader_epochs_are_fenced(const View& view, const Told& told, Breach& breach
 }
 
 // KRaft mode: the record that admits the last new replica to the ISR may also elect it, since it completes the
-// reassignment (PartitionChangeBuilder.completeReassignmentIfNeeded).
-bool completes_reassignment(const View& view, const PartitionStateChanged& changed) {
+// reassignment (PartitionChangeBuilder.completeReassignmentIfNeeded). So may any admission under a leader whose new
+// disk the partition does not know (PartitionChangeBuilder.tryElection).
+bool is_elected_as_it_joins(const View& view, const PartitionStateChanged& changed) {
   const PartitionHistory& past = history_of(view, changed.partition);
   if (!view.config.is_kraft() || past.stored.leader == kNoNode) return false;
   const bool needs_all = view.rules.kraft.reassignment_needs == ReassignmentNeeds::all_targets;
-  if (needs_all && !without(past.assignment.replicas, changed.state.isr).empty()) return false;
+  const bool has_new_disk = raft_disk_at(view, past.stored.leader)->directory > 1;
+  if (needs_all && !has_new_disk && !without(past.assignment.replicas, changed.state.isr).empty()) return false;
   const ReplicaHistory& leader = past.replicas[static_cast<std::size_t>(past.stored.leader)];
   const auto admits = [&](const IsrChange& change) {
     return change.changes + 1 == changed.partition_epoch && change.joining.contains(changed.state.leader);
@@ -174,8 +176,8 @@ bool election_is_clean(const View& view, const Told& told, Breach& breach) {
   const PartitionState& state = changed.state;
   if (!past.created || state.leader == kNoNode || past.stored.isr.contains(state.leader)) return true;
   // An eligible leader replica has all records: none could be committed after it left the ISR (KIP-966).
-  if (past.eligible_leader_replicas.contains(state.leader)) return true;
-  if (completes_reassignment(view, changed)) return true;
+  if (past.eligible_leader_replicas.contains(state.leader) || past.just_eligible.contains(state.leader)) return true;
+  if (is_elected_as_it_joins(view, changed)) return true;
   if (past.stored.isr.empty() && past.last_known_elr.contains(state.leader)) return true;  // a known guess
   breach = {state.leader, true, changed.partition, {}};
   if (!may_lose_records(past)) {
@@ -193,6 +195,11 @@ bool election_is_clean(const View& view, const Told& told, Breach& breach) {
 bool leader_is_in_isr(const View& view, PartitionId p, Breach& breach) {
   const PartitionState& stored = history_of(view, p).stored;
   if (stored.leader == kNoNode || stored.isr.contains(stored.leader)) return true;
+  // A broker names its new disk before it has registered with it. One record then elects it and the next takes it out
+  // of the ISR, since both are made from the state before: a gap of Kafka until the broker is fenced
+  // (ReplicationControlManager.handleAssignReplicasToDirs).
+  const BrokerRegistration* known = find_broker(view.history.quorum.image, stored.leader);
+  if (known != nullptr && known->directory != raft_disk_at(view, stored.leader)->directory) return true;
   breach.broker = stored.leader;
   breach.what = name_of(view, stored.leader) + " leads in epoch " + epoch_text(stored.leader_epoch) +
                 ", and the stored ISR does not name it";

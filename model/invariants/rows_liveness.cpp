@@ -111,6 +111,7 @@ bool partition_is_led(const View& view, PartitionId p, Breach& breach) {
   // leader before another broker dies or another controller is elected: a known gap of Kafka
   // (KafkaController.stopRemovedReplicasOfReassignedPartition).
   if (past.leader_moved_away || view.history.writes.partitions[index(p)].leader_was_to_go) return true;
+  if (view.config.is_kraft() && past.given_up.contains(past.stored.leader)) return true;  // see note_election
   // A reassignment that takes the place of another one deletes the replicas that the other had added, even the last one
   // in sync (KafkaController.updateCurrentReassignment).
   // A reassignment that begins while the partition has no leader elects none, though it may bring back a member of the
@@ -168,11 +169,12 @@ bool no_change_is_pending(const View& view, PartitionId p, Breach& breach) {
   return false;
 }
 
-// KRaft mode: an unclean election does not complete a reassignment, though its leader is alone in the ISR then. The
-// next change of the partition does (PartitionChangeBuilder.build elects after completeReassignmentIfNeeded).
+// An unclean election does not complete a reassignment, though its leader is alone in the ISR then. The next change of
+// the partition does (PartitionChangeBuilder.build elects after completeReassignmentIfNeeded). With ZooKeeper it did
+// while the controller watched the znode of the ISR, before KIP-497 (KafkaController.updateCurrentReassignment).
 bool was_just_begun_anew(const View& view, const PartitionHistory& past) {
-  return view.config.is_kraft() && past.before.leader != past.stored.leader &&
-         !past.before.isr.contains(past.stored.leader);
+  if (!view.config.is_kraft() && view.rules.isr_channel == IsrChannel::zookeeper) return false;
+  return past.before.leader != past.stored.leader && !past.before.isr.contains(past.stored.leader);
 }
 
 // KRaft mode: a second reassignment removes a replica that the first one adds. The controller then waits for it in an
@@ -225,22 +227,16 @@ bool preferred_leaders_lead(const View& view, Breach& breach) {
 // One that is in flight behind a younger one expires after that.
 bool every_record_has_an_outcome(const View& view, Breach& breach) {
   for (std::size_t i = 0; i < view.config.producers.size(); ++i) {
-    const auto& producer = std::get<Producer>(view.nodes[1 + view.config.brokers.size() + i]);
     if (view.history.writes.other_clock[i]) continue;
     const Duration longest_wait = view.config.producers[i].delivery_timeout + seconds(2);
     std::int64_t open = 0;
-    const auto count = [&](const auto& batches) {
-      for (const ProducerBatch& batch : batches) {
-        if (view.history.writes.moment.now.us - batch.created.us > longest_wait.us) open += batch.count;
-      }
-    };
-    count(producer.memory.accumulated);
-    for (const ProducerLink& link : producer.memory.links) {
-      for (const ProducerRequest& request : link.in_flight) count(request.batches);
-    }
+    all_open_batches(view, i, [&](const ProducerBatch& batch) {
+      if (view.history.writes.moment.now.us - batch.created.us > longest_wait.us) open += batch.count;
+      return true;
+    });
     if (open == 0) continue;
-    breach.broker = producer.id;
-    breach.what = name_of(view, producer.id) + " has " + std::to_string(open) + (open == 1 ? " record" : " records") +
+    breach.broker = view.config.producer_id(i);
+    breach.what = name_of(view, breach.broker) + " has " + std::to_string(open) + (open == 1 ? " record" : " records") +
                   " without any answer after delivery.timeout.ms";
     return false;
   }
@@ -311,6 +307,7 @@ const std::array kLivenessRows{
         .holds_everywhere = preferred_leaders_lead,
         .settles = rebalance_time,
         .was_tested = copies_at_once,
+        .is_periodic = true,
         .broken_by = "no-preferred-election",
     },
     Invariant{

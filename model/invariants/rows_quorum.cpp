@@ -166,6 +166,11 @@ bool metadata_high_watermark_is_supported(const View& view, const Told& told, Br
   for (const ReplicaKey& voter : voters) {
     const RaftDisk* disk = raft_disk_at(view, voter.node);
     if (disk == nullptr) continue;
+    // Its last fetch may have been on its way when its disk was lost.
+    if (voter.directory != 0 && voter.directory != disk->directory) {
+      ++holders;
+      continue;
+    }
     // A single voter commits in the step that appends, before it has flushed.
     const Offset durable = voters.size() == 1 ? disk->log.end() : disk->log.flushed;
     if (durable < moved.to) continue;

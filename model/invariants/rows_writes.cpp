@@ -48,19 +48,10 @@ bool writes_are_committed(const View& view, PartitionId p, Breach& breach) {
 // whether none did.
 template <typename Visit>
 bool all_unanswered(const View& view, Visit&& visit) {
-  const auto all = [&](NodeId id, const auto& batches) {
-    return std::all_of(batches.begin(), batches.end(), [&](const ProducerBatch& batch) { return visit(id, batch); });
-  };
   for (std::size_t i = 0; i < view.config.producers.size(); ++i) {
-    const auto id = node_id(1 + view.config.brokers.size() + i);
     if (view.config.producers[i].acks != Acks::all || view.history.writes.other_clock[i]) continue;
-    const ProducerMemory& memory = std::get<Producer>(view.nodes[static_cast<std::size_t>(id)]).memory;
-    if (!all(id, memory.accumulated)) return false;
-    for (const ProducerLink& link : memory.links) {
-      for (const ProducerRequest& request : link.in_flight) {
-        if (!all(id, request.batches)) return false;
-      }
-    }
+    const auto visit_own = [&](const ProducerBatch& batch) { return visit(view.config.producer_id(i), batch); };
+    if (!all_open_batches(view, i, visit_own)) return false;
   }
   return true;
 }

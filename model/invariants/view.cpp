@@ -17,19 +17,32 @@ const QuorumController* controller_at(const View& view, NodeId id) {
   return member_of(view.nodes[static_cast<std::size_t>(id)]).controller;
 }
 
+// A leader has written its own removal from the voters, and `other` lacks that record. It no longer stands for election
+// (QuorumState.transitionToCandidate), and votes for no shorter log. A known gap of Kafka: Raft lets it stand until the
+// record is committed (Ongaro, section 4.2.2).
+static bool has_left_unheard(const View& view, const RaftMemory& former, NodeId other) {
+  return other != kNoNode && former.voters_at >= raft_disk_at(view, other)->log.end() &&
+         !nodes_of(former.voters).contains(former.self.node);
+}
+
 bool majority_of_voters_runs(const View& view) {
-  const auto has_majority = [&](const Replicas& voters) {
+  const auto has_majority = [&](const Voters& voters, NodeId whose) {
     std::size_t running = 0;
-    for (const NodeId voter : voters) running += raft_at(view, voter) != nullptr ? 1U : 0U;
+    for (const ReplicaKey& voter : voters) {
+      const RaftMemory* raft = raft_at(view, voter.node);
+      if (raft == nullptr || (voter.directory != 0 && voter.directory != raft->self.directory)) continue;
+      if (!has_left_unheard(view, *raft, whose)) ++running;
+    }
     return running > voters.size() / 2;
   };
-  // Voters may have changed (KIP-853). Each process goes by those of its own log.
+  // Voters may have changed, and one with a new disk is none (KIP-853). Each process goes by those of its own log.
+  Voters configured;
   for (const NodeId voter : view.config.voters) {
+    configured.push_back({voter, 0});
     const RaftMemory* raft = view.config.quorum.kraft_version > 0 ? raft_at(view, voter) : nullptr;
-    if (raft == nullptr || raft->voters.empty()) continue;
-    if (!has_majority(nodes_of(raft->voters))) return false;
+    if (raft != nullptr && !raft->voters.empty() && !has_majority(raft->voters, voter)) return false;
   }
-  return has_majority(view.config.voters);
+  return has_majority(configured, kNoNode);
 }
 
 const MetadataImage* published_at(const View& view, NodeId id) {

@@ -10,8 +10,9 @@ namespace {
 // Invariants that Kafka could break.
 constexpr auto kForkedLogs = std::to_array<std::string_view>(
     {"isr-complete", "believed-isr-complete", "epoch-order", "log-matching", "no-committed-rewrite", "truncation-bound",
-     "zombie-harmless", "acked-record-not-lost"});
+     "zombie-harmless", "acked-record-not-lost", "positions-kept"});
 constexpr auto kLeaderComplete = std::to_array<std::string_view>({"leader-complete"});
+constexpr auto kLatestOffset = std::to_array<std::string_view>({"latest-offset-kept"});
 constexpr auto kUnseenBounce =
     std::to_array<std::string_view>({"older-incarnations-fenced", "partition-led", "isr-recovers"});
 constexpr auto kIsrComplete = std::to_array<std::string_view>({"isr-complete", "believed-isr-complete", "isr-entry"});
@@ -122,7 +123,8 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .id = "KIP-207",
      .what = "A new leader gives no latest offset that is smaller than one that a consumer has seen.",
      .modes = Modes::zookeeper,
-     .undo = [](Profile& p) { before_kip_207(p.rules); }},
+     .undo = [](Profile& p) { before_kip_207(p.rules); },
+     .mends = kLatestOffset},
     {.since = {"2.2.0"},
      .id = "KIP-380",
      .what = "The controller notices that a broker has restarted, however fast, and tells it its partitions.",

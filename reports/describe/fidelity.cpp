@@ -132,29 +132,41 @@ void add_lasting_gaps(std::vector<TableRow>& rows) {
                   "KRaft mode: as in Kafka since 3.7, the last member of an ISR is not elected when it returns with a "
                   "new disk, nor when its replica is then assigned to that disk.",
                   "The partition has no leader until the next preferred election, or until a broker is unfenced."});
+  rows.push_back(
+      {"gap-elected-off-disk",
+       "KRaft mode: as in Kafka, a broker that names its new disk may be elected and taken out of the ISR at "
+       "once (handleAssignReplicasToDirs).",
+       "It leads from outside the ISR until it is fenced. If that ends a reassignment, a replica that was just removed "
+       "may be elected, and nobody leads."});
   rows.push_back({"gap-dead-candidate",
                   "KRaft mode: as in Kafka before pre-vote (4.0), a broker may learn a quorum epoch from a candidate "
                   "that then goes down. The leader refuses its fetches, and neither changes its epoch "
                   "(KafkaRaftClient.maybeHandleCommonResponse).",
                   "The broker is fenced and gets no metadata until the quorum elects again."});
   rows.push_back({"gap-late-registration",
-                  "KRaft mode: as in Kafka before KAFKA-16952 (3.9), a late copy of a broker's registration gives it a "
-                  "new broker epoch of which it knows nothing.",
-                  "Its heartbeats are refused, and it stays fenced until it starts again. No replica joins an ISR that "
-                  "still has it."});
+                  "KRaft mode: as in Kafka, a late registration of a broker's former process gives it a new broker "
+                  "epoch of which it knows nothing. Before KAFKA-16952 (3.9) a late copy of its own does so too.",
+                  "Its heartbeats and ISR changes are refused, and it stays fenced until it starts again. No replica "
+                  "joins an ISR that still has it."});
   rows.push_back({"gap-unseen-restart",
                   "ZooKeeper mode: as in Kafka before KIP-380 (2.2), the controller may miss a quick restart of a "
                   "broker, and a new process obeys orders for the one before.",
                   "The broker is told nothing. Or it leads in an old epoch without the records that its disk lost, and "
                   "its followers cut them off too."});
   rows.push_back({"gap-eligible-but-dead",
-                  "KRaft mode: as in Kafka, a broker that has lost power stays an eligible leader replica until it "
+                  "KRaft mode: as in Kafka, a broker that has lost power stays eligible, or in the ISR, until it "
                   "registers again. A late heartbeat of its dead process gets it elected.",
                   "Records that it had not flushed may be lost."});
-  rows.push_back({"gap-voter-disk",
-                  "KRaft mode: as in Kafka without kraft.version 1 (KIP-853), a voter that comes back with a new disk "
-                  "votes as if it had its log. A leader that hears of its own reign then ends its process.",
-                  "Committed metadata may be lost. A search for broken invariants leaves the disks of voters alone."});
+  rows.push_back(
+      {"gap-voter-disk",
+       "KRaft mode: as in Kafka without kraft.version 1 (KIP-853), a voter that comes back with a new disk "
+       "votes as if it had its log. A leader that hears of its own reign then ends its process.",
+       "Committed metadata may be lost. A search for broken invariants leaves the disks of such voters alone."});
+  rows.push_back(
+      {"gap-removed-leader",
+       "KRaft mode: as in Kafka, a leader that has written its own removal from the voters stands for no "
+       "election, and votes for nobody who lacks that record (QuorumState.transitionToCandidate).",
+       "If it resigns before a majority has the record, a quorum that needs its vote has no leader for good."});
   rows.push_back(
       {"gap-cleared-eligible",
        "KRaft mode: as in Kafka, a change of min.insync.replicas clears the eligible leader replicas, even if "
@@ -172,6 +184,10 @@ void add_lasting_gaps(std::vector<TableRow>& rows) {
                   "KRaft mode: the controller knows of a higher min.insync.replicas before a leader does. It keeps "
                   "replicas eligible while that leader commits without them.",
                   "If one of them leads next, acknowledged records are lost: raised_min_isr. No recording shows it."});
+  rows.push_back({"gap-reassignment-unclean",
+                  "As in Kafka since KIP-497, an unclean election of a new replica does not complete a reassignment "
+                  "(KafkaController, PartitionChangeBuilder.build).",
+                  "The reassignment ends with the next change of the partition."});
   rows.push_back({"gap-reassignment-replaced",
                   "KRaft mode: as in Kafka, a second reassignment may remove a replica that the first one still adds "
                   "(PartitionReassignmentReplicas).",

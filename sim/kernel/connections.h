@@ -104,6 +104,8 @@ class Connections {
   // A packet that waited for a paused process which died instead.
   void drop(std::uint32_t packet);
 
+  // A packet or an attempt to connect waits for a retransmission, or will not arrive before `soon_us`.
+  bool has_late_packets(std::int64_t soon_us) const;
   std::size_t open_connections(model::NodeId node) const { return sockets_[static_cast<std::size_t>(node)].size(); }
 
  private:

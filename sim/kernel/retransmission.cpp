@@ -143,6 +143,13 @@ void Connections::retry_attempt(std::int64_t now_us, std::uint32_t connection) {
   acknowledge(now_us, connection, 1 - direction);
 }
 
+bool Connections::has_late_packets(std::int64_t soon_us) const {
+  const auto is_late = [&](const Direction& way) { return way.first_stalled != kNoSlot || way.last_arrival > soon_us; };
+  return std::any_of(connections_.begin(), connections_.end(), [&](const Connection& c) {
+    return c.used && (c.retry_queued || is_late(c.directions[0]) || is_late(c.directions[1]));
+  });
+}
+
 bool Connections::heal_application(std::int64_t now_us, std::uint32_t application) {
   bool any = cuts_.heal_id(application);
   any |= disturbances_.end(application);

@@ -35,6 +35,10 @@ bool World::is_disturbed() const {
          std::any_of(processes.begin(), processes.end(),
                      [](const Process& process) { return process.paused || !process.clock.is_as_usual(); });
 }
+bool World::has_late_packets() const {
+  constexpr model::Duration kUsual = model::milliseconds(500);  // of a packet between continents, with its processing
+  return engine_->connections.has_late_packets((now() + kUsual).us);
+}
 ClusterView World::view() const { return engine_->view(); }
 model::NodeId World::controller() const { return controller_of(engine_->view()); }
 const model::PartitionState* World::partition_state(model::PartitionId partition) const {

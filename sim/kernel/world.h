@@ -37,6 +37,8 @@ class World {
 
   // A fault that only its end can undo is at work: a process sleeps, a link is cut.
   bool is_disturbed() const;
+  // A fault that is over may still have packets on their way.
+  bool has_late_packets() const;
 
   // Roles now, from what ZooKeeper has stored or the metadata quorum has committed.
   ClusterView view() const;

@@ -49,6 +49,9 @@ void name_aftermaths(std::vector<InvariantResult>& results) {
   constexpr std::array kAftermaths{
       Aftermath{"believed-isr-complete", "high-watermark-covered"},  // the leader counts a member that has cut its log
       Aftermath{"partition-led", "preferred-leaders"},  // the controller takes an idle broker for the leader
+      // Consumers read the log that has forked.
+      Aftermath{"no-committed-rewrite", "committed-reads"},
+      Aftermath{"no-committed-rewrite", "repeatable-reads"},
   };
   const auto result_of = [&](std::string_view name) {
     return &results[static_cast<std::size_t>(model::id_of(*model::find_invariant(name)))];
@@ -110,6 +113,11 @@ void Recorder::on_fault(const AppliedFault& applied) {
     figures_->on_fault(applied);
   }
   if (options_.observer != nullptr) options_.observer->on_fault(applied);
+}
+
+bool Recorder::has_recovered() {
+  judge_->on_time(quiet_.at(world_->now(), *world_));
+  return !world_->is_disturbed() && !world_->has_late_packets() && judge_->has_recovered();
 }
 
 void Recorder::conclude() {

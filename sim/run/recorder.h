@@ -22,6 +22,8 @@ class Recorder final : public Observer {
 
   // Before the world takes its first step.
   void watch(const World& world);
+  // Between two events: no fault is at work, and nothing is left of any (Judge::has_recovered).
+  bool has_recovered();
   // The run is over.
   void conclude();
   Expectations& expectations() { return expectations_; }

@@ -317,9 +317,11 @@ TEST_CASE("who comes back into a leaderless partition by a reassignment under wa
   CHECK_FALSE(is_led(told));
 }
 
-TEST_CASE("in KRaft mode an election from outside the ISR completes no reassignment, and the next change does") {
-  for (const bool is_kraft : {true, false}) {
+TEST_CASE("since KIP-497 an election from outside the ISR completes no reassignment, and the next change does") {
+  for (const std::string_view kind : {"KRaft", "ZooKeeper", "before KIP-497"}) {
+    const bool is_kraft = kind == "KRaft", has_kip_497 = kind != "before KIP-497";
     ToldByHand told;
+    if (!has_kip_497) told.rules.isr_channel = IsrChannel::zookeeper;
     if (is_kraft) {
       told.use_kraft();
       told.broker(kB1).disk.raft.emplace();
@@ -335,7 +337,7 @@ TEST_CASE("in KRaft mode an election from outside the ISR completes no reassignm
     };
     told.store(kNoNode, 1, {});
     told.elect(kB2, 2, {kB2});
-    CHECK(has_ended() == is_kraft);
+    CHECK(has_ended() == has_kip_497);
     told.store(kB2, 2, {kB2});
     CHECK_FALSE(has_ended());
   }

@@ -19,7 +19,7 @@
 
 namespace {
 
-// Seed of tests/random/SCENARIO.json, under that version's rules.
+// Seed of tests/random/SCENARIO.json, under that version's rules. Seed 0: the file as it is.
 struct Sighting {
   std::string_view version, row, scenario;
   std::uint64_t seed;
@@ -41,6 +41,8 @@ constexpr auto kSightings = std::to_array<Sighting>({
     {"0.10.2", "older-incarnations-fenced", "neutral", 2026},
     {"0.10.2", "partition-led", "neutral", 2026},
     {"0.10.2", "isr-recovers", "neutral", 2026},
+    {"0.10.2", "latest-offset-kept", "readers-2.6", 16},
+    {"0.10.2", "positions-kept", "readers-2.6", 29},
     {"1.1", "zombie-controller-writes-nothing", "neutral", 252},
     {"1.1", "epoch-order", "one-record-fetches", 523},
     {"1.1", "log-matching", "neutral", 1244},
@@ -55,6 +57,9 @@ constexpr auto kSightings = std::to_array<Sighting>({
     {"1.1", "older-incarnations-fenced", "neutral", 2026},
     {"1.1", "partition-led", "neutral", 2026},
     {"1.1", "isr-recovers", "neutral", 2026},
+    {"1.1", "latest-offset-kept", "readers-2.6", 30},
+    {"1.1", "positions-kept", "gaps/zombie-resets-consumer", 0},
+    {"2.1", "latest-offset-kept", "readers-2.6", 16},
     {"2.1", "high-watermark-min-isr", "neutral", 16},
     {"2.1", "older-incarnations-fenced", "neutral", 2026},
     {"2.1", "partition-led", "neutral", 2026},
@@ -74,7 +79,7 @@ sim::Plan plan_of(const Sighting& seen) {
   text.replace(begin, text.find('"', begin) - begin, seen.version);
   auto loaded = scenarios::load_scenario(path, text);
   REQUIRE(loaded.ok());
-  return sim::campaign_plan({*loaded.value}, seen.seed, {});
+  return seen.seed == 0 ? *loaded.value : sim::campaign_plan({*loaded.value}, seen.seed, {});
 }
 
 }  // namespace
