@@ -27,6 +27,9 @@ Aim::Aim(const Space& space, std::uint64_t seed, std::int32_t failures)
     const model::Replicas& replicas = first_replicas(config, one_of(used_partitions(config)));
     focus_.assign(replicas.begin(), replicas.end());
   }
+  // Two lost disks may be all that had a committed record.
+  if (config.quorum.kraft_version > 0 && space.goal.kind == Goal::Kind::breaks && !config.voters.empty())
+    wiped_voter_ = config.voters[dice_.below(config.voters.size())];
 }
 
 // Short ones as often as long ones.
@@ -46,9 +49,12 @@ bool Aim::is_allowed(const Fault& fault) const {
 
 // `node`: whom it should hit; kNoNode: anybody.
 Fault Aim::listed_fault(Time at, model::NodeId node) {
-  const Failure* failure = nullptr;
+  const Failure* failure = &space_.failures.front();
   for (int draws = 0; draws < kDrawsMost; ++draws) {
-    failure = &one_of(space_.failures);
+    const Failure& drawn = one_of(space_.failures);
+    if (wiped_voter_ != model::kNoNode && wipes_voter(drawn, space_.plan.config) && drawn.hits.front() != wiped_voter_)
+      continue;
+    failure = &drawn;
     if (failure->fault.kind == FaultKind::cut && chance(65)) continue;  // half of the list is cuts
     const bool hits = node == model::kNoNode || std::count(failure->hits.begin(), failure->hits.end(), node) > 0;
     if (hits && is_allowed(failure->fault)) break;
@@ -129,25 +135,36 @@ const Opening& Aim::opening_of(const Known& known) {
   return *rarest;
 }
 
+Aim::Branch Aim::new_branch() {
+  const Known& known = parent();
+  Branch branch{known.schedule, opening_of(known)};
+  std::vector<Fault>& faults = branch.before.faults;
+  if (faults.size() == failures_) {
+    const std::uint64_t gone = chance(60) ? failures_ - 1 : dice_.below(failures_);
+    faults.erase(faults.begin() + static_cast<std::ptrdiff_t>(gone));
+  }
+  return branch;
+}
+
 Schedule Aim::next() {
   constexpr std::size_t kFirstLooks = 8;
-  if (known_.size() < kFirstLooks || chance(25)) {
-    Schedule fresh{first_seed_ + dice_.below(kSeedsOfAim)};
-    const model::Duration busy = space_.busy_until - space_.first;
-    const model::Duration span = chance(75) ? std::min(busy, space_.pace.notice) : busy;
-    for (std::uint64_t count = 1 + dice_.below(failures_); count > 0; --count) {
-      fresh.faults.push_back(any_fault(std::min(space_.first + length(span), space_.last)));
-    }
-    return fresh;
+  // Another fault at the same moment costs only what comes after it.
+  if (!branch_ || chance(50)) {
+    branch_.reset();
+    if (known_.size() >= kFirstLooks && chance(70)) branch_ = new_branch();
   }
-  const Known& known = parent();
-  Schedule child = known.schedule;
-  if (child.faults.size() == failures_) {
-    const std::uint64_t gone = chance(60) ? failures_ - 1 : dice_.below(failures_);
-    child.faults.erase(child.faults.begin() + static_cast<std::ptrdiff_t>(gone));
+  if (branch_) {
+    Schedule child = branch_->before;
+    child.faults.push_back(aimed_fault(branch_->opening, branch_->before));
+    return child;
   }
-  child.faults.push_back(aimed_fault(opening_of(known), child));
-  return child;
+  Schedule fresh{first_seed_ + dice_.below(kSeedsOfAim)};
+  const model::Duration busy = space_.busy_until - space_.first;
+  const model::Duration span = chance(75) ? std::min(busy, space_.pace.notice) : busy;
+  for (std::uint64_t count = 1 + dice_.below(failures_); count > 0; --count) {
+    fresh.faults.push_back(any_fault(std::min(space_.first + length(span), space_.last)));
+  }
+  return fresh;
 }
 
 void Aim::learn(Schedule schedule, Scout scout, std::int64_t near) {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "sim/kernel/dice.h"
@@ -30,6 +31,10 @@ class Aim {
     std::vector<Opening> openings;
     std::int64_t near = 0;
   };
+  struct Branch {
+    Schedule before;
+    Opening opening;
+  };
 
   bool chance(std::uint64_t percent) { return dice_.below(100) < percent; }
   template <typename T>
@@ -39,6 +44,7 @@ class Aim {
   model::Duration length(model::Duration most);
   std::int64_t rarity(const Opening& opening) const { return 100 / runs_with_[opening.feature]; }
   const Known& parent();
+  Branch new_branch();
   const Opening& opening_of(const Known& known);
   Fault any_fault(Time at);
   Fault listed_fault(Time at, model::NodeId node);
@@ -50,9 +56,11 @@ class Aim {
   Dice dice_;
   std::size_t failures_;
   std::uint64_t first_seed_ = 1;
-  std::uint64_t kinds_ = ~std::uint64_t{0};  // bit i: FaultKind i is drawn
-  std::vector<model::NodeId> focus_;         // empty: the whole cluster
+  std::uint64_t kinds_ = ~std::uint64_t{0};     // bit i: FaultKind i is drawn
+  std::vector<model::NodeId> focus_;            // empty: the whole cluster
+  model::NodeId wiped_voter_ = model::kNoNode;  // in a search for broken invariants, the only one that may be wiped
   std::vector<Known> known_;
+  std::optional<Branch> branch_;  // of the last schedule, if it was aimed
   std::vector<std::int32_t> runs_with_ = std::vector<std::int32_t>(kFeatures);
 };
 

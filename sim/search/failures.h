@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/kernel/plan.h"
@@ -15,6 +16,8 @@ struct Pace {
   model::Duration notice;   // until any lasting failure has changed leaders and ISRs
 };
 Pace pace_of(const model::ClusterConfig& config);
+
+inline constexpr std::string_view kIsolated = " is cut off from the cluster";  // in Failure::words, after a name
 
 struct Failure {
   Fault fault;                      // without a time
@@ -33,6 +36,12 @@ std::vector<model::PartitionId> used_partitions(const model::ClusterConfig& conf
 std::vector<Failure> single_failures(const Plan& plan);
 // What else can be done to a cluster: elections, changed settings and voters, and the failures of a whole ZooKeeper.
 std::vector<Failure> other_failures(const Plan& plan);
+
+// It takes the disk of a node that is a voter of the metadata quorum, or can become one.
+inline bool wipes_voter(const Failure& failure, const model::ClusterConfig& config) {
+  return failure.fault.kind == FaultKind::wipe &&
+         (config.is_controller(failure.hits.front()) || config.voters.contains(failure.hits.front()));
+}
 
 // Faults in addition to those of a plan.
 struct Schedule {

@@ -27,6 +27,29 @@ RunOptions watched_by(RunOptions options, Observer& observer) {
   return options;
 }
 
+// Sets an earlier end of `plan`, if the cluster recovers.
+void run_until_recovered(Plan& plan, World& world, Recorder& recorder, Time from) {
+  constexpr model::Duration kLookEvery = model::milliseconds(500);
+  constexpr int kLooksInARow = 3;
+  int good_looks = 0;
+  for (Time at = from; at < plan.until; at = at + kLookEvery) {
+    world.run_until(at);
+    good_looks = recorder.has_recovered() ? good_looks + 1 : 0;
+    if (good_looks == kLooksInARow) plan.until = at;
+  }
+}
+
+Future run_from_boot(Plan plan, const RunOptions& options, std::optional<Time> may_end) {
+  Future alone;
+  const RunOptions watched = watched_by(options, alone.scout);
+  Recorder recorder(plan, watched, alone.outcome);
+  World world(plan, &recorder);
+  recorder.watch(world);
+  if (may_end) run_until_recovered(plan, world, recorder, *may_end);
+  finish_run(plan, world, recorder, alone.outcome);
+  return alone;
+}
+
 }  // namespace
 
 // The runs of one boot. They take turns in one world, since snapshots fit only the addresses that they came from.
@@ -48,7 +71,7 @@ class Futures::Trunk {
   std::uint64_t bytes() const { return bytes_; }
 
   // It takes new snapshots while bytes() is below `bytes_most`.
-  Future run(const Plan& plan, std::uint64_t bytes_most) {
+  Future run(const Plan& plan, std::optional<Time> may_end, std::uint64_t bytes_most) {
     const Past* best = &pasts_.front();
     for (const Past& past : pasts_) {
       if (past.events > best->events && lies_before(past, plan)) best = &past;
@@ -64,6 +87,7 @@ class Futures::Trunk {
       plan_.faults.push_back(fault);
       world_.take_added_fault();
     }
+    if (may_end) run_until_recovered(plan_, world_, *recorder_, *may_end);
     finish_run(plan_, world_, *recorder_, now_.outcome);
     now_.events_shared = best->events;
     return std::move(now_);
@@ -138,20 +162,20 @@ Futures::Futures(const Plan& base, const RunOptions& options, std::uint64_t byte
     : base_(base), options_(options), bytes_most_(bytes_most) {}
 Futures::~Futures() = default;
 
-Future Futures::run(const Plan& plan) {
+Future Futures::run(const Plan& plan, std::optional<Time> may_end) {
+  // Both are set up with the plan's end.
+  ENSURE(!may_end || (plan.expectations.empty() && !options_.keep_figures));
   const auto added = std::span(plan.faults).subspan(base_.faults.size());
   const bool has_room = 4 * bytes_of_world(plan.config, 0) <= bytes_most_;
   if (!has_room || !plan.expectations.empty() || !std::all_of(added.begin(), added.end(), can_be_added)) {
-    Future alone;
-    alone.outcome = sim::run(plan, watched_by(options_, alone.scout));
-    return alone;
+    return run_from_boot(plan, options_, may_end);
   }
   std::uint64_t bytes = 0;
   for (const Trunk& trunk : trunks_) bytes += trunk.bytes();
   if (bytes >= bytes_most_) trunks_.clear();
   auto trunk = std::find_if(trunks_.begin(), trunks_.end(), [&](const Trunk& one) { return one.has_boot_of(plan); });
   if (trunk == trunks_.end()) trunk = trunks_.emplace(trunks_.end(), plan, base_.faults.size(), options_);
-  return trunk->run(plan, bytes_most_);
+  return trunk->run(plan, may_end, bytes_most_);
 }
 
 }  // namespace sim

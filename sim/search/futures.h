@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <list>
+#include <optional>
 
 #include "sim/run/run.h"
 #include "sim/search/scout.h"
@@ -23,8 +24,9 @@ class Futures {
   Futures(const Plan& base, const RunOptions& options, std::uint64_t bytes_most = 256'000'000);
   ~Futures();
 
-  // `plan` is with_schedule() of the base. A plan with expectations runs from its boot.
-  Future run(const Plan& plan);
+  // `plan` is with_schedule() of the base. A plan with expectations runs from its boot. From `may_end` on, the run ends
+  // as soon as the cluster has stayed recovered for a moment: its outcome is then that of a plan with that end.
+  Future run(const Plan& plan, std::optional<Time> may_end = {});
 
  private:
   class Trunk;

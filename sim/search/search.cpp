@@ -12,7 +12,8 @@
 namespace sim {
 namespace {
 
-constexpr std::uint64_t kPatientEvery = 8;  // of drawn runs
+// Most runs end when the cluster has recovered. What only shows long after that needs some that go on.
+constexpr std::uint64_t kPatientEvery = 25;
 
 void add_hit(Block& block, Hit hit) {
   for (Hit& known : block.hits) {
@@ -37,8 +38,13 @@ Block search_block(const Space& space, const SearchOptions& options, std::uint64
   Futures futures(space.plan, options_for(space.goal));
   for (std::uint64_t i = first; i < end && !is_over && (options.finds_all || block.hits.empty()); ++i) {
     Schedule schedule = i < listed ? enumerated(space, i) : aim.next();
-    Plan plan = plan_in(space, schedule, i < listed || i % kPatientEvery == 0);
-    auto [outcome, scout, events_shared] = futures.run(plan);
+    const bool is_patient = i <= space.failures.size() || i % kPatientEvery == 0;  // also each failure once
+    Plan plan = plan_in(space, schedule, is_patient);
+    const std::optional<Time> may_end = early_end(space, schedule, is_patient);
+    Future future = futures.run(plan, may_end);
+    // A finding is a plan, so it is what the whole of that plan shows.
+    if (may_end && reached_by(space.goal, plan, future.outcome)) future = futures.run(plan);
+    auto& [outcome, scout, events_shared] = future;
     ++block.runs;
     block.events += outcome.events;
     block.events_shared += events_shared;

@@ -9,11 +9,12 @@ namespace {
 constexpr std::uint64_t kLengthsTried = 3, kMomentsTried = 2;
 constexpr Time kLatestEnd{86'400'000'000};  // of a scenario
 
-model::Duration time_to_settle(const Plan& plan, const Goal& goal) {
+model::Duration time_to_settle(const Plan& plan, const Goal& goal, bool is_patient) {
   model::Duration most;
   for (const model::Invariant& row : model::invariants()) {
     if (goal.kind != Goal::Kind::breaks || row.settles == nullptr || !model::applies_to(row, plan.config)) continue;
-    if (!goal.invariant || *goal.invariant == model::id_of(row)) most = std::max(most, row.settles(plan.config));
+    const bool counts = goal.invariant ? *goal.invariant == model::id_of(row) : is_patient || !row.is_periodic;
+    if (counts) most = std::max(most, row.settles(plan.config));
   }
   return most;
 }
@@ -29,10 +30,10 @@ Space space_of(const Plan& plan, const Goal& goal) {
   space.pace = pace_of(plan.config);
   space.failures = single_failures(plan);
   for (Failure& failure : other_failures(plan)) space.failures.push_back(std::move(failure));
-  // Raft promises nothing once a voter has forgotten its vote and its log. With KIP-853 it is a voter less.
+  // Raft promises nothing once a voter has forgotten its vote and its log. With KIP-853 it is only a voter less.
   std::erase_if(space.failures, [&](const Failure& failure) {
-    return goal.kind == Goal::Kind::breaks && failure.fault.kind == FaultKind::wipe &&
-           (plan.config.is_controller(failure.hits.front()) || plan.config.voters.contains(failure.hits.front()));
+    return goal.kind == Goal::Kind::breaks && plan.config.quorum.kraft_version == 0 &&
+           wipes_voter(failure, plan.config);
   });
   Time first_write = plan.config.producers.empty() ? Time{} : plan.until;
   for (const Start& start : plan.starts) {
@@ -51,7 +52,8 @@ Space space_of(const Plan& plan, const Goal& goal) {
                    ? plan.until
                    : std::min(std::max(space.first, space.busy_until) + space.longest * 2, kLatestEnd);
   space.busy_until = std::min(std::max(space.busy_until, space.first + space.pace.session), space.last);
-  space.settles = time_to_settle(plan, goal);
+  space.settles = time_to_settle(plan, goal, true);
+  space.recovers = time_to_settle(plan, goal, false);
   return space;
 }
 
@@ -73,11 +75,19 @@ Schedule enumerated(const Space& space, std::uint64_t number) {
 
 Plan plan_in(const Space& space, const Schedule& schedule, bool is_patient) {
   if (space.goal.is_about_expectations()) return with_schedule(space.plan, schedule, space.plan.until);
-  model::Duration tail = space.pace.notice + space.goal.least;
-  if (is_patient || space.goal.invariant) tail = std::max(tail, space.settles);
+  const model::Duration tail =
+      std::max(space.pace.notice + space.goal.least, is_patient ? space.settles : space.recovers);
   const Time quiet = schedule.faults.empty() ? space.plan.until : end_of(schedule);
   const Time until = std::max(space.earliest_end, quiet + tail);
   return with_schedule(space.plan, schedule, std::min(Time{(until.us + 999'999) / 1'000'000 * 1'000'000}, kLatestEnd));
+}
+
+std::optional<Time> early_end(const Space& space, const Schedule& schedule, bool is_patient) {
+  const Goal& goal = space.goal;
+  const bool is_periodic = goal.invariant && model::row_of(*goal.invariant).is_periodic;
+  const bool needs_whole = goal.is_about_expectations() || options_for(goal).keep_figures || is_periodic;
+  if (needs_whole || is_patient || schedule.faults.empty()) return std::nullopt;
+  return std::max(space.earliest_end, end_of(schedule));
 }
 
 }  // namespace sim

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "sim/search/failures.h"
@@ -17,7 +18,8 @@ struct Space {
   Time first, busy_until, last;  // faults begin from `first` to `last`; clients have work until `busy_until`
   model::Duration longest;       // that a fault lasts
   Time earliest_end;             // of a run
-  model::Duration settles;       // after the last fault, until the goal's liveness invariants can be judged
+  model::Duration settles;       // after the last fault, until the goal's liveness invariants can be judged...
+  model::Duration recovers;      // ...and those of them that are not periodic
 };
 Space space_of(const Plan& plan, const Goal& goal);
 
@@ -25,8 +27,10 @@ Space space_of(const Plan& plan, const Goal& goal);
 std::uint64_t count_enumerated(const Space& space);
 Schedule enumerated(const Space& space, std::uint64_t number);
 
-// The run ends once the cluster had time to recover. Liveness takes longer to judge: a search for any invariant waits
-// for it only if `is_patient`.
+// The run ends once the cluster had time to recover, and the goal can be judged. A search for any invariant waits for
+// the periodic ones only if `is_patient`.
 Plan plan_in(const Space& space, const Schedule& schedule, bool is_patient);
+// From when on a run of that plan may end, if the cluster has recovered. nullopt: the goal needs the whole run.
+std::optional<Time> early_end(const Space& space, const Schedule& schedule, bool is_patient);
 
 }  // namespace sim

@@ -3,15 +3,19 @@
 
   tests/random/searches.py PROGRAM defects    prints docs/defects-found.md: where each planted defect is found
   tests/random/searches.py PROGRAM sound      a short search without a defect, which has to find nothing
+  tests/random/searches.py PROGRAM millions   the same with a million runs of each mode
+  tests/random/searches.py PROGRAM clusters   the same in drawn clusters of all versions, 3,000 runs each
 
-Either ends with 1 if a search does not end as it should.
+Each ends with 1 if a search does not end as it should.
 """
 
 from __future__ import annotations
 
 import argparse
 import json
+import math
 import os
+import random
 import re
 import subprocess
 import sys
@@ -20,9 +24,15 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
+Json = dict[str, Any]
+
 HERE = Path(__file__).resolve().parent
 SIGHTINGS = HERE.parent.parent / "model" / "invariants" / "sightings.inc"
 BUDGETS = [(2, 3_000), (6, 200_000)]  # failures, runs
+VERSIONS = {
+    "zookeeper": ["0.10.2", "0.11.0", "1.1", "2.1", "2.3", "2.6", "2.8", "3.3", "3.6", "3.9"],
+    "kraft": ["3.3", "3.5", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.4"],
+}
 
 HEAD = """# Where the search finds each planted defect
 
@@ -48,9 +58,14 @@ def printed(program: str, *arguments: object, text: str = "") -> Any:
     return json.loads(ended.stdout)
 
 
-def find(program: str, scenario: str, *options: object) -> Any:
+def read(name: str) -> Json:
+    scenario: Json = json.loads((HERE / f"{name}.json").read_text(encoding="utf-8"))
+    return scenario
+
+
+def find(program: str, scenario: Json, *options: object) -> Any:
     with tempfile.TemporaryDirectory() as folder:
-        return printed(program, "find", HERE / f"{scenario}.json", "--jobs", 1, "--out", folder, *options)
+        return printed(program, "find", "-", "--jobs", 1, "--out", folder, *options, text=json.dumps(scenario))
 
 
 def holds_without_defect(program: str, lines: list[str], invariant: str) -> bool:
@@ -63,7 +78,7 @@ def row_of(program: str, defect: str, invariant: str, scenario: str) -> str:
     start = f"| {defect} | {scenario} | {invariant} |"
     for failures, runs in BUDGETS:
         options = ["--defect", defect, "--breaks", invariant, "--failures", failures, "--runs", runs]
-        for found in find(program, scenario, *options)["causes"]:
+        for found in find(program, read(scenario), *options)["causes"]:
             if holds_without_defect(program, found["lines"], invariant):
                 return f"{start} {failures} | {found['run']:,} | {found['faults_before']} | {len(found['faults'])} |"
     return f"{start} | not found | | |"
@@ -84,25 +99,105 @@ def defects(program: str) -> bool:
     return is_good
 
 
+def finds_nothing(program: str, searches: dict[str, tuple[Json, list[object]]], jobs: int | None) -> bool:
+    """Prints the runs of each search, and the scenarios that it finds."""
+    is_good = True
+    with ThreadPoolExecutor(jobs) as pool:
+        results = pool.map(lambda search: find(program, search[0], "--all", *search[1]), searches.values())
+        for name, result in zip(searches, results):
+            print(f"{name}: {result['runs']:,} runs, {len(result['findings'])} findings", flush=True)
+            for found in result["causes"]:
+                print(*found["lines"], sep="\n", flush=True)
+            is_good = is_good and result["runs"] > 0 and not result["causes"]
+    return is_good
+
+
+def names() -> list[str]:
+    return sorted(file.stem for file in HERE.glob("*.json"))
+
+
 def sound(program: str) -> bool:
     # Every tenth block: the first has single failures, the others are drawn. Sanitizers leave time for one drawn block.
     runs, shard = (3_000, "2/10") if int(os.environ.get("FENCEPOST_SEEDS", "20")) >= 20 else (1_940, "20/20")
-    is_good = True
-    for file in sorted(HERE.glob("*.json")):
-        result = find(program, file.stem, "--failures", 5, "--runs", runs, "--shard", shard)
-        print(f"{file.name}: {result['runs']} runs")
-        for found in result["causes"]:
-            print(*found["lines"], sep="\n")
-        is_good = is_good and result["runs"] > 0 and not result["causes"]
-    return is_good
+    options: list[object] = ["--failures", 5, "--runs", runs, "--shard", shard]
+    return finds_nothing(program, {name: (read(name), options) for name in names()}, 1)
+
+
+def millions(program: str, seed: int) -> bool:
+    """The scenarios of a mode share its million evenly."""
+    searches: dict[str, tuple[Json, list[object]]] = {}
+    for mode in ("kraft", "zookeeper"):
+        own = [name for name in [*names(), f"small/{mode}"] if read(name)["cluster"]["mode"] == mode]
+        runs = math.ceil(1_000_000 / len(own) / 100) * 100
+        searches |= {name: (read(name), ["--failures", 4, "--runs", runs, "--seed", seed]) for name in own}
+    return finds_nothing(program, searches, os.cpu_count())
+
+
+def drawn_scenario(seed: int) -> Json:
+    """A small cluster whose time-outs are short, so that much happens in a run."""
+    dice = random.Random(seed)
+    mode = ("zookeeper", "kraft")[seed % 2]
+    version = dice.choice(VERSIONS[mode])
+    brokers = list(range(1, dice.choice([2, 3, 3, 4, 4]) + 1))
+    config: Json = {
+        "replica.lag.time.max.ms": dice.choice([4_000, 6_000]),
+        "replica.socket.timeout.ms": 5_000,
+        "request.timeout.ms": 5_000,
+        "leader.imbalance.check.interval.seconds": dice.choice([5, 10]),
+    }
+    cluster: Json = {"mode": mode, "version": version, "brokers": brokers, "config": config}
+    if mode == "kraft":
+        cluster["controllers"] = dice.choice([1, 3, 3, ["b1", "b2", "b3"] if len(brokers) > 2 else 1])
+        config["broker.session.timeout.ms"] = dice.choice([4_000, 6_000])
+        config |= {"broker.heartbeat.interval.ms": 1_000, "metadata.max.idle.interval.ms": 2_000}
+        if dice.random() < 0.5:
+            config |= {"metadata.log.max.record.bytes.between.snapshots": 2_000, "metadata.max.retention.bytes": 5_000}
+        if version >= "3.9":
+            config["kraft.version"] = dice.choice([0, 1])
+        if version >= "4.0":
+            config["eligible.leader.replicas.version"] = dice.choice([0, 1, 1])
+    else:
+        config["zookeeper.session.timeout.ms"] = dice.choice([3_000, 4_000, 6_000])
+        config["controller.socket.timeout.ms"] = 5_000
+        cluster["zookeeper_tick_ms"] = 1_000
+    if dice.random() < 0.4:
+        cluster["racks"] = {"a": brokers[::2], "b": brokers[1::2]}
+    replicas = min(dice.choice([1, 2, 2, 3, 3, 3]), len(brokers))
+    partitions = [dice.sample(brokers, replicas) for _ in range(dice.choice([1, 1, 2]))]
+    least, is_unclean = min(dice.choice([1, 2, 2]), replicas), dice.random() < 0.3
+    settings = {"min.insync.replicas": least, "unclean.leader.election.enable": is_unclean}
+    cluster["topics"] = {"t": {"partitions": partitions, "config": settings}}
+    props = {"request.timeout.ms": 4_000} | ({"delivery.timeout.ms": 15_000} if version >= "2.1" else {})
+    clients: list[Json] = [
+        {"producer": "p1", "acks": "all", "rate": "3/s", "start": "1s", "count": 90, "props": props},
+        {"producer": "p2", "acks": 1, "rate": "1/s", "start": "1s", "count": 30, "props": props},
+        {"consumer": "r1", "start": "1s"},
+    ]
+    return {"cluster": cluster, "clients": [clients[0], *(one for one in clients[1:] if dice.random() < 0.5)]}
+
+
+def clusters(program: str, first: int, last: int) -> bool:
+    options: list[object] = ["--failures", 4, "--runs", 3_000]
+    searches = {
+        f"cluster {seed}": (drawn_scenario(seed), [*options, "--seed", seed]) for seed in range(first, last + 1)
+    }
+    return finds_nothing(program, searches, os.cpu_count())
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program")
-    parser.add_argument("what", choices=["defects", "sound"])
+    parser.add_argument("what", choices=["defects", "sound", "millions", "clusters"])
+    parser.add_argument("--first", type=int, default=1, help="the seed of the millions, or of the first cluster")
+    parser.add_argument("--last", type=int, default=100, help="that of the last cluster")
     options = parser.parse_args()
-    return 0 if (defects if options.what == "defects" else sound)(options.program) else 1
+    if options.what == "millions":
+        is_good = millions(options.program, options.first)
+    elif options.what == "clusters":
+        is_good = clusters(options.program, options.first, options.last)
+    else:
+        is_good = (defects if options.what == "defects" else sound)(options.program)
+    return 0 if is_good else 1
 
 
 if __name__ == "__main__":

@@ -71,6 +71,50 @@ TEST_CASE("drawn schedules have the same outcome from a snapshot as from the boo
   }
 }
 
+TEST_CASE("a run that ends early is the run of a plan with that end") {
+  for (const std::string name : {"neutral", "voters", "readers"}) {
+    INFO(name);
+    const auto text = scenarios::read_file("tests/random/" + name + ".json", 100'000);
+    const Space space = space_of(test::plan_of_text(text.value.value()), {});
+    Aim aim(space, model::hash_of(name), 3);
+    Futures shared(space.plan, {}), alone(space.plan, {}, 0);
+    int early = 0;
+    for (int i = 0; i < 40; ++i) {
+      const Schedule schedule = aim.next();
+      Plan plan = plan_in(space, schedule, false);
+      const Future future = shared.run(plan, early_end(space, schedule, false));
+      CHECK(alone.run(plan, early_end(space, schedule, false)).outcome.fingerprint == future.outcome.fingerprint);
+      const Time end = plan.begins + future.outcome.simulated;
+      early += end < plan.until;
+      CHECK(end > end_of(schedule));
+      plan.until = end;
+      CHECK(run(plan, {}).fingerprint == future.outcome.fingerprint);
+      aim.learn(schedule, future.scout, 0);
+    }
+    CHECK(early > 30);
+  }
+}
+
+TEST_CASE("a run does not end while something is left of a fault") {
+  const auto seconds_of = [](const std::string& fault, const std::string& defects = "") {
+    const Plan plan = test::plan_of_text(
+        R"({"cluster": {"mode": "kraft", "topics": {"t": [[1, 2]]}}, "until": "200s", "defects": [)" + defects +
+        R"(], "clients": [{"producer": "p1", "acks": "all", "rate": "5/s"}], "faults": [{"at": "5s", )" + fault +
+        "}]}");
+    const Outcome outcome = Futures(plan, {}).run(plan, end_of({1, {plan.faults.back()}})).outcome;
+    return (plan.begins + outcome.simulated).us / 1'000'000;
+  };
+  CHECK(seconds_of(R"("pause": "b3", "for": "100ms")") == 6);
+  // The new process is refused until the session of the last one is over.
+  CHECK(seconds_of(R"("crash": "b3", "for": "100ms")") > 11);
+  // TCP sends the fetch again 13 s after the cut began.
+  CHECK(seconds_of(R"("cut": [["b1"], ["b2"]], "for": "8s")") > 17);
+  // Nobody waits for these packets, but they are still on their way.
+  CHECK(seconds_of(R"("delay": [["b3"], ["controllers"]], "by": "20s", "for": "1s")") > 25);
+  CHECK(seconds_of(R"("crash": "b2", "for": "20s")") < 35);
+  CHECK(seconds_of(R"("crash": "b2", "for": "20s")", R"("never-rejoins-isr")") == 200);
+}
+
 TEST_CASE("a run starts from the last snapshot before its own fault") {
   const Plan base = writing_at("10/s");  // a record is due at the very moment of each crash
   Futures futures(base, kWithFigures);

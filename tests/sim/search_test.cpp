@@ -57,7 +57,7 @@ TEST_CASE("a search wipes disks, changes settings and voters, takes acts back, a
   const Time seen{40'000'000};
   std::set<FaultKind> kinds;
   int taken_back = 0, aimed = 0;
-  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 160; ++seed) {
     Aim aim(space, seed, 3);
     for (int i = 0; i < 50; ++i) {
       const Schedule schedule = aim.next();
@@ -78,7 +78,28 @@ TEST_CASE("a search wipes disks, changes settings and voters, takes acts back, a
     CHECK(kinds.contains(kind));
   }
   CHECK(taken_back > 3);
-  CHECK(aimed > 100);
+  CHECK(aimed > 400);
+}
+
+TEST_CASE("a search for broken invariants wipes a voter only with KIP-853, and never two") {
+  Plan plan = cluster_with("[1, 2, 3]", "");
+  for (const std::int32_t kraft_version : {0, 1}) {
+    plan.config.quorum.kraft_version = kraft_version;
+    const Space space = space_of(plan, {});
+    std::size_t most = 0;
+    for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+      Aim aim(space, seed, 8);
+      for (int i = 0; i < 8; ++i) {
+        std::set<model::NodeId> wiped;
+        for (const Fault& fault : aim.next().faults) {
+          if (fault.kind == FaultKind::wipe && plan.config.is_controller(fault.who.front().node))
+            wiped.insert(fault.who.front().node);
+        }
+        most = std::max(most, wiped.size());
+      }
+    }
+    CHECK(most == static_cast<std::size_t>(kraft_version));
+  }
 }
 
 TEST_CASE("discoveries with a broken invariant in common are one finding, and the simplest stands for it") {
