@@ -15,7 +15,6 @@ with_rules = files(
 )
 scenarios_sources = with_rules + files(
   'cluster/assumptions.cpp',
-  'cluster/cluster_attack.cpp',
   'cluster/cluster_maintenance.cpp',
   'cluster/cluster_outage.cpp',
   'cluster/cluster_reading.cpp',

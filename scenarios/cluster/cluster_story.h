@@ -55,12 +55,6 @@ std::optional<ClusterStory> rack_outage(const ClusterSketch& sketch, const Sketc
 ClusterStory rolling_restart(ClusterSketch& sketch, const SketchFacts& facts, std::size_t weakest, bool waits);
 // Replicas of the first topic leave one broker under a throttle. A new broker joins if no other can take them.
 ClusterStory reassignment(ClusterSketch& sketch, const SketchFacts& facts);
-// The same cluster with the first partition of one topic alone, on which an attack is: a producer stays with one
-// partition for hundreds of records, and would miss the moment. `topic`: its place among the sketch's.
-ClusterSketch with_one_partition(ClusterSketch sketch, std::size_t topic);
-// The fewest failures that lose acknowledged records with these settings, or else the most harm that was found. nullopt
-// if no such story holds with every seed.
-std::optional<ClusterStory> attack_on(const ClusterSketch& sketch, const SketchFacts& facts);
 
 std::string text_of(const ClusterSketch& sketch, const ClusterStory& story);
 

@@ -22,17 +22,17 @@ class Chooser {
   Chooser(const std::vector<DescribedTopic>& described, Problems& problems)
       : described_(described), problems_(problems) {}
 
-  ClusterTopics choose(std::optional<std::size_t> attacked) {
+  ClusterTopics choose(std::optional<std::size_t> weakest) {
     std::vector<std::size_t> taken(described_.size());  // of each topic, how many partitions
-    if (attacked) taken[*attacked] = take(described_[*attacked]);
+    if (weakest) taken[*weakest] = take(described_[*weakest]);
     for (std::size_t i = 0; i < described_.size(); ++i) {
-      if (i != attacked) taken[i] = take(described_[i]);
+      if (i != weakest) taken[i] = take(described_[i]);
     }
     // Stories are about the first topic, so Kafka's own come last. Alone they make no scenario.
     for (const bool of_kafka : {false, true}) {
       for (std::size_t i = 0; i < described_.size(); ++i) {
         if (is_internal(described_[i].name) != of_kafka) continue;
-        if (i == attacked) result_.attacked = result_.topics.size();
+        if (i == weakest) result_.weakest = result_.topics.size();
         if (taken[i] > 0) write(described_[i], taken[i]);
       }
       if (result_.topics.empty()) break;
@@ -192,9 +192,9 @@ class Chooser {
 
 }  // namespace
 
-ClusterTopics choose_topics(const std::vector<DescribedTopic>& described, std::optional<std::size_t> attacked,
+ClusterTopics choose_topics(const std::vector<DescribedTopic>& described, std::optional<std::size_t> weakest,
                             Problems& problems) {
-  return Chooser(described, problems).choose(attacked);
+  return Chooser(described, problems).choose(weakest);
 }
 
 Ids with_replicas(const Ids& brokers, const std::vector<DescribedTopic>& described) {

@@ -15,15 +15,15 @@ namespace scenarios {
 
 struct ClusterTopics {
   std::vector<SketchTopic> topics;
-  std::size_t attacked = 0;  // the place of `attacked` among them
+  std::size_t weakest = 0;  // the place of `weakest` among them
   std::int64_t other_partitions = 0;
   std::string others_note;
   std::vector<std::string> notes;
 };
 
-// `attacked`: the topic that gets its room first, by its place in the description. Reports that no topic is left, and
+// `weakest`: the topic that gets its room first, by its place in the description. Reports that no topic is left, and
 // warns of partitions beyond the limits of a scenario: they are only counted.
-ClusterTopics choose_topics(const std::vector<DescribedTopic>& described, std::optional<std::size_t> attacked,
+ClusterTopics choose_topics(const std::vector<DescribedTopic>& described, std::optional<std::size_t> weakest,
                             Problems& problems);
 
 // `brokers` and all that have a replica, ascending.

@@ -1,8 +1,6 @@
 #include "scenarios/cluster/cluster_weakness.h"
 
 #include <algorithm>
-#include <array>
-#include <string_view>
 #include <tuple>
 
 #include "model/ids.h"
@@ -13,7 +11,20 @@ namespace {
 
 using Brokers = std::vector<std::int32_t>;
 
-constexpr std::size_t kWeaknesses = 4;
+// What a few failures cost a partition: the worst first.
+enum class Weakness : std::uint8_t {
+  unclean_election,  // crashes are enough: a replica that lacks records becomes the leader
+  last_of_isr,       // one replica is enough for acks=all, and that one loses power
+  only_copy,         // the one replica loses power: the records of the last seconds
+  acks_one,          // only records that were written with acks=1
+};
+
+struct Exposure {
+  Brokers replicas;         // the preferred leader first
+  Brokers voters;           // as in TopicDefaults
+  std::size_t min_isr = 1;  // how many replicas must have a record with acks=all
+  bool is_unclean = false;  // an election may be, and the version heeds it
+};
 
 Exposure exposure_of(const DescribedTopic& topic, const TopicDefaults& defaults) {
   Exposure exposure;
@@ -31,27 +42,16 @@ Exposure exposure_of(const DescribedTopic& topic, const TopicDefaults& defaults)
   return exposure;
 }
 
-// "orders, payments and 3 more"
-std::string some_of(const std::vector<std::string>& names) {
-  constexpr std::size_t kToldMax = 6;
-  const std::size_t told = names.size() <= kToldMax + 1 ? names.size() : kToldMax;
-  std::string text;
-  for (std::size_t i = 0; i < told; ++i) text += (i == 0 ? "" : ", ") + names[i];
-  return told == names.size() ? text : text + " and " + std::to_string(names.size() - told) + " more";
-}
-
-std::vector<std::string> notes_of(const std::array<std::vector<std::string>, kWeaknesses>& topics) {
-  constexpr std::array<std::string_view, kWeaknesses> kLosses{
-      "With acks=all, by crashes alone, since unclean elections are allowed",
-      "With acks=all, if the last replica in the ISR loses power, since min.insync.replicas=1 lets it write alone",
-      "With acks=all, if the only replica loses power",
-      "With acks=1 alone",
-  };
-  std::vector<std::string> notes{"Which acknowledged records a few failures can cost, by the settings of each topic."};
-  for (std::size_t i = 0; i < kWeaknesses; ++i) {
-    if (!topics[i].empty()) notes.push_back(std::string(kLosses[i]) + ": " + some_of(topics[i]) + ".");
-  }
-  return notes;
+Weakness weakness_of(const Exposure& exposure) {
+  const Brokers& replicas = exposure.replicas;
+  if (replicas.size() == 1) return exposure.min_isr == 1 ? Weakness::only_copy : Weakness::acks_one;
+  if (exposure.min_isr >= replicas.size()) return Weakness::acks_one;
+  const auto first_slow = replicas.begin() + static_cast<std::ptrdiff_t>(exposure.min_isr);
+  // If these brokers are controllers too, their death may leave no majority for an election.
+  const bool is_possible = is_decided_without({first_slow, replicas.end()}, exposure.voters) &&
+                           is_decided_without({replicas.begin(), first_slow}, exposure.voters);
+  if (is_possible && exposure.is_unclean) return Weakness::unclean_election;
+  return is_possible && exposure.min_isr == 1 ? Weakness::last_of_isr : Weakness::acks_one;
 }
 
 }  // namespace
@@ -69,37 +69,21 @@ bool is_decided_without(const Brokers& brokers, const Brokers& voters) {
   return voters.empty() || static_cast<std::size_t>(gone) * 2 < voters.size();
 }
 
-Weakness weakness_of(const Exposure& exposure) {
-  const Brokers& replicas = exposure.replicas;
-  if (replicas.size() == 1) return exposure.min_isr == 1 ? Weakness::only_copy : Weakness::acks_one;
-  if (exposure.min_isr >= replicas.size()) return Weakness::acks_one;
-  const auto first_slow = replicas.begin() + static_cast<std::ptrdiff_t>(exposure.min_isr);
-  // If these brokers are controllers too, their death may leave no majority for an election.
-  const bool is_possible = is_decided_without({first_slow, replicas.end()}, exposure.voters) &&
-                           is_decided_without({replicas.begin(), first_slow}, exposure.voters);
-  if (is_possible && exposure.is_unclean) return Weakness::unclean_election;
-  return is_possible && exposure.min_isr == 1 ? Weakness::last_of_isr : Weakness::acks_one;
-}
-
-WeakTopics weak_topics(const std::vector<DescribedTopic>& described, const TopicDefaults& defaults) {
-  WeakTopics found;
-  std::array<std::vector<std::string>, kWeaknesses> by_weakness;
+std::optional<std::size_t> weakest_topic(const std::vector<DescribedTopic>& described, const TopicDefaults& defaults) {
+  std::optional<std::size_t> weakest;
   std::tuple<Weakness, std::size_t, std::size_t> worst;
   for (std::size_t i = 0; i < described.size(); ++i) {
     const DescribedTopic& topic = described[i];
     if (topic.is_deleted || is_internal(topic.name) || topic.partitions.empty()) continue;
     const Exposure exposure = exposure_of(topic, defaults);
     if (exposure.replicas.empty() || exposure.replicas.size() > model::kReplicasMax) continue;
-    const Weakness weakness = weakness_of(exposure);
-    by_weakness[static_cast<std::size_t>(weakness)].push_back(topic.name);
     // Among topics that lose the same, take the one for which fewer brokers have to fail or to fall behind.
-    const std::tuple row(weakness, exposure.min_isr, exposure.replicas.size());
-    if (found.weakest && !(row < worst)) continue;
-    found.weakest = i;
+    const std::tuple row(weakness_of(exposure), exposure.min_isr, exposure.replicas.size());
+    if (weakest && !(row < worst)) continue;
+    weakest = i;
     worst = row;
   }
-  if (found.weakest) found.notes = notes_of(by_weakness);
-  return found;
+  return weakest;
 }
 
 }  // namespace scenarios

@@ -71,14 +71,8 @@ class Builder {
     if (has_errors()) return finish({});
     settle();
     tell_keys();
-    if (files_.wanted != ClusterScenario::attack) {
-      const std::optional<ClusterStory> story = story_of(files_.wanted);
-      return finish(story ? text_of(sketch_, *story) : "");
-    }
-    ClusterSketch target = with_one_partition(sketch_, attacked_);
-    target.notes.insert(target.notes.end(), weak_.notes.begin(), weak_.notes.end());
-    const std::optional<ClusterStory> attack = attack_on(target, facts_of(target));
-    return finish(attack ? text_of(target, *attack) : "");
+    const std::optional<ClusterStory> story = story_of(files_.wanted);
+    return finish(story ? text_of(sketch_, *story) : "");
   }
 
  private:
@@ -86,7 +80,7 @@ class Builder {
     const SketchFacts facts = facts_of(sketch_);
     const bool waits = wanted == ClusterScenario::rolling_restart;
     if (waits || wanted == ClusterScenario::rolling_restart_no_wait)
-      return rolling_restart(sketch_, facts, attacked_, waits);
+      return rolling_restart(sketch_, facts, weakest_, waits);
     if (wanted == ClusterScenario::reassignment) return reassignment(sketch_, facts);
     if (wanted == ClusterScenario::crash) return crash_of_leader(sketch_, facts);
     const bool is_rack = wanted == ClusterScenario::rack_outage;
@@ -274,9 +268,9 @@ class Builder {
     brokers.erase(std::unique(brokers.begin(), brokers.end()), brokers.end());
     if (files_.topics) {
       sketch_.brokers = with_replicas(brokers, described_);
-      weak_ = weak_topics(described_, topic_defaults(nodes(), sketch_.is_kraft, profile_->rules, both));
-      ClusterTopics chosen = choose_topics(described_, weak_.weakest, topics_problems_.front());
-      attacked_ = chosen.attacked;
+      const TopicDefaults defaults = topic_defaults(nodes(), sketch_.is_kraft, profile_->rules, both);
+      ClusterTopics chosen = choose_topics(described_, weakest_topic(described_, defaults), topics_problems_.front());
+      weakest_ = chosen.weakest;
       sketch_.topics = std::move(chosen.topics);
       sketch_.other_partitions = chosen.other_partitions;
       sketch_.others_note = std::move(chosen.others_note);
@@ -462,10 +456,9 @@ class Builder {
   std::deque<Problems> topics_problems_;
   std::vector<DescribedTopic> described_;
   const model::Profile* profile_ = nullptr;
-  std::string option_;  // what is wrong with --kafka-version
-  Ids assumed_;         // brokers that no file names
-  WeakTopics weak_;
-  std::size_t attacked_ = 0;  // the topic that an attack is on, among the sketch's
+  std::string option_;       // what is wrong with --kafka-version
+  Ids assumed_;              // brokers that no file names
+  std::size_t weakest_ = 0;  // among the topics of the sketch
   ClusterSketch sketch_;
 };
 
@@ -486,7 +479,7 @@ std::span<const ClusterStoryName> cluster_stories() {
 
 Result<std::string> scenario_from_cluster(const ClusterFiles& files) {
   Result<std::string> made = Builder(files).build();
-  if (!made.ok() || made.value->empty()) return made;
+  if (!made.ok()) return made;
   // The scenario that a user gets must load. If it does not, report that instead of writing it.
   Result<sim::Plan> loaded = load_scenario("scenario", *made.value);
   if (loaded.ok()) return made;

@@ -16,10 +16,9 @@ struct ClusterFile {
   std::string name;  // for messages; the scenario names its last component
   std::string text;
 };
-// crash: a leader dies and comes back. attack: the same cluster, and what costs it acknowledged records.
+// crash: a leader dies and comes back.
 enum class ClusterScenario : std::uint8_t {
   crash,
-  attack,
   rolling_restart,
   rolling_restart_no_wait,
   rack_outage,
@@ -39,9 +38,8 @@ struct ClusterFiles {
   ClusterScenario wanted = ClusterScenario::crash;
 };
 
-// The text of a scenario that loads, or what is wrong with the files, all of it. The text of an attack is empty if
-// no attack holds with every seed. Warnings name what the scenario leaves out. No value of a key that the model does
-// not know is in either, since it may be a password.
+// The text of a scenario that loads, or what is wrong with the files, all of it. Warnings name what the scenario leaves
+// out. No value of a key that the model does not know is in either, since it may be a password.
 Result<std::string> scenario_from_cluster(const ClusterFiles& files);
 
 }  // namespace scenarios

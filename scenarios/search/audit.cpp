@@ -48,9 +48,11 @@ std::string probe_text(const sim::Plan& cluster, const ChosenAttempt& choice, Ha
                                             "has no leader"}};
   const model::PartitionId p = choice.of->members.partitions.front();
   const std::string& topic = cluster.config.topic_of(p).name;
-  return file_text(scenario, topic + " " + kDoes[harm],
-                   fmt::format("Here {}-0 has the replicas and settings of the cluster's {}. In this run {}.", topic,
-                               cluster.config.name_of(p), failure_words(*choice.attempt)));
+  const std::string own = cluster.config.name_of(p);
+  const std::string which =
+      own == topic + "-0" ? fmt::format("Of the cluster's partitions this has only {}.", own)
+                          : fmt::format("Here {}-0 has the replicas and settings of the cluster's {}.", topic, own);
+  return file_text(scenario, topic + " " + kDoes[harm], which + " In this run " + failure_words(*choice.attempt) + ".");
 }
 
 // Runs the attempt with the whole time of the repair. Adds its runs to `runs`.
@@ -61,6 +63,8 @@ sim::AuditCell cell_for(const sim::Plan& cluster, const ChosenAttempt& choice, H
   const Probe& probe = choice.of->probe;
   if (attempt.damage[harm].amount == 0) return {};
   sim::AuditCell cell{{}, failure_words(attempt), "", ""};
+  if (harm == Harm::writes_refused && attempt.leaves_producer_behind && attempt.damage[harm].until_repair)
+    cell.failures += ", and the producer does not find the new leader";
   sim::Plan plan;
   for (const bool is_whole : {true, false}) {
     plan = sim::plan_of(probe.plan, attempt, repair, is_whole);
@@ -159,16 +163,40 @@ std::vector<Classes> rows_in(const sim::Plan& cluster, const Survey& survey) {
   return ordered;
 }
 
-// With the expectation of its loss; nullopt: that depends on the seed.
-std::optional<Value> sure_loss(const ChosenAttempt& choice, model::Duration repair) {
-  const Probe& probe = choice.of->probe;
-  Value scenario = scenario_of(sim::plan_of(probe.plan, *choice.attempt, repair, false), probe.scenario);
-  member_in(scenario, "expect") =
-      tree_of_json(R"([{"fact": "record_lost", "producer": "p1"}, {"fact": "record_lost", "producer": "p2"}])");
-  for (const sim::Outcome& outcome : sim::run_seeds(plan_of_tree(scenario).value(), 1, 3, 1, {})) {
-    if (outcome.verdict != sim::Verdict::passed) return std::nullopt;
+bool passes_with_usual_seeds(sim::Plan plan) {
+  constexpr std::uint64_t kSeeds = 20;  // as the jobs of CI take
+  for (plan.seed = 1; plan.seed <= kSeeds; ++plan.seed) {
+    if (sim::run(plan, {}).verdict != sim::Verdict::passed) return false;
   }
-  return scenario;
+  return true;
+}
+
+struct Loss {
+  std::string text;  // of its scenario; empty: there is none
+  std::size_t failures = 0;
+};
+
+// The scenario expects its loss. If none with so few failures has it with every seed, the worst shows it with its own.
+Loss worst_loss_of(const sim::Plan& cluster, const Surveyed& one, Harm harm, model::Duration repair) {
+  std::vector<sim::Attempt> attempts = one.attempts;
+  std::erase_if(attempts, [&](const sim::Attempt& attempt) { return attempt.damage[harm].amount == 0; });
+  std::stable_sort(attempts.begin(), attempts.end(),
+                   [&](const sim::Attempt& a, const sim::Attempt& b) { return sim::is_worse(harm, a, b); });
+  const std::string expectations =
+      fmt::format(R"([{{"{}": "record_lost", "producer": "p1"}}, {{"fact": "record_lost", "producer": "p2"}}])",
+                  harm == Harm::records_lost ? "fact" : "never");
+  Loss by_luck;
+  for (const sim::Attempt& attempt : attempts) {
+    if (attempt.failures.size() > attempts.front().failures.size()) break;
+    Value scenario = scenario_of(sim::plan_of(one.probe.plan, attempt, repair, false), one.probe.scenario);
+    const auto loss = [&] {
+      return Loss{probe_text(cluster, {&one, &attempt}, harm, scenario), attempt.failures.size()};
+    };
+    if (by_luck.text.empty()) by_luck = loss();
+    member_in(scenario, "expect") = tree_of_json(expectations);
+    if (passes_with_usual_seeds(plan_of_tree(scenario).value())) return loss();
+  }
+  return by_luck;
 }
 
 }  // namespace
@@ -207,18 +235,28 @@ sim::Audit audit(const sim::Plan& cluster, const Value& scenario, const sim::Wor
 
 std::string worst_loss(const sim::Plan& cluster, const Value& scenario) {
   sim::WorstOptions options{.pairs = 8, .is_brief = true};
-  std::string text;
+  std::string by_two;
+  Survey survey;
   for (const PartitionClass& members : classes_of(cluster)) {
-    const Surveyed one = survey_class(cluster, scenario, members, options);
-    const ChosenAttempt worst = worst_among({&one}, Harm::records_lost, 2);
-    if (worst.attempt->damage[Harm::records_lost].amount == 0) continue;
-    std::optional<Value> sure = sure_loss(worst, options.repair);
-    if (!sure) continue;
-    text = probe_text(cluster, worst, Harm::records_lost, *sure);
-    if (worst.attempt->failures.size() < 2) break;
+    const Surveyed& one = survey.emplace_back(survey_class(cluster, scenario, members, options));
+    Loss loss = worst_loss_of(cluster, one, Harm::records_lost, options.repair);
+    if (loss.text.empty()) continue;
+    if (loss.failures < 2) return std::move(loss.text);
+    by_two = std::move(loss.text);
     options.pairs = 0;  // only one failure would be worse
   }
-  return text;
+  if (!by_two.empty()) return by_two;
+  for (Surveyed& one : survey) {
+    for (sim::Attempt& attempt : sim::last_attempts_on(one.probe.plan, options))
+      one.attempts.push_back(std::move(attempt));
+  }
+  for (const Harm harm : {Harm::records_lost, Harm::acks1_records_lost}) {
+    for (const Surveyed& one : survey) {
+      if (Loss loss = worst_loss_of(cluster, one, harm, options.repair); !loss.text.empty())
+        return std::move(loss.text);
+    }
+  }
+  return "";
 }
 
 }  // namespace scenarios

@@ -11,8 +11,9 @@ namespace scenarios {
 sim::Audit audit(const sim::Plan& cluster, const Value& scenario, const sim::WorstOptions& options,
                  const CountRuns& count);
 
-// The text of the scenario in which the fewest failures lose records of acks=all, by a brief audit. It expects the
-// loss. Empty: none was found that holds with several seeds.
+// The text of a scenario with the worst loss that a brief audit finds. That is records of acks=all by one failure, else
+// by two, else by any number of crashes; else records of acks=1. It expects the loss, unless that depends on the seed.
+// Empty: nothing is lost.
 std::string worst_loss(const sim::Plan& cluster, const Value& scenario);
 
 }  // namespace scenarios

@@ -15,7 +15,7 @@ namespace {
 
 using sim::Harm;
 
-// Of one partition.
+// Of one partition. Settings are compared by these figures, so the luck of a producer has no part in the counts.
 sim::Exposures exposures_by(const std::vector<sim::Attempt>& attempts) {
   sim::Exposures found;
   for (const sim::Attempt& attempt : attempts) {
@@ -23,7 +23,7 @@ sim::Exposures exposures_by(const std::vector<sim::Attempt>& attempts) {
     found.lose_by_two |= loses;
     if (attempt.failures.size() > 1) continue;
     found.lose_by_one |= loses;
-    found.refuse_by_one |= attempt.damage[Harm::writes_refused].until_repair;
+    found.refuse_by_one |= attempt.damage[Harm::writes_refused].until_repair && !attempt.leaves_producer_behind;
   }
   // A partition that waits for a repair also waits for the end of a restart or a pause. No time-out shortens that.
   const auto is_stuck = [](const sim::Attempt& one) {
@@ -32,6 +32,7 @@ sim::Exposures exposures_by(const std::vector<sim::Attempt>& attempts) {
   if (std::any_of(attempts.begin(), attempts.end(), is_stuck)) return found;
   for (const sim::Attempt& attempt : attempts) {
     if (attempt.failures.size() != 1 || attempt.damage[Harm::writes_refused].until_repair) continue;
+    if (attempt.is_second_look) continue;
     found.leaderless_us = std::max(found.leaderless_us, attempt.damage[Harm::leaderless].amount);
     found.refused_us = std::max(found.refused_us, attempt.damage[Harm::writes_refused].amount);
   }
@@ -66,6 +67,7 @@ class Adviser {
         options_(options),
         count_(count),
         now_(exposures_in(survey)) {
+    options_.has_second_looks = false;
     for (const Surveyed& one : survey) by_shape_.try_emplace(one.members.shape, exposures_by(one.attempts));
   }
 
@@ -171,7 +173,7 @@ class Adviser {
   const sim::Plan& cluster_;
   const Value& scenario_;
   const Survey& survey_;
-  const sim::WorstOptions& options_;
+  sim::WorstOptions options_;
   const CountRuns& count_;
   sim::Exposures now_;
   std::map<std::string, sim::Exposures> by_shape_;  // of one partition

@@ -126,9 +126,6 @@ std::optional<ClusterScenarios> scenarios_of_files(const NewArguments& arguments
   const sim::Plan cluster = *scenarios::load_scenario("cluster", *made.value).value;
   std::string attack =
       scenarios::worst_loss(cluster, scenarios::scenario_of(cluster, scenarios::tree_of_json(*made.value)));
-  // Two failures lose nothing. Jobs that guard settings also rely on what more of them lose, by an unclean election.
-  files.wanted = scenarios::ClusterScenario::attack;
-  if (attack.empty()) attack = scenarios::scenario_from_cluster(files).value.value_or("");
   return ClusterScenarios{std::move(*made.value), std::move(attack)};
 }
 

@@ -124,7 +124,7 @@ class Catalogue {
     brokers.form = is_broker ? Target::Form::others : Target::Form::brokers;
     brokers.text = is_broker ? "others(" + name + ")" : "brokers";
     add_ways({brokers}, is_broker ? "the other brokers" : "the brokers");
-    add_cut({node}, targets({node}), all, false, name + " is cut off from the cluster");
+    add_cut({node}, targets({node}), all, false, name + std::string(kIsolated));
   }
 
   void add_racks() {
@@ -141,9 +141,16 @@ class Catalogue {
         rack.form = Target::Form::rack;
         rack.rack = name;
         rack.text = "rack(" + rack.rack + ")";
-        if (kind == FaultKind::cut)
-          add_cut(inside, {rack}, targets(outside), false, "rack " + rack.rack + " is cut off");
-        if (kind != FaultKind::cut) add(kind, "rack " + rack.rack + " loses power", inside, true).who = {rack};
+        const std::string words = "rack " + rack.rack;
+        if (kind != FaultKind::cut) {
+          add(kind, words + " loses power", inside, true).who = {rack};
+          continue;
+        }
+        add_cut(inside, {rack}, targets(outside), false, words + " is cut off");
+        // Clients still reach it. Its brokers then tell them of each other, and of a leader that is none.
+        const auto is_client = [&](model::NodeId id) { return config_.is_producer(id) || config_.is_consumer(id); };
+        if (std::erase_if(outside, is_client) > 0 && inside.size() > 1)
+          add_cut(inside, {rack}, targets(outside), false, words + std::string(kIsolated));
       }
     }
   }

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 #include <tuple>
 #include <utility>
 
+#include "sim/explore/draw.h"
 #include "sim/run/threads.h"
 #include "sim/search/goal.h"
 
@@ -77,6 +79,18 @@ ByHarm<Damage> damage_in(const Plan& plan, const Attempt& attempt, const Outcome
   return damage;
 }
 
+// Most producers are heard again long before the repair, and then the rest of that run is not needed.
+ByHarm<Damage> damage_with_whole_repair(const Plan& probe, const Attempt& attempt, model::Duration repair, Time tried) {
+  const Plan whole = plan_of(probe, attempt, repair, true);
+  Plan shorter = whole;
+  shorter.until = Time{tried.us * 2};
+  if (shorter.until < first_repair(whole, attempt).value_or(Time{})) {
+    const ByHarm<Damage> damage = damage_of(shorter, attempt);
+    if (!damage[Harm::writes_refused].is_endless) return damage;
+  }
+  return damage_of(whole, attempt);
+}
+
 Weakened try_out(const Plan& probe, Attempt& attempt, const WorstOptions& options) {
   const Plan plan = plan_of(probe, attempt, options.repair, false);
   const Fault& last = plan.faults.back();
@@ -89,12 +103,16 @@ Weakened try_out(const Plan& probe, Attempt& attempt, const WorstOptions& option
                         std::cmp_less(state.isr.size(), probe.config.topics.front().min_insync_replicas);
   const Damage refused = attempt.damage[Harm::writes_refused];
   if (!options.is_brief && (refused.until_repair ? !is_stuck : refused.is_endless)) {
-    const ByHarm<Damage> whole = damage_of(plan_of(probe, attempt, options.repair, true), attempt);
+    const ByHarm<Damage> whole = damage_with_whole_repair(probe, attempt, options.repair, plan.until);
     for (const Harm harm : kHarms) {
       if (!is_loss(harm) || whole[harm].amount > 0) attempt.damage[harm] = whole[harm];
     }
   }
   weakening.found.lacks_controller = outcome.controller.longest > pace_of(probe.config).notice;
+  const std::int64_t later = attempt.damage[Harm::writes_refused].amount - attempt.damage[Harm::leaderless].amount;
+  attempt.leaves_producer_behind = attempt.failures.size() == 1 && attempt.failures.front().needs_repair &&
+                                   later > kAWhile.us && !is_stuck && !weakening.found.lacks_controller &&
+                                   state.leader != first_replicas(probe.config, {}).front();
   return weakening.found;
 }
 
@@ -148,6 +166,17 @@ std::vector<const Failure*> seconds_for(const Weakened& first, const std::vector
   return seconds;
 }
 
+// A machine that is down can only lose more of its disk.
+bool adds_nothing(const Failure& first, const Failure& second) {
+  const auto is_spared = [&](model::NodeId node) { return !hits(first, node); };
+  if (!first.needs_repair || !traits_of(first.fault.kind).ends_process || model::has_any(second.hits, is_spared))
+    return second.words == first.words;
+  const FaultKind kind = second.fault.kind;
+  const bool takes_more =
+      kind == FaultKind::wipe || (kind == FaultKind::power_loss && first.fault.kind == FaultKind::crash);
+  return !takes_more || second.words == first.words;
+}
+
 std::vector<Attempt> pairs_after(const std::vector<Attempt>& singles, std::vector<Weakened> firsts,
                                  const std::vector<Failure>& failures, const WorstOptions& options, Pace pace) {
   struct Pair {
@@ -164,7 +193,7 @@ std::vector<Attempt> pairs_after(const std::vector<Attempt>& singles, std::vecto
     const Time later = first.fault.at + model::seconds((settled - first.fault.at).us / 1'000'000) + kAWhile;
     std::size_t cost = 0;
     for (const Failure* second : seconds_for(firsts[i], failures)) {
-      if (second->words == first.words) continue;
+      if (adds_nothing(first, *second)) continue;
       cost += i + 1;
       pairs.push_back({cost, firsts[i].attempt, second, later});
       // Before the cluster has noticed the first failure.
@@ -180,6 +209,46 @@ std::vector<Attempt> pairs_after(const std::vector<Attempt>& singles, std::vecto
     attempt.rank += kRanksOfKind + rank_of(*pairs[i].second);
   }
   return attempts;
+}
+
+// The failures with the longest silence get more seeds, and the longest of those still more.
+void add_second_looks(const Plan& probe, std::vector<Attempt>& attempts, const WorstOptions& options) {
+  struct Round {
+    std::size_t failures, seeds;
+  };
+  std::uint64_t seed = probe.seed + kFailureMoments.size();
+  for (const Round round : {Round{6, 2}, Round{2, 8}}) {
+    std::vector<Attempt> longest = attempts;
+    std::stable_sort(longest.begin(), longest.end(),
+                     [](const Attempt& a, const Attempt& b) { return is_worse(Harm::writes_refused, a, b); });
+    if (longest.front().damage[Harm::writes_refused].until_repair) return;  // nothing is worse
+    const std::size_t known = attempts.size();
+    std::set<std::string> chosen;
+    for (Attempt& attempt : longest) {
+      if (!attempt.leaves_producer_behind || chosen.size() == round.failures) continue;
+      if (!chosen.insert(attempt.failures.front().words).second) continue;
+      attempt.is_second_look = true;
+      for (std::size_t i = 0; i < round.seeds; ++i) {
+        attempt.seed = seed++;
+        attempts.push_back(attempt);
+      }
+    }
+    for_each_on_threads(attempts.size() - known, options.jobs,
+                        [&](std::size_t i) { try_out(probe, attempts[known + i], options); });
+  }
+}
+
+Failure crash_of(const Plan& probe, std::span<const model::NodeId> brokers, Time at) {
+  Failure failure{{}, "", {brokers.begin(), brokers.end()}, true};
+  failure.fault.kind = FaultKind::crash;
+  failure.fault.at = at;
+  for (const model::NodeId broker : brokers) {
+    failure.fault.who.push_back(node_target(probe, broker));
+    failure.words += broker == brokers.front() ? "" : broker == brokers.back() ? " and " : ", ";
+    failure.words += probe.config.name_of(broker);
+  }
+  failure.words += brokers.size() == 1 ? " crashes" : " crash";
+  return failure;
 }
 
 }  // namespace
@@ -227,6 +296,7 @@ std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options)
     firsts[i] = try_out(probe, attempts[i], options);
     firsts[i].attempt = i;
   });
+  if (options.has_second_looks && !options.is_brief) add_second_looks(probe, attempts, options);
   std::erase_if(firsts, [&](const Weakened& one) {
     return one.attempt == 0 || (one.attempt > failures.size() && probe.config.controllers > 0);
   });
@@ -239,6 +309,28 @@ std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options)
     if (options.is_brief) try_out(probe, pair, options);
     attempts.push_back(std::move(pair));
   }
+  return attempts;
+}
+
+std::vector<Attempt> last_attempts_on(const Plan& probe, const WorstOptions& options) {
+  const model::Replicas& all = first_replicas(probe.config, {});
+  const std::span<const model::NodeId> replicas(all.begin(), all.size());
+  const Time first = kFailureMoments.front();
+  std::vector<Attempt> attempts;
+  for (Failure& failure : single_failures(probe)) {
+    if (failure.words != probe.config.name_of(all.front()) + std::string(kIsolated)) continue;
+    failure.fault.at = first;
+    attempts.push_back({{failure}, probe.seed, rank_of(failure), controller_at(probe, 1)});
+  }
+  const model::Duration apart = pace_of(probe.config).notice + kAWhile;
+  for (std::size_t behind = 1; behind < all.size(); ++behind) {
+    Failure followers = crash_of(probe, replicas.last(behind), first);
+    followers.needs_repair = false;
+    followers.fault.lasts = apart + model::seconds(1);
+    const Failure others = crash_of(probe, replicas.first(all.size() - behind), first + apart);
+    attempts.push_back({{followers, others}, probe.seed, 2 * kRanksOfKind + behind, controller_at(probe, 0)});
+  }
+  for (Attempt& attempt : attempts) try_out(probe, attempt, options);
   return attempts;
 }
 

@@ -40,6 +40,10 @@ struct Attempt {
   std::size_t rank = 0;                       // commoner failures have smaller ones
   model::NodeId controller = model::kNoNode;  // the broker that is it; kNoNode: as the probe boots
   ByHarm<Damage> damage{};
+  // The partition has a new leader that takes writes, and the producer is slow to find it. How slow depends on which
+  // broker it happens to ask: one without power costs it a time-out, those that are cut off may keep it for good.
+  bool leaves_producer_behind = false;
+  bool is_second_look = false;  // at such a failure, with another seed
 };
 
 // Of losses, and of times that last until the repair, the commoner failure is the worse.
@@ -49,13 +53,17 @@ struct WorstOptions {
   model::Duration repair = model::seconds(600);
   std::size_t pairs = 100;  // schedules with two failures
   bool is_brief = false;    // only failures that take copies away, and only until records of acks=all are lost
+  bool has_second_looks = true;
   int jobs = 1;
 };
 
 // The first has no failure. Then each single failure comes at two moments. Where brokers can be the controller, the
-// leader is it at the first and a follower at the second. Then come the pairs: first failures by how few copies they
-// leave, second ones by what they do to those copies.
+// leader is it at the first and a follower at the second. Those that leave the producer behind come again with other
+// seeds. Then come the pairs: first failures by how few copies they leave, second ones by what they do to those copies.
 std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options);
+// For a partition that keeps its records of acks=all through two failures. Its leader is cut off from the cluster. And
+// any number of replicas crash: some followers are down, and return when all the others have crashed.
+std::vector<Attempt> last_attempts_on(const Plan& probe, const WorstOptions& options);
 
 // `is_whole`: with the whole time of the repair.
 Plan plan_of(const Plan& probe, const Attempt& attempt, model::Duration repair, bool is_whole);

@@ -104,6 +104,24 @@ def test_any_controller():
     has(PLACE.run("run", two["scenarios"]["records_lost"]).out, "\nLOST")
 
 
+def test_unlucky_producer():
+    """A producer may keep asking a rack that is cut off, with some seeds: that is found whatever the first seed is"""
+    made = {
+        "mode": "kraft",
+        "version": "4.4",
+        "brokers": 4,
+        "racks": {"a": [1, 4], "b": [2], "c": [3]},
+        "config": {"broker.session.timeout.ms": 6000},
+        "topics": {"t": {"partitions": [[1, 3]]}},
+    }
+    file = PLACE.write("u.json", json.dumps({"cluster": made}))
+    for seed in ("1", "2"):
+        audit = PLACE.run("audit", file, "--repair", "5m", "--pairs", "1", "--seed", seed, "--format", "json")
+        one = json.loads(audit.out)["kinds"][0]["one_failure"]
+        same(one["until_repair"], ["writes_refused_us"])
+        has(one["failures"]["writes_refused_us"], "rack a is cut off from the cluster, and the producer does not find")
+
+
 def test_mistakes():
     """Each mistake is named"""
     for arguments, code, words in [

@@ -7,6 +7,8 @@
 #include "scenarios/cluster/from_cluster.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/release.h"
+#include "scenarios/search/audit.h"
+#include "scenarios/search/writer.h"
 #include "sim/run/run.h"
 
 using namespace scenarios;
@@ -56,16 +58,10 @@ std::string topics_of(const Shape& shape, const std::string& config) {
   return text;
 }
 
-// Empty, or what is wrong with the runs of the scenario that is made, with seeds 1 to 20.
-std::string wrong_with_one(const ClusterFiles& files) {
-  const auto made = scenario_from_cluster(files);
-  if (!made.ok() && made.errors.front().code == "one-disk") return {};  // see below
-  if (!made.ok()) return text_of(made.errors.front());
-  if (files.wanted == ClusterScenario::attack && made.value->empty()) return {};
-  const auto loaded = load_scenario("made.json", *made.value);
+// Empty, or what is wrong with its runs with the seeds from 1 on.
+std::string wrong_with_runs(const std::string& scenario, std::uint64_t seeds) {
+  const auto loaded = load_scenario("made.json", scenario);
   if (!loaded.ok()) return text_of(loaded.errors.front());
-  // The others take longer, and leave less to chance.
-  const std::uint64_t seeds = files.wanted == ClusterScenario::crash ? 20 : 4;
   for (const sim::Outcome& outcome : sim::run_seeds(*loaded.value, 1, seeds, 1, {})) {
     if (outcome.verdict == sim::Verdict::passed) continue;
     std::string text = "seed " + std::to_string(outcome.seed) + " " + std::string(sim::name_of(outcome.verdict));
@@ -73,14 +69,26 @@ std::string wrong_with_one(const ClusterFiles& files) {
       const sim::ExpectationResult& result = outcome.expectations[i];
       if (!result.met || !result.decided) text += "\n" + loaded.value->expectations[i].text + ": " + result.found;
     }
-    return text + "\n" + *made.value;
+    return text + "\n" + scenario;
   }
   return {};
 }
-std::string wrong_with(ClusterFiles files) {
-  const std::string crash = wrong_with_one(files);
-  files.wanted = ClusterScenario::attack;
-  return crash.empty() ? wrong_with_one(files) : crash;
+std::string wrong_with_one(const ClusterFiles& files) {
+  const auto made = scenario_from_cluster(files);
+  if (!made.ok() && made.errors.front().code == "one-disk") return {};  // see below
+  if (!made.ok()) return text_of(made.errors.front());
+  // The others take longer, and leave less to chance.
+  return wrong_with_runs(*made.value, files.wanted == ClusterScenario::crash ? 20 : 4);
+}
+std::string attack_of(const ClusterFiles& files) {
+  const std::string text = scenario_from_cluster(files).value.value();
+  const sim::Plan cluster = load_scenario("cluster", text).value.value();
+  return worst_loss(cluster, scenario_of(cluster, tree_of_json(text)));
+}
+std::string wrong_with(const ClusterFiles& files) {
+  if (const std::string crash = wrong_with_one(files); !crash.empty()) return crash;
+  const std::string attack = attack_of(files);
+  return attack.empty() ? "" : wrong_with_runs(attack, 2);
 }
 ClusterFiles files_of(const Shape& shape, const std::string& config) {
   ClusterFiles files;
@@ -207,26 +215,26 @@ TEST_CASE("each story that can be asked for holds, whatever the cluster is like"
 
 TEST_CASE("the attack on a cluster loses what its settings can lose, and says what they keep") {
   const auto attack_on = [](Roles roles, const std::string& keys, int replicas = 3) {
-    ClusterFiles files = files_of({roles, 3, replicas, 1, false, keys}, "");
-    files.wanted = ClusterScenario::attack;
-    const auto made = scenario_from_cluster(files);
-    REQUIRE(made.ok());
-    return *made.value;
+    return attack_of(files_of({roles, 3, replicas, 1, false, keys}, ""));
   };
   const auto has = [](const std::string& text, const std::string& part) {
     return text.find(part) != std::string::npos;
   };
   const std::string loses_all = R"({"fact": "record_lost", "producer": "p1")";
   const std::string keeps_all = R"({"never": "record_lost", "producer": "p1"})";
+  const std::string unclean = "unclean.leader.election.enable=true\n";
   for (const Roles roles : {Roles::zookeeper, Roles::separate}) {
     CAPTURE(static_cast<int>(roles));
     CHECK(has(attack_on(roles, ""), loses_all));
-    CHECK(has(attack_on(roles, "unclean.leader.election.enable=true\n"), "\"reason\": \"unclean_election\""));
-    CHECK(has(attack_on(roles, "min.insync.replicas=2\n"), keeps_all));
-    CHECK(has(attack_on(roles, "min.insync.replicas=2\nunclean.leader.election.enable=true\n"), loses_all));
-    CHECK(has(attack_on(roles, "min.insync.replicas=3\nunclean.leader.election.enable=true\n"), keeps_all));
+    CHECK(has(attack_on(roles, unclean), loses_all));
+    CHECK(has(attack_on(roles, "min.insync.replicas=2\n" + unclean), loses_all));
     CHECK(has(attack_on(roles, "", 1), loses_all));
+    // Only eligible leader replicas keep the records of a last member of the ISR that loses power.
+    CHECK(has(attack_on(roles, "min.insync.replicas=2\n"), roles == Roles::separate ? keeps_all : loses_all));
+    CHECK(has(attack_on(roles, "min.insync.replicas=3\n" + unclean), keeps_all));
   }
+  // Two failures are not enough here.
+  CHECK(has(attack_on(Roles::separate, "min.insync.replicas=2\n" + unclean), R"("crash": ["b101", "b102"])"));
 }
 
 namespace {
@@ -238,10 +246,9 @@ std::string topics_by_strength(std::size_t count) {
   };
   std::vector<Row> rows;
   for (int i = 0; i < 17; ++i) rows.push_back({"safe-" + std::to_string(i), "100,101,102", "min.insync.replicas=2"});
-  rows.push_back({"one-copy", "101", ""});
-  rows.push_back({"lonely", "102,100,101", "min.insync.replicas=1"});
-  rows.push_back({"lonelier", "102,100", "min.insync.replicas=1"});
   rows.push_back({"unclean", "101,102,100", "min.insync.replicas=2,unclean.leader.election.enable=true"});
+  rows.push_back({"lonely", "102,100,101", "min.insync.replicas=1"});
+  rows.push_back({"one-copy", "101", ""});
   std::string text;
   for (std::size_t i = 0; i < count; ++i) {
     text += "Topic: " + rows[i].name + "\tPartitionCount: 1\tConfigs: " + rows[i].config +
@@ -253,24 +260,21 @@ std::string topics_by_strength(std::size_t count) {
 
 }  // namespace
 
-TEST_CASE("the weakest of all topics is attacked, wherever it stands, and the scenario of the cluster has it too") {
+TEST_CASE("the topic that the fewest failures harm is attacked, wherever it stands") {
   for (const Roles roles : kRoles) {
-    for (const auto& weakest : {std::pair<std::size_t, std::string>{17, "safe-0"},
-                                {18, "one-copy"},
-                                {19, "lonely"},
-                                {20, "lonelier"},
-                                {21, "unclean"}}) {
+    for (const auto& weakest :
+         {std::pair<std::size_t, std::string>{17, "safe-0"}, {18, "unclean"}, {19, "lonely"}, {20, "one-copy"}}) {
       const std::size_t count = weakest.first;
       const std::string& name = weakest.second;
-      // Brokers that are the controllers too do not all die without taking the elections with them.
-      if (roles == Roles::combined && count > 18) continue;
+      // With ZooKeeper two failures harm all of them. Brokers that are the controllers too take the elections with
+      // them.
+      if (roles != Roles::separate && name != "one-copy") continue;
       ClusterFiles files = files_of({roles, 3, 3, 1, false, ""}, "");
       files.topics = ClusterFile{"topics", topics_by_strength(count)};
       CAPTURE(static_cast<int>(roles));
       CAPTURE(name);
       CHECK(scenario_from_cluster(files).value->find("\"" + name + "\": {\"partitions\"") != std::string::npos);
-      files.wanted = ClusterScenario::attack;
-      const std::string attack = scenario_from_cluster(files).value.value_or("");
+      const std::string attack = attack_of(files);
       const auto loaded = load_scenario("attack.json", attack);
       REQUIRE(loaded.ok());
       CHECK(loaded.value->title.find(name) != std::string::npos);
@@ -279,7 +283,7 @@ TEST_CASE("the weakest of all topics is attacked, wherever it stands, and the sc
       CHECK(loaded.value->config.topics[0].name == name);
       const bool loses = attack.find(R"({"fact": "record_lost", "producer": "p1")") != std::string::npos;
       CHECK(loses == (count > 17));
-      CHECK(wrong_with_one(files) == "");
+      CHECK(wrong_with_runs(attack, 2) == "");
     }
   }
 }
