@@ -285,7 +285,9 @@ bool learn(const Context& context, Raft raft, NodeId leader, LeaderEpoch epoch) 
     } else {
       become_follower(context, raft, epoch, leader);
     }
-  } else if (leader != kNoNode && known == kNoNode) {
+  } else if (leader != kNoNode && (known == kNoNode || std::holds_alternative<Unattached>(memory.state))) {
+    // An Unattached that knows the leader lacked only its address, which comes with this message
+    // (KafkaRaftClient.maybeTransition).
     become_follower(context, raft, epoch, leader);
   }
   return memory.running;
