@@ -112,9 +112,11 @@ void note_answer(PartitionHistory& past, const View& view, NodeId broker, const 
   if (leader != nullptr && leader->leader_epoch == past.replicas[static_cast<std::size_t>(broker)].revived_in) {
     why = LossReason::reassignment;
   }
-  const Replicas& unaware_of = past.replicas[static_cast<std::size_t>(broker)].unaware_of;
-  if (!unaware_of.empty()) {
+  const ReplicaHistory& replica = past.replicas[static_cast<std::size_t>(broker)];
+  if (!replica.unaware_of.empty()) {
     why = view.config.is_kraft() ? LossReason::forgotten_isr_change : LossReason::lost_isr_write;
+    if (view.config.is_kraft() && replica.min_insync_replicas < past.min_insync_replicas)
+      why = LossReason::raised_min_isr;
   }
   if (why == LossReason::none) return;
   if (leader == nullptr) {

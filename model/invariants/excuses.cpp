@@ -171,6 +171,13 @@ bool misses_it_unnoticed(const View& view, PartitionId p, NodeId replica) {
   return misses_what_it_lost(view, p, replica) && !replica_of(history_of(view, p), replica).fetched_since;
 }
 
+bool is_elected_off_disk(const View& view, PartitionId p) {
+  const PartitionState& stored = history_of(view, p).stored;
+  if (stored.leader == kNoNode || stored.isr.contains(stored.leader)) return false;
+  const BrokerRegistration* known = find_broker(view.history.quorum.image, stored.leader);
+  return known != nullptr && known->directory != raft_disk_at(view, stored.leader)->directory;
+}
+
 bool is_behind(const PartitionHistory& past, NodeId replica) { return find_behind(past, replica) != nullptr; }
 
 void fall_behind(PartitionHistory& past, NodeId replica, LossReason why) {
@@ -186,6 +193,35 @@ void note_left_out(PartitionHistory& past, const View& view, PartitionId p, Node
     if (leader->replicas.contains(host)) continue;
     past.left_out.push_back(host);
     fall_behind(past, host, LossReason::reassignment);
+  }
+}
+
+void note_commit_without_eligible(PartitionHistory& past, NodeId leader) {
+  for (const NodeId member : past.eligible_leader_replicas) {
+    if (replica_of(past, leader).min_insync_replicas < past.min_insync_replicas) {
+      fall_behind(past, member, LossReason::raised_min_isr);
+    } else if (!past.assignment.replicas.contains(member)) {
+      fall_behind(past, member, LossReason::reassignment);
+    }
+  }
+}
+
+void note_deposed_commit(PartitionHistory& past, const View& view, PartitionId p, NodeId broker) {
+  const Partition* leader = leader_at(view, p, broker);
+  if (leader == nullptr || !view.config.is_kraft() || leader->leader_epoch >= past.stored.leader_epoch) return;
+  if (std::cmp_greater_equal(leader->isr.size(), past.min_insync_replicas)) return;
+  Replicas& unaware_of = past.replicas[static_cast<std::size_t>(broker)].unaware_of;
+  for (const NodeId replica : past.assignment.replicas) {
+    if (leader->isr.contains(replica) || unaware_of.contains(replica)) continue;
+    unaware_of.push_back(replica);
+    fall_behind(past, replica, LossReason::raised_min_isr);
+  }
+}
+
+void note_records_back(PartitionHistory& past, NodeId leader, Offset high_watermark) {
+  if (past.loss_leader != kNoNode && past.loss_leader != leader && high_watermark > past.committed.end() &&
+      past.stored.isr.contains(past.loss_leader) && past.loss_epoch + 1 == past.stored.leader_epoch) {
+    fall_behind(past, past.loss_leader, past.loss_reason);
   }
 }
 

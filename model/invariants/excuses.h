@@ -32,6 +32,11 @@ bool has_known_gap(const View& view, std::string_view invariant);
 bool misses_what_it_lost(const View& view, PartitionId p, NodeId replica);
 // The same, and no leader can know it yet: it learns with the replica's first fetch where that log ends.
 bool misses_it_unnoticed(const View& view, PartitionId p, NodeId replica);
+// KRaft mode: a broker names its new disk before it has registered with it. One record then elects it and the next
+// takes it out of the ISR, since both are made from the state before
+// (ReplicationControlManager.handleAssignReplicasToDirs). Fencing looks only at ISRs, so it stays the stored leader
+// until it registers.
+bool is_elected_off_disk(const View& view, PartitionId p);
 bool is_behind(const PartitionHistory& past, NodeId replica);
 // Whether the topic's configuration or the operator allows an election from outside the ISR.
 inline bool may_lose_records(const PartitionHistory& past) {
@@ -42,6 +47,14 @@ void fall_behind(PartitionHistory& past, NodeId replica, LossReason why);
 // `broker` has been told which replicas the partition has. With ZooKeeper it may know the target of a reassignment
 // alone.
 void note_left_out(PartitionHistory& past, const View& view, PartitionId p, NodeId broker);
+// The leader commits while the controller keeps replicas eligible, since it believes that this leader cannot: the
+// leader has not heard of a raised min.insync.replicas, or a reassignment has left it fewer replicas than that.
+void note_commit_without_eligible(PartitionHistory& past, NodeId leader);
+// `broker` has not heard of a raised min.insync.replicas, and moves its high watermark. If it is deposed, the replicas
+// that it does not wait for may have been elected as eligible already.
+void note_deposed_commit(PartitionHistory& past, const View& view, PartitionId p, NodeId broker);
+// `leader` takes over, and may bring back records that its predecessor had lost. That one is in the ISR without them.
+void note_records_back(PartitionHistory& past, NodeId leader, Offset high_watermark);
 // For both: PartitionHistory knows the new state already, and the one before it.
 void note_admitted(PartitionHistory& past);
 void note_election(PartitionHistory& past, const View& view, PartitionId p);

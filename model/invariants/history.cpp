@@ -104,7 +104,9 @@ void note_leader(PartitionHistory& past, const View& view, NodeId broker, const 
     past.loss_leader = broker;
   }
   if (is_known_to_cluster(view, broker)) take_stock(past, view, told.partition, broker, lost);
-  if (past.loss == LossReason::none) commit(past, view, told.partition, broker, told.high_watermark);
+  if (past.loss != LossReason::none) return;
+  note_records_back(past, broker, told.high_watermark);
+  commit(past, view, told.partition, broker, told.high_watermark);
 }
 
 // The broker has registered. Its process may have led before that, because the one before it was elected.
@@ -119,11 +121,10 @@ void note_high_watermark(PartitionHistory& past, const View& view, NodeId broker
   ReplicaHistory& replica = past.replicas[static_cast<std::size_t>(broker)];
   replica.reign_high_watermark = std::max(replica.reign_high_watermark, told.to);
   if (past.loss == LossReason::none && current_leader(view, told.partition) == broker) {
-    // The controller keeps them eligible because it believes that this leader cannot commit.
-    if (replica.min_insync_replicas < past.min_insync_replicas) {
-      for (const NodeId member : past.eligible_leader_replicas) fall_behind(past, member, LossReason::raised_min_isr);
-    }
+    if (!past.eligible_leader_replicas.empty()) note_commit_without_eligible(past, broker);
     commit(past, view, told.partition, broker, told.to);
+  } else if (replica.min_insync_replicas < past.min_insync_replicas) {
+    note_deposed_commit(past, view, told.partition, broker);
   }
 }
 

@@ -195,11 +195,7 @@ bool election_is_clean(const View& view, const Told& told, Breach& breach) {
 bool leader_is_in_isr(const View& view, PartitionId p, Breach& breach) {
   const PartitionState& stored = history_of(view, p).stored;
   if (stored.leader == kNoNode || stored.isr.contains(stored.leader)) return true;
-  // A broker names its new disk before it has registered with it. One record then elects it and the next takes it out
-  // of the ISR, since both are made from the state before: a gap of Kafka until the broker is fenced
-  // (ReplicationControlManager.handleAssignReplicasToDirs).
-  const BrokerRegistration* known = find_broker(view.history.quorum.image, stored.leader);
-  if (known != nullptr && known->directory != raft_disk_at(view, stored.leader)->directory) return true;
+  if (is_elected_off_disk(view, p)) return true;
   breach.broker = stored.leader;
   breach.what = name_of(view, stored.leader) + " leads in epoch " + epoch_text(stored.leader_epoch) +
                 ", and the stored ISR does not name it";

@@ -80,6 +80,7 @@ bool broker_epochs_grow(const View& view, const Told& told, Breach& breach) {
 // fenced until it has caught up.
 bool inactive_brokers_lead_nothing(const View& view, PartitionId p, Breach& breach) {
   if (!view.config.is_kraft()) return true;
+  if (is_elected_off_disk(view, p)) return true;
   const MetadataImage& image = quorum(view).image;
   const PartitionRegistration& partition = image.partitions[index(p)];
   if (!partition.exists) return true;

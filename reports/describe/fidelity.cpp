@@ -136,7 +136,7 @@ void add_lasting_gaps(std::vector<TableRow>& rows) {
       {"gap-elected-off-disk",
        "KRaft mode: as in Kafka, a broker that names its new disk may be elected and taken out of the ISR at "
        "once (handleAssignReplicasToDirs).",
-       "It leads from outside the ISR until it is fenced. If that ends a reassignment, a replica that was just removed "
+       "It leads from outside the ISR until it registers. If that ends a reassignment, a replica that was just removed "
        "may be elected, and nobody leads."});
   rows.push_back({"gap-dead-candidate",
                   "KRaft mode: as in Kafka before pre-vote (4.0), a broker may learn a quorum epoch from a candidate "
