@@ -121,7 +121,7 @@ Table defects_table() {
     const std::vector<std::string> broken = broken_by(defect);
     table.rows.push_back({std::string(defect.name), std::string(defect.breaks),
                           fmt::format("{}{}", only_mode(defect),
-                                      broken.empty() ? "changes what happens, and breaks no invariant"
+                                      broken.empty() ? "changes what happens, and breaks no invariant in those runs"
                                                      : "breaks " + joined(broken, ", "))});
   }
   return table;

@@ -13,7 +13,6 @@ from __future__ import annotations
 
 import argparse
 import json
-import math
 import os
 import random
 import re
@@ -29,6 +28,14 @@ Json = dict[str, Any]
 HERE = Path(__file__).resolve().parent
 SIGHTINGS = HERE.parent.parent / "model" / "invariants" / "sightings.inc"
 BUDGETS = [(2, 3_000), (6, 200_000)]  # failures, runs
+# Plain random faults break nothing with these defects, and `find` without a goal does.
+UNSIGHTED = {
+    "fetch-unfenced": ("log-matching", "version-2.6"),
+    "high-watermark-counts-other-epochs": ("log-matching", "version-2.6"),
+    "isr-admits-other-epochs": ("log-matching", "version-2.6"),
+    "pre-votes-always-refused": ("quorum-led", "voters"),
+}
+MILLIONS = {"kraft": ["3.3", "3.7", "3.9", "4.0", "4.4"], "zookeeper": ["2.1", "2.6", "2.8", "3.6", "3.9"]}
 VERSIONS = {
     "zookeeper": ["0.10.2", "0.11.0", "1.1", "2.1", "2.3", "2.6", "2.8", "3.3", "3.6", "3.9"],
     "kraft": ["3.3", "3.5", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.4"],
@@ -42,9 +49,10 @@ HEAD = """# Where the search finds each planted defect
 fencepost find tests/random/SCENARIO.json --defect DEFECT --breaks INVARIANT --failures N --runs 200000
 ```
 
-Invariant and scenario are those with which plain random faults showed the defect. Two failures get 3,000 runs,
-then six get the whole budget. Each finding is run again without its defect, and then keeps the invariant.
-The faults of `reassign` itself count among those before shrinking.
+Invariant and scenario are those with which plain random faults showed the defect, or else a search without a goal.
+Two failures get 3,000 runs, then six get the whole budget. Each finding is run again without its defect, and then keeps
+the invariant. The faults of `reassign` itself count among those before shrinking. A defect without a row has broken no
+invariant so far.
 
 | defect | scenario | invariant | failures | runs | faults before shrinking | after |
 |---|---|---|---:|---:|---:|---:|"""
@@ -86,14 +94,14 @@ def row_of(program: str, defect: str, invariant: str, scenario: str) -> str:
 
 def defects(program: str) -> bool:
     sightings = re.findall(r'\{"(\S+)", "(\S+)", "(\S+)", (\d+)\}', SIGHTINGS.read_text(encoding="utf-8"))
-    first: dict[str, tuple[str, str]] = {}
+    first = dict(UNSIGHTED)
     sightings.sort(key=lambda seen: (seen[0], seen[2] == "reassign", int(seen[3])))  # that one has faults of its own
     for defect, invariant, scenario, _ in sightings:
         first.setdefault(defect, (invariant, scenario))
     print(HEAD)
     is_good = True
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for row in pool.map(lambda defect: row_of(program, defect, *first[defect]), first):
+        for row in pool.map(lambda defect: row_of(program, defect, *first[defect]), sorted(first)):
             print(row, flush=True)
             is_good = is_good and "not found" not in row
     return is_good
@@ -124,12 +132,15 @@ def sound(program: str) -> bool:
 
 
 def millions(program: str, seed: int) -> bool:
-    """The scenarios of a mode share its million evenly."""
+    """Each scenario gets 50,000 runs. Five versions of the small one share the rest of their mode's million."""
     searches: dict[str, tuple[Json, list[object]]] = {}
-    for mode in ("kraft", "zookeeper"):
-        own = [name for name in [*names(), f"small/{mode}"] if read(name)["cluster"]["mode"] == mode]
-        runs = math.ceil(1_000_000 / len(own) / 100) * 100
-        searches |= {name: (read(name), ["--failures", 4, "--runs", runs, "--seed", seed]) for name in own}
+    options: list[object] = ["--failures", 4, "--seed", seed, "--runs"]
+    for mode, versions in MILLIONS.items():
+        own = [name for name in names() if read(name)["cluster"]["mode"] == mode]
+        searches |= {name: (read(name), [*options, 50_000]) for name in own}
+        rest = (1_000_000 - 50_000 * len(own)) // len(versions)
+        for version in versions:
+            searches[f"small/{mode} {version}"] = (read(f"small/{mode}"), [*options, rest, "--kafka-version", version])
     return finds_nothing(program, searches, os.cpu_count())
 
 
