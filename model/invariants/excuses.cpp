@@ -152,7 +152,7 @@ void end_reuse(PartitionHistory& past, const View& view, PartitionId p, std::vec
   look_at_replica(past, view, p, leader);
   cut_committed(past, view, p, replica_of(past, leader).committed_held);
   commit(past, view, p, leader, leader_at(view, p, leader)->high_watermark);
-  owe_only_until(past, past.committed.end());
+  write_off(past, view, p, leader);
   find_lost(past, view, p, leader, LossReason::power_loss, lost);
 }
 
@@ -182,6 +182,21 @@ bool is_behind(const PartitionHistory& past, NodeId replica) { return find_behin
 
 void fall_behind(PartitionHistory& past, NodeId replica, LossReason why) {
   if (!is_behind(past, replica)) past.behind.push_back({replica, why});
+}
+
+// A replica that a reassignment added may be proposed for the ISR before the next reassignment gives it up.
+void note_assignment(PartitionHistory& past, const AssignmentChanged& told) {
+  for (const NodeId replica : past.assignment.adding) {
+    if (!told.replicas.contains(replica) && !past.given_up.contains(replica)) past.given_up.push_back(replica);
+  }
+  for (const NodeId replica : told.replicas) {
+    // The ISR still names it, and it has been told to delete its log.
+    if (past.given_up.contains(replica) && past.stored.isr.contains(replica))
+      fall_behind(past, replica, LossReason::reassignment);
+    past.given_up.remove(replica);
+    if (std::find(past.hosts.begin(), past.hosts.end(), replica) == past.hosts.end()) past.hosts.push_back(replica);
+  }
+  past.assignment = {told.replicas, told.adding, told.removing};
 }
 
 // In KRaft mode an assignment and the ISR that goes with it change in one record.
@@ -245,10 +260,9 @@ void note_admitted(PartitionHistory& past) {
 void note_election(PartitionHistory& past, const View& view, PartitionId p) {
   // A leader names its new disk. One record then completes a reassignment, and the next elects a replica that has just
   // been removed: both are made from the state before (ReplicationControlManager.handleAssignReplicasToDirs).
-  if (view.config.is_kraft() && past.before.leader != kNoNode &&
-      raft_disk_at(view, past.before.leader)->directory > 1 && !past.assignment.replicas.contains(past.stored.leader)) {
+  const auto* disk = past.before.leader == kNoNode ? nullptr : raft_disk_at(view, past.before.leader);
+  if (disk != nullptr && disk->directory > 1 && !past.assignment.replicas.contains(past.stored.leader))
     past.given_up.push_back(past.stored.leader);
-  }
   const LossReason loss = loss_by(past, view, p);
   if (loss == LossReason::unclean_election && past.unclean_requests > 0) --past.unclean_requests;
   if (loss == LossReason::none) {
@@ -270,9 +284,16 @@ void note_truncated(PartitionHistory& past, NodeId replica, const Truncated& cut
   past.loss_leader = replica;
 }
 
-void owe_only_until(PartitionHistory& past, Offset end) {
-  past.replicas.for_each_used(
-      [&](std::size_t, ReplicaHistory& replica) { replica.lost_end = std::min(replica.lost_end, end); });
+void write_off(PartitionHistory& past, const View& view, PartitionId p, NodeId leader) {
+  const Partition* leading = leader_at(view, p, leader);
+  const auto remotes = leading == nullptr ? SmallVec<Remote, 2>{} : leading->remotes;
+  past.replicas.for_each_used([&](std::size_t id, ReplicaHistory& replica) {
+    Offset owed = past.committed.end();
+    for (const Remote& remote : remotes) {
+      if (remote.replica == node_id(id)) owed = std::max(owed, remote.log_end);
+    }
+    replica.lost_end = std::min(replica.lost_end, owed);
+  });
 }
 
 bool leads_on(const PartitionHistory& past, const View& view, PartitionId p, NodeId broker) {

@@ -44,6 +44,8 @@ inline bool may_lose_records(const PartitionHistory& past) {
 }
 
 void fall_behind(PartitionHistory& past, NodeId replica, LossReason why);
+// Stores the new assignment, and notes which replicas it gives up or takes back.
+void note_assignment(PartitionHistory& past, const AssignmentChanged& told);
 // `broker` has been told which replicas the partition has. With ZooKeeper it may know the target of a reassignment
 // alone.
 void note_left_out(PartitionHistory& past, const View& view, PartitionId p, NodeId broker);
@@ -63,8 +65,9 @@ void note_election(PartitionHistory& past, const View& view, PartitionId p);
 // one.
 void note_truncated(PartitionHistory& past, NodeId replica, const Truncated& cut);
 
-// No log reaches beyond `end` now: a machine that lost records has to get back only those below it.
-void owe_only_until(PartitionHistory& past, Offset end);
+// What `leader` lacks is lost for good. A machine that lost records has to get back only those that are committed, or
+// that this leader has seen it fetch.
+void write_off(PartitionHistory& past, const View& view, PartitionId p, NodeId leader);
 
 // Whether `broker` lost records and came back before any controller noticed that it was away.
 bool leads_on(const PartitionHistory& past, const View& view, PartitionId p, NodeId broker);

@@ -65,7 +65,7 @@ void take_stock(PartitionHistory& past, const View& view, PartitionId p, NodeId 
     look_at_replica(past, view, p, broker);
     cut_committed(past, view, p, past.replicas[static_cast<std::size_t>(broker)].committed_held);
     if (is_decided) {
-      owe_only_until(past, past.committed.end());
+      write_off(past, view, p, broker);
       find_lost(past, view, p, broker, past.loss, lost);
     }
     past.loss = LossReason::none;
@@ -180,18 +180,6 @@ void note_log_lost(PartitionHistory& past, const View& view, NodeId broker, cons
   if (view.history.brokers[static_cast<std::size_t>(broker)].is_registered || past.stored.leader == broker)
     replica.noticed_under = 0;
   note_cut(past, view, told.partition, broker, told.to, lost);
-}
-
-// A replica that a reassignment added may be proposed for the ISR before the next reassignment gives it up.
-void note_assignment(PartitionHistory& past, const AssignmentChanged& told) {
-  for (const NodeId replica : past.assignment.adding) {
-    if (!told.replicas.contains(replica) && !past.given_up.contains(replica)) past.given_up.push_back(replica);
-  }
-  for (const NodeId replica : told.replicas) {
-    past.given_up.remove(replica);
-    if (std::find(past.hosts.begin(), past.hosts.end(), replica) == past.hosts.end()) past.hosts.push_back(replica);
-  }
-  past.assignment = {told.replicas, told.adding, told.removing};
 }
 
 // As if the replica had never been there: records that its machine lost are no longer missed.

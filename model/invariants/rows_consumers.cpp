@@ -121,7 +121,9 @@ bool has_lost_its_place(const View& view, const Told& told, PartitionId p) {
   if (position > past.committed.end()) return true;
   const LeaderEpoch committed = committed_epoch_at(past, position - 1);
   // A position that was looked up has no epoch. The log was cut below it, and has grown again since.
-  if (reset != nullptr && reset->reason == ResetReason::out_of_range) return committed > 0;
+  // That is in a later epoch than the first, unless its leader lost records and led on.
+  const bool has_led_on = past.loss_epoch == 0 && past.loss_reason == LossReason::power_loss;
+  if (reset != nullptr && reset->reason == ResetReason::out_of_range) return committed > 0 || has_led_on;
   const ConsumerPartition* reader = reader_at(view, told.teller, p);
   if (reader == nullptr || reader->position_epoch < committed) return true;
   // It has asked a later leader that lacked the record. Another unclean election has brought the record back since.

@@ -191,7 +191,10 @@ std::int32_t wanted_in_sync(const View& view, PartitionId p, NodeId id) {
         std::min(wanted, image->topics[index(view.config.partitions[index(p)].topic)].settings.min_insync_replicas);
   }
   const Partition* leader = leader_at(view, p, id);
-  return leader == nullptr ? wanted : std::min(wanted, static_cast<std::int32_t>(leader->replicas.size()));
+  if (leader == nullptr) return wanted;
+  // It may commit with fewer replicas and hear of those to be added in one step, after which it is judged.
+  const Replicas added = view.config.is_kraft() ? history_of(view, p).assignment.adding : Replicas{};
+  return std::min(wanted, static_cast<std::int32_t>(without(leader->replicas, added).size()));
 }
 
 bool high_watermark_has_min_isr(const View& view, const Told& told, Breach& breach) {

@@ -173,7 +173,6 @@
 {"kraft-election-keeps-leader-epoch", "log-matching", "kraft", 20},
 {"kraft-election-keeps-leader-epoch", "no-committed-rewrite", "kraft-combined", 201},
 {"kraft-election-keeps-leader-epoch", "one-leader-per-epoch", "kraft-combined", 1},
-{"kraft-election-keeps-leader-epoch", "positions-kept", "readers", 494},
 {"kraft-election-keeps-leader-epoch", "reassignment-ends", "writers-kraft", 127},
 {"kraft-election-outside-isr", "acked-record-not-lost", "kraft", 28},
 {"kraft-election-outside-isr", "clean-election", "kraft", 24},
