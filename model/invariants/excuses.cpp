@@ -233,10 +233,11 @@ void note_deposed_commit(PartitionHistory& past, const View& view, PartitionId p
   }
 }
 
-void note_records_back(PartitionHistory& past, NodeId leader, Offset high_watermark) {
-  if (past.loss_leader != kNoNode && past.loss_leader != leader && high_watermark > past.committed.end() &&
-      past.stored.isr.contains(past.loss_leader) && past.loss_epoch + 1 == past.stored.leader_epoch) {
-    fall_behind(past, past.loss_leader, past.loss_reason);
+void note_records_back(PartitionHistory& past, NodeId leader, const Log& log, Offset high_watermark) {
+  if (past.loss_leader == kNoNode || past.loss_leader == leader) return;
+  if (std::min(high_watermark, end_of_epochs_until(log, past.loss_epoch)) <= past.committed.end()) return;
+  for (const NodeId member : past.stored.isr) {
+    if (member != leader) fall_behind(past, member, past.loss_reason);
   }
 }
 

@@ -55,8 +55,9 @@ void note_commit_without_eligible(PartitionHistory& past, NodeId leader);
 // `broker` has not heard of a raised min.insync.replicas, and moves its high watermark. If it is deposed, the replicas
 // that it does not wait for may have been elected as eligible already.
 void note_deposed_commit(PartitionHistory& past, const View& view, PartitionId p, NodeId broker);
-// `leader` takes over, and may bring back records that its predecessor had lost. That one is in the ISR without them.
-void note_records_back(PartitionHistory& past, NodeId leader, Offset high_watermark);
+// `leader` takes over with `log`, and may bring back records that an earlier leader had lost. That one, and each
+// replica that has followed it, is in the ISR without them.
+void note_records_back(PartitionHistory& past, NodeId leader, const Log& log, Offset high_watermark);
 // For both: PartitionHistory knows the new state already, and the one before it.
 void note_admitted(PartitionHistory& past);
 void note_election(PartitionHistory& past, const View& view, PartitionId p);

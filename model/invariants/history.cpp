@@ -105,7 +105,7 @@ void note_leader(PartitionHistory& past, const View& view, NodeId broker, const 
   }
   if (is_known_to_cluster(view, broker)) take_stock(past, view, told.partition, broker, lost);
   if (past.loss != LossReason::none) return;
-  note_records_back(past, broker, told.high_watermark);
+  note_records_back(past, broker, log_at(view, told.partition, broker), told.high_watermark);
   commit(past, view, told.partition, broker, told.high_watermark);
 }
 
