@@ -160,8 +160,9 @@ void note_control_request(BrokerHistory& past, const View& view, NodeId broker, 
   if (sender == senders.end() || !sender->in_flight) {
     // It may have been a LeaderAndIsr, which has no list of live brokers.
     past.metadata_is_late = !knows_who_lives(view, broker);
-  } else if (std::holds_alternative<UpdateMetadataRequest>(sender->queue.front())) {
-    past.metadata_is_late = false;
+  } else if (const auto* awaited = std::get_if<UpdateMetadataRequest>(&sender->queue.front())) {
+    past.metadata_is_late =
+        !(awaited->live_brokers == broker_at(view, broker).memory.cached_live) && !knows_who_lives(view, broker);
   }
 }
 

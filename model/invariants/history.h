@@ -57,6 +57,7 @@ struct ReplicaHistory {
   bool must_look_again = false;
   IsrChange proposed;       // the change of the ISR that it last asked for as leader
   IsrChange forgotten;      // a change that it asked for, and that metadata made it forget (see note_isr_learnt)
+  IsrChange refused;        // KRaft mode: its last change that was refused; a late copy may still be carried out
   Replicas last_asked_isr;  // by any of its processes: the request may outlive the one that sent it
   // Members of the ISR that it does not wait for, although its own change admitted them (see isr_changes.h).
   Replicas unaware_of;

@@ -60,6 +60,8 @@ void note_isr_stored(PartitionHistory& past, const View& view, const PartitionSt
   if (past.before.leader == kNoNode) return;
   ReplicaHistory& leader = replica_of(past, past.before.leader);
   if (is_carried_out_by(leader.proposed, told)) leader.proposed.stored = true;
+  const IsrChange refused = std::exchange(leader.refused, {});
+  if (is_carried_out_by(refused, told) && !leader.proposed.stored) leader.forgotten = refused;
   if (is_carried_out_by(leader.forgotten, told)) {
     take_for_void(past, view, past.before.leader, leader.forgotten);
   } else if (told.partition_epoch > leader.forgotten.changes && leader.unaware_of.empty()) {
@@ -88,7 +90,8 @@ void note_isr_refused(PartitionHistory& past, const View& view, NodeId broker, c
   const bool is_void = told.error == ErrorCode::operation_not_attempted || told.error == ErrorCode::ineligible_replica;
   leader.must_look_again = is_void;
   if (view.config.is_kraft()) {
-    if (is_void) leader.proposed = {};  // a controller that carries it out all the same is wrong
+    if (told.error == ErrorCode::ineligible_replica && !leader.proposed.stored) leader.refused = leader.proposed;
+    if (is_void) leader.proposed = {};
     return;
   }
   if (!leader.proposed.stored) return;

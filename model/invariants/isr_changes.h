@@ -11,8 +11,9 @@
 //   KRaft mode             An answer to AlterPartition gave the leader a partition epoch before the metadata log did.
 //                          When the log arrives, its record of the same epoch replaces the pending change
 //                          (Partition.makeLeader). Or the leader's process is a new one, which does not know what the
-//                          last one asked for, while the controller has not carried it out yet. The gap ends when the
-//                          leader is told of the partition epoch that the change began.
+//                          last one asked for, while the controller has not carried it out yet. Or the change was
+//                          refused for an ineligible replica, and an earlier copy arrives once that one is eligible.
+//                          The gap ends when the leader is told of the partition epoch that the change began.
 //
 // With ZooKeeper and KIP-497 there is no such gap: a broker ignores LeaderAndIsr of an equal leader epoch, and a leader
 // asks again when an answer is lost.

@@ -193,6 +193,7 @@ bool reassignment_has_ended(const View& view, PartitionId p, Breach& breach) {
     return true;
   for (const NodeId replica : target_of(past.assignment)) {
     if (!is_alive(view, replica) || has_missed_its_leader(view, p, replica)) return true;
+    if (!past.stored.isr.contains(replica) && is_missed_by_its_leader(view, past.stored.leader, replica)) return true;
   }
   breach.broker = view.history.controller;
   breach.what = "the reassignment is not complete, although every new replica's broker lives";

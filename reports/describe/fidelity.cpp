@@ -340,8 +340,8 @@ void add_gaps(std::vector<TableRow>& rows) {
   rows.push_back(
       {"gap-forgotten-isr-change",
        "KRaft mode: metadata with the partition epoch that a leader already has makes it forget a change of "
-       "the ISR that it has asked for since. If that is carried out, the leader does not wait for the new "
-       "member until metadata tells it of the change.",
+       "the ISR that it has asked for since. So does a refusal, while a copy is still on its way. If the "
+       "change is carried out, the leader does not wait for the new member until metadata tells it.",
        "Partition.makeLeader takes equal epochs, since answers to AlterPartition run ahead of metadata. If that "
        "member leads next, acknowledged records may be lost: forgotten_isr_change. No recording shows it."});
   rows.push_back({"gap-late-metadata",
