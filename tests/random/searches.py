@@ -28,12 +28,13 @@ Json = dict[str, Any]
 HERE = Path(__file__).resolve().parent
 SIGHTINGS = HERE.parent.parent / "model" / "invariants" / "sightings.inc"
 BUDGETS = [(2, 3_000), (6, 200_000)]  # failures, runs
-# Plain random faults break nothing with these defects, and `find` without a goal does.
-UNSIGHTED = {
+# Plain random faults break nothing with the first four. The last needs an unclean election, which `find` seldom draws.
+CHOSEN = {
     "fetch-unfenced": ("log-matching", "version-2.6"),
     "high-watermark-counts-other-epochs": ("log-matching", "version-2.6"),
     "isr-admits-other-epochs": ("log-matching", "version-2.6"),
     "pre-votes-always-refused": ("quorum-led", "voters"),
+    "truncation-unfenced": ("log-matching", "small/unclean"),
 }
 MILLIONS = {"kraft": ["3.3", "3.7", "3.9", "4.0", "4.4"], "zookeeper": ["2.1", "2.6", "2.8", "3.6", "3.9"]}
 VERSIONS = {
@@ -49,7 +50,7 @@ HEAD = """# Where the search finds each planted defect
 fencepost find tests/random/SCENARIO.json --defect DEFECT --breaks INVARIANT --failures N --runs 200000
 ```
 
-Invariant and scenario are those with which plain random faults showed the defect, or else a search without a goal.
+Invariant and scenario are those with which plain random faults showed the defect. The script names them for five defects.
 Two failures get 3,000 runs, then six get the whole budget. Each finding is run again without its defect, and then keeps
 the invariant. The faults of `reassign` itself count among those before shrinking. A defect without a row has broken no
 invariant so far.
@@ -94,7 +95,7 @@ def row_of(program: str, defect: str, invariant: str, scenario: str) -> str:
 
 def defects(program: str) -> bool:
     sightings = re.findall(r'\{"(\S+)", "(\S+)", "(\S+)", (\d+)\}', SIGHTINGS.read_text(encoding="utf-8"))
-    first = dict(UNSIGHTED)
+    first = dict(CHOSEN)
     sightings.sort(key=lambda seen: (seen[0], seen[2] == "reassign", int(seen[3])))  # that one has faults of its own
     for defect, invariant, scenario, _ in sightings:
         first.setdefault(defect, (invariant, scenario))
