@@ -50,7 +50,7 @@ HEAD = """# Where the search finds each planted defect
 fencepost find tests/random/SCENARIO.json --defect DEFECT --breaks INVARIANT --failures N --runs 200000
 ```
 
-Invariant and scenario are those with which plain random faults showed the defect. The script names them for five defects.
+Invariant and scenario are those with which plain random faults showed the defect. For five the script names them.
 Two failures get 3,000 runs, then six get the whole budget. Each finding is run again without its defect, and then keeps
 the invariant. The faults of `reassign` itself count among those before shrinking. A defect without a row has broken no
 invariant so far.
