@@ -85,6 +85,12 @@ struct PartitionDisk {
   FIELDS(created, log, checkpoint);
 };
 
+inline const Remote* find_remote(const Partition& partition, NodeId replica) {
+  for (const Remote& remote : partition.remotes) {
+    if (remote.replica == replica) return &remote;
+  }
+  return nullptr;
+}
 inline Remote* find_remote(Partition& partition, NodeId replica) {
   for (Remote& remote : partition.remotes) {
     if (remote.replica == replica) return &remote;

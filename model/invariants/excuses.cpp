@@ -287,12 +287,9 @@ void note_truncated(PartitionHistory& past, NodeId replica, const Truncated& cut
 
 void write_off(PartitionHistory& past, const View& view, PartitionId p, NodeId leader) {
   const Partition* leading = leader_at(view, p, leader);
-  const auto remotes = leading == nullptr ? SmallVec<Remote, 2>{} : leading->remotes;
   past.replicas.for_each_used([&](std::size_t id, ReplicaHistory& replica) {
-    Offset owed = past.committed.end();
-    for (const Remote& remote : remotes) {
-      if (remote.replica == node_id(id)) owed = std::max(owed, remote.log_end);
-    }
+    const Remote* remote = leading == nullptr ? nullptr : find_remote(*leading, node_id(id));
+    const Offset owed = std::max(past.committed.end(), remote == nullptr ? 0 : remote->log_end);
     replica.lost_end = std::min(replica.lost_end, owed);
   });
 }
