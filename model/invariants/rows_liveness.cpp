@@ -129,11 +129,15 @@ bool partition_is_led(const View& view, PartitionId p, Breach& breach) {
   return false;
 }
 
-// A leader whose list of live brokers is old does not admit a replica that this list lacks. It gets a new list when a
-// broker comes or goes.
-bool is_missed_by_its_leader(const View& view, NodeId leader, NodeId replica) {
-  return view.history.brokers[static_cast<std::size_t>(leader)].metadata_is_late &&
-         !broker_at(view, leader).memory.cached_live.contains(replica);
+// Nobody may ask of this replica that it catches up with the partition's leader and joins the ISR.
+bool may_stay_behind(const View& view, PartitionId p, NodeId leader, NodeId replica) {
+  if (!is_alive(view, replica) || has_missed_its_leader(view, p, replica)) return true;
+  if (history_of(view, p).stored.isr.contains(replica)) return false;
+  // A leader whose list of live brokers is old does not admit a replica that this list lacks. It gets a new list when a
+  // broker comes or goes.
+  const bool is_missed = view.history.brokers[static_cast<std::size_t>(leader)].metadata_is_late &&
+                         !broker_at(view, leader).memory.cached_live.contains(replica);
+  return is_missed || has_ineligible_member(view, p);
 }
 
 bool replicas_are_in_sync(const View& view, PartitionId p, Breach& breach) {
@@ -141,9 +145,7 @@ bool replicas_are_in_sync(const View& view, PartitionId p, Breach& breach) {
   const NodeId leader = current_leader(view, p);
   if (leader == kNoNode || is_stuck(view, p) || is_being_copied(view, p)) return true;
   for (const NodeId replica : past.assignment.replicas) {
-    if (!is_alive(view, replica) || has_missed_its_leader(view, p, replica)) continue;
-    if (is_missed_by_its_leader(view, leader, replica)) continue;
-    if (!past.stored.isr.contains(replica) && has_ineligible_member(view, p)) continue;
+    if (may_stay_behind(view, p, leader, replica)) continue;
     breach.broker = replica;
     if (!past.stored.isr.contains(replica)) {
       breach.what = name_of(view, replica) + " lives and is not in the ISR";
@@ -192,8 +194,7 @@ bool reassignment_has_ended(const View& view, PartitionId p, Breach& breach) {
   if (is_being_copied(view, p) || adds_what_it_removes(view, past.assignment) || has_ineligible_member(view, p))
     return true;
   for (const NodeId replica : target_of(past.assignment)) {
-    if (!is_alive(view, replica) || has_missed_its_leader(view, p, replica)) return true;
-    if (!past.stored.isr.contains(replica) && is_missed_by_its_leader(view, past.stored.leader, replica)) return true;
+    if (may_stay_behind(view, p, past.stored.leader, replica)) return true;
   }
   breach.broker = view.history.controller;
   breach.what = "the reassignment is not complete, although every new replica's broker lives";
