@@ -44,6 +44,18 @@ bool stays_pending(const PartitionHistory& past, const View& view, NodeId broker
   return is_behind || told.error == ErrorCode::unknown_topic_or_partition;
 }
 
+// The controller writes `told` over a change of the ISR that it has written itself and takes for failed: it lost its
+// connection to ZooKeeper, and its second try met the first (KafkaZkClient.retryRequestsUntilConnected).
+bool overwrites_unknown_change(const PartitionHistory& past, const View& view, const PartitionStateChanged& told) {
+  const NodeId id = view.history.controller;
+  if (view.config.is_kraft() || view.rules.isr_channel == IsrChannel::zookeeper || id == kNoNode) return false;
+  const auto& known = broker_at(view, id).memory.controller.partitions;
+  if (index(told.partition) >= known.size()) return false;
+  const PartitionInfo& info = known[index(told.partition)];
+  return info.has_state && info.partition_epoch + 1 < told.partition_epoch &&
+         info.state.leader_epoch == past.before.leader_epoch;
+}
+
 }  // namespace
 
 void note_isr_proposed(PartitionHistory& past, const View& view, PartitionId p, NodeId leader, const Replicas& isr,
@@ -58,9 +70,10 @@ void note_isr_proposed(PartitionHistory& past, const View& view, PartitionId p, 
 
 void note_isr_stored(PartitionHistory& past, const View& view, const PartitionStateChanged& told) {
   if (past.before.leader == kNoNode) return;
+  if (overwrites_unknown_change(past, view, told)) past.change_unknown = true;
   ReplicaHistory& leader = replica_of(past, past.before.leader);
   if (is_carried_out_by(leader.proposed, told)) leader.proposed.stored = true;
-  const IsrChange refused = std::exchange(leader.refused, {});
+  const IsrChange refused = std::exchange(leader.refused, {});  // no copy of it fits a later partition epoch
   if (is_carried_out_by(refused, told) && !leader.proposed.stored) leader.forgotten = refused;
   if (is_carried_out_by(leader.forgotten, told)) {
     take_for_void(past, view, past.before.leader, leader.forgotten);

@@ -353,6 +353,10 @@ void add_gaps(std::vector<TableRow>& rows) {
                   "As in Kafka, a leader whose ISR change was refused for good keeps it pending until the next leader "
                   "epoch (Partition.handleAlterPartitionError).",
                   "Its ISR neither shrinks nor grows meanwhile; it waits for the larger one, which is safe."});
+  rows.push_back({"gap-unknown-isr-change",
+                  "ZooKeeper mode: as in Kafka since KIP-497, a controller that loses its connection while it writes "
+                  "an ISR takes the change for failed (KafkaController.tryProcessAlterPartition).",
+                  "A reassignment that waited for this change ends only with the next one, or the next controller."});
   rows.push_back({"gap-vacancy-missed",
                   "ZooKeeper mode: as in Kafka, nobody elects if /controller is deleted while its holder still takes "
                   "over: its creation "
