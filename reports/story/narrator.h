@@ -46,7 +46,10 @@ struct ConsumerStory {
 struct PartitionStory {
   std::optional<model::PartitionState> state;
   model::ReplicaAssignment assignment;
-  model::Replicas eligible;               // eligible leader replicas
+  model::Replicas eligible;  // eligible leader replicas
+  // Those before the last change that told nothing else. An election of the same batch of records still saw them.
+  model::Replicas just_eligible;
+  sim::Time elr_changed_at;
   model::Replicas found_lagging;          // those that the last proposal of a smaller ISR left out
   model::Offset committed = -1;           // highest high watermark that a leader told; -1: not told
   std::vector<std::size_t> states, cuts;  // facts about it: partition_state, truncates

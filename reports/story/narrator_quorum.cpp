@@ -123,7 +123,9 @@ std::string elr_text(const model::ElrChanged& f, const model::ClusterConfig& con
 }
 
 void Narrator::operator()(const model::ElrChanged& f) {
-  partitions_[model::index(f.partition)].eligible = f.eligible_leader_replicas;
+  auto& known = partitions_[model::index(f.partition)];
+  known.just_eligible = std::exchange(known.eligible, f.eligible_leader_replicas);
+  known.elr_changed_at = now_->at;
   if (in_boot_) return;
   tell({.who = committer(),
         .subjects = {config_.name_of(f.partition)},

@@ -64,9 +64,13 @@ std::string Narrator::reason(PartitionId partition, const model::PartitionState&
   const bool has_new_leader = after.leader != before.leader && after.leader != model::kNoNode;
   const bool gives_way =
       before.isr.contains(before.leader) && alive_.contains(before.leader) && is_to_go(before.leader);
-  const bool is_eligible = partitions_[model::index(partition)].eligible.contains(after.leader);
+  const auto& known = partitions_[model::index(partition)];
+  const bool is_eligible = known.eligible.contains(after.leader) ||
+                           (known.elr_changed_at == now_->at && known.just_eligible.contains(after.leader));
   if (has_new_leader && is_eligible) parts.push_back(name(after.leader) + " was eligible");
-  if (has_new_leader && !before.isr.contains(after.leader) && !is_eligible && !gives_way) {
+  // One change may admit a replica and elect it. An unclean election leaves its leader alone in the ISR.
+  const bool has_joined = after.isr.size() > 1 && after.isr.contains(after.leader);
+  if (has_new_leader && !before.isr.contains(after.leader) && !is_eligible && !gives_way && !has_joined) {
     return fmt::format("UNCLEAN: {} was not in isr {}", name(after.leader), names(before.isr));
   }
   if (has_new_leader && parts.empty() && before.leader != model::kNoNode) {

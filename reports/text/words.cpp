@@ -90,7 +90,7 @@ std::string loss_text(model::LossReason reason) {
     case model::LossReason::reassignment:
       return "reassignment, a replica that was being removed leads";
     case model::LossReason::forgotten_isr_change:
-      return "older metadata made the leader forget an ISR change that it had asked for";
+      return "the leader had given up an ISR change that was carried out all the same";
     case model::LossReason::raised_min_isr:
       return "the leader had not heard yet that min.insync.replicas was raised";
   }

@@ -207,6 +207,30 @@ TEST_CASE("a fenced broker stands before what follows for its partitions") {
               "c1 b2 unfenced", "c1 t-0 isr b3 b1 b2 -- b2 is back"});
 }
 
+TEST_CASE("an election is told as unclean only if its leader was neither eligible nor admitted with it") {
+  const auto last_line = [](std::int64_t ms, const Replicas& isr) {
+    Story story;
+    story.tell(10'000, kZooKeeper, PartitionStateChanged{50, kT0, {kB2, 0, {kB2}, 1}, 1});
+    story.tell(10'000, kZooKeeper, ElrChanged{50, kT0, {kB1}, {}});
+    story.tell(20'000, kZooKeeper, ElrChanged{60, kT0, {}, {}});
+    story.tell(ms, kZooKeeper, PartitionStateChanged{61, kT0, {kB1, 1, isr, 1}, 3});
+    return story.lines().back();
+  };
+  CHECK(last_line(20'000, {kB1}).ends_with("b1 was eligible"));
+  CHECK(last_line(30'000, {kB1}).ends_with("UNCLEAN: b1 was not in isr b2"));
+  CHECK(last_line(30'000, {kB2, kB1}).ends_with("b1 caught up"));
+}
+
+TEST_CASE("a replica leaves the ISR for another disk only if its own disk was wiped") {
+  for (const NodeId wiped : {kB1, kB3}) {
+    Story story;
+    story.fault(sim::FaultKind::wipe, 5'000, wiped);
+    story.fault(sim::FaultKind::wipe, 6'000, wiped, true);
+    story.tell(10'000, kZooKeeper, PartitionStateChanged{50, kT0, {kB2, 0, {kB2, kB3}, 1}, 1});
+    CHECK(story.lines().back().ends_with("b1 has another disk") == (wiped == kB1));
+  }
+}
+
 TEST_CASE("a broker that stops is in controlled shutdown first and fenced because it has shut down") {
   Story story;
   story.tell(10'000, kZooKeeper, BrokerChanged{50, kB2, 12, false, true});
