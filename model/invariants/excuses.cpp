@@ -244,7 +244,7 @@ void note_records_back(PartitionHistory& past, NodeId leader, const Log& log, Of
 // The leader cannot see what a machine lost after the replica's last fetch, and a broker that has not registered again
 // has not fetched again either. A leader does not take back a change that it has asked for. And with ZooKeeper the
 // controller admits the broker's next process in the place of the last one (KIP-903 is for KRaft mode).
-void note_admitted(PartitionHistory& past) {
+void note_admitted(PartitionHistory& past, const View& view) {
   if (!past.created) return;
   for (const NodeId member : past.stored.isr) {
     if (past.before.isr.contains(member) || member == past.stored.leader) continue;
@@ -255,6 +255,7 @@ void note_admitted(PartitionHistory& past) {
     // Before KIP-497 a leader also admits a broker that is not registered. No controller sees that one go again.
     if (replica.lost_end == 0) replica.noticed_under = 0;
     if (!past.left_out.contains(member)) remove_behind(past, [&](const Behind& one) { return one.replica == member; });
+    if (!was_seen && !view.config.is_kraft()) fall_behind(past, member, LossReason::power_loss);
   }
 }
 

@@ -59,7 +59,7 @@ void note_deposed_commit(PartitionHistory& past, const View& view, PartitionId p
 // replica that has followed it, is in the ISR without them.
 void note_records_back(PartitionHistory& past, NodeId leader, const Log& log, Offset high_watermark);
 // For both: PartitionHistory knows the new state already, and the one before it.
-void note_admitted(PartitionHistory& past);
+void note_admitted(PartitionHistory& past, const View& view);
 void note_election(PartitionHistory& past, const View& view, PartitionId p);
 
 // A replica may still follow the leader of an election that loses records, though a later election has replaced that

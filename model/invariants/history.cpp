@@ -27,7 +27,7 @@ void note_state(PartitionHistory& past, const View& view, const PartitionStateCh
   }
   if (state.leader != kNoNode && view.history.writes.moment.now.us > past.unclean_until.us) past.unclean_requests = 0;
   if (state.isr.size() == past.assignment.replicas.size()) past.min_insync_changed = false;
-  note_admitted(past);
+  note_admitted(past, view);
   note_isr_stored(past, view, told);
   // The metadata log never names a leader that its assignment does not.
   const bool has_moved = past.before.leader != kNoNode && !past.assignment.replicas.contains(past.before.leader);

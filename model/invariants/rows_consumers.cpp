@@ -130,6 +130,15 @@ bool has_lost_its_place(const View& view, const Told& told, PartitionId p) {
   return reader->position_epoch < reader->position_leader_epoch && reader->position_leader_epoch < past.loss_epoch;
 }
 
+// The reader's leader had deleted its replica, and a late order made it lead again with an empty log.
+bool reads_from_revived_leader(const View& view, NodeId consumer, PartitionId p) {
+  const ConsumerPartition* reader = reader_at(view, consumer, p);
+  if (reader == nullptr || reader->leader == kNoNode) return false;
+  const Partition* leader = leader_at(view, p, reader->leader);
+  return leader != nullptr &&
+         leader->leader_epoch == history_of(view, p).replicas[static_cast<std::size_t>(reader->leader)].revived_in;
+}
+
 bool position_is_kept(const View& view, const Told& told, Breach& breach) {
   const auto* reset = std::get_if<PositionReset>(&told.fact);
   const auto* failed = std::get_if<ConsumerFailed>(&told.fact);
@@ -137,6 +146,7 @@ bool position_is_kept(const View& view, const Told& told, Breach& breach) {
   const PartitionId p = *partition_of(told.fact);
   const PartitionHistory& past = history_of(view, p);
   if (reason == ResetReason::no_position || is_being_lost(past) || has_lost_its_place(view, told, p)) return true;
+  if (reads_from_revived_leader(view, told.teller, p)) return true;
   breach = {kNoNode, true, p, {}};
   breach.what = name_of(view, told.teller) + " loses its position " +
                 offset_text(reset != nullptr ? reset->from : failed->position) +

@@ -230,7 +230,10 @@ bool isr_entry_is_earned(const View& view, const Told& told, Breach& breach) {
   if (leader == nullptr) return true;
   // A deposed leader may know old logs of its followers. That is harmless: its proposal is refused.
   if (leader->leader_epoch < history_of(view, proposed.partition).stored.leader_epoch) return true;
-  const Offset needed = std::max(leader->high_watermark, leader->epoch_start);
+  // The high watermark as it was then. A proposal that is refused at once lets it move on within the same event.
+  const Offset then =
+      history_of(view, proposed.partition).replicas[static_cast<std::size_t>(told.teller)].reign_high_watermark;
+  const Offset needed = std::max(then == kUnknownOffset ? leader->high_watermark : then, leader->epoch_start);
   for (const NodeId member : proposed.to) {
     if (proposed.isr.contains(member) || misses_it_unnoticed(view, proposed.partition, member)) continue;
     // Its last fetch was on the way when the controller's order to delete the replica came. The proposal is refused.

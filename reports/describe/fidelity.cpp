@@ -179,7 +179,7 @@ void add_lasting_gaps(std::vector<TableRow>& rows) {
   rows.push_back({"gap-revived-replica",
                   "ZooKeeper mode: as in Kafka, a broker that has deleted a replica obeys a LeaderAndIsr that a cut "
                   "held back, and leads with an empty log.",
-                  "What it acknowledges is lost: reason reassignment."});
+                  "What it acknowledges is lost: reason reassignment. A consumer that asks it loses its position."});
   rows.push_back({"gap-raised-min-isr",
                   "KRaft mode: the controller knows of a higher min.insync.replicas before a leader does. It keeps "
                   "replicas eligible while that leader commits without them.",
@@ -357,6 +357,10 @@ void add_gaps(std::vector<TableRow>& rows) {
                   "ZooKeeper mode: as in Kafka since KIP-497, a controller that loses its connection while it writes "
                   "an ISR takes the change for failed (KafkaController.tryProcessAlterPartition).",
                   "A reassignment that waited for this change ends only with the next one, or the next controller."});
+  rows.push_back({"gap-admitted-after-loss",
+                  "ZooKeeper mode: as in Kafka, a late AlterPartition admits a broker to the ISR that has lost records "
+                  "and registered again since. KIP-903 mends that for KRaft mode alone.",
+                  "If it leads before it has fetched them again, acknowledged records are lost: power_loss."});
   rows.push_back({"gap-vacancy-missed",
                   "ZooKeeper mode: as in Kafka, nobody elects if /controller is deleted while its holder still takes "
                   "over: its creation "
