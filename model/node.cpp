@@ -58,7 +58,18 @@ void step(const Context& context, Node& node, const Input& input) {
 }
 
 void crash(const ClusterConfig&, Node& node) {
-  std::visit([](auto& held) { held.memory = {}; }, node);
+  std::visit(
+      [](auto& held) {
+        // A client has no disk. Its port numbers must not repeat, or it would get the answers to its last process.
+        if constexpr (requires { held.memory.connections; }) {
+          const std::uint32_t connections = held.memory.connections;
+          held.memory = {};
+          held.memory.connections = connections;
+        } else {
+          held.memory = {};
+        }
+      },
+      node);
 }
 
 namespace {

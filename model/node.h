@@ -26,7 +26,7 @@ std::vector<Node> make_cluster(const ClusterConfig& config);
 // protocol error. The result depends on the arguments alone.
 void step(const Context& context, Node& node, const Input& input);
 
-// The process dies. Its memory is lost, its disk stays as it is.
+// The process dies. Its memory is lost, its disk stays as it is. No later connection gets the number of an earlier one.
 void crash(const ClusterConfig& config, Node& node);
 // The machine loses power. The log also loses the records that were not flushed.
 void power_loss(const ClusterConfig& config, Node& node);
