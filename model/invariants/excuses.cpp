@@ -297,7 +297,7 @@ void write_off(PartitionHistory& past, const View& view, PartitionId p, NodeId l
 
 bool leads_on(const PartitionHistory& past, const View& view, PartitionId p, NodeId broker) {
   return misses_what_it_lost(view, p, broker) &&
-         nobody_noticed(replica_of(past, broker), view.history.controller_epoch);
+         (nobody_noticed(replica_of(past, broker), view.history.controller_epoch) || is_elected_off_disk(view, p));
 }
 
 bool end_excuses(PartitionHistory& past, const View& view, PartitionId p, std::vector<RecordLost>& lost) {

@@ -37,7 +37,7 @@ struct IsrChange {
   PartitionEpoch changes = -1;  // the partition epoch that it changes; -1: there is no change
   Replicas isr;                 // the ISR that it asks for
   Replicas joining;             // the members of `isr` that were not in the ISR before
-  Replicas bereft;              // the members of `joining` whose machines have lost records since
+  Replicas bereft;              // the members of `joining` whose machines have lost records since their last fetch
   bool stored = false;          // it has been carried out
 };
 

@@ -66,6 +66,11 @@ void note_isr_proposed(PartitionHistory& past, const View& view, PartitionId p, 
   replica.last_asked_isr = to;
   replica.proposed = {
       partition != nullptr ? partition->partition_epoch : past.stored_epoch, to, without(to, isr), {}, false};
+  // The fetch that earned the proposal was on its way when the machine lost its records.
+  for (const NodeId member : replica.proposed.joining) {
+    if (misses_it_unnoticed(view, p, member) && broker_at(view, member).memory.phase == BrokerPhase::down)
+      replica.proposed.bereft.push_back(member);
+  }
 }
 
 void note_isr_stored(PartitionHistory& past, const View& view, const PartitionStateChanged& told) {

@@ -20,15 +20,19 @@ const ConsumerPartition* reader_at(const View& view, NodeId consumer, PartitionI
 }
 
 // Given by a leader that such an election has deposed, or by a replica that still follows it, to a reader that has not
-// heard of the election either. Or by any deposed leader, while its successor lacks what its machine lost.
-bool is_from_before_loss(const View& view, NodeId consumer, PartitionId p, const Batch& given) {
+// heard of the election either, or had not when it asked: of an answer it checks only the offset
+// (FetchCollector.initialize). Or by any deposed leader, while its successor lacks what its machine lost.
+bool is_from_before_loss(const View& view, NodeId consumer, const RecordsConsumed& consumed) {
+  const PartitionId p = consumed.partition;
+  const Batch given = batch_of(consumed);
   const PartitionHistory& past = history_of(view, p);
   const PartitionState& stored = past.stored;
   if (given.epoch < stored.leader_epoch && stored.leader != kNoNode && misses_what_it_lost(view, p, stored.leader))
     return true;
   if (given.epoch >= past.loss_epoch) return false;
   const ConsumerPartition* reader = reader_at(view, consumer, p);
-  return reader == nullptr || reader->position_leader_epoch < past.loss_epoch;
+  if (reader == nullptr || reader->position_leader_epoch < past.loss_epoch) return true;
+  return consumed.broker != reader->leader && consumed.broker != reader->preferred;
 }
 
 // The epoch of the committed record at `offset`; kNoEpoch: there is none.
@@ -55,7 +59,7 @@ bool reads_are_committed(const View& view, const Told& told, Breach& breach) {
   const PartitionHistory& past = history_of(view, consumed.partition);
   if (is_being_lost(past) || epochs_are_reused(view, consumed.partition)) return true;
   const Batch given = batch_of(consumed);
-  if (is_from_before_loss(view, told.teller, consumed.partition, given)) return true;
+  if (is_from_before_loss(view, told.teller, consumed)) return true;
   breach = {consumed.broker, true, consumed.partition, {}};
   if (given.end() > past.committed.end() && !is_held_by_successor(view, past, consumed.partition, given)) {
     breach.what = name_of(view, told.teller) + " is given offset " + offset_text(given.end() - 1) +
@@ -91,7 +95,7 @@ bool reads_repeat(const View& view, const Told& told, Breach& breach) {
   const PartitionId p = consumed.partition;
   if (is_being_lost(history_of(view, p)) || epochs_are_reused(view, p)) return true;
   const Batch given = batch_of(consumed);
-  if (is_from_before_loss(view, told.teller, p, given)) return true;
+  if (is_from_before_loss(view, told.teller, consumed)) return true;
   const Offset other = first_not_repeated(view, p, given);
   if (other >= given.end()) return true;
   breach = {consumed.broker, true, consumed.partition, {}};
@@ -123,11 +127,14 @@ bool has_lost_its_place(const View& view, const Told& told, PartitionId p) {
   // A position that was looked up has no epoch. The log was cut below it, and has grown again since.
   // That is in a later epoch than the first, unless its leader lost records and led on.
   const bool has_led_on = past.loss_epoch == 0 && past.loss_reason == LossReason::power_loss;
-  if (reset != nullptr && reset->reason == ResetReason::out_of_range) return committed > 0 || has_led_on;
+  const bool is_beyond = reset != nullptr && reset->reason == ResetReason::out_of_range;
+  if (is_beyond && (committed > 0 || has_led_on)) return true;
   const ConsumerPartition* reader = reader_at(view, told.teller, p);
-  if (reader == nullptr || reader->position_epoch < committed) return true;
+  if (reader == nullptr) return !is_beyond;
+  if (!is_beyond && reader->position_epoch < committed) return true;
   // It has asked a later leader that lacked the record. Another unclean election has brought the record back since.
-  return reader->position_epoch < reader->position_leader_epoch && reader->position_leader_epoch < past.loss_epoch;
+  return std::max(reader->position_epoch, committed) < reader->position_leader_epoch &&
+         reader->position_leader_epoch < past.loss_epoch;
 }
 
 // The reader's leader had deleted its replica, and a late order made it lead again with an empty log.

@@ -195,8 +195,6 @@ bool reassignment_has_ended(const View& view, PartitionId p, Breach& breach) {
     return true;
   for (const NodeId replica : target_of(past.assignment)) {
     if (may_stay_behind(view, p, past.stored.leader, replica)) return true;
-    // Where Kafka does not promise that a replica joins the ISR, isr-recovers tells that it did not.
-    if (!past.stored.isr.contains(replica) && has_known_gap(view, "isr-recovers")) return true;
   }
   breach.broker = view.history.controller;
   breach.what = "the reassignment is not complete, although every new replica's broker lives";

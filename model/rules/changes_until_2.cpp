@@ -16,7 +16,8 @@ constexpr auto kLatestOffset = std::to_array<std::string_view>({"latest-offset-k
 constexpr auto kUnseenBounce =
     std::to_array<std::string_view>({"older-incarnations-fenced", "partition-led", "isr-recovers"});
 constexpr auto kIsrComplete = std::to_array<std::string_view>({"isr-complete", "believed-isr-complete", "isr-entry"});
-constexpr auto kZombieController = std::to_array<std::string_view>({"zombie-controller-writes-nothing"});
+constexpr auto kZombieController =
+    std::to_array<std::string_view>({"zombie-controller-writes-nothing", "isr-assigned"});
 
 // Settings that came with a change.
 constexpr auto kReconnectKeys =

@@ -49,7 +49,10 @@ void name_aftermaths(std::vector<InvariantResult>& results) {
   constexpr std::array kAftermaths{
       Aftermath{"believed-isr-complete", "high-watermark-covered"},  // the leader counts a member that has cut its log
       Aftermath{"partition-led", "preferred-leaders"},  // the controller takes an idle broker for the leader
-      // Consumers read the log that has forked.
+      Aftermath{"isr-recovers", "reassignment-ends"},   // it waits for the replica that does not join
+      // Consumers read the log that has forked, even before its new records are committed.
+      Aftermath{"isr-complete", "committed-reads"},
+      Aftermath{"isr-complete", "repeatable-reads"},
       Aftermath{"no-committed-rewrite", "committed-reads"},
       Aftermath{"no-committed-rewrite", "repeatable-reads"},
   };

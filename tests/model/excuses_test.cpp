@@ -35,12 +35,25 @@ TEST_CASE("what it loses while a leader already asks for it is not made good by 
     told.commit_ten();
     told.store(kB1, 0, {kB1});
     if (!loses_after_asking) told.lose_log(kB2, 5);
+    told.broker(kB2).memory.phase = BrokerPhase::running;
     told.propose(kB1, {kB1}, {kB1, kB2});
     if (loses_after_asking) told.lose_log(kB2, 5);
     told.register_again(kB2);
     told.store(kB1, 0, {kB1, kB2});
     CHECK(misses_what_it_lost(told.view(), kT0, kB2) == loses_after_asking);
   }
+}
+
+TEST_CASE("nor is what it loses while its last fetch is on the way") {
+  ToldByHand told;
+  told.commit_ten();
+  told.store(kB1, 0, {kB1});
+  told.lose_log(kB2, 5);
+  told.broker(kB2).memory.phase = BrokerPhase::down;
+  told.propose(kB1, {kB1}, {kB1, kB2});
+  told.register_again(kB2);
+  told.store(kB1, 0, {kB1, kB2});
+  CHECK(misses_what_it_lost(told.view(), kT0, kB2));
 }
 
 TEST_CASE("a leader cannot know of a machine's loss until the replica has fetched") {

@@ -27,6 +27,7 @@ struct Sighting {
 
 constexpr auto kSightings = std::to_array<Sighting>({
     {"0.10.2", "zombie-controller-writes-nothing", "neutral", 252},
+    {"0.10.2", "isr-assigned", "gaps/assigned-by-zombie", 0},
     {"0.10.2", "epoch-order", "one-record-fetches", 411},
     {"0.10.2", "log-matching", "neutral", 10},
     {"0.10.2", "isr-complete", "neutral", 10},
@@ -44,6 +45,7 @@ constexpr auto kSightings = std::to_array<Sighting>({
     {"0.10.2", "latest-offset-kept", "readers-2.6", 16},
     {"0.10.2", "positions-kept", "readers-2.6", 29},
     {"1.1", "zombie-controller-writes-nothing", "neutral", 252},
+    {"1.1", "isr-assigned", "gaps/assigned-by-zombie", 0},
     {"1.1", "epoch-order", "one-record-fetches", 523},
     {"1.1", "log-matching", "neutral", 1244},
     {"1.1", "isr-complete", "neutral", 1244},

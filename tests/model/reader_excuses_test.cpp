@@ -53,6 +53,8 @@ struct ReadAfterLoss : ToldByHand {
 
 TEST_CASE("a reader may be given what an election lost until it has heard of the new leader") {
   ReadAfterLoss told;
+  told.reader().leader = kB3;
+  told.reader().preferred = kB1;
   for (const bool has_heard : {false, true}) {
     told.reader().position_leader_epoch = has_heard ? 1 : 0;
     for (const std::string_view row : {"committed-reads", "repeatable-reads"}) {
@@ -63,6 +65,8 @@ TEST_CASE("a reader may be given what an election lost until it has heard of the
     CHECK(told.allows("committed-reads", kReader, ReadAfterLoss::old_record(4)) == !has_heard);
     CHECK_FALSE(told.allows("committed-reads", kReader, ReadAfterLoss::new_record(8)));
   }
+  told.reader().preferred = kNoNode;  // so it had asked b1 before it heard
+  CHECK(told.allows("committed-reads", kReader, ReadAfterLoss::old_record(4)));
 }
 
 TEST_CASE("what is read after such an election is repeated, and what was read before need not be") {
