@@ -122,7 +122,7 @@ def finds_nothing(program: str, searches: dict[str, tuple[Json, list[object]]], 
 
 
 def names() -> list[str]:
-    return sorted(file.stem for file in HERE.glob("*.json"))
+    return [*sorted(file.stem for file in HERE.glob("*.json")), "small/unclean"]
 
 
 def sound(program: str) -> bool:
