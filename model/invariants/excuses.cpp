@@ -211,11 +211,13 @@ void note_left_out(PartitionHistory& past, const View& view, PartitionId p, Node
   }
 }
 
-void note_commit_without_eligible(PartitionHistory& past, NodeId leader) {
+void note_commit_without_eligible(PartitionHistory& past, const View& view, PartitionId p, NodeId leader) {
+  // The next reassignment may have brought the member back before the leader has heard of it.
+  const Replicas& known = leader_at(view, p, leader)->replicas;
   for (const NodeId member : past.eligible_leader_replicas) {
     if (replica_of(past, leader).min_insync_replicas < past.min_insync_replicas) {
       fall_behind(past, member, LossReason::raised_min_isr);
-    } else if (!past.assignment.replicas.contains(member)) {
+    } else if (!past.assignment.replicas.contains(member) || !known.contains(member)) {
       fall_behind(past, member, LossReason::reassignment);
     }
   }

@@ -51,7 +51,7 @@ void note_assignment(PartitionHistory& past, const AssignmentChanged& told);
 void note_left_out(PartitionHistory& past, const View& view, PartitionId p, NodeId broker);
 // The leader commits while the controller keeps replicas eligible, since it believes that this leader cannot: the
 // leader has not heard of a raised min.insync.replicas, or a reassignment has left it fewer replicas than that.
-void note_commit_without_eligible(PartitionHistory& past, NodeId leader);
+void note_commit_without_eligible(PartitionHistory& past, const View& view, PartitionId p, NodeId leader);
 // `broker` has not heard of a raised min.insync.replicas, and moves its high watermark. If it is deposed, the replicas
 // that it does not wait for may have been elected as eligible already.
 void note_deposed_commit(PartitionHistory& past, const View& view, PartitionId p, NodeId broker);

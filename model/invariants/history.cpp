@@ -121,7 +121,7 @@ void note_high_watermark(PartitionHistory& past, const View& view, NodeId broker
   ReplicaHistory& replica = past.replicas[static_cast<std::size_t>(broker)];
   replica.reign_high_watermark = std::max(replica.reign_high_watermark, told.to);
   if (past.loss == LossReason::none && current_leader(view, told.partition) == broker) {
-    if (!past.eligible_leader_replicas.empty()) note_commit_without_eligible(past, broker);
+    if (!past.eligible_leader_replicas.empty()) note_commit_without_eligible(past, view, told.partition, broker);
     commit(past, view, told.partition, broker, told.to);
   } else if (replica.min_insync_replicas < past.min_insync_replicas) {
     note_deposed_commit(past, view, told.partition, broker);
