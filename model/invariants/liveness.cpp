@@ -27,6 +27,12 @@ bool has_registered_twice(const View& view, const Broker& broker) {
          view.rules.kraft.repeated_registration != RepeatedRegistration::changes_nothing;
 }
 
+bool asks_only_others(const View& view, const RaftMemory& raft) {
+  const auto* follower = std::get_if<Follower>(&raft.state);
+  return !view.rules.quorum.observers_return_to_leader && follower != nullptr && follower->fetch_timed_out &&
+         !view.config.voters.contains(follower->leader);
+}
+
 bool is_seen_as_it_is(const View& view, NodeId id) {
   const BrokerMemory& memory = broker_at(view, id).memory;
   if (!view.history.brokers[static_cast<std::size_t>(id)].is_registered) return memory.phase == BrokerPhase::down;
@@ -57,8 +63,8 @@ bool can_be_controlled(const View& view) {
 
 bool is_stranded(const View& view, NodeId broker) {
   const RaftMemory* raft = view.config.is_broker(broker) ? raft_at(view, broker) : nullptr;
-  return raft != nullptr &&
-         (has_epoch_of_dead_candidate(view, raft->epoch) || has_registered_twice(view, broker_at(view, broker)));
+  return raft != nullptr && (has_epoch_of_dead_candidate(view, raft->epoch) ||
+                             has_registered_twice(view, broker_at(view, broker)) || asks_only_others(view, *raft));
 }
 
 bool has_ineligible_member(const View& view, PartitionId p) {

@@ -11,11 +11,13 @@ namespace model {
 // Whether the cluster can have a controller. It cannot without ZooKeeper, or without a majority of the quorum. It has
 // none either after all brokers missed that /controller was deleted: a known gap of Kafka.
 bool can_be_controlled(const View& view);
-// KRaft mode: the broker runs, but no controller will deal with it. Both ways there are known gaps of Kafka.
+// KRaft mode: the broker runs, but no controller will deal with it. All ways there are known gaps of Kafka.
 // - It has learnt a quorum epoch from a candidate that then went down. The leader answers UNKNOWN_LEADER_EPOCH, which
 //   moves neither of them (KafkaRaftClient.validateLeaderOnlyRequest, maybeHandleCommonResponse).
 // - A late registration has given it a broker epoch of which it knows nothing (ClusterControlManager.registerBroker).
 //   That is one of the process before it, or a copy of its own before KAFKA-16952.
+// - Before KAFKA-19354 it asks only its bootstrap servers after a fetch time-out, and the leader is none of them
+//   (KafkaRaftClient.pollFollowerAsObserver).
 bool is_stranded(const View& view, NodeId broker);
 // A member of the ISR is fenced by such a late registration. The controller refuses every ISR that names it, so no
 // replica joins until it restarts.

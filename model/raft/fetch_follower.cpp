@@ -81,8 +81,9 @@ void fetch_from_anybody(const Context& context, Raft raft) {
 void poll_follower(const Context& context, Raft raft, const Follower& follower) {
   const RaftMemory& memory = raft.memory;
   const NodeId leader = follower.leader;
-  const bool may_have_lost_it =
-      follower.fetch_timed_out || is_backing_off(memory, leader) || is_overdue(memory, leader);
+  const bool has_given_up =
+      follower.fetch_timed_out && (is_voter(context, raft) || !context.rules.quorum.observers_return_to_leader);
+  const bool may_have_lost_it = has_given_up || is_backing_off(memory, leader) || is_overdue(memory, leader);
   // Before 4.0 a voter asks only its leader until the fetch timer runs out.
   const bool looks_elsewhere = !is_voter(context, raft) || context.rules.quorum.pre_vote;
   if (may_have_lost_it && looks_elsewhere) return fetch_from_anybody(context, raft);

@@ -305,6 +305,11 @@ constexpr auto kSince4 = std::to_array<Change>({
      .what = "Controllers and brokers learn at once how much of the metadata is committed.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.quorum.new_high_watermark_wakes_fetches = false; }},
+    {.since = {"4.2.0"},
+     .id = "KAFKA-19354",
+     .what = "A broker that has lost the leader of the quorum for a while asks it again, not only the first voters.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.quorum.observers_return_to_leader = false; }},
     {.since = {"4.3.0"},
      .id = "KAFKA-19975",
      .what =

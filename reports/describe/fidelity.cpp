@@ -143,6 +143,10 @@ void add_lasting_gaps(std::vector<TableRow>& rows) {
                   "that then goes down. The leader refuses its fetches, and neither changes its epoch "
                   "(KafkaRaftClient.maybeHandleCommonResponse).",
                   "The broker is fenced and gets no metadata until the quorum elects again."});
+  rows.push_back({"gap-leader-not-asked",
+                  "KRaft mode: as in Kafka before KAFKA-19354 (4.2), a broker whose fetch of metadata has timed out "
+                  "asks only its bootstrap servers. In the model these are the first voters.",
+                  "While a voter that was added leads the quorum, that broker gets no metadata."});
   rows.push_back({"gap-late-registration",
                   "KRaft mode: as in Kafka, a late registration of a broker's former process gives it a new broker "
                   "epoch of which it knows nothing. Before KAFKA-16952 (3.9) a late copy of its own does so too.",
