@@ -334,11 +334,13 @@ void Connections::lose_power(model::NodeId node, std::int32_t row) {
     }
     free_if_unused(socket.connection);
   }
-}
-
-void Connections::drop_stalled(Direction& direction) {
-  for (std::uint32_t packet = std::exchange(direction.first_stalled, kNoSlot); packet != kNoSlot;) {
-    drop(std::exchange(packet, packets_[packet].next));
+  // So was what it still repeated for connections that it had closed.
+  for (Connection& c : connections_) {
+    for (const std::size_t side : {kClient, kServer}) {
+      if (!c.used || node_of(c, side) != node || c.directions[side].first_stalled == kNoSlot) continue;
+      c.sides[side] = Side{false, true, row};
+      drop_stalled(c.directions[side]);
+    }
   }
 }
 

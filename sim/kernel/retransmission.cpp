@@ -88,6 +88,12 @@ void Connections::acknowledge(std::int64_t now_us, std::uint32_t connection, std
   release_stalled(now_us, sending);
 }
 
+void Connections::drop_stalled(Direction& direction) {
+  for (std::uint32_t packet = std::exchange(direction.first_stalled, kNoSlot); packet != kNoSlot;) {
+    drop(std::exchange(packet, packets_[packet].next));
+  }
+}
+
 void Connections::release_stalled(std::int64_t now_us, Direction& direction) {
   direction.unacknowledged_since = INT64_MIN;
   std::uint32_t packet = direction.first_stalled;

@@ -299,6 +299,20 @@ TEST_CASE("after a power loss the peer is told nothing until it sends to the mac
   CHECK(net.run_until(9 * kSecond) == Told{"3000400 a connected"});
 }
 
+TEST_CASE("a machine without power repeats nothing, even for a connection that it had closed") {
+  for (const bool loses_power : {false, true}) {
+    Net net;
+    const ConnectionId id = net.open();
+    net.cut(kA, kB);
+    net.send(kA, id, 1);
+    net.connections.close(net.now, kA, id);
+    CHECK(net.run_until(kSecond).empty());
+    if (loses_power) net.connections.lose_power(kA, 2);
+    net.connections.heal_all(net.now);
+    CHECK(net.run_until(20 * kSecond).size() == (loses_power ? 0U : 2U));
+  }
+}
+
 TEST_CASE("a broker that talks to itself gets requests at the server's end and answers at the client's") {
   Net net;
   const ConnectionId id{kA, kA, ChannelKind::control, 0, 1};
