@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <utility>
 
 #include "model/ids.h"
 #include "model/log.h"
@@ -92,10 +93,7 @@ inline const Remote* find_remote(const Partition& partition, NodeId replica) {
   return nullptr;
 }
 inline Remote* find_remote(Partition& partition, NodeId replica) {
-  for (Remote& remote : partition.remotes) {
-    if (remote.replica == replica) return &remote;
-  }
-  return nullptr;
+  return const_cast<Remote*>(find_remote(std::as_const(partition), replica));
 }
 
 // The maximal ISR, which the high watermark has to wait for. While an expansion is pending it is the larger ISR. While

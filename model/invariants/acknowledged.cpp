@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/invariants/committed.h"
+#include "model/invariants/excuses.h"
 #include "model/invariants/view.h"
 
 namespace model {
@@ -109,9 +110,7 @@ void note_answer(PartitionHistory& past, const View& view, NodeId broker, const 
   const Partition* leader = leader_at(view, told.partition, broker);
   LossReason why = LossReason::none;
   if (leader != nullptr && leader->leader_epoch < past.loss_epoch) why = past.loss_reason;
-  if (leader != nullptr && leader->leader_epoch == past.replicas[static_cast<std::size_t>(broker)].revived_in) {
-    why = LossReason::reassignment;
-  }
+  if (leads_revived(view, told.partition, broker)) why = LossReason::reassignment;
   const ReplicaHistory& replica = past.replicas[static_cast<std::size_t>(broker)];
   if (!replica.unaware_of.empty()) {
     why = view.config.is_kraft() ? LossReason::forgotten_isr_change : LossReason::lost_isr_write;

@@ -178,6 +178,12 @@ bool is_elected_off_disk(const View& view, PartitionId p) {
   return known != nullptr && known->directory != raft_disk_at(view, stored.leader)->directory;
 }
 
+bool leads_revived(const View& view, PartitionId p, NodeId broker) {
+  const Partition* leader = leader_at(view, p, broker);
+  return leader != nullptr &&
+         leader->leader_epoch == history_of(view, p).replicas[static_cast<std::size_t>(broker)].revived_in;
+}
+
 bool is_behind(const PartitionHistory& past, NodeId replica) { return find_behind(past, replica) != nullptr; }
 
 void fall_behind(PartitionHistory& past, NodeId replica, LossReason why) {

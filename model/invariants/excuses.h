@@ -37,6 +37,8 @@ bool misses_it_unnoticed(const View& view, PartitionId p, NodeId replica);
 // (ReplicationControlManager.handleAssignReplicasToDirs). Fencing looks only at ISRs, so it stays the stored leader
 // until it registers.
 bool is_elected_off_disk(const View& view, PartitionId p);
+// `broker` had deleted its replica, and a late order has made it lead again with an empty log.
+bool leads_revived(const View& view, PartitionId p, NodeId broker);
 bool is_behind(const PartitionHistory& past, NodeId replica);
 // Whether the topic's configuration or the operator allows an election from outside the ISR.
 inline bool may_lose_records(const PartitionHistory& past) {

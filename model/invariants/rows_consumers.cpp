@@ -137,13 +137,9 @@ bool has_lost_its_place(const View& view, const Told& told, PartitionId p) {
          reader->position_leader_epoch < past.loss_epoch;
 }
 
-// The reader's leader had deleted its replica, and a late order made it lead again with an empty log.
 bool reads_from_revived_leader(const View& view, NodeId consumer, PartitionId p) {
   const ConsumerPartition* reader = reader_at(view, consumer, p);
-  if (reader == nullptr || reader->leader == kNoNode) return false;
-  const Partition* leader = leader_at(view, p, reader->leader);
-  return leader != nullptr &&
-         leader->leader_epoch == history_of(view, p).replicas[static_cast<std::size_t>(reader->leader)].revived_in;
+  return reader != nullptr && reader->leader != kNoNode && leads_revived(view, p, reader->leader);
 }
 
 bool position_is_kept(const View& view, const Told& told, Breach& breach) {
