@@ -20,6 +20,8 @@ std::string_view name_of(LossReason reason) {
       return "forgotten_isr_change";
     case LossReason::raised_min_isr:
       return "raised_min_isr";
+    case LossReason::skipped_leader_epoch:
+      return "skipped_leader_epoch";
   }
   return "";
 }

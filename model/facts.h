@@ -33,6 +33,7 @@ enum class LossReason : std::uint8_t {
   reassignment,          // a replica that a reassignment removes led, and the leader before no longer waited for it
   forgotten_isr_change,  // KRaft mode: new metadata made the leader forget an ISR change that was carried out
   raised_min_isr,        // KIP-966: the controller knew of a higher min.insync.replicas before the leader did
+  skipped_leader_epoch,  // a leader never heard that another had led, and trusted what its followers had before that
 };
 std::string_view name_of(LossReason reason);
 

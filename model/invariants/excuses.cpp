@@ -84,7 +84,28 @@ LossReason loss_by(const PartitionHistory& past, const View& view, PartitionId p
 
 // A deposed leader keeps acting as leader until it hears of its successor.
 bool has_leader_unaware_of(const PartitionHistory& past, NodeId member) {
-  return past.replicas.any_used([&](const ReplicaHistory& replica) { return replica.unaware_of.contains(member); });
+  return past.replicas.any_used([&](const ReplicaHistory& replica) {
+    return replica.unaware_of.contains(member) || replica.overrated.contains(member);
+  });
+}
+
+// A member that has not heard of this leader yet may still truncate for the one before.
+bool is_rated_rightly(const View& view, PartitionId p, NodeId id, NodeId member) {
+  const Partition* leader = leader_at(view, p, id);
+  const Remote* remote = leader == nullptr ? nullptr : find_remote(*leader, member);
+  if (remote == nullptr) return true;
+  const Partition* follower = replica_at(view, p, member);
+  if (follower == nullptr || follower->leader_epoch != leader->leader_epoch) return false;
+  const Offset believed = std::max(remote->log_end, leader->high_watermark);
+  return view.logs.agree_until(p, id, log_at(view, p, id), member, log_at(view, p, member), believed) >= believed;
+}
+
+void end_overrated(PartitionHistory& past, const View& view, PartitionId p) {
+  past.replicas.for_each_used([&](std::size_t id, ReplicaHistory& replica) {
+    for (const NodeId member : Replicas(replica.overrated)) {
+      if (is_rated_rightly(view, p, node_id(id), member)) replica.overrated.remove(member);
+    }
+  });
 }
 
 // Whether the replica holds what every acting leader counts as committed. A leader may begin to act in an epoch that
@@ -100,6 +121,7 @@ bool holds_what_leaders_count(const PartitionHistory& past, const View& view, Pa
 }
 
 bool end_behind(PartitionHistory& past, const View& view, PartitionId p) {
+  end_overrated(past, view, p);
   return remove_behind(past, [&](const Behind& one) {
     return replica_of(past, one.replica).committed_held >= past.committed.end() &&
            !past.left_out.contains(one.replica) && !has_leader_unaware_of(past, one.replica) &&
@@ -190,6 +212,15 @@ void fall_behind(PartitionHistory& past, NodeId replica, LossReason why) {
   if (!is_behind(past, replica)) past.behind.push_back({replica, why});
 }
 
+void leave_behind(PartitionHistory& past, NodeId leader, NodeId replica, LossReason why) {
+  if (replica == past.stored.leader && replica != leader) {
+    past.loss_epoch = past.stored.leader_epoch;
+    past.loss_reason = why;
+    past.loss_leader = replica;
+  }
+  fall_behind(past, replica, why);
+}
+
 // A replica that a reassignment added may be proposed for the ISR before the next reassignment gives it up.
 void note_assignment(PartitionHistory& past, const AssignmentChanged& told) {
   for (const NodeId replica : past.assignment.adding) {
@@ -214,6 +245,24 @@ void note_left_out(PartitionHistory& past, const View& view, PartitionId p, Node
     if (leader->replicas.contains(host)) continue;
     past.left_out.push_back(host);
     fall_behind(past, host, LossReason::reassignment);
+  }
+}
+
+void note_skipped_epochs(PartitionHistory& past, const View& view, NodeId broker, const BecameLeader& told) {
+  const Partition* leader = leader_at(view, told.partition, broker);
+  if (leader == nullptr || told.previous_epoch == kNoEpoch) return;
+  bool has_other_led = false;
+  for (LeaderEpoch epoch = told.previous_epoch + 1;
+       epoch < told.leader_epoch && epoch < std::ssize(past.leader_of_epoch); ++epoch) {
+    const NodeId other = past.leader_of_epoch[static_cast<std::size_t>(epoch)];
+    has_other_led |= other != kNoNode && other != broker;
+  }
+  if (!has_other_led) return;
+  Replicas& overrated = past.replicas[static_cast<std::size_t>(broker)].overrated;
+  for (const Remote& remote : leader->remotes) {
+    if (!told.isr.contains(remote.replica) || remote.log_end <= told.high_watermark) continue;
+    if (!overrated.contains(remote.replica)) overrated.push_back(remote.replica);
+    leave_behind(past, broker, remote.replica, LossReason::skipped_leader_epoch);
   }
 }
 
@@ -247,6 +296,7 @@ void note_records_back(PartitionHistory& past, NodeId leader, const Log& log, Of
   for (const NodeId member : past.stored.isr) {
     if (member != leader) fall_behind(past, member, past.loss_reason);
   }
+  for (const NodeId member : past.eligible_leader_replicas) fall_behind(past, member, past.loss_reason);
 }
 
 // The leader cannot see what a machine lost after the replica's last fetch, and a broker that has not registered again

@@ -6,6 +6,8 @@
 //   (misses_what_it_lost)        admitted to the ISR: then its leader has seen that it holds what is committed
 //   a leader did not wait for    the replica holds what is committed again, or is admitted to the ISR again
 //   it (is_behind)
+//   a leader knows its log end   the replica follows that leader and has what the leader believes it has. Or that
+//   from before another leader   leader steps down. The replica is behind until then
 //   a later reassignment gave    with ZooKeeper: its leader has been told of the assignment, and the ISR does not name
 //   the replica up               the replica
 //   an election may have lost    the leader that it chose acts, or a later election chose one that has all records
@@ -46,11 +48,17 @@ inline bool may_lose_records(const PartitionHistory& past) {
 }
 
 void fall_behind(PartitionHistory& past, NodeId replica, LossReason why);
+// The same for a `leader` that may be deposed. If the replica leads already, its election loses what `leader` commits.
+void leave_behind(PartitionHistory& past, NodeId leader, NodeId replica, LossReason why);
 // Stores the new assignment, and notes which replicas it gives up or takes back.
 void note_assignment(PartitionHistory& past, const AssignmentChanged& told);
 // `broker` has been told which replicas the partition has. With ZooKeeper it may know the target of a reassignment
 // alone.
 void note_left_out(PartitionHistory& past, const View& view, PartitionId p, NodeId broker);
+// A leader that hears of its re-election, and not of another leader before it, keeps the log ends of its followers
+// (Partition.makeLeader, Replica.resetReplicaState). They may truncate for that other leader, and it commits without
+// them.
+void note_skipped_epochs(PartitionHistory& past, const View& view, NodeId broker, const BecameLeader& told);
 // The leader commits while the controller keeps replicas eligible, since it believes that this leader cannot: the
 // leader has not heard of a raised min.insync.replicas, or a reassignment has left it fewer replicas than that.
 void note_commit_without_eligible(PartitionHistory& past, const View& view, PartitionId p, NodeId leader);
@@ -58,7 +66,7 @@ void note_commit_without_eligible(PartitionHistory& past, const View& view, Part
 // that it does not wait for may have been elected as eligible already.
 void note_deposed_commit(PartitionHistory& past, const View& view, PartitionId p, NodeId broker);
 // `leader` takes over with `log`, and may bring back records that an earlier leader had lost. That one, and each
-// replica that has followed it, is in the ISR without them.
+// replica that has followed it, is in the ISR or eligible without them.
 void note_records_back(PartitionHistory& past, NodeId leader, const Log& log, Offset high_watermark);
 // For both: PartitionHistory knows the new state already, and the one before it.
 void note_admitted(PartitionHistory& past, const View& view);

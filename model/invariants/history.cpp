@@ -88,6 +88,7 @@ void note_leader(PartitionHistory& past, const View& view, NodeId broker, const 
   replica.highest_epoch = std::max(replica.highest_epoch, told.leader_epoch);
   replica.reign_high_watermark = std::max(replica.reign_high_watermark, told.high_watermark);
   note_left_out(past, view, told.partition, broker);
+  note_skipped_epochs(past, view, broker, told);
   // Perhaps it leads again in the epoch in which it had led before.
   const bool is_unnoticed = leads_on(past, view, told.partition, broker);
   // Before KIP-380 a new process also obeys an order that was meant for the one before.
@@ -276,6 +277,7 @@ struct Fold {
     ReplicaHistory& follower = replica(f.partition);
     follower.highest_epoch = std::max(follower.highest_epoch, f.leader_epoch);
     follower.reign_high_watermark = kUnknownOffset;
+    follower.overrated.clear();
     forget_isr_changes(follower);
     follower.deleted = false;
   }
@@ -390,7 +392,6 @@ struct Fold {
   void operator()(const BrokerRegistered& f) {
     BrokerHistory& registered = broker(f.broker);
     for_replicas_of(f.broker, [](ReplicaHistory& replica) { replica.registered_since = true; });
-    history.vacancy_missed = false;  // a broker that registers runs for controller (KafkaController.startup)
     registered.is_registered = true;
     ++registered.registrations;
     registered.session = f.session;
@@ -419,7 +420,7 @@ struct Fold {
   void operator()(const BrokerUnregistered& f) { broker(f.broker).is_registered = false; }
   void operator()(const ControllerElected& f) {
     history.controller = f.broker;
-    history.vacancy_missed = false;
+    history.missed_vacancy = 0;
     history.elected_at = history.writes.moment.now;
     for (PartitionHistory& past : history.partitions) past.change_unknown = false;
     end_moved_away();
@@ -434,7 +435,7 @@ struct Fold {
     const Controller& holder = broker_at(view, f.broker).memory.controller;
     const bool has_just_died = broker_at(view, f.broker).memory.phase != BrokerPhase::running &&
                                !Clock(history.writes.moment.now).has_elapsed(history.elected_at, seconds(1));
-    history.vacancy_missed = holder.busy || !holder.queue.empty() || has_just_died;
+    history.missed_vacancy = holder.busy || !holder.queue.empty() || has_just_died ? f.zxid : 0;
   }
   void operator()(const ControllerEpochChanged& f) { history.controller_epoch = f.epoch; }
   void operator()(const ControlRequestApplied& f) { note_control_request(broker(teller), view, teller, f); }
@@ -467,6 +468,7 @@ void observe_start(History& history, NodeId node) {
     replica->highest_epoch = kNoEpoch;
     replica->reign_high_watermark = kUnknownOffset;
     replica->stuck_pending = false;
+    replica->overrated.clear();
     history.quorum.members.empty() ? forget_isr_changes(*replica) : outlive_isr_changes(*replica);
     replica->missed_epoch = kNoEpoch;
     replica->min_insync_replicas = past.configured_at_start;

@@ -61,6 +61,8 @@ struct ReplicaHistory {
   Replicas last_asked_isr;  // by any of its processes: the request may outlive the one that sent it
   // Members of the ISR that it does not wait for, although its own change admitted them (see isr_changes.h).
   Replicas unaware_of;
+  // Members of the ISR whose log ends it knows from before another leader's epoch (see note_skipped_epochs).
+  Replicas overrated;
   // It could not follow the leader of this epoch, because its metadata showed that leader dead.
   LeaderEpoch missed_epoch = kNoEpoch;
   // Where its log ended before its machine lost records; 0: it misses none. A leader learns of the loss only with the
@@ -189,8 +191,8 @@ struct History {
   Instant elected_at = kNever;               // of the last controller
   // /controller was deleted while its holder was still taking over, or had just died in that. A broker that had heard
   // of its creation, and had not looked again yet, missed the deletion: then no broker runs for controller
-  // (KafkaController.processControllerChange).
-  bool vacancy_missed = false;
+  // (KafkaController.processControllerChange). Of that deletion; 0: there is no such vacancy.
+  Zxid missed_vacancy = 0;
   // The last fact ended an excuse: from now on a replica counts that did not count before.
   bool excuse_ended = false;
   QuorumHistory quorum;

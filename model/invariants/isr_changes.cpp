@@ -12,20 +12,20 @@ namespace {
 
 ReplicaHistory& replica_of(PartitionHistory& past, NodeId id) { return past.replicas[static_cast<std::size_t>(id)]; }
 
-bool is_carried_out_by(const IsrChange& change, const PartitionStateChanged& told) {
-  return change.changes >= 0 && told.partition_epoch == change.changes + 1 && told.state.isr == change.isr;
+// In KRaft mode a change that completes a reassignment is stored without the replicas that this one removes
+// (PartitionChangeBuilder.completeReassignmentIfNeeded).
+bool is_carried_out_by(const IsrChange& change, const PartitionHistory& past, const PartitionStateChanged& told) {
+  if (change.changes < 0 || told.partition_epoch != change.changes + 1) return false;
+  if (told.state.isr == change.isr) return true;
+  const Replicas removed = without(change.isr, past.assignment.replicas);
+  return !change.joining.empty() && without(change.joining, told.state.isr).empty() &&
+         told.state.isr == without(change.isr, removed);
 }
 
 void take_for_void(PartitionHistory& past, const View& view, NodeId leader, const IsrChange& carried_out) {
   replica_of(past, leader).unaware_of = carried_out.joining;
   const LossReason why = view.config.is_kraft() ? LossReason::forgotten_isr_change : LossReason::lost_isr_write;
-  // A replica that it does not wait for may lead already. Then its election loses what this leader commits alone.
-  if (past.stored.leader != leader && carried_out.joining.contains(past.stored.leader)) {
-    past.loss_epoch = past.stored.leader_epoch;
-    past.loss_reason = why;
-    past.loss_leader = past.stored.leader;
-  }
-  for (const NodeId member : carried_out.joining) fall_behind(past, member, why);
+  for (const NodeId member : carried_out.joining) leave_behind(past, leader, member, why);
 }
 
 // After these errors a leader asks for no other change, and keeps this one pending
@@ -77,10 +77,10 @@ void note_isr_stored(PartitionHistory& past, const View& view, const PartitionSt
   if (past.before.leader == kNoNode) return;
   if (overwrites_unknown_change(past, view, told)) past.change_unknown = true;
   ReplicaHistory& leader = replica_of(past, past.before.leader);
-  if (is_carried_out_by(leader.proposed, told)) leader.proposed.stored = true;
+  if (is_carried_out_by(leader.proposed, past, told)) leader.proposed.stored = true;
   const IsrChange refused = std::exchange(leader.refused, {});  // no copy of it fits a later partition epoch
-  if (is_carried_out_by(refused, told) && !leader.proposed.stored) leader.forgotten = refused;
-  if (is_carried_out_by(leader.forgotten, told)) {
+  if (is_carried_out_by(refused, past, told) && !leader.proposed.stored) leader.forgotten = refused;
+  if (is_carried_out_by(leader.forgotten, past, told)) {
     take_for_void(past, view, past.before.leader, leader.forgotten);
   } else if (told.partition_epoch > leader.forgotten.changes && leader.unaware_of.empty()) {
     leader.forgotten = {};  // another change took its place

@@ -57,8 +57,12 @@ bool is_at_work(const View& view) {
 
 bool can_be_controlled(const View& view) {
   if (view.config.is_kraft()) return majority_of_voters_runs(view);
-  const bool zookeeper_runs = std::get<ZooKeeper>(view.nodes.front()).memory.running;
-  return zookeeper_runs && !(view.history.vacancy_missed && view.history.controller == kNoNode);
+  if (!std::get<ZooKeeper>(view.nodes.front()).memory.running) return false;
+  const Zxid vacated = view.history.missed_vacancy;
+  // A broker that has registered since runs for controller, unless it dies first (KafkaController.startup).
+  return vacated == 0 || has_any(view.history.brokers, [&](const BrokerHistory& broker) {
+           return broker.is_registered && broker.registered > vacated;
+         });
 }
 
 bool is_stranded(const View& view, NodeId broker) {

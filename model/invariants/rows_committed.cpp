@@ -70,7 +70,8 @@ bool zombies_commit_nothing(const View& view, PartitionId p, Breach& breach) {
       return true;
     if (misses_what_it_lost(view, p, past.stored.leader)) return true;
     if (!counts_as_leader(view, p, *zombie) || id == past.stored.leader) return true;
-    if (past.replicas[static_cast<std::size_t>(id)].unaware_of.contains(past.stored.leader)) return true;
+    const ReplicaHistory& knows = past.replicas[static_cast<std::size_t>(id)];
+    if (knows.unaware_of.contains(past.stored.leader) || knows.overrated.contains(past.stored.leader)) return true;
     // It knows only the target of a reassignment, and does not wait for the present leader
     // (PartitionHistory::left_out).
     if (!view.config.is_kraft() && !zombie->replicas.contains(past.stored.leader)) return true;

@@ -111,7 +111,8 @@ bool partition_is_led(const View& view, PartitionId p, Breach& breach) {
   // leader before another broker dies or another controller is elected: a known gap of Kafka
   // (KafkaController.stopRemovedReplicasOfReassignedPartition).
   if (past.leader_moved_away || view.history.writes.partitions[index(p)].leader_was_to_go) return true;
-  if (view.config.is_kraft() && past.given_up.contains(past.stored.leader)) return true;  // see note_election
+  // The next controller keeps such a leader if its broker lives, and sends it no order. KRaft mode: see note_election.
+  if (past.given_up.contains(past.stored.leader)) return true;
   // A reassignment that takes the place of another one deletes the replicas that the other had added, even the last one
   // in sync (KafkaController.updateCurrentReassignment).
   // A reassignment that begins while the partition has no leader elects none, though it may bring back a member of the

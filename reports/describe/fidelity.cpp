@@ -188,6 +188,19 @@ void add_lasting_gaps(std::vector<TableRow>& rows) {
                   "KRaft mode: the controller knows of a higher min.insync.replicas before a leader does. It keeps "
                   "replicas eligible while that leader commits without them.",
                   "If one of them leads next, acknowledged records are lost: raised_min_isr. No recording shows it."});
+  rows.push_back({"gap-skipped-epoch",
+                  "As in Kafka, a leader that is deposed and elected again may hear only of the second election. It "
+                  "keeps the log ends of its followers, which may have truncated since (Replica.resetReplicaState).",
+                  "It commits records that such a follower lacks. If that one leads next, they are lost: "
+                  "skipped_leader_epoch. No recording shows it; the class Partition of Kafka 4.3.0 commits so."});
+}
+
+void add_reassignment_gaps(std::vector<TableRow>& rows) {
+  rows.push_back(
+      {"gap-given-up-leader",
+       "ZooKeeper mode: as in Kafka, a second reassignment may remove a leader that the first one had added. "
+       "If the controller dies then, the next one keeps that leader and sends it no order.",
+       "Followers of a later leader epoch are refused until another leader is elected."});
   rows.push_back({"gap-reassignment-unclean",
                   "As in Kafka since KIP-497, an unclean election of a new replica does not complete a reassignment "
                   "(KafkaController, PartitionChangeBuilder.build).",
@@ -423,6 +436,7 @@ Table fidelity_table() {
   add_kraft(table.rows);
   add_gaps(table.rows);
   add_lasting_gaps(table.rows);
+  add_reassignment_gaps(table.rows);
   return table;
 }
 

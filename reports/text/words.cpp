@@ -93,6 +93,8 @@ std::string loss_text(model::LossReason reason) {
       return "the leader had given up an ISR change that was carried out all the same";
     case model::LossReason::raised_min_isr:
       return "the leader had not heard yet that min.insync.replicas was raised";
+    case model::LossReason::skipped_leader_epoch:
+      return "the leader never heard that its followers had followed another leader";
   }
   return "";
 }

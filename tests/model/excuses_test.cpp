@@ -419,9 +419,13 @@ TEST_CASE("a refused change stays pending only where a leader is behind and nobo
 
 TEST_CASE("that nobody elects a controller is over when a broker registers, which runs for it") {
   ToldByHand told;
-  told.history.vacancy_missed = true;
+  std::get<ZooKeeper>(told.nodes.front()).memory.running = true;
+  told.history.missed_vacancy = 30;
+  CHECK_FALSE(can_be_controlled(told.view()));
   told.register_again(kB2);
-  CHECK_FALSE(told.history.vacancy_missed);
+  CHECK(can_be_controlled(told.view()));
+  told.history.brokers[static_cast<std::size_t>(kB2)].is_registered = false;  // it died first
+  CHECK_FALSE(can_be_controlled(told.view()));
 }
 
 TEST_CASE("a follower may miss its leader only if that is gone or if its own metadata is late") {
