@@ -112,7 +112,9 @@ void note_answer(PartitionHistory& past, const View& view, NodeId broker, const 
   if (leader != nullptr && leader->leader_epoch < past.loss_epoch) why = past.loss_reason;
   if (leads_revived(view, told.partition, broker)) why = LossReason::reassignment;
   const ReplicaHistory& replica = past.replicas[static_cast<std::size_t>(broker)];
-  if (!replica.overrated.empty()) why = LossReason::skipped_leader_epoch;
+  for (const Behind& one : past.behind) {
+    if (replica.overrated.contains(one.replica)) why = one.why;
+  }
   if (!replica.unaware_of.empty()) {
     why = view.config.is_kraft() ? LossReason::forgotten_isr_change : LossReason::lost_isr_write;
     if (view.config.is_kraft() && replica.min_insync_replicas < past.min_insync_replicas)

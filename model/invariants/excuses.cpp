@@ -100,6 +100,12 @@ bool is_rated_rightly(const View& view, PartitionId p, NodeId id, NodeId member)
   return view.logs.agree_until(p, id, log_at(view, p, id), member, log_at(view, p, member), believed) >= believed;
 }
 
+void overrate(PartitionHistory& past, NodeId leader, NodeId member, LossReason why) {
+  Replicas& overrated = past.replicas[static_cast<std::size_t>(leader)].overrated;
+  if (!overrated.contains(member)) overrated.push_back(member);
+  leave_behind(past, leader, member, why);
+}
+
 void end_overrated(PartitionHistory& past, const View& view, PartitionId p) {
   past.replicas.for_each_used([&](std::size_t id, ReplicaHistory& replica) {
     for (const NodeId member : Replicas(replica.overrated)) {
@@ -176,6 +182,12 @@ void end_reuse(PartitionHistory& past, const View& view, PartitionId p, std::vec
   commit(past, view, p, leader, leader_at(view, p, leader)->high_watermark);
   write_off(past, view, p, leader);
   find_lost(past, view, p, leader, LossReason::power_loss, lost);
+  // A follower has cut the old records only now. The leader had taken them for its own, and keeps that log end.
+  const Partition& leading = *leader_at(view, p, leader);
+  for (const Remote& remote : leading.remotes) {
+    if (remote.log_end <= log_at(view, p, remote.replica).end() || !leading.isr.contains(remote.replica)) continue;
+    overrate(past, leader, remote.replica, LossReason::power_loss);
+  }
 }
 
 }  // namespace
@@ -258,11 +270,9 @@ void note_skipped_epochs(PartitionHistory& past, const View& view, NodeId broker
     has_other_led |= other != kNoNode && other != broker;
   }
   if (!has_other_led) return;
-  Replicas& overrated = past.replicas[static_cast<std::size_t>(broker)].overrated;
   for (const Remote& remote : leader->remotes) {
     if (!told.isr.contains(remote.replica) || remote.log_end <= told.high_watermark) continue;
-    if (!overrated.contains(remote.replica)) overrated.push_back(remote.replica);
-    leave_behind(past, broker, remote.replica, LossReason::skipped_leader_epoch);
+    overrate(past, broker, remote.replica, LossReason::skipped_leader_epoch);
   }
 }
 

@@ -7,7 +7,7 @@
 //   a leader did not wait for    the replica holds what is committed again, or is admitted to the ISR again
 //   it (is_behind)
 //   a leader knows its log end   the replica follows that leader and has what the leader believes it has. Or that
-//   from before another leader   leader steps down. The replica is behind until then
+//   from before it truncated     leader steps down. The replica is behind until then
 //   a later reassignment gave    with ZooKeeper: its leader has been told of the assignment, and the ISR does not name
 //   the replica up               the replica
 //   an election may have lost    the leader that it chose acts, or a later election chose one that has all records

@@ -61,7 +61,7 @@ struct ReplicaHistory {
   Replicas last_asked_isr;  // by any of its processes: the request may outlive the one that sent it
   // Members of the ISR that it does not wait for, although its own change admitted them (see isr_changes.h).
   Replicas unaware_of;
-  // Members of the ISR whose log ends it knows from before another leader's epoch (see note_skipped_epochs).
+  // Members of the ISR whose log ends it knows from before they truncated, or may truncate (see excuses.h).
   Replicas overrated;
   // It could not follow the leader of this epoch, because its metadata showed that leader dead.
   LeaderEpoch missed_epoch = kNoEpoch;

@@ -128,7 +128,8 @@ bool has_lost_its_place(const View& view, const Told& told, PartitionId p) {
   // That is in a later epoch than the first, unless its leader lost records and led on.
   const bool has_led_on = past.loss_epoch == 0 && past.loss_reason == LossReason::power_loss;
   const bool is_beyond = reset != nullptr && reset->reason == ResetReason::out_of_range;
-  if (is_beyond && (committed > 0 || has_led_on)) return true;
+  // Or a later leader has brought the old records back, before the reader could look its new position up.
+  if (is_beyond && (committed > 0 || has_led_on || past.stored.leader_epoch > past.loss_epoch)) return true;
   const ConsumerPartition* reader = reader_at(view, told.teller, p);
   if (reader == nullptr) return !is_beyond;
   if (!is_beyond && reader->position_epoch < committed) return true;
