@@ -197,8 +197,12 @@ bool has_known_gap(const View& view, std::string_view invariant) {
 }
 
 bool misses_what_it_lost(const View& view, PartitionId p, NodeId replica) {
-  const ReplicaHistory& past = history_of(view, p).replicas[static_cast<std::size_t>(replica)];
-  return past.lost_end > 0 && log_at(view, p, replica).end() < past.lost_end;
+  const PartitionHistory& past = history_of(view, p);
+  const ReplicaHistory& own = replica_of(past, replica);
+  if (own.lost_end <= 0) return false;
+  // A deposed leader may have filled its log with other records.
+  return log_at(view, p, replica).end() < own.lost_end ||
+         own.committed_held < std::min(own.lost_end, past.committed.end());
 }
 
 bool misses_it_unnoticed(const View& view, PartitionId p, NodeId replica) {
