@@ -46,20 +46,20 @@ ROOMS = {
     "reports/search": ["sim/run", "sim/search", "reports/text"],
     "reports/precompiled": ["model", "sim/run"],
 
-    "sim/cli": ["model", "sim/kernel", "sim/run", "scenarios", "scenarios/json", "scenarios/plan", "scenarios/cluster",
+    "cli": ["model", "sim/kernel", "sim/run", "scenarios", "scenarios/json", "scenarios/plan", "scenarios/cluster",
                 "scenarios/lesson", "scenarios/search", "reports/text", "reports/test", "reports/describe"],
-    "sim/cli/arguments": ["sim/run", "sim/search", "scenarios/json", "scenarios/plan", "sim/cli", "reports/text"],
-    "sim/cli/commands": ...,
-    "sim/cli/main.cpp": ["sim/cli", "sim/cli/arguments", "sim/cli/commands"],
-    "sim/cli/precompiled": ["sim/run"],
+    "cli/arguments": ["sim/run", "sim/search", "scenarios/json", "scenarios/plan", "cli", "reports/text"],
+    "cli/commands": ...,
+    "cli/main.cpp": ["cli", "cli/arguments", "cli/commands"],
+    "cli/precompiled": ["sim/run"],
     "tests": ...,
 }
 MAY_INCLUDE = {room: list(ROOMS)[:list(ROOMS).index(room)] if below is ... else below for room, below in ROOMS.items()}
 # Third-party headers, by their first folder: the folders or files that may include them.
 LIBRARIES = {
-    "fmt": ["model", "sim", "scenarios", "reports", "tests"],
+    "fmt": ["model", "sim", "scenarios", "reports", "cli", "tests"],
     "nlohmann": ["scenarios", "tests"],
-    "CLI": ["sim/cli/arguments/options.cpp", "sim/cli/arguments/shared_options.h"],
+    "CLI": ["cli/arguments/options.cpp", "cli/arguments/shared_options.h"],
     "doctest": ["tests"],
 }
 # A protocol step can reach no clock, no dice, no file, no thread.
@@ -75,7 +75,7 @@ BANNED = {
             "unordered_set"},
     "scenarios": {"chrono", "ctime", "random", "regex", "thread"},
     "reports": {"chrono", "ctime", "random", "regex", "thread"},
-    "sim/cli": {"random", "regex"},
+    "cli": {"random", "regex"},
     "tests": set(),
 }
 # Slow to compile or to instantiate: not in a header, where everybody pays.
@@ -166,24 +166,24 @@ PLANTED = [
     ("sim/kernel/planted.cpp", "#include <chrono>"),
     ("sim/run/planted.cpp", '#include "sim/why/causes.h"'),
     ("sim/run/planted.cpp", "#include <nlohmann/json.hpp>"),
-    ("scenarios/planted.cpp", '#include "sim/cli/commands/commands.h"'),
+    ("scenarios/planted.cpp", '#include "cli/commands/commands.h"'),
     ("scenarios/plan/planted.cpp", '#include "scenarios/loader.h"'),
     ("scenarios/json/planted.cpp", '#include "scenarios/plan/names.h"'),
     ("scenarios/planted.h", "#include <iostream>"),
     ("reports/story/planted.cpp", '#include "reports/run/text_run.h"'),
-    ("reports/run/planted.cpp", '#include "sim/cli/output.h"'),
+    ("reports/run/planted.cpp", '#include "cli/output.h"'),
     ("reports/run/planted.cpp", "#include <nlohmann/json.hpp>"),
     ("reports/planted.cpp", '#include "model/ids.h"'),
-    ("sim/cli/arguments/planted.cpp", '#include "sim/cli/commands/commands.h"'),
-    ("sim/cli/planted.cpp", "#include <CLI/CLI.hpp>"),
-    ("sim/cli/planted.cpp", "#include <doctest/doctest.h>"),
+    ("cli/arguments/planted.cpp", '#include "cli/commands/commands.h"'),
+    ("cli/planted.cpp", "#include <CLI/CLI.hpp>"),
+    ("cli/planted.cpp", "#include <doctest/doctest.h>"),
     ("sim/planted.cpp", '#include "model/ids.h"'),
 ]
 FINE = [
     ("sim/kernel/planted.cpp", '#include "model/ids.h"'),
-    ("sim/cli/arguments/options.cpp", "#include <CLI/CLI.hpp>"),
+    ("cli/arguments/options.cpp", "#include <CLI/CLI.hpp>"),
     ("scenarios/planted.cpp", "#include <nlohmann/json.hpp>"),
-    ("tests/planted.cpp", '#include "sim/cli/commands/commands.h"'),
+    ("tests/planted.cpp", '#include "cli/commands/commands.h"'),
     ("model/planted.cpp", "#include <fmt/format.h>"),
     ("model/precompiled/planted.h", "#include <fmt/format.h>"),
     ("model/planted.cpp", "// #include <random> is banned here"),

@@ -160,7 +160,7 @@ def code_of(root, path, text):
     for first_line, last_line in functions(text):
         if last_line - first_line + 1 > MAX_FUNCTION_LINES:
             yield first_line, f"a function of {last_line - first_line + 1} lines; at most {MAX_FUNCTION_LINES}"
-    if path.startswith(("model/", "sim/")) and not path.startswith("sim/cli/") and path != SHARED_VALUE:
+    if path.startswith(("model/", "sim/")) and path != SHARED_VALUE:
         for pattern, why in UNSTABLE:
             for match in pattern.finditer(bare):
                 yield number_of(bare, match.start()), f"{match.group(0).strip()} {why}"
@@ -170,7 +170,7 @@ def code_of(root, path, text):
     if path.startswith(("model/", "sim/kernel/")):
         for match in FLOATS.finditer(bare):
             yield number_of(bare, match.start()), f"{match.group(0)}: decisions are made of integers"
-    if path.startswith(("model/", "sim/")) and not path.startswith(("model/rules", "sim/cli/")):
+    if path.startswith(("model/", "sim/")) and not path.startswith("model/rules"):
         quoted = strip(text, keep_strings=True)
         for pattern in [VERSION_LITERAL, VERSION_LOOKUP]:
             for match in pattern.finditer(quoted):
@@ -256,7 +256,7 @@ PLANTED = [
     ("sim/kernel/planted.cpp", 'auto e = getenv("SEED");\n', "environment"),
     ("model/planted.cpp", 'bool b = version == "2.6";\n', "knows versions"),
     ("sim/run/planted.cpp", "auto p = find_profile(version);\n", "knows versions"),
-    ("sim/cli/planted.cpp", "std::ifstream file(path);\n", "reads files"),
+    ("cli/planted.cpp", "std::ifstream file(path);\n", "reads files"),
     ("scenarios/planted.cpp", "int c = std::fgetc(file);\n", "reads files"),
     ("model/planted.h", "int a;\n", "no #pragma once"),
     ("model/planted.h", "#pragma once\n// --- log.cpp ---\nvoid append(int a);\nint planted(int a);\n", "planted is not in"),

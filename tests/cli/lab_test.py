@@ -394,7 +394,7 @@ def test_golden():
     name = "lab-02-the-fetch-loop.json"
     with open(os.path.join(place, name), encoding="utf-8") as file:
         sheet = file.read()
-    program = shlex.quote("./fencepost" if PLACE.program.endswith("/sim/cli/fencepost") else PLACE.program)
+    program = shlex.quote("./fencepost" if PLACE.program.endswith("/cli/fencepost") else PLACE.program)
     check_golden("lab_sheet.json", "// What a learner gets from \"lab start 2\": six boxes as comments, and blanks.\n" +
                  sheet.replace(program, "fencepost"))
     fill("golden/" + name, 2, wrong=["1c", "2b"])

@@ -145,8 +145,8 @@ def test_again_from_elsewhere():
     """What the wrapper prints to run again begins as it was called, wherever it lies"""
     write("clone/fencepost", source("fencepost"))
     os.chmod(PLACE.path("clone", "fencepost"), 0o755)
-    os.makedirs(PLACE.path("clone", "build", "sim", "cli"))
-    os.symlink(PLACE.program, PLACE.path("clone", "build", "sim", "cli", "fencepost"))
+    os.makedirs(PLACE.path("clone", "build", "cli"))
+    os.symlink(PLACE.program, PLACE.path("clone", "build", "cli", "fencepost"))
     called = subprocess.run(["clone/fencepost", "run", "crash.json"], cwd=PLACE.name, capture_output=True, text=True,
                             check=False, env={**os.environ, "FENCEPOST_NO_BUILD": "1"})
     has(called.stdout, "\nagain: clone/fencepost run crash.json --seed 1\n")

@@ -44,7 +44,7 @@ VERSIONS = {
 
 HEAD = """# Where the search finds each planted defect
 
-`tests/random/searches.py build/sim/cli/fencepost defects` prints this page. A row is one command:
+`tests/random/searches.py build/cli/fencepost defects` prints this page. A row is one command:
 
 ```sh
 fencepost find tests/random/SCENARIO.json --defect DEFECT --breaks INVARIANT --failures N --runs 200000

@@ -1,0 +1,116 @@
+#include <algorithm>
+#include <iterator>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "cli/commands/commands.h"
+#include "cli/load.h"
+#include "cli/output.h"
+#include "cli/progress.h"
+#include "reports/run/compare.h"
+#include "scenarios/loader.h"
+#include "sim/run/tally.h"
+
+namespace cli {
+namespace {
+
+// Seeds are run in blocks of this size, to limit memory.
+constexpr std::uint64_t kComparedAtOnce = 200;
+
+// A file, and what stands side by side of it.
+struct Sides {
+  std::vector<LoadedPlan> plans;
+  std::vector<std::string> changes;  // of A and B; of modes none
+  std::vector<reports::LeftOutMode> left_out;
+};
+
+// Why the file's version of Kafka does not run in that mode; empty: it does, or the file has other errors.
+std::string why_not_in_mode(const RunArguments& arguments, const std::string& path) {
+  const auto result = scenarios::load_scenario_file(path, load_options(arguments));
+  const auto is_of_mode = [](const scenarios::Problem& problem) { return problem.code == "wrong-mode"; };
+  const auto& errors = result.errors;
+  return !errors.empty() && std::all_of(errors.begin(), errors.end(), is_of_mode) ? errors.front().message : "";
+}
+
+// In each mode, without those that a version lacks. A file that is left with none is loaded to be refused.
+int load_modes(const CompareArguments& arguments, std::vector<Sides>& files) {
+  for (const std::string& mode : arguments.modes) {
+    RunArguments in_mode = arguments.run;
+    in_mode.mode = mode;
+    in_mode.files.clear();
+    std::vector<std::size_t> places;
+    for (std::size_t i = 0; i < files.size(); ++i) {
+      const std::string& path = arguments.run.files[i];
+      const bool is_last_chance = mode == arguments.modes.back() && files[i].plans.empty();
+      const std::string why_not = is_last_chance ? "" : why_not_in_mode(in_mode, path);
+      if (!why_not.empty()) {
+        files[i].left_out.push_back({mode, why_not});
+        continue;
+      }
+      in_mode.files.push_back(path);
+      places.push_back(i);
+    }
+    LoadedPlans loaded = load_plans(in_mode, true);
+    if (loaded.exit != kGood) return loaded.exit;
+    for (std::size_t i = 0; i < places.size(); ++i) files[places[i]].plans.push_back(std::move(loaded.plans[i]));
+  }
+  return kGood;
+}
+
+int load_sides(const CompareArguments& arguments, std::vector<Sides>& files) {
+  for (const RunArguments* side : {&arguments.run, &arguments.b}) {
+    LoadedPlans loaded = load_plans(*side, true);
+    if (loaded.exit != kGood) return loaded.exit;
+    for (std::size_t i = 0; i < files.size(); ++i) {
+      files[i].plans.push_back(std::move(loaded.plans[i]));
+      files[i].changes.push_back(changes_of(*side));
+    }
+  }
+  return kGood;
+}
+
+reports::ComparedMode run_side(const RunArguments& arguments, const sim::Plan& plan,
+                               const reports::Comparison& comparison, Progress& progress) {
+  std::vector<sim::Tally> tallies;
+  for (std::uint64_t from = comparison.first_seed;; from += kComparedAtOnce) {
+    const std::uint64_t to =
+        comparison.last_seed - from < kComparedAtOnce ? comparison.last_seed : from + kComparedAtOnce - 1;
+    std::vector<sim::Tally> more = sim::run_tallied(plan, from, to, arguments.jobs);
+    std::move(more.begin(), more.end(), std::back_inserter(tallies));
+    progress.add(to - from + 1);
+    if (to == comparison.last_seed) return reports::compared(plan, tallies, comparison.first_seed);
+  }
+}
+
+}  // namespace
+
+int compare_command(const CompareArguments& arguments) {
+  const RunArguments& run = arguments.run;
+  std::vector<Sides> files(run.files.size());
+  const int exit = arguments.has_b ? load_sides(arguments, files) : load_modes(arguments, files);
+  if (exit != kGood) return exit;
+  std::uint64_t runs = 0;
+  for (const Sides& sides : files) runs += sides.plans.size();
+  Progress progress(runs * (run.seeds ? run.seeds->second - run.seeds->first + 1 : 1));
+  std::vector<reports::Comparison> comparisons;
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    const Sides& sides = files[i];
+    const std::uint64_t seed = sides.plans.front().plan.seed;
+    reports::Comparison comparison{run.files[i], seed, seed, {}, sides.left_out, arguments.has_b};
+    if (run.seeds) std::tie(comparison.first_seed, comparison.last_seed) = *run.seeds;
+    for (std::size_t side = 0; side < sides.plans.size(); ++side) {
+      comparison.modes.push_back(run_side(run, sides.plans[side].plan, comparison, progress));
+      if (arguments.has_b) comparison.modes.back().changes = sides.changes[side];
+    }
+    comparisons.push_back(std::move(comparison));
+  }
+  progress.clear();
+  if (run.format == Format::json) return print(reports::json_of_comparisons(comparisons)) ? kGood : kInternal;
+  std::string text;
+  for (const reports::Comparison& comparison : comparisons)
+    text += (text.empty() ? "" : "\n") + reports::text_of_comparison(comparison);
+  return print(text) ? kGood : kInternal;
+}
+
+}  // namespace cli

@@ -1,0 +1,138 @@
+#include <thread>
+
+#include "cli/commands/commands.h"
+#include "cli/commands/searching.h"
+#include "cli/find.h"
+#include "cli/output.h"
+#include "cli/progress.h"
+#include "model/defect.h"
+#include "reports/conform/conform.h"
+#include "scenarios/json/json_value.h"
+#include "scenarios/json/source.h"
+#include "scenarios/loader.h"
+#include "scenarios/recording/recordings.h"
+#include "scenarios/search/replay_writer.h"
+#include "scenarios/search/writer.h"
+#include "sim/replay/conform.h"
+
+namespace cli {
+namespace {
+
+void complain(const std::string& text) { print_error(text + "\n"); }
+
+// Empty, with everything that is wrong on standard error, unless all files are good.
+std::vector<sim::Recording> load_all(const std::vector<std::string>& files) {
+  std::vector<sim::Recording> recordings;
+  bool is_good = true;
+  for (const std::string& path : files) {
+    const auto text = scenarios::read_file(path, scenarios::kTextBytesMax);
+    if (!text.ok()) {
+      complain(scenarios::text_of(text.errors.front()));
+      is_good = false;
+      continue;
+    }
+    scenarios::Result<sim::Recording> loaded = scenarios::load_recording(path, *text.value);
+    for (const scenarios::Problem& problem : loaded.errors) complain(scenarios::text_of(problem));
+    for (const scenarios::Problem& problem : loaded.warnings) complain(scenarios::text_of(problem));
+    if (loaded.ok()) {
+      recordings.push_back(std::move(*loaded.value));
+    } else {
+      is_good = false;
+    }
+  }
+  if (!is_good) recordings.clear();
+  return recordings;
+}
+
+// A folder stands for every recording below it. One without any is left to the reader, which refuses it.
+std::vector<std::string> files_below(const std::vector<std::string>& paths) {
+  std::vector<std::string> files;
+  for (const std::string& path : paths) {
+    const Found found = find_scenarios({path});
+    const std::vector<std::string>& below = found.files;
+    if (below.empty()) files.push_back(path);
+    files.insert(files.end(), below.begin(), below.end());
+  }
+  return files;
+}
+
+bool plant(const std::vector<std::string>& defects, std::vector<sim::Recording>& recordings) {
+  for (const std::string& name : defects) {
+    const model::Defect* defect = model::find_defect(name);
+    if (defect == nullptr) {
+      complain("fencepost: \"" + name + "\" is not a defect; `fencepost describe defects` lists them");
+      return false;
+    }
+    for (sim::Recording& recording : recordings) {
+      if (!recording.not_supported.empty()) continue;
+      defect->plant(recording.setup.rules);
+      recording.setup.defects.push_back(name);
+    }
+  }
+  return true;
+}
+
+sim::ConformOptions options_of(const ConformArguments& arguments) {
+  sim::ConformOptions options;
+  options.seeds = static_cast<std::uint64_t>(arguments.seeds);
+  options.jobs = arguments.jobs > 0 ? arguments.jobs : static_cast<int>(std::thread::hardware_concurrency());
+  options.shown = arguments.seed;
+  return options;
+}
+
+// False: it is not written, and standard error says why.
+bool write_replay(const std::string& path, const sim::RecordingSetup& setup, const sim::Conformance& found) {
+  if (!found.has_run) {
+    complain("fencepost conform: there is no run to write: " + found.reason);
+    return false;
+  }
+  const std::string text = scenarios::file_text(
+      scenarios::scenario_of_replay(sim::plan_of_replay(setup, found.simulated)), setup.name,
+      "This run replays the faults of a real cluster. Its processes start as they did in the recording.");
+  if (const auto read = scenarios::load_scenario(path, text); !read.ok()) {
+    complain("fencepost conform: no scenario can hold this run: " + scenarios::sentences_of(read.errors));
+    return false;
+  }
+  if (!put_scenario("conform", path, text)) return false;
+  print_error("wrote " + path + "\n");
+  return true;
+}
+
+}  // namespace
+
+int conform_command(const ConformArguments& arguments) {
+  if (arguments.files.empty() || arguments.seeds < 1) {
+    complain(arguments.files.empty() ? "fencepost conform: which recordings?" : "fencepost conform: at least one seed");
+    return kUsage;
+  }
+  std::vector<sim::Recording> recordings = load_all(files_below(arguments.files));
+  if (recordings.empty()) return kBadScenario;
+  if (!arguments.out.empty() && (recordings.size() > 1 || arguments.out == "-")) {
+    complain("fencepost conform: --out writes the run of one recording to a file");
+    return kUsage;
+  }
+  if (!plant(arguments.defects, recordings)) return kUsage;
+
+  const sim::ConformOptions options = options_of(arguments);
+  std::vector<sim::Conformance> found;
+  Progress progress(options.seeds * recordings.size());
+  for (const sim::Recording& recording : recordings) {
+    found.push_back(sim::conform(recording, options));
+    progress.add(options.seeds);
+  }
+  progress.clear();
+  std::vector<reports::ConformedRecording> rows;
+  bool is_refuted = false;
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    rows.push_back({&recordings[i], &found[i]});
+    is_refuted = is_refuted || found[i].status == sim::ConformStatus::refuted;
+  }
+  const std::string text = arguments.format == Format::json
+                               ? reports::json_of_conformance(rows)
+                               : reports::text_of_conformance(rows, is_coloured(arguments.colour));
+  if (!print(text)) return kInternal;
+  if (!arguments.out.empty() && !write_replay(arguments.out, recordings.front().setup, found.front())) return kUsage;
+  return is_refuted ? kRefuted : kGood;
+}
+
+}  // namespace cli

@@ -1,0 +1,134 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ctime>
+#include <filesystem>
+
+#include "cli/commands/commands.h"
+#include "cli/commands/searching.h"
+#include "cli/output.h"
+#include "cli/progress.h"
+#include "reports/search/search_report.h"
+#include "reports/text/words.h"
+#include "scenarios/search/shrink.h"
+#include "scenarios/search/writer.h"
+#include "sim/search/search.h"
+
+namespace cli {
+namespace {
+
+sim::SearchRecord empty_record(const SearchArguments& arguments, const Searched& searched, const sim::Goal& goal) {
+  sim::SearchRecord record;
+  record.goal = reports::goal_words(goal);
+  record.failures = arguments.failures;
+  record.budget = arguments.runs;
+  record.shards = arguments.shards;
+  record.shards_seen = {arguments.shard};
+  const std::string all = fmt::format("{} {} {} {} {} {} {}", kVersion, scenarios::json_of(searched.scenario),
+                                      record.goal, record.failures, record.budget, record.shards, arguments.finds_all);
+  record.campaign = reports::hex16(model::hash_of(all)).substr(0, 10);
+  return record;
+}
+
+// Only a hit that stands for its cause is shrunk. False: its file could not be written.
+bool take_hit(const sim::Hit& hit, const Searched& searched, const sim::Goal& goal, const std::string& folder,
+              sim::SearchRecord& record) {
+  sim::Discovery found;
+  found.cause = hit.reached.cause;
+  found.broken = hit.reached.broken;
+  found.run = static_cast<std::int64_t>(hit.run);
+  found.times = hit.times;
+  found.faults_before = static_cast<std::int64_t>(scenarios::fault_lines(hit.plan).size());
+  if (sim::is_best(record, found)) {
+    // An invariant holds in every cluster. The other goals ask about this one, so it keeps its brokers and settings.
+    const auto how_far = goal.kind == sim::Goal::Kind::breaks ? scenarios::Shrinks::cluster : scenarios::Shrinks::load;
+    const std::optional<scenarios::Shrunk> small = scenarios::shrink(
+        scenarios::scenario_of(hit.plan, searched.scenario), goal, how_far, scenarios::FaultsAre::drawn);
+    ENSURE(small.has_value());
+    found.sentence = small->reached.sentence;
+    found.is_unsafe = small->reached.is_unsafe;
+    found.faults = scenarios::fault_lines(small->plan);
+    found.scenario = scenarios::file_text(*small);
+    found.file = scenarios::file_name_for(found.cause, found.scenario);
+    if (!put_scenario("find", folder + found.file, found.scenario)) return false;
+  }
+  sim::add_discovery(record, std::move(found));
+  return true;
+}
+
+std::string best_so_far(const sim::SearchRecord& record, const sim::Goal& goal, std::int64_t nearest) {
+  const std::string text = fmt::format(", {} h simulated, ", record.simulated_us / 3'600'000'000);
+  if (!record.discoveries.empty())
+    return text + reports::counted(static_cast<std::int64_t>(sim::findings_in(record).size()), "finding");
+  if (goal.least.us > 0) return text + "longest so far " + reports::tenths({goal.least.us * nearest / 100});
+  if (goal.kind == sim::Goal::Kind::lost && nearest > 0)
+    return text + fmt::format("smallest ISR so far {}", 100 / nearest - 1);
+  return text + "nothing so far";
+}
+
+void print_speed(const sim::Block& all) {
+  const double seconds = std::max(static_cast<double>(std::clock()) / CLOCKS_PER_SEC, 1e-3);
+  print_error(
+      fmt::format("{:.0f} runs a second of CPU time, {} events a run, {} % of them shared with an earlier run\n",
+                  static_cast<double>(all.runs) / seconds, reports::grouped(all.events / all.runs),
+                  100 * all.events_shared / all.events));
+}
+
+}  // namespace
+
+int find_command(const SearchArguments& arguments) {
+  int exit = kGood;
+  const std::optional<Searched> searched = load_searched(arguments, exit);
+  if (!searched) return exit;
+  const std::optional<sim::Goal> goal = goal_for(arguments.goal, searched->plan);
+  const auto folder =
+      goal ? made_folder(arguments.out.empty() ? searched->name + "-found" : arguments.out) : std::nullopt;
+  if (!folder) return kUsage;
+
+  std::optional<sim::SearchRecord> record = empty_record(arguments, *searched, *goal);
+  const std::string path =
+      fmt::format("{}{}-{}-of-{}{}", *folder, record->campaign, arguments.shard, arguments.shards, kRecordExtension);
+  std::error_code error;
+  if (std::filesystem::exists(path, error)) {
+    record = load_record(path);
+    if (!record) return kBadScenario;
+    print_error(
+        fmt::format("fencepost find: continuing after {} of {}\n", reports::counted(record->runs, "run"), path));
+  }
+  const sim::Space space = sim::space_of(searched->plan, *goal);
+  const auto wide = [](std::int64_t number) { return static_cast<std::uint64_t>(number); };
+  const sim::SearchOptions options{arguments.failures,    wide(arguments.runs),   arguments.finds_all,
+                                   wide(arguments.shard), wide(arguments.shards), wide(record->blocks),
+                                   arguments.run.jobs};
+  record->is_exhaustive = sim::is_exhaustive(space, options);
+  sim::Block all;
+  bool is_written = true;
+  if (arguments.finds_all || record->discoveries.empty()) {
+    Progress progress(wide(std::max<std::int64_t>(arguments.runs / arguments.shards - record->runs, 0)));
+    sim::search(space, options, [&](const sim::Block& block) {
+      for (const sim::Hit& hit : block.hits)
+        is_written = is_written && take_hit(hit, *searched, *goal, *folder, *record);
+      ++record->blocks;
+      record->runs += static_cast<std::int64_t>(block.runs);
+      record->events += static_cast<std::int64_t>(block.events);
+      record->simulated_us += block.simulated.us;
+      all = {all.runs + block.runs,
+             all.events + block.events,
+             all.events_shared + block.events_shared,
+             {},
+             std::max(all.nearest, block.nearest),
+             {}};
+      progress.add(block.runs, best_so_far(*record, *goal, all.nearest));
+      return is_written = is_written && replace_file(path, reports::json_of_search(*record, *folder));
+    });
+  }
+  record->shards_done = record->shards_seen;
+  if (!is_written || !replace_file(path, reports::json_of_search(*record, *folder))) return kUsage;
+  if (arguments.run.verbose && all.events > 0) print_speed(all);
+  exit = report_search(arguments, *record, *folder);
+  if (!arguments.keeps_record) std::filesystem::remove(path, error);
+  if (arguments.out.empty()) std::filesystem::remove(*folder, error);  // only if it is empty
+  return exit;
+}
+
+}  // namespace cli

@@ -1,0 +1,282 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <memory>
+#include <optional>
+
+#include "cli/commands/commands.h"
+#include "cli/load.h"
+#include "cli/meter.h"
+#include "cli/output.h"
+#include "cli/progress.h"
+#include "cli/targets.h"
+#include "model/defect.h"
+#include "reports/export/trace_jsonl.h"
+#include "reports/run/closing.h"
+#include "reports/run/invariants.h"
+#include "reports/run/json_run.h"
+#include "reports/run/text_run.h"
+#include "reports/text/wrap.h"
+#include "reports/why/why.h"
+#include "sim/run/run.h"
+#include "sim/run/story_facts.h"
+
+namespace cli {
+namespace {
+
+// The file of --trace and what writes to it.
+class Trace {
+ public:
+  // False: the file cannot be written, which is said.
+  bool open(const std::string& path, const sim::Plan& plan) {
+    path_ = path;
+    is_stdout_ = path == "-";
+    file_ = is_stdout_ ? stdout : std::fopen(path.c_str(), "wb");
+    if (file_ == nullptr) return complain();
+    writer_ = std::make_unique<reports::TraceWriter>(file_, plan);
+    return true;
+  }
+  bool close() {
+    if (file_ == nullptr) return true;
+    const bool is_written = writer_->finish() && std::fflush(file_) == 0;
+    const bool is_closed = is_stdout_ || std::fclose(file_) == 0;
+    file_ = nullptr;
+    return (is_written && is_closed) || complain();
+  }
+  sim::Observer* observer() { return writer_.get(); }
+
+ private:
+  bool complain() const {
+    print_error("fencepost: cannot write the trace to " + path_ + ": " + std::strerror(errno) + "\n");
+    return false;
+  }
+
+  std::string path_;
+  std::FILE* file_ = nullptr;
+  bool is_stdout_ = false;
+  std::unique_ptr<reports::TraceWriter> writer_;
+};
+
+struct Runs {
+  const RunArguments& arguments;
+  bool colour = false;
+  Progress progress;
+  Meter meter;
+  int exit = kGood;
+  int failure = kInternal;  // the exit code if the output cannot be written
+
+  reports::TextOptions text_options(const LoadedPlan& loaded, std::uint64_t seed) const {
+    reports::TextOptions options{colour, loaded.path, repeat_command(arguments, "run", loaded.path, seed)};
+    options.why_lost = why_lost(loaded, seed);
+    options.columns = columns();
+    options.lists_unexposed = arguments.verbose;
+    return options;
+  }
+  std::string why_lost(const LoadedPlan& loaded, std::uint64_t seed) const {
+    return repeat_command(arguments, "why", loaded.path, seed) + " record_lost";
+  }
+  bool print_text(const std::string& text) {
+    progress.clear();
+    return print(text);
+  }
+  void count(const sim::Outcome& outcome) {
+    meter.add(outcome);
+    exit = worse_of(exit, sim::exit_code(outcome.verdict));
+  }
+};
+
+// For a story or, as JSON has them, with every fact but those that come with each record.
+std::optional<sim::Outcome> run_one(Runs& runs, const sim::Plan& plan, bool for_story) {
+  Trace trace;
+  if (!runs.arguments.trace.empty() && !trace.open(runs.arguments.trace, plan)) {
+    runs.failure = kUsage;  // a name that cannot be a file
+    return std::nullopt;
+  }
+  RunProgress progress(runs.progress, plan, trace.observer());
+  sim::RunOptions options;
+  options.keep_facts = true;
+  options.observer = &progress;
+  sim::Outcome outcome = for_story ? sim::run_for_story(plan, &progress) : sim::run(plan, options);
+  runs.progress.clear();
+  if (!trace.close()) return std::nullopt;
+  runs.count(outcome);
+  return outcome;
+}
+
+// Explains each broken invariant. That takes a second run, which is the same but keeps every fact. A known gap of a
+// version needs no explanation.
+std::vector<std::string> whys_of(const Runs& runs, const LoadedPlan& loaded, sim::Outcome& outcome) {
+  const auto& results = outcome.invariants;
+  bool has_question = false;
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    has_question = has_question || (results[i].broken && !reports::is_known_gap(loaded.plan, results[i], i));
+  }
+  if (!has_question) return {};
+  sim::CausalRun run = sim::run_with_causes(loaded.plan);
+  std::vector<std::string> whys;
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    const std::string name(model::invariants()[i].name);
+    const std::string command = repeat_command(runs.arguments, "why", loaded.path, outcome.seed) + " " + name;
+    whys.push_back(reports::short_why(loaded.plan, run, i, command));
+  }
+  outcome = std::move(run.outcome);
+  return whys;
+}
+
+// Planted defects that have no effect in this run. Without a warning their PASS would look like a proof.
+std::vector<std::string> idle_defects(const Runs& runs, const LoadedPlan& loaded, std::uint64_t fingerprint) {
+  std::vector<std::string> idle;
+  for (const std::string& name : runs.arguments.defects) {
+    if (std::count(loaded.defects.begin(), loaded.defects.end(), name) > 0) continue;
+    sim::Plan without = loaded.plan;
+    without.rules = loaded.rules;
+    without.clients = loaded.clients;
+    for (const std::string& other : runs.arguments.defects) {
+      if (other != name) sim::plant(*model::find_defect(other), without);
+    }
+    if (sim::run(without, {}).fingerprint == fingerprint) idle.push_back(name);
+  }
+  return idle;
+}
+
+bool run_to_text(Runs& runs, const LoadedPlan& loaded) {
+  std::optional<sim::Outcome> outcome = run_one(runs, loaded.plan, true);
+  if (!outcome) return false;
+  reports::TextOptions options = runs.text_options(loaded, outcome->seed);
+  options.whys = whys_of(runs, loaded, *outcome);
+  options.idle = idle_defects(runs, loaded, outcome->fingerprint);
+  const std::string text = reports::text_of_run(loaded.plan, *outcome, options);
+  // A trace on standard output stays alone there.
+  if (runs.arguments.trace != "-") return print(text);
+  print_error(text);
+  return true;
+}
+
+// Seeds are run in blocks of this size, and the lines of a block are printed after it. One block of all seeds would
+// keep every outcome in memory and print no line for long.
+constexpr std::uint64_t kSeedsAtOnce = 200;
+
+bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded) {
+  const auto [first, last] = *runs.arguments.seeds;
+  if (!runs.print_text(loaded.path + "\n")) return false;
+  std::optional<std::uint64_t> first_failing;
+  reports::SeedTally tally;
+  reports::WorstOfSeeds worst;
+  sim::RunOptions options;
+  options.keep_figures = true;
+  for (std::uint64_t from = first;; from += kSeedsAtOnce) {
+    const std::uint64_t to = last - from < kSeedsAtOnce ? last : from + kSeedsAtOnce - 1;
+    std::string text;
+    for (const sim::Outcome& outcome : sim::run_seeds(loaded.plan, from, to, runs.arguments.jobs, options)) {
+      text += reports::text_of_seed(outcome, runs.text_options(loaded, outcome.seed));
+      runs.count(outcome);
+      tally.add(outcome);
+      worst.add(outcome);
+      if (outcome.verdict != sim::Verdict::passed && !first_failing) first_failing = outcome.seed;
+    }
+    if (!runs.print_text(text)) return false;
+    runs.progress.add(to - from + 1);
+    if (to == last) break;
+  }
+  if (!runs.print_text(reports::text_of_tally(tally))) return false;
+  const std::string at_worst = reports::with_broken_lines(reports::worst_text(loaded.plan, worst), columns());
+  if (!print(at_worst)) return false;
+  if (tally.losing > 0 && !print("why: " + runs.why_lost(loaded, tally.worst_seed) + "\n")) return false;
+  if (!first_failing) return true;
+  LoadedPlan failing = loaded;
+  failing.plan.seed = *first_failing;
+  return print(fmt::format("\nThe first seed that fails, {}:\n\n", *first_failing)) && run_to_text(runs, failing);
+}
+
+bool run_all_to_text(Runs& runs, const std::vector<LoadedPlan>& plans) {
+  bool is_first = true;
+  for (const LoadedPlan& loaded : plans) {
+    if (!is_first && !print("\n")) return false;
+    is_first = false;
+    const auto& seeds = runs.arguments.seeds;
+    if (seeds && seeds->first != seeds->second) {
+      if (!run_seeds_to_text(runs, loaded)) return false;
+    } else if (!run_to_text(runs, loaded)) {
+      return false;
+    }
+  }
+  return true;
+}
+
+// Runs all plans with all seeds, one after the other. `take` gets each outcome, and returns false to stop.
+template <typename Take>
+bool run_each(Runs& runs, const std::vector<LoadedPlan>& plans, const Take& take) {
+  for (const LoadedPlan& loaded : plans) {
+    const auto& seeds = runs.arguments.seeds;
+    if (!seeds) {
+      std::vector<sim::Outcome> outcomes;
+      std::optional<sim::Outcome> outcome = run_one(runs, loaded.plan, false);
+      if (!outcome) return false;
+      outcomes.push_back(std::move(*outcome));
+      if (!take(loaded, std::move(outcomes))) return false;
+      continue;
+    }
+    sim::RunOptions options;
+    options.keep_facts = true;
+    for (std::uint64_t from = seeds->first;; from += kSeedsAtOnce) {
+      const std::uint64_t to = seeds->second - from < kSeedsAtOnce ? seeds->second : from + kSeedsAtOnce - 1;
+      std::vector<sim::Outcome> outcomes = sim::run_seeds(loaded.plan, from, to, runs.arguments.jobs, options);
+      for (const sim::Outcome& outcome : outcomes) runs.count(outcome);
+      if (!take(loaded, std::move(outcomes))) return false;
+      runs.progress.add(to - from + 1);
+      if (to == seeds->second) break;
+    }
+  }
+  runs.progress.clear();
+  return true;
+}
+
+bool run_all_to_json(Runs& runs, const std::vector<LoadedPlan>& plans) {
+  std::vector<std::pair<const LoadedPlan*, sim::Outcome>> results;
+  const bool is_run = run_each(runs, plans, [&](const LoadedPlan& loaded, std::vector<sim::Outcome> outcomes) {
+    for (sim::Outcome& outcome : outcomes) results.emplace_back(&loaded, std::move(outcome));
+    return true;
+  });
+  if (!is_run) return false;
+  std::vector<reports::JsonRun> rows;
+  for (const auto& result : results) rows.push_back({&result.first->plan, &result.second, result.first->path});
+  const bool is_single = plans.size() == 1 && !runs.arguments.seeds;
+  return print(is_single ? reports::json_of_run(rows.front()) : reports::json_of_runs(rows));
+}
+
+// Prints each run as soon as it is over. So memory does not grow with the number of runs, and the reader can begin.
+bool run_all_to_jsonl(Runs& runs, const std::vector<LoadedPlan>& plans) {
+  return run_each(runs, plans, [&](const LoadedPlan& loaded, const std::vector<sim::Outcome>& outcomes) {
+    std::string lines;
+    for (const sim::Outcome& outcome : outcomes)
+      lines += reports::json_line_of_run({&loaded.plan, &outcome, loaded.path});
+    return runs.print_text(lines);
+  });
+}
+
+bool write_all(Runs& runs, const std::vector<LoadedPlan>& plans) {
+  if (runs.arguments.format == Format::json) return run_all_to_json(runs, plans);
+  if (runs.arguments.format == Format::jsonl) return run_all_to_jsonl(runs, plans);
+  return run_all_to_text(runs, plans);
+}
+
+}  // namespace
+
+int run_command(const RunArguments& arguments) {
+  if (!may_write("run", arguments.trace, arguments.files)) return kUsage;
+  LoadedPlans loaded = load_plans(arguments);
+  if (loaded.exit != kGood) return loaded.exit;
+  if (arguments.seeds && arguments.seeds->first == arguments.seeds->second) {
+    for (LoadedPlan& plan : loaded.plans) plan.plan.seed = arguments.seeds->first;
+  }
+  const std::uint64_t seeds = arguments.seeds ? arguments.seeds->second - arguments.seeds->first + 1 : 1;
+  Runs runs{arguments, is_coloured(arguments.colour), Progress(seeds * loaded.plans.size()), {}, kGood, kInternal};
+  if (!write_all(runs, loaded.plans)) return runs.failure;
+  if (shows_wall_clock(arguments.verbose)) runs.meter.report();
+  return runs.exit;
+}
+
+}  // namespace cli

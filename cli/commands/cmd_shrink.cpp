@@ -1,0 +1,58 @@
+#include <fmt/format.h>
+
+#include "cli/commands/commands.h"
+#include "cli/commands/searching.h"
+#include "cli/load.h"
+#include "cli/output.h"
+#include "reports/search/search_report.h"
+#include "reports/text/words.h"
+#include "reports/text/wrap.h"
+#include "scenarios/search/shrink.h"
+#include "scenarios/search/writer.h"
+
+namespace cli {
+namespace {
+
+std::string size_words(const sim::Plan& plan) {
+  const auto some = [](std::size_t count, const char* noun) {
+    return reports::counted(static_cast<std::int64_t>(count), noun);
+  };
+  const model::ClusterConfig& config = plan.config;
+  return reports::joined(
+      {some(scenarios::fault_lines(plan).size(), "fault"), some(config.brokers.size(), "broker"),
+       some(config.partitions.size(), "partition"), some(config.producers.size() + config.consumers.size(), "client"),
+       reports::short_seconds({plan.until.us})},
+      ", ");
+}
+
+}  // namespace
+
+int shrink_command(const SearchArguments& arguments) {
+  int exit = kGood;
+  std::optional<Searched> searched = load_searched(arguments, exit);
+  if (!searched) return exit;
+  const sim::Plan& plan = searched->plan;
+  const bool is_asked = arguments.goal.count() > 0;
+  const std::optional<sim::Goal> goal =
+      is_asked ? goal_for(arguments.goal, plan) : sim::goal_shown_by(plan, sim::run(plan, {}));
+  if (is_asked && !goal) return kUsage;
+  const auto small = goal ? scenarios::shrink(searched->scenario, *goal, scenarios::Shrinks::cluster) : std::nullopt;
+  if (!small) {
+    print_error(fmt::format(
+        "fencepost shrink: with seed {} nothing in this scenario {}; \"fencepost find\" searches for faults that do\n",
+        plan.seed, goal ? reports::goal_words(*goal) : "breaks an invariant, fails an expectation or loses records"));
+    return kVacuous;
+  }
+  const std::string scenario = scenarios::file_text(*small);
+  if (arguments.out == "-") return print(scenario) ? kGood : kInternal;
+  const std::string path = arguments.out.empty() ? searched->name + "-small.json" : arguments.out;
+  if (!put_scenario("shrink", path, scenario)) return kUsage;
+  std::string text = small->reached.sentence + "\n";
+  for (const std::string& line : scenarios::fault_lines(small->plan)) text += "  " + line + "\n";
+  text += fmt::format("before  {}\nafter   {}\nwrote {} after {}\nagain: {} run {}\n", size_words(plan),
+                      size_words(small->plan), path, reports::counted(small->runs, "run"),
+                      shell_word(arguments.run.program), shell_word(path));
+  return print(reports::with_broken_lines(text, columns())) ? kGood : kInternal;
+}
+
+}  // namespace cli

@@ -1,0 +1,103 @@
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <memory>
+
+#include "cli/commands/commands.h"
+#include "cli/commands/line_reader.h"
+#include "cli/commands/step_session.h"
+#include "cli/load.h"
+#include "cli/output.h"
+#include "cli/scenario_file.h"
+#include "cli/standard_input.h"
+
+namespace cli {
+namespace {
+
+using Kind = StepAnswer::Kind;
+
+// Commands of a line stand between semicolons; those of a fault in JSON are its own.
+std::vector<std::string> commands_in(const std::string& line) {
+  std::vector<std::string> commands(1);
+  int depth = 0;
+  for (const char c : line) {
+    if (c == '{') ++depth;
+    if (c == '}') --depth;
+    if (c == ';' && depth <= 0) {
+      commands.emplace_back();
+    } else if (c != ' ' || !commands.back().empty()) {
+      commands.back() += c;
+    }
+  }
+  return commands;
+}
+
+struct Script {
+  std::string name;  // of a file; empty: a terminal or a pipe
+  bool is_terminal = false;
+  int line = 0;
+};
+
+// Where a script went wrong, since it ends there.
+void complain(const Script& script, const std::string& command) {
+  const std::string place = script.name.empty() ? "standard input" : script.name;
+  print_error(fmt::format("fencepost step: {}:{}: \"{}\" ended the script\n", place, script.line, command));
+}
+
+int walk(StepSession& session, LineReader& reader, Script script) {
+  if (!print(session.opening())) return kInternal;
+  while (const auto line = reader.next(session.prompt())) {
+    ++script.line;
+    for (const std::string& command : commands_in(*line)) {
+      // A script's blank lines are for its readers.
+      if (!script.is_terminal && command.find_first_not_of(" \t\r") == std::string::npos) continue;
+      const std::string prompt = session.prompt();
+      const StepAnswer answer = session.take(command);
+      const bool is_shown = script.is_terminal || print(prompt + command + "\n");
+      if (!is_shown || !print(answer.text)) return kInternal;
+      if (answer.kind == Kind::ended) return kGood;
+      if (script.is_terminal || answer.kind == Kind::good) continue;
+      complain(script, command);
+      return answer.kind == Kind::unmet ? kNotMet : kUsage;
+    }
+  }
+  if (reader.problem()) {
+    print_error(scenarios::text_of(*reader.problem()) + "\n");
+    return kUsage;
+  }
+  return !script.is_terminal || print("\n") ? kGood : kInternal;
+}
+
+}  // namespace
+
+int step_command(const StepArguments& arguments) {
+  const bool has_script = !arguments.script.empty() && arguments.script != "-";
+  if (arguments.run.files.front() == kStandardInput && !has_script) {
+    print_error("fencepost step: standard input holds the scenario; give the commands as --script FILE\n");
+    return kUsage;
+  }
+  LoadedPlans loaded = load_plans(arguments.run);
+  if (loaded.exit != kGood) return loaded.exit;
+  Script script;
+  std::FILE* file = stdin;
+  if (has_script) {
+    script.name = arguments.script;
+    file = std::fopen(script.name.c_str(), "rb");
+    if (file == nullptr) {
+      print_error("fencepost step: cannot read " + script.name + ": " + std::strerror(errno) + "\n");
+      return kUsage;
+    }
+  }
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> closes(file == stdin ? nullptr : file, &std::fclose);
+  script.is_terminal = file == stdin && isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1;
+  StepSession session(arguments, std::move(loaded.plans.front().plan), text_of_file(arguments.run.files.front()),
+                      {is_coloured(arguments.run.colour), columns()});
+  const std::string name = script.name.empty() ? "standard input" : script.name;
+  LineReader reader(file, name, script.is_terminal, [&](std::string_view line) { return session.completions(line); });
+  return walk(session, reader, script);
+}
+
+}  // namespace cli

@@ -1,0 +1,38 @@
+#include <string>
+
+#include "cli/commands/commands.h"
+#include "cli/find.h"
+#include "cli/output.h"
+
+namespace cli {
+
+int welcome_command() {
+  std::string text =
+      "Fencepost simulates a Kafka cluster: brokers, ZooKeeper, the controller and clients on a virtual\n"
+      "clock. A JSON scenario breaks things; the run tells what happened and whether it was as expected.\n"
+      "The same scenario and seed always give the same run, byte for byte.\n"
+      "\n"
+      "Try first:\n";
+  // Only what is there: a program that was copied without its files has no library.
+  const bool has_library = !library_folder().empty();
+  if (has_library) {
+    text +=
+        "  fencepost list                                 list the scenarios of the library\n"
+        "  fencepost run zombie-controller                run one: a paused controller comes back\n";
+  }
+  text += "  fencepost new mine && fencepost run mine.json  write a scenario of your own\n";
+  if (has_library) text += "  fencepost test scenarios/library               run all of them, as CI does\n";
+  if (!lessons_folder().empty()) {
+    text += "  fencepost lab list                             list the lessons: predict, then run\n";
+  }
+  if (!recordings_folder().empty()) {
+    text += "  fencepost conform recordings                   compare the model with a real Apache Kafka\n";
+  }
+  text +=
+      "  fencepost describe fidelity                    list where the model differs from a real cluster\n"
+      "\n"
+      "fencepost --help lists the commands; fencepost run --help explains one.\n";
+  return print(text) ? kGood : kInternal;
+}
+
+}  // namespace cli

@@ -1,0 +1,153 @@
+#include "cli/commands/searching.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "cli/cluster_files.h"
+#include "cli/load.h"
+#include "cli/new_scenario.h"
+#include "cli/output.h"
+#include "cli/standard_input.h"
+#include "reports/search/search_report.h"
+#include "scenarios/search/record_file.h"
+#include "scenarios/search/writer.h"
+
+namespace cli {
+namespace {
+
+// The expectation of --expect takes the place of the file's.
+bool take_expectation(const std::string& words, Searched& searched) {
+  const std::string json = words.find('{') != std::string::npos
+                               ? words
+                               : "{\"fact\": " + scenarios::json_string(words) + ", \"after\": \"0s\"}";
+  const scenarios::Source source("--expect", json);
+  scenarios::Problems problems(source);
+  const std::optional<scenarios::Value> entry = scenarios::parse_json(problems);
+  scenarios::Result<sim::Plan> loaded = problems.finish(searched.plan);
+  if (loaded.ok()) {
+    member_in(searched.scenario, "expect") = scenarios::tree_of_json("[]");
+    member_in(searched.scenario, "expect").items.push_back(*entry);
+    loaded = scenarios::load_scenario("--expect", scenarios::json_of(searched.scenario));
+  }
+  if (loaded.ok()) searched.plan.expectations = loaded.value->expectations;
+  if (!loaded.ok()) print_error("fencepost: --expect: " + scenarios::sentences_of(loaded.errors) + "\n");
+  return loaded.ok();
+}
+
+std::optional<std::string> searched_text(const SearchArguments& arguments, int& exit) {
+  if (arguments.from.empty()) {
+    const std::string& path = arguments.run.files.front();
+    scenarios::Result<std::string> text = read_input(path, scenarios::kTextBytesMax);
+    if (!text.ok()) print_problems(load_plan(path, {}).errors);  // with the nearest name
+    exit = kBadScenario;
+    return std::move(text.value);
+  }
+  NewArguments files;
+  files.from = arguments.from;
+  files.topics = arguments.topics;
+  files.version = arguments.run.version;
+  const std::optional<ClusterScenarios> made = scenarios_of_files(files, exit, false);
+  return made ? std::optional(made->story) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<Searched> load_searched(const SearchArguments& arguments, int& exit) {
+  const std::optional<std::string> text = searched_text(arguments, exit);
+  if (!text) return std::nullopt;
+  const std::string path = arguments.from.empty() ? arguments.run.files.front() : "cluster";
+  scenarios::Result<sim::Plan> loaded = scenarios::load_scenario(shown_name(path), *text, load_options(arguments.run));
+  print_problems(loaded.errors);
+  print_problems(loaded.warnings);
+  exit = loaded.ok() ? kUsage : kBadScenario;
+  if (!loaded.ok() || !change_plan(arguments.run, *loaded.value)) return std::nullopt;
+  Searched searched{
+      std::move(*loaded.value), {}, path == kStandardInput ? "scenario" : std::filesystem::path(path).stem().string()};
+  searched.plan.seed = arguments.run.seed.value_or(searched.plan.seed);
+  searched.scenario = scenarios::scenario_of(searched.plan, scenarios::tree_of_json(*text));
+  const scenarios::Result<sim::Plan> again = scenarios::load_scenario("", scenarios::json_of(searched.scenario));
+  if (!again.ok()) {
+    print_error("fencepost: with these options no scenario could show a finding: " +
+                scenarios::sentences_of(again.errors) + "\n");
+    return std::nullopt;
+  }
+  searched.plan = *again.value;
+  if (!arguments.goal.expect.empty() && !take_expectation(arguments.goal.expect, searched)) return std::nullopt;
+  return searched;
+}
+
+std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Plan& plan) {
+  using Wanted = sim::Goal::Kind;
+  const auto& producers = plan.config.producers;
+  const auto writes = [&](model::Acks acks) {
+    return std::any_of(producers.begin(), producers.end(),
+                       [&](const model::ProducerConfig& one) { return one.acks == acks; });
+  };
+  const auto unless = [](bool is_idle, const std::string& why, const sim::Goal& goal) {
+    if (is_idle) print_error("fencepost: " + why + "\n");
+    return is_idle ? std::nullopt : std::optional(goal);
+  };
+  const model::Acks acks = writes(model::Acks::all) ? model::Acks::all : model::Acks::leader;
+  if (arguments.lost) {
+    return unless(!writes(acks),
+                  "--lost needs a producer that waits for acknowledgements; \"fencepost audit\" brings its own",
+                  {.kind = Wanted::lost, .acks = acks});
+  }
+  if (arguments.silent)
+    return unless(producers.empty(), "--silent needs a scenario with a producer",
+                  {.kind = Wanted::silent, .least = *arguments.silent});
+  if (arguments.offline)
+    return unless(plan.config.topics.empty(), "--offline needs a scenario with a topic",
+                  {.kind = Wanted::offline, .least = *arguments.offline});
+  if (arguments.unmet)
+    return unless(plan.expectations.empty(), "--unmet needs a scenario with expectations", {.kind = Wanted::unmet});
+  if (!arguments.expect.empty()) return sim::Goal{.kind = Wanted::met};
+  const model::Invariant* row = model::find_invariant(arguments.breaks);
+  if (row == nullptr) return sim::Goal{};
+  return unless(!model::applies_to(*row, plan.config),
+                "--breaks: " + arguments.breaks + " is no invariant of " + plan.mode + " mode",
+                {.invariant = model::id_of(*row)});
+}
+
+std::optional<std::string> made_folder(const std::string& path) {
+  std::error_code error;
+  std::filesystem::create_directories(path, error);
+  if (!error) return path.ends_with('/') ? path : path + "/";
+  print_error("fencepost: cannot make the folder " + path + ": " + error.message() + "; --out names another\n");
+  return std::nullopt;
+}
+
+bool put_scenario(const char* command, const std::string& path, const std::string& text) {
+  const std::optional<std::string> there = scenarios::read_file(path, scenarios::kTextBytesMax).value;
+  if (there == text) return true;
+  // Whole or not at all: another shard may write the same file at this moment.
+  std::error_code error;
+  if (!(std::filesystem::exists(path, error) ? create_file(command, path, text) : replace_file(path, text)))
+    return false;
+  put_schema_beside(command, path, text);
+  return true;
+}
+
+int report_search(const SearchArguments& arguments, const sim::SearchRecord& record, const std::string& folder) {
+  for (const sim::Discovery& found : record.discoveries) {
+    if (!put_scenario("find", folder + found.file, found.scenario)) return kUsage;
+  }
+  const auto call = [&](const char* command, const std::string& file) {
+    return shell_word(arguments.run.program) + " " + command + " " + shell_word(folder + file);
+  };
+  const bool is_json = arguments.run.format == Format::json;
+  return print(is_json ? reports::json_of_search(record, folder) : reports::text_of_search(record, call, columns()))
+             ? sim::exit_code(record)
+             : kInternal;
+}
+
+std::optional<sim::SearchRecord> load_record(const std::string& path) {
+  const scenarios::Result<std::string> text = read_input(path, scenarios::kTextBytesMax);
+  print_problems(text.errors);
+  if (!text.ok()) return std::nullopt;
+  scenarios::Result<sim::SearchRecord> record = scenarios::read_search_record(path, *text.value);
+  print_problems(record.errors);
+  return std::move(record.value);
+}
+
+}  // namespace cli

@@ -1,0 +1,36 @@
+// What audit, find, shrink and merge share: the scenario that they start from, their goal, the folder of their results.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "cli/arguments.h"
+#include "scenarios/json/json_value.h"
+#include "sim/search/goal.h"
+#include "sim/search/record.h"
+
+namespace cli {
+
+// With all that the command line changes.
+struct Searched {
+  sim::Plan plan;
+  scenarios::Value scenario;
+  std::string name;  // for files: "leader-crash"
+};
+// nullopt: the problem is on standard error, and `exit` is set.
+std::optional<Searched> load_searched(const SearchArguments& arguments, int& exit);
+// nullopt: no run of the plan can reach it, which is said.
+std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Plan& plan);
+
+// Makes the folder, and returns it with a slash. nullopt: that failed, which is said.
+std::optional<std::string> made_folder(const std::string& path);
+// A file that has this text already is fine. One with another text stays as it is, and false is returned.
+bool put_scenario(const char* command, const std::string& path, const std::string& text);
+// Writes the scenarios, prints the record, and returns the exit code.
+int report_search(const SearchArguments& arguments, const sim::SearchRecord& record, const std::string& folder);
+
+inline constexpr std::string_view kRecordExtension = ".campaign";  // no command takes it for a scenario
+// nullopt: it is wrong, which is said.
+std::optional<sim::SearchRecord> load_record(const std::string& path);
+
+}  // namespace cli

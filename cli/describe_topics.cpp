@@ -1,0 +1,74 @@
+#include "cli/describe_topics.h"
+
+#include <fmt/format.h>
+
+#include <array>
+
+#include "model/rules.h"
+#include "reports/describe/fidelity.h"
+#include "scenarios/plan/settings.h"
+
+namespace cli {
+namespace {
+
+template <typename Owner>
+void add_settings(reports::Table& table, std::string_view owner, const Owner& defaults) {
+  const auto rows = [] {
+    if constexpr (std::is_same_v<Owner, model::BrokerSettings>) {
+      return scenarios::broker_settings();
+    } else if constexpr (std::is_same_v<Owner, model::QuorumSettings>) {
+      return scenarios::quorum_settings();
+    } else if constexpr (std::is_same_v<Owner, model::TopicConfig>) {
+      return scenarios::topic_settings();
+    } else if constexpr (std::is_same_v<Owner, model::ConsumerConfig>) {
+      return scenarios::consumer_settings();
+    } else {
+      return scenarios::producer_settings();
+    }
+  }();
+  for (const scenarios::Setting<Owner>& row : rows) {
+    const std::string shown = scenarios::value_text(row, defaults);
+    table.rows.push_back(
+        {std::string(row.key), fmt::format("{}, default {}", owner, shown.empty() ? "none" : shown), ""});
+  }
+}
+
+reports::Table settings_table() {
+  reports::Table table{
+      "settings",
+      "Settings of Kafka with an effect in the model, with the defaults of the newest version. Other real "
+      "keys warn, unknown ones are errors.",
+      {}};
+  const model::Profile& newest = model::profiles().back();
+  add_settings(table, "broker", newest.broker);
+  add_settings(table, "KRaft mode", newest.quorum);
+  add_settings(table, "topic", model::TopicConfig{});
+  add_settings(table, "producer", newest.producer);
+  add_settings(table, "consumer", newest.consumer);
+  return table;
+}
+
+constexpr auto kTopics = std::to_array<DescribeTopic>({
+    {"fidelity", "Where the model differs from a real cluster, and why.", reports::fidelity_table},
+    {"facts", "What a run can tell: the words of \"expect\" and \"when\".", reports::facts_table},
+    {"faults", "What a scenario can do to its cluster.", reports::faults_table},
+    {"targets", "Who a fault can be done to: nodes, racks and roles.", reports::targets_table},
+    {"history", "What upgrades of Kafka change.", nullptr, nullptr, reports::history_table, reports::json_of_history},
+    {"rules", "Kafka versions and how they decide, and planted wrong decisions.", reports::rules_table},
+    {"invariants", "The invariants of the protocol, and which defects break them.", reports::invariants_table,
+     reports::json_of_invariants},
+    {"defects", "Wrong decisions that --defect plants.", reports::defects_table},
+    {"settings", "Settings of Kafka with an effect, and their defaults.", settings_table},
+});
+
+}  // namespace
+
+std::span<const DescribeTopic> describe_topics() { return kTopics; }
+
+std::vector<std::string> describe_topic_names() {
+  std::vector<std::string> names;
+  for (const DescribeTopic& topic : kTopics) names.emplace_back(topic.name);
+  return names;
+}
+
+}  // namespace cli

@@ -1,0 +1,168 @@
+#include "cli/lessons.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "cli/find.h"
+#include "reports/text/words.h"
+#include "scenarios/json/source.h"
+#include "scenarios/json/suggest.h"
+#include "scenarios/json/text_parts.h"
+#include "scenarios/json/value_tree.h"
+#include "scenarios/loader.h"
+
+namespace cli {
+namespace {
+
+using scenarios::Member;
+using scenarios::Problem;
+using scenarios::Problems;
+using scenarios::Value;
+
+template <typename T>
+void take(std::vector<Problem>& problems, const scenarios::Result<T>& result) {
+  problems.insert(problems.end(), result.errors.begin(), result.errors.end());
+}
+
+bool load_lesson_of(LoadedSheet& loaded, Problems& problems) {
+  std::string wrong;
+  loaded.lesson_path = lesson_file_of(loaded.sheet.lesson, wrong);
+  if (loaded.lesson_path.empty()) {
+    problems.error("unknown-lesson", loaded.sheet.lesson_value, wrong);
+    return false;
+  }
+  auto lesson = scenarios::load_lesson_file(loaded.lesson_path);
+  take(loaded.problems, lesson);
+  if (lesson.ok()) loaded.lesson = std::move(*lesson.value);
+  return lesson.ok();
+}
+
+// The keys that the switch sets for all brokers, if it changes only these, and no topic or broker overrides them.
+std::optional<std::vector<std::string>> settings_of(const scenarios::Lesson& lesson) {
+  std::vector<std::string> settings;
+  const Value& change = lesson.switch_change;
+  if (!change.is_object()) return settings;
+  const Value* cluster = change.find("cluster");
+  const Value* config = cluster == nullptr ? nullptr : cluster->find("config");
+  const bool is_config_alone = change.members.size() == 1 && config != nullptr && cluster->members.size() == 1;
+  if (!is_config_alone) return std::nullopt;
+  for (const Member& member : config->members) {
+    const Value& value = member.value;
+    if (value.is_array() || value.is_object() || value.is(Value::Kind::null)) return std::nullopt;
+    settings.push_back(member.key + "=" + (value.is_string() ? value.text : scenarios::json_of(value)));
+  }
+  // --set changes these everywhere.
+  const Value* base = lesson.scenario.find("cluster");
+  for (const std::string_view part : {"topics", "per_broker"}) {
+    const Value* others = base->find(part);
+    const std::string text = others == nullptr ? "" : scenarios::json_of(*others);
+    for (const Member& member : config->members) {
+      if (text.find("\"" + member.key + "\"") != std::string::npos) return std::nullopt;
+    }
+  }
+  return settings;
+}
+
+constexpr std::string_view kWriter = "fencepost lab check";
+
+std::string scenario_text(const LoadedSheet& loaded, const scenarios::JudgedRun& run) {
+  Value scenario = scenarios::scenario_of(loaded.lesson, *run.question, run.answer);
+  // The schema is found from where the lesson lies.
+  std::erase_if(scenario.members, [](const Member& member) { return member.key == "$schema"; });
+  // The story is that of part 1.
+  for (Member& member : scenario.members) {
+    const bool is_moved = member.key == "story" && run.question->part() == 2 && !loaded.lesson.switch_ask.empty();
+    if (is_moved) member.value.text += " In this run one thing is changed. " + loaded.lesson.switch_ask;
+  }
+  Member note;
+  note.key = "note";
+  note.value.kind = Value::Kind::string;
+  note.value.text = "Run " + run.name + " of lesson " + loaded.lesson.name + ", written by " + std::string(kWriter) +
+                    ", which writes it anew.";
+  scenario.members.insert(scenario.members.begin(), std::move(note));
+  return scenarios::json_text_of(scenario) + "\n";
+}
+
+}  // namespace
+
+bool is_of_check(std::string_view text) {
+  // A comment was its first line once; now a note is its second.
+  const std::size_t second_line = text.find('\n') + 1;
+  return text.substr(0, text.find('\n', second_line)).find(kWriter) != std::string_view::npos;
+}
+
+std::vector<std::string> lesson_files() {
+  const std::string folder = lessons_folder();
+  return folder.empty() ? std::vector<std::string>() : find_scenarios({folder}).files;
+}
+
+std::string lesson_file_of(const std::string& word, std::string& wrong) {
+  const std::vector<std::string> files = lesson_files();
+  if (files.empty()) {
+    wrong = "there is no scenarios/lessons here or beside the program";
+    return "";
+  }
+  const auto number = scenarios::whole_number<int>(word);
+  std::vector<std::string> names;
+  for (const std::string& file : files) {
+    const std::string name = name_of(file);
+    const std::size_t dash = name.find('-');
+    const std::string rest = dash == std::string::npos ? name : name.substr(dash + 1);
+    if (name == word || rest == word || number == scenarios::lesson_number(name)) return file;
+    names.push_back(name);
+    names.push_back(rest);
+  }
+  const std::vector<std::string_view> known(names.begin(), names.end());
+  const std::string hint = scenarios::did_you_mean(word, known);
+  wrong = "there is no lesson \"" + word + "\"; " + (hint.empty() ? "\"fencepost lab list\" shows all" : hint);
+  return "";
+}
+
+LoadedSheet load_sheet(const std::string& path, bool with_first) {
+  LoadedSheet loaded;
+  loaded.path = path;
+  scenarios::Result<std::string> text = scenarios::read_file(path, scenarios::kTextBytesMax);
+  std::error_code error;
+  for (scenarios::Problem& problem : text.errors) {
+    if (!std::filesystem::is_directory(path, error)) continue;
+    problem.message = "this is a folder";
+    problem.hint = "\"fencepost lab grade\" takes all sheets below it";
+  }
+  take(loaded.problems, text);
+  if (!text.ok()) return loaded;
+  loaded.text = std::move(*text.value);
+  const scenarios::Source source(path, loaded.text);
+  Problems problems(source);
+  const auto root = scenarios::parse_json(problems);
+  if (root) loaded.sheet = scenarios::read_sheet(*root, problems);
+  if (root && loaded.sheet.lesson_value.is_string() && load_lesson_of(loaded, problems)) {
+    scenarios::check_questions(loaded.sheet, loaded.lesson, problems);
+    loaded.now = scenarios::judge(loaded.lesson, loaded.sheet.answers, problems);
+    if (with_first) loaded.first = scenarios::judge(loaded.lesson, loaded.sheet.checked.first, problems);
+  }
+  take(loaded.problems, problems.finish(0));
+  return loaded;
+}
+
+bool is_good(const LoadedSheet& loaded) { return loaded.problems.empty(); }
+
+std::string fingerprint_of(const scenarios::JudgedRun& run) { return reports::hex16(run.run.outcome.fingerprint); }
+
+RunName name_run(const LoadedSheet& loaded, const scenarios::JudgedRun& run) {
+  RunName name{loaded.lesson_path, {}, {}, ""};
+  const bool is_own = !run.question->change.is(Value::Kind::null);
+  if (run.question->part() == 2 && !loaded.lesson.defect.empty()) name.defects.push_back(loaded.lesson.defect);
+  if (run.question->part() == 1 && !is_own) return name;
+  const auto settings = is_own ? std::nullopt : settings_of(loaded.lesson);
+  if (settings) {
+    name.settings = *settings;
+    return name;
+  }
+  std::filesystem::path beside(loaded.path);
+  beside.replace_filename(beside.stem().string() + "-run-" + run.name + ".json");
+  name.path = beside.generic_string();
+  name.scenario = scenario_text(loaded, run);
+  return name;
+}
+
+}  // namespace cli

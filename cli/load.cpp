@@ -1,0 +1,220 @@
+#include "cli/load.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "cli/find.h"
+#include "cli/output.h"
+#include "cli/standard_input.h"
+#include "model/defect.h"
+#include "reports/text/escape.h"
+#include "scenarios/json/json_value.h"
+#include "scenarios/json/suggest.h"
+#include "scenarios/loader.h"
+#include "scenarios/plan/fact_patterns.h"
+#include "scenarios/plan/settings.h"
+#include "scenarios/plan/spoken.h"
+
+namespace cli {
+namespace {
+
+// Scenarios that lie where the user looked, and those of the library, which need no folder.
+std::string nearest_scenario(const std::string& path) {
+  namespace fs = std::filesystem;
+  const fs::path wanted(path);
+  std::vector<std::pair<std::string, std::string>> known;  // names, and how they are called
+  const auto add_folder = [&](const fs::path& folder, bool is_library) {
+    std::error_code error;
+    for (const fs::directory_entry& entry : fs::directory_iterator(folder.empty() ? fs::path(".") : folder, error)) {
+      const std::string name = entry.path().stem().string();
+      if (entry.path().extension() != ".json") continue;
+      known.emplace_back(name, is_library ? name : (folder / entry.path().filename()).string());
+    }
+  };
+  add_folder(wanted.parent_path(), false);
+  const auto own = static_cast<std::ptrdiff_t>(known.size());
+  if (const std::string library = library_folder(); !library.empty()) add_folder(library, true);
+  // A folder lists its files in no order.
+  std::sort(known.begin(), known.begin() + own);
+  std::sort(known.begin() + own, known.end());
+  std::vector<std::string_view> names;
+  for (const auto& [name, call] : known) names.push_back(name);
+  const std::string stem = wanted.stem().string();
+  const std::string_view nearest = scenarios::nearest(stem, names);
+  if (nearest.empty()) return scenarios::did_you_mean(stem, std::span(names).subspan(static_cast<std::size_t>(own)));
+  const auto at = std::find(names.begin(), names.end(), nearest);
+  return "did you mean \"" + known[static_cast<std::size_t>(at - names.begin())].second + "\"?";
+}
+
+void explain_missing(const std::string& path, std::vector<scenarios::Problem>& errors) {
+  std::error_code error;
+  for (scenarios::Problem& problem : errors) {
+    if (problem.code != "no-file") continue;
+    if (std::filesystem::is_directory(path, error)) {
+      problem.message = "this is a folder";
+      problem.hint = "\"fencepost test " + shell_word(path) + "\" runs all scenarios below it";
+      continue;
+    }
+    const std::string nearest = nearest_scenario(path);
+    problem.hint = nearest.empty() ? "\"fencepost list\" shows the library" : nearest;
+  }
+}
+
+std::string unknown_defect(const std::string& name) {
+  std::vector<std::string_view> known;
+  for (const model::Defect& row : model::defects()) known.push_back(row.name);
+  const std::string hint = scenarios::did_you_mean(name, known);
+  return "\"" + reports::one_line(name) + "\" is no defect; " +
+         (hint.empty() ? "\"fencepost describe defects\" lists them" : hint);
+}
+
+// Of a decision that nobody takes in the plan's mode; empty: somebody does.
+std::string idle_defect(const model::Defect& defect, bool is_kraft) {
+  if (model::applies_in(defect.modes, is_kraft)) return "";
+  constexpr std::string_view kKraft = "kraft-";
+  const std::string name(defect.name);
+  const model::Defect* twin =
+      model::find_defect(name.starts_with(kKraft) ? name.substr(kKraft.size()) : std::string(kKraft) + name);
+  return "\"" + name + "\" has no effect in " + (is_kraft ? "KRaft" : "ZooKeeper") +
+         " mode: it changes a decision of the other mode" +
+         (twin == nullptr ? "" : "; did you mean \"" + std::string(twin->name) + "\"?");
+}
+
+// What was given for both runs of a diff is told of once, and by its name.
+bool plant(const RunArguments& arguments, sim::Plan& plan) {
+  bool is_good = true;
+  for (std::size_t i = 0; i < arguments.defects.size(); ++i) {
+    const std::string& name = arguments.defects[i];
+    const bool is_shared = i < arguments.shared_defects;
+    const std::string option = "--defect" + (is_shared ? "" : arguments.suffix);
+    const model::Defect* defect = model::find_defect(name);
+    if (defect == nullptr) {
+      print_error("fencepost: " + option + ": " + unknown_defect(name) + "\n");
+      is_good = false;
+      continue;
+    }
+    if (std::find(plan.defects.begin(), plan.defects.end(), name) != plan.defects.end()) continue;  // by the file
+    const std::string idle = idle_defect(*defect, plan.config.is_kraft());
+    if (!idle.empty() && !is_shared) print_error(option + ": warning[no-effect]: " + idle + "\n");
+    sim::plant(*defect, plan);
+    plan.defects.push_back(name);
+  }
+  return is_good;
+}
+
+bool set(const RunArguments& arguments, sim::Plan& plan) {
+  bool is_good = true;
+  for (std::size_t i = 0; i < arguments.settings.size(); ++i) {
+    const bool is_shared = i < arguments.shared_settings;
+    for (scenarios::Problem& problem : scenarios::apply_setting(plan, arguments.settings[i])) {
+      const bool is_warning = problem.severity == scenarios::Problem::Severity::warning;
+      if (!is_shared) problem.file += arguments.suffix;
+      if (!is_warning || !is_shared) print_error(scenarios::text_of(problem) + "\n");
+      is_good = is_good && is_warning;
+    }
+  }
+  return is_good;
+}
+
+// Expectations that stand in no file.
+bool forbid(const RunArguments& arguments, sim::Plan& plan) {
+  for (const std::string& words : arguments.never) {
+    scenarios::Result<sim::FactPattern> pattern = scenarios::spoken_fact(words, plan);
+    if (!pattern.ok()) {
+      print_error("fencepost: --never: " + scenarios::sentences_of(pattern.errors) + " (" + plan.file + ")\n");
+      return false;
+    }
+    sim::Expectation expectation;
+    expectation.form = sim::Expectation::Form::never;
+    expectation.text = "never " + scenarios::text_of(*pattern.value);
+    expectation.pattern = std::move(*pattern.value);
+    plan.expectations.push_back(std::move(expectation));
+  }
+  return true;
+}
+
+}  // namespace
+
+void print_problems(const std::vector<scenarios::Problem>& problems) {
+  for (const scenarios::Problem& problem : problems) print_error(scenarios::text_of(problem) + "\n");
+}
+
+scenarios::Result<sim::Plan> load_plan(const std::string& path, const scenarios::LoadOptions& options) {
+  scenarios::Result<std::string> text = read_input(path, scenarios::kTextBytesMax);
+  if (text.ok()) return scenarios::load_scenario(shown_name(path), *text.value, options);
+  explain_missing(path, text.errors);
+  return {{}, std::move(text.errors), {}};
+}
+
+bool change_plan(const RunArguments& arguments, sim::Plan& plan) {
+  return set(arguments, plan) && plant(arguments, plan) && forbid(arguments, plan);
+}
+
+std::string shell_word(const std::string& word) {
+  constexpr std::string_view kPlain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./=:,+@%";
+  if (!word.empty() && word.find_first_not_of(kPlain) == std::string::npos) return word;
+  std::string text = "'";
+  for (const char c : word) {
+    if (c == '\'') {
+      text += "'\\''";
+    } else {
+      text += c;
+    }
+  }
+  return text + "'";
+}
+
+scenarios::LoadOptions load_options(const RunArguments& arguments) {
+  return {arguments.mode, arguments.version, arguments.without, false};
+}
+
+LoadedPlans load_plans(const RunArguments& arguments, bool without_expectations) {
+  LoadedPlans loaded;
+  scenarios::LoadOptions options = load_options(arguments);
+  options.without_expectations = without_expectations;
+  for (const std::string& path : arguments.files) {
+    scenarios::Result<sim::Plan> result = load_plan(path, options);
+    print_problems(result.errors);
+    print_problems(result.warnings);
+    if (!result.ok()) {
+      loaded.exit = kBadScenario;
+      continue;
+    }
+    sim::Plan& plan = *result.value;
+    if (arguments.seed) plan.seed = *arguments.seed;
+    const model::HeldRules rules = plan.rules;
+    const std::vector<sim::ClientVersion> clients = plan.clients;
+    const std::vector<std::string> defects = plan.defects;
+    if (loaded.exit == kGood && !change_plan(arguments, plan)) loaded.exit = kUsage;
+    loaded.plans.push_back({path, std::move(plan), rules, clients, defects});
+  }
+  if (loaded.exit != kGood) loaded.plans.clear();
+  return loaded;
+}
+
+std::string changes_of(const RunArguments& arguments) {
+  std::string text = arguments.mode.empty() ? "" : " --mode " + arguments.mode;
+  if (!arguments.version.empty()) text += " --kafka-version " + arguments.version;
+  for (const std::string& change : arguments.without) text += " --without " + change;
+  for (const std::string& setting : arguments.settings) text += " --set " + shell_word(setting);
+  for (const std::string& defect : arguments.defects) text += " --defect " + shell_word(defect);
+  return text;
+}
+
+std::string repeat_command(const RunArguments& arguments, std::string_view command, const std::string& path,
+                           std::uint64_t seed) {
+  // A name that begins with a dash would be taken for an option.
+  const bool is_like_option = path.starts_with('-') && path != kStandardInput;
+  const std::string file = is_like_option ? "./" + path : call_of(path);
+  std::string text = shell_word(arguments.program) + " " + std::string(command) + " " + shell_word(file) + " --seed " +
+                     std::to_string(seed) + changes_of(arguments);
+  // The others judge no expectation.
+  if (command != "run") return text;
+  for (const std::string& words : arguments.never) text += " --never " + shell_word(words);
+  return text;
+}
+
+}  // namespace cli

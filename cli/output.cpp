@@ -1,0 +1,111 @@
+#include "cli/output.h"
+
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+
+#include "cli/targets.h"
+#include "reports/text/colour.h"
+#include "reports/text/escape.h"
+
+namespace cli {
+namespace {
+
+std::string variable(const char* name) {
+  const char* value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
+bool fill(std::FILE* file, std::string_view text) {
+  const bool is_written = std::fwrite(text.data(), 1, text.size(), file) == text.size();
+  // The last bytes may fail only here.
+  return std::fclose(file) == 0 && is_written;
+}
+
+bool put(const std::string& path, std::string_view text, const char* mode) {
+  std::FILE* file = std::fopen(path.c_str(), mode);
+  const bool is_written = file != nullptr && fill(file, text);
+  if (!is_written) print_error("fencepost: cannot write to " + path + ": " + std::strerror(errno) + "\n");
+  return is_written;
+}
+
+constexpr std::size_t kColumnsMin = 40, kColumnsMax = 100;
+
+}  // namespace
+
+bool print(std::string_view text) {
+  const bool is_written = std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0;
+  if (!is_written)
+    print_error(std::string("fencepost: cannot write to standard output: ") + std::strerror(errno) + "\n");
+  return is_written;
+}
+
+void print_error(std::string_view text) {
+  const std::string lines = reports::plain_lines(text);
+  std::fwrite(lines.data(), 1, lines.size(), stderr);
+}
+
+bool write_file(const std::string& path, std::string_view text) { return put(path, text, "wb"); }
+bool append_file(const std::string& path, std::string_view text) { return put(path, text, "ab"); }
+
+bool create_file(std::string_view command, const std::string& path, std::string_view text) {
+  const std::string begin = "fencepost " + std::string(command) + ": ";
+  std::FILE* file = std::fopen(path.c_str(), "wbx");
+  if (file == nullptr) {
+    const int why = errno;
+    const std::string obstacle =
+        why == EEXIST ? "exists already and stays as it is; take another name" : obstacle_to(path);
+    print_error(begin + path + (obstacle.empty() ? ": " + std::string(std::strerror(why)) : " " + obstacle) + "\n");
+    return false;
+  }
+  if (fill(file, text)) return true;
+  print_error(begin + "cannot write to " + path + ": " + std::strerror(errno) + "\n");
+  // Half of it would be in the way of the next attempt.
+  std::remove(path.c_str());
+  return false;
+}
+
+bool replace_file(const std::string& path, std::string_view text) {
+  const std::string beside = path + ".new" + std::to_string(getpid());  // shards of a search share a folder
+  if (!put(beside, text, "wb")) return false;
+  if (std::rename(beside.c_str(), path.c_str()) == 0) return true;
+  print_error("fencepost: cannot write to " + path + ": " + std::strerror(errno) + "\n");
+  std::remove(beside.c_str());
+  return false;
+}
+
+bool is_coloured(Colour asked) {
+  reports::ColourEnvironment environment;
+  if (asked != Colour::automatic) environment.asked = asked == Colour::always;
+  environment.no_color = variable("NO_COLOR");
+  environment.force_color = variable("FORCE_COLOR");
+  environment.clicolor_force = variable("CLICOLOR_FORCE");
+  environment.term = variable("TERM");
+  environment.is_terminal = isatty(STDOUT_FILENO) == 1;
+  return reports::wants_colour(environment);
+}
+
+bool shows_wall_clock(bool verbose) { return verbose || isatty(STDERR_FILENO) == 1; }
+
+std::size_t columns() {
+  winsize size{};
+  if (isatty(STDOUT_FILENO) != 1 || ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col == 0) {
+    return kColumnsMax;
+  }
+  return std::clamp<std::size_t>(size.ws_col, kColumnsMin, kColumnsMax);
+}
+
+int worse_of(int a, int b) {
+  constexpr auto kByWeight =
+      std::to_array({kGood, kVacuous, kNotMet, kRefuted, kNondeterminism, kBadScenario, kInternal});
+  const auto weight = [&](int code) { return std::find(kByWeight.begin(), kByWeight.end(), code) - kByWeight.begin(); };
+  return weight(a) < weight(b) ? b : a;
+}
+
+}  // namespace cli

@@ -1,0 +1,53 @@
+#include "cli/scenario_file.h"
+
+#include "cli/find.h"
+#include "cli/load.h"
+#include "cli/standard_input.h"
+#include "scenarios/json/json_value.h"
+#include "scenarios/json/source.h"
+
+namespace cli {
+namespace {
+
+reports::FileProblem problem_of(const scenarios::Problem& problem) {
+  return {problem.severity == scenarios::Problem::Severity::warning,
+          problem.line,
+          problem.column,
+          problem.code,
+          problem.message,
+          problem.hint,
+          scenarios::text_of(problem)};
+}
+
+std::vector<std::pair<std::int32_t, std::int32_t>> places_in(const scenarios::Value& root, std::string_view key) {
+  std::vector<std::pair<std::int32_t, std::int32_t>> places;
+  const scenarios::Value* list = root.find(key);
+  if (list == nullptr) return places;
+  for (const scenarios::Value& item : list->items) places.emplace_back(item.at.line, item.at.column);
+  return places;
+}
+
+}  // namespace
+
+ScenarioFile load_file(const std::string& path, const scenarios::LoadOptions& options) {
+  scenarios::Result<sim::Plan> loaded = load_plan(path, options);
+  ScenarioFile file{path, name_of(path), std::move(loaded.value), {}};
+  for (const scenarios::Problem& problem : loaded.errors) file.problems.push_back(problem_of(problem));
+  for (const scenarios::Problem& problem : loaded.warnings) file.problems.push_back(problem_of(problem));
+  return file;
+}
+
+std::string text_of_file(const std::string& path) {
+  return read_input(path, scenarios::kTextBytesMax).value.value_or("");
+}
+
+reports::EntryPlaces places_of(const std::string& path) {
+  const std::string text = text_of_file(path);
+  const scenarios::Source source(path, text);
+  scenarios::Problems problems(source);
+  const std::optional<scenarios::Value> root = scenarios::parse_json(problems);
+  if (!root) return {};
+  return {places_in(*root, "expect"), places_in(*root, "faults"), places_in(*root, "exposes")};
+}
+
+}  // namespace cli
