@@ -1,7 +1,7 @@
 #include "cli/known_words.h"
 
-#include "cli/find.h"
 #include "cli/lessons.h"
+#include "cli/paths.h"
 #include "model/facts.h"
 #include "model/invariants/invariant.h"
 #include "model/rules.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "cli/find.h"
+#include "cli/paths.h"
 #include "reports/text/words.h"
 #include "scenarios/json/source.h"
 #include "scenarios/json/suggest.h"

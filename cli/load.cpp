@@ -6,8 +6,8 @@
 #include <string_view>
 #include <utility>
 
-#include "cli/find.h"
 #include "cli/output.h"
+#include "cli/paths.h"
 #include "cli/standard_input.h"
 #include "model/defect.h"
 #include "reports/text/escape.h"

@@ -1,7 +1,7 @@
 #include "cli/scenario_file.h"
 
-#include "cli/find.h"
 #include "cli/load.h"
+#include "cli/paths.h"
 #include "cli/standard_input.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"

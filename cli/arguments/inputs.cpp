@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/find.h"
+#include "cli/paths.h"
 
 namespace cli {
 namespace {

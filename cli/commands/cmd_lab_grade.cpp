@@ -1,9 +1,9 @@
 #include <algorithm>
 
-#include "cli/find.h"
 #include "cli/lessons.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/paths.h"
 #include "cli/targets.h"
 #include "reports/lesson/class_table.h"
 #include "scenarios/json/value_tree.h"

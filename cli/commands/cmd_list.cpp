@@ -1,7 +1,7 @@
 #include "cli/commands/commands.h"
-#include "cli/find.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/paths.h"
 #include "cli/scenario_file.h"
 #include "reports/describe/scenario_list.h"
 

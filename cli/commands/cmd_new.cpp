@@ -4,10 +4,10 @@
 
 #include "cli/cluster_files.h"
 #include "cli/commands/commands.h"
-#include "cli/find.h"
 #include "cli/load.h"
 #include "cli/new_scenario.h"
 #include "cli/output.h"
+#include "cli/paths.h"
 #include "cli/templates.h"
 #include "scenarios/cluster/from_cluster.h"
 #include "scenarios/json/json_value.h"

@@ -1,9 +1,9 @@
 #include <fmt/format.h>
 
 #include "cli/commands/commands.h"
-#include "cli/find.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/paths.h"
 #include "cli/standard_input.h"
 #include "cli/targets.h"
 #include "reports/page/page.h"

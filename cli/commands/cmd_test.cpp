@@ -4,10 +4,10 @@
 #include <mutex>
 
 #include "cli/commands/commands.h"
-#include "cli/find.h"
 #include "cli/load.h"
 #include "cli/meter.h"
 #include "cli/output.h"
+#include "cli/paths.h"
 #include "cli/progress.h"
 #include "cli/scenario_file.h"
 #include "cli/targets.h"

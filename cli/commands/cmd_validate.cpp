@@ -1,6 +1,6 @@
 #include "cli/commands/commands.h"
-#include "cli/find.h"
 #include "cli/output.h"
+#include "cli/paths.h"
 #include "cli/scenario_file.h"
 #include "reports/text/file_problem.h"
 

@@ -1,8 +1,8 @@
 #include <string>
 
 #include "cli/commands/commands.h"
-#include "cli/find.h"
 #include "cli/output.h"
+#include "cli/paths.h"
 
 namespace cli {
 

@@ -1,4 +1,4 @@
-#include "cli/find.h"
+#include "cli/paths.h"
 
 #include <sys/auxv.h>
 
