@@ -4,10 +4,10 @@
 
 #include <cstdint>
 
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/ids.h"
-#include "model/small_vec.h"
 #include "model/time.h"
-#include "model/value.h"
 
 namespace model {
 

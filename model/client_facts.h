@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string_view>
 
+#include "model/base/value.h"
 #include "model/errors.h"
 #include "model/ids.h"
-#include "model/value.h"
 
 namespace model {
 

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "model/base/value.h"
 #include "model/ids.h"
 #include "model/time.h"
-#include "model/value.h"
 
 namespace model {
 

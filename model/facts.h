@@ -10,15 +10,15 @@
 #include <string_view>
 #include <variant>
 
-#include "model/bits.h"
+#include "model/base/bits.h"
+#include "model/base/one_of.h"
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/client_facts.h"
 #include "model/config.h"
 #include "model/errors.h"
 #include "model/ids.h"
-#include "model/one_of.h"
 #include "model/quorum_facts.h"
-#include "model/small_vec.h"
-#include "model/value.h"
 #include "model/znode.h"
 
 namespace model {

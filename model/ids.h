@@ -6,8 +6,8 @@
 #include <concepts>
 #include <cstdint>
 
-#include "model/small_vec.h"
-#include "model/value.h"
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 
 namespace model {
 

@@ -7,9 +7,9 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/ids.h"
-#include "model/small_vec.h"
-#include "model/value.h"
 
 namespace model {
 

@@ -71,6 +71,7 @@ with_rules = files(
 )
 model_sources = with_rules + files(
   'backoff.cpp',
+  'base/ensure.cpp',
   'broker/controller_channel.cpp',
   'broker/fetch_session.cpp',
   'broker/metadata_service.cpp',
@@ -81,7 +82,6 @@ model_sources = with_rules + files(
   'broker/truncation.cpp',
   'broker/zk_client.cpp',
   'controller/controller.cpp',
-  'ensure.cpp',
   'errors.cpp',
   'facts.cpp',
   'facts_values.cpp',

@@ -7,15 +7,15 @@
 #include <variant>
 #include <vector>
 
+#include "model/base/one_of.h"
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/config.h"
 #include "model/errors.h"
 #include "model/ids.h"
 #include "model/log.h"
 #include "model/metadata/metadata_log.h"
-#include "model/one_of.h"
-#include "model/small_vec.h"
 #include "model/time.h"
-#include "model/value.h"
 #include "model/znode.h"
 
 namespace model {

@@ -5,10 +5,10 @@
 #include <variant>
 #include <vector>
 
+#include "model/base/one_of.h"
 #include "model/broker/broker.h"
 #include "model/client/consumer.h"
 #include "model/client/producer.h"
-#include "model/one_of.h"
 #include "model/quorum/controller_server.h"
 #include "model/step.h"
 #include "model/zookeeper/server.h"

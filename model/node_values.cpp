@@ -1,6 +1,6 @@
 // The functions that copy, assign and hash every kind of node. They take as long to compile as all of node.cpp.
+#include "model/base/one_of_members.h"
 #include "model/node.h"
-#include "model/one_of_members.h"
 
 namespace model {
 

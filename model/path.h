@@ -7,9 +7,9 @@
 #include <cstdint>
 #include <string>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
+#include "model/base/value.h"
 #include "model/ids.h"
-#include "model/value.h"
 
 namespace model {
 

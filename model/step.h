@@ -9,12 +9,12 @@
 #include <variant>
 #include <vector>
 
+#include "model/base/value.h"
 #include "model/config.h"
 #include "model/facts.h"
 #include "model/ids.h"
 #include "model/message.h"
 #include "model/time.h"
-#include "model/value.h"
 
 namespace model {
 

@@ -9,7 +9,7 @@
 #include <limits>
 #include <vector>
 
-#include "model/value.h"
+#include "model/base/value.h"
 
 namespace model {
 

@@ -1,6 +1,6 @@
 #include "model/znode.h"
 
-#include "model/one_of_members.h"
+#include "model/base/one_of_members.h"
 
 namespace model {
 

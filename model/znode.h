@@ -6,11 +6,11 @@
 #include <variant>
 #include <vector>
 
+#include "model/base/one_of.h"
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/ids.h"
-#include "model/one_of.h"
 #include "model/path.h"
-#include "model/small_vec.h"
-#include "model/value.h"
 
 namespace model {
 

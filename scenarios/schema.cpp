@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
 #include "scenarios/json/text_parts.h"

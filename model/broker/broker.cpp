@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/rules.h"
 
 namespace model {

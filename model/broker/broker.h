@@ -33,6 +33,8 @@
 #include <variant>
 #include <vector>
 
+#include "model/base/small_vec.h"
+#include "model/base/sparse_vec.h"
 #include "model/broker/controller_channel.h"
 #include "model/broker/fetches.h"
 #include "model/broker/kraft.h"
@@ -41,8 +43,6 @@
 #include "model/broker/zk_client.h"
 #include "model/controller/controller.h"
 #include "model/message.h"
-#include "model/small_vec.h"
-#include "model/sparse_vec.h"
 #include "model/step.h"
 
 namespace model {

@@ -9,10 +9,10 @@
 #include <cstdint>
 
 #include "model/backoff.h"
+#include "model/base/value.h"
 #include "model/ids.h"
 #include "model/message.h"
 #include "model/time.h"
-#include "model/value.h"
 
 namespace model {
 

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "model/base/small_vec.h"
 #include "model/message.h"
-#include "model/small_vec.h"
 
 namespace model {
 

@@ -10,13 +10,13 @@
 #include <cstdint>
 #include <optional>
 
+#include "model/base/value.h"
 #include "model/broker/controller_channel.h"
 #include "model/ids.h"
 #include "model/metadata/image.h"
 #include "model/quorum/quorum_controller.h"
 #include "model/raft/raft.h"
 #include "model/time.h"
-#include "model/value.h"
 
 namespace model {
 

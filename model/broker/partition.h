@@ -5,11 +5,11 @@
 #include <optional>
 #include <utility>
 
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/ids.h"
 #include "model/log.h"
-#include "model/small_vec.h"
 #include "model/time.h"
-#include "model/value.h"
 
 namespace model {
 

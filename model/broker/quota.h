@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <vector>
 
+#include "model/base/value.h"
 #include "model/config.h"
 #include "model/time.h"
-#include "model/value.h"
 
 namespace model {
 

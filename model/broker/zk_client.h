@@ -6,9 +6,9 @@
 // again.
 #pragma once
 
+#include "model/base/small_vec.h"
 #include "model/ids.h"
 #include "model/message.h"
-#include "model/small_vec.h"
 #include "model/step.h"
 
 namespace model {

@@ -9,10 +9,10 @@
 #include <type_traits>
 
 #include "model/backoff.h"
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/ids.h"
-#include "model/small_vec.h"
 #include "model/step.h"
-#include "model/value.h"
 
 namespace model {
 

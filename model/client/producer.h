@@ -5,11 +5,11 @@
 
 #include <cstdint>
 
+#include "model/base/small_vec.h"
 #include "model/client/link.h"
 #include "model/config.h"
 #include "model/ids.h"
 #include "model/message.h"
-#include "model/small_vec.h"
 #include "model/step.h"
 
 namespace model {

@@ -8,9 +8,9 @@
 #include <variant>
 #include <vector>
 
+#include "model/base/one_of.h"
+#include "model/base/small_vec.h"
 #include "model/message.h"
-#include "model/one_of.h"
-#include "model/small_vec.h"
 #include "model/step.h"
 
 namespace model {

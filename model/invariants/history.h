@@ -5,6 +5,8 @@
 #include <limits>
 #include <vector>
 
+#include "model/base/small_vec.h"
+#include "model/base/sparse_vec.h"
 #include "model/config.h"
 #include "model/facts.h"
 #include "model/ids.h"
@@ -12,8 +14,6 @@
 #include "model/invariants/reader_history.h"
 #include "model/invariants/write_history.h"
 #include "model/log.h"
-#include "model/small_vec.h"
-#include "model/sparse_vec.h"
 
 namespace model {
 

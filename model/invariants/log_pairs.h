@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <vector>
 
+#include "model/base/small_vec.h"
 #include "model/config.h"
 #include "model/ids.h"
 #include "model/log.h"
-#include "model/small_vec.h"
 
 namespace model {
 

@@ -2,7 +2,7 @@
 #include <initializer_list>
 #include <vector>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/invariants/rows.h"
 
 namespace model {

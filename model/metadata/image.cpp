@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "model/ensure.h"
-#include "model/one_of_members.h"
+#include "model/base/ensure.h"
+#include "model/base/one_of_members.h"
 
 namespace model {
 

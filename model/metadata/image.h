@@ -6,12 +6,12 @@
 #include <cstdint>
 #include <vector>
 
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/config.h"
 #include "model/ids.h"
 #include "model/metadata/partition_table.h"
 #include "model/metadata/records.h"
-#include "model/small_vec.h"
-#include "model/value.h"
 #include "model/znode.h"
 
 namespace model {

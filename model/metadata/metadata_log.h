@@ -6,14 +6,14 @@
 #include <optional>
 #include <vector>
 
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/ids.h"
 #include "model/log.h"
 #include "model/metadata/image.h"
 #include "model/metadata/metadata_records.h"
 #include "model/metadata/records.h"
-#include "model/small_vec.h"
 #include "model/time.h"
-#include "model/value.h"
 
 namespace model {
 

@@ -7,10 +7,10 @@
 #include <initializer_list>
 #include <utility>
 
+#include "model/base/shared.h"
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/metadata/records.h"
-#include "model/shared.h"
-#include "model/small_vec.h"
-#include "model/value.h"
 
 namespace model {
 

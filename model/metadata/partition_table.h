@@ -7,11 +7,11 @@
 #include <cstdint>
 #include <vector>
 
+#include "model/base/shared.h"
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/ids.h"
 #include "model/metadata/records.h"
-#include "model/shared.h"
-#include "model/small_vec.h"
-#include "model/value.h"
 #include "model/znode.h"
 
 namespace model {

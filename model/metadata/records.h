@@ -7,10 +7,10 @@
 #include <optional>
 #include <variant>
 
+#include "model/base/one_of.h"
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/ids.h"
-#include "model/one_of.h"
-#include "model/small_vec.h"
-#include "model/value.h"
 #include "model/znode.h"
 
 namespace model {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 
 namespace model {
 namespace {

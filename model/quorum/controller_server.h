@@ -4,10 +4,10 @@
 
 #include <vector>
 
+#include "model/base/value.h"
 #include "model/quorum/quorum_controller.h"
 #include "model/raft/raft.h"
 #include "model/step.h"
-#include "model/value.h"
 
 namespace model {
 

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/rules.h"
 
 namespace model {

@@ -18,13 +18,13 @@
 #include <optional>
 #include <vector>
 
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/message.h"
 #include "model/metadata/image.h"
 #include "model/raft/raft.h"
-#include "model/small_vec.h"
 #include "model/step.h"
 #include "model/time.h"
-#include "model/value.h"
 
 namespace model {
 

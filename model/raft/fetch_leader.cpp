@@ -4,7 +4,7 @@
 #include <functional>
 #include <utility>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/raft/member.h"
 #include "model/rules.h"
 

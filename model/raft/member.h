@@ -3,10 +3,10 @@
 
 #include <optional>
 
+#include "model/base/small_vec.h"
 #include "model/ids.h"
 #include "model/message.h"
 #include "model/raft/raft.h"
-#include "model/small_vec.h"
 #include "model/step.h"
 
 namespace model {

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/raft/member.h"
 #include "model/rules.h"
 

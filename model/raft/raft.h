@@ -22,14 +22,14 @@
 #include <variant>
 #include <vector>
 
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/config.h"
 #include "model/ids.h"
 #include "model/message.h"
 #include "model/metadata/metadata_log.h"
-#include "model/small_vec.h"
 #include "model/step.h"
 #include "model/time.h"
-#include "model/value.h"
 
 namespace model {
 

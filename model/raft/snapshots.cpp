@@ -2,7 +2,7 @@
 // records that it needs, and how retention deletes them.
 #include <algorithm>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/raft/member.h"
 #include "model/rules.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/raft/member.h"
 #include "model/rules.h"
 

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "model/small_vec.h"
+#include "model/base/small_vec.h"
 #include "model/step.h"
 #include "model/zookeeper/tree.h"
 

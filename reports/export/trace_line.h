@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "model/base/ensure.h"
 #include "model/config.h"
-#include "model/ensure.h"
 #include "model/facts.h"
 #include "model/ids.h"
 #include "model/invariants/invariant.h"

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "reports/page/page_asset.h"
 #include "reports/page/page_data.h"
 #include "reports/run/verdict.h"

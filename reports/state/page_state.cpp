@@ -5,7 +5,7 @@
 #include <numeric>
 #include <utility>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/text.h"
 
 namespace reports {

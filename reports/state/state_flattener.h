@@ -7,11 +7,11 @@
 #include <type_traits>
 #include <variant>
 
-#include "model/one_of.h"
-#include "model/small_vec.h"
+#include "model/base/one_of.h"
+#include "model/base/small_vec.h"
+#include "model/base/value.h"
 #include "model/text.h"
 #include "model/time.h"
-#include "model/value.h"
 #include "reports/state/state_fields.h"
 #include "reports/text/enumerators.h"
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/invariants/invariant.h"
 #include "reports/run/verdict.h"
 #include "reports/story/fault_words.h"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "model/value.h"
+#include "model/base/value.h"
 #include "sim/kernel/observer.h"
 
 namespace reports {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 
 namespace scenarios {
 namespace {

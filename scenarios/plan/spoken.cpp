@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/source.h"

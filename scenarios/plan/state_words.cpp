@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"

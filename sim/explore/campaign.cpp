@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <atomic>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/invariants/invariant.h"
 #include "sim/run/threads.h"
 

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "sim/explore/check_world.h"
 
 namespace sim {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "sim/kernel/delays.h"
 #include "sim/kernel/transfers.h"
 

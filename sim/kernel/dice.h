@@ -5,7 +5,7 @@
 
 #include <cstdint>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 
 namespace sim {
 

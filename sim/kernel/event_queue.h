@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 
 namespace sim {
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <tuple>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "sim/run/threads.h"
 
 namespace sim {

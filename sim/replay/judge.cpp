@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "sim/replay/readers.h"
 
 namespace sim {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <variant>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/errors.h"
 #include "model/invariants/view.h"
 #include "sim/kernel/world.h"

@@ -4,7 +4,7 @@
 #include <atomic>
 #include <utility>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "sim/run/exit_codes.h"
 #include "sim/run/recorder.h"
 #include "sim/run/story_facts.h"

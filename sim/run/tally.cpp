@@ -4,7 +4,7 @@
 #include <atomic>
 #include <string_view>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "sim/run/run.h"
 #include "sim/run/threads.h"
 

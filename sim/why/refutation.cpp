@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/facts.h"
 #include "sim/kernel/world.h"
 #include "sim/why/explain.h"

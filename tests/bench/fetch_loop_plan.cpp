@@ -1,6 +1,6 @@
 #include "tests/bench/fetch_loop_plan.h"
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/rules.h"
 
 namespace bench {

@@ -1,7 +1,7 @@
 // The smallest cluster that replicates: two brokers, one partition on both, a producer of one record.
 #pragma once
 
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 #include "model/rules.h"
 #include "sim/explore/check_world.h"
 

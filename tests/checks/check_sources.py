@@ -29,13 +29,13 @@ LEFTOVERS = re.compile(r"\b(" + "|".join(a + b for a, b in [("TO", "DO"), ("FIX"
 MACHINE_PATHS = re.compile(r"(?<![\w.])/(" + "|".join(["wo" + "rk", "ho" + "me", "ro" + "ot", "tm" + "p"]) + r")/")
 
 # The one file in which copies share memory, without anybody seeing it.
-SHARED_VALUE = "model/shared.h"
+SHARED_VALUE = "model/base/shared.h"
 
 # What makes a run depend on more than its plan.
 UNSTABLE = [
     (re.compile(r"\bunordered_\w+"), "iterates in an order of its own"),
     (re.compile(r"\bstd::hash\b"), "differs between standard libraries"),
-    (re.compile(r"\bshared_ptr\b|\bmake_shared\b"), "hides who owns a value; model/shared.h is a value"),
+    (re.compile(r"\bshared_ptr\b|\bmake_shared\b"), "hides who owns a value; model/base/shared.h is a value"),
     (re.compile(r"\bthread_local\b"), "is a global"),
     (re.compile(r"\b(std::)?(rand|srand|getenv|time|clock)\s*\(\s*(NULL|nullptr|0)?\s*\)|\bgetenv\s*\("),
      "reads the environment"),

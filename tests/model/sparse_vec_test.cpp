@@ -1,4 +1,4 @@
-#include "model/sparse_vec.h"
+#include "model/base/sparse_vec.h"
 
 #include <doctest/doctest.h>
 

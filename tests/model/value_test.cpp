@@ -1,12 +1,12 @@
-#include "model/value.h"
+#include "model/base/value.h"
 
 #include <doctest/doctest.h>
 
 #include <memory>
 #include <string>
 
+#include "model/base/small_vec.h"
 #include "model/path.h"
-#include "model/small_vec.h"
 #include "model/time.h"
 
 using namespace model;

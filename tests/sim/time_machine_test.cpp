@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "model/value.h"
+#include "model/base/value.h"
 #include "reports/why/step_view.h"
 #include "scenarios/loader.h"
 #include "sim/run/run.h"

@@ -2,9 +2,9 @@
 //
 // Code that copies, moves, destroys or hashes a std::variant needs a table with a function for each alternative. The
 // compiler makes that table again for every source file. For sixty facts and forty messages this took half of the time
-// of a build. The members declared here are compiled in one source file, which includes model/one_of_members.h and says
-// `template class OneOf<Fact::Alternatives>;`. All functions of <variant> accept a OneOf, since std::variant is its
-// base.
+// of a build. The members declared here are compiled in one source file, which includes model/base/one_of_members.h and
+// says `template class OneOf<Fact::Alternatives>;`. All functions of <variant> accept a OneOf, since std::variant is
+// its base.
 #pragma once
 
 #include <array>
@@ -13,7 +13,7 @@
 #include <utility>
 #include <variant>
 
-#include "model/value.h"
+#include "model/base/value.h"
 
 namespace model {
 

@@ -1,4 +1,4 @@
-#include "model/ensure.h"
+#include "model/base/ensure.h"
 
 #include <cstdio>
 #include <cstdlib>

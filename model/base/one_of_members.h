@@ -1,10 +1,10 @@
-// The members of OneOf, for the one source file that instantiates it (model/one_of.h).
+// The members of OneOf, for the one source file that instantiates it (model/base/one_of.h).
 #pragma once
 
 #include <memory>
 #include <utility>
 
-#include "model/one_of.h"
+#include "model/base/one_of.h"
 
 namespace model {
 

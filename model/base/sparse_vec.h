@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "model/value.h"
+#include "model/base/value.h"
 
 namespace model {
 

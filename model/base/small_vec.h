@@ -16,8 +16,8 @@
 #include <type_traits>
 #include <utility>
 
-#include "model/ensure.h"
-#include "model/value.h"
+#include "model/base/ensure.h"
+#include "model/base/value.h"
 
 namespace model {
 
