@@ -16,10 +16,10 @@
 #include "model/base/value.h"
 #include "model/client_facts.h"
 #include "model/config.h"
+#include "model/data/znode.h"
 #include "model/errors.h"
 #include "model/ids.h"
 #include "model/quorum_facts.h"
-#include "model/znode.h"
 
 namespace model {
 

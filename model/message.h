@@ -11,12 +11,12 @@
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
 #include "model/config.h"
+#include "model/data/log.h"
+#include "model/data/znode.h"
 #include "model/errors.h"
 #include "model/ids.h"
-#include "model/log.h"
 #include "model/metadata/metadata_log.h"
 #include "model/time.h"
-#include "model/znode.h"
 
 namespace model {
 

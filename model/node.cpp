@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "model/sizes.h"
+#include "model/data/sizes.h"
 
 namespace model {
 namespace {

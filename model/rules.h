@@ -10,13 +10,13 @@
 
 #include "model/broker/partition.h"
 #include "model/config.h"
+#include "model/data/log.h"
+#include "model/data/znode.h"
 #include "model/defect.h"
 #include "model/errors.h"
-#include "model/log.h"
 #include "model/modes.h"
 #include "model/rules_kraft.h"
 #include "model/time.h"
-#include "model/znode.h"
 
 namespace model {
 

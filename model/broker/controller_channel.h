@@ -8,8 +8,8 @@
 
 #include <cstdint>
 
-#include "model/backoff.h"
 #include "model/base/value.h"
+#include "model/data/backoff.h"
 #include "model/ids.h"
 #include "model/message.h"
 #include "model/time.h"

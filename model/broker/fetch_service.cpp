@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "model/broker/broker.h"
+#include "model/data/sizes.h"
+#include "model/data/throttles.h"
 #include "model/rules.h"
-#include "model/sizes.h"
-#include "model/throttles.h"
 
 namespace model {
 namespace {

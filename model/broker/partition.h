@@ -7,8 +7,8 @@
 
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
+#include "model/data/log.h"
 #include "model/ids.h"
-#include "model/log.h"
 #include "model/time.h"
 
 namespace model {

@@ -1,7 +1,7 @@
 #include "model/broker/quota.h"
 
+#include "model/data/throttles.h"
 #include "model/step.h"
-#include "model/throttles.h"
 
 namespace model {
 namespace {

@@ -1,8 +1,8 @@
 #include "model/client/accumulator.h"
 
 #include "model/client/sequences.h"
+#include "model/data/sizes.h"
 #include "model/rules.h"
-#include "model/sizes.h"
 
 namespace model {
 

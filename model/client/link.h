@@ -8,9 +8,9 @@
 #include <cstdint>
 #include <type_traits>
 
-#include "model/backoff.h"
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
+#include "model/data/backoff.h"
 #include "model/ids.h"
 #include "model/step.h"
 

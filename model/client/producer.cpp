@@ -8,8 +8,8 @@
 #include "model/client/outcomes.h"
 #include "model/client/partitioner.h"
 #include "model/client/sequences.h"
+#include "model/data/sizes.h"
 #include "model/rules.h"
-#include "model/sizes.h"
 
 namespace model {
 

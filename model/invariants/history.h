@@ -8,12 +8,12 @@
 #include "model/base/small_vec.h"
 #include "model/base/sparse_vec.h"
 #include "model/config.h"
+#include "model/data/log.h"
 #include "model/facts.h"
 #include "model/ids.h"
 #include "model/invariants/quorum_history.h"
 #include "model/invariants/reader_history.h"
 #include "model/invariants/write_history.h"
-#include "model/log.h"
 
 namespace model {
 

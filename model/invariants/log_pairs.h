@@ -7,8 +7,8 @@
 
 #include "model/base/small_vec.h"
 #include "model/config.h"
+#include "model/data/log.h"
 #include "model/ids.h"
-#include "model/log.h"
 
 namespace model {
 

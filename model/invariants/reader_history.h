@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "model/config.h"
+#include "model/data/log.h"
 #include "model/facts.h"
 #include "model/ids.h"
-#include "model/log.h"
 
 namespace model {
 

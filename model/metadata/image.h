@@ -9,10 +9,10 @@
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
 #include "model/config.h"
+#include "model/data/znode.h"
 #include "model/ids.h"
 #include "model/metadata/partition_table.h"
 #include "model/metadata/records.h"
-#include "model/znode.h"
 
 namespace model {
 

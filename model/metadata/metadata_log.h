@@ -8,8 +8,8 @@
 
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
+#include "model/data/log.h"
 #include "model/ids.h"
-#include "model/log.h"
 #include "model/metadata/image.h"
 #include "model/metadata/metadata_records.h"
 #include "model/metadata/records.h"

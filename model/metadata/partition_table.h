@@ -10,9 +10,9 @@
 #include "model/base/shared.h"
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
+#include "model/data/znode.h"
 #include "model/ids.h"
 #include "model/metadata/records.h"
-#include "model/znode.h"
 
 namespace model {
 

@@ -10,8 +10,8 @@
 #include "model/base/one_of.h"
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
+#include "model/data/znode.h"
 #include "model/ids.h"
-#include "model/znode.h"
 
 namespace model {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "model/backoff.h"
+#include "model/data/backoff.h"
 #include "model/raft/member.h"
 #include "model/rules.h"
 

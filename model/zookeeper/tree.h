@@ -4,8 +4,8 @@
 
 #include <vector>
 
+#include "model/data/znode.h"
 #include "model/message.h"
-#include "model/znode.h"
 
 namespace model {
 

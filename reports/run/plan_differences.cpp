@@ -6,7 +6,7 @@
 #include <tuple>
 #include <utility>
 
-#include "model/sizes.h"
+#include "model/data/sizes.h"
 #include "model/text.h"
 #include "reports/run/settings.h"
 #include "reports/text/words.h"

@@ -8,8 +8,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "model/data/sizes.h"
 #include "model/rules.h"
-#include "model/sizes.h"
 #include "reports/text/words.h"
 
 namespace reports {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "model/sizes.h"
+#include "model/data/sizes.h"
 #include "model/text.h"
 #include "reports/text/words.h"
 

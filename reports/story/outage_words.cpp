@@ -7,7 +7,7 @@
 #include <map>
 #include <utility>
 
-#include "model/sizes.h"
+#include "model/data/sizes.h"
 #include "model/text.h"
 #include "reports/story/fault_words.h"
 #include "reports/text/words.h"

@@ -4,7 +4,7 @@
 #include <array>
 #include <string>
 
-#include "model/sizes.h"
+#include "model/data/sizes.h"
 #include "scenarios/json/quantities.h"
 
 namespace scenarios {

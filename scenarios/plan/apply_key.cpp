@@ -4,9 +4,9 @@
 #include <limits>
 #include <optional>
 
+#include "model/data/throttles.h"
 #include "model/rules.h"
 #include "model/rules/changes.h"
-#include "model/throttles.h"
 #include "scenarios/json/lookalikes.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/suggest.h"

@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "model/config.h"
+#include "model/data/znode.h"
 #include "model/facts.h"
 #include "model/metadata/image.h"
 #include "model/node.h"
 #include "model/raft/raft.h"
 #include "model/step.h"
-#include "model/znode.h"
 
 namespace sim {
 

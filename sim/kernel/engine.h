@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include "model/data/throttles.h"
 #include "model/node.h"
-#include "model/throttles.h"
 #include "sim/kernel/committed_metadata.h"
 #include "sim/kernel/connections.h"
 #include "sim/kernel/dice.h"

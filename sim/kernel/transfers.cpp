@@ -4,7 +4,7 @@
 #include <functional>
 #include <utility>
 
-#include "model/sizes.h"
+#include "model/data/sizes.h"
 
 namespace sim {
 namespace {

@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "model/config.h"
+#include "model/data/log.h"
 #include "model/held_rules.h"
 #include "model/ids.h"
-#include "model/log.h"
 #include "sim/kernel/plan.h"
 
 namespace sim {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "model/client/accumulator.h"
-#include "model/sizes.h"
+#include "model/data/sizes.h"
 
 namespace sim {
 namespace {

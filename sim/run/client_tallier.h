@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "model/client/producer.h"
-#include "model/log.h"
+#include "model/data/log.h"
 #include "sim/kernel/plan.h"
 #include "sim/run/client_figures.h"
 #include "sim/run/stopwatch.h"

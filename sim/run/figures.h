@@ -1,7 +1,7 @@
 // Measures, during a run, all figures of its Outcome: outages, clients, and the state at the end.
 #pragma once
 
-#include "model/log.h"
+#include "model/data/log.h"
 #include "sim/run/client_tallier.h"
 #include "sim/run/outage_tallier.h"
 #include "sim/run/processes.h"

@@ -4,8 +4,8 @@
 #include <array>
 #include <map>
 
+#include "model/data/sizes.h"
 #include "model/rules.h"
-#include "model/sizes.h"
 
 namespace sim {
 namespace {

@@ -1,5 +1,5 @@
 // How long Kafka's clients wait, and what they remember of attempts to connect.
-#include "model/backoff.h"
+#include "model/data/backoff.h"
 
 #include <doctest/doctest.h>
 

@@ -1,12 +1,12 @@
 // Limits of replication: the rates of KIP-73, and the size of an answer (KIP-74).
-#include "model/throttles.h"
+#include "model/data/throttles.h"
 
 #include <cstdint>
 #include <vector>
 
 #include <doctest/doctest.h>
 
-#include "model/sizes.h"
+#include "model/data/sizes.h"
 #include "tests/support/following_broker.h"
 
 using namespace model;

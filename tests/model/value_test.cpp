@@ -6,7 +6,7 @@
 #include <string>
 
 #include "model/base/small_vec.h"
-#include "model/path.h"
+#include "model/data/path.h"
 #include "model/time.h"
 
 using namespace model;

@@ -9,8 +9,8 @@
 #include "model/base/one_of.h"
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
+#include "model/data/path.h"
 #include "model/ids.h"
-#include "model/path.h"
 
 namespace model {
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "model/config.h"
-#include "model/log.h"
+#include "model/data/log.h"
 
 namespace model {
 

@@ -1,4 +1,4 @@
-#include "model/path.h"
+#include "model/data/path.h"
 
 namespace model {
 

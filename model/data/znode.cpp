@@ -1,4 +1,4 @@
-#include "model/znode.h"
+#include "model/data/znode.h"
 
 #include "model/base/one_of_members.h"
 

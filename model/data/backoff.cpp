@@ -1,4 +1,4 @@
-#include "model/backoff.h"
+#include "model/data/backoff.h"
 
 #include <algorithm>
 

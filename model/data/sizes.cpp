@@ -1,4 +1,4 @@
-#include "model/sizes.h"
+#include "model/data/sizes.h"
 
 #include <algorithm>
 

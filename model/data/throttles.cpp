@@ -1,4 +1,4 @@
-#include "model/throttles.h"
+#include "model/data/throttles.h"
 
 #include <algorithm>
 #include <charconv>

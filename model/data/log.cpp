@@ -1,4 +1,4 @@
-#include "model/log.h"
+#include "model/data/log.h"
 
 #include <algorithm>
 
