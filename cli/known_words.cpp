@@ -2,7 +2,7 @@
 
 #include "cli/lessons.h"
 #include "cli/paths.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/invariants/invariant.h"
 #include "model/rules.h"
 #include "model/rules/changes.h"

@@ -11,7 +11,7 @@
 
 #include "model/base/value.h"
 #include "model/config.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/ids.h"
 #include "model/message.h"
 #include "model/time.h"

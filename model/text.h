@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "model/config.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 
 namespace model {
 

@@ -7,7 +7,7 @@
 #include <variant>
 
 #include "cli/commands/event_name.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "reports/text/colour.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"

@@ -10,7 +10,7 @@
 #include "model/base/small_vec.h"
 #include "model/client/link.h"
 #include "model/config.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/ids.h"
 #include "model/message.h"
 #include "model/step.h"

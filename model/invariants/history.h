@@ -9,7 +9,7 @@
 #include "model/base/sparse_vec.h"
 #include "model/config.h"
 #include "model/data/log.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/ids.h"
 #include "model/invariants/quorum_history.h"
 #include "model/invariants/reader_history.h"

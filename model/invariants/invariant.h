@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/invariants/view.h"
 #include "model/modes.h"
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/ids.h"
 #include "model/metadata/image.h"
 #include "model/metadata/records.h"

@@ -7,7 +7,7 @@
 
 #include "model/config.h"
 #include "model/data/log.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/ids.h"
 
 namespace model {

@@ -6,7 +6,7 @@
 
 #include "model/broker/broker.h"
 #include "model/config.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/invariants/history.h"
 #include "model/invariants/log_pairs.h"
 #include "model/node.h"

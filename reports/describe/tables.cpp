@@ -6,7 +6,7 @@
 #include <array>
 #include <utility>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/invariants/invariant.h"
 #include "model/invariants/sightings.h"
 #include "model/rules.h"

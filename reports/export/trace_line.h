@@ -12,7 +12,7 @@
 
 #include "model/base/ensure.h"
 #include "model/config.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/ids.h"
 #include "model/invariants/invariant.h"
 #include "model/message.h"

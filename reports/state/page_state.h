@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "model/broker/partition.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "reports/state/page_columns.h"
 #include "sim/kernel/world.h"
 

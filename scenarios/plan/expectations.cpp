@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/fact_patterns.h"

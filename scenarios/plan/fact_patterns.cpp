@@ -5,7 +5,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/invariants/invariant.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/lookalikes.h"

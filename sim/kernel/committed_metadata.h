@@ -8,7 +8,7 @@
 
 #include "model/config.h"
 #include "model/data/znode.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/metadata/image.h"
 #include "model/node.h"
 #include "model/raft/raft.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "sim/kernel/roles.h"
 
 namespace sim {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "model/config.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/ids.h"
 #include "model/node.h"
 

@@ -2,7 +2,7 @@
 // and without one.
 #pragma once
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/message.h"
 #include "model/step.h"
 #include "sim/kernel/plan.h"

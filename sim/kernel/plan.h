@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "model/config.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/held_rules.h"
 #include "model/ids.h"
 #include "model/step.h"

@@ -1,7 +1,7 @@
 // Faults that wait for a fact or for a state.
 #pragma once
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/ids.h"
 
 namespace sim {

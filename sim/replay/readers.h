@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "sim/replay/recording.h"
 
 namespace sim {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "sim/kernel/plan.h"
 #include "sim/kernel/world.h"
 #include "sim/run/run.h"

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/node.h"
 
 namespace sim {

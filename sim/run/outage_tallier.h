@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "model/data/znode.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "sim/kernel/plan.h"
 #include "sim/run/outages.h"
 #include "sim/run/processes.h"

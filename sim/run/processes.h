@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "sim/kernel/cuts.h"
 #include "sim/kernel/observer.h"
 #include "sim/kernel/plan.h"

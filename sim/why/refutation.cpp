@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "model/base/ensure.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "sim/kernel/world.h"
 #include "sim/why/explain.h"
 

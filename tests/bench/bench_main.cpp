@@ -15,7 +15,7 @@
 
 #include <fmt/format.h>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "reports/export/trace_jsonl.h"
 #include "sim/kernel/world.h"
 #include "sim/run/recorder.h"

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "tests/support/append_records.h"
 #include "tests/support/planted_defects.h"
 #include "tests/support/stepped_quorum.h"

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/message.h"
 
 namespace tests {

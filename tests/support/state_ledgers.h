@@ -15,7 +15,7 @@
 #include "model/broker/broker.h"
 #include "model/client/consumer.h"
 #include "model/client/producer.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 #include "model/rules.h"
 #include "model/zookeeper/server.h"
 

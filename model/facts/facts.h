@@ -14,12 +14,12 @@
 #include "model/base/one_of.h"
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
-#include "model/client_facts.h"
 #include "model/config.h"
 #include "model/data/znode.h"
 #include "model/errors.h"
+#include "model/facts/client_facts.h"
+#include "model/facts/quorum_facts.h"
 #include "model/ids.h"
-#include "model/quorum_facts.h"
 
 namespace model {
 

@@ -1,4 +1,4 @@
-// How the metadata quorum votes and who its voters are: part of model/facts.h.
+// How the metadata quorum votes and who its voters are: part of model/facts/facts.h.
 #pragma once
 
 #include <cstdint>

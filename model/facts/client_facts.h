@@ -1,4 +1,4 @@
-// The facts of producers and consumers: part of model/facts.h.
+// The facts of producers and consumers: part of model/facts/facts.h.
 #pragma once
 
 #include <cstdint>

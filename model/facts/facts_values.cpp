@@ -1,6 +1,6 @@
 // The functions that copy, assign and hash every kind of fact. They take longer to compile than the rest of facts.cpp.
 #include "model/base/one_of_members.h"
-#include "model/facts.h"
+#include "model/facts/facts.h"
 
 namespace model {
 

@@ -1,4 +1,4 @@
-#include "model/facts.h"
+#include "model/facts/facts.h"
 
 namespace model {
 
