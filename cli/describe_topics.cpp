@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "reports/describe/fidelity.h"
 #include "scenarios/plan/settings.h"
 

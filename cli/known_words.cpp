@@ -4,8 +4,8 @@
 #include "cli/paths.h"
 #include "model/facts/facts.h"
 #include "model/invariants/invariant.h"
-#include "model/rules.h"
 #include "model/rules/changes.h"
+#include "model/rules/rules.h"
 #include "scenarios/plan/settings.h"
 
 namespace cli {

@@ -9,7 +9,7 @@
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "cli/standard_input.h"
-#include "model/defect.h"
+#include "model/rules/defect.h"
 #include "reports/text/escape.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/suggest.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cli/arguments.h"
-#include "model/held_rules.h"
+#include "model/rules/held_rules.h"
 #include "scenarios/json/result.h"
 #include "scenarios/loader.h"
 #include "sim/kernel/plan.h"

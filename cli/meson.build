@@ -1,4 +1,4 @@
-# These include model/rules.h. They share their unity groups, so that a new rule recompiles few others.
+# These include model/rules/rules.h. They share their unity groups, so that a new rule recompiles few others.
 with_rules = files(
   'arguments/options.cpp',
   'arguments/shared_options.cpp',

@@ -1,4 +1,4 @@
-# These include model/rules.h. They share their unity groups, so that a new rule recompiles few others.
+# These include model/rules/rules.h. They share their unity groups, so that a new rule recompiles few others.
 with_rules = files(
   'broker/alter_partition.cpp',
   'broker/broker.cpp',
@@ -27,7 +27,6 @@ with_rules = files(
   'controller/reassignment.cpp',
   'controller/sender.cpp',
   'controller/state_machines.cpp',
-  'held_rules.cpp',
   'invariants/excuses.cpp',
   'invariants/history.cpp',
   'invariants/isr_changes.cpp',
@@ -64,6 +63,7 @@ with_rules = files(
   'rules/defects_liveness.cpp',
   'rules/defects_quorum.cpp',
   'rules/defects_replication.cpp',
+  'rules/held_rules.cpp',
   'rules/history.cpp',
   'rules/newest.cpp',
   'rules/profiles.cpp',

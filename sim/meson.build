@@ -1,6 +1,6 @@
 subdir('kernel')
 
-# These include model/rules.h. They share their unity groups, so that a new rule recompiles few others.
+# These include model/rules/rules.h. They share their unity groups, so that a new rule recompiles few others.
 with_rules = files(
   'explore/actors.cpp',
   'explore/check_world.cpp',

@@ -5,7 +5,7 @@
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "cli/progress.h"
-#include "model/defect.h"
+#include "model/rules/defect.h"
 #include "reports/conform/conform.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"

@@ -13,7 +13,7 @@
 #include "cli/output.h"
 #include "cli/progress.h"
 #include "cli/targets.h"
-#include "model/defect.h"
+#include "model/rules/defect.h"
 #include "reports/export/trace_jsonl.h"
 #include "reports/run/closing.h"
 #include "reports/run/invariants.h"

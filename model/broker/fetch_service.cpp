@@ -6,7 +6,7 @@
 #include "model/broker/broker.h"
 #include "model/data/sizes.h"
 #include "model/data/throttles.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

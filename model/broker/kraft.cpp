@@ -2,7 +2,7 @@
 #include "model/broker/kraft.h"
 
 #include "model/broker/broker.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

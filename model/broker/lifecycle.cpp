@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "model/broker/broker.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

@@ -1,7 +1,7 @@
 // Which replica a leader tells a consumer to read from (KIP-392: ReplicaManager.findPreferredReadReplica,
 // RackAwareReplicaSelector).
 #include "model/broker/broker.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

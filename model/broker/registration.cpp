@@ -1,7 +1,7 @@
 // How a broker registers in ZooKeeper, at its start and again after its session has expired
 // (KafkaZkClient.registerBroker, CheckedEphemeral; facts of KAFKA-7165 and ZOOKEEPER-2985).
 #include "model/broker/broker.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "model/client/sequences.h"
 #include "model/data/sizes.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 

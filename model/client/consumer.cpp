@@ -5,7 +5,7 @@
 
 #include "model/client/metadata.h"
 #include "model/client/positions.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

@@ -4,7 +4,7 @@
 #include <limits>
 
 #include "model/client/sequences.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 

@@ -1,6 +1,6 @@
 #include "model/client/positions.h"
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

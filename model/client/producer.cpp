@@ -9,7 +9,7 @@
 #include "model/client/partitioner.h"
 #include "model/client/sequences.h"
 #include "model/data/sizes.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 

@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "model/client/outcomes.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 

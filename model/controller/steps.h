@@ -3,7 +3,7 @@
 #pragma once
 
 #include "model/broker/broker.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 

@@ -6,7 +6,7 @@
 #include "model/invariants/acknowledged.h"
 #include "model/invariants/committed.h"
 #include "model/invariants/view.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

@@ -9,7 +9,7 @@
 #include "model/invariants/excuses.h"
 #include "model/invariants/isr_changes.h"
 #include "model/invariants/view.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "model/facts/facts.h"
 #include "model/invariants/view.h"
-#include "model/modes.h"
+#include "model/rules/modes.h"
 
 namespace model {
 

@@ -5,7 +5,7 @@
 
 #include "model/invariants/excuses.h"
 #include "model/invariants/view.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

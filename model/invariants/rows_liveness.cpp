@@ -5,7 +5,7 @@
 
 #include "model/invariants/liveness.h"
 #include "model/invariants/rows.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "model/zookeeper/tree.h"
 
 namespace model {

@@ -4,7 +4,7 @@
 #include <variant>
 
 #include "model/invariants/liveness.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "model/quorum/quorum_controller.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

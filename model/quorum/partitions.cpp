@@ -1,6 +1,6 @@
 // How partitions change when brokers come and go (controller/ReplicationControlManager).
 #include "model/quorum/quorum_controller.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

@@ -1,6 +1,6 @@
 // A broker's process registers (controller/ClusterControlManager.registerBroker).
 #include "model/quorum/quorum_controller.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 

@@ -5,7 +5,7 @@
 
 #include "model/data/backoff.h"
 #include "model/raft/member.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

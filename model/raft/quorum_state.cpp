@@ -4,7 +4,7 @@
 
 #include "model/base/ensure.h"
 #include "model/raft/member.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "model/raft/member.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

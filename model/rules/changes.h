@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "model/rules.h"
 #include "model/rules/releases.h"
+#include "model/rules/rules.h"
 
 namespace model {
 

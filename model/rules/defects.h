@@ -4,7 +4,7 @@
 
 #include <span>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 

@@ -4,8 +4,8 @@
 
 #include <span>
 
-#include "model/rules.h"
 #include "model/rules/changes.h"
+#include "model/rules/rules.h"
 
 namespace model {
 

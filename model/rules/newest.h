@@ -1,7 +1,7 @@
 // The rules of the newest release. Those of older ones and planted defects are changes of them.
 #pragma once
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 

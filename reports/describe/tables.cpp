@@ -9,7 +9,7 @@
 #include "model/facts/facts.h"
 #include "model/invariants/invariant.h"
 #include "model/invariants/sightings.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "reports/run/settings.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "model/data/sizes.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "reports/text/words.h"
 
 namespace reports {

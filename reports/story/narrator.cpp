@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "reports/story/fault_words.h"
 #include "reports/text/words.h"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/plan/settings.h"
 
 namespace scenarios {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "model/held_rules.h"
+#include "model/rules/held_rules.h"
 #include "scenarios/cluster/cluster_sketch.h"
 #include "scenarios/cluster/cluster_weakness.h"
 #include "scenarios/cluster/node_file.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/cluster/cluster_story.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/loader.h"

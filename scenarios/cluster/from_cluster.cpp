@@ -7,7 +7,7 @@
 #include <set>
 #include <string_view>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/cluster/assumptions.h"
 #include "scenarios/cluster/cluster_reading.h"
 #include "scenarios/cluster/cluster_settings.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "model/defect.h"
+#include "model/rules/defect.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"

@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "model/data/throttles.h"
-#include "model/rules.h"
 #include "model/rules/changes.h"
+#include "model/rules/rules.h"
 #include "scenarios/json/lookalikes.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/suggest.h"

@@ -4,7 +4,7 @@
 #include <array>
 #include <limits>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/consistency.h"

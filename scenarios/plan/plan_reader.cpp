@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "model/rules.h"
 #include "model/rules/changes.h"
+#include "model/rules/rules.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/suggest.h"

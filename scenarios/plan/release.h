@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "model/rules.h"
 #include "model/rules/releases.h"
+#include "model/rules/rules.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/plan/plan_builder.h"
 

@@ -3,7 +3,7 @@
 #include <optional>
 #include <utility>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/json/lookalikes.h"
 #include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/consistency.h"

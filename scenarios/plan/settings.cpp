@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/plan/apply_key.h"
 
 namespace scenarios {

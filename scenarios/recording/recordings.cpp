@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/file_kind.h"
 #include "scenarios/json/json_value.h"

@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/plan/placement.h"
 #include "scenarios/plan/settings.h"
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "model/node.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "model/step.h"
 #include "sim/explore/fingerprint_set.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "model/defect.h"
+#include "model/rules/defect.h"
 #include "model/text.h"
 
 namespace sim {

@@ -10,8 +10,8 @@
 
 #include "model/config.h"
 #include "model/facts/facts.h"
-#include "model/held_rules.h"
 #include "model/ids.h"
+#include "model/rules/held_rules.h"
 #include "model/step.h"
 #include "model/time.h"
 #include "sim/kernel/condition.h"

@@ -12,8 +12,8 @@
 
 #include "model/config.h"
 #include "model/data/log.h"
-#include "model/held_rules.h"
 #include "model/ids.h"
+#include "model/rules/held_rules.h"
 #include "sim/kernel/plan.h"
 
 namespace sim {

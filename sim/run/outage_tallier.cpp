@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace sim {
 

@@ -5,7 +5,7 @@
 #include <map>
 
 #include "model/data/sizes.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace sim {
 namespace {

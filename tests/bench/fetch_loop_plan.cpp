@@ -1,7 +1,7 @@
 #include "tests/bench/fetch_loop_plan.h"
 
 #include "model/base/ensure.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace bench {
 namespace {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "model/base/ensure.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "sim/explore/check_world.h"
 
 namespace bench {

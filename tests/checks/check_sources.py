@@ -192,9 +192,9 @@ def listed(root, paths):
             area = os.path.basename(name)[:-len("_test.cpp")] if is_area else name
             if f"'{name}'" not in build and f"'{area}'" not in build:
                 yield path, 1, f"not listed in {folder}/meson.build"
-            elif not path.startswith("tests/") and '#include "model/rules.h"' in read(root, path):
+            elif not path.startswith("tests/") and '#include "model/rules/rules.h"' in read(root, path):
                 if f"'{name}'" not in build.partition("with_rules = files(")[2].partition(")")[0]:
-                    yield path, 1, f"includes model/rules.h, but is not among with_rules in {folder}/meson.build"
+                    yield path, 1, f"includes model/rules/rules.h, but is not among with_rules in {folder}/meson.build"
         elif path.startswith("scenarios/library/") and path.endswith(".json"):
             if f"'{os.path.basename(path)[:-5]}'" not in builds.get("tests/meson.build", ""):
                 yield path, 1, "not listed in tests/meson.build"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "sim/run/run.h"
 #include "tests/support/cluster_fixture.h"
 

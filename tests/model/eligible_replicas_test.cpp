@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "model/invariants/invariant.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "sim/explore/campaign.h"
 #include "sim/run/run.h"

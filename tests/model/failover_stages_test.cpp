@@ -9,7 +9,7 @@
 
 #include <doctest/doctest.h>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "tests/support/cluster_fixture.h"
 
 using namespace sim::test;

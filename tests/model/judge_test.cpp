@@ -7,7 +7,7 @@
 
 #include <doctest/doctest.h>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "sim/explore/campaign.h"
 #include "tests/support/cluster_fixture.h"

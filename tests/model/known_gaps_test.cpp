@@ -11,8 +11,8 @@
 #include <doctest/doctest.h>
 
 #include "model/invariants/invariant.h"
-#include "model/rules.h"
 #include "model/rules/changes.h"
+#include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "sim/explore/campaign.h"
 #include "sim/run/run.h"

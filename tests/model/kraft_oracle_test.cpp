@@ -12,7 +12,7 @@
 
 #include <doctest/doctest.h>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "tests/support/driven_controller.h"
 #include "tests/support/json.h"
 #include "tests/support/transcripts.h"

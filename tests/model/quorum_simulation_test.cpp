@@ -9,7 +9,7 @@
 #include <doctest/doctest.h>
 
 #include "model/raft/raft.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "sim/kernel/committed_metadata.h"
 #include "sim/kernel/dice.h"
 #include "tests/support/cluster_fixture.h"

@@ -24,7 +24,7 @@
 
 #include "model/invariants/invariant.h"
 #include "model/invariants/sightings.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "sim/explore/campaign.h"
 

@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 
 #include "model/invariants/invariant.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "sim/explore/campaign.h"
 #include "tests/support/judge_pair.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "reports/conform/conform.h"
 #include "scenarios/recording/recordings.h"
 #include "sim/replay/conform.h"

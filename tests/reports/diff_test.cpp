@@ -7,7 +7,7 @@
 #include "model/broker/partition.h"
 #include "model/config.h"
 #include "model/raft/raft.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "reports/state/state_fields.h"
 #include "reports/text/enumerators.h"
 #include "scenarios/loader.h"

@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "model/rules.h"
 #include "model/rules/releases.h"
+#include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/settings.h"
 #include "tests/support/json.h"

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "sim/run/expect.h"
 #include "sim/run/run.h"

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/release.h"
 

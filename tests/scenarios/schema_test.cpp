@@ -7,7 +7,7 @@
 #include <string>
 
 #include "model/invariants/invariant.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/faults.h"

@@ -1,7 +1,7 @@
 // What the writer makes of a plan has the same run.
-#include "scenarios/search/writer.h"
 #include "scenarios/recording/recordings.h"
 #include "scenarios/search/replay_writer.h"
+#include "scenarios/search/writer.h"
 
 #include <cstdlib>
 #include <filesystem>
@@ -9,7 +9,7 @@
 
 #include <doctest/doctest.h>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/json/text_file.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/settings.h"

@@ -6,7 +6,7 @@
 
 #include <doctest/doctest.h>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "sim/run/run.h"
 
 using model::NodeId;

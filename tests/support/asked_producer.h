@@ -20,7 +20,7 @@
 
 #include "model/client/metadata.h"
 #include "model/client/outcomes.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "tests/support/driven_producer.h"
 #include "tests/support/json.h"
 

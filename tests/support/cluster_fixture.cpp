@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "scenarios/plan/plan_builder.h"
 
 namespace sim::test {

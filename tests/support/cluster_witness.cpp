@@ -1,7 +1,7 @@
 // The promises that the witness holds facts against.
 #include <algorithm>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "tests/support/cluster_fixture.h"
 
 namespace sim::test {

@@ -11,7 +11,7 @@
 #include <doctest/doctest.h>
 
 #include "model/client/consumer.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model::test {
 

@@ -13,7 +13,7 @@
 #include <doctest/doctest.h>
 
 #include "model/quorum/controller_server.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model::test {
 

@@ -16,7 +16,7 @@
 #include "model/client/consumer.h"
 #include "model/client/producer.h"
 #include "model/facts/facts.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "model/zookeeper/server.h"
 
 namespace sim::test {

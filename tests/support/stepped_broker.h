@@ -8,7 +8,7 @@
 
 #include <doctest/doctest.h>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "tests/support/cluster_fixture.h"
 
 namespace sim::test {

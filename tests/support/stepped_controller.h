@@ -12,7 +12,7 @@
 #include <doctest/doctest.h>
 
 #include "model/broker/broker.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "model/zookeeper/server.h"
 #include "tests/support/cluster_fixture.h"
 

@@ -14,7 +14,7 @@
 #include <doctest/doctest.h>
 
 #include "model/raft/raft.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace sim::test {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "tests/support/cluster_fixture.h"
 
 namespace sim::test {

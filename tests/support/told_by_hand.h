@@ -8,7 +8,7 @@
 
 #include "model/invariants/history.h"
 #include "model/invariants/view.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "sim/kernel/plan.h"
 #include "tests/support/cluster_fixture.h"
 

@@ -10,7 +10,7 @@
 #include <doctest/doctest.h>
 
 #include "model/broker/broker.h"
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "model/step.h"
 
 namespace model::test {

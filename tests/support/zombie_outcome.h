@@ -2,7 +2,7 @@
 // z02-controller-pause), shortened. Reports are tested with it without running anything.
 #pragma once
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "sim/kernel/plan.h"
 #include "sim/run/figures.h"
 #include "sim/run/run.h"

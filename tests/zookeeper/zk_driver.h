@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 #include "model/step.h"
 #include "model/zookeeper/server.h"
 

@@ -12,10 +12,10 @@
 #include "model/config.h"
 #include "model/data/log.h"
 #include "model/data/znode.h"
-#include "model/defect.h"
 #include "model/errors.h"
-#include "model/modes.h"
-#include "model/rules_kraft.h"
+#include "model/rules/defect.h"
+#include "model/rules/modes.h"
+#include "model/rules/rules_kraft.h"
 #include "model/time.h"
 
 namespace model {

@@ -1,5 +1,5 @@
 // Rules as a value, for those who only carry them: a file that includes this one is not compiled again when a rule is
-// added or changed. Who asks a rule something includes model/rules.h.
+// added or changed. Who asks a rule something includes model/rules/rules.h.
 #pragma once
 
 #include <memory>

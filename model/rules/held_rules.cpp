@@ -1,6 +1,6 @@
-#include "model/held_rules.h"
+#include "model/rules/held_rules.h"
 
-#include "model/rules.h"
+#include "model/rules/rules.h"
 
 namespace model {
 

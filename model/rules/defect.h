@@ -4,7 +4,7 @@
 #include <span>
 #include <string_view>
 
-#include "model/modes.h"
+#include "model/rules/modes.h"
 
 namespace model {
 
