@@ -8,12 +8,12 @@
 #include "cli/output.h"
 #include "cli/standard_input.h"
 #include "cli/templates.h"
+#include "scenarios/audit/audit.h"
 #include "scenarios/cluster/cluster_reading.h"
 #include "scenarios/cluster/from_cluster.h"
 #include "scenarios/cluster/topic_description.h"
 #include "scenarios/json/source.h"
 #include "scenarios/loader.h"
-#include "scenarios/search/audit.h"
 #include "scenarios/search/writer.h"
 
 namespace cli {

@@ -7,6 +7,7 @@ with_rules = files(
   'story/narrator_replicas.cpp',
 )
 reports_sources = with_rules + files(
+  'audit/audit_report.cpp',
   'conform/conform_json.cpp',
   'conform/conform_readers.cpp',
   'conform/conform_text.cpp',
@@ -36,7 +37,6 @@ reports_sources = with_rules + files(
   'run/plan_differences.cpp',
   'run/text_run.cpp',
   'run/verdict.cpp',
-  'search/audit_report.cpp',
   'search/search_report.cpp',
   'state/page_columns.cpp',
   'state/page_state.cpp',

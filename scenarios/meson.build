@@ -1,5 +1,6 @@
 # These include model/rules/rules.h. They share their unity groups, so that a new rule recompiles few others.
 with_rules = files(
+  'audit/survey.cpp',
   'cluster/cluster_settings.cpp',
   'cluster/cluster_sketch.cpp',
   'cluster/from_cluster.cpp',
@@ -11,9 +12,10 @@ with_rules = files(
   'plan/set_option.cpp',
   'plan/settings.cpp',
   'recording/recordings.cpp',
-  'search/survey.cpp',
 )
 scenarios_sources = with_rules + files(
+  'audit/audit.cpp',
+  'audit/probes.cpp',
   'cluster/assumptions.cpp',
   'cluster/cluster_maintenance.cpp',
   'cluster/cluster_outage.cpp',
@@ -61,9 +63,7 @@ scenarios_sources = with_rules + files(
   'recording/recorded_faults.cpp',
   'recording/recording_reader.cpp',
   'schema.cpp',
-  'search/audit.cpp',
   'search/cuts.cpp',
-  'search/probes.cpp',
   'search/record_file.cpp',
   'search/replay_writer.cpp',
   'search/shrink.cpp',

@@ -9,6 +9,7 @@ with_rules = files(
   'run/recorder.cpp',
 )
 sim_sources = files(
+  'audit/worst.cpp',
   'explore/campaign.cpp',
   'explore/draw.cpp',
   'replay/committed_story.cpp',
@@ -39,7 +40,6 @@ sim_sources = files(
   'search/scout.cpp',
   'search/search.cpp',
   'search/space.cpp',
-  'search/worst.cpp',
   'why/causes.cpp',
   'why/divergence.cpp',
   'why/explain.cpp',

@@ -2,8 +2,8 @@
 #include "cli/commands/searching.h"
 #include "cli/output.h"
 #include "cli/progress.h"
-#include "reports/search/audit_report.h"
-#include "scenarios/search/audit.h"
+#include "reports/audit/audit_report.h"
+#include "scenarios/audit/audit.h"
 
 namespace cli {
 

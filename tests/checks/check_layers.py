@@ -19,6 +19,7 @@ ROOMS = {
     "sim/why": ["model", "sim/kernel", "sim/run"],
     "sim/explore": ["model", "sim/kernel", "sim/run"],
     "sim/search": ["model", "sim/kernel", "sim/run", "sim/explore"],
+    "sim/audit": ["sim/run", "sim/explore", "sim/search"],
     "sim/precompiled": ["sim/run"],
 
     "scenarios/json": ["model"],
@@ -27,7 +28,9 @@ ROOMS = {
     "scenarios": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios/lesson"],
     "scenarios/cluster": ["model", "scenarios", "scenarios/json", "scenarios/plan"],
     "scenarios/recording": ["model", "sim/replay", "scenarios/json", "scenarios/plan"],
-    "scenarios/search": ["model", "sim/kernel", "sim/run", "sim/search", "scenarios", "scenarios/json", "scenarios/plan"],
+    "scenarios/search": ["sim/kernel", "sim/search", "scenarios/json", "scenarios/plan", "scenarios"],
+    "scenarios/audit": ["model", "sim/kernel", "sim/run", "sim/search", "sim/audit", "scenarios/json", "scenarios/plan",
+                        "scenarios/search"],
     "scenarios/precompiled": ["sim/run"],
 
     "reports/text": ["model", "sim/kernel"],
@@ -44,10 +47,12 @@ ROOMS = {
     "reports/page": ["model", "sim/kernel", "sim/run", "sim/why", "reports/text", "reports/state", "reports/story",
                      "reports/run", "reports/export", "reports/why"],
     "reports/search": ["sim/run", "sim/search", "reports/text"],
+    "reports/audit": ["sim/audit", "reports/text"],
     "reports/precompiled": ["model", "sim/run"],
 
-    "cli": ["model", "sim/kernel", "sim/run", "scenarios", "scenarios/json", "scenarios/plan", "scenarios/cluster",
-                "scenarios/lesson", "scenarios/search", "reports/text", "reports/test", "reports/describe"],
+    "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lesson", "scenarios",
+            "scenarios/cluster", "scenarios/search", "scenarios/audit", "reports/text", "reports/test",
+            "reports/describe"],
     "cli/arguments": ["sim/run", "sim/search", "scenarios/json", "scenarios/plan", "cli", "reports/text"],
     "cli/commands": ...,
     "cli/main.cpp": ["cli", "cli/arguments", "cli/commands"],

@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "scenarios/audit/audit.h"
 #include "scenarios/cluster/from_cluster.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/release.h"
-#include "scenarios/search/audit.h"
 #include "scenarios/search/writer.h"
 #include "sim/run/run.h"
 

@@ -1,4 +1,4 @@
-#include "sim/search/worst.h"
+#include "sim/audit/worst.h"
 
 #include <algorithm>
 #include <set>

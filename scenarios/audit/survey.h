@@ -5,8 +5,8 @@
 #include <functional>
 #include <vector>
 
-#include "scenarios/search/probes.h"
-#include "sim/search/audit.h"
+#include "scenarios/audit/probes.h"
+#include "sim/audit/audit.h"
 
 namespace scenarios {
 

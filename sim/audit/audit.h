@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/search/worst.h"
+#include "sim/audit/worst.h"
 
 namespace sim {
 

@@ -1,4 +1,4 @@
-#include "scenarios/search/survey.h"
+#include "scenarios/audit/survey.h"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "scenarios/search/survey.h"
+#include "scenarios/audit/survey.h"
 
 namespace scenarios {
 

@@ -1,4 +1,4 @@
-#include "reports/search/audit_report.h"
+#include "reports/audit/audit_report.h"
 
 #include <fmt/format.h>
 

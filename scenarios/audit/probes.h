@@ -1,5 +1,5 @@
 // Partitions that differ only by names fare alike, so an audit tries one of them. Its probe is a scenario of the
-// cluster with that partition alone (sim/search/worst.h).
+// cluster with that partition alone (sim/audit/worst.h).
 #pragma once
 
 #include <string>

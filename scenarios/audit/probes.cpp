@@ -1,4 +1,4 @@
-#include "scenarios/search/probes.h"
+#include "scenarios/audit/probes.h"
 
 #include <fmt/format.h>
 

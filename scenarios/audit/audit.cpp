@@ -1,4 +1,4 @@
-#include "scenarios/search/audit.h"
+#include "scenarios/audit/audit.h"
 
 #include <fmt/format.h>
 

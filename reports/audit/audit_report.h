@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/search/audit.h"
+#include "sim/audit/audit.h"
 
 namespace reports {
 
