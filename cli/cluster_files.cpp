@@ -14,7 +14,7 @@
 #include "scenarios/cluster/topic_description.h"
 #include "scenarios/json/source.h"
 #include "scenarios/loader.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/writer.h"
 
 namespace cli {
 namespace {

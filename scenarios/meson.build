@@ -63,11 +63,11 @@ scenarios_sources = with_rules + files(
   'recording/recorded_faults.cpp',
   'recording/recording_reader.cpp',
   'schema.cpp',
-  'search/cuts.cpp',
-  'search/record_file.cpp',
-  'search/replay_writer.cpp',
-  'search/shrink.cpp',
-  'search/writer.cpp',
+  'write/cuts.cpp',
+  'write/record_file.cpp',
+  'write/replay_writer.cpp',
+  'write/shrink.cpp',
+  'write/writer.cpp',
 )
 
 # `fencepost schema` needs no file beside the program.

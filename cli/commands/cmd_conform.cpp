@@ -11,8 +11,8 @@
 #include "scenarios/json/source.h"
 #include "scenarios/loader.h"
 #include "scenarios/recording/recordings.h"
-#include "scenarios/search/replay_writer.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/replay_writer.h"
+#include "scenarios/write/writer.h"
 #include "sim/replay/conform.h"
 
 namespace cli {

@@ -10,8 +10,8 @@
 #include "cli/progress.h"
 #include "reports/search/search_report.h"
 #include "reports/text/words.h"
-#include "scenarios/search/shrink.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/shrink.h"
+#include "scenarios/write/writer.h"
 #include "sim/search/search.h"
 
 namespace cli {

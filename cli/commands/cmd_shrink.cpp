@@ -7,8 +7,8 @@
 #include "reports/search/search_report.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
-#include "scenarios/search/shrink.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/shrink.h"
+#include "scenarios/write/writer.h"
 
 namespace cli {
 namespace {

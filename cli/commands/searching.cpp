@@ -9,8 +9,8 @@
 #include "cli/output.h"
 #include "cli/standard_input.h"
 #include "reports/search/search_report.h"
-#include "scenarios/search/record_file.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/record_file.h"
+#include "scenarios/write/writer.h"
 
 namespace cli {
 namespace {

@@ -7,8 +7,8 @@
 #include <set>
 
 #include "scenarios/json/quantities.h"
-#include "scenarios/search/shrink.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/shrink.h"
+#include "scenarios/write/writer.h"
 #include "sim/run/threads.h"
 
 namespace scenarios {

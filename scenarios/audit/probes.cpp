@@ -6,8 +6,8 @@
 #include <map>
 #include <set>
 
-#include "scenarios/search/cuts.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/cuts.h"
+#include "scenarios/write/writer.h"
 #include "sim/search/failures.h"
 
 namespace scenarios {

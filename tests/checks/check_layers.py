@@ -28,9 +28,9 @@ ROOMS = {
     "scenarios": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios/lesson"],
     "scenarios/cluster": ["model", "scenarios", "scenarios/json", "scenarios/plan"],
     "scenarios/recording": ["model", "sim/replay", "scenarios/json", "scenarios/plan"],
-    "scenarios/search": ["sim/kernel", "sim/search", "scenarios/json", "scenarios/plan", "scenarios"],
+    "scenarios/write": ["sim/kernel", "sim/search", "scenarios/json", "scenarios/plan", "scenarios"],
     "scenarios/audit": ["model", "sim/kernel", "sim/run", "sim/search", "sim/audit", "scenarios/json", "scenarios/plan",
-                        "scenarios/search"],
+                        "scenarios/write"],
     "scenarios/precompiled": ["sim/run"],
 
     "reports/text": ["model", "sim/kernel"],
@@ -51,7 +51,7 @@ ROOMS = {
     "reports/precompiled": ["model", "sim/run"],
 
     "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lesson", "scenarios",
-            "scenarios/cluster", "scenarios/search", "scenarios/audit", "reports/text", "reports/test",
+            "scenarios/cluster", "scenarios/write", "scenarios/audit", "reports/text", "reports/test",
             "reports/describe"],
     "cli/arguments": ["sim/run", "sim/search", "scenarios/json", "scenarios/plan", "cli", "reports/text"],
     "cli/commands": ...,

@@ -8,7 +8,7 @@
 #include "scenarios/cluster/from_cluster.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/release.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/writer.h"
 #include "sim/run/run.h"
 
 using namespace scenarios;

@@ -1,7 +1,7 @@
 // What the writer makes of a plan has the same run.
 #include "scenarios/recording/recordings.h"
-#include "scenarios/search/replay_writer.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/replay_writer.h"
+#include "scenarios/write/writer.h"
 
 #include <cstdlib>
 #include <filesystem>

@@ -1,4 +1,4 @@
-#include "scenarios/search/shrink.h"
+#include "scenarios/write/shrink.h"
 
 #include <algorithm>
 #include <array>
@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "scenarios/json/quantities.h"
-#include "scenarios/search/cuts.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/cuts.h"
+#include "scenarios/write/writer.h"
 
 namespace scenarios {
 namespace {

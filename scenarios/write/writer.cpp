@@ -1,4 +1,4 @@
-#include "scenarios/search/writer.h"
+#include "scenarios/write/writer.h"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
-#include "scenarios/search/replay_writer.h"
+#include "scenarios/write/replay_writer.h"
 
 #include "scenarios/plan/pins.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/writer.h"
 
 namespace scenarios {
 namespace {

@@ -1,7 +1,7 @@
-#include "scenarios/search/record_file.h"
+#include "scenarios/write/record_file.h"
 
 #include "scenarios/json/decode.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/writer.h"
 
 namespace scenarios {
 namespace {

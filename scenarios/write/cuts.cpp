@@ -1,4 +1,4 @@
-#include "scenarios/search/cuts.h"
+#include "scenarios/write/cuts.h"
 
 #include <algorithm>
 #include <set>
@@ -6,7 +6,7 @@
 #include <string>
 
 #include "scenarios/json/quantities.h"
-#include "scenarios/search/writer.h"
+#include "scenarios/write/writer.h"
 
 namespace scenarios {
 namespace {
