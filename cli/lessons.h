@@ -8,9 +8,9 @@
 
 #include "cli/arguments.h"
 #include "scenarios/json/result.h"
-#include "scenarios/lesson/judged_sheet.h"
-#include "scenarios/lesson/lesson.h"
-#include "scenarios/lesson/sheet.h"
+#include "scenarios/lab/judged_sheet.h"
+#include "scenarios/lab/lesson.h"
+#include "scenarios/lab/sheet.h"
 
 namespace cli {
 

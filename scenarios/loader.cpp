@@ -2,7 +2,7 @@
 
 #include "scenarios/json/file_kind.h"
 #include "scenarios/json/json_value.h"
-#include "scenarios/lesson/lesson.h"
+#include "scenarios/lab/lesson.h"
 
 namespace scenarios {
 namespace {

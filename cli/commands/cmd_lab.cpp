@@ -5,7 +5,7 @@
 #include "cli/load.h"
 #include "cli/output.h"
 #include "reports/lesson/lesson_page.h"
-#include "scenarios/lesson/answer.h"
+#include "scenarios/lab/answer.h"
 
 namespace cli {
 namespace {

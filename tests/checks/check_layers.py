@@ -24,8 +24,8 @@ ROOMS = {
 
     "scenarios/json": ["model"],
     "scenarios/plan": ["model", "sim/kernel", "scenarios/json"],
-    "scenarios/lesson": ["model", "sim/kernel", "sim/why", "scenarios/json", "scenarios/plan"],
-    "scenarios": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios/lesson"],
+    "scenarios/lab": ["model", "sim/kernel", "sim/why", "scenarios/json", "scenarios/plan"],
+    "scenarios": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios/lab"],
     "scenarios/cluster": ["model", "scenarios", "scenarios/json", "scenarios/plan"],
     "scenarios/recording": ["model", "sim/replay", "scenarios/json", "scenarios/plan"],
     "scenarios/write": ["sim/kernel", "sim/search", "scenarios/json", "scenarios/plan", "scenarios"],
@@ -50,7 +50,7 @@ ROOMS = {
     "reports/audit": ["sim/audit", "reports/text"],
     "reports/precompiled": ["model", "sim/run"],
 
-    "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lesson", "scenarios",
+    "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
             "scenarios/cluster", "scenarios/write", "scenarios/audit", "reports/text", "reports/test",
             "reports/describe"],
     "cli/arguments": ["sim/run", "sim/search", "scenarios/json", "scenarios/plan", "cli", "reports/text"],

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "scenarios/json/value_tree.h"
-#include "scenarios/lesson/judged_sheet.h"
-#include "scenarios/lesson/lesson.h"
-#include "scenarios/lesson/sheet.h"
+#include "scenarios/lab/judged_sheet.h"
+#include "scenarios/lab/lesson.h"
+#include "scenarios/lab/sheet.h"
 #include "scenarios/loader.h"
 #include "scenarios/recording/recordings.h"
 #include "sim/run/run.h"

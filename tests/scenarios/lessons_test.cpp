@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "scenarios/json/value_tree.h"
-#include "scenarios/lesson/answer.h"
-#include "scenarios/lesson/judged_sheet.h"
-#include "scenarios/lesson/lesson.h"
-#include "scenarios/lesson/sheet.h"
+#include "scenarios/lab/answer.h"
+#include "scenarios/lab/judged_sheet.h"
+#include "scenarios/lab/lesson.h"
+#include "scenarios/lab/sheet.h"
 
 using namespace scenarios;
 

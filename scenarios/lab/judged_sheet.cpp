@@ -1,9 +1,9 @@
-#include "scenarios/lesson/judged_sheet.h"
+#include "scenarios/lab/judged_sheet.h"
 
 #include <algorithm>
 
-#include "scenarios/lesson/answer.h"
-#include "scenarios/lesson/sheet.h"
+#include "scenarios/lab/answer.h"
+#include "scenarios/lab/sheet.h"
 
 namespace scenarios {
 namespace {

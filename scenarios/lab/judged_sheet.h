@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "scenarios/lesson/lesson.h"
+#include "scenarios/lab/lesson.h"
 #include "sim/why/causes.h"
 #include "sim/why/refutation.h"
 

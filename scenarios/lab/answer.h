@@ -5,7 +5,7 @@
 #include <string>
 
 #include "scenarios/json/json_value.h"
-#include "scenarios/lesson/lesson.h"
+#include "scenarios/lab/lesson.h"
 
 namespace scenarios {
 

@@ -1,4 +1,4 @@
-#include "scenarios/lesson/sheet.h"
+#include "scenarios/lab/sheet.h"
 
 #include <algorithm>
 #include <array>

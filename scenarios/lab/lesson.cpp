@@ -1,4 +1,4 @@
-#include "scenarios/lesson/lesson.h"
+#include "scenarios/lab/lesson.h"
 
 #include <algorithm>
 #include <array>
@@ -7,7 +7,7 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"
-#include "scenarios/lesson/answer.h"
+#include "scenarios/lab/answer.h"
 #include "scenarios/plan/expectations.h"
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/plan_reader.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "scenarios/json/json_value.h"
-#include "scenarios/lesson/lesson.h"
+#include "scenarios/lab/lesson.h"
 
 namespace scenarios {
 

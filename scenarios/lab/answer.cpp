@@ -1,4 +1,4 @@
-#include "scenarios/lesson/answer.h"
+#include "scenarios/lab/answer.h"
 
 #include <algorithm>
 #include <optional>
