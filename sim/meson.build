@@ -10,7 +10,6 @@ with_rules = files(
 )
 sim_sources = files(
   'audit/worst.cpp',
-  'explore/campaign.cpp',
   'explore/draw.cpp',
   'replay/committed_story.cpp',
   'replay/conform.cpp',

@@ -10,8 +10,8 @@
 #include "model/invariants/invariant.h"
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
-#include "sim/explore/campaign.h"
 #include "sim/run/run.h"
+#include "tests/support/sim/campaign.h"
 
 namespace {
 

@@ -4,9 +4,9 @@
 
 #include <doctest/doctest.h>
 
-#include "sim/explore/campaign.h"
 #include "tests/support/following_broker.h"
 #include "tests/support/plan_of_text.h"
+#include "tests/support/sim/campaign.h"
 
 using namespace model;
 using namespace sim::test;

@@ -9,9 +9,9 @@
 
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
-#include "sim/explore/campaign.h"
 #include "tests/support/cluster_fixture.h"
 #include "tests/support/judge_pair.h"
+#include "tests/support/sim/campaign.h"
 
 using namespace sim::test;
 

@@ -14,8 +14,8 @@
 #include "model/rules/changes.h"
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
-#include "sim/explore/campaign.h"
 #include "sim/run/run.h"
+#include "tests/support/sim/campaign.h"
 
 namespace {
 

@@ -9,8 +9,8 @@
 
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
-#include "sim/explore/campaign.h"
 #include "sim/run/run.h"
+#include "tests/support/sim/campaign.h"
 
 namespace sim::test {
 

@@ -26,7 +26,7 @@
 #include "model/invariants/sightings.h"
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
-#include "sim/explore/campaign.h"
+#include "tests/support/sim/campaign.h"
 
 namespace {
 

@@ -11,8 +11,8 @@
 #include "model/invariants/invariant.h"
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
-#include "sim/explore/campaign.h"
 #include "tests/support/judge_pair.h"
+#include "tests/support/sim/campaign.h"
 
 int main(int count, char** words) {
   const std::vector<std::string> arguments(words + 1, words + count);

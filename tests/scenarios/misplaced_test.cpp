@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "scenarios/loader.h"
-#include "sim/explore/campaign.h"
 #include "sim/run/run.h"
+#include "tests/support/sim/campaign.h"
 
 using namespace scenarios;
 

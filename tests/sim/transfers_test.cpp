@@ -6,8 +6,8 @@
 
 #include <doctest/doctest.h>
 
-#include "sim/explore/campaign.h"
 #include "tests/support/plan_of_text.h"
+#include "tests/support/sim/campaign.h"
 
 using namespace sim::test;
 

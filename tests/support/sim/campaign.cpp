@@ -1,4 +1,4 @@
-#include "sim/explore/campaign.h"
+#include "tests/support/sim/campaign.h"
 
 #include <algorithm>
 #include <atomic>
