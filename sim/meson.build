@@ -10,7 +10,6 @@ with_rules = files(
 )
 sim_sources = files(
   'audit/worst.cpp',
-  'explore/draw.cpp',
   'replay/committed_story.cpp',
   'replay/conform.cpp',
   'replay/judge.cpp',
@@ -32,6 +31,7 @@ sim_sources = files(
   'run/story_facts.cpp',
   'run/tally.cpp',
   'search/aim.cpp',
+  'search/draw.cpp',
   'search/failures.cpp',
   'search/futures.cpp',
   'search/goal.cpp',

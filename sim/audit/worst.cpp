@@ -6,8 +6,8 @@
 #include <tuple>
 #include <utility>
 
-#include "sim/explore/draw.h"
 #include "sim/run/threads.h"
+#include "sim/search/draw.h"
 #include "sim/search/goal.h"
 
 namespace sim {

@@ -4,7 +4,7 @@
 #include <bitset>
 #include <utility>
 
-#include "sim/explore/draw.h"
+#include "sim/search/draw.h"
 
 namespace sim {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "model/invariants/write_history.h"
 #include "model/text.h"
-#include "sim/explore/draw.h"
+#include "sim/search/draw.h"
 
 namespace sim {
 namespace {

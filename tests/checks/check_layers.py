@@ -17,9 +17,9 @@ ROOMS = {
     "sim/run": ["model", "sim/kernel"],
     "sim/replay": ["model", "sim/kernel", "sim/run"],
     "sim/why": ["model", "sim/kernel", "sim/run"],
-    "sim/explore": ["model", "sim/kernel"],
-    "sim/search": ["model", "sim/kernel", "sim/run", "sim/explore"],
-    "sim/audit": ["sim/run", "sim/explore", "sim/search"],
+    "sim/explore": ["model"],
+    "sim/search": ["model", "sim/kernel", "sim/run"],
+    "sim/audit": ["sim/run", "sim/search"],
     "sim/precompiled": ["sim/run"],
 
     "scenarios/json": ["model"],

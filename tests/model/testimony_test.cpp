@@ -12,7 +12,7 @@
 
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
-#include "sim/explore/draw.h"
+#include "sim/search/draw.h"
 #include "tests/support/cluster_fixture.h"
 #include "tests/support/json.h"
 

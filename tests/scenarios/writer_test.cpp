@@ -13,9 +13,9 @@
 #include "scenarios/json/text_file.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/settings.h"
-#include "sim/explore/draw.h"
 #include "sim/replay/replay.h"
 #include "sim/search/aim.h"
+#include "sim/search/draw.h"
 
 namespace {
 

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/explore/draw.h"
 #include "sim/kernel/plan.h"
 #include "sim/run/run.h"
+#include "sim/search/draw.h"
 
 namespace sim {
 

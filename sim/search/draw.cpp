@@ -1,4 +1,4 @@
-#include "sim/explore/draw.h"
+#include "sim/search/draw.h"
 
 #include <algorithm>
 #include <array>
