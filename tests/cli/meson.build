@@ -1,0 +1,46 @@
+# What people and CI call, from outside.
+called = ['audit', 'ci_docs', 'ci_jobs', 'commands', 'completion', 'editors', 'inputs', 'json_docs', 'junit', 'lab', 'mistakes']
+called += ['new_cluster', 'real_size', 'released', 'released_outputs', 'run_output', 'saved_files', 'searching', 'seeing', 'step']
+foreach area : called
+  test(
+    area,
+    python,
+    args: [files(area + '_test.py'), fencepost],
+    protocol: 'tap',
+    workdir: source_root,
+    timeout: 300,
+    suite: 'unit',
+  )
+endforeach
+
+test(
+  'each change of Kafka has its scenario',
+  python,
+  args: [files('history_test.py'), fencepost],
+  protocol: 'tap',
+  workdir: source_root,
+  timeout: 300,
+  suite: 'unit',
+)
+
+test(
+  'installed',
+  python,
+  args: [files('installed_test.py'), fencepost, meson.project_build_root()],
+  protocol: 'tap',
+  workdir: source_root,
+  timeout: 300,
+  suite: 'unit',
+)
+test('the manual is current', python, args: [files('../../packaging/manual.py'), fencepost], suite: 'lint')
+
+# Pages in a real browser; skipped where there is none.
+test(
+  'pages',
+  python,
+  args: [files('pages_test.py'), fencepost, '--pictures', meson.project_build_root() / 'pictures'],
+  protocol: 'tap',
+  workdir: source_root,
+  timeout: 600,
+  suite: 'pages',
+)
