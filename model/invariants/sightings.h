@@ -1,5 +1,5 @@
 // What the planted defects break. sightings.inc lists it: for each defect the invariants that it breaks, and one random
-// run that shows each. tests/model/trust_test.cpp writes and checks the list.
+// run that shows each. tests/model/invariants/trust_test.cpp writes and checks the list.
 //
 // The list comes from 500 random runs of each defect. So an invariant that a defect breaks in fewer than one run in a
 // hundred may be missing. A defect that is listed without an invariant broke none in 500 runs or more.

@@ -1,4 +1,4 @@
-// {defect, invariant that it breaks, scenario of tests/random, seed}. tests/model/trust_test.cpp writes this file.
+// {defect, invariant that it breaks, scenario of tests/random, seed}. tests/model/invariants/trust_test.cpp writes this file.
 {"acknowledges-at-append", "acked-record-not-lost", "neutral", 10},
 {"acknowledges-at-append", "acks-all-earned", "one-record-fetches", 1},
 {"alter-partition-not-retried", "isr-recovers", "one-record-fetches", 171},

@@ -54,7 +54,7 @@ using Broken = std::map<std::string, Run>;   // by invariant: a run that breaks 
 using List = std::map<std::string, Broken>;  // by defect
 
 constexpr const char* kListFile = "model/invariants/sightings.inc";
-const std::string kHowToMend = "; ACCEPT=1 mends the list, see the top of tests/model/trust_test.cpp";
+const std::string kHowToMend = "; ACCEPT=1 mends the list, see the top of tests/model/invariants/trust_test.cpp";
 
 List compiled_list() {
   List list;
@@ -76,7 +76,8 @@ Broken listed_for(const model::Defect& defect) {
 
 std::string text_of(const List& list) {
   std::ostringstream text;
-  text << "// {defect, invariant that it breaks, scenario of tests/random, seed}. tests/model/trust_test.cpp writes "
+  text << "// {defect, invariant that it breaks, scenario of tests/random, seed}. "
+          "tests/model/invariants/trust_test.cpp writes "
           "this "
           "file.\n";
   for (const auto& [defect, broken] : list) {
