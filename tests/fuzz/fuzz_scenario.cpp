@@ -7,7 +7,7 @@
 
 #include "scenarios/json/text_file.h"
 #include "scenarios/loader.h"
-#include "tests/support/soundness.h"
+#include "tests/support/scenarios/soundness.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto read = scenarios::text_of_bytes("fuzz.json", {reinterpret_cast<const char*>(data), size});

@@ -11,7 +11,7 @@
 #include "model/invariants/invariant.h"
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
-#include "tests/support/judge_pair.h"
+#include "tests/support/model/invariants/judge_pair.h"
 #include "tests/support/sim/campaign.h"
 
 int main(int count, char** words) {

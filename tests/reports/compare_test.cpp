@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "tests/support/json.h"
-#include "tests/support/sizes.h"
+#include "tests/support/sim/sizes.h"
 
 namespace {
 

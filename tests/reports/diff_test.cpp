@@ -14,7 +14,7 @@
 #include "sim/kernel/world.h"
 #include "sim/why/divergence.h"
 #include "tests/support/golden.h"
-#include "tests/support/sizes.h"
+#include "tests/support/sim/sizes.h"
 
 namespace {
 

@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "reports/story/narrate.h"
-#include "tests/support/zombie_outcome.h"
+#include "tests/support/reports/zombie_outcome.h"
 
 using namespace tests;
 using sim::FaultKind;

@@ -9,7 +9,7 @@
 #include "reports/describe/tables.h"
 #include "tests/support/golden.h"
 #include "tests/support/json.h"
-#include "tests/support/zombie_outcome.h"
+#include "tests/support/reports/zombie_outcome.h"
 
 using namespace tests;
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "reports/story/narrate.h"
-#include "tests/support/zombie_outcome.h"
+#include "tests/support/reports/zombie_outcome.h"
 
 using namespace tests;
 using namespace model;

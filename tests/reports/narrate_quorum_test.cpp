@@ -6,7 +6,7 @@
 #include "reports/run/settings.h"
 #include "reports/run/text_run.h"
 #include "reports/story/narrate.h"
-#include "tests/support/zombie_outcome.h"
+#include "tests/support/reports/zombie_outcome.h"
 
 using namespace tests;
 using namespace model;

@@ -11,7 +11,7 @@
 #include "scenarios/loader.h"
 #include "sim/why/slice.h"
 #include "tests/support/json.h"
-#include "tests/support/sizes.h"
+#include "tests/support/sim/sizes.h"
 
 using tests::Json;
 

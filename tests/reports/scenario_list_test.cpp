@@ -4,7 +4,7 @@
 
 #include "reports/text/wrap.h"
 #include "tests/support/json.h"
-#include "tests/support/zombie_outcome.h"
+#include "tests/support/reports/zombie_outcome.h"
 
 using namespace tests;
 

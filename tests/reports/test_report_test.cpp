@@ -9,7 +9,7 @@
 #include "reports/test/junit.h"
 #include "tests/support/golden.h"
 #include "tests/support/json.h"
-#include "tests/support/zombie_outcome.h"
+#include "tests/support/reports/zombie_outcome.h"
 
 using namespace tests;
 using reports::TestedScenario;

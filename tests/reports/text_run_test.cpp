@@ -12,7 +12,7 @@
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "tests/support/golden.h"
-#include "tests/support/zombie_outcome.h"
+#include "tests/support/reports/zombie_outcome.h"
 
 using namespace tests;
 

@@ -8,8 +8,8 @@
 #include "model/text.h"
 #include "reports/why/event_digest.h"
 #include "tests/support/json.h"
-#include "tests/support/one_of_each.h"
-#include "tests/support/zombie_outcome.h"
+#include "tests/support/model/one_of_each.h"
+#include "tests/support/reports/zombie_outcome.h"
 
 using namespace tests;
 

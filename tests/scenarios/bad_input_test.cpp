@@ -15,9 +15,9 @@
 #include "scenarios/loader.h"
 #include "scenarios/recording/recordings.h"
 #include "sim/run/run.h"
-#include "tests/support/cluster_parts.h"
-#include "tests/support/damage.h"
-#include "tests/support/soundness.h"
+#include "tests/support/scenarios/cluster_parts.h"
+#include "tests/support/scenarios/damage.h"
+#include "tests/support/scenarios/soundness.h"
 
 namespace {
 

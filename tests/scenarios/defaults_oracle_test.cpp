@@ -20,7 +20,7 @@
 #include "scenarios/loader.h"
 #include "scenarios/plan/settings.h"
 #include "tests/support/json.h"
-#include "tests/support/transcripts.h"
+#include "tests/support/model/transcripts.h"
 
 using namespace scenarios;
 using tests::Json;

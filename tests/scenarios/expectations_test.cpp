@@ -9,7 +9,7 @@
 #include "scenarios/loader.h"
 #include "sim/run/expect.h"
 #include "sim/run/run.h"
-#include "tests/support/one_expectation.h"
+#include "tests/support/sim/one_expectation.h"
 
 namespace {
 

@@ -11,9 +11,9 @@
 
 #include "scenarios/json/text_file.h"
 #include "scenarios/loader.h"
-#include "tests/support/damage.h"
 #include "tests/support/golden.h"
-#include "tests/support/soundness.h"
+#include "tests/support/scenarios/damage.h"
+#include "tests/support/scenarios/soundness.h"
 
 using namespace scenarios;
 

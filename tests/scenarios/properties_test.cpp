@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "scenarios/json/json_value.h"
-#include "tests/support/soundness.h"
+#include "tests/support/scenarios/soundness.h"
 
 using namespace scenarios;
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/support/soundness.h"
+#include "tests/support/scenarios/soundness.h"
 
 using namespace scenarios;
 

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/bare_net.h"
+#include "tests/support/sim/bare_net.h"
 
 using namespace tests;
 

@@ -7,7 +7,7 @@
 
 #include "scenarios/json/text_file.h"
 #include "sim/search/aim.h"
-#include "tests/support/plan_of_text.h"
+#include "tests/support/scenarios/plan_of_text.h"
 
 using namespace sim;
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "tests/support/one_expectation.h"
+#include "tests/support/sim/one_expectation.h"
 
 namespace {
 

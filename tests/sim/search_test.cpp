@@ -5,7 +5,7 @@
 
 #include "sim/search/aim.h"
 #include "sim/search/record.h"
-#include "tests/support/plan_of_text.h"
+#include "tests/support/scenarios/plan_of_text.h"
 
 using namespace sim;
 

@@ -10,7 +10,7 @@
 
 #include "reports/story/narrate.h"
 #include "scenarios/loader.h"
-#include "tests/support/sizes.h"
+#include "tests/support/sim/sizes.h"
 
 namespace {
 

@@ -5,8 +5,8 @@
 #include "reports/run/compare.h"
 #include "scenarios/plan/plan_builder.h"
 #include "sim/run/figures.h"
-#include "tests/support/cluster_fixture.h"
 #include "tests/support/json.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 using namespace sim::test;
 using namespace model;

@@ -6,7 +6,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/plan_of_text.h"
+#include "tests/support/scenarios/plan_of_text.h"
 #include "tests/support/sim/campaign.h"
 
 using namespace sim::test;

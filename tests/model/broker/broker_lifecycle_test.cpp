@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/kraft_broker.h"
+#include "tests/support/model/broker/kraft_broker.h"
 
 using namespace sim::test;
 using model::BrokerHeartbeatRequest;

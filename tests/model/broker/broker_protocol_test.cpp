@@ -5,8 +5,8 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/cluster_fixture.h"
-#include "tests/support/stepped_broker.h"
+#include "tests/support/model/broker/stepped_broker.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 using namespace sim::test;
 using model::ErrorCode;

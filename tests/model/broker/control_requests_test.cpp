@@ -1,8 +1,8 @@
 // What a broker makes of the controller's orders in ZooKeeper mode: LeaderAndIsr, UpdateMetadata and StopReplica.
 #include <doctest/doctest.h>
 
-#include "tests/support/cluster_fixture.h"
-#include "tests/support/stepped_broker.h"
+#include "tests/support/model/broker/stepped_broker.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 using namespace sim::test;
 using model::ChannelKind;

@@ -4,8 +4,8 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/following_broker.h"
-#include "tests/support/plan_of_text.h"
+#include "tests/support/model/broker/following_broker.h"
+#include "tests/support/scenarios/plan_of_text.h"
 #include "tests/support/sim/campaign.h"
 
 using namespace model;

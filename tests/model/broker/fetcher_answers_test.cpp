@@ -2,7 +2,7 @@
 // (AbstractFetcherThread.processFetchRequest, truncateToEpochEndOffsets).
 #include <doctest/doctest.h>
 
-#include "tests/support/following_broker.h"
+#include "tests/support/model/broker/following_broker.h"
 
 using namespace sim::test;
 using model::ErrorCode;

@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/leading_broker.h"
+#include "tests/support/model/broker/leading_broker.h"
 
 using namespace sim::test;
 using model::Acks;

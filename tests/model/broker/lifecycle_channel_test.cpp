@@ -2,7 +2,7 @@
 // time, and what comes too late. Then what a broker reports of its disks (AssignmentsManager).
 #include <doctest/doctest.h>
 
-#include "tests/support/leading_broker.h"
+#include "tests/support/model/broker/leading_broker.h"
 
 using namespace sim::test;
 using model::AssignReplicasToDirsRequest;

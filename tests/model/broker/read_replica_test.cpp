@@ -1,7 +1,7 @@
 // To which replica a leader sends a consumer (KIP-392, RackAwareReplicaSelector).
 #include <doctest/doctest.h>
 
-#include "tests/support/leading_broker.h"
+#include "tests/support/model/broker/leading_broker.h"
 
 using namespace sim::test;
 using model::ChannelKind;

@@ -4,8 +4,8 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/cluster_fixture.h"
-#include "tests/support/stepped_broker.h"
+#include "tests/support/model/broker/stepped_broker.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 using namespace sim::test;
 using model::ChannelKind;

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/following_broker.h"
+#include "tests/support/model/broker/following_broker.h"
 
 using namespace sim::test;
 using model::BecameFollower;

@@ -7,7 +7,7 @@
 #include <doctest/doctest.h>
 
 #include "model/data/sizes.h"
-#include "tests/support/following_broker.h"
+#include "tests/support/model/broker/following_broker.h"
 
 using namespace model;
 using namespace sim::test;

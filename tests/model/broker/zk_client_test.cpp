@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/zk_bench.h"
+#include "tests/support/model/broker/zk_bench.h"
 
 using namespace model;
 using namespace model::test;

@@ -1,7 +1,7 @@
 // A consumer that is a member of a group: when it may read, its coordinator, and why it joins again.
 #include <doctest/doctest.h>
 
-#include "tests/support/driven_consumer.h"
+#include "tests/support/model/client/driven_consumer.h"
 
 using namespace model;
 using namespace model::test;

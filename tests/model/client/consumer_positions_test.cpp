@@ -2,7 +2,7 @@
 // a connection that is gone.
 #include <doctest/doctest.h>
 
-#include "tests/support/driven_consumer.h"
+#include "tests/support/model/client/driven_consumer.h"
 
 using namespace model;
 using namespace model::test;

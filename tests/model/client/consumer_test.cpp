@@ -6,7 +6,7 @@
 
 #include "model/rules/rules.h"
 #include "sim/run/run.h"
-#include "tests/support/cluster_fixture.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 using namespace model;
 using namespace sim;

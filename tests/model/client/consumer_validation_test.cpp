@@ -1,7 +1,7 @@
 // Which answers count for a consumer's position while it is being reset or validated (clients SubscriptionState).
 #include <doctest/doctest.h>
 
-#include "tests/support/driven_consumer.h"
+#include "tests/support/model/client/driven_consumer.h"
 
 using namespace model;
 using namespace model::test;

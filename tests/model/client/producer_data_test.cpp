@@ -5,7 +5,7 @@
 #include <doctest/doctest.h>
 
 #include "model/client/partitioner.h"
-#include "tests/support/plan_of_text.h"
+#include "tests/support/scenarios/plan_of_text.h"
 
 using namespace sim::test;
 

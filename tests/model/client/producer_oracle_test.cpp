@@ -13,8 +13,8 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/asked_producer.h"
-#include "tests/support/transcripts.h"
+#include "tests/support/model/client/asked_producer.h"
+#include "tests/support/model/transcripts.h"
 
 using namespace model;
 using namespace model::test;

@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "tests/support/driven_producer.h"
+#include "tests/support/model/client/driven_producer.h"
 
 using namespace model;
 using namespace model::test;

@@ -1,6 +1,6 @@
 // What an idempotent producer does with its sequence numbers when a batch fails for good, and when it writes to several
 // partitions (clients TransactionManager, RecordAccumulator).
-#include "tests/support/driven_producer.h"
+#include "tests/support/model/client/driven_producer.h"
 
 using namespace model;
 using namespace model::test;

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "tests/support/driven_producer.h"
+#include "tests/support/model/client/driven_producer.h"
 
 using namespace model;
 using namespace model::test;

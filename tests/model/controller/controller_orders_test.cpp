@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/stepped_controller.h"
+#include "tests/support/model/controller/stepped_controller.h"
 
 using namespace sim::test;
 using model::Brokers;

@@ -8,7 +8,7 @@
 #include <doctest/doctest.h>
 
 #include "model/controller/steps.h"
-#include "tests/support/lone_controller.h"
+#include "tests/support/model/controller/lone_controller.h"
 
 using namespace model;
 using namespace model::test;

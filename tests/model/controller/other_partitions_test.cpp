@@ -3,7 +3,7 @@
 #include "model/message.h"
 #include "sim/kernel/delays.h"
 #include "sim/run/run.h"
-#include "tests/support/cluster_fixture.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 using namespace sim::test;
 using namespace model;

@@ -1,5 +1,5 @@
 // Facts are testimony: over many seeds, what was told is what the nodes' states show, no more and no less.
-#include "tests/support/state_witness.h"
+#include "tests/support/model/facts/state_witness.h"
 
 #include <algorithm>
 #include <array>
@@ -13,8 +13,8 @@
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "sim/search/draw.h"
-#include "tests/support/cluster_fixture.h"
 #include "tests/support/json.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 using namespace sim::test;
 using tests::Json;

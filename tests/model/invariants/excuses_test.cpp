@@ -7,7 +7,7 @@
 
 #include "model/invariants/invariant.h"
 #include "model/invariants/liveness.h"
-#include "tests/support/told_by_hand.h"
+#include "tests/support/model/invariants/told_by_hand.h"
 
 using namespace model;
 using namespace model::test;

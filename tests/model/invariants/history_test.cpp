@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/told_by_hand.h"
+#include "tests/support/model/invariants/told_by_hand.h"
 
 using namespace model;
 using namespace model::test;

@@ -9,9 +9,9 @@
 
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
-#include "tests/support/cluster_fixture.h"
-#include "tests/support/judge_pair.h"
+#include "tests/support/model/invariants/judge_pair.h"
 #include "tests/support/sim/campaign.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 using namespace sim::test;
 

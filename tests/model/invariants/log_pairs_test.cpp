@@ -7,7 +7,7 @@
 #include <doctest/doctest.h>
 
 #include "model/invariants/history.h"
-#include "tests/support/cluster_fixture.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 using namespace model;
 using sim::test::kB1;

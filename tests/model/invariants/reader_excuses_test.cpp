@@ -5,7 +5,7 @@
 
 #include "model/invariants/excuses.h"
 #include "model/invariants/invariant.h"
-#include "tests/support/told_by_hand.h"
+#include "tests/support/model/invariants/told_by_hand.h"
 
 using namespace model;
 using namespace model::test;

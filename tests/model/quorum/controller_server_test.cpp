@@ -5,7 +5,7 @@
 
 #include "model/quorum/controller_server.h"
 #include "model/zookeeper/server.h"
-#include "tests/support/stepped_quorum.h"
+#include "tests/support/model/raft/stepped_quorum.h"
 
 using namespace sim::test;
 using model::ChannelKind;

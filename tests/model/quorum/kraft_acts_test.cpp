@@ -1,7 +1,7 @@
 // What an operator asks of the active controller in KRaft mode, and its periodic elections.
 #include <doctest/doctest.h>
 
-#include "tests/support/driven_controller.h"
+#include "tests/support/model/quorum/driven_controller.h"
 
 using namespace model;
 using namespace model::test;

@@ -1,7 +1,7 @@
 // AlterPartition in KRaft mode: the checks in their order, and what the sender learns.
 #include <doctest/doctest.h>
 
-#include "tests/support/driven_controller.h"
+#include "tests/support/model/quorum/driven_controller.h"
 
 using namespace model;
 using namespace model::test;

@@ -13,9 +13,9 @@
 #include <doctest/doctest.h>
 
 #include "model/rules/rules.h"
-#include "tests/support/driven_controller.h"
 #include "tests/support/json.h"
-#include "tests/support/transcripts.h"
+#include "tests/support/model/quorum/driven_controller.h"
+#include "tests/support/model/transcripts.h"
 
 using namespace model;
 using namespace model::test;

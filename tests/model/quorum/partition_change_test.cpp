@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/driven_controller.h"
+#include "tests/support/model/quorum/driven_controller.h"
 
 using namespace model;
 using namespace model::test;

@@ -1,7 +1,7 @@
 // The office of the active controller in KRaft mode: what it writes and when it answers, what it forgets.
 #include <doctest/doctest.h>
 
-#include "tests/support/driven_controller.h"
+#include "tests/support/model/quorum/driven_controller.h"
 
 using namespace model;
 using namespace model::test;

@@ -12,8 +12,8 @@
 #include "model/rules/rules.h"
 #include "sim/kernel/committed_metadata.h"
 #include "sim/kernel/dice.h"
-#include "tests/support/cluster_fixture.h"
-#include "tests/support/quorum_watch.h"
+#include "tests/support/model/quorum/quorum_watch.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 using namespace model;
 using namespace sim;

@@ -5,7 +5,7 @@
 #include <doctest/doctest.h>
 
 #include "model/raft/member.h"
-#include "tests/support/stepped_quorum.h"
+#include "tests/support/model/raft/stepped_quorum.h"
 
 using namespace model;
 using sim::test::rules_with;

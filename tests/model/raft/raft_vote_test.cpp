@@ -1,7 +1,7 @@
 // Vote: who may get whose vote, and what becomes of the answers.
 #include <doctest/doctest.h>
 
-#include "tests/support/stepped_quorum.h"
+#include "tests/support/model/raft/stepped_quorum.h"
 
 using namespace model;
 using sim::test::rules_with;

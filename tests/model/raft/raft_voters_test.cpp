@@ -2,8 +2,8 @@
 #include <doctest/doctest.h>
 
 #include "model/raft/member.h"
-#include "tests/support/append_records.h"
-#include "tests/support/stepped_quorum.h"
+#include "tests/support/model/raft/append_records.h"
+#include "tests/support/model/raft/stepped_quorum.h"
 
 using namespace model;
 using sim::test::append_records;

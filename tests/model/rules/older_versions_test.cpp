@@ -8,7 +8,7 @@
 
 #include "model/rules/releases.h"
 #include "model/rules/rules.h"
-#include "tests/support/cluster_fixture.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 using namespace sim::test;
 using model::NodeId;

@@ -4,9 +4,9 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/driven_producer.h"
-#include "tests/support/planted_defects.h"
-#include "tests/support/stepped_broker.h"
+#include "tests/support/model/broker/stepped_broker.h"
+#include "tests/support/model/client/driven_producer.h"
+#include "tests/support/model/rules/planted_defects.h"
 
 using namespace sim::test;
 using model::Acks;

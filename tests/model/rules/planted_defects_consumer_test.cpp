@@ -5,8 +5,8 @@
 #include <doctest/doctest.h>
 
 #include "model/client/consumer.h"
-#include "tests/support/planted_defects.h"
-#include "tests/support/stepped_broker.h"
+#include "tests/support/model/broker/stepped_broker.h"
+#include "tests/support/model/rules/planted_defects.h"
 
 using namespace sim::test;
 using model::Rules;

@@ -4,9 +4,9 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/planted_defects.h"
-#include "tests/support/stepped_broker.h"
-#include "tests/support/three_partitions.h"
+#include "tests/support/model/broker/stepped_broker.h"
+#include "tests/support/model/rules/planted_defects.h"
+#include "tests/support/model/rules/three_partitions.h"
 #include "tests/zookeeper/zk_driver.h"
 
 using namespace sim::test;

@@ -4,9 +4,9 @@
 
 #include <doctest/doctest.h>
 
-#include "tests/support/driven_controller.h"
-#include "tests/support/kraft_broker.h"
-#include "tests/support/planted_defects.h"
+#include "tests/support/model/broker/kraft_broker.h"
+#include "tests/support/model/quorum/driven_controller.h"
+#include "tests/support/model/rules/planted_defects.h"
 
 using model::ChannelKind;
 using model::NodeId;

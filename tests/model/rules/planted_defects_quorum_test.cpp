@@ -5,9 +5,9 @@
 #include <doctest/doctest.h>
 
 #include "model/facts/facts.h"
-#include "tests/support/append_records.h"
-#include "tests/support/planted_defects.h"
-#include "tests/support/stepped_quorum.h"
+#include "tests/support/model/raft/append_records.h"
+#include "tests/support/model/raft/stepped_quorum.h"
+#include "tests/support/model/rules/planted_defects.h"
 
 using namespace sim::test;
 using model::Offset;

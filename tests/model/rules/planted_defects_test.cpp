@@ -1,5 +1,5 @@
 // The table of planted defects and the situations that tell them from the sound rules belong together.
-#include "tests/support/planted_defects.h"
+#include "tests/support/model/rules/planted_defects.h"
 
 #include <algorithm>
 #include <string>

@@ -1,4 +1,4 @@
-#include "tests/support/damage.h"
+#include "tests/support/scenarios/damage.h"
 
 #include <algorithm>
 #include <array>

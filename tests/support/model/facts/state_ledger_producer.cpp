@@ -1,7 +1,7 @@
 // Every record that a producer has taken on is in one of its batches until it is told to be acknowledged or given up.
 #include <algorithm>
 
-#include "tests/support/state_ledgers.h"
+#include "tests/support/model/facts/state_ledgers.h"
 
 namespace sim::test {
 namespace {

@@ -1,4 +1,4 @@
-#include "tests/support/quorum_watch.h"
+#include "tests/support/model/quorum/quorum_watch.h"
 
 #include <algorithm>
 

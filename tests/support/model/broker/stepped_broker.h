@@ -9,7 +9,7 @@
 #include <doctest/doctest.h>
 
 #include "model/rules/rules.h"
-#include "tests/support/cluster_fixture.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 namespace sim::test {
 

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "tests/support/kraft_broker.h"
+#include "tests/support/model/broker/kraft_broker.h"
 
 namespace sim::test {
 

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "tests/support/stepped_quorum.h"
+#include "tests/support/model/raft/stepped_quorum.h"
 
 namespace sim::test {
 

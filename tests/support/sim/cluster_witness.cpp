@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "model/rules/rules.h"
-#include "tests/support/cluster_fixture.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 namespace sim::test {
 namespace {

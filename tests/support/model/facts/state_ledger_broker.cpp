@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "model/invariants/view.h"
-#include "tests/support/state_ledgers.h"
+#include "tests/support/model/facts/state_ledgers.h"
 
 namespace sim::test {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "tests/support/leading_broker.h"
+#include "tests/support/model/broker/leading_broker.h"
 
 namespace sim::test {
 

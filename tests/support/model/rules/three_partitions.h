@@ -4,7 +4,7 @@
 #include <string>
 
 #include "model/rules/rules.h"
-#include "tests/support/cluster_fixture.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 namespace sim::test {
 

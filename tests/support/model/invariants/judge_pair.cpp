@@ -1,4 +1,4 @@
-#include "tests/support/judge_pair.h"
+#include "tests/support/model/invariants/judge_pair.h"
 
 #include <algorithm>
 

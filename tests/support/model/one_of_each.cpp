@@ -1,4 +1,4 @@
-#include "tests/support/one_of_each.h"
+#include "tests/support/model/one_of_each.h"
 
 #include <cstddef>
 #include <utility>

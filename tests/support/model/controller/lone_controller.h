@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "model/controller/steps.h"
-#include "tests/support/stepped_controller.h"
+#include "tests/support/model/controller/stepped_controller.h"
 
 namespace model::test {
 

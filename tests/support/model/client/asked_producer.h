@@ -21,8 +21,8 @@
 #include "model/client/metadata.h"
 #include "model/client/outcomes.h"
 #include "model/rules/rules.h"
-#include "tests/support/driven_producer.h"
 #include "tests/support/json.h"
+#include "tests/support/model/client/driven_producer.h"
 
 namespace model::test {
 

@@ -1,4 +1,4 @@
-#include "tests/support/state_ledger_quorum.h"
+#include "tests/support/model/facts/state_ledger_quorum.h"
 
 #include <algorithm>
 #include <variant>

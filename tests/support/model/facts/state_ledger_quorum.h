@@ -9,7 +9,7 @@
 
 #include "model/message.h"
 #include "sim/kernel/committed_metadata.h"
-#include "tests/support/state_ledgers.h"
+#include "tests/support/model/facts/state_ledgers.h"
 
 namespace sim::test {
 

@@ -10,7 +10,7 @@
 #include "model/invariants/view.h"
 #include "model/rules/rules.h"
 #include "sim/kernel/plan.h"
-#include "tests/support/cluster_fixture.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 namespace model::test {
 

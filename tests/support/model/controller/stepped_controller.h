@@ -14,7 +14,7 @@
 #include "model/broker/broker.h"
 #include "model/rules/rules.h"
 #include "model/zookeeper/server.h"
-#include "tests/support/cluster_fixture.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 namespace sim::test {
 

@@ -7,7 +7,7 @@
 
 #include "scenarios/cluster/from_cluster.h"
 #include "scenarios/json/text_file.h"
-#include "tests/support/soundness.h"
+#include "tests/support/scenarios/soundness.h"
 
 inline scenarios::ClusterFiles cluster_files_of(std::string_view text) {
   constexpr std::string_view kBetween = "\n%%\n";

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "tests/support/state_ledgers.h"
+#include "tests/support/model/facts/state_ledgers.h"
 
 namespace sim::test {
 namespace {

@@ -1,4 +1,4 @@
-#include "tests/support/transcripts.h"
+#include "tests/support/model/transcripts.h"
 
 #include <algorithm>
 #include <cstdlib>

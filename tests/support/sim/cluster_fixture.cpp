@@ -1,4 +1,4 @@
-#include "tests/support/cluster_fixture.h"
+#include "tests/support/sim/cluster_fixture.h"
 
 #include <algorithm>
 

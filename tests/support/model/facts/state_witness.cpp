@@ -1,4 +1,4 @@
-#include "tests/support/state_witness.h"
+#include "tests/support/model/facts/state_witness.h"
 
 #include <algorithm>
 #include <utility>

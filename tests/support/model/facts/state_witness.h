@@ -11,8 +11,8 @@
 
 #include "sim/kernel/observer.h"
 #include "sim/kernel/world.h"
-#include "tests/support/state_ledger_quorum.h"
-#include "tests/support/state_ledgers.h"
+#include "tests/support/model/facts/state_ledger_quorum.h"
+#include "tests/support/model/facts/state_ledgers.h"
 
 namespace sim::test {
 
