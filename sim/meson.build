@@ -2,9 +2,6 @@ subdir('kernel')
 
 # These include model/rules/rules.h. They share their unity groups, so that a new rule recompiles few others.
 with_rules = files(
-  'explore/actors.cpp',
-  'explore/check_world.cpp',
-  'explore/explore.cpp',
   'run/outage_tallier.cpp',
   'run/recorder.cpp',
 )

@@ -17,17 +17,6 @@ bench_model = executable(
 
 benchmark('fetch loop', bench_model, args: [fencepost], timeout: 300)
 
-bench_states = executable(
-  'bench_states',
-  files('bench_states.cpp', 'node_costs.cpp', 'times.cpp'),
-  include_directories: root,
-  implicit_include_directories: false,
-  override_options: apart,
-  dependencies: [sim_dep, fmt_dep],
-)
-
-benchmark('states', bench_states, timeout: 300)
-
 bench_events = executable(
   'bench_events',
   files(

@@ -17,7 +17,6 @@ ROOMS = {
     "sim/run": ["model", "sim/kernel"],
     "sim/replay": ["model", "sim/kernel", "sim/run"],
     "sim/why": ["model", "sim/kernel", "sim/run"],
-    "sim/explore": ["model"],
     "sim/search": ["model", "sim/kernel", "sim/run"],
     "sim/audit": ["sim/run", "sim/search"],
     "sim/precompiled": ["sim/run"],
