@@ -1,6 +1,5 @@
 // The interface between the protocol and its drivers. A driver owns the nodes, the time and the connections. It calls
-// step() with one input and carries out the effects. One driver is the scheduler with its virtual time, another one is
-// the exhaustive search.
+// step() with one input and carries out the effects. The driver is the scheduler with its virtual time, or a test.
 #pragma once
 
 #include <cstdint>
@@ -220,7 +219,7 @@ struct Effects {
 };
 
 // Answers what a real node leaves open: which partition a producer prefers, or in which order a hash set is walked. The
-// scheduler answers with random numbers, and the exhaustive search tries every answer.
+// scheduler answers with random numbers.
 struct Choices {
   std::uint32_t (*pick)(void* source, std::uint32_t n) = nullptr;  // 0 <= answer < n
   void* source = nullptr;

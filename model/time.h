@@ -1,6 +1,5 @@
 // The protocol's view of time: durations, which it may ask for, and instants, which it may only compare by a Clock. The
-// state of a node has no other time. So the exhaustive search can try every answer of the Clock, and its fingerprints
-// need no instants.
+// state of a node has no other time. So the hash of a node's state needs no instants.
 #pragma once
 
 #include <algorithm>

@@ -65,15 +65,6 @@ class EventQueue {
   bool empty() const { return soon_count_ == 0 && heap_.empty(); }
   std::size_t size() const { return soon_count_ + heap_.size(); }
 
-  // The queue must not be empty.
-  const Event& top() const {
-    return comes_before(soon_[soon_count_], first_later_) ? soon_[soon_count_] : first_later_;
-  }
-  Event pop() {
-    Event next;
-    ENSURE(pop_until(kEnd.at_us - 1, next));
-    return next;
-  }
   // False: no event comes at or before `limit_us`.
   bool pop_until(std::int64_t limit_us, Event& next) {
     next = {soon_[soon_count_].at_us, soon_[soon_count_].order};

@@ -8,6 +8,7 @@
 #include <doctest/doctest.h>
 
 #include "tests/support/sim/bare_net.h"
+#include "tests/support/sim/next_event.h"
 
 using namespace tests;
 
@@ -331,14 +332,14 @@ TEST_CASE("packets that waited for a paused process keep their order, before tho
   const ConnectionId id = net.open();
   for (int i = 1; i <= 3; ++i) net.send(kA, id, i);
   std::vector<std::uint32_t> waiting;
-  for (int i = 0; i < 3; ++i) waiting.push_back(net.queue.pop().slot());
+  for (int i = 0; i < 3; ++i) waiting.push_back(sim::test::next_event(net.queue).slot());
   for (const std::uint32_t packet : waiting) net.connections.hold(packet);
   net.now = 1000;
   net.send(kA, id, 4);  // due at 1100, while the first three are still to be delivered
   for (const std::uint32_t packet : waiting) net.connections.redeliver(packet, 1500);
   Told told;
   while (!net.queue.empty()) {
-    const sim::Event event = net.queue.pop();
+    const sim::Event event = sim::test::next_event(net.queue);
     net.now = event.at_us;
     if (net.connections.must_wait(net.now, event.slot())) continue;
     told.push_back(net.describe(net.connections.arrive(net.now, event.slot())));

@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include "sim/kernel/dice.h"
+#include "tests/support/sim/next_event.h"
 
 using sim::Event;
 using sim::EventQueue;
@@ -15,7 +16,7 @@ using sim::Wake;
 TEST_CASE("an event carries its table and slot") {
   EventQueue queue;
   queue.push(-5, Wake::timer, 0xabcdef);
-  const Event event = queue.pop();
+  const Event event = sim::test::next_event(queue);
   CHECK(event.at_us == -5);
   CHECK(event.wake() == Wake::timer);
   CHECK(event.slot() == 0xabcdef);
@@ -26,7 +27,7 @@ TEST_CASE("times before zero come before times after it") {
   EventQueue queue;
   for (const std::int64_t at : {3, -1, 0, -15'000'000, 7}) queue.push(at, Wake::packet, 0);
   std::vector<std::int64_t> popped;
-  while (!queue.empty()) popped.push_back(queue.pop().at_us);
+  while (!queue.empty()) popped.push_back(sim::test::next_event(queue).at_us);
   CHECK(popped == std::vector<std::int64_t>{-15'000'000, -1, 0, 3, 7});
 }
 
@@ -36,7 +37,7 @@ TEST_CASE("events of one time come in the order in which they were scheduled") {
   for (std::uint32_t i = 0; i < 200; ++i) {
     queue.push(100, i % 2 == 0 ? Wake::act : Wake::packet, 1000 - i);
   }
-  for (std::uint32_t i = 0; i < 200; ++i) REQUIRE(queue.pop().slot() == 1000 - i);
+  for (std::uint32_t i = 0; i < 200; ++i) REQUIRE(sim::test::next_event(queue).slot() == 1000 - i);
 }
 
 TEST_CASE("the queue sorts like a sorted list, whatever is pushed between the pops") {
@@ -57,8 +58,8 @@ TEST_CASE("the queue sorts like a sorted list, whatever is pushed between the po
     for (std::int64_t i = 0; i < pushes; ++i) push();
     REQUIRE(queue.size() == reference.size());
     if (queue.empty()) continue;
-    if (dice.below(4) == 0) REQUIRE(queue.top().order == reference.back().order);
-    const Event event = queue.pop();
+    if (Event early; dice.below(4) == 0) REQUIRE_FALSE(queue.pop_until(reference.back().at_us - 1, early));
+    const Event event = sim::test::next_event(queue);
     REQUIRE(event.order == reference.back().order);
     REQUIRE(event.at_us == reference.back().at_us);
     now = event.at_us;

@@ -1,4 +1,5 @@
 #include "sim/kernel/timers.h"
+#include "tests/support/sim/next_event.h"
 
 #include <cstdint>
 #include <utility>
@@ -32,8 +33,7 @@ struct Alarm {
   }
   std::vector<Fired> fire_until(std::int64_t end_us) {
     std::vector<Fired> fired;
-    while (!queue.empty() && queue.top().at_us <= end_us) {
-      const sim::Event event = queue.pop();
+    for (sim::Event event; queue.pop_until(end_us, event);) {
       if (!timers.is_due(event)) continue;
       fired.push_back({event.at_us, timers.node(event.slot()), timers.take(event.slot())});
     }
@@ -110,12 +110,12 @@ TEST_CASE("timers of one kind are told apart by what they are about") {
 TEST_CASE("a task at a fixed rate keeps its grid when it is delivered late, and catches up") {
   Alarm alarm;
   alarm.arm(0, kNode, kCheck, 100);
-  const sim::Event due = alarm.queue.pop();
+  const sim::Event due = sim::test::next_event(alarm.queue);
   REQUIRE(alarm.timers.is_due(due));
   alarm.timers.postpone(due.slot(), 350);  // the process slept from before 100 until 350
   std::vector<std::int64_t> fired;
   while (fired.size() < 5) {
-    const sim::Event event = alarm.queue.pop();
+    const sim::Event event = sim::test::next_event(alarm.queue);
     if (!alarm.timers.is_due(event)) continue;
     alarm.timers.take(event.slot());
     fired.push_back(event.at_us);

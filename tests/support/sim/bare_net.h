@@ -45,8 +45,7 @@ struct Net {
 
   std::vector<std::string> run_until(std::int64_t end_us) {
     std::vector<std::string> told;
-    while (!queue.empty() && queue.top().at_us <= end_us) {
-      const sim::Event event = queue.pop();
+    for (sim::Event event; queue.pop_until(end_us, event);) {
       now = event.at_us;
       const sim::Arrival arrival = connections.arrive(now, event.slot());
       if (arrival.what != sim::Arrival::What::nothing) told.push_back(describe(arrival));
