@@ -8,6 +8,7 @@
 #include "cli/output.h"
 #include "cli/standard_input.h"
 #include "cli/templates.h"
+#include "model/base/lower_case.h"
 #include "scenarios/audit/audit.h"
 #include "scenarios/cluster/cluster_reading.h"
 #include "scenarios/cluster/from_cluster.h"
@@ -42,8 +43,7 @@ std::vector<std::string> texts_in(const std::string& folder) {
   std::vector<std::string> paths;
   std::error_code error;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder, error)) {
-    std::string extension = entry.path().extension().string();
-    for (char& c : extension) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    const std::string extension = model::lower_case(entry.path().extension().string());
     const bool is_text = std::find(kExtensions.begin(), kExtensions.end(), extension) != kExtensions.end();
     if (is_text && entry.is_regular_file(error)) paths.push_back(entry.path().generic_string());
   }

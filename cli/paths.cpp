@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "cli/targets.h"
+#include "model/base/lower_case.h"
 
 namespace cli {
 namespace {
@@ -15,11 +16,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view kExtension = ".json";
-
-std::string lower(std::string text) {
-  for (char& c : text) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return text;
-}
 
 // A name that begins with a dash would be taken for an option when the command is repeated.
 std::string normal(const fs::path& path) {
@@ -36,7 +32,7 @@ std::string_view reason_of(Place place) {
 
 // Windows writes names in capitals and hides an extension that it adds: "sheet.json" is saved as "sheet.json.txt".
 Place place_of(const fs::path& path) {
-  const std::string name = lower(path.filename().string());
+  const std::string name = model::lower_case(path.filename().string());
   if (name.ends_with(".schema.json")) return Place::passed_over;
   if (name.ends_with(kExtension)) return Place::taken;
   constexpr auto kTexts = std::to_array<std::string_view>({".txt", ".json5", ".jsonc"});

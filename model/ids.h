@@ -2,6 +2,7 @@
 // counters stay integers, since the code calculates with them.
 #pragma once
 
+#include <algorithm>
 #include <compare>
 #include <concepts>
 #include <cstdint>
@@ -62,6 +63,10 @@ inline constexpr LeaderEpoch kNoEpoch = -1;
 // The brokers of one partition, in a significant order (assignment order, ISR order). The loader refuses more replicas.
 inline constexpr std::size_t kReplicasMax = 12;
 using Replicas = FixedVec<NodeId, kReplicasMax>;
+// Compares two ISRs. Their order only says who came back first.
+inline bool same_set(const Replicas& a, const Replicas& b) {
+  return std::is_permutation(a.begin(), a.end(), b.begin(), b.end());
+}
 // Any brokers of the cluster, such as the live ones.
 using Brokers = SmallVec<NodeId, 4>;
 

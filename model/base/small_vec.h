@@ -30,6 +30,11 @@ template <typename Items, typename Which>
   return false;
 }
 
+template <typename Items, typename Item>
+bool is_among(const Items& items, const Item& wanted) {
+  return has_any(items, [&](const auto& item) { return item == wanted; });
+}
+
 template <typename T, std::size_t N>
 class FixedVec {
   static_assert(std::is_trivially_copyable_v<T> && N < 256);

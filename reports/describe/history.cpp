@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "model/base/lower_case.h"
 #include "model/rules/changes.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
@@ -79,11 +80,7 @@ std::string_view gate_text(const Change& change) {
   return "";
 }
 
-std::string scenario_of(const Change& change) {
-  std::string name(change.id);
-  for (char& c : name) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return "scenarios/history/" + name + ".json";
-}
+std::string scenario_of(const Change& change) { return "scenarios/history/" + model::lower_case(change.id) + ".json"; }
 
 std::string detail_of(const Change& change) {
   std::string text = "since " + joined(releases_of(change), ", ");

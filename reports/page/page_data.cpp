@@ -196,19 +196,6 @@ void write_story(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& 
     json.end_object();
   }
   json.end_array();
-  json.key("expectations");
-  json.begin_array();
-  for (std::size_t i = 0; i < outcome.expectations.size(); ++i) {
-    const sim::ExpectationResult& result = outcome.expectations[i];
-    json.begin_object();
-    json.member("text", plan.expectations[i].text);
-    json.member("met", result.met);
-    json.member("decided", result.decided);
-    if (result.decided) json.member("t", result.at.us);
-    json.member("found", result.found);
-    json.end_object();
-  }
-  json.end_array();
 }
 
 void write_meanings(JsonWriter& json) {

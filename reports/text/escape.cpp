@@ -8,18 +8,6 @@
 namespace reports {
 namespace {
 
-constexpr std::string_view kReplacement = "\xEF\xBF\xBD";
-
-// Calls `take` with each character of `text`: one well-formed sequence of UTF-8 at a time.
-template <typename Take>
-void for_each_character(std::string_view text, const Take& take) {
-  while (!text.empty()) {
-    const std::size_t length = utf8_length(text);
-    take(length == 0 ? kReplacement : text.substr(0, length));
-    text.remove_prefix(length == 0 ? 1 : length);
-  }
-}
-
 // C0, DEL and C1 (two bytes in UTF-8, 0xC2 0x80 to 0xC2 0x9F).
 bool is_control(std::string_view character) {
   const auto first = static_cast<unsigned char>(character[0]);
@@ -28,20 +16,8 @@ bool is_control(std::string_view character) {
 }
 
 void append_written_out(std::string& out, std::string_view character) {
-  const auto code = static_cast<unsigned char>(character.back());
-  switch (code) {
-    case '\n':
-      out += "\\n";
-      break;
-    case '\r':
-      out += "\\r";
-      break;
-    case '\t':
-      out += "\\t";
-      break;
-    default:
-      out += fmt::format("\\x{:02x}", code);
-  }
+  const std::string_view named = named_escape(character.back());
+  out += named.empty() ? fmt::format("\\x{:02x}", static_cast<unsigned char>(character.back())) : std::string(named);
 }
 
 void append_xml(std::string& out, std::string_view character, bool is_attribute) {

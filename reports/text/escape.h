@@ -12,6 +12,23 @@ namespace reports {
 // surrogates and values beyond U+10FFFF are not well-formed.
 std::size_t utf8_length(std::string_view text);
 
+inline constexpr std::string_view kReplacement = "\xEF\xBF\xBD";
+
+// Calls `take` with each character of `text`: one well-formed sequence of UTF-8 at a time.
+template <typename Take>
+void for_each_character(std::string_view text, const Take& take) {
+  while (!text.empty()) {
+    const std::size_t length = utf8_length(text);
+    take(length == 0 ? kReplacement : text.substr(0, length));
+    text.remove_prefix(length == 0 ? 1 : length);
+  }
+}
+
+// Returns "\n", "\r" or "\t" with its backslash, as C and JSON write them. Returns nothing for any other character.
+constexpr std::string_view named_escape(char c) {
+  return c == '\n' ? "\\n" : c == '\r' ? "\\r" : c == '\t' ? "\\t" : "";
+}
+
 // For a terminal, on one line: control characters, C1 included, are written out ("\x1b"), so that no text of a file
 // can move the cursor or forge a line.
 std::string one_line(std::string_view text);

@@ -8,46 +8,25 @@ namespace reports {
 namespace {
 
 void append_escaped(std::string& out, char c) {
-  switch (c) {
-    case '"':
-      out += "\\\"";
-      break;
-    case '\\':
-      out += "\\\\";
-      break;
-    case '\n':
-      out += "\\n";
-      break;
-    case '\r':
-      out += "\\r";
-      break;
-    case '\t':
-      out += "\\t";
-      break;
-    default:
-      if (static_cast<unsigned char>(c) < 0x20U || c == 0x7F) {
-        out += fmt::format("\\u{:04x}", static_cast<unsigned>(c));
-      } else {
-        out += c;
-      }
+  if (static_cast<unsigned char>(c) < 0x20U || c == 0x7F) {
+    out += named_escape(c).empty() ? fmt::format("\\u{:04x}", static_cast<unsigned>(c)) : std::string(named_escape(c));
+    return;
   }
+  if (c == '"' || c == '\\') out += '\\';
+  out += c;
 }
 
 }  // namespace
 
 void append_json_string(std::string& out, std::string_view text) {
   out += '"';
-  while (!text.empty()) {
-    const std::size_t length = utf8_length(text);
-    if (length == 1) {
-      append_escaped(out, text.front());
-    } else if (length == 0) {
-      out += "\xEF\xBF\xBD";
+  for_each_character(text, [&](std::string_view character) {
+    if (character.size() == 1) {
+      append_escaped(out, character.front());
     } else {
-      out += text.substr(0, length);
+      out += character;
     }
-    text.remove_prefix(length == 0 ? 1 : length);
-  }
+  });
   out += '"';
 }
 

@@ -4,6 +4,7 @@
 #include <array>
 #include <string>
 
+#include "model/base/lower_case.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
 #include "scenarios/json/text_parts.h"
@@ -77,8 +78,7 @@ std::string key_of(std::string_view name) {
   for (std::size_t i = 0; i < name.size();) {
     const std::size_t end = std::min(name.find_first_not_of('_', i), name.size());
     if (end == i) {
-      const char c = name[i++];
-      key += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+      key += model::lower_case(name[i++]);
       continue;
     }
     for (; end - i >= kMeaning.size(); ++i) key += '_';

@@ -4,6 +4,8 @@
 #include <array>
 #include <iterator>
 
+#include "model/base/lower_case.h"
+#include "model/base/small_vec.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/apply_key.h"
@@ -40,10 +42,6 @@ constexpr auto kReplicationKeys = std::to_array<std::string_view>({
     "unclean.recovery.strategy",
     "zookeeper.metadata.migration.enable",
 });
-template <typename Range, typename Item>
-bool is_among(const Range& keys, const Item& key) {
-  return std::find(std::begin(keys), std::end(keys), key) != std::end(keys);
-}
 
 bool is_modelled(std::string_view key) {
   return find_setting<model::BrokerSettings>(key) != nullptr || find_quorum_setting(key) != nullptr;
@@ -57,11 +55,7 @@ std::string_view trimmed_as_kafka(std::string_view text) {
 }
 
 // Kafka takes booleans in either case.
-std::string lower(std::string_view text) {
-  std::string out(trimmed_as_kafka(text));
-  for (char& c : out) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return out;
-}
+std::string lower(std::string_view text) { return model::lower_case(trimmed_as_kafka(text)); }
 
 std::vector<std::string_view> list_entries(std::string_view text) {
   std::vector<std::string_view> parts;
@@ -149,7 +143,7 @@ class NodeReader {
     node.says_kraft = true;
     node.is_broker = false;
     for (const std::string_view role : list_entries(roles->value)) {
-      if (!is_among(kRoles, role)) {
+      if (!model::is_among(kRoles, role)) {
         error("bad-value", *roles, "a role is broker or controller", did_you_mean(role, kRoles));
       }
       node.is_broker = node.is_broker || role == kRoles[0];
@@ -167,7 +161,7 @@ class NodeReader {
         error("bad-value", *voters, "a voter is written id@host:port", "write 1@host1:9093,2@host2:9093");
         return;
       }
-      if (is_among(node.voters, *id)) {
+      if (model::is_among(node.voters, *id)) {
         error("bad-value", *voters, "voter " + std::to_string(*id) + " stands twice in the list");
         return;
       }
@@ -201,7 +195,8 @@ Member member_of(const Property& property, const Source& source) {
 // A class of one's own, as replica.selector.class may name, is no mistake.
 bool is_own_class(const Property& property) {
   const auto* row = find_setting<model::BrokerSettings>(property.key);
-  return row != nullptr && row->kind == SettingKind::word && !is_among(row->words, trimmed_as_kafka(property.value));
+  return row != nullptr && row->kind == SettingKind::word &&
+         !model::is_among(row->words, trimmed_as_kafka(property.value));
 }
 
 bool has_effect(std::string_view key, bool is_kraft, const NodeFile& node) {
@@ -237,7 +232,7 @@ bool is_of_controller(std::string_view key) {
          key == "unclean.leader.election.enable";
 }
 
-bool shows_value(std::string_view key) { return is_modelled(key) || is_among(kPlaceKeys, key); }
+bool shows_value(std::string_view key) { return is_modelled(key) || model::is_among(kPlaceKeys, key); }
 
 NodeFile read_node(const std::vector<Property>& properties, Problems& problems) {
   return NodeReader(properties, problems).read();
@@ -248,16 +243,17 @@ void read_settings(const std::vector<Property>& properties, bool is_kraft, NodeF
   object.kind = Value::Kind::object;
   for (const Property& property : properties) {
     const bool asks_for_nothing = property.key == kAutoCreate && lower(property.value) == "false";
-    const bool is_left_out = is_own_class(property) || (is_among(kReplicationKeys, property.key) && !asks_for_nothing);
+    const bool is_left_out =
+        is_own_class(property) || (model::is_among(kReplicationKeys, property.key) && !asks_for_nothing);
     if (is_modelled(property.key) && !is_own_class(property)) {
       object.members.push_back(member_of(property, problems.source()));
       (has_effect(property.key, is_kraft, node) ? node.written : node.without_effect).push_back(property.key);
     } else if (is_left_out || asks_for_nothing || is_without_effect(property.key)) {
-      if (!is_among(kPlaceKeys, property.key)) node.without_effect.push_back(property.key);
+      if (!model::is_among(kPlaceKeys, property.key)) node.without_effect.push_back(property.key);
       if (!is_left_out) continue;
       problems.warning("not-modelled", problems.source().position(property.key_begin), property.key_end,
                        "\"" + property.key + "\" is a real key of Kafka, but has no effect in the model");
-    } else if (!is_among(kPlaceKeys, property.key)) {
+    } else if (!model::is_among(kPlaceKeys, property.key)) {
       note_unknown(property, node, problems);
     }
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "model/base/lower_case.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/text_parts.h"
 
@@ -119,8 +120,7 @@ std::string advice_on_text(std::string_view text) {
 
 std::string advice_on_boolean(std::string_view text) {
   const std::string_view bare = without_quotes(text);
-  std::string word(bare.empty() ? trimmed(text, " \t") : bare);
-  for (char& c : word) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  const std::string word = model::lower_case(bare.empty() ? trimmed(text, " \t") : bare);
   for (const std::string_view yes : {"true", "yes", "on", "1", "y"}) {
     if (word == yes) return "write true";
   }

@@ -4,6 +4,8 @@
 #include <cstdlib>
 #include <vector>
 
+#include "model/base/lower_case.h"
+
 namespace scenarios {
 namespace {
 
@@ -31,8 +33,8 @@ std::vector<std::string_view> with_part(std::string_view word, std::span<const s
 }
 
 bool is_same_but_for_case(std::string_view a, std::string_view b) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; };
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [&](char x, char y) { return lower(x) == lower(y); });
+  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
+                    [](char x, char y) { return model::lower_case(x) == model::lower_case(y); });
 }
 
 }  // namespace

@@ -4,6 +4,8 @@
 #include <array>
 #include <optional>
 
+#include "model/base/lower_case.h"
+#include "model/base/small_vec.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/names.h"
@@ -12,12 +14,6 @@ namespace scenarios {
 namespace {
 
 constexpr std::string_view kSeparators = " \t-_.:#=/";
-
-std::string in_lower_case(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return out;
-}
 
 // A kind of process in small letters, perhaps none, and its number.
 struct Numbered {
@@ -29,17 +25,12 @@ std::optional<Numbered> numbered(std::string_view name) {
   while (digits > 0 && is_digit(name[digits - 1])) --digits;
   const auto number = whole_number<std::int32_t>(name.substr(digits));
   if (!number) return std::nullopt;
-  return Numbered{in_lower_case(trimmed(name.substr(0, digits), kSeparators)), *number};
+  return Numbered{model::lower_case(trimmed(name.substr(0, digits), kSeparators)), *number};
 }
 
 constexpr auto kBrokers = std::to_array<std::string_view>(
     {"", "b", "broker", "brokers", "kafka", "server", "node", "kafka-broker", "broker id"});
 constexpr auto kControllers = std::to_array<std::string_view>({"c", "controller", "kafka-controller"});
-
-template <typename Words>
-bool is_among(const Words& words, std::string_view word) {
-  return std::find(words.begin(), words.end(), word) != words.end();
-}
 
 // What a role has in its parentheses.
 enum class Argument : std::uint8_t { rack, partition };
@@ -57,7 +48,7 @@ std::string written(std::string_view role, std::string_view argument) {
 
 // A rack's or a partition's name alone.
 std::string role_for(std::string_view name, const Names& names) {
-  if (is_among(names.racks(), name)) return written("rack", name);
+  if (model::is_among(names.racks(), name)) return written("rack", name);
   const std::string partition = names.partition(name) ? std::string(name) : meant_partition(name, names);
   return partition.empty() ? "" : written("leader", partition);
 }
@@ -71,17 +62,17 @@ std::string meant_node(std::string_view name, const model::ClusterConfig& config
     if (ids.empty()) return found->number >= 1 && static_cast<std::size_t>(found->number) <= count;
     return std::binary_search(ids.begin(), ids.end(), found->number);
   };
-  if (is_among(kBrokers, found->kind) && is_one(config.brokers.size(), config.broker_ids)) {
+  if (model::is_among(kBrokers, found->kind) && is_one(config.brokers.size(), config.broker_ids)) {
     return "b" + std::to_string(found->number);
   }
-  const bool is_controller = is_among(kControllers, found->kind) &&
+  const bool is_controller = model::is_among(kControllers, found->kind) &&
                              is_one(static_cast<std::size_t>(config.controllers), config.controller_ids);
   return is_controller ? "c" + std::to_string(found->number) : "";
 }
 
 bool is_numbered_broker(std::string_view name) {
   const std::optional<Numbered> found = numbered(name);
-  return found && found->kind != "b" && is_among(kBrokers, found->kind);
+  return found && found->kind != "b" && model::is_among(kBrokers, found->kind);
 }
 
 std::string meant_partition(std::string_view name, const Names& names) {

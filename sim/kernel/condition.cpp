@@ -103,11 +103,6 @@ bool is_within(model::Offset found, const Condition& condition) {
   return found != model::kUnknownOffset && condition.least <= found && found <= condition.most;
 }
 
-// The ISR is a set: its order depends on who came back first.
-bool same_set(const model::Replicas& a, const model::Replicas& b) {
-  return std::is_permutation(a.begin(), a.end(), b.begin(), b.end());
-}
-
 }  // namespace
 
 bool holds(const Condition& condition, const ClusterView& cluster) {

@@ -14,10 +14,6 @@ namespace {
 constexpr Millis kTolerance = 1'500, kOwnCheckTolerance = 500, kProposalAge = 1'000;
 constexpr Millis kLongSilence = 2'000;
 
-bool same_set(const model::Replicas& a, const model::Replicas& b) {
-  return a.size() == b.size() && std::all_of(a.begin(), a.end(), [&](model::NodeId id) { return b.contains(id); });
-}
-
 bool same_fact(const CountedFact& a, const CountedFact& b) {
   return a.fact.kind == b.fact.kind && a.fact.node == b.fact.node && a.epoch == b.epoch &&
          same_set(a.fact.isr, b.fact.isr) && a.fact.fenced == b.fact.fenced &&

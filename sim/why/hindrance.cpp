@@ -2,14 +2,12 @@
 
 #include <algorithm>
 
+#include "model/base/small_vec.h"
+
 namespace sim {
 namespace {
 
 using Nodes = std::vector<model::NodeId>;
-
-bool is_among(const Nodes& nodes, model::NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
 
 }  // namespace
 
@@ -21,12 +19,12 @@ std::vector<Hindrance> Hindrances::between(model::NodeId speaker, model::NodeId 
     if (span.from > to || span.to <= from) continue;
     const AppliedFault& a = *span.applied;
     const FaultTraits::Disturbs disturbs = traits_of(span.kind).disturbs;
-    const bool is_one =
-        disturbs == FaultTraits::Disturbs::processes && (is_among(a.who, speaker) || is_among(a.who, listener));
+    const bool is_one = disturbs == FaultTraits::Disturbs::processes &&
+                        (model::is_among(a.who, speaker) || model::is_among(a.who, listener));
     // Without acknowledgements a sender stops, so a cut of one direction blocks both.
-    const bool is_way =
-        disturbs == FaultTraits::Disturbs::ways && ((is_among(a.from, speaker) && is_among(a.to, listener)) ||
-                                                    (is_among(a.from, listener) && is_among(a.to, speaker)));
+    const bool is_way = disturbs == FaultTraits::Disturbs::ways &&
+                        ((model::is_among(a.from, speaker) && model::is_among(a.to, listener)) ||
+                         (model::is_among(a.from, listener) && model::is_among(a.to, speaker)));
     if (!is_one && !is_way) continue;
     found.push_back({span.number, span.to <= to ? span.ended_by : 0});
   }
