@@ -10,3 +10,11 @@ namespace model {
   do {                                                                        \
     if (!(condition)) ::model::ensure_failed(#condition, __FILE__, __LINE__); \
   } while (false)
+
+// ENSURE_INDEX checks an index of the project's own containers whenever the standard library checks its own. The
+// sanitizer builds turn that on, because AddressSanitizer cannot see an access between the size and the capacity.
+#ifdef _GLIBCXX_ASSERTIONS
+#define ENSURE_INDEX(condition) ENSURE(condition)
+#else
+#define ENSURE_INDEX(condition) static_cast<void>(0)
+#endif

@@ -35,6 +35,11 @@ bool is_among(const Items& items, const Item& wanted) {
   return has_any(items, [&](const auto& item) { return item == wanted; });
 }
 
+[[gnu::always_inline]] inline std::size_t checked_index(std::size_t index, [[maybe_unused]] std::size_t size) {
+  ENSURE_INDEX(index < size);
+  return index;
+}
+
 template <typename T, std::size_t N>
 class FixedVec {
   static_assert(std::is_trivially_copyable_v<T> && N < 256);
@@ -52,10 +57,10 @@ class FixedVec {
   T* end() { return items_.data() + size_; }
   const T* begin() const { return items_.data(); }
   const T* end() const { return items_.data() + size_; }
-  T& operator[](std::size_t i) { return items_[i]; }
-  const T& operator[](std::size_t i) const { return items_[i]; }
-  const T& front() const { return items_[0]; }
-  const T& back() const { return items_[size_ - 1U]; }
+  T& operator[](std::size_t i) { return items_[checked_index(i, size_)]; }
+  const T& operator[](std::size_t i) const { return items_[checked_index(i, size_)]; }
+  const T& front() const { return (*this)[0]; }
+  const T& back() const { return (*this)[size() - 1]; }
   void push_back(const T& value) {
     ENSURE(size_ < N);
     items_[size_] = value;
@@ -63,6 +68,7 @@ class FixedVec {
   }
   void clear() { size_ = 0; }
   void erase(const T* at) {
+    ENSURE_INDEX(begin() <= at && at < end());
     std::copy(at + 1, static_cast<const T*>(end()), begin() + (at - begin()));
     --size_;
   }
@@ -116,12 +122,12 @@ class SmallVec {
   T* end() { return data() + size_; }
   const T* begin() const { return data(); }
   const T* end() const { return data() + size_; }
-  T& operator[](std::size_t i) { return data()[i]; }
-  const T& operator[](std::size_t i) const { return data()[i]; }
-  T& front() { return data()[0]; }
-  const T& front() const { return data()[0]; }
-  T& back() { return data()[size_ - 1]; }
-  const T& back() const { return data()[size_ - 1]; }
+  T& operator[](std::size_t i) { return data()[checked_index(i, size_)]; }
+  const T& operator[](std::size_t i) const { return data()[checked_index(i, size_)]; }
+  T& front() { return (*this)[0]; }
+  const T& front() const { return (*this)[0]; }
+  T& back() { return (*this)[size() - 1]; }
+  const T& back() const { return (*this)[size() - 1]; }
 
   void push_back(const T& value) { emplace_back(value); }
   void push_back(T&& value) { emplace_back(std::move(value)); }
@@ -142,6 +148,7 @@ class SmallVec {
     return *made;
   }
   void pop_back() {
+    ENSURE_INDEX(!empty());
     --size_;
     std::destroy_at(data() + size_);
   }
@@ -155,11 +162,14 @@ class SmallVec {
     size_ = 0;
   }
   T* erase(T* at) {
+    ENSURE_INDEX(begin() <= at && at < end());
     std::move(at + 1, end(), at);
     pop_back();
     return at;
   }
   T* erase(T* first, T* last) {
+    ENSURE_INDEX(begin() <= first && first <= last && last <= end());
+    if (first == last) return first;  // moving an element onto itself would empty it
     T* kept = std::move(last, end(), first);
     while (end() != kept) pop_back();
     return first;

@@ -228,3 +228,9 @@ TEST_CASE("a path is written as ZooKeeper writes it") {
   CHECK(text(Path{} / Word(static_cast<int>(Word::free_words) + 5)) == "/free5");
   CHECK(text(paths::isr_change_prefix()) == "/isr_change_notification/isr_change_");
 }
+
+TEST_CASE("erasing an empty range of a SmallVec keeps every element") {
+  SmallVec<std::vector<int>, 2> lists{{1, 2}, {3}};
+  CHECK(lists.erase(lists.begin(), lists.begin()) == lists.begin());
+  CHECK(lists == SmallVec<std::vector<int>, 2>{{1, 2}, {3}});
+}
