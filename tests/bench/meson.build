@@ -12,6 +12,7 @@ bench_model = executable(
   include_directories: root,
   implicit_include_directories: false,
   override_options: apart,
+  build_by_default: false,
   dependencies: [sim_dep, reports_dep, fmt_dep],
 )
 
@@ -27,6 +28,7 @@ bench_events = executable(
   include_directories: root,
   implicit_include_directories: false,
   override_options: apart,
+  build_by_default: false,
   dependencies: [sim_dep],
 )
 
@@ -36,6 +38,7 @@ bench_futures = executable(
   include_directories: root,
   implicit_include_directories: false,
   override_options: apart,
+  build_by_default: false,
   dependencies: [scenarios_dep, sim_dep, fmt_dep],
 )
 

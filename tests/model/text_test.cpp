@@ -6,6 +6,8 @@
 
 #include "model/step.h"
 
+namespace text_test {
+
 using namespace model;
 
 namespace {
@@ -115,3 +117,5 @@ TEST_CASE("every kind of timer has a name of its own") {
   CHECK(names.count("?") == 0);
   CHECK(name_of(TimerKind::isr_check) == "isr_check");
 }
+
+}  // namespace text_test

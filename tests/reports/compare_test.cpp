@@ -8,6 +8,8 @@
 #include "tests/support/json.h"
 #include "tests/support/sim/sizes.h"
 
+namespace compare_test {
+
 namespace {
 
 sim::Tally tally_of(std::int64_t lost, std::int64_t silence_ms) {
@@ -57,3 +59,5 @@ TEST_CASE("what differs by latencies alone is no difference that users feel") {
   CHECK(reports::text_of_comparison(comparison)
             .ends_with("\nthe longest time without an acknowledged write: 15.000 s in B, 6.000 s in A\n"));
 }
+
+}  // namespace compare_test

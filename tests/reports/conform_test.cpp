@@ -16,6 +16,8 @@
 #include "sim/replay/readers.h"
 #include "tests/support/json.h"
 
+namespace conform_test {
+
 namespace {
 
 using sim::StoryFact;
@@ -438,3 +440,5 @@ TEST_CASE("a recording that cannot be replayed is not supported, never reproduce
   const std::string text = reports::text_of_conformance({{&recording, &found}}, false);
   CHECK(text.find("\n1 not supported\n") != std::string::npos);
 }
+
+}  // namespace conform_test

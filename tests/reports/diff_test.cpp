@@ -16,6 +16,8 @@
 #include "tests/support/golden.h"
 #include "tests/support/sim/sizes.h"
 
+namespace diff_test {
+
 namespace {
 
 sim::Plan library(const std::string& name) {
@@ -224,3 +226,5 @@ TEST_CASE("what is hashed to compare two runs grows with their events, however l
     CHECK(taken_in_per_event(tests::quiet_plan(512, 20, mode)) < 100);
   }
 }
+
+}  // namespace diff_test

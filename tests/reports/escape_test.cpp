@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace escape_test {
+
 using namespace reports;
 
 TEST_CASE("XML gets markup escaped, in attributes line breaks too") {
@@ -47,3 +49,5 @@ TEST_CASE("a cell of a table in Markdown has no markup of its own") {
   CHECK(markdown("<img src=x> @all `c`") == "&#60;img src=x&#62; &#64;all &#96;c&#96;");
   CHECK(markdown("a\nb").find('\n') == std::string::npos);
 }
+
+}  // namespace escape_test

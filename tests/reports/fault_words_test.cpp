@@ -5,6 +5,8 @@
 #include "reports/story/narrate.h"
 #include "tests/support/reports/zombie_outcome.h"
 
+namespace fault_words_test {
+
 using namespace tests;
 using sim::FaultKind;
 
@@ -230,3 +232,5 @@ TEST_CASE("a fault that never came waited for a fact, for a state, or for the en
   fault.when = sim::FactPattern{};
   CHECK(reports::absence_text(fault) == "the fact it waits for was not told");
 }
+
+}  // namespace fault_words_test

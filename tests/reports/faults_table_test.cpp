@@ -9,6 +9,8 @@
 #include "scenarios/loader.h"
 #include "sim/kernel/plan.h"
 
+namespace faults_table_test {
+
 TEST_CASE("describe faults has one row for each kind, in their order") {
   const reports::Table table = reports::faults_table();
   REQUIRE(table.rows.size() == sim::kFaultKinds);
@@ -63,3 +65,5 @@ TEST_CASE("each target of describe targets is one that a fault takes, and every 
   }
   CHECK(forms.size() == static_cast<std::size_t>(sim::Target::Form::rack) + 1);
 }
+
+}  // namespace faults_table_test

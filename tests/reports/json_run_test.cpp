@@ -11,6 +11,8 @@
 #include "tests/support/json.h"
 #include "tests/support/reports/zombie_outcome.h"
 
+namespace json_run_test {
+
 using namespace tests;
 
 TEST_CASE("a run as JSON reads as it always did") {
@@ -120,3 +122,5 @@ TEST_CASE("tables as text keep to the width that they are given") {
     CHECK(end - begin <= 82);  // "µ" takes two bytes
   }
 }
+
+}  // namespace json_run_test

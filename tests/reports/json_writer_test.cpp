@@ -7,6 +7,8 @@
 #include <limits>
 #include <random>
 
+namespace json_writer_test {
+
 using reports::JsonWriter;
 
 namespace {
@@ -99,3 +101,5 @@ TEST_CASE("random bytes always give JSON") {
     CHECK(tests::Json::accepts(as_json(bytes)));
   }
 }
+
+}  // namespace json_writer_test

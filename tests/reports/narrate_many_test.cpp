@@ -8,6 +8,8 @@
 #include "reports/story/narrate.h"
 #include "tests/support/reports/zombie_outcome.h"
 
+namespace narrate_many_test {
+
 using namespace tests;
 using namespace model;
 using reports::Telling;
@@ -153,3 +155,5 @@ TEST_CASE("who comes second in the race for /controller says so; who looks much 
   check(cluster, Lines{"b3 controller, epoch 2 (was b2, epoch 1)",
                        "b2 comes second: /controller exists, b3 holds it (node_exists)"});
 }
+
+}  // namespace narrate_many_test

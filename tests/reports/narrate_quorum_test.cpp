@@ -8,6 +8,8 @@
 #include "reports/story/narrate.h"
 #include "tests/support/reports/zombie_outcome.h"
 
+namespace narrate_quorum_test {
+
 using namespace tests;
 using namespace model;
 
@@ -280,3 +282,5 @@ TEST_CASE("a plan in KRaft mode shows the quorum's settings in the place of ZooK
   const std::string text = reports::text_of_run(plan, Story().outcome, {false, "f.json", "again"});
   CHECK(text.find("kraft mode, Kafka 3.9 rules, 3 brokers, 4 controllers, t: 2 partitions") != std::string::npos);
 }
+
+}  // namespace narrate_quorum_test

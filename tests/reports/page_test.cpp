@@ -13,6 +13,8 @@
 #include "tests/support/json.h"
 #include "tests/support/sim/sizes.h"
 
+namespace page_test {
+
 using tests::Json;
 
 namespace {
@@ -265,3 +267,5 @@ TEST_CASE("what a page holds, and what is looked up for it, grows with the event
   CHECK(many.numbers < 4 * few.numbers);
   CHECK(many.texts < 4 * few.texts);
 }
+
+}  // namespace page_test

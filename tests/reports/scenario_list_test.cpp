@@ -6,6 +6,8 @@
 #include "tests/support/json.h"
 #include "tests/support/reports/zombie_outcome.h"
 
+namespace scenario_list_test {
+
 using namespace tests;
 
 namespace {
@@ -70,3 +72,5 @@ TEST_CASE("words are wrapped by what they take on a terminal, long ones stay who
   reports::append_wrapped(out, "ééé ééé extraordinarily a", 2, 10);
   CHECK(out == "ééé ééé\n  extraordinarily\n  a\n");
 }
+
+}  // namespace scenario_list_test

@@ -11,6 +11,8 @@
 #include "tests/support/json.h"
 #include "tests/support/reports/zombie_outcome.h"
 
+namespace test_report_test {
+
 using namespace tests;
 using reports::TestedScenario;
 
@@ -256,3 +258,5 @@ TEST_CASE("text of a file cannot forge a line of a report") {
     CHECK(text.find('\x1b') == std::string::npos);
   }
 }
+
+}  // namespace test_report_test

@@ -14,6 +14,8 @@
 #include "tests/support/golden.h"
 #include "tests/support/reports/zombie_outcome.h"
 
+namespace text_run_test {
+
 using namespace tests;
 
 namespace {
@@ -257,3 +259,5 @@ TEST_CASE("a process is started by an act, whether the fault that ended it says 
   CHECK(lines[1].who == "ACT");
   CHECK(lines[1].what == "start b1");
 }
+
+}  // namespace text_run_test

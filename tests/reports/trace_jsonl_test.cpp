@@ -11,6 +11,8 @@
 #include "tests/support/model/one_of_each.h"
 #include "tests/support/reports/zombie_outcome.h"
 
+namespace trace_jsonl_test {
+
 using namespace tests;
 
 namespace {
@@ -165,3 +167,5 @@ TEST_CASE("two executions that part are told apart at the first event that diffe
   REQUIRE(telling.first_difference());
   CHECK(*telling.first_difference() == 3);
 }
+
+}  // namespace trace_jsonl_test

@@ -11,6 +11,8 @@
 #include "scenarios/loader.h"
 #include "sim/run/run.h"
 
+namespace verdict_test {
+
 namespace {
 
 // b1 leads and is cut off from its followers before it dies: what it alone had is lost, unless acks=all.
@@ -163,3 +165,5 @@ TEST_CASE("a known gap of an old version is one line, and the verdict does not h
   CHECK(std::count(proofs.front().begin(), proofs.front().end(), '\n') == 1);
   CHECK(reports::invariants_text(*result.value, outcome).find(", all held but 1 known gap (") != std::string::npos);
 }
+
+}  // namespace verdict_test

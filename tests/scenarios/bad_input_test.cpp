@@ -15,21 +15,16 @@
 #include "scenarios/loader.h"
 #include "scenarios/recording/recordings.h"
 #include "sim/run/run.h"
+#include "tests/support/read_all.h"
 #include "tests/support/scenarios/cluster_parts.h"
 #include "tests/support/scenarios/damage.h"
 #include "tests/support/scenarios/soundness.h"
 
+namespace bad_input_test {
+
 namespace {
 
 using damage::Kind;
-
-std::string read_all(const std::filesystem::path& path) {
-  std::ifstream file(path, std::ios::binary);
-  REQUIRE_MESSAGE(file.good(), path.string());
-  std::ostringstream text;
-  text << file.rdbuf();
-  return text.str();
-}
 
 std::vector<std::string> texts_in(const std::string& folder) {
   std::vector<std::filesystem::path> paths;
@@ -40,7 +35,7 @@ std::vector<std::string> texts_in(const std::string& folder) {
   std::sort(paths.begin(), paths.end());
   REQUIRE_FALSE(paths.empty());
   std::vector<std::string> texts;
-  for (const auto& path : paths) texts.push_back(read_all(path));
+  for (const auto& path : paths) texts.push_back(tests::read_all(path));
   return texts;
 }
 
@@ -162,7 +157,7 @@ TEST_CASE("a thousand damaged recordings give positioned errors, or recordings")
 TEST_CASE("what the fuzzers found stays found") {
   std::size_t count = 0;
   for (const auto& entry : std::filesystem::directory_iterator("tests/fuzz/found")) {
-    const std::string text = read_all(entry.path());
+    const std::string text = tests::read_all(entry.path());
     CAPTURE(entry.path().string());
     CHECK(unsoundness_of(scenarios::load_scenario("found.json", text), text) == "");
     CHECK(unsoundness_of(scenarios::load_recording("found.json", text), text) == "");
@@ -173,7 +168,7 @@ TEST_CASE("what the fuzzers found stays found") {
 }
 
 TEST_CASE("every prefix of a good scenario is refused without harm") {
-  const std::string text = read_all("tests/scenarios/good/everything.json");
+  const std::string text = tests::read_all("tests/scenarios/good/everything.json");
   const std::size_t closing = text.rfind('}');
   for (std::size_t length = 0; length <= closing; ++length) {
     const std::string_view prefix = std::string_view(text).substr(0, length);
@@ -227,3 +222,5 @@ TEST_CASE("what is too large is refused by the limit's name") {
   CHECK(first(R"({"cluster": {"topics": {"t": {"partitions": 200000}, "u": {"partitions": 1}}}})") ==
         "out-of-range: at most 500000 replicas of all partitions together");
 }
+
+}  // namespace bad_input_test

@@ -22,6 +22,8 @@
 #include "tests/support/json.h"
 #include "tests/support/model/transcripts.h"
 
+namespace defaults_oracle_test {
+
 using namespace scenarios;
 using tests::Json;
 
@@ -162,3 +164,5 @@ TEST_CASE("every key of Kafka is modelled, or in a list of those without effect"
   check_list("producer", producers);
   check_list("consumer", consumers);
 }
+
+}  // namespace defaults_oracle_test

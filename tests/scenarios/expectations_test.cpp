@@ -11,6 +11,8 @@
 #include "sim/run/run.h"
 #include "tests/support/sim/one_expectation.h"
 
+namespace expectations_test {
+
 namespace {
 
 using sim::test::plan_with;
@@ -205,3 +207,5 @@ TEST_CASE("what was found instead is the fact that agrees in most, its time incl
   CHECK(found(kWanted, {{-10, b1}, {25, b2}}) == " at 25.000 s");
   CHECK(found(kWanted, {{-10, b1}, {12, b1}, {28, b1}}) == " at 12.000 s");
 }
+
+}  // namespace expectations_test

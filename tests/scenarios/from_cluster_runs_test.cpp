@@ -11,6 +11,8 @@
 #include "scenarios/write/writer.h"
 #include "sim/run/run.h"
 
+namespace from_cluster_runs_test {
+
 using namespace scenarios;
 
 namespace {
@@ -287,3 +289,5 @@ TEST_CASE("the topic that the fewest failures harm is attacked, wherever it stan
     }
   }
 }
+
+}  // namespace from_cluster_runs_test

@@ -15,6 +15,8 @@
 #include "tests/support/scenarios/damage.h"
 #include "tests/support/scenarios/soundness.h"
 
+namespace from_cluster_test {
+
 using namespace scenarios;
 
 namespace {
@@ -437,3 +439,5 @@ TEST_CASE("a thousand damaged sets of files give positioned errors, or scenarios
   CHECK(made_count > 300);
   CHECK(made_count < 900);
 }
+
+}  // namespace from_cluster_test

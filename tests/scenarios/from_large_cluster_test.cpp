@@ -7,6 +7,8 @@
 #include "scenarios/cluster/from_cluster.h"
 #include "scenarios/loader.h"
 
+namespace from_large_cluster_test {
+
 using namespace scenarios;
 
 namespace {
@@ -107,3 +109,5 @@ TEST_CASE("more brokers than a scenario has are refused") {
   topics.pop_back();
   CHECK(plan_of(scenario_from_cluster(with_topics("broker.id=0\n", topics))).config.brokers.size() == 1'000);
 }
+
+}  // namespace from_large_cluster_test

@@ -10,6 +10,8 @@
 #include "scenarios/plan/placement.h"
 #include "sim/run/run.h"
 
+namespace large_clusters_test {
+
 using model::NodeId;
 using namespace scenarios;
 
@@ -128,3 +130,5 @@ TEST_CASE("partitions beyond the 65,536th are told apart in a run") {
     "clients": [{"producer": "p1", "topic": "t", "acks": "all", "rate": "20/s"}], "until": "2s",
     "expect": [{"fact": "records_acknowledged", "partition": "t-0"}, {"never": "records_failed"}]})");
 }
+
+}  // namespace large_clusters_test

@@ -13,6 +13,8 @@
 #include "scenarios/lab/lesson.h"
 #include "scenarios/lab/sheet.h"
 
+namespace lessons_test {
+
 using namespace scenarios;
 
 namespace {
@@ -392,3 +394,5 @@ TEST_CASE("an answer fills every hole and keeps its own place") {
   CHECK(rows.items[0].find("at")->at.column == 4);
   CHECK(rows.items[0].find("x")->items[1].at.column == 8);
 }
+
+}  // namespace lessons_test

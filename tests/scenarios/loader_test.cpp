@@ -16,19 +16,14 @@
 #include "scenarios/plan/expectations.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/faults.h"
+#include "tests/support/read_all.h"
+
+namespace loader_test {
 
 using namespace scenarios;
 using sim::FaultKind;
 
 namespace {
-
-std::string read_all(const std::filesystem::path& path) {
-  std::ifstream file(path, std::ios::binary);
-  REQUIRE_MESSAGE(file.good(), path.string());
-  std::ostringstream text;
-  text << file.rdbuf();
-  return text.str();
-}
 
 std::vector<std::filesystem::path> json_files(const std::string& folder) {
   std::vector<std::filesystem::path> files;
@@ -52,7 +47,7 @@ sim::Plan load(std::string_view text) {
   return std::move(*result.value);
 }
 
-sim::Plan everything() { return load(read_all("tests/scenarios/good/everything.json")); }
+sim::Plan everything() { return load(tests::read_all("tests/scenarios/good/everything.json")); }
 
 const sim::Fault* find_fault(const sim::Plan& plan, FaultKind kind) {
   const auto at = std::find_if(plan.faults.begin(), plan.faults.end(),
@@ -86,10 +81,10 @@ TEST_CASE("Every good file loads, and every library scenario does without a warn
 
 TEST_CASE("Every bad file gives the message beside it first") {
   for (const auto& path : json_files("tests/scenarios/bad")) {
-    const auto result = load_scenario(path.filename().string(), read_all(path));
+    const auto result = load_scenario(path.filename().string(), tests::read_all(path));
     CAPTURE(path.string());
     REQUIRE_FALSE(result.ok());
-    std::string expected = read_all(std::filesystem::path(path).replace_extension(".txt"));
+    std::string expected = tests::read_all(std::filesystem::path(path).replace_extension(".txt"));
     expected.erase(expected.find_last_not_of('\n') + 1);
     CHECK(headline_of(result.errors.front()) == expected);
   }
@@ -332,3 +327,5 @@ TEST_CASE("The fields that a scenario may name are those that facts are printed 
     CHECK(known == printed);
   }
 }
+
+}  // namespace loader_test

@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+namespace lookalikes_test {
+
 using namespace scenarios;
 
 TEST_CASE("a placeholder is found as the usual tools write them") {
@@ -71,3 +73,5 @@ TEST_CASE("true and false are known in other words") {
   CHECK(advice_on_boolean("maybe") == "");
   CHECK(advice_on_boolean("%FLAG%") == "%FLAG% is a placeholder that nobody has filled in");
 }
+
+}  // namespace lookalikes_test

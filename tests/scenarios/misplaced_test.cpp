@@ -8,6 +8,8 @@
 #include "sim/run/run.h"
 #include "tests/support/sim/campaign.h"
 
+namespace misplaced_test {
+
 using namespace scenarios;
 
 namespace {
@@ -131,3 +133,5 @@ TEST_CASE("topics that cannot be read are one mistake, not one for each place th
   // Topics that were read have no part in it.
   CHECK(told_by(with_topics(R"({"u": {"partitions": [[1, 2, 3]]}})")).errors.size() == 3);
 }
+
+}  // namespace misplaced_test

@@ -9,6 +9,8 @@
 #include "scenarios/json/json_value.h"
 #include "tests/support/scenarios/soundness.h"
 
+namespace properties_test {
+
 using namespace scenarios;
 
 namespace {
@@ -108,3 +110,5 @@ TEST_CASE("what problems are shown in has no value but those that are meant to b
   CHECK(shown.find("broker.id = 7\nssl.key.password = ****\n  *********\n*******\nlisteners=*\n") != std::string::npos);
   for (const char* secret : {"old", "swordfish", "hunter2", "a b"}) CHECK(shown.find(secret) == std::string::npos);
 }
+
+}  // namespace properties_test

@@ -9,6 +9,8 @@
 
 #include "sim/kernel/dice.h"
 
+namespace quantities_test {
+
 using namespace scenarios;
 
 namespace {
@@ -107,3 +109,5 @@ TEST_CASE("any text is a duration or is answered, and what is advised can be rea
   }
   CHECK(advised > 100);
 }
+
+}  // namespace quantities_test

@@ -7,6 +7,8 @@
 #include "scenarios/recording/recordings.h"
 #include "tests/support/json.h"
 
+namespace recordings_test {
+
 namespace {
 
 using scenarios::load_recording;
@@ -282,3 +284,5 @@ TEST_CASE("a recording cut off anywhere is an error and nothing worse") {
     CHECK(!load_recording("cut", std::string_view(whole).substr(0, length)).ok());
   }
 }
+
+}  // namespace recordings_test

@@ -7,7 +7,10 @@
 #include "scenarios/loader.h"
 #include "scenarios/plan/release.h"
 
-namespace scenarios {
+namespace release_test {
+
+using namespace scenarios;
+
 namespace {
 
 Result<sim::Plan> load(const std::string& cluster, const std::string& clients = "", const LoadOptions& options = {}) {
@@ -103,4 +106,4 @@ TEST_CASE("a change can be put back, and what that means is told") {
   CHECK(has(warnings_of(load(R"("version": "2.6")", "", options)), "has no effect on Kafka 2.6.3"));
 }
 
-}  // namespace scenarios
+}  // namespace release_test

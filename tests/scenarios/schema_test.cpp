@@ -16,6 +16,8 @@
 #include "scenarios/schema.h"
 #include "tests/support/json.h"
 
+namespace schema_test {
+
 // scenario.schema.json is written by hand down to "generated", which repeats the program's own tables:
 // ACCEPT=1 rewrites that part.
 
@@ -242,8 +244,8 @@ TEST_CASE("a scenario gets another schema or a first one, and is otherwise as it
         "{\r\n\t// why\r\n\t\"$schema\": \"s.json\",\r\n\t\"cluster\": {}\r\n}");
   CHECK(with("{\"cluster\": {}}") == "{\"$schema\": \"s.json\", \"cluster\": {}}");
   for (const char* other : {"", "{}", "[1]", "{\"cluster\": "}) CHECK(with(other) == other);
-  CHECK(schema_of(with("{\"cluster\": {}}")) == "s.json");
-  CHECK(schema_of("{\"cluster\": {}}").empty());
+  CHECK(scenarios::schema_of(with("{\"cluster\": {}}")) == "s.json");
+  CHECK(scenarios::schema_of("{\"cluster\": {}}").empty());
 }
 
 TEST_CASE("every key of the schema says what it is for") {
@@ -267,3 +269,5 @@ TEST_CASE("every key of the schema says what it is for") {
     check_all(definitions[name]);
   }
 }
+
+}  // namespace schema_test

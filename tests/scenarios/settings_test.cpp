@@ -10,6 +10,8 @@
 
 #include "scenarios/loader.h"
 
+namespace settings_test {
+
 using model::BrokerSettings;
 using model::ProducerConfig;
 using model::TopicConfig;
@@ -330,3 +332,5 @@ TEST_CASE("A --set that is wrong leaves the plan as it was") {
   CHECK(warning[0].severity == Problem::Severity::warning);
   CHECK(plan.config == before);
 }
+
+}  // namespace settings_test

@@ -11,6 +11,8 @@
 #include "scenarios/plan/state_words.h"
 #include "sim/kernel/dice.h"
 
+namespace spoken_test {
+
 namespace {
 
 constexpr std::string_view kScenario = R"({
@@ -174,3 +176,5 @@ TEST_CASE("words of any kind are a fault that loads, or a mistake that is told")
   }
   CHECK(good > 100);
 }
+
+}  // namespace spoken_test

@@ -6,6 +6,8 @@
 
 #include <doctest/doctest.h>
 
+namespace suggest_test {
+
 using scenarios::did_you_mean;
 using scenarios::did_you_mean_or_list;
 using scenarios::edit_distance;
@@ -79,3 +81,5 @@ TEST_CASE("Hints are questions or lists") {
   CHECK(did_you_mean_or_list("reboot", kWords, "known") == "known: crash, pause");
   CHECK(did_you_mean_or_list("reboot", {}, "known").empty());
 }
+
+}  // namespace suggest_test

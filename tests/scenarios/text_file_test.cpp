@@ -10,6 +10,8 @@
 
 #include "sim/kernel/dice.h"
 
+namespace text_file_test {
+
 using namespace scenarios;
 
 namespace {
@@ -153,3 +155,5 @@ TEST_CASE("lines of a stream are those of the whole text, whatever it holds and 
     CHECK(lines_of(whole) == lines);
   }
 }
+
+}  // namespace text_file_test

@@ -7,6 +7,8 @@
 
 #include "tests/support/scenarios/soundness.h"
 
+namespace topic_description_test {
+
 using namespace scenarios;
 
 namespace {
@@ -184,3 +186,5 @@ TEST_CASE("a description keeps its sense with the no-break spaces of a web page 
       kHeader + "\t\x1B[1;32mTopic:\x1B[0m t\tPartition: 0\tLeader: 1\tReplicas: \x1B[1m1,2\x1B[m\tIsr: 1\x1B[K\n";
   CHECK(good(coloured)[0].partitions[0].replicas == Ids{1, 2});
 }
+
+}  // namespace topic_description_test

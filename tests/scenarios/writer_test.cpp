@@ -1,7 +1,7 @@
 // What the writer makes of a plan has the same run.
+#include "scenarios/write/writer.h"
 #include "scenarios/recording/recordings.h"
 #include "scenarios/write/replay_writer.h"
-#include "scenarios/write/writer.h"
 
 #include <cstdlib>
 #include <filesystem>
@@ -16,6 +16,8 @@
 #include "sim/replay/replay.h"
 #include "sim/search/aim.h"
 #include "sim/search/draw.h"
+
+namespace writer_test {
 
 namespace {
 
@@ -139,3 +141,5 @@ TEST_CASE("times are written as people write them") {
   CHECK(scenarios::time_value(model::seconds(600)).text == "600s");
   CHECK(scenarios::time_value(model::milliseconds(-1'500)).text == "-1.5s");
 }
+
+}  // namespace writer_test

@@ -12,6 +12,8 @@
 #include "sim/why/slice.h"
 #include "tests/support/golden.h"
 
+namespace causes_test {
+
 namespace {
 
 using sim::Cause;
@@ -207,3 +209,5 @@ TEST_CASE("why a new controller was elected reads as it always did") {
   }
   tests::check_golden("why_zombie.txt", text);
 }
+
+}  // namespace causes_test

@@ -4,6 +4,8 @@
 
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace client_tallier_test {
+
 using namespace sim::test;
 using namespace model;
 using sim::ClientTallier;
@@ -132,3 +134,5 @@ TEST_CASE("only bytes between racks that are known count") {
   unknown.read(0, 4);
   CHECK(unknown.reader().bytes_across_racks == 0);
 }
+
+}  // namespace client_tallier_test

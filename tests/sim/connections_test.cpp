@@ -10,6 +10,8 @@
 #include "tests/support/sim/bare_net.h"
 #include "tests/support/sim/next_event.h"
 
+namespace connections_test {
+
 using namespace tests;
 
 TEST_CASE("a connection opens after one round trip") {
@@ -371,3 +373,5 @@ TEST_CASE("a link's latencies do not depend on what other links carry") {
   REQUIRE(crowded.size() == 40);
   for (const std::string& line : alone) CHECK(std::find(crowded.begin(), crowded.end(), line) != crowded.end());
 }
+
+}  // namespace connections_test

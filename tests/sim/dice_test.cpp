@@ -5,6 +5,8 @@
 
 #include <doctest/doctest.h>
 
+namespace dice_test {
+
 using sim::Dice;
 using sim::StreamKind;
 
@@ -51,3 +53,5 @@ TEST_CASE("a range of one value draws nothing") {
   CHECK(drawn.range(7, 7) == 7);
   CHECK(drawn.next() == untouched.next());
 }
+
+}  // namespace dice_test

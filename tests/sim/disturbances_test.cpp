@@ -4,6 +4,8 @@
 
 #include "tests/support/sim/bare_net.h"
 
+namespace disturbances_test {
+
 using namespace tests;
 
 namespace {
@@ -156,3 +158,5 @@ TEST_CASE("a reset behind a cut loses what the cut had stalled, and there is not
   CHECK(net.run_until(10 * kSecond).empty());
   CHECK(net.effects[0].reset == 1);
 }
+
+}  // namespace disturbances_test

@@ -9,6 +9,8 @@
 #include "sim/kernel/dice.h"
 #include "tests/support/sim/next_event.h"
 
+namespace event_queue_test {
+
 using sim::Event;
 using sim::EventQueue;
 using sim::Wake;
@@ -66,3 +68,5 @@ TEST_CASE("the queue sorts like a sorted list, whatever is pushed between the po
     reference.pop_back();
   }
 }
+
+}  // namespace event_queue_test

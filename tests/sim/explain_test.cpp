@@ -14,6 +14,8 @@
 #include "scenarios/plan/spoken.h"
 #include "tests/support/golden.h"
 
+namespace explain_test {
+
 namespace {
 
 using sim::Cause;
@@ -161,3 +163,5 @@ TEST_CASE("a story names each fault without which the event does not happen, and
     CHECK(std::count(text.begin(), text.end(), '\n') <= 34);
   }
 }
+
+}  // namespace explain_test

@@ -12,6 +12,8 @@
 #include "sim/kernel/world.h"
 #include "sim/run/run.h"
 
+namespace faults_test {
+
 using model::NodeId;
 using sim::Time;
 
@@ -235,3 +237,5 @@ TEST_CASE("disturbances are gone without a trace: what comes before them stays a
   b.run_until(at(8'999));
   CHECK(a.fingerprint() == b.fingerprint());
 }
+
+}  // namespace faults_test

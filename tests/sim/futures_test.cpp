@@ -9,6 +9,8 @@
 #include "sim/search/aim.h"
 #include "tests/support/scenarios/plan_of_text.h"
 
+namespace futures_test {
+
 using namespace sim;
 
 namespace {
@@ -137,3 +139,5 @@ TEST_CASE("a cluster that is too large for snapshots runs from its boot") {
   checked_future(futures, with_crash(base, 20, 60));
   CHECK(checked_future(futures, with_crash(base, 30, 60)).events_shared == 0);
 }
+
+}  // namespace futures_test

@@ -18,6 +18,8 @@
 #include "sim/run/outage_tallier.h"
 #include "sim/run/run.h"
 
+namespace outages_test {
+
 using namespace model;
 using sim::OutageKind;
 using sim::PartitionOutage;
@@ -266,3 +268,5 @@ TEST_CASE("partitions that fared the same are one line with a count, the longest
   std::reverse(outages.begin(), outages.end());
   CHECK(sim::fates_of(outages)[2].partitions == fates[2].partitions);
 }
+
+}  // namespace outages_test

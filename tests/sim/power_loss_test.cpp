@@ -8,6 +8,8 @@
 #include "scenarios/loader.h"
 #include "sim/kernel/world.h"
 
+namespace power_loss_test {
+
 using model::NodeId;
 using sim::Time;
 
@@ -114,3 +116,5 @@ TEST_CASE("no machine wakes for a plan in which the power never fails") {
   CHECK(sim::Writeback(1, 0, config, false).next_us() == INT64_MAX);
   CHECK(sim::Writeback(1, 0, config, true).next_us() <= 5 * kSecond);
 }
+
+}  // namespace power_loss_test

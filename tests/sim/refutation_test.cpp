@@ -7,6 +7,8 @@
 
 #include "tests/support/sim/one_expectation.h"
 
+namespace refutation_test {
+
 namespace {
 
 using sim::Refutation;
@@ -126,3 +128,5 @@ TEST_CASE("what never happened is refuted by no step") {
   CHECK(constant.by.kind == Kind::always_so);
   CHECK(constant.by.found == "false");
 }
+
+}  // namespace refutation_test

@@ -7,6 +7,8 @@
 #include "sim/search/record.h"
 #include "tests/support/scenarios/plan_of_text.h"
 
+namespace search_test {
+
 using namespace sim;
 
 namespace {
@@ -114,3 +116,5 @@ TEST_CASE("discoveries with a broken invariant in common are one finding, and th
   CHECK(findings[0].times == 3);
   CHECK(findings[1].cause == "c");
 }
+
+}  // namespace search_test

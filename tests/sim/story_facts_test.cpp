@@ -12,6 +12,8 @@
 #include "scenarios/loader.h"
 #include "tests/support/sim/sizes.h"
 
+namespace story_facts_test {
+
 namespace {
 
 std::vector<std::string> library() {
@@ -62,3 +64,5 @@ TEST_CASE("what is kept for a story does not grow while nothing happens") {
     CHECK(kept(200) <= usual + 2);
   }
 }
+
+}  // namespace story_facts_test

@@ -8,6 +8,8 @@
 #include "tests/support/json.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace tally_test {
+
 using namespace sim::test;
 using namespace model;
 using sim::Tally;
@@ -276,3 +278,5 @@ TEST_CASE("modes stand side by side, with a longest time only where there were s
   CHECK(row["modes"][0]["without_leader"]["t-0"]["longest_us"] == 6'220'000);
   CHECK(row["modes"][0]["without_acknowledged_write_us"]["p1"] == 6'000'000);
 }
+
+}  // namespace tally_test

@@ -12,6 +12,8 @@
 #include "scenarios/loader.h"
 #include "sim/run/run.h"
 
+namespace time_machine_test {
+
 namespace {
 
 sim::Plan library(const std::string& name) {
@@ -147,3 +149,5 @@ TEST_CASE("acknowledged records are counted up to the place") {
   CHECK(all > 0);
   CHECK(machine.counted(count) == all);
 }
+
+}  // namespace time_machine_test

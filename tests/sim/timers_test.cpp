@@ -7,6 +7,8 @@
 
 #include <doctest/doctest.h>
 
+namespace timers_test {
+
 using model::Arm;
 using model::TimerKey;
 using model::TimerKind;
@@ -151,3 +153,5 @@ TEST_CASE("what one timer draws does not depend on what others draw") {
   CHECK(draws(1, false) == draws(1, true));
   CHECK(draws(1, false) != draws(2, false));
 }
+
+}  // namespace timers_test

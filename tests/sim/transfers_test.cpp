@@ -9,6 +9,8 @@
 #include "tests/support/scenarios/plan_of_text.h"
 #include "tests/support/sim/campaign.h"
 
+namespace transfers_test {
+
 using namespace sim::test;
 
 namespace {
@@ -75,3 +77,5 @@ TEST_CASE("random faults break no invariant while data takes time") {
     }
   }
 }
+
+}  // namespace transfers_test

@@ -11,6 +11,8 @@
 #include "scenarios/plan/state_words.h"
 #include "sim/run/run.h"
 
+namespace triggers_test {
+
 using model::NodeId;
 using sim::Condition;
 using sim::Time;
@@ -113,3 +115,5 @@ TEST_CASE("every word of a state is known, and no other") {
   }
   CHECK(scenarios::state_word_of("isrs(t-0)") == nullptr);
 }
+
+}  // namespace triggers_test

@@ -9,6 +9,8 @@
 #include "model/rules/rules.h"
 #include "sim/run/run.h"
 
+namespace world_test {
+
 using model::NodeId;
 using model::TimerKind;
 using sim::EventKind;
@@ -323,3 +325,5 @@ TEST_CASE("many seeds come back in their order, whatever the number of threads")
   }
   CHECK(alone[0].fingerprint != alone[1].fingerprint);
 }
+
+}  // namespace world_test

@@ -7,6 +7,8 @@
 
 #include "sim/kernel/dice.h"
 
+namespace sparse_vec_test {
+
 using model::SparseVec;
 
 namespace {
@@ -60,3 +62,5 @@ TEST_CASE("it holds what a plain vector holds, copies are apart, and used places
     for (std::size_t i = 0; i < size; ++i) CHECK(copy[i] == plain[i]);
   }
 }
+
+}  // namespace sparse_vec_test

@@ -9,11 +9,11 @@
 #include "model/data/path.h"
 #include "model/time.h"
 
+namespace value_test {
+
 using namespace model;
 
 // Not in an anonymous namespace: counting the members of an aggregate needs types with linkage.
-namespace value_test {
-
 struct Inner {
   std::int32_t a = 1;
   bool b = false;
@@ -40,10 +40,6 @@ struct Stamped {
 struct Counted {
   std::shared_ptr<int> token;
 };
-
-}  // namespace value_test
-
-using namespace value_test;
 
 TEST_CASE("a value's fields are visited in order under their names") {
   std::string seen;
@@ -234,3 +230,5 @@ TEST_CASE("erasing an empty range of a SmallVec keeps every element") {
   CHECK(lists.erase(lists.begin(), lists.begin()) == lists.begin());
   CHECK(lists == SmallVec<std::vector<int>, 2>{{1, 2}, {3}});
 }
+
+}  // namespace value_test

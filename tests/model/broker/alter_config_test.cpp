@@ -8,6 +8,8 @@
 #include "scenarios/loader.h"
 #include "sim/run/run.h"
 
+namespace alter_config_test {
+
 using model::NodeId;
 using sim::Time;
 
@@ -102,3 +104,5 @@ TEST_CASE("a setting that is not altered stays as it is") {
   CHECK(std::get<model::TopicConfigChanged>(changed[1].fact).min_insync_replicas == 2);
   CHECK(std::get<model::TopicConfigChanged>(changed[1].fact).unclean_leader_election_enable);
 }
+
+}  // namespace alter_config_test

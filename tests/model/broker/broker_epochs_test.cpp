@@ -7,6 +7,7 @@
 
 #include "tests/support/model/broker/kraft_broker.h"
 
+namespace broker_epochs_test {
 using namespace sim::test;
 using model::AlterPartitionRequest;
 using model::AlterPartitionResponse;
@@ -495,3 +496,4 @@ TEST_CASE("a leader asks again after a lost answer; planted defects forget the c
     }
   }
 }
+}  // namespace broker_epochs_test

@@ -5,6 +5,7 @@
 
 #include "tests/support/model/broker/kraft_broker.h"
 
+namespace broker_lifecycle_test {
 using namespace sim::test;
 using model::BrokerHeartbeatRequest;
 using model::BrokerHeartbeatResponse;
@@ -496,3 +497,4 @@ TEST_CASE("a process with both roles ends when its broker has stopped and anothe
   CHECK(broker.told<model::Stopped>().size() == 1);
   CHECK(broker.effects().exits);
 }
+}  // namespace broker_lifecycle_test

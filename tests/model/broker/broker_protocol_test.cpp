@@ -8,6 +8,8 @@
 #include "tests/support/model/broker/stepped_broker.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace broker_protocol_test {
+
 using namespace sim::test;
 using model::ErrorCode;
 using model::NodeId;
@@ -336,3 +338,5 @@ TEST_CASE("a follower under 0.10.2 cuts its log at its own high watermark and as
     CHECK(same_records(result.leader, result.follower) == (committed == 2));
   }
 }
+
+}  // namespace broker_protocol_test

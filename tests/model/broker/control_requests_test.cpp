@@ -4,6 +4,8 @@
 #include "tests/support/model/broker/stepped_broker.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace control_requests_test {
+
 using namespace sim::test;
 using model::ChannelKind;
 using model::ControlResponse;
@@ -234,3 +236,5 @@ TEST_CASE("an order that changes a replica waits for the lock of its partition, 
     CHECK(broker.effects().sends.empty() != row.waits);
   }
 }
+
+}  // namespace control_requests_test

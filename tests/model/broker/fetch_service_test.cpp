@@ -5,6 +5,8 @@
 
 #include "tests/support/model/broker/leading_broker.h"
 
+namespace fetch_service_test {
+
 using namespace sim::test;
 using model::Acks;
 using model::ChannelKind;
@@ -28,7 +30,7 @@ LeadingBroker with_batches() {
 }
 
 model::FetchRequest fetch_of(NodeId replica, Offset from, std::int32_t records_max = 0) {
-  model::FetchRequest request{replica, model::milliseconds(500), 1, {{kP0, 0, kNoEpoch, from}}};
+  model::FetchRequest request{replica, model::milliseconds(500), 1, {{kPartition0, 0, kNoEpoch, from}}};
   request.partition_max_bytes = records_max * model::ClusterConfig{}.record_bytes;
   if (replica == kNoNode) request.client = kConsumer;
   return request;
@@ -145,7 +147,8 @@ TEST_CASE("a fetch waits until there are as many bytes as it wants, or for as lo
   CHECK(spans(leader.fetched()) == Spans{{0, 1}, {1, 1}});
   CHECK_FALSE(leader.is_running(TimerKind::fetch_wait));
 
-  leader.receive(via, model::FetchRequest{kOne, model::milliseconds(500), two_records, {{kP0, 0, kNoEpoch, 1}}});
+  leader.receive(via,
+                 model::FetchRequest{kOne, model::milliseconds(500), two_records, {{kPartition0, 0, kNoEpoch, 1}}});
   CHECK(leader.effects().sends.empty());
   leader.fire(TimerKind::fetch_wait);
   CHECK(spans(leader.fetched()) == Spans{{1, 1}});
@@ -269,17 +272,17 @@ TEST_CASE("a follower that fetches where it did before moves no high watermark, 
 TEST_CASE("a fetch that waits is looked at when something happens to its own partition") {
   KraftBroker leader(led_config({{kBroker, kOne}, {kBroker, kOne}}));
   leader.run();
-  leader.commit({model::TopicRecord{}, model::PartitionRecord{kP0, {kBroker, kOne}, {kBroker, kOne}, kBroker},
-                 model::PartitionRecord{kP1, {kBroker, kOne}, {kBroker, kOne}, kBroker}});
+  leader.commit({model::TopicRecord{}, model::PartitionRecord{kPartition0, {kBroker, kOne}, {kBroker, kOne}, kBroker},
+                 model::PartitionRecord{kPartition1, {kBroker, kOne}, {kBroker, kOne}, kBroker}});
   leader.receive(leader.accept(kOne, ChannelKind::fetch),
-                 model::FetchRequest{kOne, model::milliseconds(500), 1, {{kP1, 0, kNoEpoch, 0}}});
+                 model::FetchRequest{kOne, model::milliseconds(500), 1, {{kPartition1, 0, kNoEpoch, 0}}});
   model::append(leader.log(1), batch_of(1));
   model::ProduceRequest request;
   request.acks = Acks::none;
-  request.partitions.push_back({kP0, batch_of(1)});
+  request.partitions.push_back({kPartition0, batch_of(1)});
   leader.receive(leader.accept(kProducer, ChannelKind::client), request);
   CHECK(leader.sent<model::FetchResponse>().empty());
-  request.partitions[0].partition = kP1;
+  request.partitions[0].partition = kPartition1;
   leader.receive(leader.accept(kProducer, ChannelKind::client), request);
   CHECK(leader.sent<model::FetchResponse>().size() == 1);
 }
@@ -300,16 +303,16 @@ TEST_CASE("the latest offset is the high watermark for a consumer and the end of
   LeadingBroker leader = with_batches();
   leader.fetch(kOne, 8);
   leader.fetch(kThree, 8);
-  leader.ask(kConsumer, ChannelKind::client, model::ListOffsetsRequest{kP0, 0, false});
+  leader.ask(kConsumer, ChannelKind::client, model::ListOffsetsRequest{kPartition0, 0, false});
   CHECK(leader.only<model::ListOffsetsResponse>().log_end == 8);
   REQUIRE(leader.told<model::LatestOffsetAnswered>().size() == 1);
   CHECK(leader.told<model::LatestOffsetAnswered>()[0].offset == 8);
-  leader.ask(kConsumer, ChannelKind::client, model::ListOffsetsRequest{kP0, 0, true});
+  leader.ask(kConsumer, ChannelKind::client, model::ListOffsetsRequest{kPartition0, 0, true});
   CHECK(leader.told<model::LatestOffsetAnswered>().empty());
-  leader.ask(kOne, ChannelKind::fetch, model::ListOffsetsRequest{kP0, 0, false});
+  leader.ask(kOne, ChannelKind::fetch, model::ListOffsetsRequest{kPartition0, 0, false});
   CHECK(leader.only<model::ListOffsetsResponse>().log_end == 12);
   leader.log().start = 4;
-  leader.ask(kOne, ChannelKind::fetch, model::ListOffsetsRequest{kP0, 0, true});
+  leader.ask(kOne, ChannelKind::fetch, model::ListOffsetsRequest{kPartition0, 0, true});
   CHECK(leader.only<model::ListOffsetsResponse>().log_start == 4);
 }
 
@@ -317,33 +320,33 @@ TEST_CASE("the latest offset is the high watermark for a consumer and the end of
 TEST_CASE("a new leader tells consumers the latest offset when its high watermark has reached its epoch") {
   LeadingBroker leader = with_batches();
   leader.move_to(kBroker);
-  leader.ask(kConsumer, ChannelKind::client, model::ListOffsetsRequest{kP0, 1, false});
+  leader.ask(kConsumer, ChannelKind::client, model::ListOffsetsRequest{kPartition0, 1, false});
   CHECK(leader.only<model::ListOffsetsResponse>().error == ErrorCode::offset_not_available);
   CHECK(leader.told<model::LatestOffsetAnswered>().empty());
-  leader.ask(kConsumer, ChannelKind::client, model::ListOffsetsRequest{kP0, 1, true});
+  leader.ask(kConsumer, ChannelKind::client, model::ListOffsetsRequest{kPartition0, 1, true});
   CHECK(leader.only<model::ListOffsetsResponse>().error == ErrorCode::none);
 }
 
 TEST_CASE("an answer about offsets or epochs names its partition") {
   KraftBroker broker(led_config({{kBroker, kOne}, {kBroker, kOne}}));
   broker.run();
-  broker.commit({model::TopicRecord{}, model::PartitionRecord{kP0, {kBroker, kOne}, {kBroker, kOne}, kBroker},
-                 model::PartitionRecord{kP1, {kBroker, kOne}, {kBroker, kOne}, kBroker}});
+  broker.commit({model::TopicRecord{}, model::PartitionRecord{kPartition0, {kBroker, kOne}, {kBroker, kOne}, kBroker},
+                 model::PartitionRecord{kPartition1, {kBroker, kOne}, {kBroker, kOne}, kBroker}});
   const model::ConnectionId via = broker.accept(kOne, ChannelKind::fetch);
-  broker.receive(via, model::ListOffsetsRequest{kP1, 0, false});
-  CHECK(broker.only<model::ListOffsetsResponse>().partition == kP1);
-  broker.receive(via, model::OffsetsForLeaderEpochRequest{kOne, {{kP1, 0, 0}}});
-  CHECK(broker.only<model::OffsetsForLeaderEpochResponse>().partitions[0].partition == kP1);
+  broker.receive(via, model::ListOffsetsRequest{kPartition1, 0, false});
+  CHECK(broker.only<model::ListOffsetsResponse>().partition == kPartition1);
+  broker.receive(via, model::OffsetsForLeaderEpochRequest{kOne, {{kPartition1, 0, 0}}});
+  CHECK(broker.only<model::OffsetsForLeaderEpochResponse>().partitions[0].partition == kPartition1);
 }
 
 TEST_CASE("only the leader tells offsets and where epochs end, and only in its epoch") {
   LeadingBroker leader = with_batches();
   const auto epoch_end = [&](NodeId client, model::LeaderEpoch current) {
-    leader.ask(client, ChannelKind::fetch, model::OffsetsForLeaderEpochRequest{client, {{kP0, current, 0}}});
+    leader.ask(client, ChannelKind::fetch, model::OffsetsForLeaderEpochRequest{client, {{kPartition0, current, 0}}});
     return leader.only<model::OffsetsForLeaderEpochResponse>().partitions[0];
   };
   const auto offsets = [&](NodeId client, model::LeaderEpoch current) {
-    leader.ask(client, ChannelKind::fetch, model::ListOffsetsRequest{kP0, current, false});
+    leader.ask(client, ChannelKind::fetch, model::ListOffsetsRequest{kPartition0, current, false});
     return leader.only<model::ListOffsetsResponse>().error;
   };
   for (const NodeId client : {kOne, kConsumer}) {
@@ -394,14 +397,14 @@ TEST_CASE("metadata names the leader and its epoch, and says if it is not availa
 TEST_CASE("a group's coordinator is the leader of the partition that keeps its offsets") {
   LeadingBroker leader;
   const auto coordinator = [&] {
-    leader.ask(kConsumer, ChannelKind::client, model::FindCoordinatorRequest{kP0});
+    leader.ask(kConsumer, ChannelKind::client, model::FindCoordinatorRequest{kPartition0});
     const auto found = leader.only<model::FindCoordinatorResponse>();
     return std::pair{found.error, found.coordinator};
   };
   const auto joins = [&] {
-    leader.ask(kConsumer, ChannelKind::client, model::JoinGroupRequest{kP0});
+    leader.ask(kConsumer, ChannelKind::client, model::JoinGroupRequest{kPartition0});
     const ErrorCode joined = leader.only<model::JoinGroupResponse>().error;
-    leader.ask(kConsumer, ChannelKind::client, model::OffsetCommitRequest{kP0});
+    leader.ask(kConsumer, ChannelKind::client, model::OffsetCommitRequest{kPartition0});
     CHECK(leader.only<model::OffsetCommitResponse>().error == joined);
     return joined;
   };
@@ -420,9 +423,9 @@ TEST_CASE("a group's coordinator is the leader of the partition that keeps its o
 TEST_CASE("a connection has one request served at a time, and others do not wait for it") {
   LeadingBroker leader;
   const model::ConnectionId via = leader.fetch(kOne, 0);
-  leader.receive(via, model::ListOffsetsRequest{kP0, 0, false});
+  leader.receive(via, model::ListOffsetsRequest{kPartition0, 0, false});
   CHECK(leader.effects().sends.empty());
-  leader.ask(kThree, ChannelKind::fetch, model::ListOffsetsRequest{kP0, 0, false});
+  leader.ask(kThree, ChannelKind::fetch, model::ListOffsetsRequest{kPartition0, 0, false});
   CHECK(leader.sent<model::ListOffsetsResponse>().size() == 1);
   leader.produce(batch_of(1));
   std::vector<std::string_view> answers;
@@ -437,12 +440,12 @@ TEST_CASE("a connection has one request served at a time, and others do not wait
 TEST_CASE("requests of a connection are answered in their order, also if the first one was held up until just now") {
   LeadingBroker leader;
   const model::ConnectionId via = leader.fetch(kOne, 0);
-  leader.receive(via, model::ListOffsetsRequest{kP0, 0, false});
+  leader.receive(via, model::ListOffsetsRequest{kPartition0, 0, false});
   const model::ConnectionId other = leader.fetch(kThree, 0);
   const model::TimerKey over = leader.effects().arms.back().key;
   model::ProduceRequest produce;
   produce.acks = Acks::leader;
-  produce.partitions.push_back({kP0, batch_of(1)});
+  produce.partitions.push_back({kPartition0, batch_of(1)});
   leader.receive(other, produce);
   leader.give(model::TimerFired{over});  // now it is served, and the record answers the fetch of `via`
   CHECK(leader.sent<model::FetchResponse>().size() == 2);
@@ -462,7 +465,7 @@ TEST_CASE("requests of a connection are answered in their order, also if the fir
 TEST_CASE("nobody is answered on a connection that is gone") {
   LeadingBroker leader;
   const model::ConnectionId via = leader.fetch(kOne, 0);
-  leader.receive(via, model::ListOffsetsRequest{kP0, 0, false});
+  leader.receive(via, model::ListOffsetsRequest{kPartition0, 0, false});
   leader.give(model::Disconnected{via, model::DisconnectReason::reset});
   leader.produce(batch_of(1));
   for (const model::Send& send : leader.effects().sends) CHECK(send.via != via);
@@ -490,3 +493,5 @@ TEST_CASE("a broker that has served a thousand clients one by one remembers the 
     leader.give(model::Disconnected{via, model::DisconnectReason::reset});
   }
 }
+
+}  // namespace fetch_service_test

@@ -8,6 +8,8 @@
 #include "tests/support/scenarios/plan_of_text.h"
 #include "tests/support/sim/campaign.h"
 
+namespace fetch_session_test {
+
 using namespace model;
 using namespace sim::test;
 
@@ -20,7 +22,7 @@ struct Session : LeadingBroker {
   }
   FetchResponse fetches(FetchKind kind, BrokerEpoch epoch = 5) {
     FetchRequest request{kOne, {}, 1, {}};
-    if (kind != FetchKind::incremental) request.partitions.push_back({kP0, 0, kNoEpoch, 0});
+    if (kind != FetchKind::incremental) request.partitions.push_back({kPartition0, 0, kNoEpoch, 0});
     request.replica_epoch = epoch;
     request.kind = kind;
     receive(via, request);
@@ -112,3 +114,5 @@ TEST_CASE("under random faults a run with sessions is the run without them") {
     }
   }
 }
+
+}  // namespace fetch_session_test

@@ -8,6 +8,8 @@
 
 #include "tests/support/model/broker/leading_broker.h"
 
+namespace isr_commits_test {
+
 using namespace sim::test;
 using model::AlterPartitionRequest;
 using model::ChannelKind;
@@ -27,7 +29,7 @@ struct Leader : LeadingBroker {
   void connect() { give(model::Connected{channel()}); }
   void settle(ErrorCode error, const Replicas& isr = {}) {
     model::AlterPartitionResponse response;
-    response.partitions.push_back({kP0, error, kBroker, partition().leader_epoch, 1, isr});
+    response.partitions.push_back({kPartition0, error, kBroker, partition().leader_epoch, 1, isr});
     receive(channel(), response);
   }
   void refuse(ErrorCode error) {
@@ -49,7 +51,7 @@ struct Leader : LeadingBroker {
 TEST_CASE("with a committed shrink the high watermark goes on: consumers are answered first, then acks=all") {
   Leader leader;
   leader.produce(batch_of(1), model::Acks::all);
-  model::FetchRequest request{model::kNoNode, model::milliseconds(500), 1, {{kP0, 0, model::kNoEpoch, 0}}};
+  model::FetchRequest request{model::kNoNode, model::milliseconds(500), 1, {{kPartition0, 0, model::kNoEpoch, 0}}};
   request.client = kConsumer;
   leader.ask(kConsumer, ChannelKind::client, request);
   leader.shrink();
@@ -110,8 +112,8 @@ TEST_CASE("a leader that is refused altogether says so of each change, and hears
 TEST_CASE("one check proposes every ISR that has to shrink, and the next one comes after half of the time they have") {
   KraftBroker broker(led_config({{kBroker, kOne}, {kBroker, kOne}}));
   broker.run();
-  broker.commit({model::TopicRecord{}, model::PartitionRecord{kP0, {kBroker, kOne}, {kBroker, kOne}, kBroker},
-                 model::PartitionRecord{kP1, {kBroker, kOne}, {kBroker, kOne}, kBroker}});
+  broker.commit({model::TopicRecord{}, model::PartitionRecord{kPartition0, {kBroker, kOne}, {kBroker, kOne}, kBroker},
+                 model::PartitionRecord{kPartition1, {kBroker, kOne}, {kBroker, kOne}, kBroker}});
   broker.wait(model::seconds(11));
   broker.fire(TimerKind::isr_check);
   CHECK(broker.told<model::IsrShrinkProposed>().size() == 2);
@@ -136,7 +138,7 @@ TEST_CASE("planted: a leader that knows no leaving replicas names no broker epoc
   Leader leader({kBroker, kOne});
   leader.rules.kraft.leader_knows_leaving_replicas = false;
   model::PartitionChangeRecord leaving;
-  leaving.partition = kP0;
+  leaving.partition = kPartition0;
   leaving.assignment = model::ReplicaAssignment{{kBroker, kOne, kThree}, {}, {kOne}};
   leader.commit({leaving});
   leader.fetch(kThree, 0);
@@ -146,3 +148,5 @@ TEST_CASE("planted: a leader that knows no leaving replicas names no broker epoc
   CHECK(request.partitions[0].isr_epochs[0] == kEpoch);
   CHECK(request.partitions[0].isr_epochs[1] == -1);
 }
+
+}  // namespace isr_commits_test

@@ -9,6 +9,8 @@
 #include "tests/support/model/broker/stepped_broker.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace isr_protocol_test {
+
 using namespace sim::test;
 using model::Acks;
 using model::NodeId;
@@ -435,3 +437,5 @@ TEST_CASE("a follower fetches as much as it is configured for, whatever its lead
   CHECK(most_at_once(kB2) == 1);
   CHECK(most_at_once(kB3) > 1);
 }
+
+}  // namespace isr_protocol_test

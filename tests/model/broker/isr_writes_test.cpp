@@ -7,6 +7,8 @@
 #include "tests/support/model/broker/stepped_broker.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace isr_writes_test {
+
 using namespace sim::test;
 using model::PendingIsr;
 using model::Replicas;
@@ -234,3 +236,5 @@ TEST_CASE("ISR changes are announced again if their notification was not written
   leader.answer(leader.sent<ZkRequest>(), ZkCode::ok, {});
   CHECK(leader->memory.isr_changes.empty());
 }
+
+}  // namespace isr_writes_test

@@ -7,6 +7,8 @@
 
 #include "tests/support/model/broker/leading_broker.h"
 
+namespace leader_writes_test {
+
 using namespace sim::test;
 using model::Acks;
 using model::ErrorCode;
@@ -52,11 +54,11 @@ TEST_CASE("with acks=0 a write that fails closes the producer's connection, and 
 TEST_CASE("with acks=0 one partition that fails is enough to close the connection, whichever it is") {
   KraftBroker broker(led_config({{kOne, kBroker}, {kBroker, kOne}}));
   broker.run();
-  broker.commit({model::TopicRecord{}, model::PartitionRecord{kP0, {kOne, kBroker}, {kOne, kBroker}, kOne},
-                 model::PartitionRecord{kP1, {kBroker, kOne}, {kBroker, kOne}, kBroker}});
+  broker.commit({model::TopicRecord{}, model::PartitionRecord{kPartition0, {kOne, kBroker}, {kOne, kBroker}, kOne},
+                 model::PartitionRecord{kPartition1, {kBroker, kOne}, {kBroker, kOne}, kBroker}});
   model::ProduceRequest request;
   request.acks = Acks::none;
-  for (const model::PartitionId p : {kP0, kP1}) request.partitions.push_back({p, batch_of(1)});
+  for (const model::PartitionId p : {kPartition0, kPartition1}) request.partitions.push_back({p, batch_of(1)});
   broker.receive(broker.accept(kProducer, model::ChannelKind::client), request);
   CHECK(broker.log(1).end() == 1);
   CHECK(broker.closes(model::ChannelKind::client));
@@ -86,11 +88,12 @@ TEST_CASE("in KRaft mode the metadata has the configuration of a new log, and no
 TEST_CASE("a write to a partition that this broker does not lead, or does not know, is refused with the reason") {
   KraftBroker broker(led_config({{kBroker, kOne}, {kOne, kBroker}, {kBroker, kOne}}));
   broker.run();
-  broker.commit({model::TopicRecord{}, model::PartitionRecord{kP0, {kBroker, kOne}, {kBroker, kOne}, kBroker},
-                 model::PartitionRecord{kP1, {kOne, kBroker}, {kOne, kBroker}, kOne}});
+  broker.commit({model::TopicRecord{}, model::PartitionRecord{kPartition0, {kBroker, kOne}, {kBroker, kOne}, kBroker},
+                 model::PartitionRecord{kPartition1, {kOne, kBroker}, {kOne, kBroker}, kOne}});
   model::ProduceRequest request;
   request.acks = Acks::leader;
-  for (const model::PartitionId p : {kP0, kP1, model::PartitionId{2}}) request.partitions.push_back({p, batch_of(3)});
+  for (const model::PartitionId p : {kPartition0, kPartition1, model::PartitionId{2}})
+    request.partitions.push_back({p, batch_of(3)});
   broker.receive(broker.accept(kProducer, model::ChannelKind::client), request);
   const auto response = broker.only<model::ProduceResponse>();
   REQUIRE(response.partitions.size() == 3);
@@ -179,20 +182,21 @@ TEST_CASE("acks=all is answered when the high watermark has passed the batch, or
 TEST_CASE("acks=all to two partitions is answered when both are decided") {
   KraftBroker broker(led_config({{kBroker, kOne}, {kBroker, kOne}}));
   broker.run();
-  broker.commit({model::TopicRecord{}, model::PartitionRecord{kP0, {kBroker, kOne}, {kBroker, kOne}, kBroker},
-                 model::PartitionRecord{kP1, {kBroker, kOne}, {kBroker, kOne}, kBroker}});
+  broker.commit({model::TopicRecord{}, model::PartitionRecord{kPartition0, {kBroker, kOne}, {kBroker, kOne}, kBroker},
+                 model::PartitionRecord{kPartition1, {kBroker, kOne}, {kBroker, kOne}, kBroker}});
   model::ProduceRequest request;
   request.acks = Acks::all;
   request.timeout = model::seconds(1);
-  request.partitions.push_back({kP0, batch_of(1)});
-  request.partitions.push_back({kP1, batch_of(1)});
+  request.partitions.push_back({kPartition0, batch_of(1)});
+  request.partitions.push_back({kPartition1, batch_of(1)});
   broker.receive(broker.accept(kProducer, model::ChannelKind::client), request);
   const model::ConnectionId via = broker.accept(kOne, model::ChannelKind::fetch);
   const auto fetch = [&](Offset first, Offset second) {
-    broker.receive(
-        via,
-        model::FetchRequest{
-            kOne, model::milliseconds(0), 1, {{kP0, 0, model::kNoEpoch, first}, {kP1, 0, model::kNoEpoch, second}}});
+    broker.receive(via, model::FetchRequest{
+                            kOne,
+                            model::milliseconds(0),
+                            1,
+                            {{kPartition0, 0, model::kNoEpoch, first}, {kPartition1, 0, model::kNoEpoch, second}}});
     return broker.sent<model::ProduceResponse>();
   };
   CHECK(fetch(0, 1).empty());
@@ -206,7 +210,7 @@ TEST_CASE("acks=all to two partitions is answered when both are decided") {
   }
   SUBCASE("with the second one") {
     request.acks = Acks::leader;
-    request.partitions = {{kP1, batch_of(1)}};
+    request.partitions = {{kPartition1, batch_of(1)}};
     broker.receive(broker.accept(kProducer, model::ChannelKind::client), request);
     CHECK(fetch(0, 2).empty());
     CHECK(broker.told<model::AcksAllAnswered>().empty());
@@ -234,7 +238,7 @@ TEST_CASE("a replica outside the ISR holds acks=all back while it is caught up, 
   LeadingBroker leader;
   for (const model::NodeId follower : {kOne, kThree}) leader.fetch(follower, 0);
   model::PartitionChangeRecord shrunk;
-  shrunk.partition = kP0;
+  shrunk.partition = kPartition0;
   shrunk.isr = model::Replicas{kBroker, kOne};
   leader.commit({shrunk});
   leader.produce(batch_of(1), Acks::all);
@@ -265,7 +269,7 @@ TEST_CASE(
   CHECK(leader.effects().sends.empty());
   leader.rules.high_watermark_may_move = [](const model::Partition&, std::int32_t) { return true; };  // before 3.7
   model::PartitionChangeRecord shrunk;
-  shrunk.partition = kP0;
+  shrunk.partition = kPartition0;
   shrunk.isr = model::Replicas{kBroker};
   leader.commit({shrunk, model::BrokerRegistrationChangeRecord{kOne, 5, model::FenceChange::fence, false},
                  model::BrokerRegistrationChangeRecord{kThree, 9, model::FenceChange::fence, false}});
@@ -283,9 +287,9 @@ TEST_CASE("a producer that is gone is waited for by nobody") {
 TEST_CASE("min.insync.replicas asks for no more replicas than the partition has") {
   KraftBroker broker(led_config({{kBroker, kOne}}, 3));
   broker.run();
-  broker.commit({model::TopicRecord{}, model::PartitionRecord{kP0, {kBroker, kOne}, {kBroker, kOne}, kBroker}});
+  broker.commit({model::TopicRecord{}, model::PartitionRecord{kPartition0, {kBroker, kOne}, {kBroker, kOne}, kBroker}});
   model::ProduceRequest request;
-  request.partitions.push_back({kP0, batch_of(1)});
+  request.partitions.push_back({kPartition0, batch_of(1)});
   broker.receive(broker.accept(kProducer, model::ChannelKind::client), request);
   CHECK(broker.sent<model::ProduceResponse>().empty());  // it waits for b1
   CHECK(broker.log().end() == 1);
@@ -302,3 +306,5 @@ TEST_CASE("planted: a leader that does not wait for the high watermark acknowled
   REQUIRE(leader.told<model::AcksAllAnswered>().size() == 1);
   CHECK(leader.told<model::AcksAllAnswered>()[0].high_watermark == 0);
 }
+
+}  // namespace leader_writes_test

@@ -4,6 +4,8 @@
 
 #include "tests/support/model/broker/leading_broker.h"
 
+namespace lifecycle_channel_test {
+
 using namespace sim::test;
 using model::AssignReplicasToDirsRequest;
 using model::BrokerHeartbeatRequest;
@@ -121,7 +123,7 @@ TEST_CASE("a broker connects again to the quorum when the connection that it rea
 TEST_CASE("what an operator asks of the controller does not stop a broker") {
   KraftBroker broker(nothing_to_serve());
   broker.run();
-  broker.give(model::Act{model::Elect{kP0, false}});
+  broker.give(model::Act{model::Elect{kPartition0, false}});
   CHECK(broker.state() == BrokerState::running);
 }
 
@@ -142,7 +144,7 @@ TEST_CASE("only logs that are elsewhere are reported, since 3.7, and before the 
     broker.begin_registration();  // it has no answer yet
     broker.fire(TimerKind::isr_check);
     broker.commit({KraftBroker::registered(1, 5), KraftBroker::registered(2, 6), model::TopicRecord{},
-                   model::PartitionRecord{kP0, {kOne, kBroker}, {kOne, kBroker}, kOne}});
+                   model::PartitionRecord{kPartition0, {kOne, kBroker}, {kOne, kBroker}, kOne}});
     REQUIRE(broker.kraft().published);
     CHECK(broker.is_running(TimerKind::assign_directories) == row.waits);
     if (!row.waits) continue;
@@ -162,7 +164,7 @@ TEST_CASE("a broker that the metadata does not know yet reports no logs") {
   broker.begin_registration();
   broker.fire(TimerKind::isr_check);
   broker.commit({KraftBroker::registered(1, 5), model::TopicRecord{},
-                 model::PartitionRecord{kP0, {kOne, kBroker}, {kOne, kBroker}, kOne}});
+                 model::PartitionRecord{kPartition0, {kOne, kBroker}, {kOne, kBroker}, kOne}});
   broker.fire(TimerKind::assign_directories);
   CHECK(broker.sent<AssignReplicasToDirsRequest>().empty());
 }
@@ -201,3 +203,5 @@ TEST_CASE("a process with both roles goes on after its broker has stopped, while
     CHECK(broker.is_running(TimerKind::quorum_shutdown) == both);
   }
 }
+
+}  // namespace lifecycle_channel_test

@@ -6,6 +6,8 @@
 
 #include "tests/support/model/broker/kraft_broker.h"
 
+namespace metadata_publisher_test {
+
 using namespace sim::test;
 using model::BecameFollower;
 using model::BecameLeader;
@@ -474,3 +476,5 @@ TEST_CASE("a broker that closes down applies nothing any more") {
   CHECK(broker.partition().role == Role::follower);
   CHECK(broker.told<BecameLeader>().empty());
 }
+
+}  // namespace metadata_publisher_test

@@ -3,6 +3,8 @@
 
 #include "tests/support/model/broker/leading_broker.h"
 
+namespace read_replica_test {
+
 using namespace sim::test;
 using model::ChannelKind;
 using model::kNoNode;
@@ -19,11 +21,11 @@ struct Leader : KraftBroker {
   explicit Leader(const Replicas& isr = {kBroker, kOne, kThree}, const Replicas& replicas = {kBroker, kOne, kThree})
       : KraftBroker(config()) {
     run();
-    commit({model::TopicRecord{}, model::PartitionRecord{kP0, replicas, isr, kBroker}});
+    commit({model::TopicRecord{}, model::PartitionRecord{kPartition0, replicas, isr, kBroker}});
     model::append(log(), {0, 8, 0, 0, -1, -1, kProducer});
   }
   void wait_for(Offset from) {
-    model::FetchRequest request{kNoNode, model::milliseconds(500), 1, {{kP0, 0, model::kNoEpoch, from}}};
+    model::FetchRequest request{kNoNode, model::milliseconds(500), 1, {{kPartition0, 0, model::kNoEpoch, from}}};
     request.client = kConsumer;
     request.rack = kWest;
     receive(accept(kConsumer, ChannelKind::client), request);
@@ -38,10 +40,10 @@ struct Leader : KraftBroker {
   }
   void follow(NodeId follower, Offset from) {
     receive(accept(follower, ChannelKind::fetch),
-            model::FetchRequest{follower, model::milliseconds(500), 1, {{kP0, 0, model::kNoEpoch, from}}});
+            model::FetchRequest{follower, model::milliseconds(500), 1, {{kPartition0, 0, model::kNoEpoch, from}}});
   }
   NodeId replica_for(Offset from, model::RackId rack = kWest) {
-    model::FetchRequest request{kNoNode, model::milliseconds(0), 1, {{kP0, 0, model::kNoEpoch, from}}};
+    model::FetchRequest request{kNoNode, model::milliseconds(0), 1, {{kPartition0, 0, model::kNoEpoch, from}}};
     request.client = kConsumer;
     request.rack = rack;
     receive(accept(kConsumer, ChannelKind::client), request);
@@ -105,12 +107,12 @@ TEST_CASE("a consumer stays with a leader in its own rack, or without a rack or 
   KraftBroker leader(config);
   leader.run();
   const Replicas all{kBroker, kOne, kThree};
-  leader.commit({model::TopicRecord{}, model::PartitionRecord{kP0, all, all, kBroker}});
+  leader.commit({model::TopicRecord{}, model::PartitionRecord{kPartition0, all, all, kBroker}});
   for (const NodeId follower : {kOne, kThree}) {
     leader.receive(leader.accept(follower, ChannelKind::fetch),
-                   model::FetchRequest{follower, model::milliseconds(500), 1, {{kP0, 0, model::kNoEpoch, 0}}});
+                   model::FetchRequest{follower, model::milliseconds(500), 1, {{kPartition0, 0, model::kNoEpoch, 0}}});
   }
-  model::FetchRequest request{kNoNode, model::milliseconds(0), 1, {{kP0, 0, model::kNoEpoch, 0}}};
+  model::FetchRequest request{kNoNode, model::milliseconds(0), 1, {{kPartition0, 0, model::kNoEpoch, 0}}};
   request.client = kConsumer;
   request.rack = rack;
   leader.receive(leader.accept(kConsumer, ChannelKind::client), request);
@@ -131,3 +133,5 @@ TEST_CASE("since 3.2 a consumer is referred at once, and before only when there 
     CHECK(leader.sent<model::FetchResponse>().size() == (at_once ? 1U : 0U));
   }
 }
+
+}  // namespace read_replica_test

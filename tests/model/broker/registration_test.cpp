@@ -7,6 +7,8 @@
 #include "tests/support/model/broker/stepped_broker.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace registration_test {
+
 using namespace sim::test;
 using model::ChannelKind;
 using model::SessionId;
@@ -218,3 +220,5 @@ TEST_CASE("a process that does not run takes no input") {
   CHECK_FALSE(broker.effects().stops_listening);
   CHECK(broker.effects().arms.empty());
 }
+
+}  // namespace registration_test

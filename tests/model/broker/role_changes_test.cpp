@@ -6,6 +6,8 @@
 
 #include "tests/support/model/broker/following_broker.h"
 
+namespace role_changes_test {
+
 using namespace sim::test;
 using model::BecameFollower;
 using model::BecameLeader;
@@ -22,7 +24,7 @@ namespace {
 
 PartitionChangeRecord with_isr(const Replicas& isr) {
   PartitionChangeRecord record;
-  record.partition = kP0;
+  record.partition = kPartition0;
   record.isr = isr;
   return record;
 }
@@ -78,7 +80,7 @@ TEST_CASE("a leader that is elected again takes members of the ISR to have fetch
 TEST_CASE("a follower knows the replicas that a reassignment gives its partition") {
   FollowingBroker follower;
   PartitionChangeRecord grown;
-  grown.partition = kP0;
+  grown.partition = kPartition0;
   grown.assignment = model::ReplicaAssignment{{kOne, kBroker, kThree}, {kThree}, {}};
   follower.commit({grown});
   CHECK(follower.partition().replicas == Replicas{kOne, kBroker, kThree});
@@ -86,7 +88,7 @@ TEST_CASE("a follower knows the replicas that a reassignment gives its partition
 
 TEST_CASE("a replica that is taken from a broker waits for no back-off any more") {
   FollowingBroker follower;
-  follower.answer_fetch({data_of(kP0, model::ErrorCode::not_leader_or_follower), data_of(kP1)});
+  follower.answer_fetch({data_of(kPartition0, model::ErrorCode::not_leader_or_follower), data_of(kPartition1)});
   REQUIRE(follower.is_running(TimerKind::fetch_backoff));
   PartitionChangeRecord moved = with_isr({kOne, kThree});
   moved.assignment = model::ReplicaAssignment{{kOne, kThree}, {}, {}};
@@ -97,23 +99,23 @@ TEST_CASE("a replica that is taken from a broker waits for no back-off any more"
 TEST_CASE("planted: a leader that is elected in the epoch of the one before takes the role, and nobody fetches anew") {
   SUBCASE("it led, follows and leads again") {
     LeadingBroker broker;
-    broker.commit({led_in_the_same_epoch(kP0, kOne)});
+    broker.commit({led_in_the_same_epoch(kPartition0, kOne)});
     CHECK(broker.partition().role == Role::follower);
     CHECK(broker.told<BecameFollower>().size() == 1);
     CHECK(broker.partition().fetch_state == model::FetchState::none);
-    broker.commit({led_in_the_same_epoch(kP0, kBroker)});
+    broker.commit({led_in_the_same_epoch(kPartition0, kBroker)});
     CHECK(broker.told<BecameLeader>().size() == 1);
     CHECK(broker.told<IsrCommitted>().empty());
   }
   SUBCASE("nobody leads: there is nobody to connect to") {
     FollowingBroker broker;
-    broker.commit({led_in_the_same_epoch(kP0, kNoNode), led_in_the_same_epoch(kP1, kNoNode)});
+    broker.commit({led_in_the_same_epoch(kPartition0, kNoNode), led_in_the_same_epoch(kPartition1, kNoNode)});
     CHECK(broker.closes(ChannelKind::fetch));
     CHECK(broker.effects().connects.empty());
     SUBCASE("and whoever shuts down does not wait for somebody") {
       CHECK(broker.partition().fetch_state == model::FetchState::fetching);
       broker.give(model::Act{model::Stop{}});
-      broker.commit({led_in_the_same_epoch(kP0, kNoNode)});
+      broker.commit({led_in_the_same_epoch(kPartition0, kNoNode)});
       CHECK(broker.partition().fetch_state == model::FetchState::none);
     }
   }
@@ -123,7 +125,7 @@ TEST_CASE("planted: a follower that fetches from no new leader fetches from its 
   KraftBroker broker(kraft_config({{kOne, kBroker}}));
   broker.rules.follower_fetches_from_new_leader = false;
   broker.run();
-  broker.commit({model::TopicRecord{}, model::PartitionRecord{kP0, {kOne, kBroker}, {kOne, kBroker}, kOne}});
+  broker.commit({model::TopicRecord{}, model::PartitionRecord{kPartition0, {kOne, kBroker}, {kOne, kBroker}, kOne}});
   CHECK(broker.connects(ChannelKind::fetch).size() == 1);
 }
 
@@ -197,3 +199,5 @@ TEST_CASE("planted: a broker that reads no records of another controller reads a
     CHECK(read() == 7);
   }
 }
+
+}  // namespace role_changes_test

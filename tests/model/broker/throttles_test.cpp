@@ -9,6 +9,8 @@
 #include "model/data/sizes.h"
 #include "tests/support/model/broker/following_broker.h"
 
+namespace throttles_test {
+
 using namespace model;
 using namespace sim::test;
 
@@ -116,7 +118,7 @@ TEST_CASE("a leader beyond its rate serves its ISR, and holds back the other rep
   CHECK(leader.fetched().records.empty());
 
   // A consumer is neither held back nor counted.
-  FetchRequest read{kNoNode, {}, 1, {{kP0, kNoEpoch, kNoEpoch, 0}}};
+  FetchRequest read{kNoNode, {}, 1, {{kPartition0, kNoEpoch, kNoEpoch, 0}}};
   read.client = kConsumer;
   leader.ask(kConsumer, ChannelKind::client, read);
   CHECK(leader.fetched().records.size() == 1);
@@ -140,24 +142,24 @@ TEST_CASE("a follower beyond its rate leaves out the throttled partitions in whi
   const Throttles throttles = throttles_of(follower);
   follower.throttles = &throttles;
   follower.fetch_records(3, 3);
-  CHECK(follower.asked() == Asked{{kP0, 3}, {kP1, 0}});
-  FetchData empty = data_of(kP0), other = data_of(kP1);
+  CHECK(follower.asked() == Asked{{kPartition0, 3}, {kPartition1, 0}});
+  FetchData empty = data_of(kPartition0), other = data_of(kPartition1);
   empty.high_watermark = 9;
   other.records.push_back(records(0, 50));
   follower.answer_fetch({empty, other});
-  CHECK(follower.asked() == Asked{{kP0, 3}, {kP1, 50}});
+  CHECK(follower.asked() == Asked{{kPartition0, 3}, {kPartition1, 50}});
   follower.fetch_records(1, 9);
-  CHECK(follower.asked() == Asked{{kP1, 50}});
+  CHECK(follower.asked() == Asked{{kPartition1, 50}});
   follower.wait(seconds(4));
-  follower.answer_fetch({data_of(kP1)});
-  CHECK(follower.asked() == Asked{{kP0, 4}, {kP1, 50}});
+  follower.answer_fetch({data_of(kPartition1)});
+  CHECK(follower.asked() == Asked{{kPartition0, 4}, {kPartition1, 50}});
 }
 
 TEST_CASE("a fetcher with nothing but throttled partitions sleeps for replica.fetch.backoff.ms") {
   FollowingBroker follower;
   const Throttles throttles = throttles_of(follower);
   follower.throttles = &throttles;
-  follower.commit({led_by(kP1, kBroker)});
+  follower.commit({led_by(kPartition1, kBroker)});
   follower.fetch_records(2, 9);
   CHECK(follower.sent<FetchRequest>().empty());
   CHECK(follower.armed_ms(TimerKind::fetcher_throttled, 1'100));
@@ -166,11 +168,11 @@ TEST_CASE("a fetcher with nothing but throttled partitions sleeps for replica.fe
   SUBCASE("and then asks again") {
     follower.wait(seconds(2));
     follower.fire(TimerKind::fetcher_throttled);
-    CHECK(follower.asked() == Asked{{kP0, 2}});
+    CHECK(follower.asked() == Asked{{kPartition0, 2}});
   }
   SUBCASE("unless it gets another partition") {
-    follower.commit({led_by(kP1, kOne)});
-    CHECK(follower.asked() == Asked{{kP1, 0}});
+    follower.commit({led_by(kPartition1, kOne)});
+    CHECK(follower.asked() == Asked{{kPartition1, 0}});
     follower.fire(TimerKind::fetcher_throttled);
     CHECK(follower.sent<FetchRequest>().empty());
   }
@@ -189,13 +191,15 @@ TEST_CASE("a follower gives the turn to the partition behind the last one that g
   FollowingBroker follower;
   CHECK(follower.only<FetchRequest>().max_bytes == 10'485'760);
   follower.fetch_records(1);
-  CHECK(follower.only<FetchRequest>().turn == kP1);
-  FetchData first = data_of(kP0), second = data_of(kP1);
+  CHECK(follower.only<FetchRequest>().turn == kPartition1);
+  FetchData first = data_of(kPartition0), second = data_of(kPartition1);
   first.records.push_back(records(1, 1));
   second.records.push_back(records(0, 1));
   follower.answer_fetch({first, second});  // filled from t-1 on, so t-0 came last
-  CHECK(follower.only<FetchRequest>().turn == kP1);
+  CHECK(follower.only<FetchRequest>().turn == kPartition1);
   second.records[0] = records(1, 1);
-  follower.answer_fetch({data_of(kP0), second});
+  follower.answer_fetch({data_of(kPartition0), second});
   CHECK(follower.only<FetchRequest>().turn == partition_id(2));
 }
+
+}  // namespace throttles_test

@@ -6,6 +6,8 @@
 
 #include "tests/support/model/broker/zk_bench.h"
 
+namespace zk_client_test {
+
 using namespace model;
 using namespace model::test;
 
@@ -425,3 +427,5 @@ TEST_CASE("a client that is closed while it connects gives the attempt up") {
   CHECK(bench.out.sends.empty());
   CHECK_FALSE(bench.timers.contains(kConnectTimeout));
 }
+
+}  // namespace zk_client_test

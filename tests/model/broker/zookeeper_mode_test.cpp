@@ -8,6 +8,8 @@
 #include "tests/support/model/broker/stepped_broker.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace zookeeper_mode_test {
+
 using namespace sim::test;
 using model::ChannelKind;
 using model::ControlledShutdownRequest;
@@ -363,3 +365,5 @@ TEST_CASE("an ISR write that finds no znode has failed at once, and frees the pa
   CHECK(broker.count_sent<model::ZkRequest>() == 0);
   CHECK_FALSE(partition.frozen);
 }
+
+}  // namespace zookeeper_mode_test

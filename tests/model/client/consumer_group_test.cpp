@@ -3,8 +3,10 @@
 
 #include "tests/support/model/client/driven_consumer.h"
 
+namespace consumer_group_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::consuming;
 
 namespace {
 
@@ -220,3 +222,5 @@ TEST_CASE("an answer on a connection that the consumer does not have is ignored"
   reader.give(Received{{NodeId{99}, kB1, ChannelKind::client, 0, 999}, &answer});
   CHECK(reader.effects().sends.empty());
 }
+
+}  // namespace consumer_group_test

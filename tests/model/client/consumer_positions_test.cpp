@@ -4,8 +4,10 @@
 
 #include "tests/support/model/client/driven_consumer.h"
 
+namespace consumer_positions_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::consuming;
 
 namespace {
 
@@ -493,3 +495,5 @@ TEST_CASE("a consumer follows another leader, whatever its epoch is") {
   driven.learn(kB1, kB2, 0);
   CHECK(driven.partition().position_leader == kB2);
 }
+
+}  // namespace consumer_positions_test

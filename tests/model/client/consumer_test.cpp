@@ -8,6 +8,8 @@
 #include "sim/run/run.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace consumer_test {
+
 using namespace model;
 using namespace sim;
 using namespace sim::test;
@@ -297,3 +299,5 @@ TEST_CASE("A member of a group reads nothing while its coordinator is dead or st
     CHECK(seen.read(other) == 200);
   }
 }
+
+}  // namespace consumer_test

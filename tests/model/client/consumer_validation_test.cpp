@@ -3,8 +3,10 @@
 
 #include "tests/support/model/client/driven_consumer.h"
 
+namespace consumer_validation_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::consuming;
 
 namespace {
 
@@ -54,3 +56,5 @@ TEST_CASE("a consumer that believes a replica that lags resets its position") {
     CHECK(reader.take<ListOffsetsRequest>(kB1).has_value() != doubts);
   }
 }
+
+}  // namespace consumer_validation_test

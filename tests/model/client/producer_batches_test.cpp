@@ -6,8 +6,10 @@
 
 #include "tests/support/model/client/driven_producer.h"
 
+namespace producer_batches_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::producing;
 
 namespace {
 
@@ -318,3 +320,5 @@ TEST_CASE("a batch lingers no longer when a record comes behind a full one that 
   write_to(driven, kP0);
   CHECK(take_partition(driven, kB1) == kP0);
 }
+
+}  // namespace producer_batches_test

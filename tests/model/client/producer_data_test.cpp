@@ -7,6 +7,8 @@
 #include "model/client/partitioner.h"
 #include "tests/support/scenarios/plan_of_text.h"
 
+namespace producer_data_test {
+
 using namespace sim::test;
 
 namespace {
@@ -91,3 +93,5 @@ TEST_CASE("no batch lingers while the application waits for room") {
     CHECK(appended_to(outcome, 0) == 50);
   }
 }
+
+}  // namespace producer_data_test

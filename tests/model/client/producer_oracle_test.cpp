@@ -16,8 +16,10 @@
 #include "tests/support/model/client/asked_producer.h"
 #include "tests/support/model/transcripts.h"
 
+namespace producer_oracle_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::producing;
 using tests::transcripts;
 
 namespace {
@@ -186,3 +188,5 @@ TEST_CASE("a producer that decides otherwise is noticed, whichever rule it is") 
   CHECK_FALSE(agrees("3.9.1", [](Rules& r) { r.leaderless_partitions_renew_metadata = false; }));
   CHECK_FALSE(agrees("2.1.1", [](Rules& r) { r.error_of_timed_out_request = ErrorCode::request_timed_out; }));
 }
+
+}  // namespace producer_oracle_test

@@ -7,8 +7,10 @@
 
 #include "tests/support/model/client/driven_producer.h"
 
+namespace producer_random_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::producing;
 
 namespace {
 
@@ -230,3 +232,5 @@ TEST_CASE("an idempotent producer whose batches expire still reports every recor
   CHECK(failed > 100);
   CHECK(bumps > 100);
 }
+
+}  // namespace producer_random_test

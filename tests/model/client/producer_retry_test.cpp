@@ -2,8 +2,10 @@
 
 #include "tests/support/model/client/driven_producer.h"
 
+namespace producer_retry_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::producing;
 
 TEST_CASE("without retries an error fails the batch at once and asks for metadata only if that may be stale") {
   Driven driven(two_brokers(1));
@@ -289,3 +291,5 @@ TEST_CASE("a record does not fail for want of metadata before the application ha
   driven.advance(seconds(181));
   CHECK(driven.failed.size() == 2);
 }
+
+}  // namespace producer_retry_test

@@ -2,8 +2,10 @@
 // partitions (clients TransactionManager, RecordAccumulator).
 #include "tests/support/model/client/driven_producer.h"
 
+namespace producer_sequences_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::producing;
 
 namespace {
 
@@ -475,3 +477,5 @@ TEST_CASE("the delivery time-out counts from the first record that is on its way
   driven.advance(driven.settings().interval);
   CHECK(due() == first);  // it is armed once
 }
+
+}  // namespace producer_sequences_test

@@ -5,8 +5,10 @@
 
 #include "tests/support/model/client/driven_producer.h"
 
+namespace producer_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::producing;
 
 TEST_CASE("a producer hands records over at its pace and one batch per record when answers are quick") {
   Driven driven(two_brokers(1));
@@ -331,3 +333,5 @@ TEST_CASE("what a producer cannot expect changes nothing") {
     CHECK(driven.out.sends.empty());
   }
 }
+
+}  // namespace producer_test

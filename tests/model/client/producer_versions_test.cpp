@@ -5,8 +5,10 @@
 
 #include "tests/support/model/client/driven_producer.h"
 
+namespace producer_versions_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::producing;
 
 namespace {
 
@@ -273,3 +275,5 @@ TEST_CASE("before KIP-91 linger.ms come on top of request.timeout.ms, and a fail
   failed.advance(milliseconds(101));
   CHECK(failed.failed.size() == 1);
 }
+
+}  // namespace producer_versions_test

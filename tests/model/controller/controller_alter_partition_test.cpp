@@ -5,6 +5,8 @@
 
 #include "tests/support/model/controller/stepped_controller.h"
 
+namespace controller_alter_partition_test {
+
 using namespace sim::test;
 using model::ChannelKind;
 using model::ErrorCode;
@@ -120,3 +122,5 @@ TEST_CASE("a controller that has been replaced without knowing changes no ISR, a
   controller.rules.controller_writes_are_guarded = false;
   CHECK(altered(controller, request).error == ErrorCode::none);
 }
+
+}  // namespace controller_alter_partition_test

@@ -5,6 +5,8 @@
 
 #include "tests/support/model/controller/lone_controller.h"
 
+namespace controller_decisions_test {
+
 using namespace model;
 using namespace model::test;
 
@@ -121,3 +123,5 @@ TEST_CASE("a reassignment waits for the brokers of its target and for a state th
   CHECK(alone.out.connects.empty());
   CHECK(alone.out.sends.empty());
 }
+
+}  // namespace controller_decisions_test

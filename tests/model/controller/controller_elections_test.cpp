@@ -7,6 +7,8 @@
 
 #include "tests/support/model/controller/stepped_controller.h"
 
+namespace controller_elections_test {
+
 using namespace sim::test;
 using model::ChannelKind;
 using model::ErrorCode;
@@ -250,3 +252,5 @@ TEST_CASE("under 2.6 a reassignment is completed when the leader has written the
   CHECK(controller.controller().partitions[0].assignment == model::ReplicaAssignment{{kB1, kB3}, {}, {}});
   CHECK(controller.orders_to<model::StopReplicaRequest>(kB2).size() == 2);
 }
+
+}  // namespace controller_elections_test

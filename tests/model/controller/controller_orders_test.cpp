@@ -7,6 +7,8 @@
 
 #include "tests/support/model/controller/stepped_controller.h"
 
+namespace controller_orders_test {
+
 using namespace sim::test;
 using model::Brokers;
 using model::ChannelKind;
@@ -447,3 +449,5 @@ TEST_CASE("a control request that is not answered is sent again after 100 ms, be
   controller.give(model::TimerFired{{model::TimerKind::sender_timeout, 3}});  // b3 has no connection any more
   CHECK(controller.closes().empty());
 }
+
+}  // namespace controller_orders_test

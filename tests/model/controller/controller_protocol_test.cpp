@@ -7,6 +7,8 @@
 #include "model/rules/rules.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace controller_protocol_test {
+
 using namespace sim::test;
 using model::NodeId;
 using sim::Plan;
@@ -278,3 +280,5 @@ TEST_CASE("a broker whose answer was lost when it became controller is controlle
   CHECK(cluster.isr(kT0).size() == 2);
   CHECK(joined(cluster.seen().broken()) == "");
 }
+
+}  // namespace controller_protocol_test

@@ -7,6 +7,8 @@
 
 #include "tests/support/model/controller/lone_controller.h"
 
+namespace controller_senders_test {
+
 using namespace model;
 using namespace model::test;
 
@@ -116,3 +118,5 @@ TEST_CASE("with a broker its connection goes, and everything that waits for it")
   one.order();  // nobody is there
   CHECK(one.out.connects.empty());
 }
+
+}  // namespace controller_senders_test

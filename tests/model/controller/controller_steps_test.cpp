@@ -10,6 +10,8 @@
 #include "model/controller/steps.h"
 #include "tests/support/model/controller/lone_controller.h"
 
+namespace controller_steps_test {
+
 using namespace model;
 using namespace model::test;
 
@@ -377,3 +379,5 @@ TEST_CASE("whatever a replaced controller was writing, it gives up the event and
   give_up(WriteAssignment{kT0, {{kB1}, {}, {}}});
   CHECK(alone.partition(kT0).assignment.replicas == Replicas{kB2, kB3});
 }
+
+}  // namespace controller_steps_test

@@ -12,6 +12,8 @@
 #include "model/rules/rules.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace failover_stages_test {
+
 using namespace sim::test;
 using model::NodeId;
 using sim::Plan;
@@ -379,3 +381,5 @@ TEST_CASE("a failover under 2.6 that finds an unread notification is interrupted
   CHECK(tally.writes_refused > 0);
   CHECK(tally.requests_refused > 0);
 }
+
+}  // namespace failover_stages_test

@@ -5,6 +5,8 @@
 #include "sim/run/run.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace other_partitions_test {
+
 using namespace sim::test;
 using namespace model;
 using sim::Plan;
@@ -108,3 +110,5 @@ TEST_CASE("a broker works longer on a request about other partitions, and on no 
   CHECK(draw_processing_us(links, metadata, dice) == 47'000);
   CHECK(draw_processing_us(links, StopReplicaRequest{}, dice) == 8'000);
 }
+
+}  // namespace other_partitions_test

@@ -9,6 +9,8 @@
 
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace reassignment_test {
+
 using namespace sim::test;
 using model::NodeId;
 using model::ReplicaAssignment;
@@ -257,3 +259,5 @@ TEST_CASE("whoever is controller next goes on with a move that was interrupted, 
     }
   }
 }
+
+}  // namespace reassignment_test

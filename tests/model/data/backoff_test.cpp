@@ -5,6 +5,8 @@
 
 #include <vector>
 
+namespace backoff_test {
+
 using namespace model;
 
 TEST_CASE("a back-off doubles with each failure up to its limit, a fifth more or less and never beyond") {
@@ -40,3 +42,5 @@ TEST_CASE("attempts to connect are counted by node until one succeeds") {
   failed.forget(NodeId{3});
   CHECK(failed.to(two) == 0);
 }
+
+}  // namespace backoff_test

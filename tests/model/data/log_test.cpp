@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+namespace log_test {
+
 using namespace model;
 
 namespace {
@@ -147,3 +149,5 @@ TEST_CASE("the batch of an offset is found at its edges and in its middle") {
   CHECK(first_batch_at(log, 22) == 4);
   CHECK(first_batch_at(log, 1'000) == 4);
 }
+
+}  // namespace log_test

@@ -16,6 +16,8 @@
 #include "tests/support/json.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace testimony_test {
+
 using namespace sim::test;
 using tests::Json;
 
@@ -191,3 +193,5 @@ TEST_CASE("a witness changes nothing") {
   alone.run();
   CHECK(witness(plan).fingerprint == alone.fingerprint());
 }
+
+}  // namespace testimony_test

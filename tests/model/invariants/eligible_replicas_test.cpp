@@ -13,6 +13,8 @@
 #include "sim/run/run.h"
 #include "tests/support/sim/campaign.h"
 
+namespace eligible_replicas_test {
+
 namespace {
 
 // The quorum is gone for a while, so that b2 is back, without its records, before anybody has missed it: its former
@@ -71,3 +73,5 @@ TEST_CASE("a replica that lost records may not stay eligible once its next proce
   CHECK(runs_that_break_it("") == 0);
   CHECK(runs_that_break_it("elr-survives-unclean-shutdown") > 0);
 }
+
+}  // namespace eligible_replicas_test

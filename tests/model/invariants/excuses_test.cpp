@@ -9,6 +9,8 @@
 #include "model/invariants/liveness.h"
 #include "tests/support/model/invariants/told_by_hand.h"
 
+namespace excuses_test {
+
 using namespace model;
 using namespace model::test;
 
@@ -460,3 +462,5 @@ TEST_CASE("before KAFKA-18106 a broker that came back is excused until it is unf
   told.tell(kB1, BrokerChanged{60, kB2, 40, true, false});
   CHECK_FALSE(told.history.brokers[2].is_coming_back);
 }
+
+}  // namespace excuses_test

@@ -4,6 +4,8 @@
 #include "model/invariants/excuses.h"
 #include "tests/support/model/invariants/told_by_hand.h"
 
+namespace history_losses_test {
+
 using namespace model;
 using namespace model::test;
 
@@ -383,3 +385,5 @@ TEST_CASE("so it is once a replica leads that had followed it") {
   CHECK(only(told).reason == LossReason::power_loss);
   CHECK(only(told).count == 6);
 }
+
+}  // namespace history_losses_test

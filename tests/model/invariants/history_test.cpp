@@ -5,6 +5,8 @@
 
 #include "tests/support/model/invariants/told_by_hand.h"
 
+namespace history_test {
+
 using namespace model;
 using namespace model::test;
 
@@ -146,3 +148,5 @@ TEST_CASE("the first leader stored with an epoch keeps it") {
   CHECK(told.past().leader_of_epoch[2] == kB2);
   CHECK(told.past().before.leader == kB2);
 }
+
+}  // namespace history_test

@@ -13,6 +13,8 @@
 #include "tests/support/sim/campaign.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace judge_test {
+
 using namespace sim::test;
 
 namespace {
@@ -132,3 +134,5 @@ TEST_CASE("watching with two judges does not change a run") {
   alone.run();
   CHECK(judge_twice(plan).fingerprint == alone.fingerprint());
 }
+
+}  // namespace judge_test

@@ -17,6 +17,8 @@
 #include "sim/run/run.h"
 #include "tests/support/sim/campaign.h"
 
+namespace known_gaps_test {
+
 namespace {
 
 // Seed of tests/random/SCENARIO.json, under that version's rules. Seed 0: the file as it is.
@@ -144,3 +146,5 @@ TEST_CASE("what follows from a known gap in the same run is that gap too") {
   }
   CHECK(aftermaths == 2);
 }
+
+}  // namespace known_gaps_test

@@ -9,6 +9,8 @@
 #include "model/invariants/history.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace log_pairs_test {
+
 using namespace model;
 using sim::test::kB1;
 using sim::test::kB2;
@@ -125,3 +127,5 @@ TEST_CASE("a record and its epoch are found by offset, and nothing outside the l
   CHECK(same_record(log.batches[0], split.batches[1], 3));
   CHECK_FALSE(same_record(log.batches[1], Batch{4, 2, 2, 40, -1, 0, kP}, 5));
 }
+
+}  // namespace log_pairs_test

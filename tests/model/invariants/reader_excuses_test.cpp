@@ -7,6 +7,8 @@
 #include "model/invariants/invariant.h"
 #include "tests/support/model/invariants/told_by_hand.h"
 
+namespace reader_excuses_test {
+
 using namespace model;
 using namespace model::test;
 
@@ -102,3 +104,5 @@ TEST_CASE("a replica that its leader did not wait for excuses no reader of the o
   fall_behind(told.past(), kB2, LossReason::reassignment);
   CHECK_FALSE(told.allows("committed-reads", kReader, ReadAfterLoss::new_record(8)));
 }
+
+}  // namespace reader_excuses_test

@@ -4,6 +4,8 @@
 #include "model/invariants/excuses.h"
 #include "tests/support/model/invariants/told_by_hand.h"
 
+namespace skipped_epochs_test {
+
 using namespace model;
 using namespace model::test;
 
@@ -49,3 +51,5 @@ TEST_CASE("that ends when the follower is in the leader's epoch and has these re
   CHECK(told.replica(kB1).overrated.empty());
   CHECK_FALSE(is_behind(told.past(), kB2));
 }
+
+}  // namespace skipped_epochs_test

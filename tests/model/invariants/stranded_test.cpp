@@ -7,6 +7,8 @@
 #include "tests/support/scenarios/plan_of_text.h"
 #include "tests/support/sim/campaign.h"
 
+namespace stranded_test {
+
 using namespace sim::test;
 
 namespace {
@@ -60,3 +62,5 @@ TEST_CASE("the last member of an ISR does not lead from a new disk") {
   CHECK(broken_in(outcome) == "");
   CHECK(outcome.ending.leaderless.size() == 1);
 }
+
+}  // namespace stranded_test

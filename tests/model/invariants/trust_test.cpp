@@ -28,6 +28,8 @@
 #include "scenarios/loader.h"
 #include "tests/support/sim/campaign.h"
 
+namespace trust_test {
+
 namespace {
 
 // How many runs a defect is measured with. What that means for readers of the list stands in sightings.h.
@@ -288,3 +290,5 @@ TEST_CASE("defects that are said to break no invariant, and a few others, break 
     }
   }
 }
+
+}  // namespace trust_test

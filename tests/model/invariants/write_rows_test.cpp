@@ -6,6 +6,8 @@
 #include "model/invariants/invariant.h"
 #include "tests/support/model/invariants/told_by_hand.h"
 
+namespace write_rows_test {
+
 using namespace model;
 using namespace model::test;
 
@@ -234,3 +236,5 @@ TEST_CASE("a producer finds nobody if every broker that it knows is gone, until 
     CHECK(told.holds("writes-answered") == !bootstraps_anew);
   }
 }
+
+}  // namespace write_rows_test

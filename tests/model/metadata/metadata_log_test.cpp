@@ -4,6 +4,8 @@
 
 #include <doctest/doctest.h>
 
+namespace metadata_log_test {
+
 using namespace model;
 
 namespace {
@@ -230,3 +232,5 @@ TEST_CASE("a log that begins anew from a snapshot holds nothing else and continu
   CHECK(log.snapshots.size() == 1);
   CHECK(position(log) == OffsetAndEpoch{9, 50});
 }
+
+}  // namespace metadata_log_test

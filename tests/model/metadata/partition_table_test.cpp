@@ -6,6 +6,8 @@
 
 #include "sim/kernel/dice.h"
 
+namespace partition_table_test {
+
 using model::NodeId;
 using model::PartitionRegistration;
 using model::PartitionTable;
@@ -68,3 +70,5 @@ TEST_CASE("the same row at another place is another table") {
   set_leader(other, 1, NodeId{1});
   CHECK_FALSE(one == other);
 }
+
+}  // namespace partition_table_test

@@ -5,8 +5,10 @@
 
 #include "tests/support/model/quorum/driven_controller.h"
 
+namespace broker_session_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::controlling;
 
 namespace {
 
@@ -436,3 +438,5 @@ TEST_CASE("a controller that loses its office as it fences a broker looks at no 
   CHECK_FALSE(is_active(driven.controller()));
   CHECK_FALSE(driven.is_armed(kEveryEighth));
 }
+
+}  // namespace broker_session_test

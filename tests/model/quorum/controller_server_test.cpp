@@ -7,6 +7,8 @@
 #include "model/zookeeper/server.h"
 #include "tests/support/model/raft/stepped_quorum.h"
 
+namespace controller_server_test {
+
 using namespace sim::test;
 using model::ChannelKind;
 using model::ConnectionId;
@@ -129,3 +131,5 @@ TEST_CASE("requests of brokers and operators reach the controller above the quor
   }
   CHECK(is_refused);
 }
+
+}  // namespace controller_server_test

@@ -3,8 +3,10 @@
 
 #include "tests/support/model/quorum/driven_controller.h"
 
+namespace kraft_acts_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::controlling;
 
 namespace {
 
@@ -348,3 +350,5 @@ TEST_CASE("the voter that an operator adds is the observer on the disk that the 
   CHECK(driven.told<VoterChangeRefused>().empty());
   CHECK(driven.leader().adding == ReplicaKey{kC2, 5});
 }
+
+}  // namespace kraft_acts_test

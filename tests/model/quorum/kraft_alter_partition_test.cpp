@@ -3,8 +3,10 @@
 
 #include "tests/support/model/quorum/driven_controller.h"
 
+namespace kraft_alter_partition_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::controlling;
 
 namespace {
 
@@ -284,3 +286,5 @@ TEST_CASE("a refusal that no old epoch is the reason of is not told as one, and 
     CHECK(bench.told<RequestFenced>().empty());
   }
 }
+
+}  // namespace kraft_alter_partition_test

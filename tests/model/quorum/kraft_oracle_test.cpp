@@ -17,8 +17,10 @@
 #include "tests/support/model/quorum/driven_controller.h"
 #include "tests/support/model/transcripts.h"
 
+namespace kraft_oracle_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::controlling;
 using tests::Json;
 using tests::transcripts;
 
@@ -416,3 +418,5 @@ TEST_CASE("a controller that decides otherwise is noticed") {
   REQUIRE(!compared.differences.empty());
   CHECK(compared.agreed < compared.operations);
 }
+
+}  // namespace kraft_oracle_test

@@ -5,8 +5,10 @@
 
 #include "tests/support/model/quorum/driven_controller.h"
 
+namespace kraft_sessions_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::controlling;
 
 namespace {
 
@@ -335,3 +337,5 @@ TEST_CASE("a timer of somebody else is none of the controller's") {
     CHECK(on_controller_timer(c, {TimerKind::elect_unclean}));
   });
 }
+
+}  // namespace kraft_sessions_test

@@ -6,8 +6,10 @@
 
 #include "tests/support/model/quorum/driven_controller.h"
 
+namespace partition_change_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::controlling;
 
 namespace {
 
@@ -371,3 +373,5 @@ TEST_CASE("the last leader is noted when a partition loses it, and forgotten whe
   without.set_partition(row(kB1, {kB1}));
   CHECK(without.after_fencing(kB1) == "L-1 ISR{1} le6 pe9");
 }
+
+}  // namespace partition_change_test

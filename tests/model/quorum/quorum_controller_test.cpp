@@ -3,8 +3,10 @@
 
 #include "tests/support/model/quorum/driven_controller.h"
 
+namespace quorum_controller_test {
+
 using namespace model;
-using namespace model::test;
+using namespace model::test::controlling;
 
 namespace {
 
@@ -453,3 +455,5 @@ TEST_CASE("a periodic election that waits for need is planned once, and again wh
   CHECK(due(preferred) > driven.now.us);
   CHECK(due(unclean) > driven.now.us);
 }
+
+}  // namespace quorum_controller_test

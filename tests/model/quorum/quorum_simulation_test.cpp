@@ -15,6 +15,8 @@
 #include "tests/support/model/quorum/quorum_watch.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace quorum_simulation_test {
+
 using namespace model;
 using namespace sim;
 using namespace sim::test;
@@ -394,3 +396,5 @@ TEST_CASE("elections are fast to simulate") {
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
   MESSAGE("elections of three voters: " << static_cast<double>(seeds) / took.count() << " seeds/s");
 }
+
+}  // namespace quorum_simulation_test

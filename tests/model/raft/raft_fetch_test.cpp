@@ -5,6 +5,8 @@
 #include "model/raft/member.h"
 #include "tests/support/model/raft/stepped_quorum.h"
 
+namespace raft_fetch_test {
+
 using namespace model;
 using sim::test::rules_with;
 using sim::test::SteppedMember;
@@ -470,3 +472,5 @@ TEST_CASE("an unattached voter looks for the leader since 3.9, and only waits be
     CHECK(quorum[1].effects().connects.size() == (looks ? 1 : 0));
   }
 }
+
+}  // namespace raft_fetch_test

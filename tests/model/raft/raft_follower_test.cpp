@@ -7,6 +7,8 @@
 #include "model/raft/member.h"
 #include "tests/support/model/raft/stepped_quorum.h"
 
+namespace raft_follower_test {
+
 using namespace model;
 using sim::test::rules_with;
 using sim::test::SteppedMember;
@@ -375,3 +377,5 @@ TEST_CASE("a snapshot that was asked for before a pre-vote was lost is not loade
   member.receive(following.via, late);
   CHECK(member.disk().log.end() == 0);
 }
+
+}  // namespace raft_follower_test

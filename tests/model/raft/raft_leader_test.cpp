@@ -7,6 +7,8 @@
 #include "model/raft/member.h"
 #include "tests/support/model/raft/stepped_quorum.h"
 
+namespace raft_leader_test {
+
 using namespace model;
 using sim::test::rules_with;
 using sim::test::SteppedMember;
@@ -212,3 +214,5 @@ TEST_CASE("the only voter tells nobody that it leads") {
   CHECK_FALSE(quorum[1].is_armed(TimerKind::quorum_check));
   CHECK(quorum[1].timer(TimerKind::quorum_commit).min == milliseconds(0));
 }
+
+}  // namespace raft_leader_test

@@ -7,6 +7,8 @@
 #include "model/raft/member.h"
 #include "tests/support/model/raft/stepped_quorum.h"
 
+namespace raft_requests_test {
+
 using namespace model;
 using sim::test::rules_with;
 using sim::test::SteppedMember;
@@ -478,3 +480,5 @@ TEST_CASE("only a leader changes the voters") {
   });
   CHECK(error == ErrorCode::not_leader_or_follower);
 }
+
+}  // namespace raft_requests_test

@@ -4,6 +4,8 @@
 #include "model/raft/member.h"
 #include "tests/support/model/raft/stepped_quorum.h"
 
+namespace raft_roles_test {
+
 using namespace model;
 using sim::test::rules_with;
 using sim::test::SteppedMember;
@@ -483,3 +485,5 @@ TEST_CASE("an epoch without a leader is told once, and its leader as soon as the
   REQUIRE(leader.has_value());
   CHECK(leader->leader == quorum.id(2));
 }
+
+}  // namespace raft_roles_test

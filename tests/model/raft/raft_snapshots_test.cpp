@@ -5,6 +5,8 @@
 #include "tests/support/model/raft/append_records.h"
 #include "tests/support/model/raft/stepped_quorum.h"
 
+namespace raft_snapshots_test {
+
 using namespace model;
 using sim::test::append_records;
 using sim::test::rules_with;
@@ -184,3 +186,5 @@ TEST_CASE("metadata.max.retention.bytes=-1 keeps the whole log") {
     CHECK(quorum[1].disk().log.snapshots.size() == (is_whole ? 2 : 1));
   }
 }
+
+}  // namespace raft_snapshots_test

@@ -7,6 +7,8 @@
 #include "model/raft/member.h"
 #include "tests/support/model/raft/stepped_quorum.h"
 
+namespace raft_timers_test {
+
 using namespace model;
 using sim::test::rules_with;
 using sim::test::SteppedMember;
@@ -490,3 +492,5 @@ TEST_CASE("a connection that does not come about in time is given up, and one th
   member.give(Disconnected{second, DisconnectReason::reset});
   CHECK(member.timer(TimerKind::quorum_reconnect, leader).min == milliseconds(40));
 }
+
+}  // namespace raft_timers_test

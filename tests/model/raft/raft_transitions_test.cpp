@@ -8,6 +8,8 @@
 #include "model/raft/member.h"
 #include "tests/support/model/raft/stepped_quorum.h"
 
+namespace raft_transitions_test {
+
 using namespace model;
 using sim::test::rules_with;
 using sim::test::SteppedMember;
@@ -366,3 +368,5 @@ TEST_CASE("a timer of somebody else is none of the quorum's") {
     return 0;
   });
 }
+
+}  // namespace raft_transitions_test

@@ -3,6 +3,8 @@
 
 #include "tests/support/model/raft/stepped_quorum.h"
 
+namespace raft_vote_test {
+
 using namespace model;
 using sim::test::rules_with;
 using sim::test::SteppedMember;
@@ -313,3 +315,5 @@ TEST_CASE("a voter that takes its answer back ends the process, and one that rep
     if (before == Vote::rejected) CHECK(quorum[1].told<QuorumFailed>().fault == QuorumFault::vote_changed);
   }
 }
+
+}  // namespace raft_vote_test

@@ -5,6 +5,8 @@
 #include "tests/support/model/raft/append_records.h"
 #include "tests/support/model/raft/stepped_quorum.h"
 
+namespace raft_voters_test {
+
 using namespace model;
 using sim::test::append_records;
 using sim::test::rules_with;
@@ -346,3 +348,5 @@ TEST_CASE("a leader that is left as the only voter stays one without any fetch")
   CHECK(leader.role<Leader>() != nullptr);
   CHECK_FALSE(leader.is_armed(TimerKind::quorum_check));
 }
+
+}  // namespace raft_voters_test

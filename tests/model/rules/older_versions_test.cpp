@@ -10,6 +10,8 @@
 #include "model/rules/rules.h"
 #include "tests/support/sim/cluster_fixture.h"
 
+namespace older_versions_test {
+
 using namespace sim::test;
 using model::NodeId;
 using sim::Plan;
@@ -119,3 +121,5 @@ TEST_CASE("a silent follower that has the whole log leaves the ISR before 2.1 an
     CHECK(joined(cluster.unsettled()) == "");
   }
 }
+
+}  // namespace older_versions_test

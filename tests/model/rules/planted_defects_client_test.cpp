@@ -8,6 +8,8 @@
 #include "tests/support/model/client/driven_producer.h"
 #include "tests/support/model/rules/planted_defects.h"
 
+namespace planted_defects_client_test {
+
 using namespace sim::test;
 using model::Acks;
 using model::ErrorCode;
@@ -93,7 +95,7 @@ std::string a_batch_out_of_order(const Rules& rules) {
 }
 
 std::string sequence_of_a_retry(const Rules& rules) {
-  model::test::Driven driven(model::test::idempotent());
+  model::test::producing::Driven driven(model::test::producing::idempotent());
   driven.rules = rules;
   driven.boot();
   const model::Batch first = driven.take_batch(kB1);
@@ -120,8 +122,12 @@ constexpr std::array kCases{
 
 }  // namespace
 
-std::span<const PlantedCase> sim::test::planted_client_cases() { return kCases; }
-
 TEST_CASE("each planted defect of what a producer is promised decides otherwise than the sound rule") {
   check_planted(kCases);
+}
+
+}  // namespace planted_defects_client_test
+
+std::span<const sim::test::PlantedCase> sim::test::planted_client_cases() {
+  return planted_defects_client_test::kCases;
 }

@@ -8,6 +8,8 @@
 #include "tests/support/model/broker/stepped_broker.h"
 #include "tests/support/model/rules/planted_defects.h"
 
+namespace planted_defects_consumer_test {
+
 using namespace sim::test;
 using model::Rules;
 using sim::Plan;
@@ -118,8 +120,12 @@ constexpr std::array kCases{
 
 }  // namespace
 
-std::span<const PlantedCase> sim::test::planted_consumer_cases() { return kCases; }
-
 TEST_CASE("each planted defect of what a consumer is given decides otherwise than the sound rule") {
   check_planted(kCases);
+}
+
+}  // namespace planted_defects_consumer_test
+
+std::span<const sim::test::PlantedCase> sim::test::planted_consumer_cases() {
+  return planted_defects_consumer_test::kCases;
 }

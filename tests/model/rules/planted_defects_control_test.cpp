@@ -9,6 +9,8 @@
 #include "tests/support/model/rules/three_partitions.h"
 #include "tests/zookeeper/zk_driver.h"
 
+namespace planted_defects_control_test {
+
 using namespace sim::test;
 using model::NodeId;
 using model::Replicas;
@@ -40,7 +42,7 @@ std::string epochs_of_two_controllers(const Rules& rules) {
 }
 
 std::string controller_write(const Rules& rules) {
-  const Settled cluster(rules);
+  const SettledThree cluster(rules);
   SteppedBroker controller(cluster, kB1, rules);
   controller.receive(
       controller.accept(kB2, model::ChannelKind::alter_partition),
@@ -52,7 +54,7 @@ std::string controller_write(const Rules& rules) {
 // --- whom a broker obeys ---------------------------------------------------------------------------
 
 std::string answer_to_older_controller(const Rules& rules) {
-  const Settled cluster(rules);
+  const SettledThree cluster(rules);
   SteppedBroker broker(cluster, kB2, rules);
   const model::ConnectionId via = broker.accept(kB1, model::ChannelKind::control);
   broker.receive(via, model::UpdateMetadataRequest{kB3, 2, -1, {kB1, kB2, kB3}, {}});
@@ -62,7 +64,7 @@ std::string answer_to_older_controller(const Rules& rules) {
 }
 
 std::string answer_for_older_incarnation(const Rules& rules) {
-  const Settled cluster(rules);
+  const SettledThree cluster(rules);
   SteppedBroker broker(cluster, kB2, rules);
   const model::BrokerEpoch older = broker->memory.broker_epoch - 1;
   broker.receive(broker.accept(kB1, model::ChannelKind::control),
@@ -71,7 +73,7 @@ std::string answer_for_older_incarnation(const Rules& rules) {
 }
 
 std::string leader_after_older_epoch(const Rules& rules) {
-  const Settled cluster(rules);
+  const SettledThree cluster(rules);
   SteppedBroker broker(cluster, kB2, rules);
   const model::ConnectionId via = broker.accept(kB1, model::ChannelKind::control);
   broker.receive(via, model::LeaderAndIsrRequest{kB1, 1, -1, {{kT0, false, kB2, 7, 1, 7, {kB2}, {kB1, kB2, kB3}}}});
@@ -228,6 +230,10 @@ constexpr std::array kCases{
 
 }  // namespace
 
-std::span<const PlantedCase> sim::test::planted_control_cases() { return kCases; }
-
 TEST_CASE("each planted defect of the control plane decides otherwise than the sound rule") { check_planted(kCases); }
+
+}  // namespace planted_defects_control_test
+
+std::span<const sim::test::PlantedCase> sim::test::planted_control_cases() {
+  return planted_defects_control_test::kCases;
+}

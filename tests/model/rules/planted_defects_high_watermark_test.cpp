@@ -7,6 +7,8 @@
 #include "tests/support/model/broker/stepped_broker.h"
 #include "tests/support/model/rules/planted_defects.h"
 
+namespace planted_defects_high_watermark_test {
+
 using namespace sim::test;
 using model::NodeId;
 using model::Replicas;
@@ -240,8 +242,12 @@ constexpr std::array kCases{
 
 }  // namespace
 
-std::span<const PlantedCase> sim::test::planted_high_watermark_cases() { return kCases; }
-
 TEST_CASE("each planted defect of the high watermark and the ISR decides otherwise than the sound rule") {
   check_planted(kCases);
+}
+
+}  // namespace planted_defects_high_watermark_test
+
+std::span<const sim::test::PlantedCase> sim::test::planted_high_watermark_cases() {
+  return planted_defects_high_watermark_test::kCases;
 }

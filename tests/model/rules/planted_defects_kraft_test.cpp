@@ -8,15 +8,17 @@
 #include "tests/support/model/quorum/driven_controller.h"
 #include "tests/support/model/rules/planted_defects.h"
 
+namespace planted_defects_kraft_test {
+
 using model::ChannelKind;
 using model::NodeId;
 using model::Rules;
-using model::test::DrivenController;
-using model::test::Heartbeat;
-using model::test::kB1;
-using model::test::kB2;
-using model::test::kB3;
-using model::test::shown;
+using model::test::controlling::DrivenController;
+using model::test::controlling::Heartbeat;
+using model::test::controlling::kB1;
+using model::test::controlling::kB2;
+using model::test::controlling::kB3;
+using model::test::controlling::shown;
 using sim::test::KraftBroker;
 using sim::test::PlantedCase;
 
@@ -43,7 +45,8 @@ struct WithTopic : DrivenController {
     model::AlterPartitionRequest asked;
     asked.broker = partition().leader;
     asked.broker_epoch = broker(asked.broker).broker_epoch;
-    asked.partitions.push_back({model::test::kP0, partition().leader_epoch, partition().partition_epoch, isr, {}});
+    asked.partitions.push_back(
+        {model::test::controlling::kP0, partition().leader_epoch, partition().partition_epoch, isr, {}});
     for (const NodeId id : isr) asked.partitions[0].isr_epochs.push_back(broker(id).broker_epoch);
     return asked;
   }
@@ -101,7 +104,7 @@ std::string silent_broker_under_a_new_controller(const Rules& rules) {
 std::string broker_whose_connection_breaks(const Rules& rules) {
   Booted driven(rules);
   driven.with([](const model::ControllerContext& c) {
-    on_controller_disconnected(c, {kB1, model::test::kC1, ChannelKind::broker_lifecycle, 0, 1});
+    on_controller_disconnected(c, {kB1, model::test::controlling::kC1, ChannelKind::broker_lifecycle, 0, 1});
   });
   return fenced(driven.broker(kB1).fenced);
 }
@@ -294,8 +297,10 @@ constexpr std::array kCases{
 
 }  // namespace
 
-std::span<const PlantedCase> sim::test::planted_kraft_cases() { return kCases; }
-
 TEST_CASE("each planted defect of KRaft mode decides otherwise than the sound rule, at the controller or a broker") {
   sim::test::check_planted(kCases);
 }
+
+}  // namespace planted_defects_kraft_test
+
+std::span<const sim::test::PlantedCase> sim::test::planted_kraft_cases() { return planted_defects_kraft_test::kCases; }

@@ -10,6 +10,8 @@
 #include "tests/support/model/rules/planted_defects.h"
 #include "tests/support/model/rules/three_partitions.h"
 
+namespace planted_defects_liveness_test {
+
 using namespace sim::test;
 using model::NodeId;
 using model::Rules;
@@ -41,14 +43,14 @@ void fetch_as_outsider(SteppedBroker& leader) {
 }
 
 std::string proposals_for_an_outsider(const Rules& rules) {
-  const Settled cluster(rules);
+  const SettledThree cluster(rules);
   SteppedBroker leader(cluster, kB2, rules);
   fetch_as_outsider(leader);
   return std::to_string(leader.all_told<model::IsrExpandProposed>().size()) + " proposed";
 }
 
 std::string change_whose_answer_is_lost(const Rules& rules) {
-  const Settled cluster(rules);
+  const SettledThree cluster(rules);
   SteppedBroker leader(cluster, kB2, rules);
   fetch_as_outsider(leader);
   const auto connect = [&] {
@@ -69,7 +71,7 @@ std::string change_whose_answer_is_lost(const Rules& rules) {
 
 // b3 follows b2 on t-1 and hears that b1 leads.
 std::string fetcher_after_a_leader_change(const Rules& rules) {
-  const Settled cluster(rules);
+  const SettledThree cluster(rules);
   SteppedBroker follower(cluster, kB3, rules);
   follower.receive(follower.accept(kB1, model::ChannelKind::control),
                    model::LeaderAndIsrRequest{kB1, 1, -1, {{kT1, false, kB1, 1, 1, 1, {kB1, kB3}, {kB2, kB3, kB1}}}});
@@ -79,7 +81,7 @@ std::string fetcher_after_a_leader_change(const Rules& rules) {
 
 // Nobody answers the produce request.
 std::string producer_without_answer(const Rules& rules) {
-  model::test::Driven driven(model::test::idempotent());
+  model::test::producing::Driven driven(model::test::producing::idempotent());
   driven.rules = rules;
   driven.settings().count = 1;
   driven.boot();
@@ -92,7 +94,7 @@ std::string producer_without_answer(const Rules& rules) {
 
 // Half of what b2 should lead is led by b3: a controller's rebalance reads the states that it wants to change.
 std::string rebalance(const Rules& rules) {
-  const Settled cluster(rules);
+  const SettledThree cluster(rules);
   SteppedBroker controller(cluster, kB1, rules);
   controller->memory.controller.partitions[1].state.leader = kB3;
   controller.give(model::TimerFired{{model::TimerKind::rebalance_check}});
@@ -148,8 +150,12 @@ constexpr std::array kCases{
 
 }  // namespace
 
-std::span<const PlantedCase> sim::test::planted_liveness_cases() { return kCases; }
-
 TEST_CASE("each planted defect of progress keeps something from happening that the sound rule lets happen") {
   check_planted(kCases);
+}
+
+}  // namespace planted_defects_liveness_test
+
+std::span<const sim::test::PlantedCase> sim::test::planted_liveness_cases() {
+  return planted_defects_liveness_test::kCases;
 }

@@ -7,6 +7,8 @@
 #include "tests/support/model/broker/stepped_broker.h"
 #include "tests/support/model/rules/planted_defects.h"
 
+namespace planted_defects_log_test {
+
 using namespace sim::test;
 using model::NodeId;
 using model::Rules;
@@ -169,6 +171,8 @@ constexpr std::array kCases{
 
 }  // namespace
 
-std::span<const PlantedCase> sim::test::planted_log_cases() { return kCases; }
-
 TEST_CASE("each planted defect of leader epochs decides otherwise than the sound rule") { check_planted(kCases); }
+
+}  // namespace planted_defects_log_test
+
+std::span<const sim::test::PlantedCase> sim::test::planted_log_cases() { return planted_defects_log_test::kCases; }

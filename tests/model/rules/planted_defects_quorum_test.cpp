@@ -9,6 +9,8 @@
 #include "tests/support/model/raft/stepped_quorum.h"
 #include "tests/support/model/rules/planted_defects.h"
 
+namespace planted_defects_quorum_test {
+
 using namespace sim::test;
 using model::Offset;
 using model::OffsetAndEpoch;
@@ -226,8 +228,12 @@ constexpr std::array kCases{
 
 }  // namespace
 
-std::span<const PlantedCase> sim::test::planted_quorum_cases() { return kCases; }
-
 TEST_CASE("each planted defect of the metadata quorum elects, keeps or commits otherwise than the sound rule") {
   check_planted(kCases);
+}
+
+}  // namespace planted_defects_quorum_test
+
+std::span<const sim::test::PlantedCase> sim::test::planted_quorum_cases() {
+  return planted_defects_quorum_test::kCases;
 }

@@ -12,24 +12,7 @@
 #include "sim/run/run.h"
 #include "tests/support/sim/campaign.h"
 
-namespace sim::test {
-
-void check_planted(std::span<const PlantedCase> cases) {
-  for (const PlantedCase& each : cases) {
-    CAPTURE(each.defect);
-    const model::Defect* defect = model::find_defect(each.defect);
-    const model::Profile* profile = model::find_profile(each.version);
-    REQUIRE(defect != nullptr);
-    REQUIRE(profile != nullptr);
-    model::Rules wrong = profile->rules;
-    defect->plant(wrong);
-    CHECK(each.outcome(profile->rules) == each.sound);
-    CHECK(each.outcome(wrong) == each.wrong);
-    CHECK(each.sound != each.wrong);
-  }
-}
-
-}  // namespace sim::test
+namespace planted_defects_test {
 
 namespace {
 
@@ -97,3 +80,5 @@ TEST_CASE("a planted defect changes nothing in a mode that its row does not name
     if (!model::applies_in(defect.modes, true)) CHECK_FALSE(changes_any(defect, kraft));
   }
 }
+
+}  // namespace planted_defects_test

@@ -9,6 +9,8 @@
 
 #include "model/rules/changes.h"
 
+namespace releases_test {
+
 using namespace model;
 
 namespace {
@@ -130,3 +132,5 @@ TEST_CASE("KRaft mode begins with 3.3, and ZooKeeper mode ends with 3.9") {
     CHECK(profile.zookeeper == (at(profile.version) < at("4.0.0")));
   }
 }
+
+}  // namespace releases_test

@@ -8,6 +8,8 @@
 #include "model/broker/zk_client.h"
 #include "tests/zookeeper/zk_driver.h"
 
+namespace zookeeper_server_test {
+
 namespace {
 
 using namespace model;
@@ -387,3 +389,5 @@ TEST_CASE("an operator's topic is created with the configured assignment, and a 
 }
 
 }  // namespace
+
+}  // namespace zookeeper_server_test

@@ -15,6 +15,8 @@
 
 #include "tests/zookeeper/zk_driver.h"
 
+namespace zookeeper_trace_test {
+
 namespace {
 
 using namespace model;
@@ -388,3 +390,5 @@ TEST_CASE("every answer, stat and event of a real ZooKeeper 3.8.0 is the simulat
 }
 
 }  // namespace
+
+}  // namespace zookeeper_trace_test

@@ -7,6 +7,8 @@
 
 #include "model/broker/zk_client.h"
 
+namespace zookeeper_tree_test {
+
 namespace {
 
 using namespace model;
@@ -180,3 +182,5 @@ TEST_CASE("the end of a session takes its ephemerals and nobody else's") {
 }
 
 }  // namespace
+
+}  // namespace zookeeper_tree_test

@@ -34,8 +34,8 @@ class FollowingBroker : public KraftBroker {
   explicit FollowingBroker(int fetchers = 1, const model::Replicas& replicas = {kOne, kBroker})
       : KraftBroker(config_with(fetchers, replicas)) {
     run();
-    commit({model::TopicRecord{}, model::PartitionRecord{kP0, replicas, replicas, kOne},
-            model::PartitionRecord{kP1, replicas, replicas, kOne}});
+    commit({model::TopicRecord{}, model::PartitionRecord{kPartition0, replicas, replicas, kOne},
+            model::PartitionRecord{kPartition1, replicas, replicas, kOne}});
     opened = connects(model::ChannelKind::fetch);
     for (const model::ConnectionId& id : opened) give(model::Connected{id});
   }
@@ -58,10 +58,10 @@ class FollowingBroker : public KraftBroker {
   }
   // t-0 gets so many records of epoch 0, and nothing arrives for t-1.
   void fetch_records(std::int32_t count, model::Offset high_watermark = 0) {
-    model::FetchData data = data_of(kP0);
+    model::FetchData data = data_of(kPartition0);
     data.records.push_back(records(log().end(), count));
     data.high_watermark = high_watermark;
-    answer_fetch({data, data_of(kP1)});
+    answer_fetch({data, data_of(kPartition1)});
   }
   // Of the request that the last step sent.
   Asked asked() const {

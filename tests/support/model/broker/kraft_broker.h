@@ -12,6 +12,7 @@
 
 #include "model/broker/broker.h"
 #include "model/rules/rules.h"
+#include "tests/support/model/stepping.h"
 
 namespace sim::test {
 
@@ -154,11 +155,7 @@ class KraftBroker {
   const model::Effects& effects() const { return out_; }
   template <typename F>
   std::vector<F> told() const {
-    std::vector<F> found;
-    for (const model::Fact& fact : out_.facts) {
-      if (const F* one = std::get_if<F>(&fact)) found.push_back(*one);
-    }
-    return found;
+    return tests::facts_in<F>(out_);
   }
   template <typename B>
   std::vector<B> sent() const {

@@ -9,7 +9,7 @@
 namespace sim::test {
 
 inline constexpr model::NodeId kOne{1}, kThree{3}, kConsumer{7}, kProducer{9}, kOtherProducer{10};
-inline constexpr model::PartitionId kP0{0}, kP1{1};
+inline constexpr model::PartitionId kPartition0{0}, kPartition1{1};
 
 inline model::ClusterConfig led_config(std::vector<model::Replicas> assignment, std::int32_t min_isr = 1) {
   model::ClusterConfig config = kraft_config(std::move(assignment), min_isr);
@@ -29,13 +29,13 @@ class LeadingBroker : public KraftBroker {
   explicit LeadingBroker(const model::Replicas& isr = {kBroker, kOne, kThree}, std::int32_t min_isr = 1)
       : KraftBroker(led_config({{kBroker, kOne, kThree}}, min_isr)) {
     run();
-    commit({model::TopicRecord{}, model::PartitionRecord{kP0, {kBroker, kOne, kThree}, isr, kBroker}});
+    commit({model::TopicRecord{}, model::PartitionRecord{kPartition0, {kBroker, kOne, kThree}, isr, kBroker}});
     REQUIRE(partition().role == model::Role::leader);
   }
 
   // Each of them on a connection of its own, which it returns.
   model::ConnectionId produce(const model::Batch& batch, model::Acks acks = model::Acks::leader,
-                              model::PartitionId p = kP0) {
+                              model::PartitionId p = kPartition0) {
     model::ProduceRequest request;
     request.acks = acks;
     request.timeout = model::milliseconds(1'500);
@@ -43,10 +43,11 @@ class LeadingBroker : public KraftBroker {
     return ask(kProducer, model::ChannelKind::client, request);
   }
   model::ConnectionId fetch(model::NodeId follower, model::Offset from, std::int32_t min_bytes = 1) {
-    return ask(
-        follower, model::ChannelKind::fetch,
-        model::FetchRequest{
-            follower, model::milliseconds(500), min_bytes, {{kP0, partition().leader_epoch, model::kNoEpoch, from}}});
+    return ask(follower, model::ChannelKind::fetch,
+               model::FetchRequest{follower,
+                                   model::milliseconds(500),
+                                   min_bytes,
+                                   {{kPartition0, partition().leader_epoch, model::kNoEpoch, from}}});
   }
   model::ConnectionId ask(model::NodeId client, model::ChannelKind kind, const model::Body& request) {
     const model::ConnectionId via = accept(client, kind);
@@ -66,7 +67,7 @@ class LeadingBroker : public KraftBroker {
   }
   void move_to(model::NodeId leader) {
     model::PartitionChangeRecord record;
-    record.partition = kP0;
+    record.partition = kPartition0;
     record.leader = leader;
     commit({record});
   }

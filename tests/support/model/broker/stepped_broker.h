@@ -9,6 +9,7 @@
 #include <doctest/doctest.h>
 
 #include "model/rules/rules.h"
+#include "tests/support/model/stepping.h"
 #include "tests/support/sim/cluster_fixture.h"
 
 namespace sim::test {
@@ -39,11 +40,7 @@ class SteppedBroker {
   const model::Effects& effects() const { return out_; }
   template <typename F>
   std::vector<F> all_told() const {
-    std::vector<F> found;
-    for (const model::Fact& fact : out_.facts) {
-      if (const F* one = std::get_if<F>(&fact)) found.push_back(*one);
-    }
-    return found;
+    return tests::facts_in<F>(out_);
   }
   template <typename F>
   F told() const {

@@ -24,7 +24,7 @@
 #include "tests/support/json.h"
 #include "tests/support/model/client/driven_producer.h"
 
-namespace model::test {
+namespace model::test::producing {
 
 using tests::Json;
 
@@ -488,4 +488,4 @@ class AskedProducer {
   Json chosen_;
 };
 
-}  // namespace model::test
+}  // namespace model::test::producing

@@ -12,8 +12,9 @@
 
 #include "model/client/consumer.h"
 #include "model/rules/rules.h"
+#include "tests/support/model/stepping.h"
 
-namespace model::test {
+namespace model::test::consuming {
 
 inline constexpr NodeId kB1{1}, kB2{2}, kReader{3};
 inline constexpr PartitionId kP0{0}, kP1{1};
@@ -151,11 +152,7 @@ class DrivenConsumer {
   const Effects& effects() const { return out_; }
   template <typename F>
   std::vector<F> told() const {
-    std::vector<F> found;
-    for (const Fact& fact : out_.facts) {
-      if (const F* one = std::get_if<F>(&fact)) found.push_back(*one);
-    }
-    return found;
+    return tests::facts_in<F>(out_);
   }
   bool is_armed(TimerKey key, std::int64_t min_ms, std::int64_t max_ms) const {
     for (const Arm& arm : out_.arms) {
@@ -170,4 +167,4 @@ class DrivenConsumer {
   std::vector<ConnectionId> connects_;
 };
 
-}  // namespace model::test
+}  // namespace model::test::consuming

@@ -12,8 +12,9 @@
 
 #include "model/client/producer.h"
 #include "model/rules/rules.h"
+#include "tests/support/model/stepping.h"
 
-namespace model::test {
+namespace model::test::producing {
 
 inline constexpr NodeId kB1{1}, kB2{2};
 inline constexpr PartitionId kP0{0}, kP1{1};
@@ -82,12 +83,8 @@ struct Driven {
 
   void advance(Duration by) {
     const std::int64_t until = now.us + by.us;
-    for (;;) {
-      const auto next =
-          std::min_element(timers.begin(), timers.end(), [](const Armed& a, const Armed& b) { return a.due < b.due; });
-      if (next == timers.end() || next->due > until) break;
-      const Armed timer = *next;
-      timers.erase(next);
+    while (const auto due = tests::take_due(timers, until)) {
+      const Armed& timer = *due;
       now.us = std::max(now.us, timer.due);
       if (timer.key.kind == TimerKind::produce_next) last_pace_due = timer.due;
       give(TimerFired{timer.key});
@@ -164,4 +161,4 @@ inline ClusterConfig idempotent() {
   return config;
 }
 
-}  // namespace model::test
+}  // namespace model::test::producing

@@ -14,8 +14,9 @@
 
 #include "model/quorum/controller_server.h"
 #include "model/rules/rules.h"
+#include "tests/support/model/stepping.h"
 
-namespace model::test {
+namespace model::test::controlling {
 
 inline constexpr NodeId kB1{1}, kB2{2}, kB3{3}, kB4{4}, kB5{5}, kC1{6}, kC2{7};
 inline constexpr TopicId kT{0};
@@ -158,12 +159,8 @@ struct DrivenController {
   }
   void advance(Duration by) {
     const std::int64_t until = now.us + by.us;
-    for (;;) {
-      const auto next =
-          std::min_element(timers.begin(), timers.end(), [](const Armed& a, const Armed& b) { return a.due < b.due; });
-      if (next == timers.end() || next->due > until) break;
-      const Armed timer = *next;
-      timers.erase(next);
+    while (const auto due = tests::take_due(timers, until)) {
+      const Armed& timer = *due;
       now.us = std::max(now.us, timer.due);
       fire(timer.key);
     }
@@ -260,4 +257,4 @@ struct DrivenController {
   void enable_elr() { rules.kraft.eligible_leader_replicas = true; }
 };
 
-}  // namespace model::test
+}  // namespace model::test::controlling

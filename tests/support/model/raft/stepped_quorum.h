@@ -15,6 +15,7 @@
 
 #include "model/raft/raft.h"
 #include "model/rules/rules.h"
+#include "tests/support/model/stepping.h"
 
 namespace sim::test {
 
@@ -77,11 +78,7 @@ class SteppedMember {
   const model::Effects& effects() const { return out_; }
   template <typename F>
   std::vector<F> all_told() const {
-    std::vector<F> found;
-    for (const model::Fact& fact : out_.facts) {
-      if (const F* one = std::get_if<F>(&fact)) found.push_back(*one);
-    }
-    return found;
+    return tests::facts_in<F>(out_);
   }
   template <typename F>
   F told() const {

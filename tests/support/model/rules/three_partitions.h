@@ -15,10 +15,10 @@ inline Plan three_partitions(const model::Rules& rules) {
   return plan;
 }
 
-// Settled by the sound rules of the version. A test takes one broker out of it and gives that one other rules.
-class Settled : public Cluster {
+// SettledThree by the sound rules of the version. A test takes one broker out of it and gives that one other rules.
+class SettledThree : public Cluster {
  public:
-  explicit Settled(const model::Rules& rules) : Cluster(three_partitions(model::find_profile(rules.name)->rules)) {
+  explicit SettledThree(const model::Rules& rules) : Cluster(three_partitions(model::find_profile(rules.name)->rules)) {
     run_until(at_s(5));
   }
 };
