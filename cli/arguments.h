@@ -1,4 +1,4 @@
-// What each command is asked to do, as the command line said it, and how the program ends.
+// The arguments that several files share. Arguments that only one file reads are declared in that file.
 #pragma once
 
 #include <cstdint>
@@ -38,59 +38,9 @@ struct RunArguments {
   bool verbose = false;  // wall-clock figures on standard error even where it is no terminal
 };
 
-// Of commands that look into one run: `run` has one file, and a seed.
-struct WhyArguments {
-  RunArguments run;
-  std::string event;            // number, fact, "fact:2", invariant, "violation"
-  std::string format = "text";  // of why_formats()
-};
-
-// Two runs; what is said of both stands in both.
-struct DiffArguments {
-  RunArguments a, b;
-  Format format = Format::text;
-};
-
-struct ExportArguments {
-  RunArguments run;    // has one file
-  std::string format;  // of export_formats()
-  std::string out;     // file; empty: standard output
-};
-
-struct ReportArguments {
-  RunArguments run;  // has one file
-  std::string out;   // the page; empty: named after the scenario, in the working directory; "-": standard output
-};
-
 struct StepArguments {
   RunArguments run;    // has one file
   std::string script;  // a file with commands; "-": standard input; empty: standard input, with a prompt on a terminal
-};
-
-struct ConformArguments {
-  std::vector<std::string> files;
-  std::optional<std::uint64_t> seed;  // print this seed's run instead of the best one's
-  std::string out;                    // write that run as a scenario; empty: no
-  int seeds = 200;
-  int jobs = 0;  // 0: as many as there are cores
-  std::vector<std::string> defects;
-  Format format = Format::text;
-  Colour colour = Colour::automatic;
-};
-
-struct CompareArguments {
-  RunArguments run;                // trace is unused
-  std::vector<std::string> modes;  // each once
-  // Where something was said of B alone: `run` and `b` stand side by side instead, each in the mode of its file.
-  RunArguments b;
-  bool has_b = false;
-};
-
-struct TestArguments {
-  RunArguments run;     // files are folders as well; trace is unused
-  std::string out;      // where the report goes, the text then to standard output; empty: there
-  std::string summary;  // Markdown is appended to this file; empty: none
-  std::string junit;    // a report for GitLab or Jenkins beside the one of `out`; empty: none
 };
 
 // At most one of them is given.
@@ -117,26 +67,15 @@ struct SearchArguments {
   int pairs = 100, tolerate = 0;
 };
 
-struct ListArguments {
-  std::string program = "fencepost";
-  std::string folder;  // empty: the library
-  Format format = Format::text;
-  Colour colour = Colour::automatic;
-};
-
-struct ValidateArguments {
-  std::vector<std::string> files;  // and folders
-  Format format = Format::text;
-};
-
 struct NewArguments {
   std::string program = "fencepost";
   std::string name;  // of the file, with or without ".json"
   // A template or a scenario of the library, or the properties of a cluster's processes; none: the first template.
   std::vector<std::string> from;
-  std::string topics;   // file with the output of kafka-topics.sh --describe; empty: none
-  std::string version;  // of known_versions(); empty: what the files say
-  std::string story;    // of cluster_stories(); empty: a crash and an attack
+  std::string topics;                     // file with the output of kafka-topics.sh --describe; empty: none
+  std::string version;                    // of known_versions(); empty: what the files say
+  std::string story;                      // of cluster_stories(); empty: a crash and an attack
+  std::optional<std::string> story_text;  // as typed; --story without a name lists the stories
   bool list = false;
   bool list_stories = false;
 };
@@ -148,16 +87,6 @@ struct LabArguments {
   std::string out;                 // of start: the sheet; empty: named after the lesson
   bool page = false;               // of start: print the page and write no sheet
   Format format = Format::text;    // of list and grade
-};
-
-struct DescribeArguments {
-  std::string topic;     // of describe_topics(); empty: list of topics
-  std::string from, to;  // of history: releases of Kafka; empty: the oldest, the newest
-  Format format = Format::text;
-};
-
-struct CompletionArguments {
-  std::string shell;  // of completion_shells()
 };
 
 }  // namespace cli

@@ -7,8 +7,6 @@
 #include <string_view>
 #include <system_error>
 
-#include "cli/arguments/inputs.h"
-#include "cli/arguments/options.h"
 #include "cli/commands/commands.h"
 #include "cli/output.h"
 
@@ -16,62 +14,8 @@ namespace {
 
 extern "C" void leave_interrupted(int) { _exit(cli::kInterrupted); }
 
-int dispatch(const cli::CommandLine& line) {
-  switch (line.command) {
-    case cli::CommandLine::Command::none:
-      return line.exit;
-    case cli::CommandLine::Command::welcome:
-      return cli::welcome_command();
-    case cli::CommandLine::Command::run:
-      return cli::run_command(line.run);
-    case cli::CommandLine::Command::test:
-      return cli::test_command(line.test);
-    case cli::CommandLine::Command::twice:
-      return cli::twice_command(line.run);
-    case cli::CommandLine::Command::compare:
-      return cli::compare_command(line.compare);
-    case cli::CommandLine::Command::audit:
-      return cli::audit_command(line.audit);
-    case cli::CommandLine::Command::find:
-      return cli::find_command(line.find);
-    case cli::CommandLine::Command::shrink:
-      return cli::shrink_command(line.shrink);
-    case cli::CommandLine::Command::merge:
-      return cli::merge_command(line.merge);
-    case cli::CommandLine::Command::why:
-      return cli::why_command(line.why);
-    case cli::CommandLine::Command::step:
-      return cli::step_command(line.step);
-    case cli::CommandLine::Command::diff:
-      return cli::diff_command(line.diff);
-    case cli::CommandLine::Command::export_run:
-      return cli::export_command(line.export_run);
-    case cli::CommandLine::Command::conform:
-      return cli::conform_command(line.conform);
-    case cli::CommandLine::Command::report:
-      return cli::report_command(line.report);
-    case cli::CommandLine::Command::list:
-      return cli::list_command(line.list);
-    case cli::CommandLine::Command::validate:
-      return cli::validate_command(line.validate);
-    case cli::CommandLine::Command::create:
-      return cli::new_command(line.create);
-    case cli::CommandLine::Command::schema:
-      return cli::schema_command();
-    case cli::CommandLine::Command::lab:
-      return cli::lab_command(line.lab);
-    case cli::CommandLine::Command::describe:
-      return cli::describe_command(line.describe);
-    case cli::CommandLine::Command::completion:
-      return cli::completion_command(line.completion);
-  }
-  return cli::kInternal;
-}
-
 int run(int argc, char** argv) {
-  cli::CommandLine line = cli::parse(argc, argv);
-  cli::find_inputs(line);
-  const int exit = dispatch(line);
+  const int exit = cli::run_command_line(cli::kCommands, cli::welcome_command, argc, argv);
   // A command ends like that if its output could not be written, which it has said: a disk is full, nobody reads. It is
   // not for us to mend.
   return exit == cli::kInternal ? cli::kUsage : exit;

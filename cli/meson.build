@@ -1,6 +1,5 @@
 # These include model/rules/rules.h. They share their unity groups, so that a new rule recompiles few others.
 with_rules = files(
-  'arguments/options.cpp',
   'arguments/shared_options.cpp',
   'arguments/values.cpp',
   'commands/cmd_describe.cpp',
@@ -9,9 +8,7 @@ with_rules = files(
 )
 cli_sources = with_rules + files(
   'arguments/completion.cpp',
-  'arguments/help.cpp',
-  'arguments/inputs.cpp',
-  'arguments/search_options.cpp',
+  'arguments/parser.cpp',
   'arguments/unknown_argument.cpp',
   'cluster_files.cpp',
   'commands/cmd_audit.cpp',

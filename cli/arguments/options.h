@@ -1,77 +1,39 @@
-// The command line: which command, with which arguments. Help, the version and mistakes are printed here.
+// The options of a command, as values. The parser, the help and the completion scripts are all made from them.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
-#include "cli/arguments.h"
+#include "cli/arguments/values.h"
 
 namespace cli {
 
-struct CommandLine {
-  // none: all is said, leave with `exit`
-  enum class Command : std::uint8_t {
-    none,
-    welcome,
-    run,
-    test,
-    twice,
-    compare,
-    audit,
-    find,
-    shrink,
-    merge,
-    why,
-    step,
-    diff,
-    export_run,
-    conform,
-    report,
-    list,
-    validate,
-    create,
-    schema,
-    lab,
-    describe,
-    completion
-  };
-  Command command = Command::none;
-  int exit = kGood;
-  RunArguments run;  // of run and twice
-  CompareArguments compare;
-  SearchArguments audit, find, shrink, merge;
-  WhyArguments why;
-  StepArguments step;
-  DiffArguments diff;
-  ExportArguments export_run;
-  TestArguments test;
-  ConformArguments conform;
-  ReportArguments report;
-  ListArguments list;
-  ValidateArguments validate;
-  NewArguments create;
-  LabArguments lab;
-  DescribeArguments describe;
-  CompletionArguments completion;
+// The kind of file that a value names. A scenario or a recording may be given by its bare name (cli/paths.h).
+enum class FileKind : std::uint8_t { none, any, scenario, recording };
+
+struct Option {
+  std::string names;  // "--out,-o"; a name without a dash, such as "FILE", is a positional argument
+  // The parser writes here. A bool makes a flag. An optional makes an option whose value may be left out.
+  std::variant<bool*, std::string*, std::optional<std::string>*, std::vector<std::string>*> into;
+  // The help shows this in place of the value. If it ends with "...", a list takes all words that follow. Otherwise a
+  // list takes one word each time that the option is repeated.
+  std::string value;
+  std::string about;
+  FileKind file = FileKind::none;
+  std::vector<std::string> choices = {};  // completion offers these; the command checks the value itself
+  bool is_required = false;
+  std::string excludes = {};  // an earlier option that must not be given together with this one
 };
 
-CommandLine parse(int argc, const char* const* argv);
+struct Options {
+  std::string program;  // as the user called it, for the commands that the output suggests
+  Texts texts = {};
+  std::vector<Option> all = {};
 
-// What the parser takes, for completion: taken from the parser itself, so that it cannot fall behind.
-struct OptionShape {
-  std::vector<std::string> names;  // "--seed", "-j"; none: an argument by its place
-  std::string about;
-  bool takes_value = false;
-  bool takes_many = false;          // an argument by its place that may be repeated
-  bool takes_file = false;          // a file or a folder
-  std::vector<std::string> values;  // all that it takes, if they are known
+  Option& add(Option option) { return all.emplace_back(std::move(option)); }
 };
-struct CommandShape {
-  std::string name;  // empty: the program itself
-  std::string about;
-  std::vector<OptionShape> options;
-};
-// The program itself, then its commands.
-std::vector<CommandShape> command_shapes();
 
 }  // namespace cli

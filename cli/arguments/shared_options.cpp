@@ -1,8 +1,24 @@
 #include "cli/arguments/shared_options.h"
 
+#include "cli/known_words.h"
 #include "scenarios/plan/release.h"
 
 namespace cli {
+namespace {
+
+void add_changes(Options& options, RunArguments& run) {
+  add_version(options, "--kafka-version", run.version, "use this Kafka version instead of the scenario's");
+  add_without(options, "--without", run, "").about =
+      "undo a Kafka change, such as KIP-101 (fencepost describe history)";
+  add_set(options, "--set", run, "").about = "change a Kafka setting everywhere; can be repeated";
+  add_defect(options, run.defects);
+}
+
+void add_seed(Options& options) {
+  options.add({"--seed", &options.texts.seed, "N", "use this seed instead of the scenario's"});
+}
+
+}  // namespace
 
 std::string alternatives(const std::vector<std::string>& words) {
   std::string text;
@@ -10,60 +26,77 @@ std::string alternatives(const std::vector<std::string>& words) {
   return text;
 }
 
-void add_format(CLI::App& app, Options& options, const std::vector<std::string>& known, const char* about) {
-  CLI::Option* format = app.add_option("--format", options.texts.format, about);
-  options.choice(format->option_text(alternatives(known)), known);
+void add_format(Options& options, const std::vector<std::string>& known, const char* about) {
+  options.add({"--format", &options.texts.format, alternatives(known), about}).choices = known;
 }
 
-void add_colour(CLI::App& app, Options& options) {
-  CLI::Option* colour = app.add_option("--color", options.texts.colour,
-                                       "auto heeds NO_COLOR, FORCE_COLOR, CLICOLOR_FORCE and the terminal");
-  options.choice(colour->option_text(alternatives(colours())), colours());
+void add_colour(Options& options) {
+  const char* about = "auto respects NO_COLOR, FORCE_COLOR, CLICOLOR_FORCE and the terminal";
+  options.add({"--color", &options.texts.colour, alternatives(colours()), about}).choices = colours();
 }
 
-void add_jobs(CLI::App& app, Options& options, const char* about) {
-  app.add_option("--jobs,-j", options.texts.jobs, about)->option_text("N");
+void add_jobs(Options& options, const char* about) { options.add({"--jobs,-j", &options.texts.jobs, "N", about}); }
+
+void add_never(Options& options, RunArguments& run) {
+  options.add({"--never", &run.never, "FACT", "fail if a run emits this fact, such as record_lost"}).choices =
+      fact_names();
 }
 
-void add_defect(CLI::App& app, Options& options, std::vector<std::string>& defects) {
-  CLI::Option* defect = app.add_option("--defect", defects, "plant a wrong decision (fencepost describe defects)");
-  options.choice(defect->option_text("NAME")->allow_extra_args(false), defect_names());
+void add_defect(Options& options, std::vector<std::string>& defects) {
+  options.add({"--defect", &defects, "NAME", "plant a bug in the protocol (fencepost describe defects)"}).choices =
+      defect_names();
 }
 
-void add_set(CLI::App& app, Options& options, const char* name, std::vector<std::string>& settings, const char* about) {
-  CLI::Option* set = app.add_option(name, settings, about);
-  options.choice(set->option_text("KEY=VALUE")->allow_extra_args(false), setting_names());
+void add_mode(Options& options, RunArguments& run) {
+  options.add({"--mode", &run.mode, alternatives(mode_names()), "use this mode instead of the scenario's"}).choices =
+      mode_names();
 }
 
-void add_never(CLI::App& app, Options& options, RunArguments& run) {
-  CLI::Option* never = app.add_option("--never", run.never, "fail if a run has this fact, such as record_lost");
-  options.choice(never->option_text("FACT")->allow_extra_args(false), fact_names());
+Option& add_version(Options& options, const char* name, std::string& version, const std::string& about) {
+  return options.add({name, &version, "VERSION", about, FileKind::none, scenarios::known_versions()});
 }
 
-void add_mode(CLI::App& app, Options& options, const char* name, RunArguments& run, const std::string& about) {
-  CLI::Option* mode = app.add_option(name, run.mode, about);
-  options.choice(mode->option_text(alternatives(mode_names())), mode_names());
+Option& add_without(Options& options, const char* name, RunArguments& run, const std::string& whose) {
+  return options.add({name, &run.without, "CHANGE", "undo a Kafka change in " + whose, FileKind::none, change_ids()});
 }
 
-void add_version(CLI::App& app, Options& options, const char* name, std::string& text, const std::string& about) {
-  CLI::Option* version = app.add_option(name, text, about);
-  options.choice(version->option_text("VERSION"), scenarios::known_versions());
+Option& add_set(Options& options, const char* name, RunArguments& run, const std::string& whose) {
+  return options.add(
+      {name, &run.settings, "KEY=VALUE", "change a Kafka setting in " + whose, FileKind::none, setting_names()});
 }
 
-void add_without(CLI::App& app, Options& options, const char* name, RunArguments& run, const std::string& about) {
-  CLI::Option* without = app.add_option(name, run.without, about);
-  options.choice(without->option_text("CHANGE")->allow_extra_args(false), change_ids());
+Option& add_defect(Options& options, const char* name, RunArguments& run, const std::string& whose) {
+  return options.add({name, &run.defects, "NAME", "plant a bug in " + whose, FileKind::none, defect_names()});
 }
 
-void add_one_run(CLI::App& app, Options& options, RunArguments& run) {
+void add_runs(Options& options, RunArguments& run, const char* files, const char* about) {
+  run.program = options.program;
+  options.add({files, &run.files, "...", about, FileKind::scenario}).is_required = true;
+  add_seed(options);
+  options.add({"--seeds", &options.texts.seeds, "A:B", "run each seed from A to B"});
+  add_jobs(options, "use N threads; 0 means one per core (default 1)");
+  add_changes(options, run);
+}
+
+void add_one_run(Options& options, RunArguments& run) {
+  run.program = options.program;
   run.files.resize(1);
-  options.scenario(app.add_option("FILE", run.files.front(), "a scenario")->required()->option_text(" "));
-  app.add_option("--seed", options.texts.seed, "this seed instead of the scenario's")->option_text("N");
-  add_mode(app, options, "--mode", run, kModeAbout);
-  add_version(app, options, "--kafka-version", run.version, kVersionAbout);
-  add_without(app, options, "--without", run, kWithoutAbout);
-  add_set(app, options, "--set", run.settings, kSetAbout);
-  add_defect(app, options, run.defects);
+  options.add({"FILE", &run.files.front(), "", "a scenario", FileKind::scenario}).is_required = true;
+  add_seed(options);
+  add_mode(options, run);
+  add_changes(options, run);
+}
+
+void add_goal(Options& options, GoalArguments& goal) {
+  Texts& texts = options.texts;
+  options.add({"--lost", &goal.lost, "", "goal: acknowledged records are lost"});
+  options.add({"--silent", &texts.silent, "TIME", "goal: a producer is still waiting TIME after the last fault"});
+  options.add({"--offline", &texts.offline, "TIME", "goal: a partition has no leader for TIME"});
+  options.add({"--breaks", &texts.breaks, "INVARIANT", "goal: this invariant is broken; without a name, any invariant"})
+      .choices = goal_invariants();
+  options.add({"--expect", &goal.expect, "JSON|FACT", "goal: this expectation is met, or this fact occurs"}).choices =
+      fact_names();
+  options.add({"--unmet", &goal.unmet, "", "goal: an expectation of the scenario is not met"});
 }
 
 }  // namespace cli

@@ -1,58 +1,37 @@
-// Options that several commands have, and where the parser puts what it reads.
+// Options that several commands have.
 #pragma once
 
-#include <CLI/CLI.hpp>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "cli/arguments/options.h"
-#include "cli/arguments/values.h"
-#include "cli/known_words.h"
-#include "cli/templates.h"
 
 namespace cli {
 
-// What completion has to know about an option beyond what CLI11 keeps.
-struct Meaning {
-  bool is_file = false;
-  std::vector<std::string> values;
-};
+inline constexpr const char* kSearchJobsAbout = "use N threads; 0 means one per core (default 0)";
 
-struct Options {
-  Texts texts;
-  CommandLine line;
-  std::map<const CLI::Option*, Meaning> meanings;
-  std::vector<std::string> library = library_names();
+std::string alternatives(const std::vector<std::string>& words);  // "text|json"
 
-  void file(CLI::Option* option) { meanings[option].is_file = true; }
-  void scenario(CLI::Option* option) { meanings[option] = {true, library}; }
-  void choice(CLI::Option* option, const std::vector<std::string>& values) { meanings[option].values = values; }
-};
+void add_format(Options& options, const std::vector<std::string>& known = formats(),
+                const char* about = "text for people, json for programs");
+void add_colour(Options& options);
+void add_jobs(Options& options, const char* about);
+void add_never(Options& options, RunArguments& run);
+void add_defect(Options& options, std::vector<std::string>& defects);
+void add_mode(Options& options, RunArguments& run);
 
-inline constexpr const char* kModeAbout = "use this mode instead of the file's";
-inline constexpr const char* kVersionAbout = "use the rules of this version instead of the file's";
-inline constexpr const char* kWithoutAbout = "undo a change of Kafka, such as KIP-101 (fencepost describe history)";
-inline constexpr const char* kSetAbout = "change a setting of Kafka everywhere; repeat it for more";
+// These change one side of a comparison. `whose` is "B" or "both runs", for the help.
+Option& add_version(Options& options, const char* name, std::string& version, const std::string& about);
+Option& add_without(Options& options, const char* name, RunArguments& run, const std::string& whose);
+Option& add_set(Options& options, const char* name, RunArguments& run, const std::string& whose);
+Option& add_defect(Options& options, const char* name, RunArguments& run, const std::string& whose);
 
-std::string alternatives(const std::vector<std::string>& words);
-void add_format(CLI::App& app, Options& options, const std::vector<std::string>& known = formats(),
-                const char* about = "text (for people) or json (for programs; with a \"version\")");
-void add_colour(CLI::App& app, Options& options);
-void add_jobs(CLI::App& app, Options& options, const char* about);
-void add_defect(CLI::App& app, Options& options, std::vector<std::string>& defects);
-void add_set(CLI::App& app, Options& options, const char* name, std::vector<std::string>& settings, const char* about);
-void add_never(CLI::App& app, Options& options, RunArguments& run);
-void add_mode(CLI::App& app, Options& options, const char* name, RunArguments& run, const std::string& about);
-void add_version(CLI::App& app, Options& options, const char* name, std::string& text, const std::string& about);
-void add_without(CLI::App& app, Options& options, const char* name, RunArguments& run, const std::string& about);
-// Of every command that looks into one run.
-void add_one_run(CLI::App& app, Options& options, RunArguments& run);
+// Adds the files, the seeds and the changes of a command that runs many scenarios.
+void add_runs(Options& options, RunArguments& run, const char* files, const char* about);
+// Adds the file, the seed and the changes of a command that looks into one run.
+void add_one_run(Options& options, RunArguments& run);
 
-// --- search_options.cpp ---
-void add_audit(CLI::App& app, Options& options);
-void add_find(CLI::App& app, Options& options);
-void add_shrink(CLI::App& app, Options& options);
-void add_merge(CLI::App& app, Options& options);
+// Adds the goals of find and shrink.
+void add_goal(Options& options, GoalArguments& goal);
 
 }  // namespace cli

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/output.h"
@@ -14,6 +15,15 @@
 
 namespace cli {
 namespace {
+
+struct CompareArguments {
+  RunArguments run;  // trace is unused
+  std::string modes_text = "zookeeper,kraft";
+  std::vector<std::string> modes;  // each once
+  // Where something was said of B alone: `run` and `b` stand side by side instead, each in the mode of its file.
+  RunArguments b;
+  bool has_b = false;
+};
 
 // Seeds are run in blocks of this size, to limit memory.
 constexpr std::uint64_t kComparedAtOnce = 200;
@@ -83,8 +93,6 @@ reports::ComparedMode run_side(const RunArguments& arguments, const sim::Plan& p
   }
 }
 
-}  // namespace
-
 int compare_command(const CompareArguments& arguments) {
   const RunArguments& run = arguments.run;
   std::vector<Sides> files(run.files.size());
@@ -112,5 +120,65 @@ int compare_command(const CompareArguments& arguments) {
     text += (text.empty() ? "" : "\n") + reports::text_of_comparison(comparison);
   return print(text) ? kGood : kInternal;
 }
+
+constexpr const char* kCompareHelp = R"(
+Runs each scenario with ZooKeeper and with KRaft, and shows side by side what the faults cost. It
+compares the time without a controller, without a leader and without an acknowledged write, the lost
+records, and the number of messages. A mode that the Kafka version lacks is left out.
+
+With --set-b, --defect-b, --without-b or --kafka-version-b, the command compares two variants
+instead. A is the scenario as written, and B has these changes. Options without "-b" change both
+variants.
+
+The command does not check the scenario's expectations. With --seeds, each metric is the median of
+all seeds, and the value of the worst seed appears below it.
+
+Examples:
+  fencepost compare controller-crash
+  fencepost compare leader-crash --set-b zookeeper.session.timeout.ms=18000
+  fencepost compare controller-crash --seeds 1:100 --jobs 0 --format json)";
+
+void add_compare_options(Options& options, CompareArguments& compare) {
+  add_runs(options, compare.run, "FILE", "scenarios");
+  options.add(
+      {"--modes", &compare.modes_text, "MODE,...", "the modes to compare, in this order (default zookeeper,kraft)"});
+  add_version(options, "--kafka-version-b", compare.b.version, "use this Kafka version in B").excludes = "--modes";
+  add_without(options, "--without-b", compare.b, "B").excludes = "--modes";
+  add_set(options, "--set-b", compare.b, "B").excludes = "--modes";
+  add_defect(options, "--defect-b", compare.b, "B").excludes = "--modes";
+  add_format(options);
+}
+
+Wrong read_compare(const Texts& texts, CompareArguments& compare) {
+  if (auto wrong = read_runs(texts, compare.run)) return wrong;
+  if (auto wrong = read_format(texts, formats(), compare.run.format)) return wrong;
+  RunArguments& b = compare.b;
+  if (auto wrong = read_version("--kafka-version-b", b.version)) return wrong;
+  if (auto wrong = read_without("--without-b", b.without)) return wrong;
+  compare.has_b = !b.version.empty() || !b.without.empty() || !b.settings.empty() || !b.defects.empty();
+  if (compare.has_b) {
+    share(compare.run, b);
+    b.files = compare.run.files;
+    b.seed = compare.run.seed;
+    if (b.version.empty()) b.version = compare.run.version;
+    return std::nullopt;
+  }
+  for (std::size_t begin = 0; begin <= compare.modes_text.size();) {
+    const std::size_t end = std::min(compare.modes_text.find(',', begin), compare.modes_text.size());
+    const std::string mode = compare.modes_text.substr(begin, end - begin);
+    if (auto wrong = choose("--modes", mode, mode_names())) return wrong;
+    if (std::find(compare.modes.begin(), compare.modes.end(), mode) != compare.modes.end()) {
+      return "--modes has \"" + mode + "\" twice";
+    }
+    compare.modes.push_back(mode);
+    begin = end + 1;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+constexpr Command kCompareCommand = make_command<CompareArguments, add_compare_options, read_compare, compare_command>(
+    {"compare", Task::check_a_cluster, "compare both modes, or two settings, side by side", kCompareHelp});
 
 }  // namespace cli

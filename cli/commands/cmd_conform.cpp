@@ -1,5 +1,6 @@
 #include <thread>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/searching.h"
 #include "cli/output.h"
@@ -17,6 +18,18 @@
 
 namespace cli {
 namespace {
+
+struct ConformArguments {
+  std::vector<std::string> files;
+  std::optional<std::uint64_t> seed;  // print this seed's run instead of the best one's
+  std::string out;                    // write that run as a scenario; empty: no
+  std::string seeds_text;
+  int seeds = 200;
+  int jobs = 0;  // 0: as many as there are cores
+  std::vector<std::string> defects;
+  Format format = Format::text;
+  Colour colour = Colour::automatic;
+};
 
 void complain(const std::string& text) { print_error(text + "\n"); }
 
@@ -98,8 +111,6 @@ bool write_replay(const std::string& path, const sim::RecordingSetup& setup, con
   return true;
 }
 
-}  // namespace
-
 int conform_command(const ConformArguments& arguments) {
   if (arguments.files.empty() || arguments.seeds < 1) {
     complain(arguments.files.empty() ? "fencepost conform: which recordings?" : "fencepost conform: at least one seed");
@@ -134,5 +145,38 @@ int conform_command(const ConformArguments& arguments) {
   if (!arguments.out.empty() && !write_replay(arguments.out, recordings.front().setup, found.front())) return kUsage;
   return is_refuted ? kRefuted : kGood;
 }
+
+constexpr const char* kConformHelp = R"(
+Replays the faults of a recorded real cluster in the model with many seeds, and compares each run
+with what the cluster did. docs/validation.md explains when a recording counts as reproduced. With
+--out, the command writes the displayed run as a scenario for why, step and report.
+
+Example:
+  fencepost conform tests/recordings/z02-controller-pause.json)";
+
+void add_conform_options(Options& options, ConformArguments& conform) {
+  options.add({"RECORDING", &conform.files, "...", "recordings, or folders with recordings", FileKind::recording})
+      .is_required = true;
+  options.add({"--seed", &options.texts.seed, "N", "show the run of this seed instead of the closest run"});
+  options.add({"--seeds", &conform.seeds_text, "N", "try N seeds (default 200)"});
+  add_jobs(options, kSearchJobsAbout);
+  options.add({"--out,-o", &conform.out, "FILE", "write the displayed run as a scenario", FileKind::any});
+  add_defect(options, conform.defects);
+  add_format(options);
+  add_colour(options);
+}
+
+Wrong read_conform(const Texts& texts, ConformArguments& conform) {
+  if (auto wrong = read_seed(texts, conform.seed)) return wrong;
+  if (auto wrong = read_count("--seeds", conform.seeds_text, 1, 1'000'000, conform.seeds)) return wrong;
+  if (auto wrong = read_count("--jobs", texts.jobs, 0, kJobsMax, conform.jobs)) return wrong;
+  if (auto wrong = read_format(texts, formats(), conform.format)) return wrong;
+  return read_colour(texts, conform.colour);
+}
+
+}  // namespace
+
+constexpr Command kConformCommand = make_command<ConformArguments, add_conform_options, read_conform, conform_command>(
+    {"conform", Task::investigate, "compare the model with recordings of a real cluster", kConformHelp});
 
 }  // namespace cli

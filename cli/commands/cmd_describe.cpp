@@ -1,3 +1,4 @@
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/describe_topics.h"
 #include "cli/output.h"
@@ -8,6 +9,12 @@
 
 namespace cli {
 namespace {
+
+struct DescribeArguments {
+  std::string topic;     // of describe_topics(); empty: list of topics
+  std::string from, to;  // of history: releases of Kafka; empty: the oldest, the newest
+  Format format = Format::text;
+};
 
 reports::Table topics_table() {
   reports::Table table{"topics", "Topics of \"fencepost describe TOPIC\":", {}};
@@ -22,8 +29,6 @@ const DescribeTopic* find_topic(std::string_view name) {
   }
   return nullptr;
 }
-
-}  // namespace
 
 int describe_command(const DescribeArguments& arguments) {
   constexpr DescribeTopic kTopicsThemselves{"topics", "", topics_table};
@@ -48,5 +53,37 @@ int describe_command(const DescribeArguments& arguments) {
   if (arguments.format != Format::json) return print(reports::text_of_table(table, columns())) ? kGood : kInternal;
   return print(topic->json != nullptr ? topic->json() : reports::json_of_table(table)) ? kGood : kInternal;
 }
+
+constexpr const char* kDescribeHelp = R"(
+Prints one of the program's reference tables. For example, "fidelity" lists where the model differs
+from a real cluster. Without a topic, the command lists the topics.
+
+Examples:
+  fencepost describe fidelity
+  fencepost describe settings --format json)";
+
+void add_describe_options(Options& options, DescribeArguments& describe) {
+  options.add({"TOPIC", &describe.topic, "", "one of: " + alternatives(describe_topic_names())}).choices =
+      describe_topic_names();
+  add_version(options, "--from", describe.from, "history: show only the changes after this version");
+  add_version(options, "--to", describe.to, "history: show only the changes up to this version");
+  add_format(options);
+  add_colour(options);
+}
+
+Wrong read_describe(const Texts& texts, DescribeArguments& describe) {
+  Colour ignored{};
+  if (auto wrong = read_colour(texts, ignored)) return wrong;
+  if (auto wrong = read_version("--from", describe.from)) return wrong;
+  if (auto wrong = read_version("--to", describe.to)) return wrong;
+  return read_format(texts, formats(), describe.format);
+}
+
+}  // namespace
+
+constexpr Command kDescribeCommand =
+    make_command<DescribeArguments, add_describe_options, read_describe, describe_command>(
+        {"describe", Task::learn, "show reference tables: facts, faults, settings, invariants and more",
+         kDescribeHelp});
 
 }  // namespace cli

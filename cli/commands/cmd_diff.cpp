@@ -1,9 +1,18 @@
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/output.h"
 #include "reports/why/diff.h"
 
 namespace cli {
+namespace {
+
+// Two runs; what is said of both stands in both.
+struct DiffArguments {
+  RunArguments a, b;
+  std::string seed_a, seed_b;  // as typed
+  Format format = Format::text;
+};
 
 int diff_command(const DiffArguments& arguments) {
   const LoadedPlans a = load_plans(arguments.a);
@@ -20,5 +29,66 @@ int diff_command(const DiffArguments& arguments) {
              ? kGood
              : kInternal;
 }
+
+constexpr const char* kDiffHelp = R"(
+Runs two scenarios, or one scenario with two seeds, settings or defects, and finds where the runs
+diverge. It shows the first event that differs, how the state of that node differs, and which fault,
+rule or random latency caused the difference. It also shows the first fact that differs in more than
+its time. The exit code is 0 whether or not the runs differ.
+
+Examples:
+  fencepost diff leader-crash --seed-b 2
+  fencepost diff leader-crash --defect-b no-epoch-bump-on-removal
+  fencepost diff mine.json mine-with-a-pause.json)";
+
+void add_diff_options(Options& options, DiffArguments& diff) {
+  diff.a.program = options.program;
+  diff.a.files.resize(1);
+  diff.b.files.resize(1);
+  options.add({"A", &diff.a.files.front(), "", "a scenario", FileKind::scenario}).is_required = true;
+  options.add({"B", &diff.b.files.front(), "", "a second scenario (default A)", FileKind::scenario});
+  options.add({"--seed", &options.texts.seed, "N", "use this seed in both runs"});
+  options.add({"--seed-a", &diff.seed_a, "N", "use this seed in A"});
+  options.add({"--seed-b", &diff.seed_b, "N", "use this seed in B"});
+  options.add({"--mode-a", &diff.a.mode, alternatives(mode_names()), "use this mode in A"}).choices = mode_names();
+  options.add({"--mode-b", &diff.b.mode, alternatives(mode_names()), "use this mode in B"}).choices = mode_names();
+  add_version(options, "--kafka-version-a", diff.a.version, "use this Kafka version in A");
+  add_version(options, "--kafka-version-b", diff.b.version, "use this Kafka version in B");
+  add_without(options, "--without", diff.a, "both runs");
+  add_without(options, "--without-b", diff.b, "B");
+  add_set(options, "--set", diff.a, "both runs");
+  add_defect(options, "--defect", diff.a, "both runs");
+  add_set(options, "--set-b", diff.b, "B");
+  add_defect(options, "--defect-b", diff.b, "B");
+  add_format(options);
+  add_colour(options);
+}
+
+// Options without "-b" hold for both sides.
+Wrong read_diff(const Texts& texts, DiffArguments& diff) {
+  if (auto wrong = read_mode("--mode-a", diff.a.mode)) return wrong;
+  if (auto wrong = read_mode("--mode-b", diff.b.mode)) return wrong;
+  if (auto wrong = read_version("--kafka-version-a", diff.a.version)) return wrong;
+  if (auto wrong = read_version("--kafka-version-b", diff.b.version)) return wrong;
+  if (auto wrong = read_without("--without-b", diff.b.without)) return wrong;
+  if (auto wrong = read_runs(texts, diff.a)) return wrong;
+  const auto read_side = [](const char* option, const std::string& text, std::optional<std::uint64_t>& seed) {
+    Texts side;
+    side.seed = text;
+    Wrong wrong = read_seed(side, seed);
+    return wrong ? Wrong(option + wrong->substr(std::string_view("--seed").size())) : wrong;
+  };
+  diff.b.seed = diff.a.seed;
+  if (auto wrong = read_side("--seed-a", diff.seed_a, diff.a.seed)) return wrong;
+  if (auto wrong = read_side("--seed-b", diff.seed_b, diff.b.seed)) return wrong;
+  share(diff.a, diff.b);
+  if (diff.b.files.front().empty()) diff.b.files = diff.a.files;
+  return read_format(texts, formats(), diff.format);
+}
+
+}  // namespace
+
+constexpr Command kDiffCommand = make_command<DiffArguments, add_diff_options, read_diff, diff_command>(
+    {"diff", Task::investigate, "show where two runs diverge, and why", kDiffHelp});
 
 }  // namespace cli

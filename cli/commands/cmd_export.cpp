@@ -1,3 +1,4 @@
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/output.h"
@@ -5,6 +6,18 @@
 #include "reports/export/export.h"
 
 namespace cli {
+namespace {
+
+struct ExportArguments {
+  RunArguments run;    // has one file
+  std::string format;  // of export_formats()
+  std::string out;     // file; empty: standard output
+};
+
+const std::vector<std::string>& export_formats() {
+  static const std::vector<std::string> kWords{"shiviz", "perfetto", "mermaid", "csv"};
+  return kWords;
+}
 
 int export_command(const ExportArguments& arguments) {
   if (!may_write("export", arguments.out, arguments.run.files)) return kUsage;
@@ -19,5 +32,35 @@ int export_command(const ExportArguments& arguments) {
                                                   : reports::csv_of_run(plan, run);
   return (arguments.out.empty() ? print(text) : write_file(arguments.out, text)) ? kGood : kInternal;
 }
+
+constexpr const char* kExportHelp = R"(
+Runs a scenario and writes the run in the format of another program.
+  shiviz    a log with vector clocks (https://bestchai.bitbucket.io/shiviz/)
+  perfetto  roles, epochs, messages and faults on a timeline (https://ui.perfetto.dev)
+  mermaid   a sequence diagram of the important steps
+  csv       every fact
+
+Examples:
+  fencepost export zombie-controller --format perfetto -o zombie.perfetto.json
+  fencepost export leader-crash --format csv > facts.csv)";
+
+void add_export_options(Options& options, ExportArguments& to) {
+  add_one_run(options, to.run);
+  options
+      .add({"--format", &to.format, alternatives(export_formats()), "the format to write", FileKind::none,
+            export_formats()})
+      .is_required = true;
+  options.add({"--out,-o", &to.out, "FILE", "write to this file instead of standard output", FileKind::any});
+}
+
+Wrong read_export(const Texts& texts, ExportArguments& arguments) {
+  if (auto wrong = read_runs(texts, arguments.run)) return wrong;
+  return choose("--format", arguments.format, export_formats());
+}
+
+}  // namespace
+
+constexpr Command kExportCommand = make_command<ExportArguments, add_export_options, read_export, export_command>(
+    {"export", Task::investigate, "write a run for ShiViz, Perfetto or Mermaid, or as CSV", kExportHelp});
 
 }  // namespace cli

@@ -4,6 +4,7 @@
 #include <ctime>
 #include <filesystem>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/searching.h"
 #include "cli/output.h"
@@ -74,8 +75,6 @@ void print_speed(const sim::Block& all) {
                   100 * all.events_shared / all.events));
 }
 
-}  // namespace
-
 int find_command(const SearchArguments& arguments) {
   int exit = kGood;
   const std::optional<Searched> searched = load_searched(arguments, exit);
@@ -130,5 +129,40 @@ int find_command(const SearchArguments& arguments) {
   if (arguments.out.empty()) std::filesystem::remove(*folder, error);  // only if it is empty
   return exit;
 }
+
+constexpr const char* kFindHelp = R"(
+Adds faults to a scenario until a run reaches the goal. It then shrinks that run and writes it as a
+scenario. The search tries single failures first. Without a goal it looks for any broken invariant.
+--lost counts records written with acks=all, or with acks=1 if no producer uses acks=all.
+
+The result does not depend on --jobs. After an interruption, the same command continues the search.
+
+The command exits with 10 if it finds lost records or a broken safety invariant, and with 11 if it
+reaches another goal. If it finds nothing, it exits with 14, or with 0 if --failures 1 let it try
+every single failure.
+
+Examples:
+  fencepost find leader-crash --lost
+  fencepost find leader-crash --offline 60s --failures 3
+  fencepost find leader-crash --defect commits-alone --breaks isr-complete)";
+
+void add_find_options(Options& options, SearchArguments& find) {
+  Texts& texts = options.texts;
+  add_one_run(options, find.run);
+  add_goal(options, find.goal);
+  options.add({"--failures", &texts.failures, "N", "add at most N faults (default 2)"});
+  options.add({"--runs,--budget", &texts.runs, "N", "stop after N runs, counted over all shards (default 10000)"});
+  options.add({"--all", &find.finds_all, "", "use the whole budget, and report each cause once"});
+  options.add({"--shard", &texts.shard, "K/N", "run only part K of N of the search, such as 3/16"});
+  add_jobs(options, kSearchJobsAbout);
+  options.add({"--out,-o", &find.out, "DIR", "write the results to this folder (default NAME-found)", FileKind::any});
+  add_format(options);
+  options.add({"--verbose,-v", &find.run.verbose, "", "print the speed of the search on standard error"});
+}
+
+}  // namespace
+
+constexpr Command kFindCommand = make_command<SearchArguments, add_find_options, read_search, find_command>(
+    {"find", Task::check_a_cluster, "search for the smallest set of faults that reaches a goal", kFindHelp});
 
 }  // namespace cli

@@ -1,6 +1,8 @@
 #include <optional>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
+#include "cli/known_words.h"
 #include "cli/lessons.h"
 #include "cli/load.h"
 #include "cli/output.h"
@@ -10,10 +12,7 @@
 namespace cli {
 namespace {
 
-int refuse(const std::string& sentence) {
-  print_error("fencepost lab: " + sentence + "\nTry \"fencepost lab --help\".\n");
-  return kUsage;
-}
+int refuse(const std::string& sentence) { return refuse_usage("lab", sentence); }
 
 // Empty: it is bad, which is said.
 std::optional<scenarios::Lesson> load(const std::string& path) {
@@ -74,12 +73,66 @@ int start_lesson(const LabArguments& arguments) {
              : kInternal;
 }
 
-}  // namespace
-
 int lab_command(const LabArguments& arguments) {
   if (arguments.action == "list") return list_lessons(arguments);
   if (arguments.action == "start") return start_lesson(arguments);
   return arguments.action == "check" ? check_sheets(arguments) : grade_sheets(arguments);
 }
+
+constexpr const char* kLabHelp = R"(
+"lab list" shows the fourteen one-page lessons.
+
+"lab start" writes an answer sheet, which has a story and questions with a blank for each
+prediction.
+
+"lab check" stores your first predictions in the sheet and runs the story. For each wrong prediction
+it shows the event that contradicts it. Then one setting changes, and you predict again. The exit
+code is 11 until every answer is right.
+
+"lab grade" checks the sheets of a whole class. It shows each learner's first and current score,
+whether the run stored in each sheet is genuine, and how many learners gave each wrong answer.
+
+Examples:
+  fencepost lab list
+  fencepost lab start 1 && fencepost lab check lab-01-a-log-and-its-leader.json
+  fencepost lab start 5 --page
+  fencepost lab grade class --format json)";
+
+const std::vector<std::string>& lab_actions() {
+  static const std::vector<std::string> kWords{"list", "start", "check", "grade"};
+  return kWords;
+}
+
+void add_lab_options(Options& options, LabArguments& lab) {
+  lab.run.program = options.program;
+  options.add({"ACTION", &lab.action, "", "one of: " + alternatives(lab_actions()), FileKind::none, lab_actions()})
+      .is_required = true;
+  options.add({"LESSON|SHEET", &lab.which, "...", "start: a number or a name; check: sheets; grade: sheets or folders",
+               FileKind::any, lesson_names()});
+  options.add({"--out,-o", &lab.out, "FILE", "start: the sheet to write (default lab-NN-NAME.json)", FileKind::any});
+  options.add({"--page", &lab.page, "", "start: print the lesson instead of writing a sheet"});
+  add_format(options);
+  add_colour(options);
+}
+
+Wrong read_lab(const Texts& texts, LabArguments& lab) {
+  if (auto wrong = choose("ACTION", lab.action, lab_actions())) return wrong;
+  if (auto wrong = read_format(texts, formats(), lab.format)) return wrong;
+  if (auto wrong = read_colour(texts, lab.run.colour)) return wrong;
+  const bool is_start = lab.action == "start";
+  if (!is_start && (!lab.out.empty() || lab.page)) return "--out and --page belong to start";
+  if (lab.page && !lab.out.empty()) return "--page writes no file; leave out --out";
+  const bool has_format = lab.action == "list" || lab.action == "grade";
+  if (!has_format && lab.format != Format::text) return "--format json is for list and grade";
+  if (lab.action == "list") return lab.which.empty() ? Wrong{} : "list takes no further argument";
+  if (is_start && lab.which.size() != 1) return "start takes one lesson: its number or name (fencepost lab list)";
+  if (lab.which.empty()) return lab.action + " takes one SHEET or more";
+  return std::nullopt;
+}
+
+}  // namespace
+
+constexpr Command kLabCommand = make_command<LabArguments, add_lab_options, read_lab, lab_command>(
+    {"lab", Task::learn, "take a lesson: predict a run, then check your predictions", kLabHelp});
 
 }  // namespace cli

@@ -1,3 +1,4 @@
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/output.h"
@@ -6,6 +7,14 @@
 #include "reports/describe/scenario_list.h"
 
 namespace cli {
+namespace {
+
+struct ListArguments {
+  std::string program = "fencepost";
+  std::string folder;  // empty: the library
+  Format format = Format::text;
+  Colour colour = Colour::automatic;
+};
 
 int list_command(const ListArguments& arguments) {
   const std::string folder = arguments.folder.empty() ? library_folder() : arguments.folder;
@@ -31,5 +40,31 @@ int list_command(const ListArguments& arguments) {
       first_good == nullptr ? "" : shell_word(arguments.program) + " run " + shell_word(call_of(first_good->path));
   return print(reports::text_of_list(rows, columns(), is_coloured(arguments.colour), run)) ? kGood : kInternal;
 }
+
+constexpr const char* kListHelp = R"(
+Lists the scenarios in a folder and its subfolders. Without a folder it lists the library. It looks
+for scenarios/library in the working directory first, and then beside the program. A JSON file that
+cannot be loaded is listed as bad.
+
+Examples:
+  fencepost list
+  fencepost list my-scenarios --format json)";
+
+void add_list_options(Options& options, ListArguments& list) {
+  list.program = options.program;
+  options.add({"DIR", &list.folder, "", "the folder (default: the library)", FileKind::any});
+  add_format(options);
+  add_colour(options);
+}
+
+Wrong read_list(const Texts& texts, ListArguments& list) {
+  if (auto wrong = read_colour(texts, list.colour)) return wrong;
+  return read_format(texts, formats(), list.format);
+}
+
+}  // namespace
+
+constexpr Command kListCommand = make_command<ListArguments, add_list_options, read_list, list_command>(
+    {"list", Task::run_and_test, "list scenarios", kListHelp});
 
 }  // namespace cli

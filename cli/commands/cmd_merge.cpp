@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <set>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/searching.h"
 #include "cli/output.h"
@@ -23,8 +24,6 @@ int refuse_record(const std::string& path, const std::string& problem) {
   print_error(path + ": error[wrong-file]: " + problem + "\n");
   return kBadScenario;
 }
-
-}  // namespace
 
 int merge_command(const SearchArguments& arguments) {
   std::optional<sim::SearchRecord> all;
@@ -57,5 +56,27 @@ int merge_command(const SearchArguments& arguments) {
                                                                                : beside);
   return folder ? report_search(arguments, *all, *folder) : kUsage;
 }
+
+constexpr const char* kMergeHelp = R"(
+Prints the result of a search that ran in shards, and lists the shards that are missing. The exit
+codes are the same as for find. docs/campaigns.md has recipes for Slurm and GNU parallel.
+
+Example:
+  fencepost merge ours-found)";
+
+void add_merge_options(Options& options, SearchArguments& merge) {
+  merge.run.program = options.program;
+  options
+      .add({"DIR|FILE", &merge.run.files, "...", "the .campaign files of the shards, or their folders", FileKind::any})
+      .is_required = true;
+  options.add({"--out,-o", &merge.out, "DIR", "write the scenarios here (default: beside the first .campaign file)",
+               FileKind::any});
+  add_format(options);
+}
+
+}  // namespace
+
+constexpr Command kMergeCommand = make_command<SearchArguments, add_merge_options, read_search, merge_command>(
+    {"merge", Task::check_a_cluster, "combine the results of a search that ran in shards", kMergeHelp});
 
 }  // namespace cli

@@ -2,6 +2,7 @@
 #include <cstdio>
 #include <optional>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/cluster_files.h"
 #include "cli/commands/commands.h"
 #include "cli/load.h"
@@ -98,8 +99,6 @@ int write_cluster(const NewArguments& arguments, const std::string& stem) {
   return print(text + put_schema_beside("new", path, scenario)) ? kGood : kInternal;
 }
 
-}  // namespace
-
 int new_command(const NewArguments& arguments) {
   if (arguments.list) return show_list();
   if (arguments.list_stories) return show_stories();
@@ -114,5 +113,85 @@ int new_command(const NewArguments& arguments) {
   if (!create_file("new", path, scenario)) return kUsage;
   return print(next_step(arguments, path, "") + put_schema_beside("new", path, scenario)) ? kGood : kInternal;
 }
+
+constexpr const char* kNewHelp = R"(
+Writes NAME.json, a small scenario that passes and has notes on what to change. The scenario comes
+from a template or from the library. The command never overwrites a file. It also writes
+fencepost.schema.json, which lets editors complete and check the keys. Commit both files.
+
+The command can also describe your own cluster. Give --from the server.properties of the brokers and
+controllers: one shared file, several files, or a folder. The environment variables of a Docker
+image work too. Give --topics the output of kafka-topics.sh --describe. Broker 101 is then called
+b101. The scenario lists the settings that the model ignores, and never contains a password.
+
+For your own cluster the command writes two scenarios. In NAME.json the leader of the first
+partition crashes. The command also runs a short audit, and NAME-attack.json reproduces a loss of
+acknowledged records that the audit finds. With --story, the command writes only NAME.json, with
+that story.
+
+Examples:
+  fencepost new mine && fencepost run mine.json
+  fencepost new --list
+  fencepost new my-zombie --from zombie-controller
+  kafka-topics.sh --bootstrap-server HOST:9092 --describe > topics.txt
+  fencepost new ours --from server.properties --topics topics.txt
+  fencepost new ours --from brokers/*.properties --topics topics.txt
+  fencepost new upgrade --from brokers/*.properties --topics topics.txt --story rolling-restart)";
+
+void add_new_options(Options& options, NewArguments& create) {
+  create.program = options.program;
+  options.add({"NAME", &create.name, "", "the name of the new file, with or without .json", FileKind::any});
+  options.add(
+      {"--from", &create.from, "NAME|FILE...",
+       "a template (default " + std::string(templates().front().name) + "), a library scenario, or properties files",
+       FileKind::any, names_to_start_from()});
+  options.add({"--topics", &create.topics, "FILE", "with properties files: the output of kafka-topics.sh --describe",
+               FileKind::any});
+  add_version(options, "--kafka-version", create.version, "with properties files: the Kafka version of the cluster");
+  options
+      .add({"--story", &create.story_text, "NAME",
+            "with properties files: what happens; without NAME, list the stories"})
+      .choices = story_names();
+  options.add({"--list", &create.list, "", "list the templates"});
+}
+
+// A shell makes several words of *.properties, so --from takes all that follow, and a NAME behind them too.
+void take_name_from_files(NewArguments& arguments) {
+  if (!arguments.name.empty() || arguments.list || arguments.from.size() < 2) return;
+  std::error_code error;
+  const std::string& last = arguments.from.back();
+  if (last.ends_with(".properties") || std::filesystem::is_regular_file(last, error)) return;
+  arguments.name = last;
+  arguments.from.pop_back();
+}
+
+Wrong read_new(const Texts& /*texts*/, NewArguments& arguments) {
+  arguments.story = arguments.story_text.value_or("");
+  arguments.list_stories = arguments.story_text == "";
+  if (arguments.list_stories) return std::nullopt;
+  take_name_from_files(arguments);
+  if (arguments.list != arguments.name.empty()) {
+    return arguments.list ? "--list writes no file; leave NAME out"
+                          : "which NAME? --list shows what there is to start from";
+  }
+  const bool has_files = std::any_of(arguments.from.begin(), arguments.from.end(), is_cluster_file);
+  if (!has_files && !(arguments.topics.empty() && arguments.version.empty())) {
+    return "--topics and --kafka-version go with --from server.properties";
+  }
+  if (!arguments.story.empty()) {
+    if (auto wrong = choose("--story", arguments.story, story_names())) return wrong;
+    if (!has_files) return "--story goes with --from server.properties";
+  }
+  if (!has_files && arguments.from.size() > 1) return "several --from are several server.properties";
+  for (const std::string& name : arguments.from) {
+    if (has_files && !is_cluster_file(name)) return "--from: \"" + name + "\" is no file, as the others are";
+  }
+  return read_version("--kafka-version", arguments.version);
+}
+
+}  // namespace
+
+constexpr Command kNewCommand = make_command<NewArguments, add_new_options, read_new, new_command>(
+    {"new", Task::run_and_test, "write a scenario from a template or from your cluster's files", kNewHelp});
 
 }  // namespace cli

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/output.h"
@@ -10,6 +11,12 @@
 #include "reports/text/words.h"
 
 namespace cli {
+namespace {
+
+struct ReportArguments {
+  RunArguments run;  // has one file
+  std::string out;   // the page; empty: named after the scenario, in the working directory; "-": standard output
+};
 
 int report_command(const ReportArguments& arguments) {
   const LoadedPlans loaded = load_plans(arguments.run);
@@ -30,5 +37,29 @@ int report_command(const ReportArguments& arguments) {
              ? kGood
              : kInternal;
 }
+
+constexpr const char* kReportHelp = R"(
+Runs a scenario and writes the run as one HTML page that needs no network. The page shows every
+event on a timeline, the role of each node, the ISR and the high watermark, the state before and
+after each step, and the story as text. On the page, j and k step, / searches, and ? lists the other
+keys.
+
+The exit code is 0 once the page is written, even if the scenario fails.
+
+Examples:
+  fencepost report zombie-controller
+  fencepost report zombie-controller --seed 7 -o seven.html)";
+
+void add_report_options(Options& options, ReportArguments& report) {
+  add_one_run(options, report.run);
+  options.add({"--out,-o", &report.out, "FILE", "the page (default NAME.html); - is standard output", FileKind::any});
+}
+
+Wrong read_report(const Texts& texts, ReportArguments& report) { return read_runs(texts, report.run); }
+
+}  // namespace
+
+constexpr Command kReportCommand = make_command<ReportArguments, add_report_options, read_report, report_command>(
+    {"report", Task::investigate, "write a run as a page for a browser", kReportHelp});
 
 }  // namespace cli

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/meter.h"
@@ -263,8 +264,6 @@ bool write_all(Runs& runs, const std::vector<LoadedPlan>& plans) {
   return run_all_to_text(runs, plans);
 }
 
-}  // namespace
-
 int run_command(const RunArguments& arguments) {
   if (!may_write("run", arguments.trace, arguments.files)) return kUsage;
   LoadedPlans loaded = load_plans(arguments);
@@ -278,5 +277,58 @@ int run_command(const RunArguments& arguments) {
   if (shows_wall_clock(arguments.verbose)) runs.meter.report();
   return runs.exit;
 }
+
+constexpr const char* kRunHelp = R"(
+Runs each scenario and prints its setup, one line for each change in the cluster, the verdict, and
+the command that repeats the run. docs/reading-a-run.md explains each line. The verdict LOST means
+that every invariant held, but acknowledged records were lost and the scenario does not expect that.
+
+With --seeds the command prints one line for each seed and shows the first failing run in full. It
+exits with the code of the worst run.
+
+--format json prints one object for one run and a list for several runs. --format jsonl prints one
+line for each run. docs/json.md lists the members.
+
+FILE may be the name of a library scenario, or - for standard input. Every command that takes a
+scenario accepts both.
+
+Examples:
+  fencepost run zombie-controller
+  fencepost run zombie-controller --seeds 1:100 --jobs 2
+  fencepost run zombie-controller --set replica.lag.time.max.ms=5000
+  fencepost run zombie-controller --format json --trace run.jsonl
+  fencepost run zombie-controller zombie-leader --seeds 1:9 --format jsonl | jq -r .verdict)";
+
+const std::vector<std::string>& run_formats() {
+  static const std::vector<std::string> kWords{"text", "json", "jsonl"};
+  return kWords;
+}
+
+void add_run_options(Options& options, RunArguments& run) {
+  add_runs(options, run, "FILE", "scenarios");
+  add_never(options, run);
+  add_mode(options, run);
+  add_format(options, run_formats(), "text for people, json or jsonl for programs");
+  add_colour(options);
+  options.add({"--verbose,-v", &run.verbose, "", "list the invariants that were not exercised, and print the speed"});
+  options.add({"--trace", &run.trace, "FILE", "write every event, fact and fault as JSON Lines; - is standard output",
+               FileKind::any});
+}
+
+Wrong read_run(const Texts& texts, RunArguments& run) {
+  if (auto wrong = read_runs(texts, run)) return wrong;
+  if (auto wrong = read_format(texts, run_formats(), run.format)) return wrong;
+  if (run.trace.empty()) return std::nullopt;
+  if (run.seeds || run.files.size() > 1) return "--trace takes one run: one FILE and one seed";
+  if (run.trace == "-" && run.format != Format::text) {
+    return "--trace - and --format " + texts.format + " would mix on standard output; give the trace a file";
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+constexpr Command kRunCommand = make_command<RunArguments, add_run_options, read_run, run_command>(
+    {"run", Task::run_and_test, "run scenarios and show what happened", kRunHelp});
 
 }  // namespace cli

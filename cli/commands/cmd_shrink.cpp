@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/searching.h"
 #include "cli/load.h"
@@ -24,8 +25,6 @@ std::string size_words(const sim::Plan& plan) {
        reports::short_seconds({plan.until.us})},
       ", ");
 }
-
-}  // namespace
 
 int shrink_command(const SearchArguments& arguments) {
   int exit = kGood;
@@ -54,5 +53,27 @@ int shrink_command(const SearchArguments& arguments) {
                       shell_word(arguments.run.program), shell_word(path));
   return print(reports::with_broken_lines(text, columns())) ? kGood : kInternal;
 }
+
+constexpr const char* kShrinkHelp = R"(
+Writes a smaller scenario that fails for the same reason. The result has fewer and shorter faults at
+rounder times, a smaller cluster, fewer records, more default settings and an earlier end.
+
+Without a goal, the command preserves the first broken invariant, or else an unmet expectation, or
+else the loss of records. It exits with 12 if the run has none of these.
+
+Example:
+  fencepost shrink all-isr-die-unclean --out -)";
+
+void add_shrink_options(Options& options, SearchArguments& shrink) {
+  add_one_run(options, shrink.run);
+  add_goal(options, shrink.goal);
+  options.add(
+      {"--out,-o", &shrink.out, "FILE", "the new file (default NAME-small.json); - is standard output", FileKind::any});
+}
+
+}  // namespace
+
+constexpr Command kShrinkCommand = make_command<SearchArguments, add_shrink_options, read_search, shrink_command>(
+    {"shrink", Task::check_a_cluster, "make a failing scenario as small as possible", kShrinkHelp});
 
 }  // namespace cli

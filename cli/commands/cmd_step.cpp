@@ -6,6 +6,7 @@
 #include <cstring>
 #include <memory>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/line_reader.h"
 #include "cli/commands/step_session.h"
@@ -71,8 +72,6 @@ int walk(StepSession& session, LineReader& reader, Script script) {
   return !script.is_terminal || print("\n") ? kGood : kInternal;
 }
 
-}  // namespace
-
 int step_command(const StepArguments& arguments) {
   const bool has_script = !arguments.script.empty() && arguments.script != "-";
   if (arguments.run.files.front() == kStandardInput && !has_script) {
@@ -99,5 +98,33 @@ int step_command(const StepArguments& arguments) {
   LineReader reader(file, name, script.is_terminal, [&](std::string_view line) { return session.completions(line); });
   return walk(session, reader, script);
 }
+
+constexpr const char* kStepHelp = R"(
+Steps through a run, forwards and backwards, or jumps to a fact or a condition. It shows the state
+of every node and the values that you watch. You can add a fault at any step, see how the run then
+ends, and save that fork as a scenario.
+
+Type one command per line. "help" lists the commands, and an empty line repeats the last move. In a
+pipe or with --script, each command is printed with its answer. A script exits with 64 at the first
+invalid command, and with 11 at the first "expect" that is not met.
+
+Examples:
+  fencepost step zombie-controller
+  echo 'run to controller_elected epoch=2; why' | fencepost step zombie-controller
+  fencepost step leader-crash --script walk.txt)";
+
+void add_step_options(Options& options, StepArguments& step) {
+  add_one_run(options, step.run);
+  options.add(
+      {"--script", &step.script, "FILE", "read the commands from this file; - is standard input", FileKind::any});
+  add_colour(options);
+}
+
+Wrong read_step(const Texts& texts, StepArguments& step) { return read_runs(texts, step.run); }
+
+}  // namespace
+
+constexpr Command kStepCommand = make_command<StepArguments, add_step_options, read_step, step_command>(
+    {"step", Task::investigate, "step through a run, forwards and backwards, and add faults", kStepHelp});
 
 }  // namespace cli

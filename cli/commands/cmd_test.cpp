@@ -3,6 +3,7 @@
 #include <exception>
 #include <mutex>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/meter.h"
@@ -19,6 +20,18 @@
 
 namespace cli {
 namespace {
+
+struct TestArguments {
+  RunArguments run;     // files are folders as well; trace is unused
+  std::string out;      // where the report goes, the text then to standard output; empty: there
+  std::string summary;  // Markdown is appended to this file; empty: none
+  std::string junit;    // a report for GitLab or Jenkins beside the one of `out`; empty: none
+};
+
+const std::vector<std::string>& report_formats() {
+  static const std::vector<std::string> kWords{"text", "json", "junit", "github"};
+  return kWords;
+}
 
 struct Tests {
   std::vector<ScenarioFile> files;
@@ -148,8 +161,6 @@ bool deliver(const TestArguments& arguments, const std::vector<reports::TestedSc
          print(reports::text_of_test(scenarios, colour));
 }
 
-}  // namespace
-
 int test_command(const TestArguments& arguments) {
   const Found found = find_scenarios(arguments.run.files);
   for (const std::string& mistake : found.mistakes) print_error("fencepost test: " + mistake + "\n");
@@ -178,5 +189,49 @@ int test_command(const TestArguments& arguments) {
   if (shows_wall_clock(arguments.run.verbose)) meter.report();
   return exit;
 }
+
+constexpr const char* kTestHelp = R"(
+Runs the given scenarios, and all scenarios in the given folders and their subfolders. It skips
+hidden files and *.schema.json, and lists other files that are not scenarios.
+
+A scenario fails if it breaks an invariant, misses an expectation, has a fault without effect (it is
+"vacuous"), or cannot be loaded. The last line is "N passed, N failed". The command exits with the
+code of the worst scenario. From worst to best, the codes are 65, 10, 11, 12 and 0.
+
+--format junit is for GitLab and Jenkins, and --format github writes annotations for GitHub Actions.
+With --out FILE, the report goes to that file and the text goes to standard output.
+
+--never record_lost fails every scenario that loses an acknowledged record, even if the scenario
+expects the loss. --never 'record_lost producer=p1' guards only that producer. --never accepts every
+fact that "fencepost describe facts" lists.
+
+Examples:
+  fencepost test scenarios/library --jobs 0
+  fencepost test scenarios/library --seeds 1:20 --junit junit.xml
+  fencepost test scenarios/library --format github --summary "$GITHUB_STEP_SUMMARY"
+  fencepost test ours.json ours-attack.json --never 'record_lost producer=p1')";
+
+void add_test_options(Options& options, TestArguments& test) {
+  add_runs(options, test.run, "DIR|FILE", "scenarios, or folders with scenarios");
+  add_never(options, test.run);
+  add_mode(options, test.run);
+  add_format(options, report_formats(), "text for people, json for programs, junit or github for CI");
+  options.add({"--out", &test.out, "FILE", "write the report of --format to this file", FileKind::any});
+  options.add({"--summary", &test.summary, "FILE", "append a summary in Markdown to this file", FileKind::any});
+  options.add({"--junit", &test.junit, "FILE", "also write a JUnit report to this file", FileKind::any});
+  add_colour(options);
+  options.add(
+      {"--verbose,-v", &test.run.verbose, "", "print the speed on standard error, even if that is not a terminal"});
+}
+
+Wrong read_test(const Texts& texts, TestArguments& test) {
+  if (auto wrong = read_runs(texts, test.run)) return wrong;
+  return read_format(texts, report_formats(), test.run.format);
+}
+
+}  // namespace
+
+constexpr Command kTestCommand = make_command<TestArguments, add_test_options, read_test, test_command>(
+    {"test", Task::run_and_test, "run all scenarios in a folder, for CI", kTestHelp});
 
 }  // namespace cli

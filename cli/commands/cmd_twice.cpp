@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/output.h"
@@ -74,8 +75,6 @@ void write(reports::JsonWriter& json, const LoadedPlan& loaded, const Comparison
   json.end_object();
 }
 
-}  // namespace
-
 int twice_command(const RunArguments& arguments) {
   const LoadedPlans loaded = load_plans(arguments);
   if (loaded.exit != kGood) return loaded.exit;
@@ -108,5 +107,30 @@ int twice_command(const RunArguments& arguments) {
   json.end_object();
   return print(out) ? exit : kInternal;
 }
+
+constexpr const char* kTwiceHelp = R"(
+Runs each scenario twice and compares every event, fact and fault. It prints "same", or the first
+event that differs. A difference is a bug in Fencepost, and the exit code is then 13.
+
+Example:
+  fencepost twice zombie-controller --seed 7)";
+
+void add_twice_options(Options& options, RunArguments& run) {
+  add_runs(options, run, "FILE", "scenarios");
+  add_mode(options, run);
+  add_format(options);
+  add_colour(options);
+  options.add({"--verbose,-v", &run.verbose, "", "print the speed on standard error, even if that is not a terminal"});
+}
+
+Wrong read_twice(const Texts& texts, RunArguments& run) {
+  if (auto wrong = read_runs(texts, run)) return wrong;
+  return read_format(texts, formats(), run.format);
+}
+
+}  // namespace
+
+constexpr Command kTwiceCommand = make_command<RunArguments, add_twice_options, read_twice, twice_command>(
+    {"twice", Task::run_and_test, "run scenarios twice and check that the runs are identical", kTwiceHelp});
 
 }  // namespace cli

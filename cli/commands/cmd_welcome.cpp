@@ -8,9 +8,8 @@ namespace cli {
 
 int welcome_command() {
   std::string text =
-      "Fencepost simulates a Kafka cluster: brokers, ZooKeeper, the controller and clients on a virtual\n"
-      "clock. A JSON scenario breaks things; the run tells what happened and whether it was as expected.\n"
-      "The same scenario and seed always give the same run, byte for byte.\n"
+      "Fencepost simulates a Kafka cluster, with KRaft or with ZooKeeper. It injects the faults of a JSON\n"
+      "scenario and checks the protocol's invariants. The same scenario and seed always give the same run.\n"
       "\n"
       "Try first:\n";
   // Only what is there: a program that was copied without its files has no library.
@@ -21,7 +20,8 @@ int welcome_command() {
         "  fencepost run zombie-controller                run one: a paused controller comes back\n";
   }
   text += "  fencepost new mine && fencepost run mine.json  write a scenario of your own\n";
-  if (has_library) text += "  fencepost test scenarios/library               run all of them, as CI does\n";
+  text += "  fencepost audit --from server.properties       check whether your cluster can lose data\n";
+  if (has_library) text += "  fencepost test scenarios/library               run the whole library, as CI does\n";
   if (!lessons_folder().empty()) {
     text += "  fencepost lab list                             list the lessons: predict, then run\n";
   }

@@ -1,7 +1,9 @@
 #include <algorithm>
 
+#include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/event_name.h"
+#include "cli/known_words.h"
 #include "cli/load.h"
 #include "cli/output.h"
 #include "reports/text/words.h"
@@ -11,6 +13,17 @@
 
 namespace cli {
 namespace {
+
+struct WhyArguments {
+  RunArguments run;             // has one file
+  std::string event;            // number, fact, "fact:2", invariant, "violation"
+  std::string format = "text";  // of why_formats()
+};
+
+const std::vector<std::string>& why_formats() {
+  static const std::vector<std::string> kWords{"text", "mermaid", "dot", "json"};
+  return kWords;
+}
 
 int refuse_question(const std::string& sentence) {
   std::string text;
@@ -25,8 +38,6 @@ std::string default_event(const sim::CausalRun& run) {
   const bool is_broken = std::any_of(invariants.begin(), invariants.end(), [](const auto& row) { return row.broken; });
   return is_broken ? "violation" : run.outcome.losses.empty() ? "" : "record_lost";
 }
-
-}  // namespace
 
 int why_command(const WhyArguments& arguments) {
   LoadedPlans loaded = load_plans(arguments.run);
@@ -49,5 +60,43 @@ int why_command(const WhyArguments& arguments) {
                                                          : reports::text_of_why(plan, run, explanation, options);
   return print(text) ? kGood : kInternal;
 }
+
+constexpr const char* kWhyHelp = R"(
+Explains one event of a run, step by step from the faults to the event. To find out which faults are
+necessary, the command runs the scenario again without each of them.
+
+EVENT has one of five forms.
+  3130                the number of an event, as --trace prints it
+  controller_elected  the last fact with this name; controller_elected:2 is the second one
+  leader-complete     a broken invariant (fencepost describe invariants)
+  violation           the first broken invariant
+  'isr(t-0) at 12s'   a state at a given time
+
+Without EVENT, the command explains the first broken invariant, or else the loss of records.
+
+Examples:
+  fencepost why zombie-controller controller_elected
+  fencepost why zombie-controller 'leader(t-1) at 20s'
+  fencepost why zombie-controller truncates --format mermaid
+  fencepost why unclean-by-hand record_lost:1 --format dot)";
+
+void add_why_options(Options& options, WhyArguments& why) {
+  add_one_run(options, why.run);
+  options.add({"EVENT", &why.event, "", "what to explain: an event number, a fact, an invariant or a state"}).choices =
+      event_names();
+  add_format(options, why_formats(), "text for people, mermaid or dot for a diagram, json for programs");
+  add_colour(options);
+}
+
+Wrong read_why(const Texts& texts, WhyArguments& why) {
+  if (auto wrong = read_runs(texts, why.run)) return wrong;
+  why.format = texts.format;
+  return choose("--format", why.format, why_formats());
+}
+
+}  // namespace
+
+constexpr Command kWhyCommand = make_command<WhyArguments, add_why_options, read_why, why_command>(
+    {"why", Task::investigate, "trace an event back to the faults that caused it", kWhyHelp});
 
 }  // namespace cli

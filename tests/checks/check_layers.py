@@ -52,9 +52,9 @@ ROOMS = {
     "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
             "scenarios/cluster", "scenarios/write", "scenarios/audit", "reports/text", "reports/test",
             "reports/describe"],
-    "cli/arguments": ["sim/run", "sim/search", "scenarios/json", "scenarios/plan", "cli", "reports/text"],
+    "cli/arguments": ["model", "sim/run", "sim/search", "scenarios/json", "scenarios/plan", "reports/text", "cli"],
     "cli/commands": ...,
-    "cli/main.cpp": ["cli", "cli/arguments", "cli/commands"],
+    "cli/main.cpp": ["cli", "cli/commands"],
     "cli/precompiled": ["sim/run"],
     "tests": ...,
 }
@@ -63,7 +63,7 @@ MAY_INCLUDE = {room: list(ROOMS)[:list(ROOMS).index(room)] if below is ... else 
 LIBRARIES = {
     "fmt": ["model", "sim", "scenarios", "reports", "cli", "tests"],
     "nlohmann": ["scenarios", "tests"],
-    "CLI": ["cli/arguments/options.cpp", "cli/arguments/shared_options.h"],
+    "CLI": ["cli/arguments/parser.cpp"],
     "doctest": ["tests"],
 }
 # A protocol step can reach no clock, no dice, no file, no thread.
@@ -185,7 +185,7 @@ PLANTED = [
 ]
 FINE = [
     ("sim/kernel/planted.cpp", '#include "model/ids.h"'),
-    ("cli/arguments/options.cpp", "#include <CLI/CLI.hpp>"),
+    ("cli/arguments/parser.cpp", "#include <CLI/CLI.hpp>"),
     ("scenarios/planted.cpp", "#include <nlohmann/json.hpp>"),
     ("tests/planted.cpp", '#include "cli/commands/commands.h"'),
     ("model/planted.cpp", "#include <fmt/format.h>"),

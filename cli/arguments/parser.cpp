@@ -1,0 +1,186 @@
+// Reads the command line with CLI11, which no other file includes because it is slow to compile.
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string_view>
+
+#include "cli/arguments/command.h"
+#include "cli/arguments/unknown_argument.h"
+#include "cli/known_words.h"
+#include "cli/output.h"
+#include "cli/paths.h"
+#include "model/base/value.h"
+#include "reports/text/wrap.h"
+#include "sim/run/exit_codes.h"
+
+namespace cli {
+namespace {
+
+constexpr const char* kAbout =
+    "Fencepost simulates a Kafka cluster, with KRaft or with ZooKeeper. It injects the faults of a JSON\n"
+    "scenario and checks the protocol's invariants. The same scenario and seed always give the same run.\n";
+constexpr const char* kFirstSteps =
+    "\nFirst steps:\n"
+    "  fencepost list                                 list the scenarios of the library\n"
+    "  fencepost run zombie-controller                run one scenario and show what happens\n"
+    "  fencepost new mine && fencepost run mine.json  write a scenario of your own\n"
+    "  fencepost audit --from server.properties       check whether your cluster can lose data\n"
+    "  fencepost test scenarios/library               run the whole library, as CI does\n"
+    "  fencepost COMMAND --help                       show the options and examples of a command";
+constexpr const char* kVersionFlagAbout = "print the version";
+constexpr const char* kHelpFlagAbout = "print this help";
+
+// In the order of Task.
+constexpr auto kTaskHeadings =
+    std::to_array<const char*>({"Run and test", "Check a cluster", "Investigate", "Learn", "Set up editor and shell"});
+
+std::string exit_code_table() {
+  std::string text = "Exit codes:\n";
+  for (const sim::ExitCode& row : sim::kExitCodes) {
+    text += "  " + reports::padded(std::to_string(row.code), 5) + reports::padded(row.name, 16) +
+            std::string(row.meaning) + "\n";
+  }
+  return text;
+}
+
+// A program in a build folder is run by the wrapper at the root of the sources, and two builds of the same sources
+// print the same.
+std::string program_of(std::string_view called) {
+  if (called.find('/') == std::string_view::npos) return "fencepost";
+  return std::string(called.ends_with("/cli/fencepost") ? "./fencepost" : called);
+}
+
+void set_up_program(CLI::App& app) {
+  app.footer(exit_code_table() + kFirstSteps);
+  app.get_formatter()->label("SUBCOMMAND", "COMMAND");
+  app.set_version_flag("--version", std::string("fencepost ") + kVersion, kVersionFlagAbout);
+  app.set_help_flag("--help,-h", kHelpFlagAbout);
+  app.allow_extras();
+}
+
+bool takes_many(const Option& option) { return option.value.ends_with("..."); }
+
+void declare(CLI::App& app, const Option& option) {
+  CLI::Option* added =
+      std::visit(model::overloaded{
+                     [&](bool* flag) { return app.add_flag(option.names, *flag, option.about); },
+                     [&](std::string* text) { return app.add_option(option.names, *text, option.about); },
+                     [&](std::optional<std::string>* text) {
+                       const auto take = [text](const std::string& value) { *text = value; };
+                       return app.add_option_function<std::string>(option.names, take, option.about)->expected(0, 1);
+                     },
+                     [&](std::vector<std::string>* list) {
+                       return app.add_option(option.names, *list, option.about)->allow_extra_args(takes_many(option));
+                     }},
+                 option.into);
+  // CLI11 replaces an empty text with the name of a type.
+  added->option_text(option.value.empty() ? " " : option.value)->required(option.is_required);
+  if (!option.excludes.empty()) added->excludes(option.excludes);
+}
+
+// Replaces the bare names of scenarios and recordings with their paths.
+void resolve_names(const Option& option) {
+  if (option.file != FileKind::scenario && option.file != FileKind::recording) return;
+  const auto resolve = option.file == FileKind::scenario ? scenario_named : recording_named;
+  if (auto* const* one = std::get_if<std::string*>(&option.into)) {
+    **one = resolve(**one);
+    return;
+  }
+  for (std::string& name : *std::get<std::vector<std::string>*>(option.into)) name = resolve(name);
+}
+
+WordsLeft words_left(const CLI::App& app, const std::string& command) {
+  WordsLeft left{command, app.remaining(), {}};
+  for (const CLI::Option* option : app.get_options()) {
+    for (const std::string& name : option->get_lnames()) left.options.push_back("--" + name);
+  }
+  return left;
+}
+
+std::optional<int> parse_words(CLI::App& app, const Call& call, std::string_view command) {
+  std::vector<std::string> words(call.words.rbegin(), call.words.rend());  // CLI11 takes them from the end
+  Wrong wrong;
+  try {
+    app.parse(words);
+  } catch (const CLI::Success& success) {
+    return app.exit(success);
+  } catch (const CLI::ParseError& error) {
+    wrong = error.what();
+  }
+  // CLI11 would list unexpected words in reverse and without a suggestion.
+  std::vector<WordsLeft> of_commands;
+  for (const CLI::App* parsed : app.get_subcommands()) of_commands.push_back(words_left(*parsed, parsed->get_name()));
+  if (const auto mistake = unknown_argument(of_commands, words_left(app, ""), call.commands)) {
+    return refuse_usage(mistake->command, mistake->sentence);
+  }
+  if (wrong) return refuse_usage(command, *wrong);
+  return std::nullopt;
+}
+
+OptionShape help_shape() { return {{"--help", "-h"}, kHelpFlagAbout, false, false, false, {}}; }
+
+}  // namespace
+
+int refuse_usage(std::string_view command, const std::string& sentence) {
+  const std::string call = command.empty() ? "fencepost" : "fencepost " + std::string(command);
+  print_error(call + ": " + sentence + "\nTry \"" + call + " --help\".\n");
+  return kUsage;
+}
+
+std::optional<int> parse(const CommandHelp& help, const Call& call, const Options& options) {
+  CLI::App app{kAbout, "fencepost"};
+  set_up_program(app);
+  CLI::App* command = app.add_subcommand(help.name, help.summary);
+  command->footer(help.text);
+  for (const Option& option : options.all) declare(*command, option);
+  if (const std::optional<int> exit = parse_words(app, call, help.name)) return exit;
+  for (const Option& option : options.all) resolve_names(option);
+  return std::nullopt;
+}
+
+int run_command_line(std::span<const Command* const> commands, int (*welcome)(), int argc, const char* const* argv) {
+  Call call{program_of(argc > 0 ? argv[0] : "fencepost"), {argv + std::min(argc, 1), argv + argc}, {}};
+  if (!call.words.empty() && call.words.front() == "help") {
+    call.words.erase(call.words.begin());
+    call.words.emplace_back("--help");
+  }
+  for (const Command* command : commands) call.commands.emplace_back(command->help.name);
+  for (const std::string& word : call.words) {
+    for (const Command* command : commands) {
+      if (word == command->help.name) return command->start(command->help, call);
+    }
+  }
+  CLI::App app{kAbout, "fencepost"};
+  set_up_program(app);
+  for (const Command* command : commands) {
+    const CommandHelp& help = command->help;
+    app.add_subcommand(help.name, help.summary)->group(kTaskHeadings.at(static_cast<std::size_t>(help.task)));
+  }
+  const std::optional<int> exit = parse_words(app, call, "");
+  return exit ? *exit : welcome();
+}
+
+std::vector<OptionShape> shapes_of(const Options& options) {
+  std::vector<OptionShape> shapes{help_shape()};
+  for (const Option& option : options.all) {
+    OptionShape& shape = shapes.emplace_back();
+    if (option.names.starts_with('-')) shape.names = CLI::detail::split(option.names, ',');
+    shape.about = option.about;
+    shape.takes_value = !std::holds_alternative<bool*>(option.into);
+    shape.takes_many = std::holds_alternative<std::vector<std::string>*>(option.into);
+    shape.takes_file = option.file != FileKind::none;
+    shape.values = option.file == FileKind::scenario ? library_names() : option.choices;
+  }
+  return shapes;
+}
+
+std::vector<CommandShape> command_shapes(std::span<const Command* const> commands) {
+  const OptionShape version{{"--version"}, kVersionFlagAbout, false, false, false, {}};
+  std::vector<CommandShape> shapes{{"", kAbout, {version, help_shape()}}};
+  for (const Command* command : commands)
+    shapes.push_back({command->help.name, command->help.summary, command->shapes()});
+  return shapes;
+}
+
+}  // namespace cli
