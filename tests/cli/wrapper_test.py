@@ -1,0 +1,71 @@
+#!/usr/bin/env python3
+"""./fencepost never runs a program that is older than its sources. `wrapper_test.py PROGRAM`; speaks TAP.
+
+The script runs in a copy of the sources, with a stand-in for ninja that only notes that it was called.
+"""
+
+import glob
+import os
+import shutil
+import subprocess
+import sys
+import time
+
+import tap
+from place import ROOT, Place
+from tap import same
+
+PLACE = Place(sys.argv[1])
+FOLDERS = ["cli", "model", "reports", "scenarios", "sim"]
+READ_AT_RUN_TIME = ("scenarios/history/", "scenarios/lessons/", "scenarios/library/")
+
+
+def prepare():
+    for folder in FOLDERS:
+        shutil.copytree(os.path.join(ROOT, folder), PLACE.path(folder), ignore=shutil.ignore_patterns("node_modules"))
+    for name in ("fencepost", "meson.build", "meson_options.txt"):
+        shutil.copy2(os.path.join(ROOT, name), PLACE.name)
+    stand_ins = dict.fromkeys(["tests/install-packages", "tests/set-up-build", "build/cli/fencepost"], "")
+    for name, line in {**stand_ins, "bin/ninja": "touch build/built"}.items():
+        os.chmod(PLACE.path(PLACE.write(name, f"#!/bin/sh\n{line}\n")), 0o755)
+
+
+def builds():
+    """Runs the script, and returns whether it called ninja."""
+    environment = {**os.environ, "PATH": PLACE.path("bin") + ":" + os.environ["PATH"], "FENCEPOST_NO_BUILD": ""}
+    subprocess.run(["./fencepost"], cwd=PLACE.name, env=environment, check=True, capture_output=True)
+    has_built = PLACE.exists("build/built")
+    if has_built:
+        os.remove(PLACE.path("build/built"))
+    return has_built
+
+
+def builds_after_edit(name):
+    """An edit in place changes the time of the file, and not that of its folder."""
+    builds()
+    os.utime(PLACE.path(name), (time.time() + 60,) * 2)
+    has_built = builds()
+    os.utime(PLACE.path(name), (0, 0))
+    return has_built
+
+
+def test_every_kind_of_source():
+    """An edit of any kind of file in any source folder starts a build"""
+    files = [name for folder in FOLDERS for name in glob.glob(f"{folder}/**/*.*", root_dir=PLACE.name, recursive=True)]
+    sources = sorted(name for name in files if not name.startswith(READ_AT_RUN_TIME))
+    kinds = {(name.split("/")[0], os.path.splitext(name)[1]): name for name in sources}
+    same({("model", ".inc"), ("scenarios", ".json"), ("cli", ".cpp")} - set(kinds), set())
+    edited = [*kinds.values(), "reports/page/dist/page.js", "meson.build", "meson_options.txt"]
+    same([name for name in edited if not builds_after_edit(name)], [])
+
+
+def test_no_needless_build():
+    """No build starts without an edit, or after an edit of a scenario"""
+    builds()
+    same(builds(), False)
+    same(builds_after_edit("scenarios/library/leader-crash.json"), False)
+
+
+if __name__ == "__main__":
+    prepare()
+    sys.exit(tap.main(tap.cases_of(globals())))
