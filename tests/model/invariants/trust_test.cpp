@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
-#include <filesystem>
 #include <fstream>
 #include <iterator>
 #include <map>
@@ -202,21 +201,16 @@ void search(const model::Defect& defect, std::uint64_t first, std::uint64_t runs
   }
 }
 
-// Another number after every change in model/. FNV-1a.
-std::uint64_t number_of_sources() {
-  std::vector<std::string> paths;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator("model")) {
-    if (entry.is_regular_file()) paths.push_back(entry.path().string());
-  }
-  std::sort(paths.begin(), paths.end());
-  std::uint64_t number = 14'695'981'039'346'656'037U;
-  for (const std::string& path : paths) {
-    std::ifstream file(path, std::ios::binary);
-    for (auto at = std::istreambuf_iterator<char>(file); at != std::istreambuf_iterator<char>(); ++at) {
-      number = (number ^ static_cast<unsigned char>(*at)) * 1'099'511'628'211U;
+// Chooses the defects and the seeds that are searched. It changes when the protocol behaves differently, and not when
+// only a comment, a name or the place of a file changes.
+std::uint64_t number_of_behaviour() {
+  model::Hasher hasher;
+  for (const std::string_view name : {kZooKeeperMode[0], kKraftMode[0]}) {
+    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+      hasher.add(sim::run(sim::campaign_plan({plan_of(std::string(name))}, seed, {}), {}).fingerprint);
     }
   }
-  return number;
+  return hasher.value();
 }
 
 }  // namespace
@@ -279,7 +273,7 @@ TEST_CASE("without its defect each run on record breaks no invariant") {
 
 TEST_CASE("defects that are said to break no invariant, and a few others, break none that the list lacks") {
   const auto defects = model::defects();
-  const std::uint64_t number = number_of_sources();
+  const std::uint64_t number = number_of_behaviour();
   const std::uint64_t first = kOwnRuns + 1 + number % 1'000'000'000;
   for (std::size_t i = 0; i < defects.size(); ++i) {
     const std::uint64_t turn = (i + number) % defects.size();
