@@ -411,7 +411,7 @@ def test_help():
         has(text, "fencepost " + command + " ")
 
 
-def test_exit_codes():
+def test_documented_exit_codes():
     """README.md, docs/ci.md and the manual have the exit codes of the help, with the same names and meanings"""
     lines = run("--help").out.split("Exit codes:\n")[1].split("\n\n")[0].splitlines()
     rows = [tuple(re.split(r"  +", line.strip())) for line in lines]
