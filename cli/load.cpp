@@ -168,7 +168,7 @@ std::string shell_word(const std::string& word) {
 }
 
 scenarios::LoadOptions load_options(const RunArguments& arguments) {
-  return {arguments.mode, arguments.version, arguments.without, false};
+  return {arguments.mode, arguments.version, arguments.without, false, arguments.settings};
 }
 
 LoadedPlans load_plans(const RunArguments& arguments, bool without_expectations) {

@@ -9,6 +9,7 @@
 #include "cli/output.h"
 #include "cli/standard_input.h"
 #include "reports/search/search_report.h"
+#include "scenarios/plan/release.h"
 #include "scenarios/write/record_file.h"
 #include "scenarios/write/writer.h"
 
@@ -50,6 +51,17 @@ std::optional<std::string> searched_text(const SearchArguments& arguments, int& 
   return made ? std::optional(made->story) : std::nullopt;
 }
 
+// A plan does not keep its feature level, so the writer has to find the level of --set in the scenario.
+scenarios::Value origin_of(const std::string& text, const RunArguments& run, const sim::Plan& plan) {
+  scenarios::Value origin = scenarios::tree_of_json(text);
+  const bool is_kraft = plan.config.is_kraft();
+  if (const std::optional<std::string> level = scenarios::feature_level_in(run.settings, is_kraft)) {
+    scenarios::Value& config = member_in(member_in(origin, "cluster"), "config");
+    member_in(config, std::string(scenarios::feature_level_key(is_kraft))) = scenarios::string_value(*level);
+  }
+  return origin;
+}
+
 }  // namespace
 
 std::optional<Searched> load_searched(const SearchArguments& arguments, int& exit) {
@@ -64,7 +76,7 @@ std::optional<Searched> load_searched(const SearchArguments& arguments, int& exi
   Searched searched{
       std::move(*loaded.value), {}, path == kStandardInput ? "scenario" : std::filesystem::path(path).stem().string()};
   searched.plan.seed = arguments.run.seed.value_or(searched.plan.seed);
-  searched.scenario = scenarios::scenario_of(searched.plan, scenarios::tree_of_json(*text));
+  searched.scenario = scenarios::scenario_of(searched.plan, origin_of(*text, arguments.run, searched.plan));
   const scenarios::Result<sim::Plan> again = scenarios::load_scenario("", scenarios::json_of(searched.scenario));
   if (!again.ok()) {
     print_error("fencepost: with these options no scenario could show a finding: " +

@@ -197,8 +197,13 @@ Complaint apply(std::string_view key, std::string_view text, NodeSettings settin
   if (key == kBrokerRack) {
     return {false, true, "conflict", "\"broker.rack\" is one broker's", "write \"racks\": {\"us-east\": [1, 2]}"};
   }
-  if (key == kProtocolVersion) return settings.is_kraft ? no_effect(key, "KRaft") : Complaint{};
-  if (key == kMetadataVersion) return settings.is_kraft ? Complaint{} : no_effect(key, "ZooKeeper");
+  if (key == kProtocolVersion && settings.is_kraft) return no_effect(key, "KRaft");
+  if (key == kMetadataVersion && !settings.is_kraft) return no_effect(key, "ZooKeeper");
+  if (key == kProtocolVersion || key == kMetadataVersion) {
+    if (settings.quorum != nullptr) return {};  // read_release() reads it
+    return {true, true, "no-effect", "\"" + std::string(key) + "\" has no effect on a single broker",
+            "set it in the \"config\" of the cluster"};
+  }
   const Setting<QuorumSettings>* row = find_quorum_setting(key);
   if (row == nullptr) {
     Complaint complaint = apply(key, text, settings.broker);

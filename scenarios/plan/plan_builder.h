@@ -63,10 +63,11 @@ struct ClusterParts {
   const Value* mode = nullptr;
   std::string asked_mode;  // in the place of `mode`; empty: none
   const Value* version = nullptr;
-  std::string asked_version;           // in the place of `version`; empty: none
-  std::vector<std::string> without;    // ids of model::changes() that are put back
-  const Value* brokers = nullptr;      // how many there are, or their ids
-  const Value* controllers = nullptr;  // KRaft mode: how many there are, or which brokers have that role as well
+  std::string asked_version;                // in the place of `version`; empty: none
+  std::vector<std::string> without;         // ids of model::changes() that are put back
+  std::vector<std::string> asked_settings;  // as LoadOptions::settings
+  const Value* brokers = nullptr;           // how many there are, or their ids
+  const Value* controllers = nullptr;       // KRaft mode: how many there are, or which brokers have that role as well
   std::optional<std::int32_t> controller_count;  // in their place, where they are not written so
   const Value* voters = nullptr;                 // which of the controllers vote at the start; null: all
   const Value* tick_ms = nullptr;

@@ -277,6 +277,7 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
   parts.asked_mode = options.mode;
   parts.asked_version = options.version;
   parts.without = options.without;
+  parts.asked_settings = options.settings;
   bool together = false;
   if (const Value* cluster = root.find("cluster"); cluster == nullptr) {
     problems.error("missing-key", root.at, root.at.offset + 1, "the scenario has no \"cluster\"",

@@ -21,6 +21,9 @@ struct LoadOptions {
   std::vector<std::string> without = {};  // changes of Kafka that are put back, by id
   // "expect" and "exposes" are left unread, as they are in a mode that is not the file's.
   bool without_expectations = false;
+  // The "key=value" of each `--set`. The loader takes only the feature level from them, because the rules and the
+  // defaults depend on it. The caller gives all of them to apply_setting() afterwards, which reports their mistakes.
+  std::vector<std::string> settings = {};
 };
 // `file_name` is for messages; Plan::file gets its last component. With errors among `problems` the plan is of no use.
 // "lesson" is not looked into.

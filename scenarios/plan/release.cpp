@@ -89,20 +89,15 @@ bool runs_in_mode(const Profile& profile, const std::string& name, const Cluster
 
 std::optional<Release> read_level(const ClusterParts& parts, const Release& release, bool is_kraft,
                                   Problems& problems) {
-  const std::string_view key = is_kraft ? kMetadataVersion : kProtocolVersion;
+  const std::string_view key = feature_level_key(is_kraft);
+  if (const auto asked = feature_level_in(parts.asked_settings, is_kraft)) return feature_level_of(*asked);
   const Value* level = parts.config != nullptr && parts.config->is_object() ? parts.config->find(key) : nullptr;
   if (level == nullptr) return std::nullopt;
-  const std::optional<Release> read = level->kind == Value::Kind::object || level->kind == Value::Kind::array
-                                          ? std::nullopt
-                                          : feature_level_of(level->text);
-  if (!read) {
-    problems.error("bad-value", *level, describe(*level) + " is no value of " + std::string(key),
-                   "write a release, such as \"" + std::string(is_kraft ? "3.5" : "2.6") + "\"");
-  } else if (read->line > release.line) {
-    problems.error("conflict", *level, std::string(key) + " is newer than the cluster's Kafka",
-                   "Kafka " + model::text_of(release) + " cannot have it");
-  }
-  return read;
+  // apply_config() has reported a value that is an object or a list.
+  if (level->kind == Value::Kind::object || level->kind == Value::Kind::array) return std::nullopt;
+  const Complaint complaint = check_feature_level(level->text, release, is_kraft);
+  if (!complaint.message.empty()) problems.error(complaint.code, *level, complaint.message, complaint.hint);
+  return feature_level_of(level->text);
 }
 
 Problem about_without(std::string message, std::string hint) {
@@ -150,6 +145,29 @@ std::vector<std::string> known_versions() {
 
 std::optional<Release> feature_level_of(std::string_view text) {
   return model::release_of(text.substr(0, text.find("-IV")));
+}
+
+std::string_view feature_level_key(bool is_kraft) { return is_kraft ? kMetadataVersion : kProtocolVersion; }
+
+std::optional<std::string> feature_level_in(const std::vector<std::string>& settings, bool is_kraft) {
+  const std::string prefix = std::string(feature_level_key(is_kraft)) + "=";
+  std::optional<std::string> last;
+  for (const std::string& setting : settings) {
+    if (setting.starts_with(prefix)) last = setting.substr(prefix.size());
+  }
+  return last;
+}
+
+Complaint check_feature_level(std::string_view text, const Release& release, bool is_kraft) {
+  const std::string key(feature_level_key(is_kraft));
+  const std::optional<Release> level = feature_level_of(text);
+  if (!level) {
+    return {false, false, "bad-value", "\"" + std::string(text) + "\" is no value of " + key,
+            "write a release, such as \"" + std::string(is_kraft ? "3.5" : "2.6") + "\""};
+  }
+  if (level->line <= release.line) return {};
+  return {false, false, "conflict", key + " is newer than the cluster's Kafka",
+          "Kafka " + model::text_of(release) + " cannot have it"};
 }
 
 std::optional<Profile> read_client_release(const Value& version, const std::vector<std::string>& without,

@@ -9,6 +9,7 @@
 #include "model/rules/releases.h"
 #include "model/rules/rules.h"
 #include "scenarios/json/json_value.h"
+#include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/plan_builder.h"
 
 namespace scenarios {
@@ -32,5 +33,11 @@ std::vector<std::string> known_versions();              // without patch numbers
 
 // "2.6", "2.6-IV0", "0.10.2-IV0": as in inter.broker.protocol.version. nullopt: no release is called that.
 std::optional<model::Release> feature_level_of(std::string_view text);
+// Returns the key that sets the feature level in this mode.
+std::string_view feature_level_key(bool is_kraft);
+// Returns the value that the last of these "key=value" settings gives to that key.
+std::optional<std::string> feature_level_in(const std::vector<std::string>& settings, bool is_kraft);
+// Complains if the text is no feature level, or if it is newer than the release.
+Complaint check_feature_level(std::string_view text, const model::Release& release, bool is_kraft);
 
 }  // namespace scenarios

@@ -8,6 +8,7 @@
 #include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/consistency.h"
 #include "scenarios/plan/key_tables.h"
+#include "scenarios/plan/release.h"
 
 namespace scenarios {
 namespace {
@@ -84,6 +85,10 @@ Complaint apply_to_consumers(const sim::Plan& plan, model::ClusterConfig& config
 
 Complaint apply_to_brokers(const sim::Plan& plan, model::ClusterConfig& config, std::string_view key,
                            std::string_view text) {
+  if (key == feature_level_key(config.is_kraft())) {
+    // The loader has applied it (LoadOptions::settings).
+    return check_feature_level(text, model::release_of(plan.version).value(), config.is_kraft());
+  }
   BrokerSettings probe;
   Complaint complaint = apply_key(plan.version, key, text, NodeSettings{probe, &config.quorum, config.is_kraft()});
   for (BrokerSettings& broker : config.brokers) {

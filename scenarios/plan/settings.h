@@ -104,7 +104,7 @@ std::string why_without_effect(std::string_view key, const sim::Plan& plan);
 // "key=value" for a whole plan, as of `--set`. A broker's key changes all brokers (and, where topics have
 // the same key, all topics); a producer's key, or `acks`, all producers, with `producer.` in front if brokers have
 // that key too; a consumer's key all consumers, with `consumer.` in front. Returns errors and warnings; with an error
-// the plan is as it was.
+// the plan is as it was. A feature level is only checked here: the plan must have been loaded with it (LoadOptions).
 std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment);
 
 }  // namespace scenarios

@@ -52,6 +52,21 @@ def test_one_failure_first():
         same((command, PLACE.run(command, found["scenario"]).returncode), (command, 0))
 
 
+def test_feature_level():
+    """A feature level from --set has the effect that it has in the file, and a finding keeps it"""
+    key = "inter.broker.protocol.version"
+    scenario = json.loads(source("scenarios", "library", "follower-pause.json"))
+    scenario["cluster"]["config"][key] = "2.5"
+    in_file = printed("run", PLACE.write("level.json", json.dumps(scenario)))[1]["fingerprint"]
+    same(printed("run", "follower-pause", "--set", key + "=2.5")[1]["fingerprint"], in_file)
+    same(printed("run", "follower-pause")[1]["fingerprint"] != in_file, True)
+    refused = PLACE.run("run", "follower-pause", "--set", key + "=banana")
+    same(refused.returncode, 64)
+    has(refused.err, "error[bad-value]")
+    (found,) = printed("find", cluster([2]), "--lost", "--set", key + "=2.5", "--out", "level")[1]["findings"]
+    same(json.loads(PLACE.read(found["scenario"]))["cluster"]["config"][key], "2.5")
+
+
 def test_honest_no():
     """Nothing found ends with 0 if everything was tried, and with 14 if the budget is over"""
     file = cluster([1, 2, 3])
