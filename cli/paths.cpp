@@ -115,8 +115,10 @@ std::string with_program(const fs::path& wanted) {
   fs::path folder = program_file().parent_path();
   while (!folder.empty()) {
     std::error_code missing;
+    // Meson mirrors the folders of the sources in its build folder, without their files.
+    const bool is_build_folder = fs::exists(folder / "meson-info", missing);
     for (const fs::path& place : {folder / wanted, folder / kShare / wanted}) {
-      if (fs::exists(place, missing)) return place.generic_string();
+      if (!is_build_folder && fs::exists(place, missing)) return place.generic_string();
     }
     if (folder == folder.root_path()) break;
     folder = folder.parent_path();
