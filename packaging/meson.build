@@ -21,17 +21,6 @@ install_data(
   'completions/fencepost.fish',
   install_dir: get_option('datadir') / 'fish' / 'vendor_completions.d',
 )
-install_data('../LICENSE', install_dir: get_option('datadir') / 'doc' / 'fencepost')
-install_data(
-  '../CHANGELOG.md',
-  '../docs/ci.md',
-  '../docs/failover.md',
-  '../docs/install.md',
-  '../docs/json.md',
-  '../docs/lessons.md',
-  '../docs/library.md',
-  '../docs/performance.md',
-  '../docs/python.md',
-  '../docs/reading-a-run.md',
-  install_dir: get_option('datadir') / 'doc' / 'fencepost',
-)
+doc = get_option('datadir') / 'doc' / 'fencepost'
+install_data('../CHANGELOG.md', '../LICENSE', install_dir: doc)
+install_subdir('../docs', install_dir: doc, strip_directory: true, exclude_files: 'library.json')
