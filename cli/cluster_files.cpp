@@ -72,8 +72,8 @@ bool read_folder(const std::string& folder, scenarios::ClusterFiles& files) {
     return false;
   }
   if (!left_out.empty()) {
-    print_error("fencepost new: left out of " + folder + ", as no settings of a broker or a controller: " + left_out +
-                "\n");
+    print_error("fencepost new: left out of " + folder +
+                ", because they hold no broker or controller settings: " + left_out + "\n");
   }
   return true;
 }

@@ -50,14 +50,15 @@ reports::Table settings_table() {
 
 constexpr auto kTopics = std::to_array<DescribeTopic>({
     {"fidelity", "Where the model differs from a real cluster, and why.", reports::fidelity_table},
-    {"facts", "What a run can tell: the words of \"expect\" and \"when\".", reports::facts_table},
-    {"faults", "What a scenario can do to its cluster.", reports::faults_table},
-    {"targets", "Who a fault can be done to: nodes, racks and roles.", reports::targets_table},
-    {"history", "What upgrades of Kafka change.", nullptr, nullptr, reports::history_table, reports::json_of_history},
-    {"rules", "Kafka versions and how they decide, and planted wrong decisions.", reports::rules_table},
+    {"facts", "The facts that a run emits, for use in \"expect\" and \"when\".", reports::facts_table},
+    {"faults", "The faults and operator actions that a scenario can inject.", reports::faults_table},
+    {"targets", "The targets of faults: nodes, racks and roles.", reports::targets_table},
+    {"history", "The changes between Kafka versions.", nullptr, nullptr, reports::history_table,
+     reports::json_of_history},
+    {"rules", "The rules of each Kafka version, and the defects that replace them.", reports::rules_table},
     {"invariants", "The invariants of the protocol, and which defects break them.", reports::invariants_table,
      reports::json_of_invariants},
-    {"defects", "Wrong decisions that --defect plants.", reports::defects_table},
+    {"defects", "The protocol bugs that --defect can plant.", reports::defects_table},
     {"settings", "Settings of Kafka with an effect, and their defaults.", settings_table},
 });
 

@@ -78,7 +78,7 @@ std::string scenario_text(const LoadedSheet& loaded, const scenarios::JudgedRun&
   note.key = "note";
   note.value.kind = Value::Kind::string;
   note.value.text = "Run " + run.name + " of lesson " + loaded.lesson.name + ", written by " + std::string(kWriter) +
-                    ", which writes it anew.";
+                    ", which overwrites it.";
   scenario.members.insert(scenario.members.begin(), std::move(note));
   return scenarios::json_text_of(scenario) + "\n";
 }

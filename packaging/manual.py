@@ -13,9 +13,8 @@ import subprocess
 import sys
 
 PAGE = pathlib.Path(__file__).resolve().parent / "fencepost.1"
-COMMANDS = "Subcommands:"
-# The same after every command: said once.
-COMMON = ["Exit codes:", "First steps:"]
+# Every other heading of the top-level help is a group of commands.
+NOT_COMMANDS = ["", "Options:", "Exit codes:", "First steps:"]
 
 FILES = """.SH FILES
 .TP
@@ -87,8 +86,6 @@ def about_command(program: str, name: str) -> list[str]:
     page += [f".B {escaped(usage.removeprefix('Usage: '))}", ".PP"]
     page += [escaped(line) for line in prose]
     for heading, lines in said.items():
-        if heading in COMMON:
-            continue
         page += examples(lines) if heading.startswith("Example") else table(lines)
     return page
 
@@ -97,7 +94,7 @@ def page_of(program: str) -> str:
     """The whole page."""
     said = sections(help_of(program))
     about = [line for line in said[""] if line and not line.startswith("Usage:")]
-    names = [line.split()[0] for line in said[COMMANDS]]
+    names = [line.split()[0] for heading in said if heading not in NOT_COMMANDS for line in said[heading]]
     page = ['.TH FENCEPOST 1 "" "fencepost" "User Commands"']
     page += [".SH NAME", "fencepost \\- simulate a Kafka cluster and its failures, deterministically"]
     page += [".SH SYNOPSIS", ".B fencepost", ".I COMMAND", "[\\fIOPTIONS\\fR]", "[\\fIFILE\\fR...]"]
@@ -123,7 +120,7 @@ def main() -> int:
     if os.environ.get("ACCEPT") == "1":
         PAGE.write_text(page, encoding="utf-8")
         return 0
-    print("packaging/fencepost.1 is not what the program says of itself; ACCEPT=1 writes it anew")
+    print("packaging/fencepost.1 differs from the program's help; ACCEPT=1 writes it again")
     return 1
 
 

@@ -23,7 +23,7 @@ int completion_command(const CompletionArguments& arguments) {
   if (arguments.shell == "zsh") return print(zsh_completion(commands)) ? kGood : kInternal;
   if (arguments.shell == "fish") return print(fish_completion(commands)) ? kGood : kInternal;
   const std::vector<std::string_view> known(completion_shells().begin(), completion_shells().end());
-  print_error("fencepost completion: \"" + arguments.shell + "\" is no shell that is known here; " +
+  print_error("fencepost completion: \"" + arguments.shell + "\" is not a supported shell; " +
               scenarios::did_you_mean_or_list(arguments.shell, known, "known") + "\n");
   return kUsage;
 }

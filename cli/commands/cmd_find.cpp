@@ -70,7 +70,7 @@ std::string best_so_far(const sim::SearchRecord& record, const sim::Goal& goal, 
 void print_speed(const sim::Block& all) {
   const double seconds = std::max(static_cast<double>(std::clock()) / CLOCKS_PER_SEC, 1e-3);
   print_error(
-      fmt::format("{:.0f} runs a second of CPU time, {} events a run, {} % of them shared with an earlier run\n",
+      fmt::format("{:.0f} runs per second of CPU time, {} events per run, {} % of them shared with an earlier run\n",
                   static_cast<double>(all.runs) / seconds, reports::grouped(all.events / all.runs),
                   100 * all.events_shared / all.events));
 }

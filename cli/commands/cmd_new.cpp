@@ -26,14 +26,14 @@ int show_list() {
     text +=
         "  " + std::string(row.name) + std::string(width + 2 - row.name.size(), ' ') + std::string(row.about) + "\n";
   }
-  text += "Scenarios of the library, of which --from makes a copy: fencepost list\n";
+  text += "--from also copies a scenario of the library: fencepost list\n";
   return print(text) ? kGood : kInternal;
 }
 
 int show_stories() {
   std::size_t width = 0;
   for (const scenarios::ClusterStoryName& row : scenarios::cluster_stories()) width = std::max(width, row.name.size());
-  std::string text = "What can happen to the cluster of your files; without --story it is a crash, and an attack:\n";
+  std::string text = "Stories for your own cluster (without --story you get a crash and an attack):\n";
   for (const scenarios::ClusterStoryName& row : scenarios::cluster_stories()) {
     text +=
         "  " + std::string(row.name) + std::string(width + 2 - row.name.size(), ' ') + std::string(row.about) + "\n";

@@ -30,7 +30,7 @@ std::string first_version(const sim::Plan& plan, const std::vector<std::uint64_t
   reports::EventDigests again(plan.config, &digests, index);
   run_watched(plan, again);
   const bool went_the_same_way = !again.first_difference() || *again.first_difference() > index;
-  return went_the_same_way ? again.description() : "unknown: a third run went a third way";
+  return went_the_same_way ? again.description() : "unknown: a third run differed from both";
 }
 
 Comparison compare(const sim::Plan& plan) {
@@ -48,7 +48,7 @@ Comparison compare(const sim::Plan& plan) {
   result.is_same = !parted && one.fingerprint == two.fingerprint && one.events == two.events;
   if (parted) {
     const std::string there = second.description().empty() ? "no further event" : second.description();
-    result.difference = fmt::format("the runs part at event {}\n  first run:  {}\n  second run: {}\n", *parted + 1,
+    result.difference = fmt::format("the runs diverge at event {}\n  first run:  {}\n  second run: {}\n", *parted + 1,
                                     first_version(plan, first.digests(), *parted), there);
   } else if (!result.is_same) {
     result.difference = fmt::format("all events agree, but the fingerprints are {} and {}\n",

@@ -20,7 +20,7 @@ int welcome_command() {
         "  fencepost run zombie-controller                run one: a paused controller comes back\n";
   }
   text += "  fencepost new mine && fencepost run mine.json  write a scenario of your own\n";
-  text += "  fencepost audit --from server.properties       check whether your cluster can lose data\n";
+  text += "  fencepost audit --help                         see how to check whether your cluster can lose data\n";
   if (has_library) text += "  fencepost test scenarios/library               run the whole library, as CI does\n";
   if (!lessons_folder().empty()) {
     text += "  fencepost lab list                             list the lessons: predict, then run\n";

@@ -34,7 +34,7 @@ constexpr std::string_view kRunExamples =
     "    run to hw(t-0, b2) >= 5                a condition\n"
     "    run to isr(t-0)                        a state that changes; also b2.memory.controller_epoch\n"
     "    run to b2                              a node's next step\n"
-    "    run to fault                           also start, end, told: what the story tells\n";
+    "    run to fault                           also start, end, told (a line of the story)\n";
 
 bool is_fact(std::string_view word) {
   const auto& rows = model::fact_rows();
@@ -94,7 +94,7 @@ const std::vector<StepSession::Command>& StepSession::commands() {
       {"back", "b", "[to] WHAT", "the same, backwards", &StepSession::back, true, kRunExamples},
       {"goto", "g", "WHERE", "event 742, 10.5s, fault 1, violation, start or end", &StepSession::go, false,
        "    goto 742\n    goto 10.5s\n    goto fault 1\n"},
-      {"look", "l", "[NODE [FIELD]]", "the cluster; a node; its fields that begin so", &StepSession::look, false,
+      {"look", "l", "[NODE [FIELD]]", "the cluster; a node; its fields with this prefix", &StepSession::look, false,
        "    look\n    look b2\n    look b2 memory.partitions[0]\n    look b2 *\n"},
       {"change", "c", "", "what this step changed in its node", &StepSession::change, false},
       {"around", "a", "[N]", "the steps before and after this one", &StepSession::around, false},

@@ -55,7 +55,7 @@ StepAnswer StepSession::fork(std::string_view words) {
     return answer;
   }
   if (machine_->now() >= machine_->plan().until || place == machine_->moves()) {
-    return StepAnswer::refused("the run is over: go back to where it is to part");
+    return StepAnswer::refused("the run is over: go back to the step at which the fork should begin");
   }
   // Faults come before what else happens in their instant, and this step has happened.
   const sim::Time at = machine_->now() + model::microseconds(1);
@@ -104,7 +104,7 @@ StepAnswer StepSession::save(std::string_view words) {
   const std::string scenario = has_schema ? with_schema_from(path, scenario_) : scenario_;
   if (!create_file("step", path, scenario)) return StepAnswer::refused("nothing was saved");
   return {StepAnswer::Kind::good,
-          fmt::format("wrote {}; its expectations are those of {}\nrun it: {}\n{}", path, machine_->plan().file,
+          fmt::format("wrote {}; it has the expectations of {}\nrun it: {}\n{}", path, machine_->plan().file,
                       repeat_command(arguments_.run, "run", path, machine_->plan().seed),
                       put_schema_beside("step", path, scenario))};
 }

@@ -11,7 +11,7 @@ import sys
 
 import junit_schema
 import tap
-from place import LIBRARY, Place, ROOT, fewer, source
+from place import LIBRARY, Place, ROOT, commands_in, fewer, source
 from tap import has, same
 
 CLEAN = {k: v for k, v in os.environ.items() if k not in ("NO_COLOR", "FORCE_COLOR", "CLICOLOR_FORCE", "CI")}
@@ -400,15 +400,26 @@ def test_misspelt():
 
 def test_help():
     """Every command's help has examples, and each example is a command that exists"""
-    commands = re.findall(r"^  (\w+)  +\w", run("--help").out.split("Subcommands:")[1].split("Exit codes")[0], re.M)
+    commands = commands_in(run("--help").out)
     if len(commands) < 9:
         raise AssertionError(commands)
     for command in commands:
         text = run(command, "--help").out
         examples = re.findall(r"^  .*?\bfencepost (\w+)", text.split("Example")[1], re.M)
         same([example for example in examples if example not in commands], [])
-        has(text, "Exit codes:")
+        same((command, "Exit codes:" in text), (command, False))
         has(text, "fencepost " + command + " ")
+
+
+def test_help_groups():
+    """The help groups the commands by task, and the program's description names both modes"""
+    text = run("--help").out
+    groups = {heading: commands_in(lines) for heading, lines in re.findall(r"^(\w[\w ]+):\n((?:  .*\n)+)", text, re.M)}
+    for heading, command in [("Run and test", "run"), ("Check a cluster", "audit"), ("Investigate", "why"), ("Learn", "lab")]:
+        same((heading, command in groups[heading]), (heading, True))
+    for first_words in (text, run().out):
+        has(first_words.split(".")[0], "with KRaft or with ZooKeeper")
+        has(first_words, "fencepost audit --")
 
 
 def test_documented_exit_codes():

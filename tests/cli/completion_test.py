@@ -46,7 +46,7 @@ def complete(*words):
 
 def commands():
     text = subprocess.run([PROGRAM, "--help"], capture_output=True, text=True, check=True).stdout
-    return re.findall(r"^  (\w+)  +\w", text.split("Subcommands:")[1].split("Exit codes")[0], re.M)
+    return re.findall(r"^  (\w+)  +\w", text.split("Exit codes")[0], re.M)
 
 
 def test_commands():

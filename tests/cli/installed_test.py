@@ -54,7 +54,7 @@ def test_welcome():
         if command.startswith(("test ", "conform ", "new ")):  # tested with all that they run
             continue
         USER.good(*command.split())
-    same(len(proposed), 7)
+    same(len(proposed), 8)
     # A program that was copied alone proposes nothing that it does not have.
     alone = Place(PROGRAM)
     os.makedirs(alone.path("bin"))

@@ -9,7 +9,7 @@ import re
 import sys
 
 import tap
-from place import LIBRARY, ROOT, Place, source
+from place import LIBRARY, ROOT, Place, commands_in, source
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
@@ -251,7 +251,7 @@ def test_version():
 
 def test_every_command():
     """Every command that takes --format json has a table"""
-    commands = re.findall(r"^  (\w+)  +\w", PLACE.run("--help").out.split("Subcommands:")[1].split("Exit codes")[0], re.MULTILINE)
+    commands = commands_in(PLACE.run("--help").out)
     for command in commands:
         if re.search(r"--format \S*\bjson\b", PLACE.run(command, "--help").out):
             has({section.split()[0] for section in PRINTED}, "find" if command == "merge" else command)

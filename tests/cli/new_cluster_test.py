@@ -92,7 +92,7 @@ def test_folder():
     write("conf/zookeeper.properties", "dataDir=/data\nclientPort=2181\n")
     made = run("new", "from-folder", "--from", "conf")
     same(made.returncode, 0)
-    has(made.err, "left out of conf, as no settings of a broker or a controller: zookeeper.properties\n")
+    has(made.err, "left out of conf, because they hold no broker or controller settings: zookeeper.properties\n")
     same(new("from-files", ZOOKEEPER, "conf/topics-2.3.txt").returncode, 0)
     same(read("from-folder.json"), read("from-files.json"))
     write("other/zookeeper.properties", "dataDir=/data\n")

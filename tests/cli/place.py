@@ -1,6 +1,7 @@
 """A folder of its own for the program under test, and calls of it from there. The folder goes when the tests end."""
 
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -18,6 +19,11 @@ def source(*path):
     """The text of a file of the project."""
     with open(os.path.join(ROOT, *path), encoding="utf-8") as file:
         return file.read()
+
+
+def commands_in(help_text):
+    """The names of the commands that `fencepost --help` lists, in its order."""
+    return re.findall(r"^  (\w+)  +\w", help_text.split("Exit codes:")[0], re.M)
 
 
 class Place:

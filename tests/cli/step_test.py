@@ -83,7 +83,7 @@ def test_forks():
     out = answers(["goto 12s", "fork crash b2 for 5s", "fork", "goto 20s", "fork pause b3 for 2s", "save forked",
                    "undo", "undo", "fork"])
     has(out, '  1. {"at": "12.000001s", "crash": "b2", "for": "5s"}\n')
-    has(out, "wrote forked.json; its expectations are those of zombie-controller.json\n")
+    has(out, "wrote forked.json; it has the expectations of zombie-controller.json\n")
     has(out, "no fork yet")
     command = re.search(r"^run it: (.*)$", out, re.M).group(1).split()
     verdict = re.findall(r"the run comes to: (.*)", out)[1]
