@@ -1,7 +1,10 @@
 #!/usr/bin/env python3
-"""The transcripts in README.md and docs/reading-a-run.md are what the program prints today, and every scenario that
-README.md or a page of docs/ shows as a whole passes with twenty seeds: `check_readme.py PROGRAM`. ACCEPT=1 writes the
-transcripts anew."""
+"""Checks the documentation against the program: `check_readme.py PROGRAM`.
+
+- Every line of the excerpt in README.md is a line of the program's output, in the same order.
+- The transcripts in docs/reading-a-run.md and docs/scenarios.md are the whole output. ACCEPT=1 rewrites them.
+- Every complete scenario in README.md or docs/ passes with twenty seeds.
+"""
 import os
 import pathlib
 import re
@@ -10,28 +13,53 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGES = ['README.md', 'docs/reading-a-run.md']  # with a transcript
-PROMPT = '$ ./fencepost '
+EXCERPT_PAGE = 'README.md'
+TRANSCRIPT_PAGES = ['docs/reading-a-run.md', 'docs/scenarios.md']
+# A code block whose first line is a prompt with a command. The other lines are the command's output.
+SESSION = re.compile(r'^```\n\$ (?P<name>(?:\./)?fencepost) (?P<arguments>[^\n]*)\n(?P<output>.*?)^```$', re.M | re.S)
 SEEDS = '1:20'
 
 
-def is_real(program, page):
-    path = ROOT / page
-    text = path.read_text()
-    start = text.index('```\n' + PROMPT) + len('```\n')
-    end = text.index('```', start)
-    command = text[start:].split('\n', 1)[0]
-    arguments = command[len(PROMPT):].split()
-    printed = subprocess.run([program] + arguments, cwd=ROOT, capture_output=True, text=True, check=False).stdout
-    printed = printed.replace(program, './fencepost')
-    wanted = command + '\n' + printed
-    if text[start:end] == wanted:
+def session_of(page):
+    session = SESSION.search((ROOT / page).read_text())
+    if session is None:
+        sys.exit(f'{page} has no code block that starts with `$ fencepost` or `$ ./fencepost`')
+    return session
+
+
+def output_of(program, session):
+    """Runs the session's command. The program is called by the prompt's name, because it prints that name."""
+    return subprocess.run([session['name'], *session['arguments'].split()], executable=program, cwd=ROOT,
+                          capture_output=True, text=True, check=False).stdout
+
+
+def is_excerpt_real(program, page):
+    session = session_of(page)
+    shown = session['output'].splitlines()
+    if not shown:
+        print(f'{page} shows a command without any output')
+        return False
+    printed = output_of(program, session)
+    remaining = iter(printed.splitlines())
+    for line in shown:
+        if line not in remaining:  # consumes the output up to the match, so the order counts
+            print(f'{page} shows a line that the program does not print at this position:\n{line}')
+            print(f'Edit the excerpt by hand. The program prints:\n{printed}')
+            return False
+    return True
+
+
+def is_transcript_real(program, page):
+    session = session_of(page)
+    printed = output_of(program, session)
+    if session['output'] == printed:
         return True
     if os.environ.get('ACCEPT') == '1':
-        path.write_text(text[:start] + wanted + text[end:])
+        start, end = session.span('output')
+        (ROOT / page).write_text(session.string[:start] + printed + session.string[end:])
         return True
-    print(f'{page} shows another run than the program gives; ACCEPT=1 writes it anew. The program prints:')
-    print(wanted)
+    print(f"The transcript in {page} differs from the program's output. ACCEPT=1 rewrites it. The program prints:")
+    print(printed)
     return False
 
 
@@ -59,7 +87,8 @@ def do_scenarios_pass(program):
 
 def main():
     program = os.path.abspath(sys.argv[1])
-    results = [is_real(program, page) for page in PAGES] + [do_scenarios_pass(program)]
+    results = [is_excerpt_real(program, EXCERPT_PAGE), do_scenarios_pass(program)]
+    results += [is_transcript_real(program, page) for page in TRANSCRIPT_PAGES]
     return 0 if all(results) else 1
 
 
