@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
-"""docs/library.md is what docs/library.json and the scenarios say today: `library_page.py PROGRAM`. Each scenario
-of the library stands in one chapter, and what its reader is told to try makes a difference with seed 1.
-ACCEPT=1 writes the page anew."""
+"""Checks that docs/library.md matches docs/library.json and the scenarios: `library_page.py PROGRAM`. Every library
+scenario must be in exactly one chapter, and its second command must fail with seed 1. ACCEPT=1 rewrites the page."""
 
 import json
 import os
@@ -20,18 +19,32 @@ DIFFERENT = (10, 11)
 INTRODUCTION = """\
 # The library
 
-Scenarios to learn from, in an order that teaches. For each of them: read the story, and predict what happens. Run the
-first command, and look where you were wrong. The second command changes one thing: predict again. When the scenario
-fails then, that is no accident. Its expectations describe the rule that you have just switched off.
+The library is a set of ready-made scenarios, listed here in teaching order. For each scenario, read the story and
+predict the result. Then run the first command and compare the output with your prediction.
 
-Below each story stand the invariants that the run puts to the test. `./fencepost describe invariants` explains them,
-`./fencepost describe facts` the words of expectations, `./fencepost describe defects` what `--defect` can plant, and
-`./fencepost describe settings` what `--set` can change.
+The second command of each scenario changes a setting, selects another Kafka version or plants a defect (a deliberate
+bug). The paragraph below the commands describes the effect. The second command is meant to fail, because the scenario's
+expectations describe the original behavior.
+
+The stories use the same names as the program's output. b1 is a broker, c1 is a KRaft controller, p1 is a producer, and
+t-0 is partition 0 of topic t. Times such as "at 10 s" are simulated time. The lag limit is the setting
+`replica.lag.time.max.ms`. Many scenarios use shorter timeouts than Kafka's defaults, typically a ZooKeeper session
+timeout of 6 s and a lag limit of 10 s.
+
+Each scenario lists the main invariants that it exercises. These commands explain the names used here and in the
+scenario files:
+
+| command | lists |
+|---|---|
+| `fencepost describe invariants` | the invariants |
+| `fencepost describe facts` | the facts that an expectation can refer to |
+| `fencepost describe defects` | the defects that `--defect` can plant |
+| `fencepost describe settings` | the settings that `--set` can change |
 """
 
 
 def command(name, extra=""):
-    return f"./fencepost run scenarios/library/{name}.json" + (" " + extra if extra else "")
+    return f"fencepost run {name}" + (" " + extra if extra else "")
 
 
 def anchor(title):
@@ -47,9 +60,9 @@ def scenario_text(entry):
     scenario = json.loads((ROOT / f"scenarios/library/{name}.json").read_text(encoding="utf-8"))
     yield f"### {scenario['title']}\n"
     yield filled(scenario["story"]) + "\n"
-    yield filled("Invariants: " + ", ".join(f"`{row}`" for row in scenario["exposes"]) + ".") + "\n"
+    yield filled("Invariants exercised: " + ", ".join(f"`{row}`" for row in scenario["exposes"]) + ".") + "\n"
     yield f"```sh\n{command(name)}\n{command(name, entry['try'])}\n```\n"
-    yield filled("Then " + entry["then"]) + "\n"
+    yield filled(entry["then"]) + "\n"
 
 
 def page(chapters):
@@ -67,16 +80,16 @@ def check_names(chapters):
     told = [entry["name"] for chapter in chapters for entry in chapter["scenarios"]]
     files = {path.stem for path in (ROOT / "scenarios/library").glob("*.json")}
     for name in sorted(files - set(told)):
-        yield f"{name} stands in no chapter of docs/library.json"
+        yield f"{name} is in no chapter of docs/library.json"
     for name in sorted(set(told) - files):
-        yield f"docs/library.json names {name}, which is no scenario of the library"
+        yield f"docs/library.json names {name}, which is not a library scenario"
     for name in sorted({name for name in told if told.count(name) > 1}):
-        yield f"{name} stands in more than one chapter"
+        yield f"{name} is in more than one chapter"
 
 
 def check_sentences(chapters):
     for chapter in chapters:
-        texts = [chapter["about"]] + ["Then " + entry["then"] for entry in chapter["scenarios"]]
+        texts = [chapter["about"]] + [entry["then"] for entry in chapter["scenarios"]]
         for sentence in (each for text in texts for each in re.split(r"(?<=[.!?])\s+", text)):
             if len(sentence.split()) > LONGEST:
                 yield f"docs/library.json: a sentence has more than {LONGEST} words: {sentence}"
@@ -89,7 +102,7 @@ def check_tries(program, chapters):
             code = subprocess.run([program] + arguments, cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True,
                                   check=False, timeout=120).returncode
             if code not in DIFFERENT:
-                yield f"{entry['name']} with {entry['try']}: exit code {code}, so nothing is different"
+                yield f"{entry['name']} with {entry['try']}: exit code {code}, but the run should fail"
 
 
 def main():
@@ -104,7 +117,7 @@ def main():
             if os.environ.get("ACCEPT") == "1":
                 PAGE.write_text(text, encoding="utf-8")
             else:
-                problems.append("docs/library.md is not what docs/library.json and the scenarios say; ACCEPT=1 writes it")
+                problems.append("docs/library.md does not match its sources; ACCEPT=1 rewrites it")
     for problem in problems:
         print(problem)
     return 1 if problems else 0
