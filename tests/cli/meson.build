@@ -33,6 +33,15 @@ test(
   timeout: 300,
   suite: 'unit',
 )
+test(
+  'docs_commands',
+  python,
+  args: [files('docs_commands_test.py'), fencepost, meson.project_build_root()],
+  protocol: 'tap',
+  workdir: source_root,
+  timeout: 300,
+  suite: 'unit',
+)
 test('the manual is current', python, args: [files('../../packaging/manual.py'), fencepost], suite: 'lint')
 
 # Pages in a real browser; skipped where there is none.

@@ -1,0 +1,152 @@
+#!/usr/bin/env python3
+"""The commands in README.md and docs/ work as printed: `docs_commands_test.py PROGRAM BUILD_FOLDER`; speaks TAP.
+
+Each page's `fencepost` commands run in order in an empty folder, with the built program and with an installed copy.
+Other programs on the same line, such as jq, do not run. Only --runs, --seeds and --pairs are changed, to save time.
+"""
+
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import tap
+from place import ROOT, Place, source
+from tap import has, same
+
+PROGRAM, BUILD = (os.path.abspath(path) for path in sys.argv[1:3])
+PAGES = ["README.md", *sorted(f"docs/{page.name}" for page in Path(ROOT, "docs").glob("*.md"))]
+TESTED_ELSEWHERE = {
+    "docs/ci.md": "ci_docs_test.py runs its jobs and commands as printed",
+    "docs/library.md": "tests/checks/library_page.py generates it and runs its commands, of which there are about 200",
+}
+VERDICTS = {0, 10, 11, 12, 14}  # Any other exit code means that the command could not do its work.
+RUNS_MAX, SEEDS_MAX, PAIRS_MAX = 200, 2, 3
+
+# A command starts a line, or follows a pipe, `&&`, `;` or `(`. It ends before the next of these, a comment or a `>`.
+COMMAND = re.compile(r"""(?:^|[|&;(])\s*((?:\./)?fencepost(?: (?:'[^']*'|"[^"]*"|[^|&;)#>'"])*|$))""")
+
+TOPICS = (
+    "Topic: orders\tPartitionCount: 1\tReplicationFactor: 3\tConfigs: min.insync.replicas=2\n"
+    "\tTopic: orders\tPartition: 0\tLeader: 101\tReplicas: 101,102,205\tIsr: 101,102,205\n"
+)
+BROKERS = {path.name: source(path) for path in Path(ROOT, "tests", "cluster_files").glob("zk-broker-*.properties")}
+# The files that a page may call the reader's own, by the word that names them in a command.
+READERS_FILES = {
+    "*.properties": BROKERS,
+    "topics.txt": {"topics.txt": TOPICS},
+    "ours.json": {"ours.json": source("scenarios", "library", "leader-crash.json")},
+}
+
+
+def commands_in(text):
+    """Returns the commands in the code blocks. In a block with `$ ` prompts, the other lines are output."""
+    commands = []
+    for block in re.findall(r"^ *```\w*\n(.*?)^ *```$", text, re.M | re.S):
+        lines = block.replace("\\\n", " ").splitlines()
+        typed = [line[2:] for line in lines if line.startswith("$ ")] or lines
+        commands += [command.strip() for line in typed for command in COMMAND.findall(line)]
+    return commands
+
+
+def cheaper(command):
+    """Returns the command with small budgets, whether the page prints a budget or relies on the default."""
+    name = [*command.split(), ""][1]
+    budgets = {"find": ("--runs", RUNS_MAX), "audit": ("--pairs", PAIRS_MAX), "conform": ("--seeds", SEEDS_MAX)}
+    if name in budgets:
+        option, most = budgets[name]
+        command, count = re.subn(rf"{option} (\d+)", lambda found: f"{option} {min(int(found[1]), most)}", command)
+        return command if count else f"{command} {option} {most}"
+    return re.sub(
+        r"--seeds (\d+):(\d+)",
+        lambda found: f"--seeds {found[1]}:{min(int(found[2]), int(found[1]) + SEEDS_MAX - 1)}",
+        command,
+    )
+
+
+def supply_files(place, command):
+    """Writes the reader's files that the command reads, unless an earlier command has written them."""
+    for word in re.sub(r" (-o|--out) \S+", "", command).split():
+        for name, text in READERS_FILES.get(word, {}).items():
+            if not place.exists(name):
+                place.write(name, text)
+
+
+def failures_of(text, program):
+    """Runs the commands of one page, and returns a message for each that fails."""
+    place = Place(program)
+    env = {
+        **os.environ,
+        "PROGRAM": program,
+        "GITHUB_STEP_SUMMARY": place.path("summary.md"),
+        "SLURM_ARRAY_TASK_ID": "1",
+    }
+    failures = []
+    for command in commands_in(text):
+        supply_files(place, command)
+        # The shell expands globs and variables. With exec, a signal gives a negative exit code.
+        line = 'exec "$PROGRAM"' + cheaper(command).split("fencepost", 1)[1]
+        ended = subprocess.run(
+            ["bash", "-c", line], cwd=place.name, env=env, input=b"", capture_output=True, check=False, timeout=300
+        )
+        if ended.returncode not in VERDICTS:
+            failures.append(f"`{command}` ends with {ended.returncode}: {ended.stderr.decode().strip()}")
+    return failures
+
+
+def check_pages(program):
+    pages = [page for page in PAGES if page not in TESTED_ELSEWHERE]
+    failures = [f"{page}: {failure}" for page in pages for failure in failures_of(source(page), program)]
+    if failures:
+        raise AssertionError("\n".join(failures))
+
+
+def clone_only_calls(text):
+    """Returns the commands that start with ./fencepost, in code blocks and in running text."""
+    in_blocks = [command for command in commands_in(text) if command.startswith("./")]
+    return in_blocks + re.findall(r"`(\./fencepost\s[^`]+)`", text)
+
+
+def test_built():
+    """The commands of each page work with the program in the build folder"""
+    check_pages(PROGRAM)
+
+
+def test_installed():
+    """The commands of each page work with an installed program"""
+    tree = Place(PROGRAM)
+    install = ["meson", "install", "-C", BUILD, "--no-rebuild"]
+    subprocess.run(install, env={**os.environ, "DESTDIR": tree.name}, check=True, capture_output=True)
+    (program,) = Path(tree.name).glob("**/bin/fencepost")
+    check_pages(str(program))
+
+
+def test_no_wrapper():
+    """Only the README calls ./fencepost, which an installed copy does not have"""
+    same([(page, call) for page in PAGES if page != "README.md" for call in clone_only_calls(source(page))], [])
+
+
+def test_finds_commands():
+    """Commands are found after prompts, in pipelines and across lines, but not in output"""
+    page = (
+        "```sh\nfencepost new a && fencepost run \\\n a.json  # a comment\n"
+        "cat a.json | fencepost find - --expect '{\"at\": \"1s; 2s\"}' > out | jq .\n```\n"
+        "```\n$ ./fencepost --version\nfencepost 0.2.0\n```\nUse `./fencepost list`, or `./fencepost`.\n"
+    )
+    wanted = ["fencepost new a", "fencepost run   a.json", "fencepost find - --expect '{\"at\": \"1s; 2s\"}'"]
+    same(commands_in(page), [*wanted, "./fencepost --version"])
+    same(clone_only_calls(page), ["./fencepost --version", "./fencepost list"])
+    same(set(TESTED_ELSEWHERE) - set(PAGES), set())
+    has(commands_in(source("docs", "search.md")), "fencepost find ours.json --lost")
+
+
+def test_notices():
+    """A command fails if it names a file that is not installed, or an option that does not exist"""
+    for command in ["fencepost find tests/random/kraft.json", "fencepost run leader-crash --no-such-option"]:
+        (failure,) = failures_of(f"```sh\n{command}\n```\n", PROGRAM)
+        has(failure, f"`{command}` ends with 6")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
