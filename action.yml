@@ -1,32 +1,32 @@
 name: Fencepost
-description: Run scenarios of a simulated Kafka cluster, and mark the lines of what fails
+description: Run scenarios on a simulated Kafka cluster and annotate the lines that fail
 branding:
   icon: git-branch
   color: blue
 inputs:
   scenarios:
-    description: Folders and files with scenarios, with blanks between them; '' only puts the program on the PATH
+    description: Scenario files and folders, separated by spaces. '' only adds the program to the PATH.
     default: scenarios
   seeds:
-    description: Each scenario runs with every seed from A to B (A:B)
+    description: The range of seeds, written as FIRST:LAST. Each scenario runs once per seed.
     default: '1:20'
   arguments:
-    description: More arguments of `fencepost test`, such as --never record_lost
+    description: Extra arguments for `fencepost test`, such as --never record_lost.
     default: ''
   junit:
-    description: File for a JUnit report; '' writes none
+    description: The path of the JUnit report. '' disables the report.
     default: junit.xml
   audit:
-    description: Arguments of `fencepost audit`, such as --from kafka/server.properties; '' audits nothing
+    description: Arguments for `fencepost audit`, such as --from kafka/server.properties. '' skips the audit.
     default: ''
   tolerate:
-    description: The audit fails if so many failures lose records that were acknowledged with acks=all
+    description: The audit fails if this many failures (1 or 2) can lose records written with acks=all.
     default: '1'
   url:
-    description: Address of a tarball to take instead of the release of this action
+    description: The URL of a Fencepost tarball. By default, the action downloads its own release.
     default: ''
   sha256:
-    description: SHA-256 of the tarball; without it, that of the file SHA256SUMS beside it
+    description: The expected SHA-256 of the tarball. By default, it is read from SHA256SUMS next to the tarball.
     default: ''
 runs:
   using: composite

@@ -1,17 +1,17 @@
-# A job that runs scenarios of a simulated Kafka cluster. Include this file, then write:
+# A job template that runs scenarios on a simulated Kafka cluster. Include this file, then add a job:
 #
 #   scenarios:
 #     extends: .fencepost
 #     variables:
 #       FENCEPOST_URL: 'https://.../fencepost-VERSION-x86_64-linux.tar.gz'
 #
-# FENCEPOST_URL        the released program
-# FENCEPOST_SHA256     of that file; without it, that of the file SHA256SUMS beside it
-# FENCEPOST_SCENARIOS  folders and files with scenarios, with blanks between them (scenarios)
-# FENCEPOST_SEEDS      each scenario runs with every seed from A to B ('1:20')
-# FENCEPOST_ARGUMENTS  more arguments of `fencepost test`, with blanks between them
+# FENCEPOST_URL        The URL of a Fencepost release tarball.
+# FENCEPOST_SHA256     The expected SHA-256 of the tarball. By default, it is read from SHA256SUMS next to the tarball.
+# FENCEPOST_SCENARIOS  Scenario files and folders, separated by spaces. The default is scenarios.
+# FENCEPOST_SEEDS      The range of seeds. Each scenario runs once per seed. The default is '1:20'.
+# FENCEPOST_ARGUMENTS  Extra arguments for `fencepost test`, separated by spaces.
 #
-# A job with a `script` of its own has the program on its PATH; the report is what it writes to junit.xml.
+# If your job defines its own `script`, the program is on its PATH. Write the JUnit report to junit.xml.
 .fencepost:
   image: alpine:3
   before_script:

@@ -42,20 +42,24 @@ VERSIONS = {
     "kraft": ["3.3", "3.5", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.4"],
 }
 
-HEAD = """# Where the search finds each planted defect
+HEAD = """# How quickly `find` detects each planted defect
 
-`tests/random/searches.py build/cli/fencepost defects` prints this page. A row is one command:
+A planted defect is a deliberate bug in the simulated Kafka. The table shows how many runs `fencepost find` needs to
+detect each defect. To generate this page, run `tests/random/searches.py build/cli/fencepost defects` in a clone of the
+repository.
 
-```sh
-fencepost find tests/random/SCENARIO.json --defect DEFECT --breaks INVARIANT --failures N --runs 200000
-```
+Each row is the result of one search, which also needs a clone:
+`fencepost find tests/random/SCENARIO.json --defect DEFECT --breaks INVARIANT --failures N --runs BUDGET`. The script
+first allows two failures and 3,000 runs. If that search finds nothing, it allows six failures and 200,000 runs. A
+finding counts only if the invariant holds when the same scenario runs without the defect.
 
-Invariant and scenario are those with which plain random faults showed the defect. For five the script names them.
-Two failures get 3,000 runs, then six get the whole budget. Each finding is run again without its defect, and then keeps
-the invariant. The faults of `reassign` itself count among those before shrinking. A defect without a row has broken no
-invariant so far.
+For most defects, the row uses a scenario and an invariant with which unguided random faults had already revealed the
+defect. For five defects, the script specifies the scenario and the invariant. A defect that is missing from the table
+has not broken an invariant in any search.
 
-| defect | scenario | invariant | failures | runs | faults before shrinking | after |
+The scenario `reassign` has faults of its own, and the column "faults before shrinking" includes them.
+
+| defect | scenario | invariant | failures allowed | runs needed | faults before shrinking | faults after shrinking |
 |---|---|---|---:|---:|---:|---:|"""
 
 
