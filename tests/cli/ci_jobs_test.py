@@ -220,32 +220,39 @@ class Handler(http.server.SimpleHTTPRequestHandler):
         pass
 
 
-def test_http():
-    """curl and wget download from a server, and a missing file is an error with either"""
+def check_download(client):
+    tap.need(client)
     handler = functools.partial(Handler, directory=os.path.dirname(RELEASE.path))
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     base = f"http://127.0.0.1:{server.server_port}/"
     tools = ["cp", "cut", "dirname", "grep", "gzip", "mkdir", "mktemp", "mv", "rm", "sh", "sha256sum", "tar", "tr", "uname"]
     try:
-        for client in ["curl", "wget"]:
-            if shutil.which(client) is None:
-                continue
-            place = Place(PROGRAM)
-            os.makedirs(place.path("tools"))
-            for tool in [*tools, client]:
-                os.symlink(shutil.which(tool), place.path("tools", tool))
-            path = {"PATH": place.path("tools")}
-            good = fetch(place, base + TARBALL + "?download=1", environment=path)
-            same((client, good.returncode, good.stdout), (client, 0, f"fencepost {VERSION}\n"))
-            bad = fetch(place, base + "none.tar.gz", environment=path)
-            same((client, bad.returncode), (client, 69))
-            has(bad.stderr, f"fencepost: cannot download {base}none.tar.gz\n")
-            os.remove(place.path("tools", client))
-            has(fetch(place, base + TARBALL, environment=path).stderr, "needs curl or wget")
+        place = Place(PROGRAM)
+        os.makedirs(place.path("tools"))
+        for tool in [*tools, client]:
+            os.symlink(shutil.which(tool), place.path("tools", tool))
+        path = {"PATH": place.path("tools")}
+        good = fetch(place, base + TARBALL + "?download=1", environment=path)
+        same((client, good.returncode, good.stdout), (client, 0, f"fencepost {VERSION}\n"))
+        bad = fetch(place, base + "none.tar.gz", environment=path)
+        same((client, bad.returncode), (client, 69))
+        has(bad.stderr, f"fencepost: cannot download {base}none.tar.gz\n")
+        os.remove(place.path("tools", client))
+        has(fetch(place, base + TARBALL, environment=path).stderr, "needs curl or wget")
     finally:
         server.shutdown()
         server.server_close()
+
+
+def test_curl():
+    """curl downloads from a server, and a missing file is an error"""
+    check_download("curl")
+
+
+def test_wget():
+    """wget downloads from a server, and a missing file is an error"""
+    check_download("wget")
 
 
 def test_words_stay_words():
@@ -260,9 +267,8 @@ def test_words_stay_words():
 
 
 def test_shellcheck():
-    """shellcheck finds nothing in packaging/fetch, where it is installed"""
-    if shutil.which("shellcheck") is None:
-        return
+    """shellcheck finds nothing in packaging/fetch"""
+    tap.need("shellcheck")
     result = subprocess.run(["shellcheck", FETCH], capture_output=True, text=True, check=False)
     same((result.returncode, result.stdout), (0, ""))
 

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 """The completion scripts: `completion_test.py PROGRAM`; speaks TAP. bash is asked what it would complete; zsh and fish
-read their scripts where they are installed."""
+only check the syntax of their scripts."""
 
 import os
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -112,13 +111,25 @@ def test_no_surprises():
     same(complete("fencepost", "run", "test", "--tr"), ["--trace"])
 
 
-def test_syntax():
-    """bash, and zsh and fish where they are installed, read their scripts without complaint"""
-    for shell in ["bash", "zsh", "fish"]:
-        if shutil.which(shell) is None:
-            continue
-        result = subprocess.run([shell, "-n", write(shell)], capture_output=True, text=True, check=False)
-        same((result.returncode, result.stderr), (0, ""))
+def check_syntax(shell):
+    tap.need(shell)
+    result = subprocess.run([shell, "-n", write(shell)], capture_output=True, text=True, check=False)
+    same((result.returncode, result.stderr), (0, ""))
+
+
+def test_bash_syntax():
+    """bash reads its script without complaint"""
+    check_syntax("bash")
+
+
+def test_zsh_syntax():
+    """zsh reads its script without complaint"""
+    check_syntax("zsh")
+
+
+def test_fish_syntax():
+    """fish reads its script without complaint"""
+    check_syntax("fish")
 
 
 def test_every_shell():

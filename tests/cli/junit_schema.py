@@ -99,15 +99,15 @@ def counts_errors(text):
 
 
 def xmllint_errors(text):
-    if shutil.which("xmllint") is None:
-        return []
     result = subprocess.run(["xmllint", "--noout", "--nonet", "--schema", SCHEMA, "-"], input=text.encode(),
                             capture_output=True, check=False)
     return [] if result.returncode == 0 else [result.stderr.decode("utf-8", "replace").strip()]
 
 
 def errors_of(text):
-    return Schema().errors(text) or list(counts_errors(text)) or xmllint_errors(text)
+    """Also asks xmllint if it is installed. test_xmllint in junit_test.py reports a missing xmllint."""
+    errors = Schema().errors(text) or list(counts_errors(text))
+    return errors or (xmllint_errors(text) if shutil.which("xmllint") else [])
 
 
 def main():

@@ -104,5 +104,14 @@ def test_schema_is_strict():
             raise AssertionError(f"{new!r} instead of {old!r} was not noticed")
 
 
+def test_xmllint():
+    """xmllint accepts reports with passes, failures, errors and hostile text, and refuses a damaged report"""
+    tap.need("xmllint")
+    for arguments in [["s"], ["s/b"], ["s", "--seeds", "1:3"], ["s", "--defect", "controller-epoch-skips"]]:
+        report = run("test", *arguments, "--format", "junit").out
+        same(junit_schema.xmllint_errors(report), [])
+    has("".join(junit_schema.xmllint_errors(report.replace('classname="', 'class="', 1))), "classname")
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,7 +1,22 @@
 """Test cases as functions, told to meson one by one (Test Anything Protocol). A case's name is its docstring."""
 
+import ast
+import os
+import shutil
 import sys
 import traceback
+
+
+class Skip(Exception):
+    """Ends a case that cannot run on this machine. The argument is the reason."""
+
+
+def need(tool):
+    """Skips the case if the tool is not on the PATH. With CI=true the case fails instead, because CI installs its tools."""
+    if shutil.which(tool) is not None:
+        return
+    reason = f"{tool} is not installed; tests/install-packages ci installs it"
+    raise AssertionError(reason) if os.environ.get("CI") == "true" else Skip(reason)
 
 
 def main(cases):
@@ -13,6 +28,8 @@ def main(cases):
         try:
             case()
             print(f"ok {number} - {name}", flush=True)
+        except Skip as reason:
+            print(f"ok {number} - {name} # SKIP {reason}", flush=True)
         except Exception:  # a case that cannot run has failed
             is_good = False
             print(f"not ok {number} - {name}")
@@ -20,8 +37,23 @@ def main(cases):
     return 0 if is_good else 1
 
 
+def repeated_tests(path):
+    """Returns the names of the test functions that the file defines more than once."""
+    with open(path, encoding="utf-8") as file:
+        names = [node.name for node in ast.parse(file.read()).body if isinstance(node, ast.FunctionDef)]
+    return sorted({name for name in names if name.startswith("test_") and names.count(name) > 1})
+
+
 def cases_of(module_globals):
-    return [value for name, value in module_globals.items() if name.startswith("test_") and callable(value)]
+    """Returns the module's test functions. Adds a failing case if a later definition hides an earlier one."""
+    cases = [value for name, value in module_globals.items() if name.startswith("test_") and callable(value)]
+    repeated = repeated_tests(module_globals["__file__"])
+
+    def fail():
+        """Each test function is defined once"""
+        raise AssertionError(f"defined more than once, so only the last definition runs: {', '.join(repeated)}")
+
+    return [*cases, fail] if repeated else cases
 
 
 def same(found, wanted):
