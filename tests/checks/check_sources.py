@@ -18,7 +18,7 @@ MAX_COLUMNS = 130
 CODE = (".h", ".cpp")
 SCRIPTS = (".py", ".sh", ".build")
 TEXT = CODE + SCRIPTS + (".md", ".txt", ".yml", ".json", ".html", ".css", ".js", ".jsx")
-SCRIPT_NAMES = {"fencepost", "fetch", "run", "install-packages", "set-up-build"}
+SCRIPT_NAMES = {"fencepost", "fetch", "run", "install-packages", "set-up-build", "set-up-python", "ccache", "lint"}
 SKIP = re.compile(r"^(\.git|build[^/]*|\.cache|subprojects)(/|$)|(^|/)(__pycache__|node_modules)(/|$)"
                   r"|^reports/page/dist(/|$)"  # built
                   r"|^tests/(recordings|zookeeper)/.*\.(json|txt)$")

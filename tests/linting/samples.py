@@ -1,0 +1,92 @@
+"""Holds the files that the self-test plants. In each text, OLD names an old file that has the mistake."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class Sample:
+    tool: str
+    path: str  # {} is replaced by a name
+    clean: str
+    mistake: tuple[str, str]  # this replacement in the clean text plants the mistake
+    finding: str  # a part of the tool's message
+    uses_old: str = ""  # a clean file that imports or includes the old file
+
+    @property
+    def faulty(self) -> str:
+        return self.clean.replace(*self.mistake)
+
+
+HEADER = """\
+#pragma once
+inline double half(int count) { return count / 2.0; }
+"""
+DOCTEST = """\
+#include <doctest/doctest.h>
+
+#include <compare>
+
+#include "model/base/value.h"
+
+struct Pair {
+  int first = 0;
+  int second = 0;
+  FIELDS(first, second);
+  auto operator<=>(const Pair&) const = default;
+};
+
+TEST_CASE("halves") {
+  const Pair pair;
+  const double half = pair.first / 2.0;
+  SUBCASE("of zero") { CHECK(half == 0); }
+  REQUIRE(pair <= Pair{});
+}
+"""
+PYTHON = """\
+#!/usr/bin/env python3
+def double(count: int) -> int:
+    return count * 2
+"""
+SHELL = """\
+#!/bin/sh
+cat "$1"
+"""
+COMPONENT = """\
+import { useState } from 'preact/hooks';
+
+export function Counter({ start }: { start: number }) {
+  const [count, setCount] = useState(start);
+  return <button onClick={() => setCount(count + 1)}>{count}</button>;
+}
+"""
+SCRIPT = """\
+/** @param {number} count */
+export function double(count) {
+  return count * 2;
+}
+"""
+USES_COMPONENT = "import { Counter } from './OLD';\n\nexport const counter = <Counter start={1} />;\n"
+USES_SCRIPT = "import { double } from './OLD';\n\nexport const four = double(2);\n"
+USES_PYTHON = "from old import double\n\nprint(double(2))\n"
+DIVISION = "bugprone-integer-division"
+
+SAMPLES = (
+    Sample("clang-tidy", "model/{}.h", HEADER, ("2.0", "2"), DIVISION, '#include "OLD"\n'),
+    Sample("clang-tidy", "tests/{}_test.cpp", DOCTEST, ("2.0", "2"), DIVISION),
+    Sample("ruff check", "tools/{}.py", PYTHON, ("count: int", "count"), "ANN001"),
+    Sample("ruff check", "tools/{}-script", PYTHON, ("count * 2", "amount * 2"), "F821"),
+    Sample(
+        "ruff check", "tools/{}_test.py", "def test_sum(count):\n    assert count\n", ("t count", "t amount"), "F821"
+    ),
+    Sample("ruff format", "tools/{}.py", PYTHON, (" * ", "*"), "count*2"),
+    Sample("mypy", "tools/{}.py", PYTHON, ("count: int", "count"), "no-untyped-def", USES_PYTHON),
+    Sample("mypy", "tools/{}-script", PYTHON, ("count * 2", "str(count)"), "return-value"),
+    Sample("shellcheck", "tools/{}.sh", SHELL, ('"$1"', "$1"), "SC2086", "#!/bin/sh\n. tools/OLD\n"),
+    Sample("shellcheck", "tools/{}-script", SHELL, ('"$1"', "$1"), "SC2086"),
+    Sample("ESLint", "reports/page/src/{}.tsx", COMPONENT, ("number", "any"), "no-explicit-any", USES_COMPONENT),
+    Sample("ESLint", "tools/{}.mjs", SCRIPT, ("count * 2", "count * amount"), "no-undef"),
+    Sample("tsc", "reports/page/src/{}.tsx", COMPONENT, ("count + 1", "'1'"), "TS2345", USES_COMPONENT),
+    Sample("tsc", "tools/{}.mjs", SCRIPT, ("{number} ", ""), "TS7006", USES_SCRIPT),
+)
