@@ -92,10 +92,10 @@ def test_finished_program():
 
 
 def test_version():
-    """The version stands in meson.build, and the changelog begins with it"""
+    """The version stands in meson.build, and is the newest release of the changelog"""
     version = re.search(r"^  version: '(.*)',$", source("meson.build"), re.M).group(1)
     same(PLACE.run("--version").out, f"fencepost {version}\n")
-    same(re.search(r"^## (.*)$", source("CHANGELOG.md"), re.M).group(1), version)
+    same(re.search(r"^## (?!Unreleased$)(.*)$", source("CHANGELOG.md"), re.M).group(1), version)
 
 
 if __name__ == "__main__":
