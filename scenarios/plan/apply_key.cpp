@@ -188,6 +188,11 @@ Complaint no_effect(std::string_view key, std::string_view mode) {
   return {true, true, "no-effect", "\"" + std::string(key) + "\" has no effect in " + std::string(mode) + " mode", {}};
 }
 
+Complaint only_for_cluster(std::string_view key) {
+  return {true, true, "no-effect", "\"" + std::string(key) + "\" has no effect on a single broker in the model",
+          "set it in the \"config\" of the cluster"};
+}
+
 // Of a broker's or controller's properties, whichever table has the key.
 Complaint apply(std::string_view key, std::string_view text, NodeSettings settings) {
   if (key == kBrokerRack && settings.rack != nullptr) {
@@ -199,17 +204,18 @@ Complaint apply(std::string_view key, std::string_view text, NodeSettings settin
   }
   if (key == kProtocolVersion && settings.is_kraft) return no_effect(key, "KRaft");
   if (key == kMetadataVersion && !settings.is_kraft) return no_effect(key, "ZooKeeper");
-  if (key == kProtocolVersion || key == kMetadataVersion) {
-    if (settings.quorum != nullptr) return {};  // read_release() reads it
-    return {true, true, "no-effect", "\"" + std::string(key) + "\" has no effect on a single broker",
-            "set it in the \"config\" of the cluster"};
-  }
+  const bool is_one_broker = settings.quorum == nullptr;
+  // read_release() reads the feature level.
+  if (key == kProtocolVersion || key == kMetadataVersion) return is_one_broker ? only_for_cluster(key) : Complaint{};
   const Setting<QuorumSettings>* row = find_quorum_setting(key);
   if (row == nullptr) {
     Complaint complaint = apply(key, text, settings.broker);
     const bool is_of_zookeeper =
         std::find(std::begin(kZooKeeperKeys), std::end(kZooKeeperKeys), key) != std::end(kZooKeeperKeys);
     if (complaint.message.empty() && settings.is_kraft && is_of_zookeeper) return no_effect(key, "KRaft");
+    // Topics take their defaults from the cluster.
+    const bool is_topic_default = find_setting<model::TopicConfig>(key) != nullptr;
+    if (complaint.message.empty() && is_one_broker && is_topic_default) return only_for_cluster(key);
     return complaint;
   }
   QuorumSettings probe;

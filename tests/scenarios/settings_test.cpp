@@ -33,7 +33,8 @@ Applied<Owner> apply_text(std::string_view json) {
   REQUIRE(value);
   Owner owner;
   if constexpr (std::is_same_v<Owner, model::BrokerSettings>) {
-    apply_config(*value, NodeSettings{owner}, problems);
+    model::QuorumSettings quorum;  // as in the config of a cluster
+    apply_config(*value, NodeSettings{owner, &quorum}, problems);
   } else {
     apply_config(*value, owner, problems);
   }
