@@ -8,7 +8,8 @@
 
 namespace model {
 
-inline constexpr std::string_view kQuiet = "the faults are over, and there was time";  // what exposes a row of liveness
+inline constexpr std::string_view kQuiet =
+    "the faults have been over for long enough";  // what exposes a row of liveness
 
 inline const QuorumHistory& quorum(const View& view) { return view.history.quorum; }
 inline std::string number_text(std::int64_t value) { return std::to_string(value); }

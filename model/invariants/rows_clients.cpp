@@ -11,12 +11,12 @@ bool loss_has_a_reason(const View& view, const Told& told, Breach& breach) {
   const auto& lost = std::get<RecordLost>(told.fact);
   if (lost.reason != LossReason::none) return true;
   breach = {told.teller, true, lost.partition, {}};
-  breach.what =
-      (told.teller == kNoNode ? "nobody" : name_of(view, told.teller)) + " leads without " +
-      std::to_string(lost.count) + (lost.count == 1 ? " record" : " records") + " from value " +
-      std::to_string(lost.first_value) + " on that " +
-      (lost.acks == static_cast<std::int32_t>(Acks::leader) ? "had been committed for " + name_of(view, lost.producer)
-                                                            : name_of(view, lost.producer) + " had been told are safe");
+  breach.what = (told.teller == kNoNode ? "nobody" : name_of(view, told.teller)) + " leads without " +
+                std::to_string(lost.count) + (lost.count == 1 ? " record" : " records") + " from value " +
+                std::to_string(lost.first_value) + " onward that " +
+                (lost.acks == static_cast<std::int32_t>(Acks::leader)
+                     ? "had been committed for " + name_of(view, lost.producer)
+                     : name_of(view, lost.producer) + " had been told were safe");
   return false;
 }
 
@@ -133,7 +133,7 @@ bool committed_in_order(const View& view, const Told& told, Breach& breach) {
     if (earlier_copy(past, batch) != nullptr || began_in_the_middle(past, batch.producer)) return true;
     breach = {told.teller, true, *partition_of(told.fact), {}};
     breach.what = values_text(batch) + " of " + name_of(view, batch.producer) + " are committed at offset " +
-                  std::to_string(batch.base_offset) + ", behind later ones";
+                  std::to_string(batch.base_offset) + ", after later records";
     return false;
   });
 }

@@ -31,7 +31,7 @@ bool committed_is_not_rewritten(const View& view, PartitionId p, Breach& breach)
   const Offset held = view.logs.agree_until(p, kCommitted, past.committed, id, log, end);
   if (held >= end) return true;
   breach.broker = id;
-  breach.what = name_of(view, id) + " leads with another record at offset " + offset_text(held) +
+  breach.what = name_of(view, id) + " leads with a different record at offset " + offset_text(held) +
                 " than the one that had been committed there";
   return false;
 }
@@ -54,7 +54,7 @@ bool truncation_is_bounded(const View& view, const Told& told, Breach& breach) {
       view.logs.agree_until(cut.partition, kCommitted, past.committed, follower->leader, log, kNoBound);
   if (cut.to >= std::min(held, leader_held)) return true;
   breach = {told.teller, true, cut.partition, {}};
-  breach.what = name_of(view, told.teller) + " cuts its log from " + offset_text(cut.from) + " to " +
+  breach.what = name_of(view, told.teller) + " truncates its log from " + offset_text(cut.from) + " to " +
                 offset_text(cut.to) + ", although it held the committed records below " +
                 offset_text(std::min(held, leader_held)) + " as its leader does";
   return false;
@@ -115,7 +115,7 @@ const std::array kCommittedRows{
     },
     Invariant{
         .name = "no-committed-rewrite",
-        .statement = "A committed offset never holds another record in a later leader's log.",
+        .statement = "A committed offset never holds a different record in a later leader's log.",
         .precondition = "another leader is elected",
         .facts = facts_of<BecameLeader, PartitionStateChanged, RecordsAppended, HighWatermarkMoved>(),
         .exposed_by = facts_of<PartitionStateChanged>(),
@@ -125,8 +125,8 @@ const std::array kCommittedRows{
     },
     Invariant{
         .name = "truncation-bound",
-        .statement = "A follower never cuts off a committed record that its leader has.",
-        .precondition = "a follower cuts records off",
+        .statement = "A follower never truncates a committed record that its leader has.",
+        .precondition = "a follower truncates records",
         .facts = facts_of<Truncated>(),
         .exposed_by = facts_of<Truncated>(),
         .occurs = cuts_something,
@@ -135,7 +135,8 @@ const std::array kCommittedRows{
     },
     Invariant{
         .name = "zombie-harmless",
-        .statement = "What a deposed leader counts as committed is in the log of the leader that ZooKeeper names.",
+        .statement =
+            "Every record that a deposed leader counts as committed is in the log of the leader that ZooKeeper names.",
         .precondition = "another leader is elected while the old one still acts",
         .facts =
             facts_of<HighWatermarkMoved, PartitionStateChanged, Truncated, LogLost, BecameLeader, ReplicaDeleted>() |

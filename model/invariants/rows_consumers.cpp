@@ -69,7 +69,7 @@ bool reads_are_committed(const View& view, const Told& told, Breach& breach) {
   }
   const Offset other = first_difference({past.committed.batches.begin(), past.committed.batches.size()}, given);
   if (other >= given.end()) return true;
-  breach.what = name_of(view, told.teller) + " is given another record at offset " + offset_text(other) +
+  breach.what = name_of(view, told.teller) + " is given a different record at offset " + offset_text(other) +
                 by_whom(view, consumed) + " than the one that is committed there";
   return false;
 }
@@ -99,7 +99,7 @@ bool reads_repeat(const View& view, const Told& told, Breach& breach) {
   const Offset other = first_not_repeated(view, p, given);
   if (other >= given.end()) return true;
   breach = {consumed.broker, true, consumed.partition, {}};
-  breach.what = name_of(view, told.teller) + " is given another record at offset " + offset_text(other) +
+  breach.what = name_of(view, told.teller) + " is given a different record at offset " + offset_text(other) +
                 by_whom(view, consumed) + " than was given there before";
   return false;
 }
@@ -234,7 +234,7 @@ const std::array kConsumersRows{
     },
     Invariant{
         .name = "latest-offset-kept",
-        .statement = "The latest offset that a leader tells never goes back.",
+        .statement = "The latest offset that a leader reports never decreases.",
         .precondition = "a later leader is asked for its latest offset",
         .facts = facts_of<LatestOffsetAnswered>(),
         .exposed_by = facts_of<LatestOffsetAnswered>(),

@@ -64,9 +64,9 @@ bool controller_requests_are_fenced(const View& view, const Told& told, Breach& 
   const ControllerEpoch highest = broker_history(view, told.teller).highest_controller_epoch;
   if (applied.controller_epoch >= highest) return true;
   breach.broker = told.teller;
-  breach.what = name_of(view, told.teller) + " acts on a request of controller epoch " +
-                epoch_text(applied.controller_epoch) + " from " + name_of(view, applied.controller) + " after one of " +
-                epoch_text(highest);
+  breach.what = name_of(view, told.teller) + " acts on a request with controller epoch " +
+                epoch_text(applied.controller_epoch) + " from " + name_of(view, applied.controller) +
+                " after a request with epoch " + epoch_text(highest);
   return false;
 }
 
@@ -149,8 +149,8 @@ bool leader_epochs_are_fenced(const View& view, const Told& told, Breach& breach
   const LeaderEpoch highest = history_of(view, p).replicas[static_cast<std::size_t>(told.teller)].highest_epoch;
   if (epoch >= highest) return true;
   breach = {told.teller, true, p, {}};
-  breach.what = name_of(view, told.teller) + " takes a role of leader epoch " + epoch_text(epoch) +
-                " after one of epoch " + epoch_text(highest);
+  breach.what = name_of(view, told.teller) + " takes a role in leader epoch " + epoch_text(epoch) +
+                " after a role in epoch " + epoch_text(highest);
   return false;
 }
 
@@ -186,7 +186,8 @@ bool election_is_clean(const View& view, const Told& told, Breach& breach) {
     return false;
   }
   if (state.isr.size() == 1 && state.isr.front() == state.leader) return true;
-  breach.what = name_of(view, state.leader) + " is elected from outside the ISR, and does not begin alone";
+  breach.what =
+      name_of(view, state.leader) + " is elected from outside the ISR, and is not the only member of the new ISR";
   return false;
 }
 
@@ -210,7 +211,7 @@ bool isr_is_not_empty(const View& view, PartitionId p, Breach& breach) {
   // A change of min.insync.replicas clears both: a gap of Kafka (ReplicationControlManager.removeTopicElrs).
   if (past.min_insync_changed && quorum(view).image.eligible_leader_replicas_version > 0) return true;
   breach.what = "the stored ISR of leader epoch " + epoch_text(past.stored.leader_epoch) +
-                " is empty: nobody can ever be elected cleanly";
+                " is empty, so no replica can ever be elected cleanly";
   return false;
 }
 
@@ -311,8 +312,8 @@ const std::array kControlRows{
     },
     Invariant{
         .name = "controller-requests-fenced",
-        .statement = "No broker acts on a request of an older controller epoch than it has seen.",
-        .precondition = "a broker hears a newer controller",
+        .statement = "No broker acts on a request whose controller epoch is older than one it has seen.",
+        .precondition = "a broker hears from a newer controller",
         .modes = Modes::zookeeper,
         .facts = facts_of<ControlRequestApplied>(),
         .exposed_by = facts_of<ControlRequestApplied>(),
@@ -322,8 +323,8 @@ const std::array kControlRows{
     },
     Invariant{
         .name = "older-incarnations-fenced",
-        .statement = "No broker acts on a request that was meant for its registration before this one.",
-        .precondition = "a broker that has registered again hears the controller",
+        .statement = "No broker acts on a request that was meant for its previous registration.",
+        .precondition = "a broker that has registered again hears from the controller",
         .modes = Modes::zookeeper,
         .facts = facts_of<ControlRequestApplied>(),
         .exposed_by = facts_of<ControlRequestApplied>(),
@@ -333,8 +334,9 @@ const std::array kControlRows{
     },
     Invariant{
         .name = "ephemerals-end-with-session",
-        .statement = "Every ephemeral znode belongs to an open session: no dead broker stays registered or controller.",
-        .precondition = "a session ends that owned ephemerals",
+        .statement =
+            "Every ephemeral znode belongs to an open session, so no dead broker stays registered or controller.",
+        .precondition = "a session that owned ephemeral znodes ends",
         .modes = Modes::zookeeper,
         .facts = facts_of<ZkSessionClosed, BrokerRegistered, ControllerElected>(),
         .exposed_by = facts_of<ZkSessionClosed>(),
@@ -344,8 +346,7 @@ const std::array kControlRows{
     },
     Invariant{
         .name = "one-leader-per-epoch",
-        .statement =
-            "Each leader epoch of a partition has one leader, and only a broker that was stored as such leads.",
+        .statement = "Each leader epoch of a partition has one leader, and only the stored leader acts as leader.",
         .precondition = "a leader is elected in a new epoch",
         .facts = facts_of<PartitionStateChanged, BecameLeader>(),
         .exposed_by = facts_of<PartitionStateChanged>(),
@@ -355,8 +356,8 @@ const std::array kControlRows{
     },
     Invariant{
         .name = "stored-epochs-grow",
-        .statement = "A partition's stored leader epoch never goes back, and each change raises its partition epoch by "
-                     "one.",
+        .statement =
+            "A partition's stored leader epoch never decreases, and each change raises its partition epoch by one.",
         .precondition = "a partition's state changes",
         .facts = facts_of<PartitionStateChanged>(),
         .exposed_by = facts_of<PartitionStateChanged>(),
@@ -366,7 +367,7 @@ const std::array kControlRows{
     },
     Invariant{
         .name = "leader-epochs-fenced",
-        .statement = "No broker takes a role of an older leader epoch than it has acted in.",
+        .statement = "No broker takes a role in a leader epoch older than one it has acted in.",
         .precondition = "a broker takes another role",
         .facts = facts_of<BecameLeader, BecameFollower>(),
         .exposed_by = facts_of<BecameLeader, BecameFollower>(),
@@ -376,7 +377,8 @@ const std::array kControlRows{
     },
     Invariant{
         .name = "clean-election",
-        .statement = "A leader comes from the ISR, or unclean election is on and it begins alone.",
+        .statement =
+            "A leader comes from the ISR, or unclean election is on and the leader is the only member of the new ISR.",
         .precondition = "a leader is elected in a new epoch",
         .facts = facts_of<PartitionStateChanged>(),
         .exposed_by = facts_of<PartitionStateChanged>(),

@@ -20,7 +20,7 @@ bool controller_claims_its_own_epoch(const View& view, const Told& told, Breach&
   if (!is_taken && raft->epoch == claim.epoch && is_leader(*raft)) return true;
   breach.broker = told.teller;
   breach.what = name_of(view, told.teller) + " acts as controller in epoch " + number_text(claim.epoch) +
-                (is_taken ? ", in which another one has" : ", in which it does not lead the quorum");
+                (is_taken ? ", in which another controller has acted" : ", in which it does not lead the quorum");
   return false;
 }
 
@@ -152,7 +152,7 @@ bool quorum_has_a_leader(const View& view, Breach& breach) {
   if (!view.config.is_kraft() || !majority_of_voters_runs(view)) return true;
   const NodeId leader = quorum_leader_of(view.nodes);
   if (leader == kNoNode) {
-    breach.what = "a majority of the voters lives, and nobody leads the quorum";
+    breach.what = "a majority of the voters is alive, but the quorum has no leader";
     return false;
   }
   const LeaderEpoch epoch = raft_at(view, leader)->epoch;
@@ -179,8 +179,8 @@ bool metadata_has_arrived(const View& view, Breach& breach) {
     if (published->partitions == image.partitions && published->brokers == image.brokers) continue;
     breach.broker = broker;
     breach.what = name_of(view, broker) + " has read the metadata log up to offset " + number_text(published->offset) +
-                  ", and what it says of partitions and brokers up to " + number_text(image.offset) +
-                  " is something else";
+                  ", but its view of partitions and brokers differs from the log up to offset " +
+                  number_text(image.offset);
     return false;
   }
   return true;
@@ -196,7 +196,7 @@ bool brokers_are_seen_as_they_are(const View& view, Breach& breach) {
     if (is_stranded(view, registration.broker)) continue;
     breach.broker = registration.broker;
     breach.what = name_of(view, registration.broker) +
-                  (runs ? " lives, and is still fenced" : " has been gone for long, and is not fenced");
+                  (runs ? " is alive, but is still fenced" : " has been down for a long time, but is not fenced");
     return false;
   }
   return true;
@@ -224,8 +224,9 @@ bool is_elr(const View&, const Told& told) { return !std::get<ElrChanged>(told.f
 const std::array kKraftRows{
     Invariant{
         .name = "controller-leads-quorum",
-        .statement = "A controller acts only in an epoch in which its node leads the quorum, and alone in it.",
-        .precondition = "a controller takes office",
+        .statement = "A controller acts only in an epoch in which its node leads the quorum, and no other controller "
+                     "acts in that epoch.",
+        .precondition = "a controller becomes active",
         .facts = facts_of<BelievesController>(),
         .exposed_by = facts_of<BelievesController>(),
         .occurs = is_in_kraft_mode,
@@ -244,8 +245,8 @@ const std::array kKraftRows{
     },
     Invariant{
         .name = "renouncing-reverts",
-        .statement = "A controller that leaves office forgets what was never committed.",
-        .precondition = "a controller leaves office",
+        .statement = "A controller that becomes inactive forgets what was never committed.",
+        .precondition = "a controller becomes inactive",
         .facts = facts_of<ControllerResigned>(),
         .exposed_by = facts_of<ControllerResigned>(),
         .occurs = is_in_kraft_mode,
@@ -297,7 +298,7 @@ const std::array kKraftRows{
     },
     Invariant{
         .name = "quorum-led",
-        .statement = "With a majority of the voters alive one leads the quorum, and every member knows it.",
+        .statement = "While a majority of the voters is alive, the quorum has a leader that every member knows.",
         .precondition = kQuiet,
         .kind = InvariantKind::liveness,
         .holds_everywhere = quorum_has_a_leader,
@@ -315,7 +316,7 @@ const std::array kKraftRows{
     },
     Invariant{
         .name = "fencing-follows-life",
-        .statement = "A live broker is not fenced, and one that has been down for long is.",
+        .statement = "A live broker is not fenced, and a broker that has been down for a long time is fenced.",
         .precondition = kQuiet,
         .kind = InvariantKind::liveness,
         .holds_everywhere = brokers_are_seen_as_they_are,

@@ -45,7 +45,7 @@ bool one_quorum_controller_acts(const View& view, Breach& breach) {
     epoch = controller->claim_epoch;
   }
   if (acting == kNoNode) {
-    breach.what = "no controller acts, although a majority of the quorum lives";
+    breach.what = "no controller acts, although a majority of the quorum is alive";
     return !can_be_controlled(view);
   }
   return all_live_brokers(view, [&](NodeId id) {
@@ -125,7 +125,7 @@ bool partition_is_led(const View& view, PartitionId p, Breach& breach) {
   if (!can_lead) return true;  // offline because every member of the ISR is dead: as it must be
   breach.broker = past.stored.leader;
   breach.what = past.stored.leader == kNoNode
-                    ? "no leader is stored, although a member of the ISR lives"
+                    ? "no leader is stored, although a member of the ISR is alive"
                     : name_of(view, past.stored.leader) + " is stored as leader and does not act as one";
   return false;
 }
@@ -149,7 +149,7 @@ bool replicas_are_in_sync(const View& view, PartitionId p, Breach& breach) {
     if (may_stay_behind(view, p, leader, replica)) continue;
     breach.broker = replica;
     if (!past.stored.isr.contains(replica)) {
-      breach.what = name_of(view, replica) + " lives and is not in the ISR";
+      breach.what = name_of(view, replica) + " is alive but is not in the ISR";
       return false;
     }
     const Offset committed = past.committed.end();
@@ -198,7 +198,7 @@ bool reassignment_has_ended(const View& view, PartitionId p, Breach& breach) {
     if (may_stay_behind(view, p, past.stored.leader, replica)) return true;
   }
   breach.broker = view.history.controller;
-  breach.what = "the reassignment is not complete, although every new replica's broker lives";
+  breach.what = "the reassignment is not complete, although every new replica's broker is alive";
   return false;
 }
 
@@ -258,7 +258,7 @@ const std::array kLivenessRows{
     },
     Invariant{
         .name = "partition-led",
-        .statement = "A partition with a live member of its ISR has a leader that knows it.",
+        .statement = "A partition with a live member of its ISR has a leader that knows that it leads.",
         .precondition = kQuiet,
         .kind = InvariantKind::liveness,
         .holds = partition_is_led,
@@ -267,7 +267,7 @@ const std::array kLivenessRows{
     },
     Invariant{
         .name = "isr-recovers",
-        .statement = "Every live replica of a partition that is led is in its ISR and holds what is committed.",
+        .statement = "Every live replica of a partition with a leader is in its ISR and holds what is committed.",
         .precondition = kQuiet,
         .kind = InvariantKind::liveness,
         .holds = replicas_are_in_sync,
@@ -285,7 +285,7 @@ const std::array kLivenessRows{
     },
     Invariant{
         .name = "reassignment-ends",
-        .statement = "A reassignment whose new replicas live is completed.",
+        .statement = "A reassignment whose new replicas are alive is completed.",
         .precondition = kQuiet,
         .kind = InvariantKind::liveness,
         .holds = reassignment_has_ended,
@@ -305,7 +305,7 @@ const std::array kLivenessRows{
     Invariant{
         .name = "preferred-leaders",
         .statement = "With auto.leader.rebalance.enable, preferred leaders that are in sync lead again.",
-        .precondition = "the faults are over for longer than leader.imbalance.check.interval.seconds",
+        .precondition = "the faults have been over for longer than leader.imbalance.check.interval.seconds",
         .kind = InvariantKind::liveness,
         .holds_everywhere = preferred_leaders_lead,
         .settles = rebalance_time,
@@ -316,7 +316,7 @@ const std::array kLivenessRows{
     Invariant{
         .name = "outcome-known",
         .statement = "Every record that a producer sent is acknowledged or given up within delivery.timeout.ms.",
-        .precondition = "the faults are over for longer than delivery.timeout.ms",
+        .precondition = "the faults have been over for longer than delivery.timeout.ms",
         .kind = InvariantKind::liveness,
         .holds_everywhere = every_record_has_an_outcome,
         .settles = delivery_time,

@@ -28,7 +28,7 @@ bool epoch_has_one_quorum_leader(const View& view, const Told& told, Breach& bre
   const auto& leaders = quorum(view).leader_of_epoch;
   if (at >= leaders.size() || leaders[at] == kNoNode || leaders[at] == role.leader) return true;
   breach.broker = told.teller;
-  breach.what = name_of(view, told.teller) + " takes " + name_of(view, role.leader) + " for the leader of epoch " +
+  breach.what = name_of(view, told.teller) + " takes " + name_of(view, role.leader) + " to be the leader of epoch " +
                 number_text(role.epoch) + ", which " + name_of(view, leaders[at]) + " leads";
   return false;
 }
@@ -113,7 +113,7 @@ bool metadata_logs_match(const View& view, const Told& told, Breach& breach) {
     const bool same_before = i == 0 || log.batches[i - 1].epoch == known->epoch_before;
     if (known->end == batch.end() && known->content == batch.records.content() && same_before) continue;
     breach.broker = told.teller;
-    breach.what = name_of(view, told.teller) + " has another record of epoch " + number_text(batch.epoch) +
+    breach.what = name_of(view, told.teller) + " has a different record of epoch " + number_text(batch.epoch) +
                   " at offset " + number_text(batch.base_offset) + " than the leader of that epoch appended";
     return false;
   }
@@ -126,7 +126,7 @@ bool quorum_leader_only_appends(const View& view, const Told& told, Breach& brea
   if (raft == nullptr || !is_leader(*raft)) return true;
   breach.broker = told.teller;
   breach.what = name_of(view, told.teller) + " leads the quorum in epoch " + number_text(raft->epoch) +
-                " and cuts its log from " + number_text(cut.from) + " to " + number_text(cut.to);
+                " and truncates its log from " + number_text(cut.from) + " to " + number_text(cut.to);
   return false;
 }
 
@@ -135,7 +135,7 @@ bool nothing_known_committed_is_cut(const View& view, const Told& told, Breach& 
   const Offset known = member_history(view, told.teller).high_watermark;
   if (has_new_disk(view, told.teller) || cut.to >= known) return true;
   breach.broker = told.teller;
-  breach.what = name_of(view, told.teller) + " cuts its log to " + number_text(cut.to) +
+  breach.what = name_of(view, told.teller) + " truncates its log to " + number_text(cut.to) +
                 " below the high watermark it has known, " + number_text(known);
   return false;
 }
@@ -182,8 +182,8 @@ bool metadata_high_watermark_is_supported(const View& view, const Told& told, Br
   }
   if (holders > voters.size() / 2) return true;
   breach.broker = told.teller;
-  breach.what = name_of(view, told.teller) + " takes everything below " + number_text(moved.to) +
-                " for committed, which " + number_text(static_cast<std::int64_t>(holders)) + " of " +
+  breach.what = name_of(view, told.teller) + " treats everything below " + number_text(moved.to) +
+                " as committed, which " + number_text(static_cast<std::int64_t>(holders)) + " of " +
                 number_text(static_cast<std::int64_t>(voters.size())) + " voters have on disk";
   return false;
 }
@@ -213,9 +213,9 @@ bool committed_metadata_stays(const View& view, const Told& told, Breach& breach
     if (known == nullptr) continue;
     if (known->epoch == batch.epoch && known->content == batch.records.content()) continue;
     breach.broker = told.teller;
-    breach.what = name_of(view, told.teller) + " takes the record of epoch " + number_text(batch.epoch) +
-                  " at offset " + number_text(batch.base_offset) + " for committed, where one of epoch " +
-                  number_text(known->epoch) + " was";
+    breach.what = name_of(view, told.teller) + " treats the record of epoch " + number_text(batch.epoch) +
+                  " at offset " + number_text(batch.base_offset) + " as committed, where a record of epoch " +
+                  number_text(known->epoch) + " was committed";
     return false;
   }
   return true;
@@ -249,8 +249,8 @@ bool nothing_impossible_happens(const View& view, const Told& told, Breach& brea
     return true;
   }
   breach.broker = told.teller;
-  breach.what = name_of(view, told.teller) + " meets an impossible state in epoch " + number_text(failed.epoch) + ": " +
-                std::string(name_of(failed.fault));
+  breach.what = name_of(view, told.teller) + " reaches an impossible state in epoch " + number_text(failed.epoch) +
+                ": " + std::string(name_of(failed.fault));
   return false;
 }
 
@@ -297,7 +297,7 @@ const std::array kQuorumRows{
     },
     Invariant{
         .name = "quorum-epoch-grows",
-        .statement = "A member's epoch never goes back, across restarts too.",
+        .statement = "A member's epoch never decreases, across restarts too.",
         .precondition = "the quorum elects another leader",
         .facts = facts_of<QuorumRoleChanged>(),
         .exposed_by = facts_of<QuorumRoleChanged>(),
@@ -327,8 +327,8 @@ const std::array kQuorumRows{
     },
     Invariant{
         .name = "quorum-leader-only-appends",
-        .statement = "A leader of the quorum never cuts its own log.",
-        .precondition = "a member's log is cut",
+        .statement = "A leader of the quorum never truncates its own log.",
+        .precondition = "a member's log is truncated",
         .facts = facts_of<MetadataTruncated>(),
         .exposed_by = facts_of<MetadataTruncated>(),
         .allows = quorum_leader_only_appends,
@@ -336,8 +336,8 @@ const std::array kQuorumRows{
     },
     Invariant{
         .name = "committed-metadata-not-cut",
-        .statement = "No member cuts its log below a high watermark that it has known.",
-        .precondition = "a member's log is cut",
+        .statement = "No member truncates its log below a high watermark that it has known.",
+        .precondition = "a member's log is truncated",
         .facts = facts_of<MetadataTruncated>(),
         .exposed_by = facts_of<MetadataTruncated>(),
         .allows = nothing_known_committed_is_cut,
@@ -345,7 +345,7 @@ const std::array kQuorumRows{
     },
     Invariant{
         .name = "metadata-high-watermark-grows",
-        .statement = "A follower's high watermark of the metadata log never goes back while its process lives.",
+        .statement = "A follower's high watermark of the metadata log never decreases while its process runs.",
         .precondition = "a high watermark of the metadata log moves",
         .facts = facts_of<MetadataHighWatermarkMoved>(),
         .exposed_by = facts_of<MetadataHighWatermarkMoved>(),
@@ -354,7 +354,8 @@ const std::array kQuorumRows{
     },
     Invariant{
         .name = "metadata-high-watermark-supported",
-        .statement = "What a leader of the quorum takes for committed, a majority of the voters has on disk.",
+        .statement =
+            "A majority of the voters has on disk every record that the leader of the quorum treats as committed.",
         .precondition = "a leader's high watermark of the metadata log moves",
         .facts = facts_of<MetadataHighWatermarkMoved>(),
         .exposed_by = facts_of<MetadataHighWatermarkMoved>(),
@@ -364,7 +365,7 @@ const std::array kQuorumRows{
     },
     Invariant{
         .name = "metadata-high-watermark-own-epoch",
-        .statement = "A leader of the quorum commits earlier records only together with one of its own epoch.",
+        .statement = "A leader of the quorum commits earlier records only together with a record of its own epoch.",
         .precondition = "a leader's high watermark of the metadata log moves",
         .facts = facts_of<MetadataHighWatermarkMoved>(),
         .exposed_by = facts_of<MetadataHighWatermarkMoved>(),
@@ -392,7 +393,7 @@ const std::array kQuorumRows{
     },
     Invariant{
         .name = "nothing-impossible",
-        .statement = "No member meets a state that Kafka takes for impossible, and that ends its process.",
+        .statement = "No member reaches a state that Kafka treats as impossible and that ends its process.",
         .precondition = "the quorum elects another leader",
         .facts = facts_of<QuorumFailed>(),
         .exposed_by = facts_of<QuorumRoleChanged>(),

@@ -68,7 +68,7 @@ bool epochs_in_order(const View& view, PartitionId p, Breach& breach) {
     }
     breach.broker = b;
     breach.what = name_of(view, a) + " and " + name_of(view, b) + " both have epoch " + std::to_string(in_a->epoch) +
-                  " at offset " + offset_text(at) + ", but their logs part at offset " + offset_text(parted);
+                  " at offset " + offset_text(at) + ", but their logs diverge at offset " + offset_text(parted);
     return false;
   }
   return true;
@@ -279,7 +279,7 @@ const std::array kReplicationRows{
     },
     Invariant{
         .name = "high-watermark-never-falls",
-        .statement = "While a broker leads without a break, its high watermark never goes back.",
+        .statement = "While a broker leads without a break, its high watermark never decreases.",
         .precondition = "a leader's high watermark moves",
         .facts = facts_of<HighWatermarkMoved, BecameLeader>(),
         .exposed_by = facts_of<HighWatermarkMoved>(),
@@ -289,7 +289,7 @@ const std::array kReplicationRows{
     },
     Invariant{
         .name = "epoch-order",
-        .statement = "Along a log, offsets have no gaps and leader epochs never go back.",
+        .statement = "Along a log, offsets have no gaps and leader epochs never decrease.",
         .precondition = "a broker leads again in a later epoch",
         .facts = facts_of<RecordsAppended, Truncated>(),
         .exposed_by = facts_of<BecameLeader>(),
@@ -332,9 +332,8 @@ const std::array kReplicationRows{
     },
     Invariant{
         .name = "believed-isr-complete",
-        .statement =
-            "Every member of the ISR that a leader of the stored epoch believes in holds every record below its "
-            "high watermark.",
+        .statement = "Every replica that the leader of the stored epoch believes to be in the ISR holds every record "
+                     "below that leader's high watermark.",
         .precondition = "a leader proposes an ISR or becomes one",
         .facts = facts_of<PartitionStateChanged, HighWatermarkMoved, BecameLeader, BecameFollower, IsrCommitted,
                           Truncated, LogLost, ReplicaDeleted>() |
@@ -365,8 +364,9 @@ const std::array kReplicationRows{
     },
     Invariant{
         .name = "acks-all-earned",
-        .statement = "A write of acks=all is acknowledged only below the high watermark and with min.insync.replicas.",
-        .precondition = "a write of acks=all is acknowledged",
+        .statement =
+            "A write with acks=all is acknowledged only below the high watermark and with min.insync.replicas.",
+        .precondition = "a write with acks=all is acknowledged",
         .facts = facts_of<AcksAllAnswered>(),
         .exposed_by = facts_of<AcksAllAnswered>(),
         .allows = acks_all_is_earned,

@@ -93,8 +93,8 @@ bool has_undisturbed_writes(const View& view) {
 const std::array kWritesRows{
     Invariant{
         .name = "writes-committed",
-        .statement = "With min.insync.replicas in sync the high watermark reaches the end of the leader's log.",
-        .precondition = "the faults are over, and there was time",
+        .statement = "With min.insync.replicas in sync, the high watermark reaches the end of the leader's log.",
+        .precondition = "the faults have been over for long enough",
         .kind = InvariantKind::liveness,
         .holds = writes_are_committed,
         .settles = commit_time_after_faults,
@@ -103,8 +103,8 @@ const std::array kWritesRows{
     },
     Invariant{
         .name = "writes-answered",
-        .statement = "With min.insync.replicas in sync every record of acks=all is acknowledged within seconds.",
-        .precondition = "a record of acks=all is sent when the faults are over, and there was time",
+        .statement = "With min.insync.replicas in sync, every acks=all record is acknowledged within seconds.",
+        .precondition = "an acks=all record is sent after the faults have been over for long enough",
         .kind = InvariantKind::liveness,
         .holds_everywhere = writes_are_answered,
         .settles = answer_time_after_faults,

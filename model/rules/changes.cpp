@@ -25,7 +25,7 @@ constexpr auto kVoterKeys = std::to_array<std::string_view>({"kraft.version"});
 constexpr auto kSince3 = std::to_array<Change>({
     {.since = {"3.0.0"},
      .id = "KIP-679",
-     .what = "Producers ask for acks=all by default.",
+     .what = "Producers use acks=all by default.",
      .gate = Gate::client,
      .undo = [](Profile& p) { p.producer.acks = Acks::leader; }},
     {.since = {"3.0.1", "3.1.1", "3.2.0"},
@@ -39,19 +39,20 @@ constexpr auto kSince3 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.refers_consumers_at_once = false; }},
     {.since = {"3.3.0"},
      .id = "KAFKA-13790",
-     .what = "A broker ignores news of a partition that are older than what it knows.",
+     .what = "A broker ignores partition metadata that is older than what it already has.",
      .modes = Modes::zookeeper,
      .undo = [](Profile& p) { p.rules.skips_older_partition_epoch = false; },
      .has_scenario = false},
     {.since = {"3.3.0"},
      .id = "KAFKA-13834",
-     .what = "A producer with many partitions sends those of each broker in turn, whatever it sends to the others.",
+     .what = "A producer with many partitions rotates through each broker's partitions, independently of what it sends "
+             "to other brokers.",
      .gate = Gate::client,
      .undo = [](Profile& p) { p.rules.drain_turns_by_broker = false; },
      .has_scenario = false},
     {.since = {"3.3.0"},
      .id = "KIP-841",
-     .what = "A broker that is dead or shuts down cannot join an ISR.",
+     .what = "A broker that is dead or shutting down cannot join an ISR.",
      .undo =
          [](Profile& p) {
            before_kip_841(p.rules);
@@ -66,7 +67,7 @@ constexpr auto kSince3 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.partitioner = Partitioner::by_batch; }},
     {.since = {"3.3.2", "3.4.0"},
      .id = "KAFKA-14292",
-     .what = "A controlled shutdown does not wait for metadata that were written after it was asked for.",
+     .what = "A controlled shutdown does not wait for metadata that was written after the shutdown was requested.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.kraft.shutdown_offset_is_kept = false; }},
     {.since = {"3.3.2", "3.4.0"},
@@ -79,7 +80,7 @@ constexpr auto kSince3 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.preferred_replica_is_in_isr = false; }},
     {.since = {"3.4.0"},
      .id = "KAFKA-14307",
-     .what = "A controller or broker makes a snapshot of the metadata when its last one is an hour old.",
+     .what = "A controller or broker makes a snapshot of the metadata when its last snapshot is an hour old.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.quorum.metadata_log_max_snapshot_interval = {}; },
      .keys = kSnapshotKeys},
@@ -96,8 +97,8 @@ constexpr auto kSince3 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.error_of_timed_out_request = ErrorCode::network_exception; }},
     {.since = {"3.5.0"},
      .id = "PR-13344",
-     .what = "A broker that is back at once follows its leaders at once. Before, it waited until its old session had "
-             "ended.",
+     .what = "A broker that restarts quickly follows its leaders immediately. Before, it waited until its old session "
+             "had ended.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.kraft.publishes_before_registration = false; }},
     {.since = {"3.5.0"},
@@ -114,7 +115,7 @@ constexpr auto kSince3 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.kraft.isr_names_broker_epochs = false; }},
     {.since = {"3.6.0"},
      .id = "KAFKA-14831",
-     .what = "What a broker says of a batch that has expired no longer counts as a second failure.",
+     .what = "A broker's response for an expired batch no longer counts as a second failure.",
      .gate = Gate::client,
      .undo = [](Profile& p) { p.rules.expired_batches_are_done = false; },
      .has_scenario = false},
@@ -124,7 +125,7 @@ constexpr auto kSince3 = std::to_array<Change>({
      .undo = [](Profile& p) { before_kafka_15021(p.rules); }},
     {.since = {"3.6.0"},
      .id = "KAFKA-15021-epoch",
-     .what = "A smaller ISR begins no new leader epoch.",
+     .what = "Shrinking the ISR does not begin a new leader epoch.",
      .modes = Modes::kraft,
      .gate = Gate::feature,
      .undo = [](Profile& p) { p.rules.kraft.isr_shrink_bumps_leader_epoch = true; }},
@@ -160,7 +161,7 @@ constexpr auto kSince3 = std::to_array<Change>({
      .keys = kRetryKeys},
     {.since = {"3.7.0"},
      .id = "KIP-858",
-     .what = "A replica leads only from the disk that the metadata name for it.",
+     .what = "A replica leads only from the disk that the metadata assigns to it.",
      .modes = Modes::kraft,
      .gate = Gate::feature,
      .undo =
@@ -191,14 +192,14 @@ constexpr auto kSince3 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.kraft.unclean_election_is_configurable = false; }},
     {.since = {"3.9.0"},
      .id = "KAFKA-16536",
-     .what = "The leader of the quorum repeats that it leads.",
+     .what = "The leader of the quorum periodically announces that it leads.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.quorum.begin_quorum_epoch_is_repeated = false; },
      .has_scenario = false},
     {.since = {"3.9.0"},
      .id = "KAFKA-17190",
-     .what = "A broker with a new disk tells of it before it has registered, so that it cannot stay leader without its "
-             "records.",
+     .what = "A broker with a new disk reports the disk before it has registered, so that it cannot stay leader "
+             "without its records.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.kraft.directory_reports = DirectoryReports::once_registered; }},
     {.since = {"3.9.0"},
@@ -225,7 +226,7 @@ constexpr auto kSince3 = std::to_array<Change>({
 constexpr auto kSince4 = std::to_array<Change>({
     {.since = {"4.0.0"},
      .id = "KAFKA-17793",
-     .what = "The controller looks for silent brokers eight times in a session, and for better leaders every "
+     .what = "The controller looks for silent brokers eight times per session, and for better leaders every "
              "leader.imbalance.check.interval.seconds, whether something is wrong or not.",
      .modes = Modes::kraft,
      .undo =
@@ -287,7 +288,7 @@ constexpr auto kSince4 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.kraft.fenced_contacts_are_seeded = true; }},
     {.since = {"4.1.0"},
      .id = "KAFKA-19522",
-     .what = "The last known leader of a partition is elected only if it lives.",
+     .what = "The last known leader of a partition is elected only if it is alive.",
      .modes = Modes::kraft,
      .undo =
          [](Profile& p) {
@@ -312,9 +313,8 @@ constexpr auto kSince4 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.quorum.observers_return_to_leader = false; }},
     {.since = {"4.3.0"},
      .id = "KAFKA-19975",
-     .what =
-         "A reassignment ends when its new replicas are in the ISR. It waits for the others only if there are to be "
-         "fewer.",
+     .what = "A reassignment ends when its new replicas are in the ISR. It waits for the other replicas only if the "
+             "number of replicas shrinks.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.kraft.reassignment_needs = ReassignmentNeeds::all_targets; }},
     {.since = {"4.3.0"},

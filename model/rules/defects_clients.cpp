@@ -21,7 +21,7 @@ Offset log_end(const Partition&, const Log& log) { return log.end(); }
 
 constexpr std::array kClientsDefects{
     Defect{"woken-leader-refuses-produce", Modes::zookeeper,
-           "A leader that wakes refuses the writes that queued while it slept.",
+           "A leader that resumes refuses the writes that queued while it was paused.",
            [](Rules& rules) { rules.may_take_write = take_writes_only_with_a_fresh_session; }},
     Defect{"leader-refuses-writes", Modes::zookeeper,
            "A leader refuses writes while its session with ZooKeeper is fresh.",
@@ -33,7 +33,8 @@ constexpr std::array kClientsDefects{
            [](Rules& rules) { rules.min_isr_checked_before_append = false; }},
     Defect{"duplicates-appended", Modes::both, "A leader appends a batch again that its log already has.",
            [](Rules& rules) { rules.recognises_duplicates = false; }},
-    Defect{"sequence-gaps-taken", Modes::both, "A leader takes a batch whose sequence does not follow the last one.",
+    Defect{"sequence-gaps-taken", Modes::both,
+           "A leader accepts a batch whose sequence does not follow the previous batch.",
            [](Rules& rules) { rules.checks_sequence_order = false; }},
     Defect{"retries-with-new-sequence", Modes::both,
            "A producer gives a batch that it sends again a new sequence number.",
@@ -42,13 +43,13 @@ constexpr std::array kClientsDefects{
            "A replica gives consumers all records of its log, committed or not.",
            [](Rules& rules) { rules.consumer_bound = log_end; }},
     Defect{"late-fetches-accepted", Modes::both,
-           "A consumer takes the answer to a fetch although its position has moved since.",
+           "A consumer accepts the answer to a fetch although its position has moved since.",
            [](Rules& rules) { rules.consumers_check_fetch_offset = false; }},
     Defect{"follower-resets-consumer", Modes::both,
            "A consumer believes a lagging follower that its position is out of range.",
            [](Rules& rules) { rules.consumers_doubt_lagging_replicas = false; }},
     Defect{"latest-offset-of-new-leader", Modes::both,
-           "A new leader tells its high watermark before it knows what was committed.", before_kip_207},
+           "A new leader reports its high watermark before it knows what was committed.", before_kip_207},
 };
 
 }  // namespace

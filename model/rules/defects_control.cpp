@@ -44,20 +44,20 @@ constexpr std::array kControlDefects{
     Defect{"controller-epoch-skips", Modes::zookeeper, "A new controller raises /controller_epoch by two.",
            [](Rules& rules) { rules.next_controller_epoch = [](ControllerEpoch stored) { return stored + 2; }; }},
     // The first controller of a cluster still begins with 1: 0 means that there was none.
-    Defect{"controller-epoch-reused", Modes::zookeeper, "A new controller keeps the epoch of the one before it.",
+    Defect{"controller-epoch-reused", Modes::zookeeper, "A new controller keeps the previous controller's epoch.",
            [](Rules& rules) {
              rules.next_controller_epoch = [](ControllerEpoch stored) { return stored == 0 ? 1 : stored; };
            }},
     Defect{"controller-writes-unguarded", Modes::zookeeper,
            "A controller writes without asking whether it still is the controller.", before_kafka_6082},
     Defect{
-        "takes-older-controller-epoch", Modes::zookeeper, "A broker obeys a controller whose epoch has passed.",
+        "takes-older-controller-epoch", Modes::zookeeper, "A broker obeys a controller with a stale epoch.",
         [](Rules& rules) { rules.accepts_controller_epoch = [](ControllerEpoch, ControllerEpoch) { return true; }; }},
     Defect{"takes-older-broker-epoch", Modes::zookeeper,
-           "A broker takes requests that were meant for its previous incarnation.",
+           "A broker accepts requests that were meant for its previous incarnation.",
            [](Rules& rules) { rules.accepts_broker_epoch = [](BrokerEpoch, BrokerEpoch) { return true; }; }},
     Defect{"no-broker-epochs", Modes::zookeeper,
-           "Requests do not tell a broker that restarted from the process before it.", before_kip_380},
+           "Requests do not distinguish a restarted broker from its earlier incarnation.", before_kip_380},
     Defect{"session-ends-with-connection", Modes::zookeeper,
            "ZooKeeper ends a session when its connection breaks instead of waiting for the time-out.",
            [](Rules& rules) { rules.session_outlives_connection = false; }},
@@ -65,10 +65,10 @@ constexpr std::array kControlDefects{
            "ZooKeeper keeps the ephemeral znodes of a session that has expired.",
            [](Rules& rules) { rules.expiry_deletes_ephemerals = false; }},
     Defect{
-        "election-keeps-leader-epoch", Modes::zookeeper, "An election gives the new leader the epoch of the old one.",
+        "election-keeps-leader-epoch", Modes::zookeeper, "An election gives the new leader the old leader's epoch.",
         [](Rules& rules) { rules.epoch_after_election = [](LeaderEpoch stored, ControllerEpoch) { return stored; }; }},
     Defect{"leader-epoch-from-controller-epoch", Modes::zookeeper,
-           "An election takes the controller's epoch for the leader's.",
+           "An election uses the controller epoch as the leader epoch.",
            [](Rules& rules) {
              rules.epoch_after_election = [](LeaderEpoch, ControllerEpoch epoch) { return LeaderEpoch{epoch}; };
            }},
@@ -97,7 +97,7 @@ constexpr std::array kControlDefects{
            "A reassignment deletes replicas and does not take them out of the ISR.",
            [](Rules& rules) { rules.removed_replicas_leave_isr_first = false; }},
     // Any state with a smaller leader epoch has a smaller partition epoch as well: both comparisons go.
-    Defect{"takes-older-leader-epoch", Modes::both, "A broker acts on a LeaderAndIsr whose leader epoch has passed.",
+    Defect{"takes-older-leader-epoch", Modes::both, "A broker acts on a LeaderAndIsr with a stale leader epoch.",
            [](Rules& rules) {
              rules.is_new_leader_epoch = [](LeaderEpoch requested, LeaderEpoch local) { return requested != local; };
              rules.skips_older_partition_epoch = false;

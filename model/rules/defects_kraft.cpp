@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::array kKraftDefects{
     Defect{"keeps-uncommitted-on-renounce", Modes::kraft,
-           "A controller that leaves office keeps what was never committed (before KAFKA-13100).",
+           "A controller that becomes inactive keeps what was never committed (before KAFKA-13100).",
            [](Rules& rules) { rules.kraft.renouncing_reverts = false; }},
     Defect{"answers-before-commit", Modes::kraft, "The controller answers before its records are committed.",
            [](Rules& rules) { rules.kraft.answers_wait_for_commit = false; }},
@@ -35,8 +35,7 @@ constexpr std::array kKraftDefects{
     Defect{"isr-removal-bumps-leader-epoch", Modes::kraft,
            "Every removal from an ISR begins a new leader epoch (before metadata version 3.6, KAFKA-15021).",
            [](Rules& rules) { rules.kraft.isr_shrink_bumps_leader_epoch = true; }},
-    Defect{"kraft-election-keeps-leader-epoch", Modes::kraft,
-           "A new leader leads in the leader epoch of the one before.",
+    Defect{"kraft-election-keeps-leader-epoch", Modes::kraft, "A new leader leads in the previous leader's epoch.",
            [](Rules& rules) { rules.kraft.election_bumps_leader_epoch = false; }},
     Defect{"kraft-election-outside-isr", Modes::kraft, "The controller elects any active replica, in the ISR or not.",
            [](Rules& rules) { rules.kraft.elects_from_isr_only = false; }},
@@ -52,7 +51,7 @@ constexpr std::array kKraftDefects{
              rules.isr_admits_only_live = false;
            }},
     Defect{"partition-epoch-unchecked", Modes::kraft,
-           "The controller takes a change of an ISR that was made to an older state.",
+           "The controller accepts an ISR change that is based on an older state.",
            [](Rules& rules) { rules.kraft.checks_partition_epoch = false; }},
     Defect{"elr-kept", Modes::kraft, "Replicas stay eligible although the ISR has min.insync.replicas members again.",
            [](Rules& rules) { rules.kraft.elr_ends_with_min_isr = false; }},

@@ -18,7 +18,8 @@ constexpr std::array kQuorumDefects{
            [](Rules& rules) { rules.quorum.votes_are_durable = false; }},
     Defect{"election-state-not-written", Modes::kraft, "A member writes neither its epoch nor its vote to disk.",
            [](Rules& rules) { rules.quorum.election_state_is_durable = false; }},
-    Defect{"leader-drops-unconfirmed", Modes::kraft, "A new leader cuts off what it does not know to be committed.",
+    Defect{"leader-drops-unconfirmed", Modes::kraft,
+           "A new leader truncates the records that it does not know to be committed.",
            [](Rules& rules) { rules.quorum.new_leader_keeps_its_log = false; }},
     Defect{"votes-for-shorter-log", Modes::kraft,
            "A member votes for a candidate whose log lacks records that its own log has.",
@@ -26,7 +27,7 @@ constexpr std::array kQuorumDefects{
              rules.quorum.is_up_to_date = [](const OffsetAndEpoch&, const OffsetAndEpoch&) { return true; };
            }},
     Defect{"votes-by-length-alone", Modes::kraft,
-           "A member compares the lengths of logs and forgets the epochs of their ends.",
+           "A member compares the lengths of logs and ignores their last epochs.",
            [](Rules& rules) {
              rules.quorum.is_up_to_date = [](const OffsetAndEpoch& candidate, const OffsetAndEpoch& own) {
                return candidate.offset >= own.offset;
@@ -46,7 +47,7 @@ constexpr std::array kQuorumDefects{
              };
            }},
     Defect{"metadata-never-truncates", Modes::kraft,
-           "A member keeps what its leader does not have, and appends behind it.",
+           "A member keeps records that its leader does not have, and appends after them.",
            [](Rules& rules) { rules.quorum.truncates_when_diverging = false; }},
     Defect{"no-check-quorum", Modes::kraft,
            "A leader does not resign when no majority fetches from it (before KAFKA-15489).",

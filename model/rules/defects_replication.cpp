@@ -38,7 +38,7 @@ LeaderEpoch last_epoch_but_one(const Log& log, LeaderEpoch own) {
 
 constexpr std::array kHighWatermark{
     Defect{"follower-trusts-high-watermark", Modes::both,
-           "A follower takes the leader's high watermark for records it has not got.",
+           "A follower adopts the leader's high watermark even for records that it does not have.",
            [](Rules& rules) { rules.follower_high_watermark = [](Offset leaders, const Log&) { return leaders; }; }},
     Defect{"high-watermark-falls", Modes::both, "A leader's high watermark falls back to what its slowest replica has.",
            [](Rules& rules) {
@@ -79,14 +79,14 @@ constexpr std::array kIsr{
            "An ISR change is written over a state that its proposer has not seen.",
            [](Rules& rules) { rules.isr_writes_compare_epochs = false; }},
     Defect{"lost-isr-change-taken-back", Modes::both,
-           "A leader takes a lost answer to its ISR change for a refusal, and returns to the ISR before.",
+           "A leader treats a lost answer to its ISR change as a refusal, and returns to the previous ISR.",
            [](Rules& rules) { rules.lost_alter_partition = LostAnswer::taken_for_refusal; }},
     Defect{"isr-change-forgotten", Modes::both,
            "A leader forgets a change of the ISR that it has asked for, and does not wait for the replicas that it "
            "admits.",
            [](Rules& rules) { rules.asked_isr_change_is_pending = false; }},
     Defect{"replica-end-never-falls", Modes::both,
-           "A leader believes that a follower still has all records that it ever had, also after it has lost its disk.",
+           "A leader believes that a follower still has all records that it ever had, even after it has lost its disk.",
            [](Rules& rules) { rules.known_replica_end_may_fall = false; }},
     Defect{"rejoining-dead-replica", Modes::both, "A replica that is dead or shutting down is taken into the ISR.",
            before_kip_841},
@@ -94,7 +94,7 @@ constexpr std::array kIsr{
 
 constexpr std::array kLogs{
     Defect{"truncates-to-high-watermark", Modes::both,
-           "A follower of a new leader cuts its log at its own high watermark.", before_kip_101},
+           "A follower of a new leader truncates its log to its own high watermark.", before_kip_101},
     Defect{"truncates-by-epoch-end-only", Modes::both,
            "A leader says where an epoch ends and not which epoch it means.", before_kip_279},
     Defect{"never-truncates", Modes::both,
@@ -111,7 +111,8 @@ constexpr std::array kLogs{
     Defect{"fetch-unfenced", Modes::both, "A leader serves and counts a fetch of a follower in another epoch.",
            [](Rules& rules) { rules.check_fetch_epoch = accept_any_epoch; }},
     Defect{"high-watermark-counts-other-epochs", Modes::both,
-           "What a follower in another epoch fetches moves the high watermark, but does not let it into the ISR.",
+           "A fetch from a follower in another epoch moves the high watermark, but does not let the follower into the "
+           "ISR.",
            [](Rules& rules) {
              rules.check_fetch_epoch = accept_any_epoch;
              rules.other_epochs_join_isr = false;
@@ -123,7 +124,7 @@ constexpr std::array kLogs{
              rules.other_epochs_move_high_watermark = false;
            }},
     Defect{"stamps-older-epoch", Modes::both,
-           "A leader stamps new records with the last epoch but one of its log, if it has two.",
+           "A leader stamps new records with the second-to-last epoch of its log, if it has two.",
            [](Rules& rules) { rules.stamped_epoch = last_epoch_but_one; }},
     Defect{"new-leader-notes-no-epoch", Modes::both,
            "A leader notes where its epoch begins only with its first record.", before_kafka_7415},

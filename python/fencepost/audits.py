@@ -28,7 +28,7 @@ class Audit(dict[str, Any]):
     def tolerates(self, failures: int) -> bool:
         """Whether no schedule with so many failures, 1 or 2, lost records that were acknowledged with acks=all."""
         if failures not in COLUMNS:
-            raise ValueError("an audit tries one failure and two")
+            raise ValueError("an audit tries one or two failures")
         return all(kind[COLUMNS[failures]]["records_lost"] == 0 for kind in self["kinds"])
 
     def records(self) -> list[dict[str, Any]]:

@@ -53,7 +53,7 @@ def find() -> str:
     if on_path is not None:
         return on_path
     raise ProgramNotFoundError(
-        "the program fencepost is neither beside this package nor on the PATH: install the package anew with pip, "
+        "the program fencepost is neither beside this package nor on the PATH: install the package again with pip, "
         f"or name the program in the environment variable {VARIABLE}"
     )
 
@@ -103,5 +103,5 @@ def require(*arguments: str, text: str | None = None, folder: str | None = None)
     if answer.code in (WRONG_USAGE, BAD_SCENARIO):
         raise ScenarioError(answer.err.strip())
     if answer.code not in (GOOD, SAFETY_VIOLATED, NOT_MET, VACUOUS):
-        raise FencepostError(answer.err.strip() or f"fencepost ended with {answer.code} and said nothing")
+        raise FencepostError(answer.err.strip() or f"fencepost exited with {answer.code} and printed nothing")
     return answer

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 CHANGES = {
     "--kafka-version": ("VERSION", "run scenarios with the rules of this version instead of their own"),
     "--mode": ("MODE", "run scenarios in this mode, zookeeper or kraft, instead of their own"),
-    "--set": ("KEY=VALUE", "change a setting of Kafka in all scenarios; repeat it for more"),
+    "--set": ("KEY=VALUE", "change a Kafka setting in all scenarios; repeat it for more"),
     "--defect": ("NAME", "plant a wrong decision, to see scenarios fail; repeat it for more"),
 }
 
@@ -38,7 +38,7 @@ def _name_of(option: str) -> str:
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    group = parser.getgroup("fencepost", "scenarios of Fencepost")
+    group = parser.getgroup("fencepost", "Fencepost scenarios")
     group.addoption(
         _name_of("--seeds"), type=_seeds, metavar="A:B", help="run scenarios with each seed from A to B, not their own"
     )
@@ -53,7 +53,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    config.addinivalue_line("markers", "fencepost: a scenario of Fencepost")
+    config.addinivalue_line("markers", "fencepost: a Fencepost scenario")
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ScenarioFile | None:

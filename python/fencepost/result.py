@@ -189,7 +189,7 @@ def runs(
             _warn(answer)
         found += [Run(members, asked) for members in json.loads(answer.out)["runs"]]
     if not found:
-        raise ScenarioError("there are no seeds: nothing would be run, and nothing would fail")
+        raise ScenarioError("there are no seeds, so nothing would be run and nothing could fail")
     return found
 
 
@@ -243,7 +243,7 @@ def _reasons(run: Run) -> Iterator[str]:
         if not row["held"] and row["promised"]:
             yield f"{row['name']}: {row['what']}"
         elif row["expected"] and row["exposures"] == 0:
-            yield f"{row['name']} was never put to the test"
+            yield f"{row['name']} was never exercised"
     for row in run["expectations"]:
         if not row["decided"]:
             yield f"expected {row['text']}; never decided"
@@ -251,4 +251,4 @@ def _reasons(run: Run) -> Iterator[str]:
             yield f"expected {row['text']}; found: {row['found'] or 'none'}"
     for row in run["faults"]:
         if not row["undo"] and not any(row["effects"].values()):
-            yield f"{row['text']}: without effect"
+            yield f"{row['text']}: had no effect"

@@ -58,13 +58,15 @@ def test_without_a_program_the_message_says_what_to_do(tmp_path, monkeypatch):
     monkeypatch.delenv(program.VARIABLE, raising=False)
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.setattr(program, "_installed", lambda: iter([tmp_path / "fencepost"]))
-    with pytest.raises(fencepost.ProgramNotFoundError, match=r"install the package anew.*FENCEPOST_PROGRAM"):
+    with pytest.raises(fencepost.ProgramNotFoundError, match=r"install the package again.*FENCEPOST_PROGRAM"):
         fencepost.run("leader-crash")
     add_program(tmp_path / "fencepost")
     assert program.find() == str(tmp_path / "fencepost")
 
 
-@pytest.mark.parametrize(("ending", "wanted"), [("exit 70", "said nothing"), ("echo a bug >&2; kill -9 $$", "a bug")])
+@pytest.mark.parametrize(
+    ("ending", "wanted"), [("exit 70", "printed nothing"), ("echo a bug >&2; kill -9 $$", "a bug")]
+)
 def test_a_program_that_breaks_is_no_mistake_of_the_scenario(tmp_path, monkeypatch, ending, wanted):
     broken = tmp_path / "fencepost"
     broken.write_text(f"#!/bin/sh\n{ending}\n", encoding="utf-8")

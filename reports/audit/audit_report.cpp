@@ -45,19 +45,19 @@ std::string audit_answer(const sim::Audit& audit) {
     return one + ". Two failures can" + (losing[0].empty() ? "" : " also") + " lose them in " +
            first_names(losing[1], 5) + ".";
   return one + ". None of " + counted(tried[1], "schedule") + " with two failures loses any" +
-         (losing[0].empty() ? "." : " of another topic.");
+         (losing[0].empty() ? "." : " in another topic.");
 }
 
 std::vector<std::string> not_tried(const sim::Plan& cluster) {
   std::vector<std::string> all{"three failures or more",
                                "most pairs of failures (--pairs)",
-                               "other moments and other times of repair (--repair)",
+                               "other moments and other repair times (--repair)",
                                "the settings of your clients",
                                "the load that partitions put on each other",
                                "disks that stall, fill up or corrupt records"};
   if (!cluster.config.is_kraft()) all.emplace_back("failures within ZooKeeper");
   if (cluster.config.voters.size() == 1) all.emplace_back("the lost disk of the only controller");
-  if (cluster.config.racks.empty()) all.emplace_back("racks, since no broker has one");
+  if (cluster.config.racks.empty()) all.emplace_back("racks, because no broker has one");
   return all;
 }
 
@@ -122,8 +122,8 @@ std::vector<std::string> advice_effects(const sim::Exposures& now, const sim::Ex
     effects.push_back(fmt::format("longest time {} that ends by itself: {} instead of {}", what,
                                   tenths({after.*figure}), tenths({now.*figure})));
   };
-  count(&sim::Exposures::lose_by_one, "lose records by one failure");
-  count(&sim::Exposures::lose_by_two, "lose records by two failures");
+  count(&sim::Exposures::lose_by_one, "lose records after one failure");
+  count(&sim::Exposures::lose_by_two, "lose records after two failures");
   count(&sim::Exposures::refuse_by_one, "refuse writes until one failure is repaired");
   time(&sim::Exposures::refused_us, "of refused writes");
   time(&sim::Exposures::leaderless_us, "without a leader");
@@ -187,7 +187,7 @@ std::string text_of_audit(const sim::Plan& cluster, const sim::Audit& audit, con
   append_wrapped(text, audit_answer(audit), 0, columns);
   text += "\n" + padded("", kHarmColumns) + padded("ONE FAILURE", width) + "TWO FAILURES\n";
   for (const sim::TopicKind& kind : audit.kinds) text += kind_rows(kind, width, columns) + "\n";
-  if (!audit.advice.empty()) text += "What would change it most; each was tried alone:\n";
+  if (!audit.advice.empty()) text += "Changes with the largest effect (each tried separately):\n";
   for (const sim::Advice& advice : audit.advice) {
     text += "  " + advice.setting + "\n";
     for (const std::string& effect : advice_effects(audit.now, advice.after)) text += "    " + effect + "\n";
@@ -195,7 +195,7 @@ std::string text_of_audit(const sim::Plan& cluster, const sim::Audit& audit, con
   text += "\n";
   append_wrapped(
       text,
-      fmt::format("{} in {} mode with the rules of Kafka {}. A repair takes {}. Producers write one record a second. "
+      fmt::format("{} in {} mode with the rules of Kafka {}. A repair takes {}. Producers write one record per second. "
                   "The scenarios are in {}",
                   counted(audit.runs, "run"), cluster.mode, cluster.version, short_seconds(audit.repair), folder),
       0, columns);

@@ -18,16 +18,15 @@ void add_network(std::vector<TableRow>& rows) {
   const sim::LinkSettings links;
   rows.push_back(
       {"network",
-       fmt::format("A message takes {} each way, drawn evenly; each direction of a connection keeps its order. "
-                   "Queues of routers and packets are not modelled.",
+       fmt::format("A message takes {} each way, drawn uniformly; each direction of a connection keeps its order. "
+                   "Router queues and packets are not modelled.",
                    range(links.latency_min, links.latency_max)),
        "Races between nodes are real. Throughput has no limit unless the cluster has \"network\" or \"disk\"."});
-  rows.push_back(
-      {"tcp-retransmission",
-       fmt::format("What a cut stalls arrives after it with the sender's next retransmission: {} after the first loss, "
-                   "doubling up to {}, each up to an eighth late.",
-                   short_seconds(links.retransmit_first), short_seconds(links.retransmit_max)),
-       "After a long cut a connection may stay silent for longer than the cut has lasted, as with Linux."});
+  rows.push_back({"tcp-retransmission",
+                  fmt::format("Messages that a cut stalls arrive after the cut with the sender's next retransmission: "
+                              "{} after the first loss, doubling up to {}, each up to an eighth late.",
+                              short_seconds(links.retransmit_first), short_seconds(links.retransmit_max)),
+                  "After a long cut a connection may stay silent for longer than the cut has lasted, as with Linux."});
   rows.push_back(
       {"tcp-connect",
        fmt::format(
@@ -37,51 +36,46 @@ void add_network(std::vector<TableRow>& rows) {
        "As Linux does with tcp_syn_linear_timeouts."});
   rows.push_back(
       {"tcp-acknowledgements",
-       "While one direction is cut, the other one delivers until its first retransmission is due or ten messages are "
-       "unacknowledged, then waits; the first message that gets through the healed direction releases it.",
+       "While one direction is cut, the other direction delivers until its first retransmission is due or ten messages "
+       "are unacknowledged, then waits; the first message that gets through the healed direction releases it.",
        "A cut of one direction soon silences both, as with Linux; windows and congestion are not modelled otherwise."});
-  rows.push_back(
-      {"tcp-half-open",
-       "A peer that vanishes behind a cut is noticed by time-outs of Kafka and ZooKeeper alone; TCP's keep-alives and "
-       "limits are ignored.",
-       "Kafka's own time-outs are shorter than TCP's, so they come first in practice."});
+  rows.push_back({"tcp-half-open",
+                  "A peer that vanishes behind a cut is noticed only by Kafka's and ZooKeeper's time-outs; TCP's "
+                  "keep-alives and limits are ignored.",
+                  "Kafka's own time-outs are shorter than TCP's, so they come first in practice."});
   rows.push_back({"connection-backoff",
                   "After a lost connection brokers try again at intervals of 50 to 100 ms, without the jitter and "
-                  "growth of Kafka's "
-                  "reconnect back-off. How long an attempt is given grows as Kafka's does.",
+                  "growth of Kafka's reconnect back-off. The time-out of an attempt grows as in Kafka.",
                   "Recordings show no difference; a producer's back-off is Kafka's."});
-  rows.push_back(
-      {"producer-start",
-       "A producer hands over its first record when its process starts; a real one waits for classes to load and then "
-       "catches up with about ten records at once.",
-       "The first half second of a producer's life differs."});
+  rows.push_back({"producer-start",
+                  "A producer hands over its first record when its process starts; a real producer waits for classes "
+                  "to load and then catches up with about ten records at once.",
+                  "A producer behaves differently in its first half second."});
   rows.push_back({"records-in-turn",
                   "Before Kafka 2.4 each record without a key goes to the next partition, and in all versions keys "
-                  "take turns. If several wait for the same one, each "
-                  "travels in a batch of its own.",
+                  "take turns. If several records wait for the same partition, each travels in a batch of its own.",
                   "A producer with more than one partition then sends more and smaller batches than Kafka's."});
 }
 
 void add_disturbances(std::vector<TableRow>& rows) {
   rows.push_back({"packet-loss",
                   "A message is one packet, lost as a whole; its sender repeats it after its retransmission time-out. "
-                  "Linux often notices earlier, by what arrives behind it.",
+                  "Linux often notices earlier, from the packets that arrive after it.",
                   "Loss costs more time here than on a busy connection."});
-  rows.push_back({"slow-disk", "A slow disk delays each write by itself; writes of different connections overlap.",
+  rows.push_back({"slow-disk", "A slow disk delays each write independently; writes of different connections overlap.",
                   "A single flusher's queue cannot build up."});
   rows.push_back(
       {"page-cache",
        fmt::format(
-           "Records reach the disk with a clean shutdown, or when they are {} old and the machine wakes to write "
-           "back, every {}, at a phase of its own. Linux ages files instead, and then writes all of one.",
+           "Records reach the disk with a clean shutdown, or when they are {} old at the machine's next writeback, "
+           "which runs every {} at its own phase. Linux tracks the age of files instead, and then writes a whole file.",
            short_seconds(model::microseconds(sim::Writeback::kDirtyFor)),
            short_seconds(model::microseconds(sim::Writeback::kWakesEvery))),
-       "A power loss takes the records of the last 30 to 35 s, on a real machine of up to 35 s. flush.messages and "
-       "flush.ms have no effect."});
+       "A power loss destroys the records of the last 30 to 35 s. On a real machine it destroys at most the last 35 s. "
+       "flush.messages and flush.ms are not modelled."});
   rows.push_back({"config-changes",
-                  "ZooKeeper mode: upon a notification a broker reads the configuration of every topic, not only of "
-                  "the one that the "
-                  "notification names; notifications are never deleted.",
+                  "ZooKeeper mode: upon a notification a broker reads the configuration of every topic, not only the "
+                  "topic that the notification names; notifications are never deleted.",
                   "Brokers learn of a change at the same time as with Kafka."});
 }
 
@@ -102,8 +96,8 @@ void add_machines(std::vector<TableRow>& rows) {
            "acts, and every broker {} each in the LeaderAndIsr and in the UpdateMetadata that follow. They have "
            "no other effect, and a broker that comes back is not told of them.",
            short_seconds(model::OtherPartitions{}.read), short_seconds(links.control_per_partition)),
-       "Reading as measured for Kafka 1.1, before which it took twice as long; what telling costs is an estimate. "
-       "docs/failover.md has the sources."});
+       "The controller's cost was measured for Kafka 1.1, and earlier versions took twice as long. The brokers' cost "
+       "is an estimate. docs/failover.md has the sources."});
   rows.push_back(
       {"start-up",
        fmt::format("A broker opens its session {} after its start, registers {} later, and checks its ISRs for the "
@@ -118,11 +112,11 @@ void add_machines(std::vector<TableRow>& rows) {
                        range(startup.ready_min, startup.ready_max),
                        range(startup.quorum_ask_min, startup.quorum_ask_max),
                        range(startup.quorum_serve_min, startup.quorum_serve_max)),
-       "Times of a small machine; recovery of large logs is not modelled."});
+       "These are the times of a small machine. Recovery of large logs is not modelled."});
   rows.push_back({"disk",
                   "Appends are visible at once and a flush takes no time, unless a fault slows the disk; disks never "
                   "fill and never return an error.",
-                  "A crash keeps what was appended, as the page cache of a living machine does."});
+                  "A crash keeps what was appended, as the page cache of a running machine does."});
   rows.push_back({"clocks", "All nodes share one virtual clock; clock_rate makes a node's timers run faster or slower.",
                   "Clocks never jump; a pause stops a process, never its clock."});
 }
@@ -147,30 +141,31 @@ void add_lasting_gaps(std::vector<TableRow>& rows) {
                   "KRaft mode: as in Kafka before KAFKA-19354 (4.2), a broker whose fetch of metadata has timed out "
                   "asks only its bootstrap servers. In the model these are the first voters.",
                   "While a voter that was added leads the quorum, that broker gets no metadata."});
-  rows.push_back({"gap-late-registration",
-                  "KRaft mode: as in Kafka, a late registration of a broker's former process gives it a new broker "
-                  "epoch of which it knows nothing. Before KAFKA-16952 (3.9) a late copy of its own does so too.",
-                  "Its heartbeats and ISR changes are refused, and it stays fenced until it starts again. No replica "
-                  "joins an ISR that still has it."});
+  rows.push_back(
+      {"gap-late-registration",
+       "KRaft mode: as in Kafka, a late registration from a broker's earlier incarnation gives the broker a new broker "
+       "epoch that it does not know. Before KAFKA-16952 (3.9) a late copy of its own registration does so too.",
+       "Its heartbeats and ISR changes are refused, and it stays fenced until it starts again. No replica "
+       "joins an ISR that still has it."});
   rows.push_back({"gap-unseen-restart",
                   "ZooKeeper mode: as in Kafka before KIP-380 (2.2), the controller may miss a quick restart of a "
-                  "broker, and a new process obeys orders for the one before.",
-                  "The broker is told nothing. Or it leads in an old epoch without the records that its disk lost, and "
-                  "its followers cut them off too."});
+                  "broker, and the new process obeys control requests for the earlier incarnation.",
+                  "The broker gets no partition state. Or it leads in an old epoch without the records that its disk "
+                  "lost, and its followers truncate them too."});
   rows.push_back({"gap-eligible-but-dead",
                   "KRaft mode: as in Kafka, a broker that has lost power stays eligible, or in the ISR, until it "
                   "registers again. A late heartbeat of its dead process gets it elected.",
                   "Records that it had not flushed may be lost."});
   rows.push_back(
       {"gap-voter-disk",
-       "KRaft mode: as in Kafka without kraft.version 1 (KIP-853), a voter that comes back with a new disk "
-       "votes as if it had its log. A leader that hears of its own reign then ends its process.",
+       "KRaft mode: as in Kafka without kraft.version 1 (KIP-853), a voter that comes back with a new disk votes as if "
+       "it had its log. A voter that then hears of an epoch in which it was the leader ends its process.",
        "Committed metadata may be lost. A search for broken invariants leaves the disks of such voters alone."});
   rows.push_back(
       {"gap-removed-leader",
-       "KRaft mode: as in Kafka, a leader that has written its own removal from the voters stands for no "
-       "election, and votes for nobody who lacks that record (QuorumState.transitionToCandidate).",
-       "If it resigns before a majority has the record, a quorum that needs its vote has no leader for good."});
+       "KRaft mode: as in Kafka, a leader that has written its own removal from the voters does not become a "
+       "candidate, and votes for nobody who lacks that record (QuorumState.transitionToCandidate).",
+       "If it resigns before a majority has the record, a quorum that needs its vote never has a leader again."});
   rows.push_back(
       {"gap-cleared-eligible",
        "KRaft mode: as in Kafka, a change of min.insync.replicas clears the eligible leader replicas, even if "
@@ -183,38 +178,45 @@ void add_lasting_gaps(std::vector<TableRow>& rows) {
   rows.push_back({"gap-revived-replica",
                   "ZooKeeper mode: as in Kafka, a broker that has deleted a replica obeys a LeaderAndIsr that a cut "
                   "held back, and leads with an empty log.",
-                  "What it acknowledges is lost: reason reassignment. A consumer that asks it loses its position."});
-  rows.push_back({"gap-raised-min-isr",
-                  "KRaft mode: the controller knows of a higher min.insync.replicas before a leader does. It keeps "
-                  "replicas eligible while that leader commits without them.",
-                  "If one of them leads next, acknowledged records are lost: raised_min_isr. No recording shows it."});
+                  "The records that it acknowledges are lost (reason: reassignment). A consumer that asks it loses its "
+                  "position."});
+}
+
+void add_stale_leader_gaps(std::vector<TableRow>& rows) {
+  rows.push_back(
+      {"gap-raised-min-isr",
+       "KRaft mode: the controller knows of a higher min.insync.replicas before a leader does. It keeps "
+       "replicas eligible while that leader commits without them.",
+       "If one of them leads next, acknowledged records are lost (reason: raised_min_isr). No recording shows it."});
   rows.push_back({"gap-skipped-epoch",
                   "As in Kafka, a leader that is deposed and elected again may hear only of the second election. It "
                   "keeps the log ends of its followers, which may have truncated since (Replica.resetReplicaState).",
-                  "It commits records that such a follower lacks. If that one leads next, they are lost: "
-                  "skipped_leader_epoch. No recording shows it; the class Partition of Kafka 4.3.0 commits so."});
+                  "It commits records that such a follower lacks. If that follower leads next, the records are lost "
+                  "(reason: skipped_leader_epoch). Real clusters of Kafka 3.9.1 and 4.4.0 lost records this way "
+                  "(recordings x02b and x04, with x03 as the control), and the class Partition of Kafka 4.3.0 commits "
+                  "the same way. See docs/kafka-bugs.md."});
 }
 
 void add_reassignment_gaps(std::vector<TableRow>& rows) {
   rows.push_back(
       {"gap-given-up-leader",
-       "ZooKeeper mode: as in Kafka, a second reassignment may remove a leader that the first one had added. "
-       "If the controller dies then, the next one keeps that leader and sends it no order.",
+       "ZooKeeper mode: as in Kafka, a second reassignment may remove a leader that the first reassignment had added. "
+       "If the controller dies then, the next controller keeps that leader and sends it no control request.",
        "Followers of a later leader epoch are refused until another leader is elected."});
   rows.push_back({"gap-reassignment-unclean",
                   "As in Kafka since KIP-497, an unclean election of a new replica does not complete a reassignment "
                   "(KafkaController, PartitionChangeBuilder.build).",
                   "The reassignment ends with the next change of the partition."});
   rows.push_back({"gap-reassignment-replaced",
-                  "KRaft mode: as in Kafka, a second reassignment may remove a replica that the first one still adds "
-                  "(PartitionReassignmentReplicas).",
+                  "KRaft mode: as in Kafka, a second reassignment may remove a replica that the first reassignment is "
+                  "still adding (PartitionReassignmentReplicas).",
                   "The partition keeps all replicas, and the reassignment never ends by itself."});
 }
 
 void add_data(std::vector<TableRow>& rows) {
   rows.push_back({"bandwidth",
                   "Connections share a broker's network card and disk evenly. Only records take time, and clients have "
-                  "no limit. A message that is on its way when a cut or a power loss comes still arrives.",
+                  "no limit. A message that is in flight when a cut or a power loss comes still arrives.",
                   "A busy network delays no heartbeat. TCP's windows, and with them the cost of long distances, cannot "
                   "be studied."});
   rows.push_back({"disk-bandwidth",
@@ -224,31 +226,30 @@ void add_data(std::vector<TableRow>& rows) {
   rows.push_back({"bursts",
                   "A producer with a rate in bytes sends a twentieth of a second at once, at most 1 MB, as one batch "
                   "with one key. Only the bytes of records count against buffer.memory.",
-                  "Its latencies are those of large batches. It has one connection to each broker: write several "
-                  "producers for several applications."});
+                  "It has the latencies of large batches. It has one connection to each broker, so write one producer "
+                  "for each application."});
   rows.push_back({"held-records", "No producer has written the records that a partition \"holds\".",
-                  "If they are lost, log_lost tells it, and record_lost does not."});
-  rows.push_back(
-      {"throttles",
-       "Every broker knows a new throttle at once, and measures its rates as Kafka 3.9 does. The rates count as "
-       "dynamic configuration wherever they are written. Those of a reassignment stay until a \"throttle\" lifts them.",
-       "Older versions forget a sample up to a second earlier."});
+                  "If they are lost, log_lost reports the loss and record_lost does not."});
+  rows.push_back({"throttles",
+                  "Every broker knows a new throttle at once, and measures its rates as Kafka 3.9 does. The rates "
+                  "count as dynamic configuration wherever they are written. The rates of a reassignment stay until a "
+                  "\"throttle\" lifts them.",
+                  "Older versions forget a sample up to a second earlier."});
   rows.push_back(
       {"liveness-with-data",
-       "With sizes, bandwidths or throttles no setting says how long a copy may take. A partition is not judged for "
-       "liveness while it is written or copied, and writes-answered and preferred-leaders are not judged at all.",
-       "An overloaded cluster breaks no invariant. The last lines say who is behind; in_sync(b1) can be expected."});
+       "With sizes, bandwidths or throttles, no setting limits how long a copy may take. A partition is not checked "
+       "for liveness while it is written or copied, and writes-answered and preferred-leaders are not checked at all.",
+       "An overloaded cluster breaks no invariant. The last lines of the output name the replicas that are behind, and "
+       "a scenario can expect in_sync(b1)."});
 }
 
 void add_cluster(std::vector<TableRow>& rows) {
   const model::ClusterConfig config;
-  rows.push_back(
-      {"zookeeper-server",
-       fmt::format(
-           "One server, tickTime {}. Its client waits 1 s more before each reconnect, since its list of servers "
-           "has been cycled.",
-           short_seconds(config.zookeeper_tick)),
-       "ZooKeeper mode: an ensemble's leader elections and lagging followers cannot be studied."});
+  rows.push_back({"zookeeper-server",
+                  fmt::format("One server, tickTime {}. Its client waits 1 s more before each reconnect, because it "
+                              "has cycled through its list of servers.",
+                              short_seconds(config.zookeeper_tick)),
+                  "ZooKeeper mode: an ensemble's leader elections and lagging followers cannot be studied."});
   rows.push_back(
       {"records",
        fmt::format("A record is its producer and a running number; it has no payload, and sizes count {} bytes "
@@ -258,24 +259,28 @@ void add_cluster(std::vector<TableRow>& rows) {
   rows.push_back({"fetch-sessions",
                   "A follower leaves idle partitions out of its fetches (KIP-227), in every version. Sessions are "
                   "never evicted, and consumers have none.",
-                  "A session changes the cost of a run, never its course. Errors of sessions cannot be studied."});
+                  "A session changes the cost of a run, never its outcome. Session errors cannot be studied."});
   rows.push_back(
       {"handlers",
-       "A broker handles a request in one step: applying LeaderAndIsr to many partitions cannot be interrupted.",
+       "A broker handles a request in one step, so applying LeaderAndIsr to many partitions cannot be interrupted.",
        "Races between threads inside one broker are not explored."});
   rows.push_back(
       {"consumers",
        "A consumer reads all partitions of one topic, as by assign(): no groups, no committed offsets, no "
        "fetch.max.bytes. Its application takes what arrives at once, and is gone after an exception.",
-       "Rebalances and lag by slow processing cannot be studied. A member of a real group stops reading while "
-       "its coordinator's broker is dead or stands still, wherever it reads from; only those of recordings do so "
-       "here."});
+       "Rebalances and lag from slow processing cannot be studied. A member of a real group stops reading while its "
+       "coordinator's broker is dead or paused, wherever it reads from. Here only the consumers in recordings do so."});
   rows.push_back({"racks",
-                  "Latencies between racks are drawn evenly for each packet; no bandwidth limits a whole rack, and a "
-                  "controller or client without a rack is equally near to everybody.",
-                  "What crosses between racks is counted, not slowed down by how much it is."});
+                  "Latencies between racks are drawn uniformly for each packet; no bandwidth limits a whole rack, and "
+                  "a controller or client without a rack is equally near to everybody.",
+                  "Traffic between racks is counted, but its volume does not slow it down."});
   rows.push_back({"transactions", "No transactions and no transaction coordinator; idempotent producers are modelled.",
                   "Read-committed isolation cannot be studied."});
+  rows.push_back({"flush-settings",
+                  "flush.messages and flush.ms are not modelled, and neither are the broker's "
+                  "log.flush.interval.messages and log.flush.interval.ms.",
+                  "A power loss destroys unflushed records as if these settings had their defaults, so a cluster that "
+                  "sets them may lose fewer records than the model."});
   rows.push_back({"log-retention",
                   "No segments, retention, compaction or tiered storage: a log always starts at offset 0.",
                   "Followers never fall behind the start of their leader's log."});
@@ -290,13 +295,13 @@ void add_cluster(std::vector<TableRow>& rows) {
        "The tool's request reaches the controller at once and is not repeated if no broker acts as one. "
        "Versions before 2.4 reassign as 2.4 does (KIP-455), not by /admin/reassign_partitions. "
        "In ZooKeeper mode a broker that was away when its replica was to be deleted keeps the log, as with Kafka.",
-       "Who is assigned, leads and is in sync at each stage is as with Kafka since 2.4."});
+       "The assignment, leader and ISR at each stage are the same as in Kafka since 2.4."});
   rows.push_back({"topics", "Partitions are never added, topics never deleted.", "Neither can be studied."});
   rows.push_back({"quotas-and-security", "No quotas, no TLS, no SASL, no ACLs, one listener.",
-                  "They change who may speak, not what replicas agree on."});
+                  "They change who may connect, not what replicas agree on."});
   rows.push_back({"settings",
-                  "A setting of Kafka without effect here warns when a scenario uses it; \"describe settings\" lists "
-                  "those with effect.",
+                  "A Kafka setting that has no effect here causes a warning when a scenario uses it. \"describe "
+                  "settings\" lists the settings that have an effect.",
                   "Without a warning the setting would seem to have an effect."});
 }
 
@@ -306,41 +311,40 @@ void add_kraft(std::vector<TableRow>& rows) {
                   "KRaft mode: the active controller handles an event in one step as soon as it comes: no queue, no "
                   "load, no event that waits behind a slow one.",
                   "Heartbeats that come too late because a controller is overloaded cannot be studied."});
-  rows.push_back({"kraft-metadata-flush",
-                  "KRaft mode: flushing the metadata log or the quorum-state file takes no time, unless a fault slows "
-                  "the disk; what a follower has appended is on disk before it fetches again, and a leader's own "
-                  "records with the next step.",
-                  "Elections and commits are faster than on a slow disk; what a power loss takes is as with Kafka."});
+  rows.push_back(
+      {"kraft-metadata-flush",
+       "KRaft mode: flushing the metadata log or the quorum-state file takes no time, unless a fault slows "
+       "the disk; what a follower has appended is on disk before it fetches again, and a leader's own "
+       "records with the next step.",
+       "Elections and commits are faster than on a slow disk; a power loss destroys the same records as in Kafka."});
   rows.push_back({"kraft-election-draws",
-                  fmt::format("KRaft mode: an election time-out is {} and as much again at most, drawn in whole "
+                  fmt::format("KRaft mode: an election time-out is between {} and twice that, drawn in whole "
                               "microseconds; Kafka draws whole milliseconds.",
                               short_seconds(config.quorum.controller_quorum_election_timeout)),
                   "Two candidates that start within the same millisecond are rarer here."});
-  rows.push_back(
-      {"kraft-connections",
-       fmt::format("KRaft mode: one connection of each member to each voter, one request at a time. What has timed out "
-                   "is noticed up to {} later, since the thread that sends may sleep.",
-                   short_seconds(config.quorum.controller_quorum_request_timeout)),
-       "With Kafka it depends on what else wakes that thread."});
+  rows.push_back({"kraft-connections",
+                  fmt::format("KRaft mode: one connection of each member to each voter, one request at a time. A "
+                              "time-out is noticed up to {} late, because the sending thread may be sleeping.",
+                              short_seconds(config.quorum.controller_quorum_request_timeout)),
+                  "With Kafka it depends on what else wakes that thread."});
   rows.push_back({"kraft-api-versions",
-                  "KRaft mode: nobody negotiates versions (ApiVersions); all processes of a cluster run the same one, "
-                  "and metadata.version never changes.",
+                  "KRaft mode: nobody negotiates versions (ApiVersions); all processes of a cluster run the same "
+                  "version, and metadata.version never changes.",
                   "Rolling upgrades, downgrades and migration from ZooKeeper cannot be studied."});
   rows.push_back({"kraft-observers",
-                  "KRaft mode: brokers, and controllers that are no voters, fetch the metadata log from the leader as "
+                  "KRaft mode: brokers, and controllers that are not voters, fetch the metadata log from the leader as "
                   "voters do, though nobody waits for them.",
                   "The limit on observers' memory has no effect."});
   rows.push_back(
       {"kraft-snapshots",
-       fmt::format("KRaft mode: a snapshot is made within one step, fetched as one piece (FetchSnapshot) and "
-                   "loaded at once; each record counts {} bytes towards the size that triggers one.",
+       fmt::format("KRaft mode: a snapshot is made within one step, fetched as one piece (FetchSnapshot) and loaded at "
+                   "once; each record counts {} bytes towards the size that triggers a snapshot.",
                    config.quorum.metadata_record_bytes),
        "A snapshot that is cut off half-way, or takes minutes to load, cannot be studied."});
-  rows.push_back(
-      {"kraft-metadata-transactions",
-       "KRaft mode: no transactions of metadata (KIP-868): what one request changes is one batch, and so are "
-       "the records with which an empty log begins.",
-       "A controller never has to abort what the one before it left half-done."});
+  rows.push_back({"kraft-metadata-transactions",
+                  "KRaft mode: no metadata transactions (KIP-868). The changes of one request are one batch, and so "
+                  "are the records with which an empty log begins.",
+                  "A controller never has to abort what the previous controller left half-done."});
   rows.push_back({"kraft-records",
                   "KRaft mode: brokers, partitions, topics with their configuration, feature levels and voters are in "
                   "the metadata log; client quotas, ACLs, producer ids, tokens and log directories are not.",
@@ -356,78 +360,82 @@ void add_kraft(std::vector<TableRow>& rows) {
 void add_gaps(std::vector<TableRow>& rows) {
   rows.push_back(
       {"gap-forgotten-isr-change",
-       "KRaft mode: metadata with the partition epoch that a leader already has makes it forget a change of "
-       "the ISR that it has asked for since. So does a refusal, while a copy is still on its way. If the "
-       "change is carried out, the leader does not wait for the new member until metadata tells it.",
-       "Partition.makeLeader takes equal epochs, since answers to AlterPartition run ahead of metadata. If that "
-       "member leads next, acknowledged records may be lost: forgotten_isr_change. No recording shows it."});
-  rows.push_back({"gap-late-metadata",
-                  "ZooKeeper mode: as in Kafka, an UpdateMetadata that a cut kept back on an old connection replaces "
-                  "newer ones: no "
-                  "epoch fences it.",
-                  "A live broker that it shows dead is neither followed nor taken into an ISR until the next one."});
+       "KRaft mode: metadata with the partition epoch that a leader already has makes it forget a change of the ISR "
+       "that it has asked for since. So does a refusal, while a copy is still in flight. If the change is carried out, "
+       "the leader does not wait for the new member until metadata reports the change.",
+       "Partition.makeLeader accepts equal epochs, because answers to AlterPartition run ahead of metadata. If that "
+       "member leads next, acknowledged records may be lost (reason: forgotten_isr_change). No recording shows it."});
+  rows.push_back(
+      {"gap-late-metadata",
+       "ZooKeeper mode: as in Kafka, an UpdateMetadata that a cut kept back on an old connection replaces newer ones, "
+       "because no epoch fences it.",
+       "A live broker that it shows dead is neither followed nor taken into an ISR until the next UpdateMetadata."});
   rows.push_back({"gap-pending-isr-change",
-                  "As in Kafka, a leader whose ISR change was refused for good keeps it pending until the next leader "
-                  "epoch (Partition.handleAlterPartitionError).",
-                  "Its ISR neither shrinks nor grows meanwhile; it waits for the larger one, which is safe."});
-  rows.push_back({"gap-unknown-isr-change",
-                  "ZooKeeper mode: as in Kafka since KIP-497, a controller that loses its connection while it writes "
-                  "an ISR takes the change for failed (KafkaController.tryProcessAlterPartition).",
-                  "A reassignment that waited for this change ends only with the next one, or the next controller."});
+                  "As in Kafka, a leader whose ISR change was refused permanently keeps it pending until the next "
+                  "leader epoch (Partition.handleAlterPartitionError).",
+                  "Its ISR neither shrinks nor grows meanwhile; it waits for the larger ISR, which is safe."});
+  rows.push_back(
+      {"gap-unknown-isr-change",
+       "ZooKeeper mode: as in Kafka since KIP-497, a controller that loses its connection while it writes an ISR "
+       "treats the change as failed (KafkaController.tryProcessAlterPartition).",
+       "A reassignment that waited for this change ends only with the next change, or the next controller."});
   rows.push_back({"gap-admitted-after-loss",
                   "ZooKeeper mode: as in Kafka, a late AlterPartition admits a broker to the ISR that has lost records "
-                  "and registered again since. KIP-903 mends that for KRaft mode alone.",
-                  "If it leads before it has fetched them again, acknowledged records are lost: power_loss."});
-  rows.push_back({"gap-vacancy-missed",
-                  "ZooKeeper mode: as in Kafka, nobody elects if /controller is deleted while its holder still takes "
-                  "over: its creation "
-                  "has used up everybody's watch (KafkaController.processControllerChange).",
-                  "There is no controller until a broker starts."});
+                  "and registered again since. KIP-903 fixes that only for KRaft mode.",
+                  "If it leads before it has fetched them again, acknowledged records are lost (reason: power_loss)."});
+  rows.push_back(
+      {"gap-vacancy-missed",
+       "ZooKeeper mode: as in Kafka, no election starts if /controller is deleted while its holder is still taking "
+       "over, because its creation has used up every broker's watch (KafkaController.processControllerChange).",
+       "There is no controller until a broker starts."});
   rows.push_back({"gap-lost-isr-write",
                   "ZooKeeper mode: as in Kafka before KIP-497 (2.7), a leader whose session ends while it writes the "
                   "ISR never learns "
                   "what it has written, and commits without a member of the stored ISR.",
-                  "If that member leads next, acknowledged records are lost: lost_isr_write."});
+                  "If that member leads next, acknowledged records are lost (reason: lost_isr_write)."});
+  rows.push_back({"gap-second-batch",
+                  "As in Kafka (KAFKA-15591), a leader that has just taken over may refuse a producer's first batch "
+                  "and accept its second.",
+                  "The first may come later, out of order, though the producer is idempotent."});
   rows.push_back(
-      {"gap-second-batch",
-       "As in Kafka (KAFKA-15591), a leader that has just taken over may refuse a producer's first batch and "
-       "take its second.",
-       "The first may come later, out of order, though the producer is idempotent."});
-  rows.push_back({"gap-reassignment",
-                  "ZooKeeper mode: as in Kafka, phase B of a reassignment tells the leader of the target before the "
-                  "others leave the "
-                  "ISR (KafkaController.onPartitionReassignment): a controller that is elected between the two may "
-                  "choose one of them, for which nobody has waited. A leader taken away with its replica is not "
-                  "replaced before another broker dies or another controller is elected.",
-                  "Acknowledged records may be lost within a few milliseconds: reason reassignment."});
-  rows.push_back({"gap-forgotten-leader",
-                  "ZooKeeper mode: as in Kafka, a leader that sleeps through the reassignment which takes its replica "
-                  "away gets no request when it wakes (KafkaController.onBrokerStartup), and still acts as leader.",
-                  "A producer with older metadata waits for that leader until its request times out."});
+      {"gap-reassignment",
+       "ZooKeeper mode: as in Kafka, phase B of a reassignment sends the target replicas to the leader before the "
+       "other replicas leave the ISR (KafkaController.onPartitionReassignment). A controller that is elected between "
+       "these two steps may choose one of those replicas, although the leader no longer waited for it. A leader taken "
+       "away with its replica is not replaced before another broker dies or another controller is elected.",
+       "Acknowledged records may be lost within a few milliseconds (reason: reassignment)."});
+  rows.push_back(
+      {"gap-forgotten-leader",
+       "ZooKeeper mode: as in Kafka, a leader that is paused during the reassignment that removes its replica gets no "
+       "request when it resumes (KafkaController.onBrokerStartup), and still acts as leader.",
+       "A producer with older metadata waits for that leader until its request times out."});
   rows.push_back(
       {"gap-high-watermark-rests",
-       "As in Kafka, the high watermark waits for a live replica outside the ISR that has caught up. If that "
-       "one dies, the leader looks again only with the next write, fetch of something new or change of the "
-       "ISR (Partition.updateFollowerFetchState). Neither does it look when min.insync.replicas is lowered.",
+       "As in Kafka, the high watermark waits for a live replica outside the ISR that has caught up. If that replica "
+       "dies, the leader checks again only on the next write, fetch of new records or ISR change "
+       "(Partition.updateFollowerFetchState). The leader also does not check when min.insync.replicas is lowered.",
        "After the last write the last records may stay uncommitted, though every member of the ISR has them."});
   rows.push_back({"gap-power-loss",
-                  "As in Kafka, a member of the ISR that comes back without its records may lead: only KIP-966 (4.0) "
-                  "remembers that it did not stop cleanly.",
+                  "As in Kafka, a member of the ISR that comes back without its records may lead, because only KIP-966 "
+                  "(4.0) remembers that it did not stop cleanly.",
                   "Acknowledged records may be lost by the power loss of one machine, if no other member can lead."});
   rows.push_back(
       {"gap-eligible-replicas",
        "As in Kafka, brokers may stay eligible leader replicas (KIP-966) after a reassignment to fewer replicas has "
-       "taken their own. Kafka's controller fails when it considers such a broker; the model's does not. It also "
-       "forgets eligible replicas that a change of min.insync.replicas has cleared, which Kafka does by half.",
-       "When the partition returns to such a broker, it may be elected without a record."});
+       "removed their replicas. Kafka's controller fails when it considers such a broker; the model's does not. When a "
+       "change of min.insync.replicas clears the eligible leader replicas, the model forgets them completely. Kafka "
+       "clears them in the partition, but keeps them in its index by broker (BrokersToElrs).",
+       "When the partition returns to such a broker, that broker may be elected with an empty log."});
 }
 
 }  // namespace
 
 Table fidelity_table() {
-  Table table{"fidelity",
-              "Where the model differs from a real cluster. It runs no code of Kafka, and finds no bugs in it.",
-              {}};
+  Table table{
+      "fidelity",
+      "The differences between the model and a real cluster. The model runs none of Kafka's code, so it finds only "
+      "bugs in the logic that it models. The entries named gap-* are flaws that the model shares with Kafka.",
+      {}};
   add_network(table.rows);
   add_disturbances(table.rows);
   add_machines(table.rows);
@@ -436,6 +444,7 @@ Table fidelity_table() {
   add_kraft(table.rows);
   add_gaps(table.rows);
   add_lasting_gaps(table.rows);
+  add_stale_leader_gaps(table.rows);
   add_reassignment_gaps(table.rows);
   return table;
 }

@@ -95,11 +95,11 @@ std::string detail_of(const Change& change) {
 Table history_table(const Upgrade& upgrade) {
   const Ends ends = ends_of(upgrade);
   const std::vector<const Change*> found = between(ends);
-  Table table{"history",
-              fmt::format("What changes for failover, durability and clients from Kafka {} to {}: {}.",
-                          model::text_of(ends.from), model::text_of(ends.to),
-                          counted(static_cast<std::int64_t>(found.size()), "change")),
-              {}};
+  Table table{
+      "history",
+      fmt::format("Changes to failover, durability and clients from Kafka {} to {}: {}.", model::text_of(ends.from),
+                  model::text_of(ends.to), counted(static_cast<std::int64_t>(found.size()), "change")),
+      {}};
   for (const Change* change : found) {
     table.rows.push_back({std::string(change->id), std::string(change->what), detail_of(*change)});
   }

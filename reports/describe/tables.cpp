@@ -20,8 +20,8 @@ namespace {
 
 std::string rule_text(const model::Rules& rules) {
   const std::array<std::string_view, 4> truncation{
-      "the fetch answer says where logs part (KIP-595)", "followers ask OffsetsForLeaderEpoch (KIP-101, KIP-279)",
-      "followers cut their logs at their high watermarks", "followers cut nothing"};
+      "the fetch answer says where logs diverge (KIP-595)", "followers ask OffsetsForLeaderEpoch (KIP-101, KIP-279)",
+      "followers truncate their logs to their high watermarks", "followers never truncate"};
   const std::array<std::string_view, 2> isr{"leaders ask the controller for ISR changes (AlterPartition, KIP-497)",
                                             "leaders write ISR changes to ZooKeeper themselves"};
   std::string text = fmt::format("{}; {}", truncation[static_cast<std::size_t>(rules.truncation)],
@@ -36,8 +36,9 @@ std::string rule_text(const model::Rules& rules) {
       "a controller's writes are not guarded");
   add(rules.broker_epochs, "requests carry broker epochs (KIP-380)", "no broker epochs");
   if (!rules.consumers_read_from_followers) return text + "; consumers read from leaders only";
-  add(rules.preferred_replica_is_in_isr, "consumers read near them (KIP-392) from members of the ISR (KAFKA-14372)",
-      "consumers read near them (KIP-392), from members of the ISR or not");
+  add(rules.preferred_replica_is_in_isr,
+      "consumers read from nearby replicas (KIP-392) that are in the ISR (KAFKA-14372)",
+      "consumers read from nearby replicas (KIP-392), in the ISR or not");
   add(rules.followers_wake_fetches, "followers answer them when their high watermark moves (KAFKA-14334)",
       "followers answer them up to fetch.max.wait.ms late");
   return text;
@@ -93,7 +94,7 @@ std::vector<std::string> breakers_of(const model::Invariant& row) {
 }  // namespace
 
 Table facts_table() {
-  Table table{"facts", "What a run can tell, by the names that \"expect\", \"when\" and JSON use.", {}};
+  Table table{"facts", "The facts that a run can emit, with the names that \"expect\", \"when\" and JSON use.", {}};
   for (const model::FactRow& row : model::fact_rows())
     table.rows.push_back({std::string(row.name), std::string(row.meaning), ""});
   return table;
@@ -101,8 +102,8 @@ Table facts_table() {
 
 Table rules_table() {
   Table table{"rules",
-              "Whose decisions a cluster takes: a Kafka version's (\"version\" of a scenario), oldest first, and wrong "
-              "ones that --defect NAME plants.",
+              "The rules that a cluster can follow: each Kafka version (\"version\" in a scenario), oldest first, and "
+              "the wrong rules that --defect NAME plants.",
               {}};
   for (const model::Profile& profile : model::profiles()) {
     table.rows.push_back({std::string(profile.version), rule_text(profile.rules), defaults_text(profile)});
@@ -114,8 +115,8 @@ Table rules_table() {
 Table defects_table() {
   Table table{
       "defects",
-      "Wrong decisions that --defect NAME plants, to see which check notices. At least 500 random runs of each show "
-      "which invariants it breaks. One that it breaks in fewer than one run in a hundred may be missing.",
+      "Wrong decisions that --defect NAME plants, to see which check notices. At least 500 random runs of each defect "
+      "show which invariants it breaks. An invariant that breaks in fewer than 1% of runs may be missing.",
       {}};
   for (const model::Defect& defect : model::defects()) {
     const std::vector<std::string> broken = broken_by(defect);
@@ -128,15 +129,14 @@ Table defects_table() {
 }
 
 Table invariants_table() {
-  Table table{
-      "invariants",
-      "What holds in every run: safety at every instant, liveness once the faults are over. An invariant is put "
-      "to the test when its precondition occurs; \"exposes\" of a scenario demands that. \"fencepost describe "
-      "defects\" says how the defects that break it were found.",
-      {}};
+  Table table{"invariants",
+              "The invariants of every run. Safety is checked at every instant, and liveness once the faults are over. "
+              "An invariant is exercised when its precondition occurs, and \"exposes\" in a scenario requires that. "
+              "\"fencepost describe defects\" says how the defects that break it were found.",
+              {}};
   for (const model::Invariant& row : model::invariants()) {
     table.rows.push_back({std::string(row.name), std::string(row.statement),
-                          fmt::format("{}; put to the test when {}; broken by {}", kind_of(row), row.precondition,
+                          fmt::format("{}; exercised when {}; broken by {}", kind_of(row), row.precondition,
                                       joined(breakers_of(row), ", "))});
   }
   return table;

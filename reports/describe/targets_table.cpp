@@ -19,24 +19,24 @@ constexpr auto kTargets = std::to_array<TargetRow>({
     {"quorum_leader", "KRaft mode: another word for \"controller\"."},
     {"controllers", "KRaft mode: all controllers."},
     {"brokers", "All brokers."},
-    {"others(b1)", "All brokers but that one."},
+    {"others(b1)", "All brokers except that one."},
     {"leader(t-0)", "The leader of that partition at that moment: topic and number."},
-    {"follower(t-0)", "The first of its ISR that does not lead."},
-    {"isr(t-0)", "All that are in its ISR."},
-    {"replica(t-0, 2)", "The replica at that place of its assignment; the preferred leader has place 0."},
+    {"follower(t-0)", "The first member of that partition's ISR that is not the leader."},
+    {"isr(t-0)", "All members of that partition's ISR."},
+    {"replica(t-0, 2)",
+     "The replica at that position in the partition's assignment. The preferred leader has position 0."},
     {"rack(us-east)",
-     "All servers of that rack, as \"racks\" of the cluster has them; where a fault is about the network, the clients "
-     "there too."},
+     "All servers in that rack, as listed in the cluster's \"racks\". Network faults also affect the clients in that "
+     "rack."},
 });
 
 }  // namespace
 
 Table targets_table() {
-  Table table{
-      "targets",
-      "Who a fault can be done to: {\"at\": \"10s\", \"crash\": \"leader(t-0)\"}. A list is all of its entries. "
-      "Roles are looked up when the fault happens.",
-      {}};
+  Table table{"targets",
+              "The targets that a fault can name, as in {\"at\": \"10s\", \"crash\": \"leader(t-0)\"}. A list names "
+              "all of its entries. Roles are looked up when the fault happens.",
+              {}};
   for (const TargetRow& row : kTargets) table.rows.push_back({std::string(row.name), std::string(row.who), ""});
   return table;
 }

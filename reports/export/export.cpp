@@ -125,7 +125,7 @@ std::string mermaid_of_run(const sim::Plan& plan, const sim::CausalRun& run) {
     }
     diagram.note(event.node, fmt::format("{} {}", when, words.what(step)));
   }
-  diagram.note_over_all(fmt::format("left out: {} of the boot, {} at the end, and every step that told nothing new",
+  diagram.note_over_all(fmt::format("left out: {} of the boot, {} at the end, and every step that emitted no new fact",
                                     counted(boot, "step"), counted(left_out, "step")));
   return diagram.text();
 }

@@ -79,7 +79,7 @@ void append_answer(std::string& out, const CheckedAnswer& answer, std::size_t co
   };
   if (answer.state == State::too_wide) {
     paragraph(
-        "Several answers to this question fit it, so no run could show you wrong. Write the one number that you "
+        "Several answers to this question fit it, so no run could prove you wrong. Write the one number that you "
         "expect.");
   }
   // First what was believed, in words, then the event that proves it.
@@ -114,23 +114,24 @@ std::string contradiction(const sim::Plan& plan, const sim::CausalRun& run, std:
   const auto told = [&] { return fact_text(plan, run.outcome.facts[*refutation.fact]); };
   switch (refutation.kind) {
     case Kind::told:
-      return predicted + fmt::format("But {} tells it. {}", place, story.empty() ? told() : story);
+      return predicted + fmt::format("But {} emits it. {}", place, story.empty() ? told() : story);
     case Kind::once_more:
-      return predicted + fmt::format("But it came {} times; one too many is {}: {}", refutation.found, place, told());
+      return predicted +
+             fmt::format("But it happened {} times; one too many is {}: {}", refutation.found, place, told());
     case Kind::too_seldom:
-      return predicted + fmt::format("But it came {} times; the last is {}: {}", refutation.found, place, told());
+      return predicted + fmt::format("But it happened {} times; the last is {}: {}", refutation.found, place, told());
     case Kind::elsewhere:
-      return predicted + fmt::format("It did not come. The nearest is {}: {}", place, told());
+      return predicted + fmt::format("It did not happen. The closest is {}: {}", place, told());
     case Kind::state_since:
       return predicted + fmt::format("But {} was {}, since {}. {}", row.state_text, refutation.found, place, story);
     case Kind::passed:
       return predicted + fmt::format("But {} was {} by then; {} went beyond it. {}", row.state_text, refutation.found,
                                      place, story);
     case Kind::always_so:
-      return predicted + fmt::format("But {} was {} from the beginning on: no event had changed it.", row.state_text,
-                                     refutation.found);
+      return predicted +
+             fmt::format("But {} was {} from the start, and no event changed it.", row.state_text, refutation.found);
     case Kind::never_told:
-      return predicted + fmt::format("But {} never happened in this run: no event tells it.", fact_name(row));
+      return predicted + fmt::format("But {} never happened in this run.", fact_name(row));
     case Kind::beyond_the_run:
       return predicted + "The run ended before that.";
   }
@@ -146,7 +147,7 @@ std::string refutation_text(const sim::Plan& plan, const sim::CausalRun& run, st
   if (later == sim::Cause()) return text;
   sim::Refutation coming = refutation;
   coming.step = later;
-  return text + fmt::format("{} It came true later, with {}. {}: {}", text.ends_with('.') ? "" : ".",
+  return text + fmt::format("{} It became true later, with {}. {}: {}", text.ends_with('.') ? "" : ".",
                             place_text(run, coming), words.who(later), words.what(later));
 }
 
@@ -168,8 +169,8 @@ std::string text_of_check(const CheckedLesson& lesson, std::size_t columns, bool
   const bool is_waiting = std::any_of(answers.begin(), answers.end(), [](const CheckedAnswer& answer) {
     return answer.state == State::open || answer.state == State::waiting || answer.state == State::too_wide;
   });
-  out += is_done      ? "All right. Write your sentence and hand the sheet in.\n"
-         : is_waiting ? "Answer what is open and check again; your first answers are kept.\n"
+  out += is_done      ? "All correct. Write your sentence and hand in the sheet.\n"
+         : is_waiting ? "Answer the remaining questions and check again; your first answers are kept.\n"
                       : "Look at the events, correct your answers and check again; your first answers are kept.\n";
   for (const std::string& command : lesson.commands) out += "  " + paint(command, Ink::cyan, colour) + "\n";
   return out;

@@ -100,7 +100,7 @@ std::string render(const LessonPage& page, bool is_json) {
   for (const PageQuestion& question : page.questions) add_question(sheet, question);
   sheet.box(3, "RUN");
   for (const std::string& command : page.commands) sheet.line("    " + command);
-  sheet.box(4, "REFUTE: for each wrong prediction the event that contradicts it, and what it tells");
+  sheet.box(4, "REFUTE: for each wrong prediction the event that contradicts it, and what it shows");
   sheet.line(fmt::format("    event {:_>10}  {:_>60}", "", ""));
   sheet.line(fmt::format("    event {:_>10}  {:_>60}", "", ""));
   sheet.box(5, "MOVE ONE SWITCH, and predict again");

@@ -39,8 +39,8 @@ PageFocus::PageFocus(const sim::Plan& plan, const sim::CausalRun& run) {
   choose_nodes(plan, run);
   choose_steps(plan, run);
   note_ = fmt::format(
-      "A large run: the picture has {} of {}, with their brokers and the steps that changed them. Each stands for "
-      "those that fared alike. The story is whole.",
+      "A large run: the picture has {} of {}, with their brokers and the steps that changed them. Each represents the "
+      "partitions that behaved the same way. The story is complete.",
       partitions_.size(), counted(static_cast<std::int64_t>(config.partitions.size()), "partition"));
   if (unshown > 0) note_ += fmt::format(" {} changed later or never, and are like none of these.", grouped(unshown));
 }

@@ -137,7 +137,7 @@ void PageTrace::on_event(const sim::EventView& event) {
       what = "started";
       break;
     case sim::EventKind::act:
-      what = "act of an operator";
+      what = "operator action";
       break;
   }
   add_row(event.at, static_cast<std::int64_t>(event.kind), event.node, event.peer, what);

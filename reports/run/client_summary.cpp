@@ -38,10 +38,7 @@ std::string unanswered_text(const sim::ProducerFigures& figures) {
 // What was sent in the last second may still be answered.
 std::string open_text(const model::ProducerConfig& producer, const sim::ProducerFigures& figures) {
   const bool are_on_their_way = producer.interval * (figures.open / producer.burst) <= model::seconds(1);
-  return fmt::format(", {} {}", number(figures.open),
-                     !are_on_their_way   ? "unanswered"
-                     : figures.open == 1 ? "on its way"
-                                         : "on their way");
+  return fmt::format(", {} {}", number(figures.open), are_on_their_way ? "in flight" : "unanswered");
 }
 
 std::string answered_text(const model::ProducerConfig& producer, const sim::ProducerFigures& figures) {
@@ -118,7 +115,7 @@ std::string text_of_keys(const model::ClusterConfig& config, const model::Produc
       grouped(count), counted(static_cast<std::int64_t>(producer.keys.size()), "key"), one_line(joined(keys, ", ")),
       seconds_text(sum.slowest.us), sum.failed == 0 ? "none" : number(sum.failed));
   if (sum.open > 0) text += fmt::format(", {} unanswered", number(sum.open));
-  return count == producer.keys.size() ? text : text + "; the other keys never waited for a second";
+  return count == producer.keys.size() ? text : text + "; the other keys waited less than a second";
 }
 
 void write_partitions(JsonWriter& json, const model::ClusterConfig& config, const model::ProducerConfig& producer,

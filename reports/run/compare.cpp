@@ -139,7 +139,7 @@ class Contrast {
          summed(b_.partitions).longest);
     time("the longest time of a partition below min.insync.replicas", summed(a_.below_min_isr).longest,
          summed(b_.below_min_isr).longest);
-    if (lines_.empty()) lines_.push_back("B changes nothing that users feel");
+    if (lines_.empty()) lines_.push_back("B changes nothing that users notice");
     return lines_;
   }
 

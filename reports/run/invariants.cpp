@@ -133,10 +133,10 @@ std::string invariants_text(const sim::Plan& plan, const sim::Outcome& outcome) 
       ++unexposed;
     }
   }
-  std::string text = counted(exposed + broken + known, "invariant") + " exposed, ";
+  std::string text = counted(exposed + broken + known, "invariant") + " exercised, ";
   text += broken == 0 ? "all held" : fmt::format("{} broken", broken);
   if (known > 0) text += fmt::format("{} {}", broken == 0 ? " but" : " and", counted(known, "known gap"));
-  if (unexposed > 0) text += fmt::format(" ({} not exposed)", unexposed);
+  if (unexposed > 0) text += fmt::format(" ({} not exercised)", unexposed);
   return text;
 }
 
@@ -147,7 +147,7 @@ std::string unexposed_text(const sim::Plan& plan, const sim::Outcome& outcome) {
     const bool is_idle = !outcome.invariants[i].broken && outcome.invariants[i].exposures == 0;
     if (is_idle && model::applies_to(row, plan.config)) names.emplace_back(row.name);
   }
-  return names.empty() ? "" : "not exposed: " + joined(names, ", ");
+  return names.empty() ? "" : "not exercised: " + joined(names, ", ");
 }
 
 std::vector<std::string> proofs_of(const sim::Plan& plan, const sim::Outcome& outcome,

@@ -22,7 +22,8 @@ class Differences {
 
   std::vector<std::string> all() {
     if (a_.mode != b_.mode) say(fmt::format("A is in {} mode and B in {} mode", a_.mode, b_.mode));
-    if (a_.version != b_.version) say(fmt::format("A uses the rules of {} and B those of {}", a_.version, b_.version));
+    if (a_.version != b_.version)
+      say(fmt::format("A uses the rules of {} and B the rules of {}", a_.version, b_.version));
     if (a_.defects != b_.defects) {
       say(fmt::format("A has {} and B has {}", planted(a_.defects), planted(b_.defects)));
     }
@@ -165,7 +166,7 @@ class Differences {
       const auto place = [&](const sim::Plan& plan) {
         return plan.places[node].empty() ? std::string("any rack") : plan.places[node];
       };
-      differ(name + " stands in", place(a_), place(b_));
+      differ(name + " is in", place(a_), place(b_));
     }
     const auto data = [](const sim::Plan& plan) {
       return data_texts(plan).empty() ? "without limits" : joined(data_texts(plan), ", ");

@@ -194,8 +194,8 @@ std::vector<std::string> complaints_of(const sim::Plan& plan, const sim::Outcome
   }
   for (const model::InvariantId id : plan.exposes) {
     if (outcome.invariants[static_cast<std::size_t>(id)].exposures > 0) continue;
-    texts.push_back(fmt::format("{}: {} was never put to the test; needed: {}", place(plan, path, 0),
-                                model::row_of(id).name, need_of(model::row_of(id), plan, outcome)));
+    texts.push_back(fmt::format("{}: {} was never exercised; needed: {}", place(plan, path, 0), model::row_of(id).name,
+                                need_of(model::row_of(id), plan, outcome)));
   }
   for (std::size_t row = 0; row < plan.faults.size(); ++row) {
     const sim::RecordedFault* last = nullptr;
@@ -208,7 +208,7 @@ std::vector<std::string> complaints_of(const sim::Plan& plan, const sim::Outcome
     const std::string where = place(plan, path, plan.faults[row].line);
     if (last == nullptr) {
       texts.push_back(
-          fmt::format("{}: \"{}\" never came: {}", where, described(plan, row), absence_text(plan.faults[row])));
+          fmt::format("{}: \"{}\" never happened: {}", where, described(plan, row), absence_text(plan.faults[row])));
     } else if (!acted) {
       texts.push_back(
           fmt::format("{}: \"{}\" had no effect: {}", where, described(plan, row), idle_text(plan, last->applied)));
@@ -217,13 +217,20 @@ std::vector<std::string> complaints_of(const sim::Plan& plan, const sim::Outcome
   return texts;
 }
 
+void SeedTally::Losses::add(std::int64_t lost, std::uint64_t seed) {
+  if (lost > 0) ++runs;
+  if (lost <= most) return;
+  most = lost;
+  worst_seed = seed;
+}
+
 void SeedTally::add(const sim::Outcome& outcome) {
   ++by_verdict[static_cast<std::size_t>(outcome.verdict)];
-  const std::int64_t lost = lost_by_design(outcome);
+  const std::int64_t lost = lost_with_reason(outcome), bug_part = lost_to_bugs(outcome);
+  to_bugs.add(bug_part, outcome.seed);
+  by_design.add(lost - bug_part, outcome.seed);
   if (lost > 0) ++losing;
-  if (lost <= most_lost) return;
-  most_lost = lost;
-  worst_seed = outcome.seed;
+  worst_seed = to_bugs.runs > 0 ? to_bugs.worst_seed : by_design.worst_seed;
 }
 
 std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
@@ -243,9 +250,9 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
     rest += "  " + one_line(complaint) + "\n";
   }
   for (const std::string& defect : options.idle) {
-    rest += "planted " + defect + ": it had no effect; without it the run is the same\n";
+    rest += "planted " + defect + ": it had no effect, and the run is the same without it\n";
   }
-  if (const std::string losses = design_losses_text(plan, outcome); !losses.empty()) {
+  if (const std::string losses = losses_text(plan, outcome); !losses.empty()) {
     rest += losses + "\n";
     if (!options.why_lost.empty()) rest += "why: " + options.why_lost + "\n";
   }
@@ -278,11 +285,14 @@ std::string text_of_tally(const SeedTally& tally) {
         fmt::format("{} {}", grouped(static_cast<std::uint64_t>(count)), sim::name_of(static_cast<sim::Verdict>(i))));
   }
   std::string text = fmt::format("{}: {}", counted(all, "seed"), joined(parts, ", "));
-  if (tally.losing > 0) {
-    text += fmt::format("; {} lost acknowledged records by design, at most {} (seed {})",
-                        grouped(static_cast<std::uint64_t>(tally.losing)),
-                        grouped(static_cast<std::uint64_t>(tally.most_lost)), tally.worst_seed);
-  }
+  const auto append = [&](const SeedTally::Losses& losses, std::string_view cause) {
+    if (losses.runs == 0) return;
+    text += fmt::format("; {} lost acknowledged records {}, at most {} (seed {})",
+                        grouped(static_cast<std::uint64_t>(losses.runs)), cause,
+                        grouped(static_cast<std::uint64_t>(losses.most)), losses.worst_seed);
+  };
+  append(tally.to_bugs, "to a Kafka bug");
+  append(tally.by_design, "by design");
   return text + "\n";
 }
 

@@ -30,9 +30,15 @@ std::string text_of_seed(const sim::Outcome& outcome, const TextOptions& options
 // How many seeds came to which verdict.
 struct SeedTally {
   std::array<std::int64_t, 4> by_verdict{};
-  std::int64_t losing = 0;       // runs that lost acknowledged records by design...
-  std::int64_t most_lost = 0;    // ...how many the worst of them did...
-  std::uint64_t worst_seed = 0;  // ...and its seed
+  struct Losses {
+    std::int64_t runs = 0;         // runs that lost acknowledged records
+    std::int64_t most = 0;         // records that the worst run lost
+    std::uint64_t worst_seed = 0;  // the seed of that run
+    void add(std::int64_t lost, std::uint64_t seed);
+  };
+  Losses to_bugs, by_design;
+  std::int64_t losing = 0;       // runs with a loss of either kind
+  std::uint64_t worst_seed = 0;  // the seed to explain; a loss to a bug ranks above any loss by design
   void add(const sim::Outcome& outcome);
 };
 // "100 seeds: 97 passed, 2 not met, 1 vacuous; 12 lost acknowledged records by design, at most 200 (seed 7)"

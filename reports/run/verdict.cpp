@@ -12,7 +12,7 @@
 namespace reports {
 namespace {
 
-bool is_by_design(const sim::RecordedFact& told) {
+bool has_reason(const sim::RecordedFact& told) {
   return std::get<model::RecordLost>(told.fact).reason != model::LossReason::none;
 }
 
@@ -40,10 +40,19 @@ bool is_left_to_data(const model::Invariant& row, const sim::Plan& plan) {
 
 }  // namespace
 
-std::int64_t lost_by_design(const sim::Outcome& outcome) {
+std::int64_t lost_with_reason(const sim::Outcome& outcome) {
   std::int64_t lost = 0;
   for (const sim::RecordedFact& told : outcome.losses) {
-    if (is_by_design(told)) lost += std::get<model::RecordLost>(told.fact).count;
+    if (has_reason(told)) lost += std::get<model::RecordLost>(told.fact).count;
+  }
+  return lost;
+}
+
+std::int64_t lost_to_bugs(const sim::Outcome& outcome) {
+  std::int64_t lost = 0;
+  for (const sim::RecordedFact& told : outcome.losses) {
+    const auto& fact = std::get<model::RecordLost>(told.fact);
+    if (is_kafka_bug(fact.reason)) lost += fact.count;
   }
   return lost;
 }
@@ -60,13 +69,18 @@ std::string_view loss_standing(bool is_expected, bool settings_allow_it) {
   return settings_allow_it ? "as these settings allow" : "by design";
 }
 
+std::string bug_loss_text(std::int64_t lost, std::int64_t to_bugs) {
+  const std::string part = to_bugs == lost ? "" : ", " + grouped(static_cast<std::uint64_t>(to_bugs)) + " of them";
+  return counted(lost, "acknowledged record") + part + " lost to a Kafka bug";
+}
+
 std::string_view word_of(sim::Verdict verdict, std::int64_t lost, bool is_expected) {
   if (verdict == sim::Verdict::passed) return lost == 0 ? "PASS" : is_expected ? "PASS WITH LOSS" : "LOST";
   return verdict == sim::Verdict::vacuous ? "VACUOUS" : "FAIL";
 }
 
 std::string_view word_of(const sim::Outcome& outcome) {
-  return word_of(outcome.verdict, lost_by_design(outcome), outcome.losses_are_expected);
+  return word_of(outcome.verdict, lost_with_reason(outcome), outcome.losses_are_expected);
 }
 
 Ink ink_of_word(std::string_view word) {
@@ -85,26 +99,34 @@ std::vector<std::string> findings_of(const sim::Outcome& outcome) {
   std::vector<std::string> parts;
   const bool is_named = outcome.verdict == sim::Verdict::passed || outcome.verdict == sim::Verdict::vacuous;
   if (!is_named) parts.emplace_back(sim::name_of(outcome.verdict));
-  if (const std::int64_t lost = lost_by_design(outcome); outcome.verdict == sim::Verdict::passed && lost > 0) {
-    parts.push_back(fmt::format("{}, {}", counted(lost, "acknowledged record"),
-                                loss_standing(outcome.losses_are_expected, settings_allow_losses(outcome))));
+  if (const std::int64_t lost = lost_with_reason(outcome); outcome.verdict == sim::Verdict::passed && lost > 0) {
+    const std::int64_t to_bugs = lost_to_bugs(outcome);
+    std::string text = to_bugs > 0 ? bug_loss_text(lost, to_bugs) : counted(lost, "acknowledged record");
+    if (to_bugs == 0 || outcome.losses_are_expected) {
+      text += fmt::format(", {}", loss_standing(outcome.losses_are_expected, settings_allow_losses(outcome)));
+    }
+    parts.push_back(std::move(text));
   }
   parts.push_back(score_text(outcome));
   return parts;
 }
 
-std::string design_losses_text(const sim::Plan& plan, const sim::Outcome& outcome) {
+std::string losses_text(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::map<std::pair<model::LossReason, model::NodeId>, std::int64_t> lost;
   for (const sim::RecordedFact& told : outcome.losses) {
     const auto& fact = std::get<model::RecordLost>(told.fact);
-    if (is_by_design(told)) lost[{fact.reason, fact.producer}] += fact.count;
+    if (has_reason(told)) lost[{fact.reason, fact.producer}] += fact.count;
   }
-  std::vector<std::string> parts;
+  std::vector<std::string> to_bugs, by_design;
   for (const auto& [key, count] : lost) {
-    parts.push_back(
+    std::vector<std::string>& group = is_kafka_bug(key.first) ? to_bugs : by_design;
+    group.push_back(
         fmt::format("{} of {}: {}", counted(count, "record"), plan.config.name_of(key.second), loss_text(key.first)));
   }
-  return parts.empty() ? "" : "lost by design: " + joined(parts, "; ");
+  std::vector<std::string> parts;
+  if (!to_bugs.empty()) parts.push_back("lost to a Kafka bug: " + joined(to_bugs, "; "));
+  if (!by_design.empty()) parts.push_back("lost by design: " + joined(by_design, "; "));
+  return joined(parts, "; ");
 }
 
 std::string unjudged_text(const sim::Plan& plan, const sim::Outcome& outcome) {
@@ -118,15 +140,15 @@ std::string unjudged_text(const sim::Plan& plan, const sim::Outcome& outcome) {
     longest = std::max(longest, needed);
   }
   if (unjudged == 0) return "";
-  const std::string text = "not judged: " + counted(unjudged, "liveness invariant") + " (-v names them)";
-  if (outcome.quiet.us < 0) return text + ", since a fault was still at work at the end";
+  const std::string text = "not checked: " + counted(unjudged, "liveness invariant") + " (-v names them)";
+  if (outcome.quiet.us < 0) return text + ", because a fault was still active at the end";
   return fmt::format(R"({}; they need "until": "{}")", text, until_text(plan, outcome, longest));
 }
 
 std::string need_of(const model::Invariant& row, const sim::Plan& plan, const sim::Outcome& outcome) {
   if (!model::applies_to(row, plan.config)) return plan.config.is_kraft() ? "ZooKeeper mode" : "KRaft mode";
   if (row.kind == model::InvariantKind::safety) return std::string(row.precondition);
-  if (outcome.quiet.us < 0) return "an end of every fault";
+  if (outcome.quiet.us < 0) return "all faults to end";
   const model::Duration needed = model::quiet_needed(row, plan.config, had_faults(plan, outcome));
   if (is_left_to_data(row, plan)) return "a cluster whose data takes no time";
   return fmt::format(R"({}, not the {}; "until": "{}" gives it)", short_seconds(needed), quiet_text(plan, outcome),

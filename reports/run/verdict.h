@@ -14,12 +14,16 @@
 namespace reports {
 
 // How many acknowledged records a later leader lacked although no invariant was broken.
-std::int64_t lost_by_design(const sim::Outcome& outcome);
-// Whether only settings of the scenario allowed that, and no power failure or the like.
+std::int64_t lost_with_reason(const sim::Outcome& outcome);
+// How many of those records were lost to a Kafka bug. The rest were lost by design.
+std::int64_t lost_to_bugs(const sim::Outcome& outcome);
+// Whether only settings of the scenario allowed the losses, and no power failure or the like.
 bool settings_allow_losses(const sim::Outcome& outcome);
 
 // How a loss stands that breaks no invariant: "as the scenario expects", "as these settings allow", "by design".
 std::string_view loss_standing(bool is_expected, bool settings_allow_it);
+// "1 acknowledged record lost to a Kafka bug", "41 acknowledged records, 1 of them lost to a Kafka bug"
+std::string bug_loss_text(std::int64_t lost, std::int64_t to_bugs);
 
 // PASS, FAIL, VACUOUS. A run that passed and lost acknowledged records never reads PASS alone: it is PASS WITH LOSS if
 // the scenario expects each loss, else LOST.
@@ -33,7 +37,8 @@ std::string score_text(const sim::Outcome& outcome);
 std::vector<std::string> findings_of(const sim::Outcome& outcome);
 
 // "lost by design: 40 records of p1: acks=1, only the old leader had to have them". Empty if none was lost.
-std::string design_losses_text(const sim::Plan& plan, const sim::Outcome& outcome);
+// Losses to a Kafka bug come first, after "lost to a Kafka bug: ".
+std::string losses_text(const sim::Plan& plan, const sim::Outcome& outcome);
 
 // How many liveness invariants were not judged, since the run ends too early after its last fault, and which "until"
 // would do. Empty: all were judged.

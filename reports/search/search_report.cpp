@@ -23,7 +23,7 @@ std::string unfinished_shards(const sim::SearchRecord& record) {
   if (open.empty()) return "";
   if (open.size() > kShardsNamed)
     return fmt::format("{} of {} shards are unfinished or not in this result.\n", open.size(), record.shards);
-  return fmt::format("Of {} shards, these are unfinished or not in this result: {}.\n", record.shards, listed(open));
+  return fmt::format("These shards (of {}) are unfinished or not in this result: {}.\n", record.shards, listed(open));
 }
 
 void write_discovery(JsonWriter& json, const sim::Discovery& found, const std::string& folder, bool with_lines) {
@@ -96,10 +96,10 @@ std::string text_of_search(const sim::SearchRecord& record,
     text += counted(static_cast<std::int64_t>(findings.size()), "finding") + " in " + tried + ".\n";
   } else {
     text += "NOT FOUND  None of " + tried + " " + one_line(record.goal) + ".\n";
-    text += sim::exit_code(record) == sim::kGood
-                ? "Each failure was tried with three lengths at two moments. Not tried: other moments, and more "
-                  "failures (--failures).\n"
-                : "That is no proof: the budget is over. --runs tries more schedules, --failures larger ones.\n";
+    text += sim::exit_code(record) == sim::kGood ? "Each failure was tried with three durations at two moments. Not "
+                                                   "tried: other moments, and more failures (--failures).\n"
+                                                 : "This is not a proof, because the budget ran out. --runs tries more "
+                                                   "schedules, and --failures tries more failures per schedule.\n";
   }
   return with_broken_lines(text + unfinished_shards(record), columns);
 }

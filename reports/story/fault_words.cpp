@@ -101,7 +101,7 @@ std::string beginning(const sim::Plan& plan, const sim::AppliedFault& applied, c
       if (fault.per_mille != 0) {
         return fmt::format("make the disk of {} {} times slower", who, fault.per_mille / 1'000);
       }
-      return fmt::format("slow down the disk of {}{} a write", who, added_time(fault));
+      return fmt::format("slow down the disk of {}{} per write", who, added_time(fault));
     case FaultKind::clock_rate:
       return fmt::format("run the clock of {} at {}", who, percent(fault.per_mille));
     case FaultKind::expire_session:
@@ -151,7 +151,7 @@ std::string_view noun_of(FaultKind kind) {
     case FaultKind::stop:
       return "shutdown";
     case FaultKind::resume:
-      return "waking";
+      return "resume";
     case FaultKind::lose:
       return "loss";
     case FaultKind::slow_disk:
@@ -254,8 +254,8 @@ std::string idle_text(const sim::Plan& plan, const sim::AppliedFault& applied) {
 }
 
 std::string_view absence_text(const sim::Fault& fault) {
-  if (fault.when) return "the fact it waits for was not told";
-  return fault.when_state ? "the state it waits for did not come about" : "the run ends before it";
+  if (fault.when) return "the fact it waits for was not emitted";
+  return fault.when_state ? "the state it waits for never became true" : "the run ends before it";
 }
 
 }  // namespace reports

@@ -20,8 +20,8 @@ std::string Narrator::needlessness(const sim::Fault& fault) const {
   if (!state || state->leader == model::kNoNode) return "";
   const model::Replicas& assigned = assignment_of(fault.partition);
   const bool is_preferred = !assigned.empty() && assigned.front() == state->leader;
-  if (!fault.unclean && is_preferred) return name(state->leader) + " leads already";
-  return fault.unclean && alive_.contains(state->leader) ? name(state->leader) + " leads already" : "";
+  if (!fault.unclean && is_preferred) return name(state->leader) + " already leads";
+  return fault.unclean && alive_.contains(state->leader) ? name(state->leader) + " already leads" : "";
 }
 
 // What became of an act, if no other line of the story tells it.
@@ -151,8 +151,8 @@ void Narrator::operator()(const model::ZkSessionClosed& f) {
   }
   std::string text = f.expired ? "session of " + name(f.owner) + " expired" : name(f.owner) + " closed its session";
   if (!gone.empty()) text += fmt::format(": {} {} gone", joined(gone, " and "), gone.size() == 1 ? "is" : "are");
-  const std::string_view alike = f.expired ? "sessions of {} expired: what they had registered is gone"
-                                           : "{} closed their sessions: what they had registered is gone";
+  const std::string_view alike = f.expired ? "sessions of {} expired: their registrations are gone"
+                                           : "{} closed their sessions: their registrations are gone";
   tell({.who = "zk", .nodes = {name(f.owner)}, .what = text, .alike = fmt::format(fmt::runtime(alike), kNodes)});
 }
 
@@ -282,7 +282,7 @@ void Narrator::operator()(const model::ControllerResigned& f) {
 void Narrator::operator()(const model::ControllerMoved& f) {
   const bool resigns = resigns_soon(now_->node);
   say(teller(),
-      fmt::format("ZooKeeper refuses its write: controller epoch {} has passed{}", f.epoch, resigns ? "; resigns" : ""),
+      fmt::format("ZooKeeper refuses its write: controller epoch {} is stale{}", f.epoch, resigns ? "; resigns" : ""),
       Ink::cyan);
 }
 

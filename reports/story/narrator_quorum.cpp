@@ -19,7 +19,7 @@ std::string quorum_fault_text(model::QuorumFault fault) {
     case model::QuorumFault::two_leaders:
       return "it learnt of two leaders of one epoch";
     case model::QuorumFault::truncation_below_high_watermark:
-      return "it was to truncate committed records of the metadata log";
+      return "it was asked to truncate committed records of the metadata log";
     case model::QuorumFault::high_watermark_decreased:
       return "the high watermark of the metadata log went back";
     case model::QuorumFault::invalid_request:
@@ -29,7 +29,7 @@ std::string quorum_fault_text(model::QuorumFault fault) {
     case model::QuorumFault::vote_changed:
       return "a voter changed its vote";
     case model::QuorumFault::record_contradicts_state:
-      return "a record contradicts the state that it is to change";
+      return "a record contradicts the state that it changes";
   }
   return "";
 }
@@ -39,13 +39,13 @@ std::string_view refusal_text(model::VoterChangeRefusal reason) {
     case model::VoterChangeRefusal::not_leader:
       return "it is not the active controller";
     case model::VoterChangeRefusal::change_under_way:
-      return "the change before is not committed yet";
+      return "the previous change is not committed yet";
     case model::VoterChangeRefusal::nothing_committed:
       return "it has not committed a record of its epoch yet";
     case model::VoterChangeRefusal::kraft_version:
       return "kraft.version is 0";
     case model::VoterChangeRefusal::is_voter:
-      return "it is a voter already";
+      return "it is already a voter";
     case model::VoterChangeRefusal::is_not_voter:
       return "it is not a voter";
     case model::VoterChangeRefusal::is_only_voter:
@@ -317,7 +317,7 @@ void Narrator::operator()(const model::QuorumFailed& f) {
 void Narrator::operator()(const model::RegistrationRefused& f) {
   const bool is_held = f.error == model::ErrorCode::duplicate_broker_registration;
   tell_again({.what = fmt::format("is refused registration: {}{}", model::name_of(f.error),
-                                  is_held ? " (the session of its former process has not ended yet)" : ""),
+                                  is_held ? " (the session of its earlier incarnation has not ended yet)" : ""),
               .ink = Ink::cyan});
 }
 

@@ -48,7 +48,7 @@ std::string Narrator::reason(PartitionId partition, const model::PartitionState&
     const char* what = !alive_.contains(node)     ? dead
                        : stopping_.contains(node) ? " is stopping"
                        : is_to_go(node)           ? " is being removed"
-                       : led || is_wiped          ? " has another disk"
+                       : led || is_wiped          ? " has a new disk"
                                                   : nullptr;
     if (what == nullptr) {
       lagging.push_back(node);
@@ -266,7 +266,7 @@ NodeId Narrator::leader_in(PartitionId partition, model::LeaderEpoch epoch) cons
 // The fact does not name the request. Its error, its epoch and the roles of both sides leave one possibility, or
 // "request". Orders are what a ZooKeeper-mode controller sends: LeaderAndIsr, UpdateMetadata, StopReplica.
 std::string_view Narrator::refused_request(const model::RequestFenced& f) const {
-  constexpr std::string_view kFetch = "fetch", kIsrChange = "isr change", kOrder = "order", kAny = "request";
+  constexpr std::string_view kFetch = "fetch", kIsrChange = "isr change", kOrder = "control request", kAny = "request";
   const bool by_quorum = config_.is_controller(now_->node);
   if (!f.has_partition) {
     if (config_.is_kraft()) return kAny;
@@ -299,7 +299,7 @@ void Narrator::operator()(const model::RequestFenced& f) {
                                  : is_of_partition  ? "partition epoch"
                                                     : "leader epoch";
   // An order names the broker epoch of the broker that it is for.
-  const std::string_view in = !is_of_broker ? "in" : request == "order" ? "for" : "with";
+  const std::string_view in = !is_of_broker ? "in" : request == "control request" ? "for" : "with";
   std::string now, alike;
   if (is_of_broker && f.local < 0) {
     now = ": that registration is gone";
@@ -313,8 +313,7 @@ void Narrator::operator()(const model::RequestFenced& f) {
   }
   // In ZooKeeper mode the fact has no partition epoch: both sides know the same leader epoch.
   const std::string which = alike.empty() ? "" : fmt::format(" {} {} {}{}", in, epoch, f.requested, now);
-  const std::string refuses =
-      fmt::format("refuses {} {} of {}", request == "isr change" || request == "order" ? "an" : "a", request, kNodes);
+  const std::string refuses = fmt::format("refuses {} {} of {}", request == "isr change" ? "an" : "a", request, kNodes);
   tell_again({.subjects = f.has_partition ? std::vector{config_.name_of(f.partition)} : std::vector<std::string>{},
               .nodes = {name(f.sender)},
               .what = fmt::format("{}{} ({})", refuses, which, error),
@@ -348,7 +347,8 @@ void Narrator::operator()(const model::RecordsAcknowledged& f) {
 }
 
 void Narrator::operator()(const model::RecordLost& f) {
-  const std::string why = f.reason == model::LossReason::none ? "" : ": by design, " + loss_text(f.reason);
+  const std::string cause = is_kafka_bug(f.reason) ? ": lost to a Kafka bug, " : ": by design, ";
+  const std::string why = f.reason == model::LossReason::none ? "" : cause + loss_text(f.reason);
   tell({.subjects = {config_.name_of(f.partition)},
         .nodes = {name(f.producer)},
         .what = fmt::format("lacks {} of {}{}", kRecords, kNodes, why),

@@ -158,7 +158,7 @@ std::string ending_line(const sim::Plan& plan, const sim::Outcome& outcome) {
   if (!ending.down.empty()) parts.push_back(absences_text(ending.down, config, false));
   if (ending.controller == model::kNoNode) parts.emplace_back("there is no controller");
   for (const std::int32_t fault : ending.at_work) {
-    parts.push_back(cause_text(plan, outcome.faults[static_cast<std::size_t>(fault)].applied) + " is still at work");
+    parts.push_back(cause_text(plan, outcome.faults[static_cast<std::size_t>(fault)].applied) + " is still active");
   }
   const auto add = [&](const std::vector<model::PartitionId>& partitions, const char* one, const char* several) {
     if (partitions.empty()) return;

@@ -96,7 +96,7 @@ std::string StepWords::beginning(const sim::CausalEvent& event) const {
     case sim::EventKind::message:
       return fmt::format("receives {} from {}", model::name_of_body(event.body), name(event.peer));
     case sim::EventKind::timer:
-      return fmt::format("timer {} goes off", model::name_of(event.timer.kind));
+      return fmt::format("timer {} fires", model::name_of(event.timer.kind));
     case sim::EventKind::connected:
       return "is connected to " + name(event.peer);
     case sim::EventKind::disconnected:

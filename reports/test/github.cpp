@@ -27,7 +27,7 @@ std::string text_of(const std::string& file, const Annotation& annotation) {
 std::string title_of(const TestedScenario& scenario, const Check& check) {
   if (check.kind == Check::Kind::fault) return scenario.name + ": a fault had no effect";
   if (check.kind == Check::Kind::invariant) {
-    return scenario.name + ": " + check.text + (check.standing == Standing::idle ? " not exposed" : " broken");
+    return scenario.name + ": " + check.text + (check.standing == Standing::idle ? " not exercised" : " broken");
   }
   return scenario.name + (check.standing == Standing::idle ? ": never decided" : ": expectation not met");
 }

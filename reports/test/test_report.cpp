@@ -65,7 +65,7 @@ void fold_fault(Check& check, const sim::Plan& plan, std::size_t row, const sim:
   if (last != nullptr) {
     return fold(check, Standing::idle, seed, "had no effect: " + idle_text(plan, last->applied));
   }
-  fold(check, Standing::idle, seed, fmt::format("never came: {}", absence_text(plan.faults[row])));
+  fold(check, Standing::idle, seed, fmt::format("never happened: {}", absence_text(plan.faults[row])));
 }
 
 bool has_to_be_exposed(const sim::Plan& plan, std::size_t invariant) {
@@ -95,11 +95,14 @@ bool is_checked(const sim::Plan& plan, std::size_t invariant) {
 }
 
 void fold_losses(TestedScenario& scenario, const sim::Outcome& outcome) {
-  const std::int64_t lost = lost_by_design(outcome);
+  const std::int64_t lost = lost_with_reason(outcome), to_bugs = lost_to_bugs(outcome);
+  scenario.most_to_bugs = std::max(scenario.most_to_bugs, to_bugs);
+  scenario.most_by_design = std::max(scenario.most_by_design, lost - to_bugs);
   if (lost > 0 && !outcome.losses_are_expected) scenario.losses_are_expected = false;
   const bool is_earlier = lost == scenario.most_lost && outcome.seed < scenario.lost_seed;
   if (lost == 0 || (lost <= scenario.most_lost && !is_earlier)) return;
   scenario.most_lost = lost;
+  scenario.lost_to_bugs = to_bugs;
   scenario.lost_seed = outcome.seed;
   scenario.settings_allow_it = settings_allow_losses(outcome);
 }
@@ -321,8 +324,11 @@ std::string figures_of(const TestedScenario& scenario) {
                            : fmt::format("{} of {}", count(scenario, Check::Kind::expectation, true),
                                          counted(static_cast<std::int64_t>(all), "expectation")));
   const std::size_t exposed = count(scenario, Check::Kind::invariant, true);
-  parts.push_back(counted(static_cast<std::int64_t>(exposed), "invariant") + " exposed");
-  if (scenario.most_lost > 0) parts.push_back(counted(scenario.most_lost, "acknowledged record") + " lost by design");
+  parts.push_back(counted(static_cast<std::int64_t>(exposed), "invariant") + " exercised");
+  if (scenario.most_to_bugs > 0) parts.push_back(bug_loss_text(scenario.most_to_bugs, scenario.most_to_bugs));
+  if (scenario.most_by_design > 0) {
+    parts.push_back(counted(scenario.most_by_design, "acknowledged record") + " lost by design");
+  }
   parts.push_back(grouped(scenario.events) + " events");
   return joined(parts, " · ");
 }
@@ -330,9 +336,11 @@ std::string figures_of(const TestedScenario& scenario) {
 std::string loss_text(const TestedScenario& scenario) {
   if (word_of(scenario) != "LOST") return "";
   const bool expects_something = count(scenario, Check::Kind::expectation, false) > 0;
-  std::string text = fmt::format("{} lost, {}, and {}", counted(scenario.most_lost, "acknowledged record"),
-                                 scenario.settings_allow_it ? "as the settings allow" : "by design",
-                                 expects_something ? "no expectation names them" : "the scenario has no expectations");
+  std::string text = scenario.lost_to_bugs > 0
+                         ? bug_loss_text(scenario.most_lost, scenario.lost_to_bugs)
+                         : fmt::format("{} lost, {}", counted(scenario.most_lost, "acknowledged record"),
+                                       scenario.settings_allow_it ? "as the settings allow" : "by design");
+  text += expects_something ? ", and no expectation names them" : ", and the scenario has no expectations";
   if (!is_single(scenario)) text += fmt::format(" (seed {})", scenario.lost_seed);
   return text;
 }
@@ -352,7 +360,7 @@ std::string sentence_of(const TestedScenario& scenario, const Check& check) {
       text = check.standing == Standing::failed
                  ? fmt::format("{} {} {}. {}", row.name, is_safety(check) ? "violated" : "not met", check.found,
                                row.statement)
-                 : fmt::format("{} was never put to the test; needed: {}", row.name, check.found);
+                 : fmt::format("{} was never exercised; needed: {}", row.name, check.found);
       break;
     }
   }

@@ -52,6 +52,9 @@ struct TestedScenario {
   bool settings_allow_it = true;
   bool losses_are_expected = true;  // by the scenario, in each run that lost any
   std::string why_lost;             // ...and a command that tells why
+  std::int64_t lost_to_bugs = 0;    // the part of most_lost that was lost to a Kafka bug
+  // The largest loss of each kind in one run. The two may come from different seeds.
+  std::int64_t most_to_bugs = 0, most_by_design = 0;
 };
 
 // Where the entries of the lists "expect", "faults" and "exposes" stand, in the order of the file.

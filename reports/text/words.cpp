@@ -90,13 +90,31 @@ std::string loss_text(model::LossReason reason) {
     case model::LossReason::reassignment:
       return "reassignment, a replica that was being removed leads";
     case model::LossReason::forgotten_isr_change:
-      return "the leader had given up an ISR change that was carried out all the same";
+      return "the leader had abandoned an ISR change that was applied anyway";
     case model::LossReason::raised_min_isr:
       return "the leader had not heard yet that min.insync.replicas was raised";
     case model::LossReason::skipped_leader_epoch:
-      return "the leader never heard that its followers had followed another leader";
+      return "the leader skipped an epoch and trusted stale follower offsets";
   }
   return "";
+}
+
+bool is_kafka_bug(model::LossReason reason) {
+  switch (reason) {
+    case model::LossReason::none:  // breaks an invariant
+    case model::LossReason::acks:
+    case model::LossReason::unclean_election:
+    case model::LossReason::power_loss:  // Kafka relies on replication instead of flushing
+      return false;
+    // Each of these loses acks=all records although a replica still has them and no election was unclean.
+    case model::LossReason::lost_isr_write:
+    case model::LossReason::reassignment:
+    case model::LossReason::forgotten_isr_change:
+    case model::LossReason::raised_min_isr:
+    case model::LossReason::skipped_leader_epoch:
+      return true;
+  }
+  return false;
 }
 
 }  // namespace reports

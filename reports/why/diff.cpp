@@ -89,7 +89,7 @@ std::string draw_reason(const DiffSide& here, const char* name, const DiffSide& 
   for (std::uint64_t n = number; n < number + kNear; ++n) {
     const sim::CausalEvent* found = event_of(there, n);
     if (found == nullptr || !are_alike(*event, *found) || found->at == event->at) continue;
-    return fmt::format("a draw differs: what {} has at {} s, {} has at {} s (event {})", name,
+    return fmt::format("a random choice differs: {} has this event at {} s, {} at {} s (event {})", name,
                        seconds_text(event->at.us), other, seconds_text(found->at.us), grouped(n));
   }
   return "";
@@ -122,7 +122,7 @@ std::string reason_of(const Diff& diff) {
   }
   if (std::string fault = fault_reason(diff, until); !fault.empty()) return fault;
   if (std::string plans = differing_plans(diff); !plans.empty()) return plans;
-  if (diff.divergence.in_outcome) return "the same step led elsewhere: a choice that each seed draws for itself";
+  if (diff.divergence.in_outcome) return "the same step made a random choice that depends on the seed";
   // The one that comes first is what the other run does later.
   const bool a_first = a != nullptr && (b == nullptr || a->at <= b->at);
   std::string draw =
@@ -141,7 +141,7 @@ std::string text_of_diff(const Diff& diff, bool colour, std::size_t columns) {
                               hex16(diff.a.run.outcome.fingerprint));
   }
   text += fmt::format(
-      "{}, after {} the same\n", paint(fmt::format("they part at event {}", grouped(number)), Ink::bold, colour),
+      "{}, after {} the same\n", paint(fmt::format("the runs diverge at event {}", grouped(number)), Ink::bold, colour),
       counted(static_cast<std::int64_t>(number - 1), "event") + (number == 2 ? " that is" : " that are"));
   text += fmt::format("  A  {}\n  B  {}\n", described(diff.a, number), described(diff.b, number));
   const char* when = diff.divergence.in_outcome ? "after its step" : "before it";
@@ -156,10 +156,10 @@ std::string text_of_diff(const Diff& diff, bool colour, std::size_t columns) {
   }
   append_wrapped(text, "because " + reason_of(diff), 0, columns);
   if (diff.story.a || diff.story.b) {
-    text += fmt::format("\nthe stories part, times aside, at\n  A  {}\n  B  {}\n", told_fact(diff.a, diff.story.a),
-                        told_fact(diff.b, diff.story.b));
+    text += fmt::format("\napart from timing, the stories diverge at\n  A  {}\n  B  {}\n",
+                        told_fact(diff.a, diff.story.a), told_fact(diff.b, diff.story.b));
   } else {
-    text += "\nthe stories are the same, times aside\n";
+    text += "\napart from timing, the stories are the same\n";
   }
   return text;
 }

@@ -148,8 +148,8 @@ class Tried {
     }
     if (needs_.tried == 0) return "no fault came before it";
     if (needs_.enough.empty()) {
-      return fmt::format("no fault led here: without the {} before it, it {} the same",
-                         needs_.tried == 1 ? "fault" : "faults", is_state ? "is" : "happens all");
+      return fmt::format("no fault led here: without the {} before it, it {}", needs_.tried == 1 ? "fault" : "faults",
+                         is_state ? "is the same" : "still happens");
     }
     std::vector<std::string> parts = without_each(is_state);
     std::vector<std::size_t> others;

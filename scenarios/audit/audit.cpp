@@ -50,7 +50,7 @@ std::string probe_text(const sim::Plan& cluster, const ChosenAttempt& choice, Ha
   const std::string& topic = cluster.config.topic_of(p).name;
   const std::string own = cluster.config.name_of(p);
   const std::string which =
-      own == topic + "-0" ? fmt::format("Of the cluster's partitions this has only {}.", own)
+      own == topic + "-0" ? fmt::format("This scenario has only one of the cluster's partitions, {}.", own)
                           : fmt::format("Here {}-0 has the replicas and settings of the cluster's {}.", topic, own);
   return file_text(scenario, topic + " " + kDoes[harm], which + " In this run " + failure_words(*choice.attempt) + ".");
 }

@@ -42,7 +42,7 @@ std::int32_t destination(ClusterSketch& sketch, const Brokers& replicas, std::in
   std::int32_t id = sketch.brokers.back() < INT32_MAX / 2 ? sketch.brokers.back() : 0;
   while (contains(sketch.brokers, id) || contains(sketch.controllers, id)) ++id;
   sketch.brokers.insert(std::upper_bound(sketch.brokers.begin(), sketch.brokers.end(), id), id);
-  sketch.notes.push_back(fmt::format("b{} is a new broker: every other one has a replica already.", id));
+  sketch.notes.push_back(fmt::format("b{} is a new broker: every other broker already has a replica.", id));
   return id;
 }
 
@@ -59,7 +59,7 @@ ClusterStory rolling_restart(ClusterSketch& sketch, const SketchFacts& facts, st
   story.title =
       std::string("The brokers of this cluster restart one after the other") + (waits ? "" : ", without waiting");
   story.story =
-      fmt::format("{} stops cleanly and starts again after {} seconds. The next one stops {} seconds after {}.",
+      fmt::format("{} stops cleanly and starts again after {} seconds. The next broker stops {} seconds after {}.",
                   count < sketch.brokers.size() ? fmt::format("Each of the first {} brokers", count) : "Each broker",
                   kDown, kNext, waits ? "it is in all its ISRs again" : "that start");
   story.until =

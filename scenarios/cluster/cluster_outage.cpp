@@ -99,13 +99,14 @@ std::string story_of(const ClusterSketch& sketch, const Claims& claims, const Ou
   std::string story = outage.subject + ". ";
   if (claims.is_elected) {
     story += "When the cluster has noticed, b" + std::to_string(*claims.leader) + " is elected; " + leader +
-             " returns as a follower" + (outage.disks == Disks::emptied ? ", and copies all its replicas anew." : ".");
+             " returns as a follower" + (outage.disks == Disks::emptied ? ", and copies all its replicas again." : ".");
   } else if (outage.disks == Disks::emptied && sketch.topics.front().partitions.front().size() == 1) {
     story += "No other broker has a copy of " + sketch.topics.front().name + "-0: its records are gone.";
   } else if (!claims.leader) {
-    story += "Until it is back, nobody can be counted on to lead.";
+    story += "Until it is back, no other replica is certain to lead.";
   }
-  if (claims.refuses) story += " min.insync.replicas is above the number of replicas: no write with acks=all is taken.";
+  if (claims.refuses)
+    story += " min.insync.replicas is above the number of replicas: no write with acks=all is accepted.";
   return story;
 }
 

@@ -35,7 +35,7 @@ std::vector<Property> with_values(std::vector<Property> properties, Problems& pr
   std::erase_if(properties, [&](const Property& property) {
     if (!shows_value(property.key) || !is_open(property)) return false;
     problems.warning("placeholder", problems.source().position(property.value_begin), property.value_end,
-                     "nobody has filled in this placeholder; \"" + property.key + "\" is taken as not set",
+                     "this placeholder is not filled in; \"" + property.key + "\" is taken as not set",
                      "write its value, or take the file as the broker gets it");
     return true;
   });

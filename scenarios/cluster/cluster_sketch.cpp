@@ -124,8 +124,9 @@ std::vector<std::string> notes_on_cluster(const ClusterSketch& sketch) {
   if (!sketch.config.empty()) notes.emplace_back("config: Kafka's own keys.");
   if (!sketch.network.empty()) {
     notes.emplace_back(
-        "network: of each broker. The files say nothing of data, so this, the rates of producers and what partitions "
-        "hold are guesses. Write yours, also a \"disk\", and a later \"until\" if copying takes longer.");
+        "network: the bandwidth of each broker. The files say nothing about data, so this value, the producers' rates "
+        "and the partitions' sizes are guesses. Write your own values, add a \"disk\", and set a later \"until\" if "
+        "copying takes longer.");
   }
   if (!sketch.others_note.empty()) notes.push_back("other_partitions: " + sketch.others_note);
   notes.emplace_back("topics: the replicas of each partition, the preferred leader first.");
@@ -224,11 +225,11 @@ std::string rows_of(const std::vector<std::string>& rows) {
 
 std::string text_of(const ClusterSketch& sketch, const ClusterStory& story) {
   std::vector<std::string> notes{
-      "Run this with: fencepost run FILE. Notes like this one may stand in the cluster, a topic, a client, "
-      "a fault or an expectation; // comments are read too."};
+      "Run this with: fencepost run FILE. Notes like this one may appear in the cluster, a topic, a client, a fault or "
+      "an expectation; // comments are read too."};
   notes.insert(notes.end(), sketch.notes.begin(), sketch.notes.end());
   notes.emplace_back("faults: what goes wrong, and when. fencepost describe faults lists what else there is.");
-  notes.emplace_back("expect: what must come true with every seed.");
+  notes.emplace_back("expect: what must be true with every seed.");
   std::string text = "{\n  \"title\": " + quoted(story.title) + ",\n";
   text += "  \"story\": " + quoted(story.story) + ",\n" + note_of("  ", notes) + text_of_cluster(sketch) + ",\n";
   text += "  \"clients\": [\n" + rows_of(story.clients) + ",\n";

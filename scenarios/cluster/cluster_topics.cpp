@@ -154,8 +154,8 @@ class Chooser {
     }
     if (!difference_.empty()) {
       std::string note =
-          "A run starts with every replica in the ISR and the preferred one as leader. When this was "
-          "described it was not so:" +
+          "A run starts with every replica in the ISR and the preferred one as leader. The described cluster was in a "
+          "different state:" +
           difference_;
       note.back() = '.';
       if (differences_ > kTopicsToldMax)
@@ -165,19 +165,20 @@ class Chooser {
     if (!without_effect_.empty() || unknown_ > 0) {
       std::string note = "Topic keys that are not modelled:";
       for (const std::string& key : without_effect_) note += " " + key + ",";
-      if (unknown_ > 0) note += " and " + std::to_string(unknown_) + " that are none of Kafka's,";
+      if (unknown_ > 0) note += " and " + std::to_string(unknown_) + " that are not Kafka keys,";
       note.back() = '.';
       result_.notes.push_back(note);
     }
     result_.other_partitions = std::min(others_, kOtherPartitionsMax);
     if (others_ > 0)
-      result_.others_note =
-          "Partitions that only cost time. That a scenario has no room for: " + std::to_string(others_) + ".";
+      result_.others_note = "Partitions that only cost time. Left out because a scenario has no room for them: " +
+                            std::to_string(others_) + ".";
     if (!result_.topics.empty() || problems_.has_errors()) return;
     const DescribedTopic& first = described_.front();
     problems_.error("no-topic", first.at, first.end,
-                    "no topic is left for a scenario: only Kafka's own are described, or such as are being deleted",
-                    "describe one with records of yours, or leave out --topics");
+                    "no topic is left for a scenario: the file describes only Kafka's internal topics, or topics that "
+                    "are being deleted",
+                    "describe one of your own topics, or leave out --topics");
   }
 
   const std::vector<DescribedTopic>& described_;

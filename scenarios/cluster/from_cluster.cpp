@@ -86,9 +86,10 @@ class Builder {
     const bool is_rack = wanted == ClusterScenario::rack_outage;
     std::optional<ClusterStory> story = is_rack ? rack_outage(sketch_, facts) : disk_lost(sketch_, facts);
     if (!story && is_rack) {
-      readings_.front().error("", "missing-key", "no file says in which rack its broker stands", "add broker.rack");
+      readings_.front().error("", "missing-key", "no file names the rack of its broker", "add broker.rack");
     } else if (!story) {
-      readings_.front().error("", "one-disk", "the only controller has its log on this disk: no cluster would be left");
+      readings_.front().error("", "one-disk",
+                              "the only controller has its log on this disk, so no cluster would be left");
     }
     return story;
   }
@@ -113,7 +114,7 @@ class Builder {
     for (Reading& reading : readings_) {
       const NodeFile& node = reading.node;
       if (sketch_.is_kraft && !node.says_kraft) {
-        reading.error("zookeeper.connect", "conflict", "other files are of a cluster in KRaft mode, this one is not",
+        reading.error("zookeeper.connect", "conflict", "the other files are for KRaft mode, but this file is not",
                       "add process.roles, or leave this file out");
       } else if (sketch_.is_kraft && node.says_zookeeper) {
         reading.warning("zookeeper.connect", "not-modelled",
@@ -140,8 +141,9 @@ class Builder {
       if (first == nullptr) first = &reading;
       if (protocol.empty()) protocol = reading.node.protocol;
       if (reading.node.protocol != protocol) {
-        reading.warning("inter.broker.protocol.version", "conflict",
-                        "brokers of different versions are not modelled; that of " + first->node.name + " counts");
+        reading.warning(
+            "inter.broker.protocol.version", "conflict",
+            "brokers of different versions are not modelled; the version of " + first->node.name + " is used");
       }
     }
     if (!files_.version.empty()) {
@@ -159,9 +161,9 @@ class Builder {
       numbers += (numbers.empty() ? "" : ".") + std::to_string(number);
     }
     if (numbers.empty()) {
-      sketch_.version_note = "The files name no version: these are the rules and defaults of the newest.";
+      sketch_.version_note = "The files name no version, so these are the rules and defaults of the newest version.";
     } else if (numbers != sketch_.version) {
-      sketch_.version_note = "The nearest to your " + numbers + " of the versions whose rules are known.";
+      sketch_.version_note = "This is the known version that is closest to your " + numbers + ".";
     }
   }
 
@@ -173,8 +175,7 @@ class Builder {
     const bool is_of_kafka =
         node.says_kraft || node.says_zookeeper || node.id || !node.written.empty() || !node.without_effect.empty();
     if (!is_of_kafka && !reading.problems.has_errors()) {
-      reading.error("", "no-broker", "no key of this file is one of a broker or a controller",
-                    "give Kafka's server.properties");
+      reading.error("", "no-broker", "this file has no broker or controller keys", "give Kafka's server.properties");
     }
   }
 
@@ -184,22 +185,22 @@ class Builder {
     for (Reading& reading : readings_) {
       const std::optional<std::int32_t> id = reading.node.id;
       if (id && !seen.insert(*id).second) {
-        reading.error(key, "duplicate-id", "another file is of number " + std::to_string(*id) + " already");
+        reading.error(key, "duplicate-id", "another file already has the id " + std::to_string(*id));
       }
     }
     for (Reading& reading : readings_) {
       if (reading.node.id || readings_.size() == 1) continue;
       // A description names brokers by their numbers: which of them this is cannot be guessed.
       if (!reading.has_open_id || files_.topics) {
-        reading.error(key, "missing-key", "of several files each says whose it is", "add " + key);
+        reading.error(key, "missing-key", "with several files, each file must name its node", "add " + key);
         continue;
       }
       const std::int32_t id = free_id(reading.node, seen);
       reading.node.id = id;
       seen.insert(id);
       // The placeholder of the number has been reported with its line.
-      sketch_.notes.push_back(file_name_of(reading.node.name) + " is taken as the file of number " +
-                              std::to_string(id) + ".");
+      sketch_.notes.push_back(file_name_of(reading.node.name) + " is used as the file of node " + std::to_string(id) +
+                              ".");
     }
   }
 
@@ -323,10 +324,9 @@ class Builder {
       }
       std::sort(sketch_.combined.begin(), sketch_.combined.end());
       if (sketch_.combined.size() < voter_count()) {
-        readings_.front().warning(
-            "controller.quorum.voters", "not-modelled",
-            "controllers with and without a broker in one quorum are not modelled; those with one "
-            "are taken");
+        readings_.front().warning("controller.quorum.voters", "not-modelled",
+                                  "controllers with and without a broker in one quorum are not modelled; only the "
+                                  "controllers with a broker are used");
       }
       return;
     }
@@ -352,7 +352,7 @@ class Builder {
     made.back() = '.';
     sketch_.notes.push_back(made);
     if (assumed_.empty()) return;
-    sketch_.notes.push_back("The files do not say how many brokers there are. Assumed, and like the one of the file: " +
+    sketch_.notes.push_back("The files do not say how many brokers there are. Assumed, with the same settings: " +
                             scenarios::text_of(assumed_) + ".");
   }
 
@@ -360,9 +360,9 @@ class Builder {
     merge_settings(nodes(), sketch_, [&](std::string_view key, const NodeFile& first, const NodeFile& other) {
       for (Reading& reading : readings_) {
         if (&reading.node != &other) continue;
-        reading.warning(
-            key, "conflict",
-            "\"" + std::string(key) + "\" is the same for all nodes of the model; that of " + first.name + " counts");
+        reading.warning(key, "conflict",
+                        "\"" + std::string(key) + "\" is the same for all nodes of the model; the value of " +
+                            first.name + " is used");
       }
     });
     tell_others();
@@ -467,8 +467,8 @@ class Builder {
 std::span<const ClusterStoryName> cluster_stories() {
   using enum ClusterScenario;
   static constexpr auto kStories = std::to_array<ClusterStoryName>({
-      {"rolling-restart", "each broker in turn restarts, when the one before is in sync again", rolling_restart},
-      {"rolling-restart-no-wait", "each broker in turn restarts, whether the one before is in sync or not",
+      {"rolling-restart", "each broker in turn restarts, when the previous broker is in sync again", rolling_restart},
+      {"rolling-restart-no-wait", "each broker in turn restarts, whether the previous broker is in sync or not",
        rolling_restart_no_wait},
       {"rack-outage", "the rack of a leader loses power", rack_outage},
       {"reassignment", "replicas move to other brokers under a throttle", reassignment},

@@ -162,7 +162,7 @@ class NodeReader {
         return;
       }
       if (model::is_among(node.voters, *id)) {
-        error("bad-value", *voters, "voter " + std::to_string(*id) + " stands twice in the list");
+        error("bad-value", *voters, "voter " + std::to_string(*id) + " appears twice in the list");
         return;
       }
       node.voters.push_back(*id);

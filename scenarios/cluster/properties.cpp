@@ -265,7 +265,7 @@ std::vector<Property> read_properties(const PropertiesText& properties, Problems
     const std::int32_t line = source.position(last[place->second].key_begin).line;
     problems.warning(
         "duplicate-key", source.position(property.key_begin), property.key_end,
-        name + " stands in line " + std::to_string(line) + " already; the last value counts, as for Kafka");
+        name + " appears in line " + std::to_string(line) + " already; the last value is used, as in Kafka");
     last[place->second] = property;
   }
   return last;

@@ -187,18 +187,17 @@ class Reader {
                           line.find("VM warning") != std::string_view::npos || line.starts_with("Picked up ") ||
                           line.starts_with("SLF4J");
     if (!has_column && is_noise) {
-      problems_.warning("foreign-line", source_.position(begin), end, "no line about a topic; it is passed over");
+      problems_.warning("foreign-line", source_.position(begin), end, "this line is not about a topic; it is skipped");
       return;
     }
     const bool is_last = text_.find_first_not_of(" \t\r\n", end) == std::string_view::npos;
     if (!has_column && is_last && is_prompt(line)) {
-      problems_.warning("foreign-line", source_.position(begin), end,
-                        "this is the prompt of a shell, copied along; it is left out");
+      problems_.warning("foreign-line", source_.position(begin), end, "this is a copied shell prompt; it is skipped");
       return;
     }
     error("bad-line", begin, end,
-          has_column ? "a line begins with \"Topic:\"; this one was wrapped, it seems"
-                     : "this is no line of kafka-topics.sh --describe",
+          has_column ? "a line begins with \"Topic:\"; this line seems to be wrapped"
+                     : "this line is not output of kafka-topics.sh --describe",
           "write its output to a file: kafka-topics.sh --describe ... > topics.txt");
   }
 
@@ -280,7 +279,7 @@ class Reader {
   std::optional<std::int32_t> read_number(const Column& column) {
     const auto number = whole_number<std::int32_t>(value_of(column));
     if (number && *number >= 0) return number;
-    error("bad-value", column.begin, std::max(column.value_end, column.begin + 1), "here stands a number from 0");
+    error("bad-value", column.begin, std::max(column.value_end, column.begin + 1), "expected a number of 0 or more");
     return std::nullopt;
   }
 
@@ -299,7 +298,7 @@ class Reader {
         return brokers;
       }
       if (std::find(brokers.begin(), brokers.end(), *broker) != brokers.end()) {
-        error("bad-value", begin, end, "broker " + std::to_string(*broker) + " stands twice in the list");
+        error("bad-value", begin, end, "broker " + std::to_string(*broker) + " appears twice in the list");
         return brokers;
       }
       brokers.push_back(*broker);
@@ -372,7 +371,7 @@ class Reader {
     if (!has_replicas || partition.replicas.empty()) {
       problems_.error("missing-column", partition.at, partition.end,
                       has_replicas ? "the partition has no replicas" : "the line has no \"Replicas:\"",
-                      "a wrapped line is written again as one");
+                      "join a wrapped line into one line");
     }
     leave_out_observers(partition);
     for (const std::int32_t member : partition.isr) {

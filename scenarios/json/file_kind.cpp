@@ -45,7 +45,7 @@ bool refuse_other_kind(const Value& root, FileKind wanted, Problems& problems) {
   if (kind == wanted || kind == FileKind::other) return false;
   problems.error("wrong-file", root.at, root.at.offset + 1,
                  "this is " + std::string(name_of(kind)) + ", not " + std::string(name_of(wanted)),
-                 command_for(kind) + " takes it");
+                 command_for(kind) + " reads it");
   return true;
 }
 

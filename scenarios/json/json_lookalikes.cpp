@@ -25,13 +25,13 @@ struct Sign {
   std::string_view sign, message, hint;
 };
 constexpr std::array kLookalikeSigns{
-    Sign{"\u00A0", "a no-break space, as web pages have them", "write a usual one"},
-    Sign{"\u202F", "a no-break space, as web pages have them", "write a usual one"},
-    Sign{"\u200B", "an invisible space, as web pages have them", "delete it"},
+    Sign{"\u00A0", "a no-break space, probably copied from a web page", "write a normal space"},
+    Sign{"\u202F", "a no-break space, probably copied from a web page", "write a normal space"},
+    Sign{"\u200B", "an invisible space, probably copied from a web page", "delete it"},
     Sign{"\uFEFF", "a byte-order mark in the middle of the text: two files were joined", "delete it"},
-    Sign{"#", "a comment begins with //", "write // in the place of #"},
+    Sign{"#", "a comment begins with //", "write // instead of #"},
     Sign{";", "a comma separates values, not a semicolon", "write a comma"},
-    Sign{"=", "a colon stands between a key and its value", "write a colon in the place of ="},
+    Sign{"=", "a colon separates a key from its value", "write a colon instead of ="},
 };
 std::optional<Lookalike> sign_at(std::string_view text, std::size_t at) {
   for (const Sign& row : kLookalikeSigns) {
@@ -47,7 +47,7 @@ std::optional<Lookalike> placeholder_at(std::string_view text, std::size_t at) {
   const std::string_view line = text.substr(begin, text.find_first_of("\r\n", begin) - begin);
   const std::string_view found = placeholder_in(line);
   if (found.empty() || found.data() != line.data()) return std::nullopt;
-  return Lookalike{begin, begin + found.size(), "a placeholder that nobody has filled in", "write the value"};
+  return Lookalike{begin, begin + found.size(), "a placeholder that is not filled in", "write the value"};
 }
 
 std::optional<Lookalike> quotes_at(std::string_view text, std::size_t at) {
@@ -56,7 +56,7 @@ std::optional<Lookalike> quotes_at(std::string_view text, std::size_t at) {
   const bool is_curly = text[at] != '\'' && text[at] != '`';
   return Lookalike{
       at, at + quoted->end,
-      is_curly ? "curly quotes, as word processors make them, are no quotes of JSON" : "JSON has double quotes alone",
+      is_curly ? "curly quotes from a word processor are not valid in JSON" : "JSON allows only double quotes",
       as_json_string(quoted->word)};
 }
 
@@ -104,7 +104,7 @@ std::optional<Lookalike> number_at(std::string_view text, std::size_t begin, std
                       (number.size() > 1 && number.front() == '0' && is_digit(number[1])) ||
                       std::count(number.begin(), number.end(), '.') > 1;
   if (!is_odd) return std::nullopt;
-  return Lookalike{begin, end, std::string(number) + " is no number of JSON", "numbers are written 5, -5 and 0.5"};
+  return Lookalike{begin, end, std::string(number) + " is not a JSON number", "numbers are written 5, -5 and 0.5"};
 }
 
 }  // namespace
@@ -127,7 +127,7 @@ std::optional<Lookalike> lookalike_at(std::string_view text, std::size_t at) {
     return Lookalike{begin, begin + words.size(), "JSON does not know " + std::string(words), std::string(row.hint)};
   }
   return Lookalike{begin, begin + words.size(),
-                   is_digit(words.front()) ? "a number with its unit stands in quotes" : "a word stands in quotes",
+                   is_digit(words.front()) ? "a number with a unit needs quotes" : "a word needs quotes",
                    as_json_string(words)};
 }
 

@@ -251,7 +251,7 @@ bool TreeBuilder::parse_error(std::size_t position, const std::string&, const nl
   const std::size_t next = skip_blank(text, last_end_);
   if (next < text.size() && text[next] == ',' && at < text.size() && (text[at] == '}' || text[at] == ']') &&
       skip_blank(text, next + 1) == at) {
-    problems_.error("syntax", source_.position(next), next + 1, "a comma stands before the closing bracket",
+    problems_.error("syntax", source_.position(next), next + 1, "there is a comma before the closing bracket",
                     "JSON has no trailing commas: delete it");
     return false;
   }
@@ -259,7 +259,7 @@ bool TreeBuilder::parse_error(std::size_t position, const std::string&, const nl
   std::size_t begin = next;
   if (begin < at && (text[begin] == ',' || text[begin] == ':')) begin = skip_blank(text, begin + 1);
   if (last_end_ == begin_ && text[next] != '{' && text[next] != '[') {
-    problems_.error("syntax", source_.position(next), next + 1, "this is no JSON, which begins with {",
+    problems_.error("syntax", source_.position(next), next + 1, "this is not JSON, which begins with {",
                     text.substr(next, 3) == "```" ? "delete the lines with ```, which are Markdown" : "");
     return false;
   }
@@ -324,7 +324,7 @@ std::optional<Value> parse_json(Problems& problems) {
   }
   // The lexer takes a zero byte for the end of the text, and would ignore what follows.
   if (const std::size_t zero = text.find('\0'); zero != std::string_view::npos) {
-    problems.error("syntax", problems.source().position(zero), zero + 1, "a zero byte: this is not a text");
+    problems.error("syntax", problems.source().position(zero), zero + 1, "a zero byte: this is not a text file");
     return std::nullopt;
   }
   if (skip_blank(text, text.size() - without_mark(text).size()) == text.size()) {

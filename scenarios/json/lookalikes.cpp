@@ -111,7 +111,7 @@ std::optional<Quoted> foreign_quotes_at(std::string_view text) {
 
 std::string advice_on_text(std::string_view text) {
   if (const std::string_view placeholder = placeholder_in(text); !placeholder.empty()) {
-    return shown(placeholder) + " is a placeholder that nobody has filled in";
+    return shown(placeholder) + " is a placeholder that is not filled in";
   }
   const std::string_view word = without_quotes(text);
   if (!word.empty()) return "write " + shown(word) + " without the quotes around it";

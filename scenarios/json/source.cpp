@@ -170,7 +170,7 @@ void Problems::error(std::string_view code, Position at, std::size_t end, std::s
   if (errors_.size() >= kProblemsMax) {
     is_full_ = true;
     code = "too-many-errors";
-    message = "there are more errors behind the first " + std::to_string(kProblemsMax);
+    message = "there are more errors after the first " + std::to_string(kProblemsMax);
     hint.clear();
   }
   errors_.push_back(make(Problem::Severity::error, code, at, end, std::move(message), std::move(hint)));

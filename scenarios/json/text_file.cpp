@@ -108,13 +108,13 @@ Result<std::string> text_of_bytes(std::string_view name, std::string bytes, Unma
     end_lines(bytes);
     const std::size_t wrong = utf8::find_invalid(bytes);
     if (wrong != std::string::npos && unmarked == Unmarked::refused) {
-      return refuse(bytes, wrong, "this is no UTF-8", "saved as Latin-1 or Windows-1252? " + std::string(kSaveAsUtf8));
+      return refuse(bytes, wrong, "this is not UTF-8", "saved as Latin-1 or Windows-1252? " + std::string(kSaveAsUtf8));
     }
     text = wrong == std::string::npos ? std::move(bytes) : text_of_latin1(bytes);
   }
   if (const std::size_t zero = text.find('\0'); zero != std::string::npos) {
     const bool is_every_other = zero < 2 && text.find('\0', zero + 1) == zero + 2;
-    return refuse(text, zero, "a zero byte: this is not a text",
+    return refuse(text, zero, "a zero byte: this is not a text file",
                   is_every_other ? "saved as UTF-16 without a byte-order mark? " + std::string(kSaveAsUtf8) : "");
   }
   return {std::move(text), {}, {}};
@@ -132,7 +132,7 @@ Result<std::string> read_file(std::FILE* file, const std::string& name, std::siz
     // A character of UTF-16 has two bytes where UTF-8 has one.
     if (bytes.size() <= kByteOrderMark.size() + (is_utf16(bytes) ? 2 * most : most)) continue;
     Problem problem = problem_of(name, "too-large", "the file has more than " + std::to_string(most) + " bytes",
-                                 "that is the most that is read");
+                                 "that is the size limit");
     problem.line = problem.column = 1;
     return {{}, {std::move(problem)}, {}};
   }

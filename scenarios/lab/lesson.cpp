@@ -68,7 +68,7 @@ void read_id(const Value& object, char part, const std::vector<Question>& before
   if (!id) return;
   question.id = *id;
   if (id->size() != 2 || (*id)[0] != part || (*id)[1] < 'a' || (*id)[1] > 'z') {
-    problems.error("bad-value", *value, describe(*value) + " is no question of part " + part,
+    problems.error("bad-value", *value, describe(*value) + " is not a question of part " + part,
                    std::string("write \"") + part + "a\"");
   } else if (std::any_of(before.begin(), before.end(), [&](const Question& other) { return other.id == *id; })) {
     problems.error("bad-value", *value, "there is a question " + describe(*value) + " already");
@@ -169,7 +169,7 @@ void read_switch(const Value& lesson_value, Lesson& lesson, Problems& problems) 
     for (const model::Defect& row : model::defects()) known.push_back(row.name);
     if (!lesson.defect.empty() && model::find_defect(lesson.defect) == nullptr) {
       const std::string hint = did_you_mean(lesson.defect, known);
-      problems.error("bad-value", *defect, describe(*defect) + " is no defect",
+      problems.error("bad-value", *defect, describe(*defect) + " is not a defect",
                      hint.empty() ? "\"fencepost describe defects\" lists them" : hint);
     }
   }
@@ -220,7 +220,7 @@ std::optional<Value> rows_of(const Question& question, const Value& answer, bool
       return answer.is_string() && choice.word == answer.text;
     });
     if (chosen == question.choices.end()) {
-      problems.error("bad-value", answer, describe(answer) + " is no answer to " + question.id,
+      problems.error("bad-value", answer, describe(answer) + " is not an answer to " + question.id,
                      did_you_mean_or_list(answer.is_string() ? answer.text : "", words, "choose one of"));
       return std::nullopt;
     }

@@ -22,7 +22,7 @@ const Value* find_object(const Value& object, std::string_view key, Problems& pr
   if (value != nullptr && value->is_object()) return value;
   if (value == nullptr) {
     problems.error("missing-key", object.at, object.at.offset + 1, "\"checked\" has no \"" + std::string(key) + "\"",
-                   "delete \"checked\" to begin anew");
+                   "delete \"checked\" to start again");
   } else {
     problems.error("wrong-type", *value, "\"" + std::string(key) + "\" is an object, not " + describe(*value));
   }
@@ -32,7 +32,7 @@ const Value* find_object(const Value& object, std::string_view key, Problems& pr
 Checked read_checked(const Value& value, Problems& problems) {
   Checked checked;
   if (!value.is_object()) {
-    problems.error("wrong-type", value, "\"checked\" is an object, not " + describe(value), "delete it to begin anew");
+    problems.error("wrong-type", value, "\"checked\" is an object, not " + describe(value), "delete it to start again");
     return checked;
   }
   check_keys(value, kCheckedKeys, "\"checked\"", problems);
@@ -81,7 +81,7 @@ Sheet read_sheet(const Value& root, Problems& problems) {
   }
   const Value* lesson = root.find("lesson");
   if (lesson == nullptr) {
-    problems.error("missing-key", root.at, root.at.offset + 1, "the sheet does not say of which lesson it is",
+    problems.error("missing-key", root.at, root.at.offset + 1, "the sheet does not name its lesson",
                    "add \"lesson\": \"1\"");
   } else {
     sheet.lesson = read_text(*lesson, "\"lesson\"", problems).value_or("");
@@ -113,14 +113,14 @@ void check_questions(const Sheet& sheet, const Lesson& lesson, Problems& problem
   words.insert(words.end(), kSheetKeys.begin(), kSheetKeys.end() - 2);
   for (const Member& member : sheet.answers) {
     if (is_known(member)) continue;
-    problems.error_at_key("unknown-key", member, "\"" + member.key + "\" is no question of lesson " + lesson.name,
+    problems.error_at_key("unknown-key", member, "\"" + member.key + "\" is not a question of lesson " + lesson.name,
                           did_you_mean_or_list(member.key, words, "known"));
   }
   for (const auto* answers : {&sheet.checked.first, &sheet.checked.last}) {
     for (const Member& member : *answers) {
       if (is_known(member)) continue;
-      problems.error_at_key("unknown-key", member, "\"" + member.key + "\" is no question of lesson " + lesson.name,
-                            "delete \"checked\" to begin anew");
+      problems.error_at_key("unknown-key", member, "\"" + member.key + "\" is not a question of lesson " + lesson.name,
+                            "delete \"checked\" to start again");
     }
   }
 }

@@ -63,7 +63,7 @@ Complaint read_value(const Setting<Owner>& row, std::string_view text, std::int6
     const auto at = std::find(row.words.begin(), row.words.end(), text);
     value = at - row.words.begin();
     if (at != row.words.end()) return {};
-    return {false, false, "bad-value", shown + " is no value of " + std::string(row.key),
+    return {false, false, "bad-value", shown + " is not a value of " + std::string(row.key),
             did_you_mean_or_list(text, row.words, "known")};
   }
   const std::optional<std::int64_t> number = whole_number<std::int64_t>(text);
@@ -200,7 +200,8 @@ Complaint apply(std::string_view key, std::string_view text, NodeSettings settin
     return {};
   }
   if (key == kBrokerRack) {
-    return {false, true, "conflict", "\"broker.rack\" is one broker's", "write \"racks\": {\"us-east\": [1, 2]}"};
+    return {false, true, "conflict", "\"broker.rack\" belongs to a single broker",
+            "write \"racks\": {\"us-east\": [1, 2]}"};
   }
   if (key == kProtocolVersion && settings.is_kraft) return no_effect(key, "KRaft");
   if (key == kMetadataVersion && !settings.is_kraft) return no_effect(key, "ZooKeeper");

@@ -46,7 +46,7 @@ SettledProducer settle_producer(model::ProducerConfig& producer, ExplicitKeys se
       settled.refusal =
           "does not start with max.in.flight.requests.per.connection=" + std::to_string(producer.max_in_flight) +
           " unless enable.idempotence is false; the model runs it " +
-          (producer.enable_idempotence ? "all the same" : "without idempotence");
+          (producer.enable_idempotence ? "anyway" : "without idempotence");
       settled.hint = "set it to at most " + std::to_string(most) + ", or enable.idempotence to false";
     }
   }

@@ -75,7 +75,7 @@ std::int32_t read_partition(const Value& value, const model::ClusterConfig& conf
   if (!named) return 0;
   if (config.partitions[model::index(*named)].topic == id) return config.partitions[model::index(*named)].number;
   problems.error("conflict", value,
-                 describe(value) + " is no partition of " + topic.name + ", to which this producer writes");
+                 describe(value) + " is not a partition of " + topic.name + ", to which this producer writes");
   return 0;
 }
 
@@ -130,7 +130,7 @@ void read_records(const ProducerParts& parts, model::Duration lasts, const model
   read_count(parts, lasts, producer, problems);
   if (topic == nullptr) return;
   if (parts.partition != nullptr && parts.keys != nullptr) {
-    problems.error("conflict", *parts.keys, "\"partition\" says already where the records go",
+    problems.error("conflict", *parts.keys, "\"partition\" already says where the records go",
                    "leave out \"partition\" or \"keys\"");
   } else if (parts.partition != nullptr) {
     producer.partitions = {read_partition(*parts.partition, config, producer.topic, problems)};

@@ -127,11 +127,11 @@ bool read_instants(const Value& object, const Member& state, Expectation& expect
   const bool has_window = std::any_of(kStateWindowKeys.begin(), kStateWindowKeys.end(),
                                       [&](std::string_view key) { return object.find(key) != nullptr; });
   if (at != nullptr && has_window) {
-    context.problems.error("conflict", *at, "a state is judged either \"at\" a time or within a window");
+    context.problems.error("conflict", *at, "a state is checked either \"at\" a time or within a window");
     return false;
   }
   if (at == nullptr && !has_window) {
-    context.problems.error("missing-key", object, "when is " + state.key + " so?",
+    context.problems.error("missing-key", object, "when is " + state.key + " true?",
                            "add \"at\": \"30s\" or \"between\": [\"14s\", \"20s\"]");
     return false;
   }
@@ -243,7 +243,7 @@ void read_exposes(const Value& list, sim::Plan& plan, Problems& problems) {
     const auto invariant = read_invariant(item, problems);
     if (!invariant) continue;
     if (std::find(plan.exposes.begin(), plan.exposes.end(), *invariant) != plan.exposes.end()) {
-      problems.error("bad-value", item, describe(item) + " stands twice in the list");
+      problems.error("bad-value", item, describe(item) + " appears twice in the list");
       continue;
     }
     plan.exposes.push_back(*invariant);

@@ -113,7 +113,7 @@ void check_who(const Member& verb, const Fault& fault, const FaultContext& conte
     if (row->or_zookeeper && target.node == model::kZooKeeper) continue;
     context.problems.error("bad-target", verb.value,
                            "\"" + verb.key + "\" " + std::string(row->what) + ", and " + target.text +
-                               (row->or_zookeeper ? " is neither" : " is no broker"),
+                               (row->or_zookeeper ? " is neither" : " is not a broker"),
                            std::string(row->hint));
   }
 }
@@ -171,7 +171,7 @@ bool read_both_sides(const Member& verb, Fault& fault, bool one_is_enough, const
   if (!sides.is_array() || sides.items.size() != 2) {
     std::string hint = "write [[\"b1\"], [\"zookeeper\"]]";
     if (fault.kind == FaultKind::heal) hint = "write \"all\" or [[\"b1\"], [\"zookeeper\"]]";
-    if (one_is_enough) hint = "write [[\"b1\"], [\"zookeeper\"]], or \"b1\" for its ways to everybody";
+    if (one_is_enough) hint = "write [[\"b1\"], [\"zookeeper\"]], or \"b1\" for its links to all other nodes";
     problems.error("wrong-type", sides,
                    "\"" + verb.key + "\" has two sides, each a target or a list, not " + describe(sides), hint);
     return false;
@@ -310,7 +310,7 @@ void read_reassign(const Member& verb, const Value& object, Fault& fault, const 
     if (!broker) return;
     const std::string name = context.names.config().name_of(*broker);
     if (fault.replicas.contains(*broker)) {
-      problems.error("bad-assignment", item, name + " stands twice in one partition");
+      problems.error("bad-assignment", item, name + " appears twice in one partition");
       return;
     }
     fault.replicas.push_back(*broker);

@@ -180,7 +180,7 @@ void read_trigger(const Value& object, Fault& fault, const FaultContext& context
   const Member* when = object.find_member("when");
   if (at != nullptr && when != nullptr) {
     problems.error_at_key("conflict", *when,
-                          "a fault happens either \"at\" a time or \"when\" a fact is told or a state comes true");
+                          "a fault happens either \"at\" a time or \"when\" a fact is emitted or a state becomes true");
   } else if (at == nullptr && when == nullptr) {
     problems.error("missing-key", object, "when does it happen?",
                    "add \"at\": \"10s\" or \"when\": {\"fact\": \"...\"}");

@@ -82,7 +82,7 @@ std::optional<Target> read_role(const Role& role, const Call& call, const Value&
     const auto rank = whole_number<std::int32_t>(text);
     if (!rank || *rank < 0 || static_cast<std::size_t>(*rank) >= replicas) {
       problems.error("bad-target", value,
-                     quoted_name(text) + " is not the place of a replica in the assignment; they count from 0 to " +
+                     quoted_name(text) + " is not a replica's position in the assignment; positions count from 0 to " +
                          std::to_string(replicas - 1));
       return std::nullopt;
     }

@@ -69,7 +69,8 @@ void read_pinned_start(const Value& row, const Names& names, sim::Plan& plan, st
   const auto node = name ? names.find_node(*name, *named, problems) : std::nullopt;
   if (!node) return;
   if (model::has_any(starts, [&](const sim::Start& start) { return start.node == *node; })) {
-    return problems.error("conflict", *named, "\"" + *name + "\" stands twice in the list", "a later start is a fault");
+    return problems.error("conflict", *named, "\"" + *name + "\" appears twice in the list",
+                          "a later start is a fault");
   }
   sim::Start& start = starts.emplace_back();
   start.node = *node;

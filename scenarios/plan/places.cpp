@@ -54,7 +54,7 @@ void read_latency(const Value& row, RackPairs& seen, sim::Plan& plan, Problems& 
   const Value* between = row.is_object() ? row.find("between") : nullptr;
   const Value* takes = row.is_object() ? row.find("takes") : nullptr;
   if (between == nullptr || takes == nullptr || !between->is_array() || between->items.size() != 2) {
-    problems.error("wrong-type", row, "a latency says between which racks it is and how long a packet takes",
+    problems.error("wrong-type", row, "a latency needs two racks and the time that a packet takes",
                    "write {\"between\": [\"us-east\", \"jp-tokyo\"], \"takes\": \"75ms\", \"jitter\": \"5ms\"}");
     return;
   }
@@ -67,7 +67,7 @@ void read_latency(const Value& row, RackPairs& seen, sim::Plan& plan, Problems& 
     if (std::find(racks.begin(), racks.end(), *rack) != racks.end()) {
       ends.push_back(*rack);
     } else {
-      problems.error("unknown-rack", item, "nobody stands in \"" + *rack + "\"",
+      problems.error("unknown-rack", item, "no node is in \"" + *rack + "\"",
                      did_you_mean_or_list(*rack, racks, "racks"));
     }
   }
@@ -80,8 +80,8 @@ void read_latency(const Value& row, RackPairs& seen, sim::Plan& plan, Problems& 
   std::pair<std::string, std::string> pair = std::minmax(ends[0], ends[1]);
   if (std::find(seen.begin(), seen.end(), pair) != seen.end()) {
     problems.error("conflict", *between,
-                   "how far \"" + ends[0] + "\" is from \"" + ends[1] + "\" stands here a second time",
-                   "one latency holds both ways");
+                   "the latency between \"" + ends[0] + "\" and \"" + ends[1] + "\" appears twice",
+                   "one latency applies in both directions");
     return;
   }
   seen.push_back(std::move(pair));
@@ -139,7 +139,7 @@ void warn_of_lost_client(const PlacedClient& client, const std::vector<std::stri
     const bool is_lost = rack != nullptr && rack->is_string() && !rack->text.empty() &&
                          std::find(racks.begin(), racks.end(), rack->text) == racks.end();
     if (!is_lost) continue;
-    problems.warning("unknown-rack", *rack, "nobody else stands in \"" + rack->text + "\"",
+    problems.warning("unknown-rack", *rack, "no other node is in \"" + rack->text + "\"",
                      did_you_mean_or_list(rack->text, racks, "racks"));
   }
   if (plan.links.by_way.empty() || !plan.places[client.node].empty() || client.name == nullptr) return;
@@ -148,7 +148,7 @@ void warn_of_lost_client(const PlacedClient& client, const std::vector<std::stri
     choice += (choice.empty() ? "add \"rack\": \"" : " or \"") + std::string(rack) + "\"";
   }
   problems.warning("no-rack", *client.name,
-                   client.name->text + " has no rack: no latency holds for it, as if it stood next to every node",
+                   client.name->text + " has no rack, so no latency applies to it, as if it were next to every node",
                    choice);
 }
 

@@ -65,7 +65,7 @@ std::vector<std::int32_t> read_ids(const Value& list, const std::string& what, s
   }
   std::sort(ids.begin(), ids.end());
   const auto twice = std::adjacent_find(ids.begin(), ids.end());
-  if (twice != ids.end()) problems.error("bad-value", list, std::to_string(*twice) + " stands twice in the list");
+  if (twice != ids.end()) problems.error("bad-value", list, std::to_string(*twice) + " appears twice in the list");
   ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
   if (ids.empty()) ids.push_back(1);
   return ids;
@@ -185,13 +185,13 @@ void read_controllers(const ClusterParts& parts, bool kraft, ClusterConfig& conf
     const auto broker = name ? names.find_broker(*name, item, problems) : std::nullopt;
     if (!broker) continue;
     if (config.voters.contains(*broker)) {
-      problems.error("bad-value", item, "\"" + *name + "\" stands twice in the list");
+      problems.error("bad-value", item, "\"" + *name + "\" appears twice in the list");
       continue;
     }
     config.voters.push_back(*broker);
   }
   if (parts.controllers->items.empty()) {
-    problems.error("out-of-range", *parts.controllers, "somebody must be controller",
+    problems.error("out-of-range", *parts.controllers, "the cluster needs at least one controller",
                    "write 3 or [\"b1\", \"b2\", \"b3\"]");
   }
   if (config.voters.empty()) config.voters.push_back(model::NodeId{1});
@@ -216,14 +216,14 @@ void read_voters(const ClusterParts& parts, ClusterConfig& config, Problems& pro
     const auto name = read_text(item, "a controller", problems);
     const auto node = name ? names.find_controller(*name, item, problems) : std::nullopt;
     if (node && chosen.contains(*node)) {
-      problems.error("bad-value", item, "\"" + *name + "\" stands twice in the list");
+      problems.error("bad-value", item, "\"" + *name + "\" appears twice in the list");
     } else if (node) {
       chosen.push_back(*node);
     }
   }
   const bool is_part = !chosen.empty() && chosen.size() < config.voters.size();
   if (is_part && config.quorum.kraft_version == 0) {
-    problems.error("conflict", *parts.voters, "only with kraft.version 1 can voters be added later",
+    problems.error("conflict", *parts.voters, "voters can be added later only with kraft.version 1",
                    "add \"kraft.version\": 1 to the \"config\" of the cluster");
   }
   if (!chosen.empty()) config.voters = chosen;
@@ -256,7 +256,7 @@ void read_racks(const ClusterParts& parts, ClusterConfig& config, Problems& prob
       if (!broker) continue;
       std::string& rack = config.racks[static_cast<std::size_t>(*broker) - 1];
       if (!rack.empty()) {
-        problems.error("conflict", item, config.name_of(*broker) + " stands in \"" + rack + "\" already");
+        problems.error("conflict", item, config.name_of(*broker) + " is in \"" + rack + "\" already");
       }
       rack = member.key;
     }

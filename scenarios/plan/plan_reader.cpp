@@ -226,7 +226,7 @@ void read_client(const Value& client, ClusterParts& parts, Problems& problems) {
   if (client.find("consumer") != nullptr) {
     for (const Member& member : client.members) {
       if (is_in(kConsumerKeys, member.key) || !is_in(kProducerKeys, member.key)) continue;
-      problems.error_at_key("unknown-key", member, "\"" + member.key + "\" is a producer's, not a consumer's");
+      problems.error_at_key("unknown-key", member, "\"" + member.key + "\" belongs to a producer, not a consumer");
       return;
     }
     check_members(client, kConsumerKeys, "a consumer", KeyOwner::consumer, problems);

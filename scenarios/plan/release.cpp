@@ -57,7 +57,7 @@ std::optional<Number> read_text_of_version(const Value& version, std::optional<b
   }
   std::optional<Number> number = number_of(version.text);
   if (!number) {
-    problems.error("unknown-version", version, describe(version) + " is no known release of Kafka",
+    problems.error("unknown-version", version, describe(version) + " is not a known release of Kafka",
                    advice_on_version(version.text, is_kraft));
   }
   return number;
@@ -70,7 +70,7 @@ std::optional<Number> read_number(const ClusterParts& parts, std::string_view by
   std::optional<Number> number = number_of(asked.empty() ? std::string(by_default) : asked);
   if (!number) {
     problems.error("unknown-version", parts.version != nullptr ? *parts.version : *parts.whole,
-                   asked + " is no known release of Kafka", advice_on_version(asked, is_kraft));
+                   asked + " is not a known release of Kafka", advice_on_version(asked, is_kraft));
   }
   return number;
 }
@@ -78,7 +78,7 @@ std::optional<Number> read_number(const ClusterParts& parts, std::string_view by
 bool runs_in_mode(const Profile& profile, const std::string& name, const ClusterParts& parts, bool is_kraft,
                   Problems& problems) {
   if (is_kraft ? profile.kraft : profile.zookeeper) return true;
-  const std::string reason = is_kraft ? "KRaft mode is modelled from 3.3 on, which first called it fit for production"
+  const std::string reason = is_kraft ? "KRaft mode is modelled from 3.3 on, the first production-ready release"
                                       : "ZooKeeper mode ended with 3.9";
   problems.error(
       "wrong-mode", parts.version != nullptr ? *parts.version : *parts.whole,
@@ -162,7 +162,7 @@ Complaint check_feature_level(std::string_view text, const Release& release, boo
   const std::string key(feature_level_key(is_kraft));
   const std::optional<Release> level = feature_level_of(text);
   if (!level) {
-    return {false, false, "bad-value", "\"" + std::string(text) + "\" is no value of " + key,
+    return {false, false, "bad-value", "\"" + std::string(text) + "\" is not a value of " + key,
             "write a release, such as \"" + std::string(is_kraft ? "3.5" : "2.6") + "\""};
   }
   if (level->line <= release.line) return {};

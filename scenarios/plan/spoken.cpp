@@ -217,7 +217,7 @@ Result<sim::Condition> spoken_state(std::string_view words, const sim::Plan& pla
 Result<sim::Condition> spoken_condition(std::string_view words, const sim::Plan& plan) {
   const std::optional<Comparison> asked = comparison_in(words);
   if (!asked) {
-    return {{}, {wrong("\"" + std::string(words) + "\" is no comparison", "write hw(t-0, b2) >= 5")}, {}};
+    return {{}, {wrong("\"" + std::string(words) + "\" is not a comparison", "write hw(t-0, b2) >= 5")}, {}};
   }
   const Names names(plan);
   const std::string state = spelled_out(asked->state);
@@ -242,7 +242,7 @@ Result<sim::FactPattern> spoken_fact(std::string_view words, const sim::Plan& pl
   for (std::size_t i = 1; i < parts.size(); ++i) {
     const std::size_t equals = parts[i].find('=');
     if (equals == std::string_view::npos) {
-      return {{}, {wrong("\"" + std::string(parts[i]) + "\" is no field of a fact", "write broker=b2")}, {}};
+      return {{}, {wrong("\"" + std::string(parts[i]) + "\" is not a field of a fact", "write broker=b2")}, {}};
     }
     const std::string_view key = parts[i].substr(0, equals), value = parts[i].substr(equals + 1);
     const auto field =

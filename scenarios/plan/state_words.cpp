@@ -51,7 +51,7 @@ bool read_isr(const Value& value, Condition& condition, const Names& names, Prob
     const auto broker = name ? names.find_broker(*name, item, problems) : std::nullopt;
     if (!broker) return false;
     if (condition.nodes.contains(*broker)) {
-      problems.error("bad-value", item, "\"" + *name + "\" stands twice in the list");
+      problems.error("bad-value", item, "\"" + *name + "\" appears twice in the list");
       return false;
     }
     condition.nodes.push_back(*broker);
@@ -65,7 +65,7 @@ bool read_bounds(const Value& object, Condition& condition, Problems& problems) 
   const Value* least = object.find("at_least");
   const Value* most = object.find("at_most");
   if (least == nullptr && most == nullptr) {
-    problems.error("missing-key", object, "a range has a bound", "add \"at_least\" or \"at_most\"");
+    problems.error("missing-key", object, "a range needs a bound", "add \"at_least\" or \"at_most\"");
     return false;
   }
   const auto low =

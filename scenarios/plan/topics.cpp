@@ -33,7 +33,7 @@ model::Replicas read_assignment(const Value& value, const Names& names, Problems
       const auto replica = names.find_replica(item, problems);
       if (!replica) continue;
       if (replicas.contains(*replica)) {
-        problems.error("bad-assignment", item, names.config().name_of(*replica) + " stands twice in one partition");
+        problems.error("bad-assignment", item, names.config().name_of(*replica) + " appears twice in one partition");
         continue;
       }
       replicas.push_back(*replica);
@@ -87,7 +87,7 @@ std::vector<model::Replicas> read_partitions(const TopicParts& parts, const Name
     return {};
   }
   if (parts.replicas != nullptr) {
-    problems.error("conflict", *parts.replicas, "\"partitions\" lists the replicas already",
+    problems.error("conflict", *parts.replicas, "\"partitions\" already lists the replicas",
                    "leave out \"replicas\", or write how many partitions there are");
   }
   std::size_t replicas = 0;

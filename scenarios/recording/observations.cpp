@@ -244,7 +244,8 @@ void read_client_partition(const Member& named, const model::ProducerConfig& pro
   sim::ClientPartition partition;
   while (std::to_string(partition.number) != named.key) {
     if (static_cast<std::size_t>(++partition.number) >= assignment.size()) {
-      reader.problems().error_at_key("unknown-partition", named, "\"" + named.key + "\" is no partition of the topic");
+      reader.problems().error_at_key("unknown-partition", named,
+                                     "\"" + named.key + "\" is not a partition of the topic");
       return;
     }
   }

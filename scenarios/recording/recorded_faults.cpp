@@ -100,7 +100,7 @@ void read_reassign(const Value& row, sim::Fault& fault, RecordingReader& reader)
   if (const Value* to = reader.need(row, "to", Value::Kind::array)) {
     for (const model::NodeId broker : reader.brokers_numbered(*to).value_or(model::Replicas{})) {
       if (fault.replicas.contains(broker))
-        reader.problems().error("bad-assignment", *to, "a broker stands twice in one partition");
+        reader.problems().error("bad-assignment", *to, "a broker appears twice in one partition");
       fault.replicas.push_back(broker);
     }
     if (to->items.empty()) reader.problems().error("out-of-range", *to, "names at least one broker");

@@ -188,7 +188,7 @@ std::optional<model::Replicas> RecordingReader::brokers_numbered(const Value& id
     const auto broker = broker_numbered(id);
     if (!broker) return std::nullopt;
     if (brokers.contains(*broker)) {
-      problems_.error("duplicate-node", id, describe(id) + " stands here twice");
+      problems_.error("duplicate-node", id, describe(id) + " appears twice");
       return std::nullopt;
     }
     brokers.push_back(*broker);

@@ -17,7 +17,7 @@ struct RecordFields {
     if (value != nullptr && value->is(kind)) return *value;
     if (!problems.has_errors()) {
       problems.error("wrong-file", object.at, object.at.offset + 1,
-                     "this is no record of a search: \"" + key + "\" is missing or wrong",
+                     "this is not a record of a search: \"" + key + "\" is missing or wrong",
                      "\"fencepost find --shard\" writes them");
     }
     return none;

@@ -33,16 +33,16 @@ std::string role_of(const StoryFact& fact, const model::ClusterConfig& config) {
     return "the session expiry of " + broker + " (its last ping and ZooKeeper's tick decide the second)";
   }
   if (fact.kind == StoryFact::Kind::broker_changed && fact.fenced == true) {
-    return "the session of " + broker + " (its last heartbeat decides when the controller takes it for dead)";
+    return "the session of " + broker + " (its last heartbeat decides when the controller considers it dead)";
   }
   if (fact.kind == StoryFact::Kind::broker_changed) {
     return "the heartbeats of " + broker + " (when it has read the metadata log, against their interval)";
   }
   if (fact.kind == StoryFact::Kind::leader_change) {
-    return "the election of the quorum's leader (fetch and election timeouts are drawn)";
+    return "the election of the quorum's leader (fetch and election timeouts are random)";
   }
   if (fact.kind == StoryFact::Kind::broker_registered && config.is_kraft()) {
-    return "the registration of " + broker + " (its attempts against the session of its process before)";
+    return "the registration of " + broker + " (its attempts against the session of its earlier incarnation)";
   }
   if (fact.kind == StoryFact::Kind::broker_registered) {
     return "the registration of " + broker + " (its reconnect attempts against the expiry of its old session)";
@@ -91,11 +91,11 @@ std::string cause_of(const Miss& miss, const Recording& recording) {
       return "replication (what was acknowledged and not yet copied)";
     case Miss::Kind::reader_stay:
     case Miss::Kind::reader_silence:
-      return "the consumer's way to a replica (its back-off, metadata refresh and preferred replica)";
+      return "the consumer's route to a replica (its back-off, metadata refresh and preferred replica)";
     case Miss::Kind::silence:
       break;
   }
-  return "the producer's way to the new leader (its time-outs, back-off and metadata refresh)";
+  return "the producer's route to the new leader (its time-outs, back-off and metadata refresh)";
 }
 
 struct SeedCounts {
@@ -123,11 +123,10 @@ std::string race_text(const std::vector<Judgement>& judgements, const Recording&
   ENSURE(top != tallies.end());
   const SeedCounts& tally = top->second;
   std::string text = cause_of(tally.like, recording) + ": " + std::to_string(tally.seeds * 100 / judgements.size()) +
-                     " % of the seeds part from the recording first at " + name_of(tally.like, config) + " at " +
+                     " % of the seeds first diverge from the recording at " + name_of(tally.like, config) + " at " +
                      seconds_text(tally.like.t);
   if (tally.earliest) {
-    text +=
-        ", where they have something between " + seconds_text(*tally.earliest) + " and " + seconds_text(*tally.latest);
+    text += ", where their times are between " + seconds_text(*tally.earliest) + " and " + seconds_text(*tally.latest);
   }
   return text;
 }
@@ -167,7 +166,7 @@ Conformance conform(const Recording& recording, const ConformOptions& options) {
   const Plan plan = replay_plan(recording.setup);
   result.has_run = true;
   if (!recording.has_observations) {
-    result.reason = "the file holds no observations to judge by";
+    result.reason = "the file holds no observations to check against";
     result.simulated = replay(recording.setup, plan, options.shown.value_or(1), true);
     result.judgement.seed = result.simulated.seed;
     return result;

@@ -346,8 +346,7 @@ std::string text_of(const Miss& miss, const model::ClusterConfig& config, const 
   const std::string other = miss.is_recorded ? run : "the recording";
   switch (miss.kind) {
     case Miss::Kind::boot:
-      return std::string(config.is_kraft() ? "quorum" : "controller") +
-             ": no draw of the boot ends with the recorded one";
+      return std::string(config.is_kraft() ? "quorum" : "controller") + ": no random boot ends with the recorded one";
     case Miss::Kind::differs:
     case Miss::Kind::absent:
     case Miss::Kind::extra:
@@ -366,9 +365,9 @@ std::string text_of(const Miss& miss, const model::ClusterConfig& config, const 
     case Miss::Kind::reader_stay:
       return config.consumers[miss.consumer].name + ": at " + seconds_text(miss.t) + " " +
              (miss.node == model::kNoNode
-                  ? "the recording goes nowhere else with " + config.name_of(miss.partition)
+                  ? "the recording stays with the same replica of " + config.name_of(miss.partition)
                   : "the recording reads " + config.name_of(miss.partition) + " from " + config.name_of(miss.node)) +
-             "; " + run + " does otherwise";
+             "; " + run + " does not";
     case Miss::Kind::reader_silence:
       return config.consumers[miss.consumer].name + ": " + who + " reads nothing " + window_text(miss.window) + "; " +
              other + " has no such silence";

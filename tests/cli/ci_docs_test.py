@@ -131,7 +131,7 @@ def test_upgrade():
     before, after, compared = [run(place, command) for command in commands("--kafka-version-b")]
     same((before.returncode, after.returncode, compared.returncode), (0, 11, 0))
     has(after.stdout, " --kafka-version 4.0\n0 passed, 1 failed\n")
-    has(compared.stdout, "A uses the rules of 3.9 and B those of 4.0")
+    has(compared.stdout, "A uses the rules of 3.9 and B the rules of 4.0")
 
 
 def test_own_build():

@@ -68,7 +68,7 @@ def test_text():
     has(result.out, f"\n  s/red.json:{line}: expected at 64 s controller is b2; found: b1\n")
     has(result.out, 'error[unknown-key]: "crsh" is not a fault')
     has(result.out, 'error[unknown-key]: "titel" is not')
-    has(result.out, "never came: the fact it waits for was not told")
+    has(result.out, "never happened: the fact it waits for was not emitted")
     same(result.err, LEFT_OUT)
 
 
@@ -327,7 +327,7 @@ def test_compare_sides():
     text = run("compare", *slow, "--set", "linger.ms=5").out
     has(text, "\nA  --set linger.ms=5\nB  --set linger.ms=5 --set zookeeper.session.timeout.ms=18000\n")
     has(text, "the longest time of a partition without a leader: ")
-    has(run("compare", "s/red.json", "--kafka-version-b", "3.7").out, "A uses the rules of 3.9 and B those of 3.7\n")
+    has(run("compare", "s/red.json", "--kafka-version-b", "3.7").out, "A uses the rules of 3.9 and B the rules of 3.7\n")
     has(run("compare", "s/red.json", "--defect-b", "commits-alone").out, "\nB  --defect commits-alone\n")
     for wrong in (["--set-b", "nix=1"], ["--defect-b", "nix"], ["--kafka-version-b", "0"]):
         result = run("compare", "s/red.json", *wrong)

@@ -191,7 +191,7 @@ def test_check():
     fill(name, 5)
     result = run("lab", "check", name)
     same(result.returncode, 0)
-    has(result.out, "All right.")
+    has(result.out, "All correct.")
     checked = member(name, "checked")
     same((checked["first"]["1a"], checked["first"]["1c"], checked["first"]["2a"]), (["b2", "b3"], "no", "none"))
     same((checked["last"]["1a"], sorted(checked["runs"])), (["b2"], ["1", "2"]))

@@ -124,7 +124,7 @@ def test_stories():
     write("no-rack.properties", "broker.id=1\n")
     made = new("dark", ["no-rack.properties"], None, "--story", "rack-outage")
     same((made.returncode, PLACE.exists("dark.json")), (65, False))
-    has(made.err, "no file says in which rack its broker stands")
+    has(made.err, "no file names the rack of its broker")
 
 
 def described(name, replicas, config="", more=""):

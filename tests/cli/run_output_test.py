@@ -36,7 +36,7 @@ def why_of(text):
 def test_new_disk():
     """A follower that leaves the ISR for its new disk is not said to lag"""
     text = run("run", os.path.join(ROOT, "tests/random/gaps/two-new-disks.json")).out
-    has(text, "b2 has another disk")
+    has(text, "b2 has a new disk")
     same("has not caught up" in text, False)
 
 
@@ -92,7 +92,7 @@ def test_loss_on_page():
 
 def test_idle_defect():
     """A planted defect without which the run is the same is said to have no effect"""
-    idle = "\nplanted acknowledges-at-append: it had no effect; without it the run is the same\n"
+    idle = "\nplanted acknowledges-at-append: it had no effect, and the run is the same without it\n"
     has(run("run", "losing.json", "--defect", "acknowledges-at-append").out, idle)
     same(idle in run("run", "losing.json", "--defect", "acknowledges-at-append", "--set", "acks=all").out, False)
 

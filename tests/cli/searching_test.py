@@ -171,7 +171,7 @@ def test_mistakes():
         (["find", file, "--expect", "truncated"], 64, "truncates"),
         (["find", file, "--out", file], 64, "cannot make the folder"),
         (["shrink", file], 12, "nothing in this scenario"),
-        (["merge", file], 65, "no record of a search"),
+        (["merge", file], 65, "not a record of a search"),
     ]:
         ended = PLACE.run(*arguments)
         same((arguments, ended.returncode), (arguments, code))
@@ -196,7 +196,7 @@ def test_wrong_pins():
         ([], "is an object"),
         ({}, "processes that start"),
         ({"starts": [3]}, "which process starts"),
-        ({"starts": [start, start]}, "stands twice"),
+        ({"starts": [start, start]}, "appears twice"),
         ({"starts": [{**start, "burst": 2}]}, "the start of a server"),
         ({"starts": [start], "begins": "-5s"}, '"at"'),
     ]:

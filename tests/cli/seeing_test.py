@@ -96,8 +96,8 @@ def test_diff():
     """Diff shows where two runs part and what made the difference"""
     result = run("diff", "one.json", "--seed-b", "2")
     same(result.returncode, 0)
-    has(result.out, "A  one.json seed 1\nB  one.json seed 2\n\nthey part at event ")
-    has(result.out, "\nbecause a draw differs: ")
+    has(result.out, "A  one.json seed 1\nB  one.json seed 2\n\nthe runs diverge at event ")
+    has(result.out, "\nbecause a random choice differs: ")
     has(run("diff", "one.json").out, "the runs are the same: ")
     has(run("diff", "one.json", "other.json").out, "the runs are the same: ")
     found = json.loads(run("diff", "one.json", "--defect-b", "controller-epoch-skips", "--format", "json").out)
@@ -110,7 +110,7 @@ def test_diff():
     has(result.out, f" in A and {setting} in B\n")
     result = run("diff", "one.json", "--kafka-version-b", "2.6")
     has(result.out, "B  one.json seed 1 --kafka-version 2.6\n")
-    has(result.out, "A uses the rules of 3.9 and B those of 2.6")
+    has(result.out, "A uses the rules of 3.9 and B the rules of 2.6")
     for arguments, code, words in [(["one.json", "--kafka-version-b", "7"], 64, "--kafka-version-b takes"),
                                    (["one.json", "--seed-b", "x"], 64, "--seed-b takes a number"),
                                    (["one.json", "bad.json"], 65, "crsh"), ([], 64, "A is required"),

@@ -54,7 +54,7 @@ TEST_CASE("what differs by latencies alone is no difference that users feel") {
                       reports::compared(plan, {tally_of(0, 6'050)}, 1)};
   const std::string text = reports::text_of_comparison(comparison);
   CHECK(text.find("\nA and B are the same\n") != std::string::npos);
-  CHECK(text.ends_with("\nB changes nothing that users feel\n"));
+  CHECK(text.ends_with("\nB changes nothing that users notice\n"));
   comparison.modes[1] = reports::compared(plan, {tally_of(0, 15'000)}, 1);
   CHECK(reports::text_of_comparison(comparison)
             .ends_with("\nthe longest time without an acknowledged write: 15.000 s in B, 6.000 s in A\n"));

@@ -91,7 +91,7 @@ TEST_CASE("two seeds part by a draw, at the first event that it moves") {
   const reports::Diff diff = reports::diff_of(a, b);
   REQUIRE(diff.divergence.event != 0);
   CHECK(diff.divergence.event < 20);
-  CHECK(reports::reason_of(diff).starts_with("a draw differs: "));
+  CHECK(reports::reason_of(diff).starts_with("a random choice differs: "));
 }
 
 TEST_CASE("a fault that one run has is named, with the event and the state that it left") {

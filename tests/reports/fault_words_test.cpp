@@ -77,7 +77,7 @@ TEST_CASE("a fault of processes says who was hit, as what, and for how long") {
   Applied disk(FaultKind::slow_disk);
   disk.fault().by = model::milliseconds(100);
   disk.fault().jitter = model::milliseconds(20);
-  CHECK(disk.text() == "slow down the disk of b1 (controller) by 100 ms (±20 ms) a write");
+  CHECK(disk.text() == "slow down the disk of b1 (controller) by 100 ms (±20 ms) per write");
   disk.fault().per_mille = 5'000;
   CHECK(disk.text() == "make the disk of b1 (controller) 5 times slower");
   CHECK(disk.end() == "return the disk of b1 to its normal speed");
@@ -123,10 +123,10 @@ TEST_CASE("an operator's election says which kind it is, and whether there is an
   sim::Outcome outcome;
   tell_boot(outcome.facts);
   outcome.faults = {elect.recorded};
-  CHECK(story_of(elect.plan, outcome) == "ACT: elect the preferred leader of t-0 [b2 leads already]\n");
+  CHECK(story_of(elect.plan, outcome) == "ACT: elect the preferred leader of t-0 [b2 already leads]\n");
   elect.fault().unclean = true;
   CHECK(elect.text() == "elect a leader of t-0, unclean if need be");
-  CHECK(story_of(elect.plan, outcome) == "ACT: elect a leader of t-0, unclean if need be [b2 leads already]\n");
+  CHECK(story_of(elect.plan, outcome) == "ACT: elect a leader of t-0, unclean if need be [b2 already leads]\n");
 }
 
 TEST_CASE("an election that finds nobody is told by what is the case: the leader lives, stops or is dead") {
@@ -168,7 +168,7 @@ TEST_CASE("what an operator did stands between two refusals") {
   CHECK(story_of(elect.plan, outcome) ==
         "zk: /brokers/ids/2 is gone\n"
         "b1: t-0 stays without a leader: no member of isr b2 b3 b1 is alive\n"
-        "ACT: elect the preferred leader of t-1 [b1 leads already]\n"
+        "ACT: elect the preferred leader of t-1 [b1 already leads]\n"
         "b1: t-0 stays without a leader: no member of isr b2 b3 b1 is alive  (× 2, until 12.000)\n");
 }
 
@@ -227,10 +227,10 @@ TEST_CASE("a fault that never came waited for a fact, for a state, or for the en
   sim::Fault fault;
   CHECK(reports::absence_text(fault) == "the run ends before it");
   fault.when_state = sim::Condition{};
-  CHECK(reports::absence_text(fault) == "the state it waits for did not come about");
+  CHECK(reports::absence_text(fault) == "the state it waits for never became true");
   fault.when_state.reset();
   fault.when = sim::FactPattern{};
-  CHECK(reports::absence_text(fault) == "the fact it waits for was not told");
+  CHECK(reports::absence_text(fault) == "the fact it waits for was not emitted");
 }
 
 }  // namespace fault_words_test

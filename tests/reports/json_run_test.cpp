@@ -46,7 +46,7 @@ TEST_CASE("a run as JSON has what programs rely on") {
   CHECK((*broken)["name"] == "isr-recovers");
   CHECK((*broken)["broker"] == "b1");
   CHECK((*broken)["partition"] == "t-0");
-  CHECK((*broken)["what"] == "b1 lives and is not in the ISR");
+  CHECK((*broken)["what"] == "b1 is alive but is not in the ISR");
   REQUIRE(run["expectations"].size() == 3);
   CHECK(run["expectations"][1]["met"] == false);
   CHECK(run["expectations"][1]["decided"] == true);

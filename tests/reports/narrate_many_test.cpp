@@ -95,8 +95,8 @@ TEST_CASE("a refusal names the request if the fact leaves one possibility") {
   refuse(9'000, kB1, {kB3, ErrorCode::unknown_leader_epoch, true, kT0, 1, 0});
   refuse(10'000, kB2, {kB1, ErrorCode::invalid_update_version, true, kT0, 0, 0});
   check(cluster,
-        Lines{"b3 refuses an order of b2 in controller epoch 1: it is 2 now (stale_controller_epoch)",
-              "b3 refuses an order of b2 for broker epoch 8: it is 21 now (stale_broker_epoch)",
+        Lines{"b3 refuses a control request of b2 in controller epoch 1: it is 2 now (stale_controller_epoch)",
+              "b3 refuses a control request of b2 for broker epoch 8: it is 21 now (stale_broker_epoch)",
               "b2 refuses an isr change of b1 with broker epoch 6: that registration is gone (stale_broker_epoch)",
               "b2 t-0 refuses an isr change of b1 in leader epoch 0: it is 1 now (fenced_leader_epoch)",
               "b1 t-0 refuses a fetch of b3 in leader epoch 1: it is still 0 (unknown_leader_epoch)",

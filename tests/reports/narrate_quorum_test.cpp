@@ -188,7 +188,7 @@ TEST_CASE("voters that come, go or stay as they are have a line") {
   act(sim::FaultKind::remove_voter, 9'000, kC2, false);
   check(story,
         Lines{"ACT add the voter c4", "c1 c4 is a voter · voters c1 c2 c3 c4", "ACT add the voter c4",
-              "c1 refuses to add the voter c4: it is a voter already (duplicate_voter)", "ACT remove the voter c3",
+              "c1 refuses to add the voter c4: it is already a voter (duplicate_voter)", "ACT remove the voter c3",
               "c1 c3 is no longer a voter · voters c1 c2 c4", "ACT remove the voter c2 -- it is never committed",
               "ACT remove the voter c2 -- no active controller answers"});
 }
@@ -229,7 +229,7 @@ TEST_CASE("a replica leaves the ISR for another disk only if its own disk was wi
     story.fault(sim::FaultKind::wipe, 5'000, wiped);
     story.fault(sim::FaultKind::wipe, 6'000, wiped, true);
     story.tell(10'000, kZooKeeper, PartitionStateChanged{50, kT0, {kB2, 0, {kB2, kB3}, 1}, 1});
-    CHECK(story.lines().back().ends_with("b1 has another disk") == (wiped == kB1));
+    CHECK(story.lines().back().ends_with("b1 has a new disk") == (wiped == kB1));
   }
 }
 
@@ -259,9 +259,8 @@ TEST_CASE("what happens to the metadata log is told where something is lost or r
                      "c1 makes a snapshot of the metadata log that ends at offset 45",
                      "c3 loses 2 records of the metadata log that had not been written to its disk (log end 52 -> 50)",
                      "c3 epoch 4: it learnt of two leaders of one epoch; the process ends",
-                     "b2 is refused registration: duplicate_broker_registration (the session of its former process has "
-                     "not ended yet)"
-                     "  (× 3, until 6.002)"});
+                     "b2 is refused registration: duplicate_broker_registration (the session of its earlier "
+                     "incarnation has not ended yet)  (× 3, until 6.002)"});
 }
 
 TEST_CASE("a plan in KRaft mode shows the quorum's settings in the place of ZooKeeper's") {

@@ -138,9 +138,9 @@ TEST_CASE("the worst of many seeds counts, with the first seed that came to it, 
     CHECK(scenario.checks[0].found == "found by seed 2");
     CHECK(scenario.checks[1].standing == reports::Standing::idle);
     CHECK(scenario.checks[1].seed == 1);
-    CHECK(scenario.checks[1].found == "never came: the run ends before it");
+    CHECK(scenario.checks[1].found == "never happened: the run ends before it");
     CHECK(reports::figures_of(scenario) ==
-          "not met · 1 of 4 seeds passed · 0 of 1 expectation · 2 invariants exposed · 41,648 events");
+          "not met · 1 of 4 seeds passed · 0 of 1 expectation · 2 invariants exercised · 41,648 events");
     ++permutations;
   } while (std::next_permutation(order.begin(), order.end()));
   CHECK(permutations == 24);
@@ -190,7 +190,7 @@ TEST_CASE("a promise that a scenario wants exposed and is not makes it vacuous, 
   CHECK(check.line == 44);
   CHECK(check.column == 15);
   const std::string name(model::invariants()[2].name);
-  CHECK(reports::sentence_of(scenario, check).starts_with(name + " was never put to the test; needed: "));
+  CHECK(reports::sentence_of(scenario, check).starts_with(name + " was never exercised; needed: "));
 }
 
 TEST_CASE("a broken promise that no check shows still is a failure in every format") {

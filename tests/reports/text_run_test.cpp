@@ -129,8 +129,8 @@ TEST_CASE("a passed run has nothing to complain about") {
   reports::TextOptions wide = plain();
   wide.columns = 200;
   const std::string text = reports::text_of_run(plan, outcome, wide);
-  CHECK(text.find("PASS  1 of 1 expectation · 2 invariants exposed, all held (") != std::string::npos);
-  CHECK(text.find(" not exposed) · the pause of b1 held back 31 messages and timers and lost 2 messages\n") !=
+  CHECK(text.find("PASS  1 of 1 expectation · 2 invariants exercised, all held (") != std::string::npos);
+  CHECK(text.find(" not exercised) · the pause of b1 held back 31 messages and timers and lost 2 messages\n") !=
         std::string::npos);
 }
 
@@ -141,7 +141,7 @@ TEST_CASE("a fault that did nothing is named with its place") {
   const auto complaints = reports::complaints_of(plan, outcome, "x.json");
   REQUIRE(complaints.size() == 4);
   CHECK(complaints[2] == "x.json:20: \"pause controller for 25 s\" had no effect: nobody noticed it");
-  CHECK(complaints[3] == "x.json:21: \"crash leader(t-0)\" never came: the fact it waits for was not told");
+  CHECK(complaints[3] == "x.json:21: \"crash leader(t-0)\" never happened: the fact it waits for was not emitted");
 }
 
 TEST_CASE("one line for one of many seeds, and how many came to what") {

@@ -8,6 +8,8 @@
 
 #include "reports/run/invariants.h"
 #include "reports/run/text_run.h"
+#include "reports/test/test_report.h"
+#include "reports/text/words.h"
 #include "scenarios/loader.h"
 #include "sim/run/run.h"
 
@@ -37,6 +39,13 @@ std::string text_of(const sim::Plan& plan) {
   reports::TextOptions options;
   options.why_lost = "fencepost why loss.json record_lost";
   return reports::text_of_run(plan, told(plan), options);
+}
+
+// Loses one acks=all record, because b1 never hears of the epoch in which b3 led.
+sim::Plan skipped_epoch() {
+  auto result = scenarios::load_scenario_file("tests/random/gaps/skipped-epoch.json");
+  REQUIRE(result.ok());
+  return std::move(*result.value);
 }
 
 bool has(const std::string& text, std::string_view words) {
@@ -96,10 +105,66 @@ TEST_CASE("how many seeds lost acknowledged records, and which of them most") {
         "2 seeds: 2 passed; 1 lost acknowledged records by design, at most 200 (seed 7)\n");
 }
 
+TEST_CASE("only acks, an unclean election and a power loss lose records by design") {
+  using enum model::LossReason;
+  for (const auto reason : {none, acks, unclean_election, power_loss}) CHECK_FALSE(reports::is_kafka_bug(reason));
+  for (const auto reason : {lost_isr_write, reassignment, forgotten_isr_change, raised_min_isr, skipped_leader_epoch}) {
+    CHECK(reports::is_kafka_bug(reason));
+  }
+}
+
+TEST_CASE("a loss to a Kafka bug is never called by design") {
+  sim::Plan plan = skipped_epoch();
+  CHECK(has(text_of(plan), "\nPASS WITH LOSS  1 acknowledged record lost to a Kafka bug, as the scenario expects · "));
+  plan.expectations.clear();
+  const std::string text = text_of(plan);
+  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug · no expectations · "));
+  CHECK(has(text, " lacks 1 acknowledged record of p1: lost to a Kafka bug, the leader"));
+  CHECK(has(text, "\nlost to a Kafka bug: 1 record of p1: the leader skipped an epoch and trusted stale follower"));
+  CHECK_FALSE(has(text, "by design"));
+
+  reports::TestedScenario scenario = reports::scenario_of(plan, "loss.json", {});
+  reports::add_outcome(scenario, plan, told(plan));
+  CHECK(has(reports::figures_of(scenario), " · 1 acknowledged record lost to a Kafka bug · "));
+  CHECK_FALSE(has(reports::figures_of(scenario), "by design"));
+  CHECK(reports::loss_text(scenario) ==
+        "1 acknowledged record lost to a Kafka bug, and the scenario has no expectations");
+}
+
+TEST_CASE("a larger loss by design does not hide a loss to a Kafka bug") {
+  const sim::Plan plan = cut_and_crash("1");
+  sim::Outcome by_design = told(plan);
+  by_design.seed = 7;
+  sim::Outcome to_bug = by_design, both = by_design;
+  to_bug.seed = 8;
+  to_bug.losses.resize(1);
+  auto& lost = std::get<model::RecordLost>(to_bug.losses.front().fact);
+  lost.reason = model::LossReason::skipped_leader_epoch;
+  lost.count = 2;
+  both.losses.push_back(to_bug.losses.front());
+
+  CHECK(reports::findings_of(both).front() == "202 acknowledged records, 2 of them lost to a Kafka bug");
+  CHECK(reports::losses_text(plan, both).starts_with("lost to a Kafka bug: 2 records of p1: "));
+  CHECK(has(reports::losses_text(plan, both), "; lost by design: 200 records of p1: acks=1"));
+
+  reports::SeedTally tally;
+  reports::TestedScenario scenario = reports::scenario_of(plan, "loss.json", {});
+  for (const sim::Outcome* outcome : {&by_design, &to_bug}) {
+    tally.add(*outcome);
+    reports::add_outcome(scenario, plan, *outcome);
+  }
+  CHECK(reports::text_of_tally(tally) ==
+        "2 seeds: 2 passed; 1 lost acknowledged records to a Kafka bug, at most 2 (seed 8); 1 lost acknowledged "
+        "records by design, at most 200 (seed 7)\n");
+  CHECK(tally.worst_seed == 8);
+  CHECK(has(reports::figures_of(scenario),
+            " · 2 acknowledged records lost to a Kafka bug · 200 acknowledged records lost by design · "));
+}
+
 TEST_CASE("liveness invariants that the run ends too early for are counted, and the named \"until\" judges them") {
   sim::Plan plan = cut_and_crash("1");
   const std::string early = reports::unjudged_text(plan, told(plan));
-  CHECK(early.starts_with("not judged: "));
+  CHECK(early.starts_with("not checked: "));
   const std::size_t until = early.find("\"until\": \"");
   REQUIRE(until != std::string::npos);
   plan.until = sim::Time{std::stoll(early.substr(until + 10)) * 1'000'000};
@@ -107,14 +172,14 @@ TEST_CASE("liveness invariants that the run ends too early for are counted, and 
   CHECK(reports::unjudged_text(plan, later) == "");
   CHECK(result_of(later, "isr-recovers").exposures == 1);
   plan.until = plan.until - model::seconds(1);
-  CHECK(reports::unjudged_text(plan, told(plan)).starts_with("not judged: 1 liveness invariant"));
+  CHECK(reports::unjudged_text(plan, told(plan)).starts_with("not checked: 1 liveness invariant"));
 }
 
 TEST_CASE("a promise of liveness that a scenario wants judged says how much time it lacks") {
   const sim::Plan plan = cut_and_crash("1", R"(, "exposes": ["isr-recovers"])");
   const std::vector<std::string> complaints = reports::complaints_of(plan, told(plan), "loss.json");
   REQUIRE(complaints.size() == 1);
-  CHECK(has(complaints.front(), "isr-recovers was never put to the test; needed: "));
+  CHECK(has(complaints.front(), "isr-recovers was never exercised; needed: "));
   CHECK(has(complaints.front(), " s, not the 18 s after the last fault; \"until\": \""));
 }
 

@@ -177,7 +177,7 @@ TEST_CASE("without a description one file stands for three brokers, and the topi
   CHECK(plan.config.topics[0].assignment[0].size() == 2);
   CHECK(has(good(from), "Topic t is made up"));
   CHECK(plan.config.broker_ids == std::vector<std::int32_t>{7, 8, 9});
-  CHECK(has(good(from), "how many brokers there are. Assumed, and like the one of the file: 8, 9."));
+  CHECK(has(good(from), "how many brokers there are. Assumed, with the same settings: 8, 9."));
 }
 
 TEST_CASE("ids that are assumed belong to nobody else, and plain ones stay a number") {
@@ -219,7 +219,7 @@ TEST_CASE("what is wrong in all of the files is told at once, with places") {
       std::vector<std::string>{
           "a.properties:2:25: error[bad-value]: replica.lag.time.max.ms is a whole number, not \"soon\"",
           "a.properties:3:21: error[out-of-range]: min.insync.replicas is 1 to 2147483647, not 0",
-          "b.properties:1:1: error[duplicate-id]: another file is of number 1 already",
+          "b.properties:1:1: error[duplicate-id]: another file already has the id 1",
           "b.properties:2:32: error[bad-value]: unclean.leader.election.enable is true or false, not \"maybe\"",
           "topics:1:8: error[missing-partition]: \"t\" has 1 partitions, but 0 are described; give the whole output of "
           "kafka-topics.sh --describe"});
@@ -232,7 +232,7 @@ TEST_CASE("files that do not belong together are told from those that do") {
     return all_text(scenario_from_cluster(from).errors);
   };
   CHECK(has(error("process.roles=broker\nnode.id=1\n", "broker.id=2\nzookeeper.connect=z:1\n"),
-            "b.properties:2:1: error[conflict]: other files are of a cluster in KRaft mode"));
+            "b.properties:2:1: error[conflict]: the other files are for KRaft mode"));
   CHECK(has(error("broker.id=1\n", "zookeeper.connect=z:1\n"), "b.properties:1:1: error[missing-key]"));
   CHECK(has(error("broker.id=1\nnode.id=2\n", "broker.id=3\n"), "a.properties:2:9: error[conflict]"));
   CHECK(has(all_text(scenario_from_cluster(one("log4j.rootLogger=INFO\n")).errors), "error[no-broker]"));
@@ -309,8 +309,8 @@ TEST_CASE("a placeholder that nobody has filled in is no value, and is said with
   CHECK(plan_of(one(open)).config.brokers.size() == 3);
   from.properties = {{"a", open}, {"b", "broker.id=1\n"}, {"c", open}, {"d", open}};
   CHECK(plan_of(from).config.brokers.size() == 4);
-  CHECK(has(good(from), "\"a is taken as the file of number 2."));
-  CHECK(has(good(from), "\"d is taken as the file of number 4."));
+  CHECK(has(good(from), "\"a is used as the file of node 2."));
+  CHECK(has(good(from), "\"d is used as the file of node 4."));
   // Of hosts a scenario needs none, of voters their numbers.
   const std::string voters = "node.id=1\nprocess.roles=broker\ncontroller.quorum.voters=";
   CHECK(scenario_from_cluster(one(voters + "7@${A}:1,8@${B}:1,9@${C}:1,10@${D}:1,11@${E}:1\n")).warnings.empty());

@@ -53,7 +53,7 @@ TEST_CASE("brokers and controllers keep the ids that they have") {
 TEST_CASE("what is no broker of the list is told") {
   const std::string cluster = R"({"cluster": {"brokers": [0, 7], "topics": {"t": {"partitions": [[1]]}}}})";
   CHECK(error_of(cluster) == "the number 1 is not a broker; \"brokers\" lists their ids, from 0 to 7");
-  CHECK(error_of(R"({"cluster": {"brokers": [3, 3]}})").starts_with("3 stands twice"));
+  CHECK(error_of(R"({"cluster": {"brokers": [3, 3]}})").starts_with("3 appears twice"));
   CHECK(error_of(R"({"cluster": {"brokers": [0, 7]}, "faults": [{"at": "1s", "crash": "b1"}]})")
             .starts_with("\"b1\" is not a node"));
 }
@@ -67,7 +67,7 @@ TEST_CASE("a topic may say how many partitions and replicas it has") {
   CHECK(error_of(R"({"cluster": {"topics": {"t": {"partitions": 5, "replicas": 4}}}})").find("1 to 3") !=
         std::string::npos);
   CHECK(error_of(R"({"cluster": {"topics": {"t": {"partitions": [[1]], "replicas": 1}}}})")
-            .starts_with("\"partitions\" lists the replicas already"));
+            .starts_with("\"partitions\" already lists the replicas"));
 }
 
 TEST_CASE("leaders take turns, and the replicas of a partition are different brokers") {

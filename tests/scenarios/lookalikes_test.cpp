@@ -16,7 +16,7 @@ TEST_CASE("a placeholder is found as the usual tools write them") {
     CAPTURE(text);
     CHECK(placeholder_in(text) == text);
     CHECK(placeholder_in("rack-" + std::string(text) + "-a") == text);
-    CHECK(advice_on_text(text) == std::string(text) + " is a placeholder that nobody has filled in");
+    CHECK(advice_on_text(text) == std::string(text) + " is a placeholder that is not filled in");
   }
 }
 
@@ -71,7 +71,7 @@ TEST_CASE("true and false are known in other words") {
   }
   for (const std::string_view text : {"False", "no", "off", "0"}) CHECK(advice_on_boolean(text) == "write false");
   CHECK(advice_on_boolean("maybe") == "");
-  CHECK(advice_on_boolean("%FLAG%") == "%FLAG% is a placeholder that nobody has filled in");
+  CHECK(advice_on_boolean("%FLAG%") == "%FLAG% is a placeholder that is not filled in");
 }
 
 }  // namespace lookalikes_test

@@ -50,16 +50,16 @@ TEST_CASE("a client without a rack among racks that lie apart is told of") {
   const Told told = told_by(with_clients(R"({"producer": "p1"},
  {"consumer": "c", "config": {"client.rack": "jp-tokyo"}})"));
   CHECK(told.errors.empty());
-  CHECK(told.warnings == Lines{"t.json:4:27: warning[no-rack]: p1 has no rack: no latency holds for it, as if it stood "
-                               "next to every node; add \"rack\": \"us-east\" or \"jp-tokyo\""});
+  CHECK(told.warnings == Lines{"t.json:4:27: warning[no-rack]: p1 has no rack, so no latency applies to it, as if it "
+                               "were next to every node; add \"rack\": \"us-east\" or \"jp-tokyo\""});
 }
 
 TEST_CASE("a client in a rack where nobody else stands is told the nearest one that is there") {
   const Told told = told_by(with_clients(R"({"producer": "p1", "rack": "us-esat"},
  {"consumer": "c", "config": {"client.rack": "jp-tokio"}})"));
   CHECK(told.warnings ==
-        Lines{"t.json:4:41: warning[unknown-rack]: nobody else stands in \"us-esat\"; did you mean \"us-east\"?",
-              "t.json:5:46: warning[unknown-rack]: nobody else stands in \"jp-tokio\"; did you mean \"jp-tokyo\"?"});
+        Lines{"t.json:4:41: warning[unknown-rack]: no other node is in \"us-esat\"; did you mean \"us-east\"?",
+              "t.json:5:46: warning[unknown-rack]: no other node is in \"jp-tokio\"; did you mean \"jp-tokyo\"?"});
 }
 
 TEST_CASE("an office without a broker is a rack if a latency says how far away it is") {
@@ -71,7 +71,7 @@ TEST_CASE("the way between two racks is told once, whichever is named first") {
   const std::string again = R"(, {"between": ["jp-tokyo", "us-east"], "takes": "1ms"})";
   const Told told = told_by(with_clients(R"({"producer": "p1", "rack": "us-east"})", again));
   REQUIRE(told.errors.size() == 1);
-  CHECK(told.errors[0].find("error[conflict]: how far \"jp-tokyo\" is from \"us-east\" stands here a second time") !=
+  CHECK(told.errors[0].find("error[conflict]: the latency between \"jp-tokyo\" and \"us-east\" appears twice") !=
         std::string::npos);
 }
 

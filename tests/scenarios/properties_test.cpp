@@ -73,10 +73,9 @@ TEST_CASE("escapes stand for what java.util.Properties makes of them") {
 }
 
 TEST_CASE("of a key that stands twice the last value counts, and the second place is told") {
-  CHECK(
-      complaints("broker.id=1\n\n  broker.id = 2\n") ==
-      std::vector<std::string>{"server.properties:3:3: warning[duplicate-key]: \"broker.id\" stands in line 1 already; "
-                               "the last value counts, as for Kafka"});
+  CHECK(complaints("broker.id=1\n\n  broker.id = 2\n") ==
+        std::vector<std::string>{"server.properties:3:3: warning[duplicate-key]: \"broker.id\" appears in line 1 "
+                                 "already; the last value is used, as in Kafka"});
   const std::string text = "a.b=1\na.b=2\n";
   const Source source("x", text);
   Problems problems(source);

@@ -52,7 +52,7 @@ TEST_CASE("what can be read in two ways is refused with both, and nothing is lef
   CHECK(read("1 500 ms") == "\"1 500 ms\" is not a duration; write 1500 ms");
   CHECK(read("10 seconds") == "\"10 seconds\" is not a duration; write \"10s\"");
   CHECK(read("“5s”") == "\"“5s”\" is not a duration; write 5s without the quotes around it");
-  CHECK(read("${PAUSE}") == "\"${PAUSE}\" is not a duration; ${PAUSE} is a placeholder that nobody has filled in");
+  CHECK(read("${PAUSE}") == "\"${PAUSE}\" is not a duration; ${PAUSE} is a placeholder that is not filled in");
 }
 
 TEST_CASE("a whole number may have the commas that it is printed with, and no others") {

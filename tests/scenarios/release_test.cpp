@@ -49,7 +49,7 @@ TEST_CASE("a version is a release, a patch release or one of Confluent Platform"
 
 TEST_CASE("a version that does not exist, or has no such mode, is refused with the reason") {
   const std::string unknown = errors_of(load(R"("version": "2.55")"));
-  CHECK(has(unknown, "no known release"));
+  CHECK(has(unknown, "not a known release"));
   CHECK(has(unknown, "0.10.2 to 3.9"));
   const std::string early = errors_of(load(R"("version": "2.8", "mode": "kraft", "controllers": 1)"));
   CHECK(has(early, "does not run in KRaft mode"));
@@ -64,7 +64,7 @@ TEST_CASE("a feature level holds back what comes with it") {
   CHECK(warnings_of(held) == "");
   CHECK(held.value->rules->isr_channel == model::IsrChannel::zookeeper);
   CHECK(has(errors_of(load(R"("version": "2.6", "config": {"inter.broker.protocol.version": "2.8"})")), "newer than"));
-  CHECK(has(errors_of(load(R"("config": {"inter.broker.protocol.version": "old"})")), "is no value"));
+  CHECK(has(errors_of(load(R"("config": {"inter.broker.protocol.version": "old"})")), "is not a value"));
 }
 
 TEST_CASE("a setting that came later has no effect, and the scenario says so") {
@@ -92,7 +92,7 @@ TEST_CASE("a client has a version of its own, or the cluster's") {
   CHECK(!sim::rules_of(plan, plan.config.producer_id(0)).batches_have_delivery_timeout);
   CHECK(sim::rules_of(plan, plan.config.consumer_id(0)).clients_bootstrap_anew);
   CHECK(!plan.rules->clients_bootstrap_anew);
-  CHECK(has(errors_of(load(R"("version": "3.9")", R"({"producer": "p", "version": "5"})")), "no known release"));
+  CHECK(has(errors_of(load(R"("version": "3.9")", R"({"producer": "p", "version": "5"})")), "not a known release"));
 }
 
 TEST_CASE("a change can be put back, and what that means is told") {

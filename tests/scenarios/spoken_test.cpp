@@ -80,7 +80,7 @@ TEST_CASE("a condition is a state, a sign and a value") {
   CHECK(condition_text("running(b1) = false") == "running(b1) is false");
   CHECK(condition_text("role(t-0,b1) = leader") == "role(t-0, b1) is leader");
   CHECK(condition_text("acknowledged(p1) >= 3") == "acknowledged(p1) >= 3");
-  CHECK(condition_text("hw(t-0,b2)").find("is no comparison") != std::string::npos);
+  CHECK(condition_text("hw(t-0,b2)").find("is not a comparison") != std::string::npos);
   CHECK(condition_text("hw(t-0,b2) >= many").find("is a whole number") != std::string::npos);
   CHECK(condition_text("leader(t-0) = b9").find("\"b9\" is not a broker") != std::string::npos);
   CHECK(condition_text("leadr(t-0) = b1").find("did you mean \"leader\"?") != std::string::npos);
@@ -94,7 +94,7 @@ TEST_CASE("a fact is its name and its fields") {
   CHECK(fact_text("partition_state leader=none") == "partition_state leader=none");
   CHECK(fact_text("controler_elected").find("did you mean \"controller_elected\"?") != std::string::npos);
   CHECK(fact_text("controller_elected brokr=b2").find("did you mean \"broker\"?") != std::string::npos);
-  CHECK(fact_text("controller_elected b2").find("is no field") != std::string::npos);
+  CHECK(fact_text("controller_elected b2").find("is not a field") != std::string::npos);
   CHECK(fact_text("controller_elected epoch=two").find("is a whole number") != std::string::npos);
 }
 

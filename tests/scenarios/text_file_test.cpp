@@ -73,11 +73,11 @@ TEST_CASE("a line ends in LF, CR LF or CR alone") {
 
 TEST_CASE("what is no UTF-8 and has no mark is refused where it stands, with the cause") {
   CHECK(read("{\n  \"é\": \"caf\xE9\"}") ==
-        "a.json:2:12: error[encoding]: this is no UTF-8; saved as Latin-1 or Windows-1252? save it as UTF-8");
+        "a.json:2:12: error[encoding]: this is not UTF-8; saved as Latin-1 or Windows-1252? save it as UTF-8");
   CHECK(read(utf16(u"{ }").substr(2)) ==
-        "a.json:1:2: error[encoding]: a zero byte: this is not a text; saved as UTF-16 without a byte-order mark? "
+        "a.json:1:2: error[encoding]: a zero byte: this is not a text file; saved as UTF-16 without a byte-order mark? "
         "save it as UTF-8");
-  CHECK(read(std::string("ab\0c", 4)) == "a.json:1:3: error[encoding]: a zero byte: this is not a text");
+  CHECK(read(std::string("ab\0c", 4)) == "a.json:1:3: error[encoding]: a zero byte: this is not a text file");
   CHECK(read(std::string("\xFF\xFE\0\0a\0\0\0", 8)) ==
         "a.json:1:1: error[encoding]: this text is saved as UTF-32; save it as UTF-8");
   CHECK(read(utf16(u"a\nbc") + "d") == "a.json:2:3: error[encoding]: half a character of UTF-16: the file is damaged");
@@ -100,7 +100,7 @@ TEST_CASE("a file above the limit is refused before it is read, whatever it is s
     return text.ok() ? "" : headline_of(text.errors.front());
   };
   const std::string wrong =
-      "large.json:1:1: error[too-large]: the file has more than 100 bytes; that is the most that is read";
+      "large.json:1:1: error[too-large]: the file has more than 100 bytes; that is the size limit";
   CHECK(read_up_to(std::string(100, 'x'), 100) == "");
   CHECK(read_up_to(std::string(104, 'x'), 100) == wrong);
   CHECK(read_up_to(utf16(std::u16string(100, u'x')), 100) == "");
@@ -118,14 +118,14 @@ TEST_CASE("what is no file says so") {
 TEST_CASE("lines come one by one, decoded as whole files are") {
   CHECK(lines_of("a\r\nb\rc\n\nd") == Lines{"a", "b", "c", "", "d"});
   CHECK(lines_of(kMark + "look\n") == Lines{"look"});
-  CHECK(lines_of("\xEFx") == Lines{"walk.txt:1:1: error[encoding]: this is no UTF-8; saved as Latin-1 or Windows-1252? "
-                                   "save it as UTF-8"});
+  CHECK(lines_of("\xEFx") ==
+        Lines{"walk.txt:1:1: error[encoding]: this is not UTF-8; saved as Latin-1 or Windows-1252? save it as UTF-8"});
   for (const bool is_big_endian : {false, true}) {
     CHECK(lines_of(utf16(u"next 2\r\n\r\nwhy é\r", is_big_endian)) == Lines{"next 2", "", "why é"});
   }
-  CHECK(lines_of("a\nb\xE9") == Lines{"a",
-                                      "walk.txt:2:2: error[encoding]: this is no UTF-8; saved as Latin-1 or "
-                                      "Windows-1252? save it as UTF-8"});
+  CHECK(lines_of("a\nb\xE9") ==
+        Lines{"a",
+              "walk.txt:2:2: error[encoding]: this is not UTF-8; saved as Latin-1 or Windows-1252? save it as UTF-8"});
   CHECK(lines_of("") == Lines{});
   CHECK(lines_of(utf16(u"")) == Lines{});
   CHECK(lines_of("a\n" + std::string(LineStream::kLineBytesMax + 1, 'x')).back() ==

@@ -103,10 +103,9 @@ TEST_CASE("wrapped lines, joined lines and other text are errors with their plac
   const Read wrapped = read(kHeader + "\tTopic: t\tPartition: 0\tLeader: 1\n  Replicas: 1,2\tIsr: 1,2\n");
   CHECK(wrapped.errors ==
         std::vector<std::string>{
-            "topics:2:22: error[missing-column]: the line has no \"Replicas:\"; a wrapped line is written again as one",
-            "topics:3:3: error[bad-line]: a line begins with \"Topic:\"; this one was wrapped, it seems; write its "
-            "output "
-            "to a file: kafka-topics.sh --describe ... > topics.txt"});
+            "topics:2:22: error[missing-column]: the line has no \"Replicas:\"; join a wrapped line into one line",
+            "topics:3:3: error[bad-line]: a line begins with \"Topic:\"; this line seems to be wrapped; write its "
+            "output to a file: kafka-topics.sh --describe ... > topics.txt"});
   CHECK(read(kHeader + "\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: 1,2\tIsr:\n1,2\n").errors.size() == 1);
   CHECK(read("Topic: t\tPartitionCount: 1 Topic: t\tPartition: 0\tReplicas: 1\n")
             .errors.front()
@@ -134,7 +133,7 @@ TEST_CASE("brokers that are no numbers, stand twice or are in the ISR alone are 
     return read(kHeader + "\tTopic: t\tPartition: 0\tLeader: 1\t" + columns + "\n").errors.front();
   };
   CHECK(error("Replicas: 1,x\tIsr: 1").find("topics:2:46: error[bad-value]") == 0);
-  CHECK(error("Replicas: 1,1\tIsr: 1").find("broker 1 stands twice") != std::string::npos);
+  CHECK(error("Replicas: 1,1\tIsr: 1").find("broker 1 appears twice") != std::string::npos);
   CHECK(error("Replicas: 1,2\tIsr: 3").find("broker 3 is in the ISR, but not among the replicas") != std::string::npos);
   CHECK(error("Replicas: \tIsr: ").find("the partition has no replicas") != std::string::npos);
 }
@@ -168,7 +167,7 @@ TEST_CASE("the prompt of a shell behind the output is named and left out, whatev
     const Read found = read(described + prompt);
     CHECK(found.errors == std::vector<std::string>{});
     REQUIRE(found.warnings.size() == 1);
-    CHECK(found.warnings[0].find("the prompt of a shell") != std::string::npos);
+    CHECK(found.warnings[0].find("a copied shell prompt") != std::string::npos);
     // In the middle it is no prompt, but a line that is missing.
     if (prompt != "$") CHECK(read(prompt + "\n" + described).errors.size() == 1);
   }

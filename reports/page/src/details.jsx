@@ -101,7 +101,7 @@ export function Details({ run, row, go }) {
   const marks = run.marks.filter((mark) => mark.row === row);
   const node = run.node[row];
   return (
-    <section class="details reading" aria-label="The step that is looked at" tabIndex={0}>
+    <section class="details reading" aria-label="The selected step" tabIndex={0}>
       <h2>{seconds(run.t[row])} s · {run.whoOf(row)}{run.number[row] > 0 && <span class="number">event #{run.number[row]}</span>}</h2>
       <p class="headline">{run.label(row)}</p>
       {marks.map((mark) => <p key={mark.name} class="broken">✖ <strong>{mark.name}</strong>{mark.partition && ` of ${mark.partition}`} is broken{mark.note && `, ${mark.note}`}: {mark.what}
@@ -109,7 +109,7 @@ export function Details({ run, row, go }) {
       {fault?.effect && <p>In all, {fault.effect}.</p>}
       <section><h3>What it changed</h3><Difference {...{ run, row }} /></section>
       <Causes {...{ run, row, go }} />
-      {facts.length > 0 && <section><h3>What was told</h3>
+      {facts.length > 0 && <section><h3>Facts emitted</h3>
         <ul class="told">{facts.map((fact, i) => <li key={i}><strong>{fact.name}</strong> <span class="dim">{run.data.meanings[fact.name]}</span><Members fields={fact.fields} /></li>)}</ul></section>}
       {Object.keys(fields).length > 0 && <section><h3>What it carries</h3><Members fields={fields} /></section>}
       {node >= 0 && <details open={whole} onToggle={(event) => setWhole(event.target.open)}>

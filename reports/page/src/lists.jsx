@@ -44,7 +44,7 @@ export function Story({ run, row, go }) {
 function Outcome({ run }) {
   const { data } = run;
   return (
-    <section class="outcome" aria-label="What came of it">
+    <section class="outcome" aria-label="Outcome">
       <p><strong>{data.verdict}</strong> {data.found.join(' · ')} · {data.score}</p>
       {data.proofs.map((text, i) => <pre key={i}>{text}</pre>)}
       {data.complaints.map((text, i) => <p key={i}>{text}</p>)}
@@ -95,7 +95,7 @@ export function Rows({ run, row, go, chosen, wanted }) {
 export function Invariants({ run, go }) {
   const markOf = (one) => run.marks.find((mark) => mark.name === one.name);
   const word = (one) => {
-    if (one.held) return one.exposures > 0 ? '✔ held' : '– not put to the test';
+    if (one.held) return one.exposures > 0 ? '✔ held' : '– not exercised';
     return markOf(one).fails ? '✖ BROKEN' : `✖ broken, ${markOf(one).note}`;
   };
   const rank = (one) => (one.held ? (one.exposures > 0 ? 1 : 2) : 0);
@@ -107,7 +107,7 @@ export function Invariants({ run, go }) {
           const mark = markOf(one);
           return (
             <li key={one.name} class={one.held ? (one.exposures > 0 ? '' : 'dim') : 'bad'}>
-              <strong>{one.name}</strong> <span class="word">{word(one)}{one.exposures > 0 && ` · tested ${one.exposures === 1 ? 'once' : `${one.exposures.toLocaleString('en')} times`}`}</span>
+              <strong>{one.name}</strong> <span class="word">{word(one)}{one.exposures > 0 && ` · exercised ${one.exposures === 1 ? 'once' : `${one.exposures.toLocaleString('en')} times`}`}</span>
               <p>{one.promise}</p>
               {mark && <p>{one.what} <button onClick={() => go(mark.row)}>go to {seconds(run.t[mark.row])} s</button></p>}
             </li>

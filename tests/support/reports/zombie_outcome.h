@@ -123,7 +123,7 @@ inline std::vector<sim::InvariantResult> judged() {
   recovers.exposures = 1;
   recovers.broken = true;
   recovers.at = at_ms(75'000);
-  recovers.breach = {kB1, true, kT0, "b1 lives and is not in the ISR"};
+  recovers.breach = {kB1, true, kT0, "b1 is alive but is not in the ISR"};
   return rows;
 }
 
