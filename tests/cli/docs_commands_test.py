@@ -131,10 +131,10 @@ def test_finds_commands():
     """Commands are found after prompts, in pipelines and across lines, but not in output"""
     page = (
         "```sh\nfencepost new a && fencepost run \\\n a.json  # a comment\n"
-        "cat a.json | fencepost find - --expect '{\"at\": \"1s; 2s\"}' > out | jq .\n```\n"
+        'cat a.json | fencepost find - --expect \'{"at": "1s; 2s"}\' > out | jq .\n```\n'
         "```\n$ ./fencepost --version\nfencepost 0.2.0\n```\nUse `./fencepost list`, or `./fencepost`.\n"
     )
-    wanted = ["fencepost new a", "fencepost run   a.json", "fencepost find - --expect '{\"at\": \"1s; 2s\"}'"]
+    wanted = ["fencepost new a", "fencepost run   a.json", 'fencepost find - --expect \'{"at": "1s; 2s"}\'']
     same(commands_in(page), [*wanted, "./fencepost --version"])
     same(clone_only_calls(page), ["./fencepost --version", "./fencepost list"])
     same(set(TESTED_ELSEWHERE) - set(PAGES), set())
