@@ -100,8 +100,11 @@ struct TopicConfig {
   Offset held_records = 0;           // in each replica when the run begins (sizes.h)
   // "*" or "0:1,0:2", when the run begins (throttles.h).
   std::string leader_replication_throttled_replicas{}, follower_replication_throttled_replicas{};
+  // By partition number: the ISR when the run begins, with the leader first. An empty list, or no entry at all, means
+  // every replica. The other replicas are behind, and do not catch up by themselves.
+  std::vector<Replicas> first_isr{};
   FIELDS(name, assignment, min_insync_replicas, unclean_leader_election_enable, first_partition, record_bytes,
-         held_records, leader_replication_throttled_replicas, follower_replication_throttled_replicas);
+         held_records, leader_replication_throttled_replicas, follower_replication_throttled_replicas, first_isr);
   bool operator==(const TopicConfig&) const = default;
 };
 

@@ -477,6 +477,14 @@ std::span<const ClusterStoryName> cluster_stories() {
   return kStories;
 }
 
+Result<DescribedCluster> describe_cluster(const ClusterFiles& files) {
+  Result<std::string> made = scenario_from_cluster(files);
+  if (!made.ok()) return {{}, std::move(made.errors), std::move(made.warnings)};
+  const sim::Plan plan = *load_scenario("scenario", *made.value).value;
+  const KafkaRelease release{plan.mode, plan.version, plan.config.quorum.eligible_leader_replicas_version > 0};
+  return {DescribedCluster{std::move(*made.value), release, {release}}, {}, std::move(made.warnings)};
+}
+
 Result<std::string> scenario_from_cluster(const ClusterFiles& files) {
   Result<std::string> made = Builder(files).build();
   if (!made.ok()) return made;

@@ -6,6 +6,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "scenarios/json/result.h"
@@ -36,7 +37,36 @@ struct ClusterFiles {
   std::optional<ClusterFile> topics;
   std::string version;  // of Kafka; empty: by inter.broker.protocol.version, else the newest of the mode
   ClusterScenario wanted = ClusterScenario::crash;
+  // These settle what the files leave open.
+  std::string mode{};  // "kraft" or "zookeeper"
+  std::optional<bool> has_eligible_leader_replicas{};
 };
+
+// A kind of Kafka that a cluster may run.
+struct KafkaRelease {
+  std::string mode, version;  // "kraft", "3.9"
+  bool has_eligible_leader_replicas = false;
+  bool operator==(const KafkaRelease&) const = default;
+};
+
+struct DescribedCluster {
+  // The text of a scenario that loads. If the files hold a producer's settings, its first client has them.
+  std::string scenario;
+  KafkaRelease release;  // of that scenario: the newest plausible one, without eligible leader replicas if possible
+  // Every release that the files and the options allow, oldest first within a mode. There is at least one.
+  std::vector<KafkaRelease> plausible{};
+  // Why several releases are plausible, and how to settle it: "topics.txt shows no eligible leader replicas; set
+  // --kafka-version". It is empty if only one release is plausible.
+  std::string release_doubt{};
+  // Everything else that the files do not say, one sentence each: what was assumed, and which input settles it.
+  std::vector<std::string> assumptions{};
+  std::vector<std::string> placed_topics{};  // the files do not name their replicas, so Kafka's own placement is used
+  bool has_producer = false;                 // the files hold a producer's settings
+  std::vector<std::pair<std::string, std::int64_t>> topic_bytes{};  // one copy of each topic, where the files say it
+};
+// Returns the cluster, or everything that is wrong with the files. Warnings name what the scenario leaves out. Neither
+// repeats the value of a key that the model does not know, since that value may be a password.
+Result<DescribedCluster> describe_cluster(const ClusterFiles& files);
 
 // The text of a scenario that loads, or what is wrong with the files, all of it. Warnings name what the scenario leaves
 // out. No value of a key that the model does not know is in either, since it may be a password.
