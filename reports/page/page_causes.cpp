@@ -14,7 +14,7 @@ namespace {
 using sim::Cause;
 
 constexpr std::size_t kStepsShown = 8;
-// Finding causes looks at the whole run each time: of a long run with a long story only the beginning is explained.
+// A slice may cover much of the run, so only the beginning of a long run with a long story is explained.
 constexpr std::size_t kEventsLookedAt = 20'000'000;
 
 // What is to be explained, by event. For a broken invariant that includes the step that put it to the test.
@@ -38,15 +38,22 @@ std::map<std::uint64_t, std::vector<Cause>> questions_of(const StepWords& words,
 
 void write_causes(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus) {
   const StepWords words(plan, run);
-  json.key("causes");
-  json.begin_array();
+  std::vector<std::uint64_t> events;
+  std::vector<std::vector<Cause>> questions;
   for (const auto& [event, targets] : questions_of(words, run)) {
     if (!focus.has_row(run.event(event).order)) continue;
-    const sim::Slice slice = sim::slice_of(plan, run, targets);
+    events.push_back(event);
+    questions.push_back(targets);
+  }
+  const std::vector<sim::Slice> slices = sim::slices_of(plan, run, questions);
+  json.key("causes");
+  json.begin_array();
+  for (std::size_t i = 0; i < slices.size(); ++i) {
+    const sim::Slice& slice = slices[i];
     const std::vector<Cause> steps = sim::essence_of(slice, kStepsShown);
     if (steps.size() < 2) continue;
     json.begin_object();
-    json.member("row", focus.row_of(run.order(Cause::event(event))));
+    json.member("row", focus.row_of(run.order(Cause::event(events[i]))));
     json.member("left", slice.steps.size() - steps.size());
     json.key("steps");
     json.begin_array();

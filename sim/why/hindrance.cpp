@@ -1,6 +1,7 @@
 #include "sim/why/hindrance.h"
 
 #include <algorithm>
+#include <array>
 
 #include "model/base/small_vec.h"
 
@@ -10,6 +11,47 @@ namespace {
 using Nodes = std::vector<model::NodeId>;
 
 }  // namespace
+
+bool is_time_out(model::TimerKind kind) {
+  using enum model::TimerKind;
+  static constexpr std::array kTimeOuts{zk_expire,
+                                        zk_read_timeout,
+                                        zk_connect_timeout,
+                                        isr_check,
+                                        produce_wait,
+                                        fetcher_timeout,
+                                        alter_partition_timeout,
+                                        shutdown_timeout,
+                                        sender_timeout,
+                                        client_timeout,
+                                        client_connect_timeout,
+                                        delivery_timeout,
+                                        metadata_timeout,
+                                        quorum_election,
+                                        quorum_fetch,
+                                        quorum_check,
+                                        quorum_request,
+                                        lifecycle_timeout,
+                                        lifecycle_give_up,
+                                        fence_stale_brokers};
+  return std::find(kTimeOuts.begin(), kTimeOuts.end(), kind) != kTimeOuts.end();
+}
+
+std::vector<model::NodeId> silent_ones(const model::Fact& fact) {
+  if (const auto* closed = std::get_if<model::ZkSessionClosed>(&fact)) {
+    return closed->expired ? std::vector{closed->owner} : std::vector<model::NodeId>{};
+  }
+  if (const auto* changed = std::get_if<model::BrokerChanged>(&fact)) {
+    return changed->fenced ? std::vector{changed->broker} : std::vector<model::NodeId>{};
+  }
+  std::vector<model::NodeId> gone;
+  if (const auto* shrunk = std::get_if<model::IsrShrinkProposed>(&fact)) {
+    for (const model::NodeId node : shrunk->isr) {
+      if (!shrunk->to.contains(node)) gone.push_back(node);
+    }
+  }
+  return gone;
+}
 
 Hindrances::Hindrances(const Plan& plan, const CausalRun& run) : spans_(fault_spans(plan, run.outcome.faults)) {}
 

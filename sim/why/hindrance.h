@@ -9,6 +9,11 @@
 
 namespace sim {
 
+// Whether a timer of this kind fires because another process was not heard.
+bool is_time_out(model::TimerKind kind);
+// Those whose silence a step noticed, as it told; empty: it did not say.
+std::vector<model::NodeId> silent_ones(const model::Fact& fact);
+
 struct Hindrance {
   std::uint32_t number = 0;    // of the fault
   std::uint32_t ended_by = 0;  // 0: it was at work still

@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "model/invariants/view.h"
 #include "sim/why/hindrance.h"
@@ -16,31 +17,6 @@ using model::NodeId;
 
 // Latency and processing take less. A message that takes longer was held back.
 constexpr model::Duration kOnTime = model::milliseconds(100);
-
-bool is_time_out(model::TimerKind kind) {
-  using enum model::TimerKind;
-  static constexpr std::array kTimeOuts{zk_expire,
-                                        zk_read_timeout,
-                                        zk_connect_timeout,
-                                        isr_check,
-                                        produce_wait,
-                                        fetcher_timeout,
-                                        alter_partition_timeout,
-                                        shutdown_timeout,
-                                        sender_timeout,
-                                        client_timeout,
-                                        client_connect_timeout,
-                                        delivery_timeout,
-                                        metadata_timeout,
-                                        quorum_election,
-                                        quorum_fetch,
-                                        quorum_check,
-                                        quorum_request,
-                                        lifecycle_timeout,
-                                        lifecycle_give_up,
-                                        fence_stale_brokers};
-  return std::find(kTimeOuts.begin(), kTimeOuts.end(), kind) != kTimeOuts.end();
-}
 
 // What a fact is about, for state at one node.
 enum class Topic : std::uint8_t { none, partition, controller, broker, quorum };
@@ -73,28 +49,15 @@ Subject subject_of(const model::Fact& fact) {
       fact);
 }
 
-// Those whose silence a step noticed, as it told; empty: it did not say.
-std::vector<NodeId> silent_ones(const model::Fact& fact) {
-  if (const auto* closed = std::get_if<model::ZkSessionClosed>(&fact)) {
-    return closed->expired ? std::vector{closed->owner} : std::vector<NodeId>{};
-  }
-  if (const auto* changed = std::get_if<model::BrokerChanged>(&fact)) {
-    return changed->fenced ? std::vector{changed->broker} : std::vector<NodeId>{};
-  }
-  std::vector<NodeId> gone;
-  if (const auto* shrunk = std::get_if<model::IsrShrinkProposed>(&fact)) {
-    for (const NodeId node : shrunk->isr) {
-      if (!shrunk->to.contains(node)) gone.push_back(node);
-    }
-  }
-  return gone;
-}
-
 class Slicer {
  public:
   Slicer(const Plan& plan, const CausalRun& run) : plan_(plan), run_(run), hindrances_(plan, run) { read_events(); }
 
   Slice slice(const std::vector<Cause>& targets, std::optional<model::PartitionId> partition) {
+    partitions_.clear();
+    known_.clear();
+    linked_.clear();
+    notable_.clear();
     slice_.targets = targets;
     look_at(targets);
     if (partition) partitions_ = {*partition};
@@ -108,7 +71,7 @@ class Slicer {
     std::sort(slice_.steps.begin(), slice_.steps.end(), earlier);
     std::stable_sort(slice_.links.begin(), slice_.links.end(),
                      [&](const Link& a, const Link& b) { return earlier(a.to, b.to); });
-    return std::move(slice_);
+    return std::exchange(slice_, {});
   }
 
  private:
@@ -121,6 +84,9 @@ class Slicer {
       for (std::size_t f = event.facts_begin; f < event.facts_end; ++f) {
         const model::Fact& fact = run_.outcome.facts[f].fact;
         const Subject subject = subject_of(fact);
+        if (std::holds_alternative<model::BecameLeader>(fact) || std::holds_alternative<model::RecordsAppended>(fact)) {
+          facts_about_[{subject.which, fact.index()}].push_back(f);
+        }
         // A refusal does not change the node.
         const bool is_refusal = std::holds_alternative<model::RequestFenced>(fact) ||
                                 std::holds_alternative<model::NotEnoughReplicas>(fact);
@@ -162,8 +128,11 @@ class Slicer {
     });
   }
 
-  bool is_notable(std::uint64_t number) const {
-    bool found = false;
+  // One step of a large cluster has thousands of facts, and each of them may ask about the same earlier step.
+  bool is_notable(std::uint64_t number) {
+    const auto [known, is_new] = notable_.try_emplace(number, false);
+    bool& found = known->second;
+    if (!is_new) return found;
     each_own_fact(number, [&](const model::Fact& fact) {
       const bool is_check = std::holds_alternative<model::IsrCheckStarted>(fact);
       found = found || (!is_check && (tells_records_ || !is_routine(fact)));
@@ -181,9 +150,7 @@ class Slicer {
     if (known_.insert(run_.order(step)).second) slice_.steps.push_back(step);
   }
   void link(Cause from, Cause to, LinkKind kind, std::vector<std::uint64_t> through = {}, std::uint64_t last = 0) {
-    for (const Link& known : slice_.links) {
-      if (known.from == from && known.to == to) return;
-    }
+    if (!linked_.emplace(run_.order(from), run_.order(to)).second) return;
     slice_.links.push_back({from, to, kind, std::move(through), last});
   }
 
@@ -311,7 +278,7 @@ class Slicer {
     link(before, Cause::event(number), kind, through);
   }
 
-  bool is_told(std::uint64_t number) const {
+  bool is_told(std::uint64_t number) {
     return is_notable(number) || !delay_of(number).empty() || !silence_before(number).empty();
   }
 
@@ -353,10 +320,12 @@ class Slicer {
   // The nearest earlier step of another node that told such a fact about the partition, after the boot.
   template <typename F, typename Fits>
   std::uint64_t last_told(std::size_t before, model::PartitionId partition, Fits fits) const {
-    for (std::size_t i = before; i-- > 0;) {
-      const F* fact = std::get_if<F>(&run_.outcome.facts[i].fact);
-      if (fact != nullptr && fact->partition == partition && run_.told_by[i].is_event() &&
-          fits(run_.outcome.facts[i].node, *fact)) {
+    const auto found = facts_about_.find({index(partition), model::Fact(F{}).index()});
+    if (found == facts_about_.end()) return 0;
+    const std::vector<std::size_t>& facts = found->second;
+    for (auto at = std::lower_bound(facts.begin(), facts.end(), before); at != facts.begin();) {
+      const std::size_t i = *--at;
+      if (run_.told_by[i].is_event() && fits(run_.outcome.facts[i].node, std::get<F>(run_.outcome.facts[i].fact))) {
         return run_.told_by[i].event();
       }
     }
@@ -442,9 +411,15 @@ class Slicer {
   };
   std::map<std::size_t, std::vector<Decision>> decided_;  // by partition: its state was written
   std::map<NodeId, std::vector<std::uint64_t>> started_;
+  // By partition and kind of fact: the places in Outcome::facts of the facts that last_told looks for.
+  std::map<std::pair<std::size_t, std::size_t>, std::vector<std::size_t>> facts_about_;
+
+  // The members below belong to the slice that is being made.
   std::set<model::PartitionId> partitions_;  // that the targets are about; empty: all
   bool tells_records_ = false;
-  std::set<std::size_t> known_;  // by order
+  std::set<std::size_t> known_;                           // by order
+  std::set<std::pair<std::size_t, std::size_t>> linked_;  // by order
+  std::map<std::uint64_t, bool> notable_;                 // by event
   std::vector<Cause> open_;
   Slice slice_;
 };
@@ -475,6 +450,13 @@ bool cuts_nothing(const model::Fact& fact) {
 Slice slice_of(const Plan& plan, const CausalRun& run, const std::vector<Cause>& targets,
                std::optional<model::PartitionId> partition) {
   return Slicer(plan, run).slice(targets, partition);
+}
+
+std::vector<Slice> slices_of(const Plan& plan, const CausalRun& run, const std::vector<std::vector<Cause>>& questions) {
+  Slicer slicer(plan, run);
+  std::vector<Slice> slices;
+  for (const std::vector<Cause>& targets : questions) slices.push_back(slicer.slice(targets, std::nullopt));
+  return slices;
 }
 
 }  // namespace sim

@@ -55,6 +55,8 @@ struct Slice {
 // targets concern.
 Slice slice_of(const Plan& plan, const CausalRun& run, const std::vector<Cause>& targets,
                std::optional<model::PartitionId> partition = {});
+// The slice of each list of targets, as slice_of makes it. The run is read only once.
+std::vector<Slice> slices_of(const Plan& plan, const CausalRun& run, const std::vector<std::vector<Cause>>& questions);
 
 // A fact that comes with each record or round, and is no news by itself.
 bool is_routine(const model::Fact& fact);

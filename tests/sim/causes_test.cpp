@@ -210,4 +210,22 @@ TEST_CASE("why a new controller was elected reads as it always did") {
   tests::check_golden("why_zombie.txt", text);
 }
 
+TEST_CASE("slices that are made together are the slices that are made one by one") {
+  const sim::Plan plan = library("zombie-controller");
+  const sim::CausalRun run = sim::run_with_causes(plan);
+  std::vector<std::vector<Cause>> questions;
+  for (std::size_t i = 0; i < run.told_by.size(); ++i) {
+    const bool is_news = run.outcome.facts[i].at >= sim::Time{0} && !sim::is_routine(run.outcome.facts[i].fact);
+    if (run.told_by[i].is_event() && (is_news || i % 100 == 0)) questions.push_back({run.told_by[i]});
+  }
+  REQUIRE(questions.size() > 20);
+  const std::vector<sim::Slice> together = sim::slices_of(plan, run, questions);
+  REQUIRE(together.size() == questions.size());
+  for (std::size_t i = 0; i < questions.size(); ++i) {
+    const sim::Slice alone = sim::slice_of(plan, run, questions[i]);
+    CHECK(together[i].steps == alone.steps);
+    CHECK(together[i].links.size() == alone.links.size());
+  }
+}
+
 }  // namespace causes_test
