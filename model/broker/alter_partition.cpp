@@ -81,6 +81,7 @@ void lose_answer(const Context& context, Broker& broker) {
       settle(context, broker, item, refused);
     }
   }
+  for (const AlterPartitionItem& item : sent) broker.memory.alter_partition.queued.erase(item.partition);
   sent.clear();
 }
 
@@ -123,11 +124,9 @@ void send_waiting(const Context& context, Broker& broker) {
 void submit_alter_partition(const Context& context, Broker& broker, PartitionId p) {
   Partition& partition = broker.partition(p);
   AlterPartitionChannel& channel = broker.memory.alter_partition;
-  const auto about_p = [&](const AlterPartitionItem& other) { return other.partition == p; };
   // A partition has one item at a time. Otherwise an answer to an item of an older epoch could be taken for the answer
   // to this one.
-  if (std::any_of(channel.waiting.begin(), channel.waiting.end(), about_p) ||
-      std::any_of(channel.sent.begin(), channel.sent.end(), about_p)) {
+  if (!channel.queued.insert(p)) {
     partition.pending = PendingIsr::none;
     partition.proposed.clear();
     context.tell(IsrChangeRefused{p, ErrorCode::operation_not_attempted});
@@ -159,11 +158,14 @@ void on_alter_partition_answer(const Context& context, Broker& broker, const Alt
   }
   channel.in_flight = false;
   const SmallVec<AlterPartitionItem, 1> sent = std::exchange(channel.sent, {});
+  for (const AlterPartitionItem& item : sent) channel.queued.erase(item.partition);
   std::map<PartitionId, const AlterPartitionResult*> results;
   for (const AlterPartitionResult& result : response.partitions) results.emplace(result.partition, &result);
   for (const AlterPartitionItem& item : sent) {
     const auto found = results.find(item.partition);
-    if (found != results.end() && !settle(context, broker, item, *found->second)) channel.waiting.push_back(item);
+    if (found == results.end() || settle(context, broker, item, *found->second)) continue;
+    channel.queued.insert(item.partition);
+    channel.waiting.push_back(item);
   }
   send_waiting(context, broker);
 }

@@ -33,6 +33,7 @@
 #include <variant>
 #include <vector>
 
+#include "model/base/id_index.h"
 #include "model/base/small_vec.h"
 #include "model/base/sparse_vec.h"
 #include "model/broker/controller_channel.h"
@@ -120,7 +121,8 @@ struct AlterPartitionChannel : ControllerChannel {
   bool backing_off = false;                 // no request is sent until alter_partition_retry fires
   SmallVec<AlterPartitionItem, 1> waiting;  // to be sent; at most one item for a partition
   SmallVec<AlterPartitionItem, 1> sent;     // those of the request in flight
-  FIELDS(state, controller, connection, in_flight, backing_off, waiting, sent, failed_connects);
+  IdIndex<PartitionId> queued;              // the partitions of `waiting` and `sent`
+  FIELDS(state, controller, connection, in_flight, backing_off, waiting, sent, queued, failed_connects);
 };
 
 struct ShutdownProgress {

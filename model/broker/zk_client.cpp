@@ -116,7 +116,7 @@ void on_expired(const Context& context, Broker& broker) {
   const SessionId session = std::exchange(zk.session, 0);
   zk.watches.clear();
   // An owner may send a new request when it gets its reply. That request belongs to the next session.
-  const SmallVec<ZkPending, 1> failed = std::exchange(zk.pending, {});
+  const Queue<ZkPending, 1> failed = std::exchange(zk.pending, {});
   context.tell(ZkSessionExpiredSeen{session});
   ZkResponse expired;
   expired.code = ZkCode::session_expired;
@@ -180,8 +180,7 @@ void on_response(const Context& context, Broker& broker, const ZkResponse& respo
     return pending.sent && pending.request.xid == response.xid;
   });
   if (at == zk.pending.end()) return;  // of set_watches
-  const ZkPending answered = std::move(*at);
-  zk.pending.erase(at);
+  const ZkPending answered = zk.pending.take(at);
   register_watch(zk, answered.request, response);
   on_zk_reply(context, broker, answered.owner, answered.tag, answered.request, response);
 }
@@ -227,7 +226,7 @@ void close_session(const Context& context, Broker& broker) {
 
 void zk_request(const Context& context, Broker& broker, ZkOwner owner, std::uint32_t tag, ZkRequest request) {
   ZkClient& zk = broker.memory.zk;
-  ZkPending& pending = zk.pending.emplace_back(ZkPending{false, owner, tag, std::move(request)});
+  ZkPending& pending = zk.pending.push_back(ZkPending{false, owner, tag, std::move(request)});
   if (zk.state == ZkClient::State::connected) send_pending(context, broker, pending);
 }
 

@@ -6,6 +6,7 @@
 // again.
 #pragma once
 
+#include "model/base/queue.h"
 #include "model/base/small_vec.h"
 #include "model/ids.h"
 #include "model/message.h"
@@ -42,8 +43,8 @@ struct ZkClient {
   std::uint32_t connection = 0;  // number of the current or last connection
   Instant last_send;
   Instant last_heard;
-  SmallVec<ZkPending, 1> pending;  // in order
-  SmallVec<ZkOp, 2> watches;       // op type exists/get/children and path of each watch that is armed
+  Queue<ZkPending, 1> pending;  // in order
+  SmallVec<ZkOp, 2> watches;    // op type exists/get/children and path of each watch that is armed
   FIELDS(state, session, timeout, last_zxid, next_xid, connection, last_send, last_heard, pending, watches);
 };
 

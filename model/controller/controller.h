@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "model/base/id_index.h"
 #include "model/base/one_of.h"
 #include "model/base/small_vec.h"
 #include "model/message.h"
@@ -332,7 +333,10 @@ struct ControlBatch {
   Brokers metadata_to;
   std::vector<PartitionId> metadata_about;  // the partitions that it names
   std::int32_t other_partitions = 0;        // how many unmodelled partitions it and every LeaderAndIsr name too
-  FIELDS(leader_and_isr, stop_replica, metadata, metadata_to, metadata_about, other_partitions);
+  IdIndex<NodeId> in_metadata_to;
+  IdIndex<PartitionId> in_metadata_about;
+  FIELDS(leader_and_isr, stop_replica, metadata, metadata_to, metadata_about, other_partitions, in_metadata_to,
+         in_metadata_about);
 };
 
 struct Controller {

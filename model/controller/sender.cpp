@@ -1,7 +1,7 @@
 // How the controller sends requests to brokers (controller/ControllerChannelManager, RequestSendThread,
 // AbstractControllerBrokerRequestBatch). Steps gather them in a batch. Each broker has a queue and a connection with
 // one request in flight, which is repeated until it is answered.
-#include <algorithm>
+#include <utility>
 
 #include "model/controller/steps.h"
 
@@ -90,14 +90,13 @@ void add_leader_and_isr(Controller& controller, const Replicas& to, PartitionId 
 void add_metadata(Controller& controller, const Brokers& to) {
   controller.batch.metadata = true;
   for (const NodeId broker : to) {
-    if (!controller.batch.metadata_to.contains(broker)) controller.batch.metadata_to.push_back(broker);
+    if (controller.batch.in_metadata_to.insert(broker)) controller.batch.metadata_to.push_back(broker);
   }
 }
 
 void add_metadata(Controller& controller, const Brokers& to, PartitionId p) {
   add_metadata(controller, to);
-  std::vector<PartitionId>& about_which = controller.batch.metadata_about;
-  if (std::find(about_which.begin(), about_which.end(), p) == about_which.end()) about_which.push_back(p);
+  if (controller.batch.in_metadata_about.insert(p)) controller.batch.metadata_about.push_back(p);
 }
 
 void add_stop_replica(Controller& controller, NodeId to, PartitionId p, bool deletes) {
