@@ -106,6 +106,7 @@ model_sources = with_rules + files(
   'message.cpp',
   'metadata/image.cpp',
   'metadata/metadata_log.cpp',
+  'metadata/replay_cache.cpp',
   'node.cpp',
   'node_values.cpp',
   'quorum/controller_server.cpp',

@@ -17,6 +17,7 @@
 
 namespace model {
 
+class ReplayCache;
 struct Rules;
 struct Throttles;
 
@@ -235,6 +236,7 @@ struct Context {
   const Choices& choices;
   Effects& out;
   const Throttles* throttles = nullptr;  // null: no replica is ever throttled
+  ReplayCache* replays = nullptr;        // saves time and changes no result; may be null
 
   template <typename B>
   void send(const ConnectionId& via, B&& body) const {

@@ -3,10 +3,12 @@
 // replicas (server/metadata/BrokerMetadataPublisher, ReplicaManager.applyDelta). All records that are read in one step
 // are applied together.
 #include <algorithm>
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "model/broker/broker.h"
+#include "model/metadata/replay_cache.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -16,7 +18,8 @@ namespace {
 struct Before {
   bool published = false;
   PartitionTable partitions;
-  std::vector<TopicRegistration> topics;  // by TopicId
+  TopicTable topics;
+  const std::vector<PartitionSummary>* changed = nullptr;  // the partitions, if the replay cache knows them
 };
 
 Before remember(const KraftMemory& kraft) { return {kraft.published, kraft.image.partitions, kraft.image.topics}; }
@@ -24,12 +27,13 @@ Before remember(const KraftMemory& kraft) { return {kraft.published, kraft.image
 // Of every partition, if nothing was published before.
 template <typename Visit>
 void for_each_changed(const MetadataImage& image, const Before& before, Visit&& visit) {
-  if (before.published) {
-    return image.partitions.for_each_change(before.partitions, [&](std::size_t i) {
-      if (image.partitions[i].partition_epoch != before.partitions[i].partition_epoch) visit(i);
-    });
+  if (!before.published) {
+    for (std::size_t i = 0; i < image.partitions.size(); ++i) visit(summary_of(image.partitions, i));
+  } else if (before.changed != nullptr) {
+    for (const PartitionSummary& partition : *before.changed) visit(partition);
+  } else {
+    for_each_changed_partition(before.partitions, image.partitions, visit);
   }
-  for (std::size_t i = 0; i < image.partitions.size(); ++i) visit(i);
 }
 
 // --- the loader ----------------------------------------------------------------------------------
@@ -50,6 +54,24 @@ bool replay_batch(const Context& context, KraftMemory& kraft, const MetadataBatc
 bool reads_on(const Context& context, const KraftMemory& kraft, LeaderEpoch epoch) {
   return context.rules.kraft.loader_survives_leader_change || kraft.listener.epoch == -1 ||
          kraft.listener.epoch == epoch;
+}
+
+// Reads the committed batches through the replay cache, and returns the partitions that they change. Returns null and
+// reads nothing in the unusual cases, which read_committed handles.
+const std::vector<PartitionSummary>* read_cached(const Context& context, Broker& broker) {
+  if (context.replays == nullptr || !context.rules.kraft.loader_survives_leader_change) return nullptr;
+  KraftMemory& kraft = *broker.memory.kraft;
+  const Raft raft = raft_of(broker);
+  const MetadataBatch* first = next_committed(raft, kraft.listener);
+  if (first == nullptr || snapshot_to_load(raft, kraft.listener) != nullptr) return nullptr;
+  const MetadataLog& log = raft.disk.log;
+  const std::span batches(first, log.batches.data() + first_batch_at(log, raft.memory.high_watermark));
+  const ReplayResult* result = context.replays->result_of(kraft.image, batches);
+  if (result == nullptr) return nullptr;
+  kraft.image = result->image;
+  kraft.listener.next_offset = batches.back().end();
+  kraft.listener.epoch = batches.back().epoch;
+  return &result->changed;
 }
 
 // Reads every committed record. False: the process ends.
@@ -116,9 +138,8 @@ void set_cache(Broker& broker, const Before& before) {
   const MetadataImage& image = memory.kraft->image;
   memory.cached_controller = known_controller(broker);
   memory.cached_live = active_brokers(image);
-  for_each_changed(image, before, [&](std::size_t p) {
-    const PartitionRegistration& partition = image.partitions[p];
-    memory.cached[p] = {partition.exists, partition.leader, partition.leader_epoch};
+  for_each_changed(image, before, [&](const PartitionSummary& partition) {
+    memory.cached[index(partition.partition)] = {partition.exists, partition.leader, partition.leader_epoch};
   });
 }
 
@@ -157,10 +178,10 @@ void apply_partitions(const Context& context, Broker& broker, const Before& befo
   SmallVec<PartitionId, 4> to_follow;
   SmallVec<PartitionId, 4> to_lead;
   bool is_any_misplaced = false;
-  for_each_changed(image, before, [&](std::size_t i) {
-    const PartitionId p = partition_id(i);
-    const PartitionRegistration& partition = image.partitions[i];
-    if (!partition.assignment.replicas.contains(broker.id)) {
+  for_each_changed(image, before, [&](const PartitionSummary& partition) {
+    const PartitionId p = partition.partition;
+    const std::size_t i = index(p);
+    if (!partition.replicas.contains(broker.id)) {
       // Also a replica that only an earlier process has had (LogManager.isStrayKraftReplica).
       if (!std::as_const(broker.disk).partitions[i].created) return;
       stop_fetching(context, broker, p);
@@ -168,7 +189,7 @@ void apply_partitions(const Context& context, Broker& broker, const Before& befo
     } else {
       (partition.leader == broker.id ? to_lead : to_follow).push_back(p);
       const bool is_new = before.published && !before.partitions[i].assignment.replicas.contains(broker.id);
-      is_any_misplaced |= is_new && directory_of(partition, broker.id) != broker.disk.raft->directory;
+      is_any_misplaced |= is_new && directory_of(image.partitions[i], broker.id) != broker.disk.raft->directory;
     }
   });
   // The controller took it for the disk of an earlier process (ReplicaManager.maybeUpdateTopicAssignment).
@@ -181,6 +202,7 @@ void apply_partitions(const Context& context, Broker& broker, const Before& befo
 
 void tell_changed_configs(const Context& context, const Broker& broker, const Before& before) {
   const MetadataImage& image = broker.memory.kraft->image;
+  if (image.topics == before.topics) return;
   for (std::size_t i = 0; i < image.topics.size(); ++i) {
     const TopicSettings& settings = image.topics[i].settings;
     if (settings == before.topics[i].settings) continue;
@@ -221,7 +243,8 @@ void load_metadata(const Context& context, Broker& broker) {
   const bool has_more = has_something_to_read(broker);
   if (!has_more && kraft.published) return;
   const bool is_idle = kraft.published && has_only_no_ops(broker);
-  const Before before = is_idle ? Before{} : remember(kraft);
+  Before before = is_idle ? Before{} : remember(kraft);
+  if (!is_idle) before.changed = read_cached(context, broker);
   if (!read_committed(context, broker)) return;
   make_snapshot_if_due(context, raft_of(broker), kraft.image);
   note_catching_up(kraft);

@@ -118,8 +118,8 @@ Breach& Judge::breach_at(const PartitionId* p) {
   due_ |= states;
   const PartitionId* partition = partition_of(told.fact);
   if (partition == nullptr) [[unlikely]] {
-    // A fact about the cluster or a broker concerns every partition.
-    for (std::size_t p = 0; p < history_.partitions.size(); ++p) add_due(partition_id(p));
+    // A fact about the cluster or a broker concerns every partition, once there are any.
+    for (std::size_t p = 0; history_.has_partitions && p < history_.partitions.size(); ++p) add_due(partition_id(p));
   } else {
     add_due(*partition);
   }

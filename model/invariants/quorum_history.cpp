@@ -23,9 +23,10 @@ MetadataPlace place_of(const MetadataLog& log, std::size_t at) {
   return {batch.epoch, batch.base_offset, batch.end(), before, content_of(batch)};
 }
 
-bool comes_before(const MetadataPlace& a, const MetadataPlace& b) {
+// A lambda, so that a binary search inlines it.
+constexpr auto comes_before = [](const MetadataPlace& a, const MetadataPlace& b) {
   return std::tie(a.epoch, a.base_offset) < std::tie(b.epoch, b.base_offset);
-}
+};
 
 // The first member that appends a batch decides its place. What other members append is compared with that.
 void note_appended(QuorumHistory& history, const View& view, NodeId teller, const MetadataAppended& told) {

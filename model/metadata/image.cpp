@@ -66,9 +66,9 @@ bool apply(MetadataImage& image, const RegisterControllerRecord& record, Offset)
 }
 
 bool apply(MetadataImage& image, const TopicRecord& record, Offset) {
-  TopicRegistration& topic = image.topics[index(record.topic)];
+  const TopicRegistration& topic = image.topics[index(record.topic)];
   if (topic.exists) return false;
-  topic.exists = true;
+  image.topics.set(index(record.topic), {true, topic.settings});
   return true;
 }
 
@@ -133,7 +133,7 @@ bool apply(MetadataImage& image, const PartitionChangeRecord& record, Offset) {
 }
 
 bool apply(MetadataImage& image, const ConfigRecord& record, Offset) {
-  image.topics[index(record.topic)].settings = record.settings;
+  image.topics.set(index(record.topic), {image.topics[index(record.topic)].exists, record.settings});
   return true;
 }
 
@@ -149,7 +149,23 @@ bool apply(MetadataImage&, const NoOpRecord&, Offset) { return true; }
 bool apply(MetadataImage&, const LeaderChangeRecord&, Offset) { return true; }
 bool apply(MetadataImage&, const VotersRecord&, Offset) { return true; }
 
+std::uint64_t hash_of_topic(std::size_t i, const TopicRegistration& row) {
+  Hasher hasher;
+  hasher.add(i);
+  hash_append(hasher, row);
+  return hasher.value();
+}
+
 }  // namespace
+
+TopicTable::TopicTable(std::vector<TopicRegistration> rows) : rows_(std::move(rows)) {
+  for (std::size_t i = 0; i < size(); ++i) content_ += hash_of_topic(i, (*this)[i]);
+}
+
+void TopicTable::set(std::size_t i, TopicRegistration row) {
+  content_ += hash_of_topic(i, row) - hash_of_topic(i, (*this)[i]);
+  rows_.own()[i] = row;
+}
 
 PartitionTable::PartitionTable(std::size_t size) {
   if (size == 0) return;  // as every empty table
@@ -162,9 +178,12 @@ PartitionTable::PartitionTable(std::size_t size) {
 
 MetadataImage empty_image(const ClusterConfig& config) {
   MetadataImage image;
+  std::vector<TopicRegistration> topics;
+  topics.reserve(config.topics.size());
   for (const TopicConfig& topic : config.topics) {
-    image.topics.push_back({false, {topic.min_insync_replicas, topic.unclean_leader_election_enable}});
+    topics.push_back({false, {topic.min_insync_replicas, topic.unclean_leader_election_enable}});
   }
+  image.topics = TopicTable(std::move(topics));
   image.partitions = PartitionTable(config.partitions.size());
   return image;
 }

@@ -13,6 +13,7 @@
 #include "model/ids.h"
 #include "model/metadata/partition_table.h"
 #include "model/metadata/records.h"
+#include "model/metadata/topic_table.h"
 
 namespace model {
 
@@ -27,12 +28,6 @@ struct BrokerRegistration {
   FIELDS(broker, incarnation, broker_epoch, registered_at, fenced, in_controlled_shutdown, directory);
   bool operator==(const BrokerRegistration&) const = default;
 };
-struct TopicRegistration {
-  bool exists = false;
-  TopicSettings settings;  // the configured ones before the first ConfigRecord
-  FIELDS(exists, settings);
-  bool operator==(const TopicRegistration&) const = default;
-};
 struct ControllerRegistration {
   NodeId controller = kNoNode;
   Incarnation incarnation = 0;
@@ -44,9 +39,9 @@ struct MetadataImage {
   Offset offset = 0;                        // the image has every record below it
   SmallVec<BrokerRegistration, 4> brokers;  // registered ones, by NodeId
   SmallVec<ControllerRegistration, 4> controllers;
-  std::vector<TopicRegistration> topics;  // by TopicId
-  PartitionTable partitions;              // by PartitionId
-  std::int16_t metadata_version = 0;      // 0: the log holds no bootstrap records yet
+  TopicTable topics;                  // by TopicId
+  PartitionTable partitions;          // by PartitionId
+  std::int16_t metadata_version = 0;  // 0: the log holds no bootstrap records yet
   std::int16_t eligible_leader_replicas_version = 0;
   std::int32_t data_records = 0;  // how many records it has, control records not counted
   FIELDS(offset, brokers, controllers, topics, partitions, metadata_version, eligible_leader_replicas_version,

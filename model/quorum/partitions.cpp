@@ -63,7 +63,7 @@ void add_logs_offline(const ControllerContext& c, NodeId broker, Records& record
 
 void add_broker_unfenced(const ControllerContext& c, NodeId broker, Records& records) {
   add_registration_change(c, broker, FenceChange::unfence, false, records);
-  if (!c.context.rules.kraft.unfencing_elects) return;
+  if (!c.context.rules.kraft.unfencing_elects || !c.image().partitions.any_leaderless()) return;
   BrokerEvent event;
   event.comes = broker;
   add_changes(c, event, records, [](const PartitionRegistration& each) { return each.leader == kNoNode; });

@@ -28,6 +28,7 @@ void append_batch(const Context& context, Raft raft, MetadataBatch batch) {
   Voters voters;
   Offset voters_at = kUnknownOffset;
   for (const MetadataRecord& record : batch.records) {
+    if (!is_control(record)) break;  // a batch has either control records or data records
     if (const auto* changed = std::get_if<VotersRecord>(&record)) voters = changed->voters, voters_at = at;
     ++at;
   }
@@ -82,6 +83,7 @@ void drain(const Context& context, Raft raft) {
 }
 
 void flush_appended(Raft raft) {
+  if (raft.memory.appended_to == 0) return;
   MetadataLog& log = raft.disk.log;
   log.flushed = std::max(log.flushed, std::min(raft.memory.appended_to, log.end()));
   raft.memory.appended_to = 0;

@@ -223,6 +223,7 @@ void begin_raft_shutdown(const Context& context, Raft raft) {
 }
 
 const MetadataBatch* next_committed(const Raft& raft, const RaftListener& listener) {
+  if (listener.next_offset >= raft.memory.high_watermark) return nullptr;
   const MetadataLog& log = raft.disk.log;
   const std::size_t at = first_batch_at(log, listener.next_offset);
   if (at == log.batches.size()) return nullptr;

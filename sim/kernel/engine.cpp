@@ -10,6 +10,9 @@
 namespace sim {
 namespace {
 
+// With fewer brokers a ReplayCache saves less time than it takes.
+constexpr std::size_t kBrokersForReplayCache = 10;
+
 bool takes_power(const Fault& fault) { return fault.kind == FaultKind::power_loss; }
 
 std::uint32_t pick(void* source, std::uint32_t n) {
@@ -42,6 +45,7 @@ Engine::Engine(const Plan& run, Observer* watcher)
     timers.note_origins(origins);
   }
   if (run.config.is_kraft()) committed.emplace(run.config);
+  if (run.config.brokers.size() >= kBrokersForReplayCache) replays.emplace();
   if (!run.links.bandwidths.empty()) transfers.emplace(run);
   if (has_throttled_replicas(run)) throttles = model::make_throttles(run.config);
   schedule_plan(*this);
@@ -188,7 +192,8 @@ void Engine::take_step(model::NodeId node, const model::Input& input) {
   const model::Clock clock(model::Instant{there.clock.shows_us(now_us)});
   const model::Choices choices{&pick, &there.choices};
   effects.clear();
-  const model::Context context{*there.rules, plan.config, clock, choices, effects, throttles ? &*throttles : nullptr};
+  model::Context context{*there.rules, plan.config, clock, choices, effects, throttles ? &*throttles : nullptr};
+  if (replays) context.replays = &*replays;
   model::step(context, nodes[static_cast<std::size_t>(node)], input);
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "model/data/throttles.h"
+#include "model/metadata/replay_cache.h"
 #include "model/node.h"
 #include "sim/kernel/committed_metadata.h"
 #include "sim/kernel/connections.h"
@@ -88,6 +89,7 @@ struct Engine {
   Writeback writeback;
   std::optional<Transfers> transfers;         // if the plan has bandwidths
   std::optional<model::Throttles> throttles;  // if it has throttled replicas
+  std::optional<model::ReplayCache> replays;  // if it has many brokers
 
   std::vector<Control> controls;         // by the slot of their event
   std::vector<WaitingAct> acts;          // by the slot of their event

@@ -84,6 +84,7 @@ void OutageTallier::measure(Time at, Partition& partition, NodeId before) {
 // A fault gives no broker a role, so an outage lasts until a fact says that a broker has taken over.
 void OutageTallier::measure_all(Time at) {
   without_controller_.set(!has_taken_over_ || !processes_.acts(in_office_), at);
+  if (!has_partitions_) return;
   for (Partition& partition : partitions_) measure(at, partition, partition.leader);
 }
 
@@ -97,6 +98,7 @@ void OutageTallier::office_ends(NodeId holder) {
 
 void OutageTallier::on_end(Time at, NodeId node) {
   office_ends(node);
+  if (!has_partitions_) return measure_all(at);
   for (Partition& partition : partitions_) {
     if (partition.leader == node) partition.has_taken_role = false;
     if (partition.outgoing == node) partition.outgoing = model::kNoNode;
@@ -132,7 +134,7 @@ bool OutageTallier::controller_told(NodeId node, const Fact& fact) {
 
 void OutageTallier::state_changes(Time at, const model::PartitionStateChanged& changed) {
   Partition& partition = partitions_[model::index(changed.partition)];
-  partition.exists = true;
+  partition.exists = has_partitions_ = true;
   const NodeId before = std::exchange(partition.leader, changed.state.leader);
   if (before != partition.leader && std::exchange(partition.has_taken_role, false)) partition.outgoing = before;
   partition.isr = changed.state.isr;

@@ -77,6 +77,7 @@ class OutageTallier {
   model::NodeId in_office_ = model::kNoNode;
   std::int64_t epoch_ = 0;  // the highest of any controller
   bool has_taken_over_ = false;
+  bool has_partitions_ = false;  // one exists; until then hundreds of brokers start without a look at each partition
   Stopwatch without_controller_;
   std::vector<Partition> partitions_;
 };

@@ -48,6 +48,7 @@ class KraftBroker {
 
   model::Rules rules;  // a test may change them
   const model::Throttles* throttles = nullptr;
+  model::ReplayCache* replays = nullptr;
   const model::ClusterConfig& config() const { return config_; }
   model::Broker* operator->() { return &broker_; }
   model::Broker& operator*() { return broker_; }
@@ -62,7 +63,7 @@ class KraftBroker {
     out_.clear();
     const model::Clock clock(now_);
     const model::Choices choices;
-    model::step(model::Context{rules, config_, clock, choices, out_, throttles}, broker_, input);
+    model::step(model::Context{rules, config_, clock, choices, out_, throttles, replays}, broker_, input);
     if (const auto* fired = std::get_if<model::TimerFired>(&input)) timers_.erase(fired->key);
     for (const model::TimerKey& key : out_.disarms) timers_.erase(key);
     for (const model::Arm& arm : out_.arms) timers_.insert(arm.key);

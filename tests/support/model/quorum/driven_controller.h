@@ -251,8 +251,9 @@ struct DrivenController {
     const auto replace = [&](PartitionRegistration& partition) { partition = state; };
     controller().working->partitions.change(0, replace);
     controller().stable.partitions.change(0, replace);
-    controller().working->topics[0].exists = true;
-    controller().stable.topics[0].exists = true;
+    for (TopicTable* topics : {&controller().working->topics, &controller().stable.topics}) {
+      topics->set(0, {true, (*topics)[0].settings});
+    }
   }
   void enable_elr() { rules.kraft.eligible_leader_replicas = true; }
 };
