@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <utility>
 #include <vector>
@@ -19,7 +20,8 @@ class SparseVec {
   void assign(std::size_t size, const T& usual) {
     size_ = size;
     usual_ = usual;
-    stretches_.assign((size + kStretch - 1) / kStretch, {});
+    shift_ = static_cast<unsigned>(std::countr_zero(size < kLong ? kStretch : kStretch / 2));
+    stretches_.assign((size + stretch_size() - 1) >> shift_, {});
     first_ = {};
   }
 
@@ -34,19 +36,18 @@ class SparseVec {
   T& front() { return (*this)[0]; }
   // Null: no place of its stretch is used.
   T* find(std::size_t i) {
-    std::vector<T>& stretch = stretches_[i / kStretch];
-    return stretch.empty() ? nullptr : &stretch[i % kStretch];
+    std::vector<T>& stretch = stretches_[i >> shift_];
+    return stretch.empty() ? nullptr : &stretch[place_of(i)];
   }
   // The first place from i on whose stretch is used; size() if there is none.
   std::size_t next_used(std::size_t i) const {
-    while (i < size_ && stretches_[i / kStretch].empty()) i = (i / kStretch + 1) * kStretch;
+    while (i < size_ && stretches_[i >> shift_].empty()) i = ((i >> shift_) + 1) << shift_;
     return std::min(i, size_);
   }
   // visit(place, value), ascending, where the stretch is used.
   template <typename Visit>
   void for_each_used(Visit&& visit) {
-    for (std::size_t i = next_used(0); i < size_; i = next_used(i + 1))
-      visit(i, stretches_[i / kStretch][i % kStretch]);
+    for (std::size_t i = next_used(0); i < size_; i = next_used(i + 1)) visit(i, stretches_[i >> shift_][place_of(i)]);
   }
 
   template <typename Which>
@@ -76,6 +77,13 @@ class SparseVec {
   Iterator end() const { return {*this, size_}; }
 
  private:
+  // From this size on a stretch has half as many places, because most places of a used stretch are wasted.
+  static constexpr std::size_t kLong = 4096;
+  static_assert(std::has_single_bit(kStretch) && kStretch > 1);
+
+  std::size_t stretch_size() const { return std::size_t{1} << shift_; }
+  std::size_t place_of(std::size_t i) const { return i & (stretch_size() - 1); }  // in its stretch
+
   // The short way to the first stretch, which is all that a small cluster has. A copy has to find its own.
   struct Shortcut {
     Shortcut() = default;
@@ -89,21 +97,22 @@ class SparseVec {
   };
 
   [[gnu::noinline, gnu::cold, gnu::pure]] const T& look_up(std::size_t i) const {
-    const std::vector<T>& stretch = stretches_[i / kStretch];
-    return stretch.empty() ? usual_ : stretch[i % kStretch];
+    const std::vector<T>& stretch = stretches_[i >> shift_];
+    return stretch.empty() ? usual_ : stretch[place_of(i)];
   }
   [[gnu::noinline, gnu::cold]] T& use(std::size_t i) {
-    std::vector<T>& stretch = stretches_[i / kStretch];
-    if (stretch.empty()) stretch.assign(std::min(kStretch, size_ - i / kStretch * kStretch), usual_);
-    if (i < kStretch) {
+    std::vector<T>& stretch = stretches_[i >> shift_];
+    if (stretch.empty()) stretch.assign(std::min(stretch_size(), size_ - (i - place_of(i))), usual_);
+    if (i < stretch_size()) {
       first_.places = stretch.data();
       first_.size = stretch.size();
     }
-    return stretch[i % kStretch];
+    return stretch[place_of(i)];
   }
 
   Shortcut first_;
   std::size_t size_ = 0;
+  unsigned shift_ = 0;  // a stretch has 2 ^ shift_ places
   T usual_{};
   std::vector<std::vector<T>> stretches_;  // empty: each of its places has the usual value
 };

@@ -136,6 +136,13 @@ void ask(const Context& context, Broker& broker, Fetcher& fetcher, Fetcher::Aske
   return asked;
 }
 
+// The replicas of a large cluster do not fit the processor's caches, so a session pays even for a single partition.
+bool is_worth_a_session(const ClusterConfig& config, const FetchRequest& request) {
+  constexpr std::size_t kManyBrokers = 100;
+  return std::cmp_greater_equal(request.partitions.size(), config.fetch_session_partitions) ||
+         config.brokers.size() >= kManyBrokers;
+}
+
 void ask_records(const Context& context, Broker& broker, Fetcher& fetcher) {
   const BrokerSettings& settings = context.config.broker(broker.id);
   FetchRequest request;
@@ -170,7 +177,7 @@ void ask_records(const Context& context, Broker& broker, Fetcher& fetcher) {
   }
   if (fetcher.in_session) {
     request.kind = FetchKind::incremental;
-  } else if (std::cmp_greater_equal(request.partitions.size(), context.config.fetch_session_partitions)) {
+  } else if (is_worth_a_session(context.config, request)) {
     request.kind = FetchKind::full;
     fetcher.in_session = true;
   }

@@ -72,7 +72,7 @@ std::uint32_t Connections::find_open(model::NodeId node, const model::Connection
   std::vector<std::uint32_t>& last_used = last_used_[static_cast<std::size_t>(node)];
   last_used.resize(2 * nodes_, kNoSlot);
   const std::size_t side = node == id.client ? kClient : kServer;
-  std::uint32_t& last = last_used[2 * static_cast<std::size_t>(side == kClient ? id.server : id.client) + side];
+  std::uint32_t& last = last_used[place_among_last_used(node, id)];
   if (last == kNoSlot || connections_[last].id != id || !connections_[last].sides[side].open)
     last = find(node, name_at(node, id));
   return last;

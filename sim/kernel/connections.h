@@ -108,6 +108,12 @@ class Connections {
   bool has_late_packets(std::int64_t soon_us) const;
   std::size_t open_connections(model::NodeId node) const { return sockets_[static_cast<std::size_t>(node)].size(); }
 
+  // They only load data into the processor's cache; see prefetch.h.
+  void prefetch_packet(std::uint32_t packet) const;
+  void prefetch_arrival(std::uint32_t packet) const;
+  void prefetch_connection(model::NodeId node, const model::ConnectionId& id) const;
+  void prefetch_dice(model::NodeId node, const model::ConnectionId& id) const;
+
  private:
   enum class Host : std::uint8_t { off, listening, dark };
 
@@ -151,6 +157,10 @@ class Connections {
   std::uint32_t find(model::NodeId node, std::uint64_t name);
   std::uint32_t find_open(model::NodeId node, const model::ConnectionId& id);
   std::uint32_t find_among_many(model::NodeId node, const model::ConnectionId& id);
+  static std::size_t place_among_last_used(model::NodeId node, const model::ConnectionId& id) {
+    return node == id.client ? 2 * static_cast<std::size_t>(id.server) : 2 * static_cast<std::size_t>(id.client) + 1;
+  }
+  const Connection* used_last(model::NodeId node, const model::ConnectionId& id) const;  // null: none is remembered
   void forget(model::NodeId node, std::uint64_t name);
   std::uint32_t new_connection(const model::ConnectionId& id);
   void free_if_unused(std::uint32_t connection);

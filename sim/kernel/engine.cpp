@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/kernel/faults.h"
+#include "sim/kernel/prefetch.h"
 #include "sim/kernel/trace_ring.h"
 #include "sim/kernel/triggers.h"
 
@@ -53,6 +54,8 @@ Engine::Engine(const Plan& run, Observer* watcher)
 
 [[gnu::flatten]] bool Engine::advance(std::int64_t limit_us) {
   for (Event event; queue.pop_until(limit_us, event);) {
+    if (queue.has_coming()) [[unlikely]]
+      prefetch_events(*this, queue.take_coming());
     while (writeback.next_us() <= event.at_us) writeback.wake(nodes);
     now_us = event.at_us;
     bool seen = false;

@@ -2,43 +2,21 @@
 // number drawn when the event was scheduled, so no run depends on how a heap breaks ties.
 //
 // Nearly all events that come up were scheduled a moment ago, and nearly all that wait are time-outs of seconds. So the
-// first have a short sorted row of their own, and never climb through the 4-ary heap of the others.
+// first have a short sorted row of their own, and never climb through the 4-ary heap of the others. When that heap is
+// large, a Calendar takes the events of the next second.
 #pragma once
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "model/base/ensure.h"
+#include "sim/kernel/calendar.h"
+#include "sim/kernel/event.h"
 
 namespace sim {
-
-// Which table the slot of an event refers to.
-enum class Wake : std::uint8_t {
-  packet,   // PacketPool
-  timer,    // Timers
-  control,  // faults and starts
-  act,      // an operator's act that waited for a paused process
-};
-
-struct Event {
-  static constexpr unsigned kSlotBits = 24, kWakeBits = 2;
-  static constexpr std::uint64_t kSlotMask = (std::uint64_t{1} << kSlotBits) - 1;
-
-  std::int64_t at_us = 0;
-  std::uint64_t order = 0;  // sequence (38 bits), wake (2), slot (24)
-
-  Wake wake() const { return static_cast<Wake>((order >> kSlotBits) & 3U); }
-  std::uint32_t slot() const { return static_cast<std::uint32_t>(order & kSlotMask); }
-};
-static_assert(sizeof(Event) == 16);
-
-inline bool comes_before(const Event& a, const Event& b) {
-  if (a.at_us != b.at_us) [[likely]]
-    return a.at_us < b.at_us;
-  return a.order < b.order;
-}
 
 class EventQueue {
  public:
@@ -62,8 +40,8 @@ class EventQueue {
     *at = event;
   }
 
-  bool empty() const { return soon_count_ == 0 && heap_.empty(); }
-  std::size_t size() const { return soon_count_ + heap_.size(); }
+  bool empty() const { return size() == 0; }
+  std::size_t size() const { return soon_count_ + heap_.size() + calendar_.size(); }
 
   // False: no event comes at or before `limit_us`.
   bool pop_until(std::int64_t limit_us, Event& next) {
@@ -72,11 +50,19 @@ class EventQueue {
       if (next.at_us > limit_us) return false;
       --soon_count_;
     } else {
-      if (heap_.empty() || first_later_.at_us > limit_us) return false;
+      if (first_later_.order == kEnd.order || first_later_.at_us > limit_us) return false;
       next = pop_later();
     }
-    soon_until_us_ = next.at_us + kSoonUs;
+    soon_until_us_ = next.at_us + soon_us_;
     return true;
+  }
+
+  // Whether many events will come up soon that take_coming has not returned yet.
+  bool has_coming() const { return has_coming_; }
+  // Those events, which stay in the queue. They are valid until the queue changes.
+  std::span<const Event> take_coming() {
+    has_coming_ = false;
+    return calendar_.group();
   }
 
  private:
@@ -84,6 +70,7 @@ class EventQueue {
   static constexpr std::uint64_t kPlannedEnd = std::uint64_t{1} << Event::kSlotBits;
   static constexpr std::int64_t kSoonUs = 10'000;
   static constexpr std::size_t kSoonMost = 128;
+  static constexpr std::size_t kLargeHeap = 2'048;
   static constexpr Event kEnd{INT64_MAX, UINT64_MAX};  // after every event
 
   static std::uint64_t order_of(std::uint64_t sequence, Wake wake, std::uint32_t slot) {
@@ -92,6 +79,9 @@ class EventQueue {
   }
 
   [[gnu::noinline]] void push_later(const Event event) {
+    if (comes_before(event, first_later_)) first_later_ = event;
+    const bool suits_calendar = heap_.size() >= kLargeHeap && event.at_us < soon_until_us_ + Calendar::kReachUs;
+    if (suits_calendar && calendar_.offer(event)) return;
     heap_.push_back(event);
     std::size_t at = heap_.size() - 1;
     while (at != 0) {
@@ -101,14 +91,21 @@ class EventQueue {
       at = parent;
     }
     heap_[at] = event;
-    first_later_ = heap_.front();
   }
 
   [[gnu::noinline]] Event pop_later() {
-    const Event first = heap_.front(), last = heap_.back();
-    heap_.pop_back();
-    if (!heap_.empty()) sink(last);
+    const Event first = first_later_;
+    if (!calendar_.empty() && !comes_before(first, calendar_.first())) {
+      has_coming_ = calendar_.pop() && calendar_.is_busy();
+      // The sorted row is only fast while it is short.
+      soon_us_ = calendar_.is_busy() ? Calendar::kBucketUs : kSoonUs;
+    } else {
+      const Event last = heap_.back();
+      heap_.pop_back();
+      if (!heap_.empty()) sink(last);
+    }
     first_later_ = heap_.empty() ? kEnd : heap_.front();
+    if (!calendar_.empty() && comes_before(calendar_.first(), first_later_)) first_later_ = calendar_.first();
     return first;
   }
 
@@ -132,10 +129,13 @@ class EventQueue {
   }
 
   std::vector<Event> heap_;
+  Calendar calendar_;
+  bool has_coming_ = false;
+  std::int64_t soon_us_ = kSoonUs;
   std::uint64_t planned_ = 0, sequence_ = kPlannedEnd;
   std::int64_t soon_until_us_ = INT64_MIN;
   std::size_t soon_count_ = 0;
-  Event first_later_ = kEnd;                     // the root of the heap
+  Event first_later_ = kEnd;                     // the earliest of the heap and the calendar
   std::array<Event, kSoonMost + 1> soon_{kEnd};  // the earliest last
 };
 

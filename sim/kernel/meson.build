@@ -1,4 +1,5 @@
 sim_kernel_sources = files(
+  'calendar.cpp',
   'committed_metadata.cpp',
   'condition.cpp',
   'connections.cpp',
@@ -9,6 +10,7 @@ sim_kernel_sources = files(
   'faults.cpp',
   'machines.cpp',
   'plan.cpp',
+  'prefetch.cpp',
   'retransmission.cpp',
   'roles.cpp',
   'timers.cpp',

@@ -40,6 +40,10 @@ class Timers {
   model::TimerKey key(std::uint32_t slot) const { return at(slot).key; }
   model::NodeId node(std::uint32_t slot) const { return at(slot).node; }
 
+  // They only load data into the processor's cache; see prefetch.h.
+  void prefetch(std::uint32_t slot) const;
+  void prefetch(model::NodeId node, model::TimerKey key) const;
+
  private:
   static constexpr std::int64_t kNever = INT64_MIN;
 

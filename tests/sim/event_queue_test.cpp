@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 #include <vector>
 
 #include <doctest/doctest.h>
@@ -67,6 +68,44 @@ TEST_CASE("the queue sorts like a sorted list, whatever is pushed between the po
     now = event.at_us;
     reference.pop_back();
   }
+}
+
+TEST_CASE("a queue with thousands of events keeps their order, whether they are dense or sparse") {
+  for (const std::int64_t spread : {3'000, 900'000, 1'100'000, 40'000'000}) {
+    CAPTURE(spread);
+    EventQueue queue;
+    std::set<Event, decltype(&sim::comes_before)> reference(&sim::comes_before);
+    sim::Dice dice(5);
+    std::int64_t now = -2'000'000;
+    const auto push = [&](std::int64_t least, std::int64_t most) {
+      const Event event{now + dice.range(least, most), queue.draw_order(Wake::timer, 1)};
+      queue.push(event);
+      reference.insert(event);
+    };
+    for (int i = 0; i < 2'500; ++i) push(30'000'000, 31'000'000);
+    for (int i = 0; i < 3'000; ++i) push(0, spread);
+    for (int round = 0; !reference.empty(); ++round) {
+      REQUIRE(queue.size() == reference.size());
+      if (Event early; dice.below(4) == 0) REQUIRE_FALSE(queue.pop_until(reference.begin()->at_us - 1, early));
+      const Event event = sim::test::next_event(queue);
+      REQUIRE(event.order == reference.begin()->order);
+      now = event.at_us;
+      reference.erase(reference.begin());
+      if (round < 20'000) push(0, dice.below(2) == 0 ? 200 : spread);
+    }
+    CHECK(queue.empty());
+  }
+}
+
+TEST_CASE("a calendar refuses the events that it could not keep in order") {
+  sim::Calendar calendar;
+  REQUIRE(calendar.offer({1'000, 1}));
+  CHECK_FALSE(calendar.offer({1'001, 2}));
+  CHECK_FALSE(calendar.offer({0, 3}));
+  CHECK_FALSE(calendar.offer({2 * sim::Calendar::kReachUs, 4}));
+  CHECK(calendar.offer({sim::Calendar::kReachUs, 5}));
+  calendar.pop();
+  CHECK(calendar.first().order == 5);
 }
 
 }  // namespace event_queue_test

@@ -45,6 +45,16 @@ TEST_CASE("the last stretch ends with the vector") {
   CHECK(used(numbers) == std::vector<std::size_t>{8, 9});
 }
 
+TEST_CASE("a long vector has shorter stretches") {
+  Numbers numbers;
+  numbers.assign(5'001, 7);
+  for (const std::size_t at : {1U, 2U, 4'003U, 5'000U}) numbers[at] = static_cast<std::int32_t>(at);
+  CHECK(used(numbers) == std::vector<std::size_t>{0, 1, 2, 3, 4'002, 4'003, 5'000});
+  const Numbers& seen = numbers;
+  for (const std::size_t at : {1U, 2U, 4'003U, 5'000U}) CHECK(seen[at] == static_cast<std::int32_t>(at));
+  CHECK(seen[3] == 7);
+}
+
 TEST_CASE("it holds what a plain vector holds, copies are apart, and used places do not change the hash") {
   sim::Dice dice(1);
   for (int round = 0; round < 200; ++round) {

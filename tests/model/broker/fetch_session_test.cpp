@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include "sim/kernel/world.h"
 #include "tests/support/model/broker/following_broker.h"
 #include "tests/support/scenarios/plan_of_text.h"
 #include "tests/support/sim/campaign.h"
@@ -94,6 +95,18 @@ TEST_CASE("a follower of four partitions opens a session, and leaves out those t
   follower.receive(via, response);
   CHECK(follower.only<FetchRequest>().kind == FetchKind::incremental);
   CHECK(follower.only<FetchRequest>().partitions.size() == 1);
+}
+
+TEST_CASE("from a hundred brokers on, a fetcher of one partition opens a session") {
+  for (const int brokers : {99, 100}) {
+    const sim::Plan plan = plan_of_text(R"({"cluster": {"brokers": )" + std::to_string(brokers) +
+                                        R"(, "topics": {"t": {"partitions": [[1, 2]]}}}, "until": "1s"})");
+    sim::World world(plan, nullptr);
+    world.run_until(plan.until);
+    const auto& fetchers = std::get<Broker>(world.nodes()[2]).memory.fetchers;
+    REQUIRE(fetchers.size() == 1);
+    CHECK(fetchers[0].in_session == (brokers == 100));
+  }
 }
 
 TEST_CASE("under random faults a run with sessions is the run without them") {
