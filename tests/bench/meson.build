@@ -44,6 +44,8 @@ bench_futures = executable(
 
 benchmark('futures', bench_futures, args: files('../random/neutral.json', '../random/kraft.json'), timeout: 300)
 
+benchmark('growth', python, args: [files('growth.py'), fencepost], timeout: 900)
+
 benchmark('instructions', python, args: [files('count_instructions.py'), bench_events], timeout: 300)
 
 benchmark('pages', python, args: [files('../cli/pages_test.py'), fencepost, '--measure'], timeout: 300)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Times clusters of growing size, and prints the table of docs/performance.md.
 
-  tests/bench/sizes.py build/cli/fencepost               every row, some three minutes
+  tests/bench/sizes.py build/cli/fencepost               every row, about a minute
   tests/bench/sizes.py build/cli/fencepost --up-to 30    clusters of up to 30 brokers
 
 Each run is a minute of a cluster in KRaft mode under load, in which one broker dies and comes back. One run at a time.
