@@ -84,16 +84,34 @@ std::string nodes_of(const std::vector<std::int32_t>& ids) {
   return is_plain ? std::to_string(ids.size()) : lines_of(words_of(ids), "    ");
 }
 
+// The names of brokers and controllers, as a list.
+std::string servers_of(const ClusterSketch& sketch, const std::vector<std::int32_t>& ids) {
+  std::vector<std::string> names;
+  for (const std::int32_t id : ids) {
+    const bool is_controller = std::binary_search(sketch.controllers.begin(), sketch.controllers.end(), id) &&
+                               !std::binary_search(sketch.brokers.begin(), sketch.brokers.end(), id);
+    names.push_back(quoted((is_controller ? "c" : "b") + std::to_string(id)));
+  }
+  return lines_of(names, "    ");
+}
+
+std::vector<std::string> members_of(const SketchRack& rack) {
+  std::vector<std::string> members = words_of(rack.brokers);
+  for (const std::int32_t id : rack.controllers) members.push_back(quoted("c" + std::to_string(id)));
+  return members;
+}
+
 std::string text_of_racks(const std::vector<SketchRack>& racks) {
   std::string text;
   for (const SketchRack& rack : racks) {
-    text += (text.empty() ? "" : ", ") + quoted(rack.name) + ": " + list_of(rack.brokers);
+    std::string members;
+    for (const std::string& member : members_of(rack)) members += (members.empty() ? "" : ", ") + member;
+    text += (text.empty() ? "" : ", ") + quoted(rack.name) + ": [" + members + "]";
   }
   if (text.size() <= kColumns) return "{" + text + "}";
   text.clear();
   for (const SketchRack& rack : racks) {
-    text +=
-        (text.empty() ? "      " : ",\n      ") + quoted(rack.name) + ": " + lines_of(words_of(rack.brokers), "      ");
+    text += (text.empty() ? "      " : ",\n      ") + quoted(rack.name) + ": " + lines_of(members_of(rack), "      ");
   }
   return "{\n" + text + "\n    }";
 }
@@ -111,6 +129,13 @@ std::string text_of_topic(const SketchTopic& topic) {
   std::vector<std::string> partitions;
   for (const std::vector<std::int32_t>& partition : topic.partitions) partitions.push_back(list_of(partition));
   std::string text = "      " + quoted(topic.name) + ": {\"partitions\": " + lines_of(partitions, "      ");
+  if (!topic.isr.empty()) {
+    std::vector<std::string> rows;
+    rows.reserve(topic.isr.size());
+    for (const auto& [number, isr] : topic.isr) rows.push_back(quoted(std::to_string(number)) + ": " + list_of(isr));
+    const std::string list = lines_of(rows, "      ");
+    text += ", \"isr\": {" + list.substr(1, list.size() - 2) + "}";
+  }
   if (!topic.holds.empty()) text += ", \"holds\": " + quoted(topic.holds);
   if (!topic.config.empty()) text += ", \"config\": {" + object_of(topic.config, ", ") + "}";
   return text + "}";
@@ -128,8 +153,13 @@ std::vector<std::string> notes_on_cluster(const ClusterSketch& sketch) {
         "and the partitions' sizes are guesses. Write your own values, add a \"disk\", and set a later \"until\" if "
         "copying takes longer.");
   }
+  if (!sketch.down.empty()) notes.emplace_back("down: these servers do not run until a \"start\" fault starts them.");
+  if (!sketch.ephemeral.empty()) notes.emplace_back("ephemeral: these servers lose their disk whenever they stop.");
   if (!sketch.others_note.empty()) notes.push_back("other_partitions: " + sketch.others_note);
   notes.emplace_back("topics: the replicas of each partition, the preferred leader first.");
+  if (std::any_of(sketch.topics.begin(), sketch.topics.end(), [](const SketchTopic& t) { return !t.isr.empty(); })) {
+    notes.emplace_back("isr: the ISR of a partition at the start, the leader first. The other replicas are behind.");
+  }
   return notes;
 }
 
@@ -143,6 +173,8 @@ std::string text_of_cluster(const ClusterSketch& sketch) {
   } else if (sketch.is_kraft) {
     text += "    \"controllers\": " + nodes_of(sketch.controllers) + ",\n";
   }
+  if (!sketch.down.empty()) text += "    \"down\": " + servers_of(sketch, sketch.down) + ",\n";
+  if (!sketch.ephemeral.empty()) text += "    \"ephemeral\": " + servers_of(sketch, sketch.ephemeral) + ",\n";
   if (!sketch.network.empty()) text += "    \"network\": " + quoted(sketch.network) + ",\n";
   if (!sketch.racks.empty()) text += "    \"racks\": " + text_of_racks(sketch.racks) + ",\n";
   if (!sketch.config.empty()) {

@@ -19,10 +19,14 @@ struct SketchTopic {
   std::vector<std::vector<std::int32_t>> partitions;  // replicas, the preferred leader first
   std::vector<SketchSetting> config;
   std::string holds{};  // "1GB"; empty: no data
+  // The partitions that start with another ISR than all their running replicas: the number of each, ascending, and its
+  // ISR, the leader first. An ISR is not empty and has only replicas of its partition.
+  std::vector<std::pair<std::int32_t, std::vector<std::int32_t>>> isr{};
 };
 struct SketchRack {
   std::string name;
   std::vector<std::int32_t> brokers;
+  std::vector<std::int32_t> controllers{};  // among ClusterSketch::controllers
 };
 struct ClusterSketch {
   bool is_kraft = false;
@@ -31,6 +35,9 @@ struct ClusterSketch {
   std::vector<std::int32_t> brokers;      // all, ascending
   std::vector<std::int32_t> controllers;  // those of their own, ascending
   std::vector<std::int32_t> combined;     // brokers that are controllers as well
+  // In these two lists, an id that is both among `brokers` and among `controllers` means the broker.
+  std::vector<std::int32_t> down;       // brokers and controllers that do not run at the start
+  std::vector<std::int32_t> ephemeral;  // brokers and controllers that lose their disk whenever they stop
   std::vector<SketchSetting> config;
   std::vector<std::pair<std::int32_t, std::vector<SketchSetting>>> per_broker;
   std::vector<SketchRack> racks;
