@@ -3,17 +3,21 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/data/first_isr.h"
 #include "model/data/sizes.h"
 
 namespace model {
 namespace {
 
 // The records wait on the disks until the topic is created.
-void lay_held_records(const TopicConfig& topic, std::vector<Node>& nodes) {
+void lay_held_records(const ClusterConfig& config, const TopicConfig& topic, std::vector<Node>& nodes) {
   const PartitionDisk disk{.log = held_log(topic.held_records), .checkpoint = topic.held_records};
   auto p = static_cast<std::size_t>(topic.first_partition);
   for (const Replicas& replicas : topic.assignment) {
-    for (const NodeId id : replicas) std::get<Broker>(nodes[static_cast<std::size_t>(id)]).disk.partitions[p] = disk;
+    for (const NodeId id : replicas) {
+      if (starts_behind(config, partition_id(p), id)) continue;
+      std::get<Broker>(nodes[static_cast<std::size_t>(id)]).disk.partitions[p] = disk;
+    }
     ++p;
   }
 }
@@ -47,7 +51,7 @@ std::vector<Node> make_cluster(const ClusterConfig& config) {
     nodes.emplace_back(std::move(consumer));
   }
   for (const TopicConfig& topic : config.topics) {
-    if (topic.held_records > 0) lay_held_records(topic, nodes);
+    if (topic.held_records > 0) lay_held_records(config, topic, nodes);
   }
   return nodes;
 }

@@ -48,6 +48,7 @@ reports_sources = with_rules + files(
   'story/narrator_consumers.cpp',
   'story/narrator_quorum.cpp',
   'story/outage_words.cpp',
+  'story/start_words.cpp',
   'story/step_words.cpp',
   'story/story.cpp',
   'test/github.cpp',

@@ -56,6 +56,7 @@ scenarios_sources = with_rules + files(
   'plan/places.cpp',
   'plan/setting_tables.cpp',
   'plan/spoken.cpp',
+  'plan/start_state.cpp',
   'plan/state_words.cpp',
   'plan/topics.cpp',
   'plan/unmodelled_keys.cpp',

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/broker/broker.h"
+#include "model/data/first_isr.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -146,6 +147,10 @@ void make_follower(const Context& context, Broker& broker, const LeaderAndIsrPar
   complete_parked_requests(context, broker, p);
   const bool other_leader = previous_leader != kNoNode && previous_leader != item.leader;
   if (!may_fetch || !is_new_epoch || (other_leader && !context.rules.follower_fetches_from_new_leader)) return;
+  if (item.is_new && item.leader_epoch == 0 && starts_behind(context.config, p, broker.id)) {
+    partition.fetch_state = FetchState::failed;
+    return;
+  }
   start_fetching(context, broker, p, previous_leader);
 }
 

@@ -155,13 +155,17 @@ LeaderAndIsrPartition item_of(const Context& context, PartitionId p, const Parti
   return item;
 }
 
-void follow(const Context& context, Broker& broker, PartitionId p, const PartitionRegistration& partition) {
+// `is_new`: the partition was created while this process was reading the log.
+void follow(const Context& context, Broker& broker, PartitionId p, const PartitionRegistration& partition,
+            bool is_new) {
   // A broker that shuts down does not fetch for replicas outside the ISR, since they would only join it again.
   const bool stays_away =
       is_in_controlled_shutdown(broker) && (partition.leader == kNoNode || !partition.isr.contains(broker.id));
   // A leader that is not registered has no address. The follower does not look again in this epoch (KAFKA-19331).
   const bool is_known = find_broker(broker.memory.kraft->image, partition.leader) != nullptr;
-  make_follower(context, broker, item_of(context, p, partition), is_known);
+  LeaderAndIsrPartition item = item_of(context, p, partition);
+  item.is_new = is_new;
+  make_follower(context, broker, item, is_known);
   if (stays_away) stop_fetching(context, broker, p);
 }
 
@@ -195,7 +199,9 @@ void apply_partitions(const Context& context, Broker& broker, const Before& befo
   // The controller took it for the disk of an earlier process (ReplicaManager.maybeUpdateTopicAssignment).
   if (is_any_misplaced) report_directories(context, broker);
   for (const PartitionId p : to_lead) make_leader(context, broker, item_of(context, p, image.partitions[index(p)]));
-  for (const PartitionId p : to_follow) follow(context, broker, p, image.partitions[index(p)]);
+  for (const PartitionId p : to_follow) {
+    follow(context, broker, p, image.partitions[index(p)], before.published && !before.partitions[index(p)].exists);
+  }
   drop_idle_fetchers(context, broker);
   run_fetchers(context, broker);
 }

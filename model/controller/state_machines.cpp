@@ -16,6 +16,7 @@
 #include <optional>
 
 #include "model/controller/steps.h"
+#include "model/data/first_isr.h"
 
 namespace model {
 namespace {
@@ -37,9 +38,26 @@ PartitionState initial_state(const Context& context, const Controller& controlle
   PartitionState state;
   state.leader_epoch = 0;
   state.controller_epoch = controller.epoch;
-  state.isr = context.rules.first_isr(controller.partitions[index(p)].assignment.replicas, online_brokers(controller));
-  if (!state.isr.empty()) state.leader = state.isr.front();
+  const Replicas* given = given_isr(context.config, p);
+  const Replicas& candidates = given != nullptr ? *given : controller.partitions[index(p)].assignment.replicas;
+  state.isr = context.rules.first_isr(candidates, online_brokers(controller));
+  if (!state.isr.empty()) {
+    state.leader = state.isr.front();
+  } else if (given != nullptr) {
+    state.isr = {given->front()};  // the partition stands for an old one whose last leader is down
+  }
   return state;
+}
+
+// The replicas that the scenario keeps out of the ISR have to know their partition too.
+Replicas first_recipients(const Context& context, const Controller& controller, PartitionId p,
+                          const PartitionState& state) {
+  if (given_isr(context.config, p) == nullptr) return state.isr;
+  Replicas online;
+  for (const NodeId replica : controller.partitions[index(p)].assignment.replicas) {
+    if (is_online(controller, replica)) online.push_back(replica);
+  }
+  return online;
 }
 
 ZkOp creation(const Context& context, const CreatePartitions& step, std::size_t i) {
@@ -61,8 +79,7 @@ void ask_creations(const Context& context, Broker& broker, const CreatePartition
 Progress enter(const Context& context, Broker& broker, CreatePartitions& step) {
   const Controller& controller = broker.memory.controller;
   // Without a live replica a new partition stays new.
-  std::erase_if(step.partitions,
-                [&](PartitionId p) { return initial_state(context, controller, p).leader == kNoNode; });
+  std::erase_if(step.partitions, [&](PartitionId p) { return initial_state(context, controller, p).isr.empty(); });
   if (step.partitions.empty()) return Progress::done;
   for (const PartitionId p : step.partitions) step.states.push_back(initial_state(context, controller, p));
   ask_creations(context, broker, step);
@@ -80,8 +97,9 @@ Progress resume(const Context& context, Broker& broker, CreatePartitions& step, 
     const PartitionId p = step.partitions[index_of_answer];
     const PartitionState& state = step.states[index_of_answer];
     remember(controller, p, state, 0);
-    controller.partitions[index(p)].phase = PartitionPhase::online;
-    add_leader_and_isr(controller, state.isr, p, true);
+    PartitionInfo& info = controller.partitions[index(p)];
+    info.phase = state.leader == kNoNode ? PartitionPhase::offline : PartitionPhase::online;
+    add_leader_and_isr(controller, first_recipients(context, controller, p, state), p, true);
   }
   if (++step.answers < step.partitions.size()) return Progress::waiting;
   if (step.level == 2) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "model/data/first_isr.h"
 #include "model/invariants/liveness.h"
 #include "model/invariants/rows.h"
 #include "model/rules/rules.h"
@@ -130,10 +131,18 @@ bool partition_is_led(const View& view, PartitionId p, Breach& breach) {
   return false;
 }
 
+// The scenario has stopped the replica's fetcher. That ends with the first leader epoch, or with the broker's process.
+bool is_still_held_back(const View& view, PartitionId p, NodeId replica) {
+  const Partition* follower = replica_at(view, p, replica);
+  return starts_behind(view.config, p, replica) && history_of(view, p).stored.leader_epoch == 0 &&
+         follower != nullptr && follower->fetch_state == FetchState::failed;
+}
+
 // Nobody may ask of this replica that it catches up with the partition's leader and joins the ISR.
 bool may_stay_behind(const View& view, PartitionId p, NodeId leader, NodeId replica) {
   if (!is_alive(view, replica) || has_missed_its_leader(view, p, replica)) return true;
   if (history_of(view, p).stored.isr.contains(replica)) return false;
+  if (is_still_held_back(view, p, replica)) return true;
   // A leader whose list of live brokers is old does not admit a replica that this list lacks. It gets a new list when a
   // broker comes or goes.
   const bool is_missed = view.history.brokers[static_cast<std::size_t>(leader)].metadata_is_late &&

@@ -9,6 +9,7 @@
 #include "model/data/sizes.h"
 #include "model/text.h"
 #include "reports/run/settings.h"
+#include "reports/story/start_words.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -171,6 +172,14 @@ class Differences {
     const auto data = [](const sim::Plan& plan) {
       return data_texts(plan).empty() ? "without limits" : joined(data_texts(plan), ", ");
     };
+    const auto start = [](const sim::Plan& plan) {
+      return degraded_text(plan).empty() ? "all replicas are in sync" : degraded_text(plan);
+    };
+    differ("at the start,", start(a_), start(b_));
+    const auto storage = [](const sim::Plan& plan) {
+      return plan.ephemeral.empty() ? "every server keeps its disk" : ephemeral_text(plan);
+    };
+    differ("storage:", storage(a_), storage(b_));
     differ("data:", data(a_), data(b_));
     differ("the run ends at", seconds_text(a_.until.us) + " s", seconds_text(b_.until.us) + " s");
   }

@@ -6,6 +6,7 @@
 
 #include "model/rules/rules.h"
 #include "reports/story/fault_words.h"
+#include "reports/story/start_words.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -94,6 +95,9 @@ void Narrator::fact(std::size_t i) {
 void Narrator::boot_ends() {
   if (!std::exchange(in_boot_, false)) return;
   story_.about({});
+  for (const std::string& text : {degraded_text(plan_), ephemeral_text(plan_)}) {
+    if (!text.empty()) story_.tell({.who = "START", .what = text, .ink = Ink::yellow, .is_alone = true});
+  }
   if (boot_elected_) {
     story_.tell({.at = *boot_elected_,
                  .who = name(controller_),

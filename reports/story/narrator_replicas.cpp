@@ -367,6 +367,8 @@ void Narrator::operator()(const model::LeaderUnavailable& f) {
 }
 
 bool Narrator::was_wiped(NodeId node, sim::Time since) const {
+  // Such a server has no other way to lose records.
+  if (std::binary_search(plan_.ephemeral.begin(), plan_.ephemeral.end(), node)) return true;
   return std::any_of(faults_.begin(), faults_.end(), [&](const sim::RecordedFault& recorded) {
     const sim::AppliedFault& applied = recorded.applied;
     const bool is_wipe = plan_.faults[applied.row].kind == sim::FaultKind::wipe && !applied.undo;

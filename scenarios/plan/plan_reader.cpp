@@ -14,6 +14,7 @@
 #include "scenarios/plan/pins.h"
 #include "scenarios/plan/plan_builder.h"
 #include "scenarios/plan/settings.h"
+#include "scenarios/plan/start_state.h"
 
 namespace scenarios {
 namespace {
@@ -35,24 +36,10 @@ constexpr auto kScenarioKeys = std::to_array<std::string_view>({
     "until",
 });
 constexpr auto kClusterKeys = std::to_array<std::string_view>({
-    "boot",
-    "boots_first",
-    "brokers",
-    "config",
-    "controllers",
-    "disk",
-    "latency",
-    "mode",
-    "network",
-    "note",
-    "other_partitions",
-    "per_broker",
-    "racks",
-    "topics",
-    "version",
-    "voters",
-    "without",
-    "zookeeper_tick_ms",
+    "boot",    "boots_first", "brokers",          "config",     "controllers",
+    "disk",    "down",        "ephemeral",        "latency",    "mode",
+    "network", "note",        "other_partitions", "per_broker", "racks",
+    "topics",  "version",     "voters",           "without",    "zookeeper_tick_ms",
 });
 constexpr auto kProducerKeys = std::to_array<std::string_view>({
     "acks",
@@ -70,7 +57,7 @@ constexpr auto kProducerKeys = std::to_array<std::string_view>({
     "version",
 });
 constexpr auto kTopicKeys =
-    std::to_array<std::string_view>({"config", "holds", "note", "partitions", "record_size", "replicas"});
+    std::to_array<std::string_view>({"config", "holds", "isr", "note", "partitions", "record_size", "replicas"});
 constexpr auto kConsumerKeys = std::to_array<std::string_view>(
     {"config", "consumer", "note", "props", "rack", "seek", "start", "topic", "version"});
 
@@ -265,6 +252,17 @@ bool has_unread_topics(const Value& root, const Problems& problems) {
                      [&](std::string_view code) { return problems.has_error(code, *topics); });
 }
 
+void read_boots_first(const Value& value, const Names& names, sim::Plan& plan, Problems& problems) {
+  const auto broker = names.find_replica(value, problems);
+  if (!broker) return;
+  if (std::binary_search(plan.down.begin(), plan.down.end(), *broker)) {
+    problems.error("conflict", value, plan.config.name_of(*broker) + " is down, so it cannot boot first",
+                   "name a broker that is not in \"down\"");
+    return;
+  }
+  sim::boot_first(plan, *broker);
+}
+
 void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& plan, Problems& problems) {
   if (!root.is_object()) {
     problems.error("wrong-type", root, "a scenario is an object, not " + describe(root));
@@ -300,14 +298,14 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
   if (const Value* faults = root.find("faults")) read_faults(*faults, names, plan, problems);
   const Value* expect = options.without_expectations ? nullptr : root.find("expect");
   if (expect != nullptr) read_expectations(*expect, names, plan, problems);
+  if (const Value* cluster = root.find("cluster")) read_start_state(*cluster, !options.mode.empty(), plan, problems);
   if (has_unread_topics(root, problems)) {
     problems.drop("unknown-partition");
     problems.drop("unknown-topic");
   }
   add_boot(plan, together);
   const Value* first = root.find("cluster") == nullptr ? nullptr : root.find("cluster")->find("boots_first");
-  if (const auto broker = first == nullptr ? std::nullopt : names.find_replica(*first, problems))
-    sim::boot_first(plan, *broker);
+  if (first != nullptr) read_boots_first(*first, names, plan, problems);
   if (!pinned.empty()) plan.starts = std::move(pinned);
   sim::note_data(plan);
 }

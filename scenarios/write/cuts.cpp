@@ -33,6 +33,15 @@ void rename_partition(Value& tree, const std::string& from, const std::string& t
   }
 }
 
+// The partitions from `first` to `end` get the numbers from 0 on.
+void keep_isrs(Value& topic, std::size_t first, std::size_t end) {
+  if (topic.find("isr") == nullptr) return;
+  std::vector<Member>& isrs = member_in(topic, "isr").members;
+  std::erase_if(isrs, [&](const Member& isr) { return std::stoul(isr.key) < first || std::stoul(isr.key) >= end; });
+  for (Member& isr : isrs) isr.key = std::to_string(std::stoul(isr.key) - first);
+  if (isrs.empty()) erase_member(topic, "isr");
+}
+
 }  // namespace
 
 Value partitions_value(const std::vector<model::Replicas>& assignment, const model::ClusterConfig& config) {
@@ -56,7 +65,13 @@ void keep_brokers(Value& scenario, const model::ClusterConfig& config, const std
     if (part.key == "topics") {
       for (Member& topic : members) {
         for (Value& replicas : member_in(topic.value, "partitions").items) std::erase_if(replicas.items, is_gone);
+        if (topic.value.find("isr") == nullptr) continue;
+        // An ISR that becomes empty stays, so that the loader refuses the cut. Without it the partition would be
+        // healthy.
+        for (Member& isr : member_in(topic.value, "isr").members) std::erase_if(isr.value.items, is_gone);
       }
+    } else if (part.key == "down" || part.key == "ephemeral") {
+      std::erase_if(part.value.items, is_gone);
     } else if (part.key == "racks") {
       for (Member& rack : members) std::erase_if(rack.value.items, is_gone);
       std::erase_if(members, [](const Member& rack) { return rack.value.items.empty(); });
@@ -64,8 +79,9 @@ void keep_brokers(Value& scenario, const model::ClusterConfig& config, const std
       std::erase_if(members, [&](const Member& member) { return gone.contains(member.key); });
     }
   }
-  std::erase_if(cluster.members,
-                [](const Member& part) { return part.value.is_object() && part.value.members.empty(); });
+  std::erase_if(cluster.members, [](const Member& part) {
+    return (part.value.is_object() || part.value.is_array()) && part.value.members.empty() && part.value.items.empty();
+  });
 }
 
 void keep_partitions(Value& scenario, const model::ClusterConfig& config, std::size_t topic, std::size_t first,
@@ -83,6 +99,7 @@ void keep_partitions(Value& scenario, const model::ClusterConfig& config, std::s
   const auto kept = std::span(was.assignment).subspan(first, end - first);
   erase_member(member_in(topics, was.name), "replicas");
   member_in(member_in(topics, was.name), "partitions") = partitions_value({kept.begin(), kept.end()}, config);
+  keep_isrs(member_in(topics, was.name), first, end);
   for (std::size_t p = first; first > 0 && p < end; ++p) {
     rename_partition(member_in(scenario, "faults"), was.name + "-" + std::to_string(p),
                      was.name + "-" + std::to_string(p - first));

@@ -255,12 +255,13 @@ class Shrinker {
   void reset_settings() {
     const auto cluster = [](Value& scenario) -> Value& { return member_in(scenario, "cluster"); };
     for (const char* key : {"per_broker", "latency", "racks", "network", "disk", "other_partitions", "boot",
-                            "boots_first", "config", "zookeeper_tick_ms"}) {
+                            "boots_first", "config", "zookeeper_tick_ms", "down", "ephemeral"}) {
       reset(cluster, key);
     }
     for (std::size_t t = 0; t < best_.plan.config.topics.size(); ++t) {
-      reset([&](Value& scenario) -> Value& { return member_in(cluster(scenario), "topics").members[t].value; },
-            "config");
+      for (const char* key : {"config", "isr"}) {
+        reset([&](Value& scenario) -> Value& { return member_in(cluster(scenario), "topics").members[t].value; }, key);
+      }
     }
     for (std::size_t c = 0; c < best_.plan.config.producers.size() + best_.plan.config.consumers.size(); ++c) {
       for (const char* key : {"config", "props"})

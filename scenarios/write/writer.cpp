@@ -7,6 +7,7 @@
 
 #include "scenarios/json/quantities.h"
 #include "scenarios/loader.h"
+#include "scenarios/plan/places.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/schema.h"
 
@@ -162,11 +163,15 @@ void write_release(const sim::Plan& plan, Value& cluster) {
   member_in(cluster, "mode") = string_value(plan.mode);
   member_in(cluster, "version") = string_value(plan.version);
   const model::NodeId first = sim::first_to_boot(plan);
-  if (first != model::NodeId{1}) member_in(cluster, "boots_first") = string_value(plan.config.name_of(first));
+  if (first != model::NodeId{1} && first != model::kNoNode)
+    member_in(cluster, "boots_first") = string_value(plan.config.name_of(first));
   if (!plan.without.empty()) member_in(cluster, "without") = strings_value(plan.without);
   if (plan.config.is_kraft()) return erase_member(cluster, "zookeeper_tick_ms");
   erase_member(cluster, "controllers");
   erase_member(cluster, "voters");
+  for (Member& part : cluster.members) {
+    if (part.key == "down" || part.key == "ephemeral") std::erase_if(part.value.items, is_other_server);
+  }
 }
 
 // A topic may be written as its partitions alone.

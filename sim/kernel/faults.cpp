@@ -396,6 +396,7 @@ void schedule_plan(Engine& engine) {
   const Plan& plan = engine.plan;
   arm_triggers(engine);
   for (std::size_t row = 0; row < plan.starts.size(); ++row) {
+    if (std::binary_search(plan.down.begin(), plan.down.end(), plan.starts[row].node)) continue;
     schedule_planned(engine, plan.starts[row].at, Control::What::start, row);
   }
   for (std::size_t row = 0; row < plan.faults.size(); ++row) {

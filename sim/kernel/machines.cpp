@@ -1,4 +1,5 @@
 // What faults and operators do to the machines of an Engine: to their processes, disks and clocks.
+#include <algorithm>
 #include <utility>
 
 #include "sim/kernel/engine.h"
@@ -69,8 +70,9 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
   for (const Event& event : std::exchange(ending.waiting, {})) {
     if (event.wake() == Wake::packet) connections.drop(event.slot());
   }
-  if (power_loss) {
-    const std::int64_t records = cut_to_flushed(node);
+  const bool is_ephemeral = std::binary_search(plan.ephemeral.begin(), plan.ephemeral.end(), node);
+  if (power_loss || is_ephemeral) {
+    const std::int64_t records = is_ephemeral ? wipe(node) : cut_to_flushed(node);
     if (row != Connections::kNoRow) fault_effects[static_cast<std::size_t>(row)].wiped += records;
   }
   judge_states(*this);

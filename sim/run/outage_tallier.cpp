@@ -197,7 +197,9 @@ Ending OutageTallier::ending() const {
   if (has_taken_over_ && processes_.acts(in_office_)) ending.controller = in_office_;
   for (std::size_t i = config_.is_kraft() ? 1 : 0; i < config_.first_consumer(); ++i) {
     const auto node = model::node_id(i);
-    if (config_.is_producer(node) || !processes_.has_ever_lived(node) || processes_.acts(node)) continue;
+    const bool belongs =
+        processes_.has_ever_lived(node) || std::binary_search(plan_.down.begin(), plan_.down.end(), node);
+    if (config_.is_producer(node) || !belongs || processes_.acts(node)) continue;
     ending.down.push_back(processes_.absence(node, model::kNoNode));
   }
   for (std::size_t i = 0; i < partitions_.size(); ++i) {

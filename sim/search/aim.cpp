@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/search/draw.h"
+#include "sim/search/ephemeral_voters.h"
 
 namespace sim {
 namespace {
@@ -41,6 +42,7 @@ model::Duration Aim::length(model::Duration most) {
 
 bool Aim::is_allowed(const Fault& fault) const {
   if (((kinds_ >> static_cast<unsigned>(fault.kind)) & 1U) == 0) return false;
+  if (space_.goal.kind == Goal::Kind::breaks && may_empty_voter(space_.plan, fault)) return false;
   // Every cluster loses records once an operator has left it one copy. That says nothing about its settings.
   const bool drops_copies = fault.kind == FaultKind::reassign &&
                             fault.replicas.size() < first_replicas(space_.plan.config, fault.partition).size();

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/search/ephemeral_voters.h"
+
 namespace sim {
 namespace {
 
@@ -32,8 +34,8 @@ Space space_of(const Plan& plan, const Goal& goal) {
   for (Failure& failure : other_failures(plan)) space.failures.push_back(std::move(failure));
   // Raft promises nothing once a voter has forgotten its vote and its log. With KIP-853 it is only a voter less.
   std::erase_if(space.failures, [&](const Failure& failure) {
-    return goal.kind == Goal::Kind::breaks && plan.config.quorum.kraft_version == 0 &&
-           wipes_voter(failure, plan.config);
+    const bool wipes = plan.config.quorum.kraft_version == 0 && wipes_voter(failure, plan.config);
+    return goal.kind == Goal::Kind::breaks && (wipes || may_empty_voter(plan, failure.fault));
   });
   Time first_write = plan.config.producers.empty() ? Time{} : plan.until;
   for (const Start& start : plan.starts) {

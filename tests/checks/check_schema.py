@@ -34,7 +34,8 @@ UNSEEN = {
         "fault-unknown-node", "fault-unknown-node-far", "kraft-names-zookeeper",
         "fault-broker-number", "fault-partition-alone", "fault-rack-bare", "fault-reassign-number", "fault-topic-alone",
         "fault-unknown-partition", "fault-unknown-rank", "per-broker-unknown", "unknown-replica",
-        "unknown-replica-name"],
+        "unknown-replica-name", "down-unknown-broker", "down-boots-first", "ephemeral-unknown-controller",
+        "isr-unknown-partition", "isr-no-replica", "isr-created-later"],
     "a target is a small language of its own, in a string": [
         "fault-later-role", "fault-role-unclosed", "fault-role-without-argument", "fault-unknown-role",
         "fault-stop-zookeeper", "fault-wipe-zookeeper", "fault-expire-session-zookeeper", "fault-when-state-incomplete"],
