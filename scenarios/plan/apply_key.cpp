@@ -1,6 +1,7 @@
 #include "scenarios/plan/apply_key.h"
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <optional>
 
@@ -48,6 +49,42 @@ std::string advice_on_count(SettingKind kind, std::string_view text) {
   return advice_on_number(text, true);
 }
 
+// librdkafka's names for keys and values that Java's clients have under another name. The most similar spelling would
+// often be a different setting.
+struct LibrdkafkaName {
+  KeyOwner owner{};
+  std::string_view theirs, java;
+};
+constexpr auto kLibrdkafkaKeys = std::to_array<LibrdkafkaName>({
+    {KeyOwner::producer, "compression.codec", "compression.type"},
+    {KeyOwner::producer, "max.in.flight", "max.in.flight.requests.per.connection"},
+    {KeyOwner::producer, "message.send.max.retries", "retries"},
+    {KeyOwner::producer, "message.timeout.ms", "delivery.timeout.ms"},
+    {KeyOwner::producer, "queue.buffering.max.ms", "linger.ms"},
+    {KeyOwner::producer, "request.required.acks", "acks"},
+    {KeyOwner::producer, "topic.metadata.refresh.interval.ms", "metadata.max.age.ms"},
+    {KeyOwner::consumer, "fetch.message.max.bytes", "max.partition.fetch.bytes"},
+    {KeyOwner::consumer, "fetch.wait.max.ms", "fetch.max.wait.ms"},
+    {KeyOwner::consumer, "topic.metadata.refresh.interval.ms", "metadata.max.age.ms"},
+});
+constexpr auto kLibrdkafkaResets = std::to_array<LibrdkafkaName>({
+    {KeyOwner::consumer, "beginning", "earliest"},
+    {KeyOwner::consumer, "smallest", "earliest"},
+    {KeyOwner::consumer, "end", "latest"},
+    {KeyOwner::consumer, "largest", "latest"},
+    {KeyOwner::consumer, "error", "none"},
+});
+
+// Empty: `word` is not among `names`.
+std::string advice_on_librdkafka(std::span<const LibrdkafkaName> names, KeyOwner owner, std::string_view word) {
+  for (const LibrdkafkaName& name : names) {
+    if (name.owner != owner || name.theirs != word) continue;
+    return "that is librdkafka's name, and the model has Java's clients: write \"" + std::string(name.java) + "\"" +
+           (name.java == "acks" ? " in the client itself" : "");
+  }
+  return {};
+}
+
 template <typename Owner>
 Complaint read_value(const Setting<Owner>& row, std::string_view text, std::int64_t& value) {
   const std::string shown = text.size() <= 40 ? "\"" + std::string(text) + "\"" : "a long text";
@@ -63,8 +100,10 @@ Complaint read_value(const Setting<Owner>& row, std::string_view text, std::int6
     const auto at = std::find(row.words.begin(), row.words.end(), text);
     value = at - row.words.begin();
     if (at != row.words.end()) return {};
+    const std::string java =
+        row.key == "auto.offset.reset" ? advice_on_librdkafka(kLibrdkafkaResets, KeyOwner::consumer, text) : "";
     return {false, false, "bad-value", shown + " is not a value of " + std::string(row.key),
-            did_you_mean_or_list(text, row.words, "known")};
+            java.empty() ? did_you_mean_or_list(text, row.words, "known") : java};
   }
   const std::optional<std::int64_t> number = whole_number<std::int64_t>(text);
   if (!number) {
@@ -87,6 +126,8 @@ constexpr std::string_view kBrokerRack = "broker.rack";
 
 template <typename Owner>
 std::string hint_for_unknown(std::string_view key) {
+  std::string java = advice_on_librdkafka(kLibrdkafkaKeys, keys_of<Owner>().owner, key);
+  if (!java.empty()) return java;
   const std::string meant = meant_in_family(key);
   if (!meant.empty()) return "did you mean \"" + meant + "\"?";
   const KeyTable<Owner> table = keys_of<Owner>();
@@ -157,6 +198,11 @@ Complaint apply(const Setting<Owner>& row, std::string_view text, Owner& owner) 
 }
 
 Complaint not_modelled(std::string_view key) {
+  if (key == "process.roles" || key == "controller.quorum.voters" || key == "controller.quorum.bootstrap.servers") {
+    return {true, true, "not-modelled",
+            "\"" + std::string(key) + "\" is ignored, because \"controllers\" of the cluster says which nodes vote",
+            R"(write "controllers": ["b1", "b2"] for brokers with both roles, or "controllers": 3 for separate ones)"};
+  }
   const std::string_view whose = key.starts_with("confluent.") ? "Confluent Platform" : "Kafka";
   return {true,
           true,

@@ -152,6 +152,14 @@ TEST_CASE("A real key without effect in the model warns, and changes nothing") {
   CHECK(apply_text<ProducerConfig>(R"({"compression.type": "lz4"})").warnings.size() == 1);
 }
 
+TEST_CASE("A key that chooses the controllers names the member that does so in a scenario") {
+  for (const std::string key : {"process.roles", "controller.quorum.voters"}) {
+    const auto applied = apply_text<BrokerSettings>("{\"" + key + "\": \"x\"}");
+    REQUIRE(applied.warnings.size() == 1);
+    CHECK(applied.warnings[0].hint.find(R"("controllers": ["b1", "b2"])") != std::string::npos);
+  }
+}
+
 TEST_CASE("No key of Kafka is refused, and none is accepted in silence if it does nothing") {
   const auto only_warns = [](const auto& applied) {
     return applied.errors.empty() && applied.warnings.size() == 1 && applied.warnings[0].code == "not-modelled";
