@@ -3,6 +3,7 @@ with_rules = files(
   'describe/history.cpp',
   'describe/tables.cpp',
   'run/settings.cpp',
+  'story/lost_disks.cpp',
   'story/narrator.cpp',
   'story/narrator_replicas.cpp',
 )

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ctime>
 #include <filesystem>
+#include <set>
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
@@ -11,8 +12,10 @@
 #include "cli/progress.h"
 #include "reports/search/search_report.h"
 #include "reports/text/words.h"
+#include "reports/text/wrap.h"
 #include "scenarios/write/shrink.h"
 #include "scenarios/write/writer.h"
+#include "sim/search/ephemeral_voters.h"
 #include "sim/search/search.h"
 
 namespace cli {
@@ -75,6 +78,28 @@ void print_speed(const sim::Block& all) {
                   100 * all.events_shared / all.events));
 }
 
+// What the search could not have found, which its result does not show. Empty: it left nothing out.
+std::string blind_spot(const sim::Plan& plan, const sim::Goal& goal) {
+  constexpr std::size_t kTopicsNamed = 6;
+  const auto is_voter = [&](model::NodeId node) { return sim::is_ephemeral_voter(plan, node); };
+  if (goal.kind == sim::Goal::Kind::breaks && std::ranges::any_of(plan.ephemeral, is_voter)) {
+    return "The search stopped no voter that has ephemeral storage, because Raft makes no guarantees then.\n";
+  }
+  std::set<std::string> written;
+  for (const model::ProducerConfig& producer : plan.config.producers) {
+    if (producer.acks == goal.acks) written.insert(plan.config.topics[model::index(producer.topic)].name);
+  }
+  const auto others = static_cast<std::int64_t>(plan.config.topics.size() - written.size());
+  if (goal.kind != sim::Goal::Kind::lost || others == 0) return "";
+  return fmt::format(
+      "The search looked only at the topics that have a producer with acks={}: {}. fencepost audit covers the {} "
+      "too.\n",
+      goal.acks == model::Acks::all ? "all" : "1",
+      written.size() <= kTopicsNamed ? reports::listed({written.begin(), written.end()})
+                                     : fmt::format("{} topics", written.size()),
+      others == 1 ? "other topic" : reports::counted(others, "other topic"));
+}
+
 int find_command(const SearchArguments& arguments) {
   int exit = kGood;
   const std::optional<Searched> searched = load_searched(arguments, exit);
@@ -125,6 +150,12 @@ int find_command(const SearchArguments& arguments) {
   if (!is_written || !replace_file(path, reports::json_of_search(*record, *folder))) return kUsage;
   if (arguments.run.verbose && all.events > 0) print_speed(all);
   exit = report_search(arguments, *record, *folder);
+  const std::string unseen = reports::with_broken_lines(blind_spot(searched->plan, *goal), columns());
+  if (arguments.run.format == Format::json) {
+    print_error(unseen);
+  } else if (!print(unseen)) {
+    exit = kInternal;
+  }
   if (!arguments.keeps_record) std::filesystem::remove(path, error);
   if (arguments.out.empty()) std::filesystem::remove(*folder, error);  // only if it is empty
   return exit;

@@ -8,6 +8,7 @@
 #include "cli/standard_input.h"
 #include "cli/targets.h"
 #include "reports/page/page.h"
+#include "reports/run/verdict.h"
 #include "reports/text/words.h"
 
 namespace cli {
@@ -31,8 +32,9 @@ int report_command(const ReportArguments& arguments) {
   if (out == "-") return print(page.html) ? kGood : kInternal;
   if (!write_file(out, page.html)) return kUsage;
   const bool has_passed = page.outcome.verdict == sim::Verdict::passed;
+  const std::string word(reports::word_of(page.outcome));
   return print(fmt::format("{}  {}  {} events, {} KB; open it in a browser\n", out,
-                           has_passed ? "PASS" : "FAIL (" + std::string(sim::name_of(page.outcome.verdict)) + ")",
+                           has_passed ? word : "FAIL (" + std::string(sim::name_of(page.outcome.verdict)) + ")",
                            reports::grouped(page.outcome.events), reports::grouped(page.html.size() / 1024)))
              ? kGood
              : kInternal;

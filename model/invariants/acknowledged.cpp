@@ -1,6 +1,7 @@
 #include "model/invariants/acknowledged.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "model/invariants/committed.h"
@@ -11,10 +12,12 @@ namespace model {
 namespace {
 
 // Sorted and merged, so that one pass answers for a whole range.
-std::vector<AcknowledgedRange> values_in(const Log& log) {
+std::vector<AcknowledgedRange> values_in(const View& view, PartitionId p, std::span<const NodeId> holders) {
   std::vector<AcknowledgedRange> held;
-  for (const Batch& batch : log.batches) {
-    held.push_back({batch.producer, batch.first_value, batch.first_value + batch.count});
+  for (const NodeId holder : holders) {
+    for (const Batch& batch : log_at(view, p, holder).batches) {
+      held.push_back({batch.producer, batch.first_value, batch.first_value + batch.count});
+    }
   }
   std::sort(held.begin(), held.end(), [](const AcknowledgedRange& a, const AcknowledgedRange& b) {
     return a.producer != b.producer ? a.producer < b.producer
@@ -56,11 +59,10 @@ LossReason excuse_for(const PartitionHistory& past, NodeId producer, std::int32_
   return LossReason::none;
 }
 
-}  // namespace
-
-void find_lost(PartitionHistory& past, const View& view, PartitionId p, NodeId leader, LossReason reason,
-               std::vector<RecordLost>& lost) {
-  const std::vector<AcknowledgedRange> held = values_in(log_at(view, p, leader));
+// Of the acknowledged records, those that none of `holders` has.
+void find_missing(PartitionHistory& past, const View& view, PartitionId p, std::span<const NodeId> holders,
+                  LossReason reason, std::vector<RecordLost>& lost) {
+  const std::vector<AcknowledgedRange> held = values_in(view, p, holders);
   std::vector<AcknowledgedRange> kept;
   for (const AcknowledgedRange& range : past.acknowledged) {
     for (std::int32_t value = range.first; value < range.end;) {
@@ -84,6 +86,18 @@ void find_lost(PartitionHistory& past, const View& view, PartitionId p, NodeId l
     }
   }
   past.acknowledged = std::move(kept);
+}
+
+}  // namespace
+
+void find_lost(PartitionHistory& past, const View& view, PartitionId p, NodeId leader, LossReason reason,
+               std::vector<RecordLost>& lost) {
+  find_missing(past, view, p, {&leader, 1}, reason, lost);
+}
+
+void find_destroyed(PartitionHistory& past, const View& view, PartitionId p, std::vector<RecordLost>& lost) {
+  if (!past.replicas.any_used([](const ReplicaHistory& replica) { return replica.lost_end > 0; })) return;
+  find_missing(past, view, p, {past.hosts.begin(), past.hosts.size()}, LossReason::power_loss, lost);
 }
 
 void acknowledge(PartitionHistory& past, const ClusterConfig& config, NodeId producer,

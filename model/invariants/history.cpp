@@ -483,8 +483,11 @@ void observe_end(History& history, const View& view, std::vector<RecordLost>& lo
   for (std::size_t p = 0; p < history.partitions.size(); ++p) {
     const auto id = partition_id(p);
     const NodeId leader = current_leader(view, id);
-    if (leader == kNoNode || !is_known_to_cluster(view, leader)) continue;
-    find_lost(history.partitions[p], view, id, leader, LossReason::none, lost);
+    if (leader == kNoNode || !is_known_to_cluster(view, leader)) {
+      find_destroyed(history.partitions[p], view, id, lost);
+    } else {
+      find_lost(history.partitions[p], view, id, leader, LossReason::none, lost);
+    }
   }
 }
 

@@ -5,14 +5,35 @@
 #include <utility>
 
 #include "reports/run/client_summary.h"
+#include "reports/story/lost_disks.h"
 #include "reports/story/outage_words.h"
 #include "reports/text/words.h"
 
 namespace reports {
+namespace {
+
+// The model has no consumer groups, so its consumers read on where a real group would not. Empty: no group would stop.
+std::string groups_line(const sim::Plan& plan, const sim::Outcome& outcome) {
+  std::vector<model::PartitionId> partitions;
+  for (const sim::PartitionOutage& outage : outcome.outages) {
+    if (outage.longest() < kNoticed || plan.config.topic_of(outage.partition).name != "__consumer_offsets") continue;
+    partitions.push_back(outage.partition);
+  }
+  if (partitions.empty()) return "";
+  return fmt::format(
+      "consumer groups that keep their offsets in {} stand still while their partition has no leader or refuses "
+      "writes, because they can neither commit nor rebalance (groups are not simulated)",
+      partitions_text(partitions, plan.config));
+}
+
+}  // namespace
 
 std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome& outcome) {
   if (!outcome.has_figures) return {};
   std::vector<std::string> lines = outage_lines(plan, outcome);
+  for (const std::string& line : {new_disk_line(plan, outcome), groups_line(plan, outcome)}) {
+    if (!line.empty()) lines.push_back(line);
+  }
   for (std::string& client : client_summaries(plan, outcome)) lines.push_back(std::move(client));
   lines.push_back(ending_line(plan, outcome));
   return lines;

@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 #include <utility>
 #include <vector>
 
+#include "reports/story/lost_disks.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -112,16 +114,16 @@ std::vector<std::string> findings_of(const sim::Outcome& outcome) {
 }
 
 std::string losses_text(const sim::Plan& plan, const sim::Outcome& outcome) {
-  std::map<std::pair<model::LossReason, model::NodeId>, std::int64_t> lost;
+  std::map<std::tuple<model::LossReason, model::NodeId, std::string>, std::int64_t> lost;
   for (const sim::RecordedFact& told : outcome.losses) {
     const auto& fact = std::get<model::RecordLost>(told.fact);
-    if (has_reason(told)) lost[{fact.reason, fact.producer}] += fact.count;
+    if (has_reason(told)) lost[{fact.reason, fact.producer, loss_text_of(plan, outcome.faults, told)}] += fact.count;
   }
   std::vector<std::string> to_bugs, by_design;
   for (const auto& [key, count] : lost) {
-    std::vector<std::string>& group = is_kafka_bug(key.first) ? to_bugs : by_design;
-    group.push_back(
-        fmt::format("{} of {}: {}", counted(count, "record"), plan.config.name_of(key.second), loss_text(key.first)));
+    const auto& [reason, producer, why] = key;
+    std::vector<std::string>& group = is_kafka_bug(reason) ? to_bugs : by_design;
+    group.push_back(fmt::format("{} of {}: {}", counted(count, "record"), plan.config.name_of(producer), why));
   }
   std::vector<std::string> parts;
   if (!to_bugs.empty()) parts.push_back("lost to a Kafka bug: " + joined(to_bugs, "; "));

@@ -1,3 +1,4 @@
+#include "reports/story/lost_disks.h"
 #include "reports/story/narrator.h"
 
 #include <fmt/format.h>
@@ -348,7 +349,7 @@ void Narrator::operator()(const model::RecordsAcknowledged& f) {
 
 void Narrator::operator()(const model::RecordLost& f) {
   const std::string cause = is_kafka_bug(f.reason) ? ": lost to a Kafka bug, " : ": by design, ";
-  const std::string why = f.reason == model::LossReason::none ? "" : cause + loss_text(f.reason);
+  const std::string why = f.reason == model::LossReason::none ? "" : cause + loss_text_of(plan_, faults_, *now_);
   tell({.subjects = {config_.name_of(f.partition)},
         .nodes = {name(f.producer)},
         .what = fmt::format("lacks {} of {}{}", kRecords, kNodes, why),

@@ -41,6 +41,19 @@ std::vector<BrokerBehind> brokers_behind(const model::ClusterConfig& config, con
   return behind;
 }
 
+// The broker whose machine lost the longest log of the partition, the stored leader if none did. It stands for the
+// leader where records were destroyed and no leader came again.
+model::NodeId last_holder(const model::PartitionHistory& past) {
+  model::NodeId holder = past.stored.leader;
+  model::Offset longest = 0;
+  for (std::size_t id = past.replicas.next_used(1); id < past.replicas.size(); id = past.replicas.next_used(id + 1)) {
+    if (past.replicas[id].lost_end <= longest) continue;
+    longest = past.replicas[id].lost_end;
+    holder = model::node_id(id);
+  }
+  return holder;
+}
+
 // A known gap may break a second invariant later in the same run. In every other run that one has to hold.
 void name_aftermaths(std::vector<InvariantResult>& results) {
   struct Aftermath {
@@ -185,7 +198,10 @@ void Recorder::keep(Time at, model::NodeId node, const model::Fact& fact) {
 void Recorder::take_news(Time at) {
   constexpr std::size_t kEventsShown = 8;
   for (const model::RecordLost& lost : judge_->take_lost()) {
-    const model::NodeId leader = world_->partition_state(lost.partition)->leader;
+    model::NodeId leader = world_->partition_state(lost.partition)->leader;
+    if (at_end_ && lost.reason == model::LossReason::power_loss) {
+      leader = last_holder(judge_->history().partitions[model::index(lost.partition)]);
+    }
     judge_->on_fact({leader, lost});
     outcome_.losses.push_back({at, leader, lost});
     take(at, leader, lost);

@@ -1,5 +1,8 @@
 #include "sim/why/causes.h"
 
+#include <algorithm>
+#include <map>
+
 namespace sim {
 namespace {
 
@@ -42,6 +45,24 @@ void part_from_last_event(CausalRun& run) {
   }
 }
 
+// Records whose every copy was destroyed are reported at the end of the run. Their cause is the step that took the last
+// copy.
+void trace_destroyed(const Plan& plan, CausalRun& run) {
+  const std::vector<RecordedFact>& facts = run.outcome.facts;
+  if (run.outcome.losses.empty() || run.outcome.losses.back().at != plan.until) return;
+  std::map<model::PartitionId, Cause> last_loss;
+  for (std::size_t i = 0; i < facts.size(); ++i) {
+    if (const auto* cut = std::get_if<model::LogLost>(&facts[i].fact)) last_loss[cut->partition] = run.told_by[i];
+    const auto* lost = std::get_if<model::RecordLost>(&facts[i].fact);
+    if (lost == nullptr || facts[i].at != plan.until || !last_loss.contains(lost->partition)) continue;
+    if (run.told_by[i].is_event()) {
+      auto& end = run.events[run.told_by[i].event() - 1].facts_end;
+      end = std::min(end, i);
+    }
+    run.told_by[i] = last_loss[lost->partition];
+  }
+}
+
 }  // namespace
 
 CausalRun run_with_causes(const Plan& plan) {
@@ -52,6 +73,7 @@ CausalRun run_with_causes(const Plan& plan) {
   options.observer = &gatherer;
   run.outcome = sim::run(plan, options);
   part_from_last_event(run);
+  trace_destroyed(plan, run);
   return run;
 }
 

@@ -52,6 +52,17 @@ def test_one_failure_first():
         same((command, PLACE.run(command, found["scenario"]).returncode), (command, 0))
 
 
+def test_topics_without_producer():
+    """A search for a loss names the topics that it looked at, and report calls a destroyed only replica lost"""
+    topics = {"t": {"partitions": [[2]]}, "idle": {"partitions": [[1]]}}
+    scenario = {"cluster": {"mode": "kraft", "topics": topics}, "clients": [{"producer": "p1", "topic": "t"}]}
+    words = " ".join(PLACE.run("find", PLACE.write("two.json", json.dumps(scenario)), "--lost").out.split())
+    has(words, "only at the topics that have a producer with acks=all: t. fencepost audit covers the other topic")
+    same("fencepost audit" in PLACE.run("find", cluster([2]), "--lost").out, False)
+    wiped = PLACE.write("wiped.json", json.dumps({**scenario, "faults": [{"at": "5s", "wipe": "b2"}]}))
+    has(PLACE.run("report", wiped).out, "wiped.html  LOST  ")
+
+
 def test_feature_level():
     """A feature level from --set has the effect that it has in the file, and a finding keeps it"""
     key = "inter.broker.protocol.version"
