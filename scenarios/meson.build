@@ -25,6 +25,7 @@ scenarios_sources = with_rules + files(
   'cluster/environment_file.cpp',
   'cluster/node_file.cpp',
   'cluster/properties.cpp',
+  'cluster/sketch_state.cpp',
   'cluster/topic_description.cpp',
   'json/bytes.cpp',
   'json/decode.cpp',

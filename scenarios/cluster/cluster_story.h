@@ -44,11 +44,14 @@ struct ClusterStory {
 // A story that takes the sketch to change it adds what the files do not say: a network, and data.
 inline constexpr std::string_view kGuessedNetwork = "1Gbit/s";
 
-// The leader of the first partition dies and returns: what everyday life looks like.
+// Every story starts from the state that the sketch describes (sketch_state.h).
+//
+// The leader of the first partition that has one dies and returns: what everyday life looks like.
 ClusterStory crash_of_leader(const ClusterSketch& sketch, const SketchFacts& facts);
-// It comes back with an empty disk. nullopt: it is the only controller too, and nothing of the cluster would be left.
+// The broker whose disk matters most comes back with an empty one. nullopt: the only broker with replicas is the only
+// controller too, and nothing of the cluster would be left.
 std::optional<ClusterStory> disk_lost(ClusterSketch& sketch, const SketchFacts& facts);
-// Its rack loses power. nullopt: no rack is known.
+// The rack that hurts most loses power. nullopt: no running server has a known rack.
 std::optional<ClusterStory> rack_outage(const ClusterSketch& sketch, const SketchFacts& facts);
 // Each broker in turn stops and starts, with producers of the first topic and of the one at `weakest`. `waits`: for
 // the broker before to be in all its ISRs again.
