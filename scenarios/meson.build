@@ -22,10 +22,17 @@ scenarios_sources = with_rules + files(
   'cluster/cluster_reading.cpp',
   'cluster/cluster_topics.cpp',
   'cluster/cluster_weakness.cpp',
+  'cluster/compose.cpp',
+  'cluster/compose_services.cpp',
+  'cluster/deployment.cpp',
+  'cluster/deployment_draft.cpp',
   'cluster/environment_file.cpp',
+  'cluster/foreign_file.cpp',
+  'cluster/kafka_images.cpp',
   'cluster/node_file.cpp',
   'cluster/properties.cpp',
   'cluster/sketch_state.cpp',
+  'cluster/strimzi.cpp',
   'cluster/topic_description.cpp',
   'json/bytes.cpp',
   'json/decode.cpp',
@@ -70,6 +77,7 @@ scenarios_sources = with_rules + files(
   'write/replay_writer.cpp',
   'write/shrink.cpp',
   'write/writer.cpp',
+  'yaml/yaml_documents.cpp',
 )
 
 # `fencepost schema` needs no file beside the program.
@@ -87,7 +95,7 @@ scenarios_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
-  dependencies: [sim_dep, json_dep, utfcpp_dep],
+  dependencies: [sim_dep, json_dep, utfcpp_dep, yaml_dep],
 )
 scenarios_dep = declare_dependency(
   link_with: scenarios_lib,

@@ -22,10 +22,11 @@ ROOMS = {
     "sim/precompiled": ["sim/run"],
 
     "scenarios/json": ["model"],
+    "scenarios/yaml": ["model", "scenarios/json"],
     "scenarios/plan": ["model", "sim/kernel", "scenarios/json"],
     "scenarios/lab": ["model", "sim/kernel", "sim/why", "scenarios/json", "scenarios/plan"],
     "scenarios": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios/lab"],
-    "scenarios/cluster": ["model", "scenarios", "scenarios/json", "scenarios/plan"],
+    "scenarios/cluster": ["model", "scenarios", "scenarios/json", "scenarios/yaml", "scenarios/plan"],
     "scenarios/recording": ["model", "sim/replay", "scenarios/json", "scenarios/plan"],
     "scenarios/write": ["sim/kernel", "sim/search", "scenarios/json", "scenarios/plan", "scenarios"],
     "scenarios/audit": ["model", "sim/kernel", "sim/run", "sim/search", "sim/audit", "scenarios/json", "scenarios/plan",
@@ -59,12 +60,13 @@ ROOMS = {
     "tests": ...,
 }
 MAY_INCLUDE = {room: list(ROOMS)[:list(ROOMS).index(room)] if below is ... else below for room, below in ROOMS.items()}
-# Third-party headers, by their first folder: the folders or files that may include them.
+# Third-party headers, by their first folder or their name: the folders or files that may include them.
 LIBRARIES = {
     "fmt": ["model", "sim", "scenarios", "reports", "cli", "tests"],
     "nlohmann": ["scenarios", "tests"],
     "CLI": ["cli/arguments/parser.cpp"],
     "doctest": ["tests"],
+    "yaml.h": ["scenarios/yaml/yaml_documents.cpp"],
 }
 # A protocol step can reach no clock, no dice, no file, no thread.
 CLOCKS_AND_DICE = {
@@ -115,7 +117,7 @@ def problem(root, path, folder, quoted, header):
         if target != folder and target not in MAY_INCLUDE[folder]:
             return f"{folder} may not include {target}"
         return None
-    library = header.split("/")[0] if "/" in header else None
+    library = header.split("/")[0]
     if library in LIBRARIES:
         if not any(path == allowed or path.startswith(allowed + "/") for allowed in LIBRARIES[library]):
             return f"<{header}> belongs to {' and '.join(LIBRARIES[library])} only"
@@ -174,6 +176,7 @@ PLANTED = [
     ("scenarios/plan/planted.cpp", '#include "scenarios/loader.h"'),
     ("scenarios/json/planted.cpp", '#include "scenarios/plan/names.h"'),
     ("scenarios/planted.h", "#include <iostream>"),
+    ("scenarios/yaml/planted.cpp", "#include <yaml.h>"),
     ("reports/story/planted.cpp", '#include "reports/run/text_run.h"'),
     ("reports/run/planted.cpp", '#include "cli/output.h"'),
     ("reports/run/planted.cpp", "#include <nlohmann/json.hpp>"),
