@@ -51,7 +51,7 @@ class ComposeReader {
     if (kafka_.empty()) {
       draft_.fail(place_in(documents_.front().file, *documents_.front().root), "no-broker",
                   "no service of this Compose file is recognised as a Kafka broker",
-                  "use an image of Apache, Confluent or Bitnami, or give each broker's server.properties");
+                  "give the file that sets the brokers' KAFKA_ variables, or each broker's server.properties");
     }
     for (const KafkaService& kafka : kafka_) check_mode(kafka);
     if (draft_.has_failed()) return;
@@ -133,6 +133,7 @@ class ComposeReader {
       for (const std::string_view key : {"controller.quorum.voters", "controller.quorum.bootstrap.servers"}) {
         const std::vector<std::string_view> addresses = split_at_any(setting_of(kafka, key), ",");
         for (const std::string_view address : addresses) {
+          if (!draft_.count_copy(kafka.service->at, address.size())) return names;
           const std::string_view host = host_in_address(address);
           const bool is_itself = addresses.size() == 1 && (host == "localhost" || host == "127.0.0.1") &&
                                  has_text(setting_of(kafka, "process.roles"), "controller");
@@ -146,6 +147,7 @@ class ComposeReader {
     const std::size_t slash = std::min(connect.find('/'), connect.size());
     const std::string prefix = "zookeeper /" + shown_name(trimmed(connect.substr(slash), "/")) + " ";
     for (const std::string_view address : split_at_any(connect.substr(0, slash), ",")) {
+      if (!draft_.count_copy(kafka.service->at, address.size())) return names;
       names.insert(prefix + service_or_host(host_in_address(address)));
       // Each broker may name a different server of the same ensemble.
       const auto server = by_host_.find(host_in_address(address));
@@ -190,6 +192,12 @@ class ComposeReader {
 
   std::size_t replicas_of(const KafkaService& kafka) {
     const ComposeService& service = *kafka.service;
+    if (service.is_global) {
+      draft_.fail(service.at, "hidden-settings",
+                  "the service " + shown_name(service.name) +
+                      " runs on every machine of a swarm, so the number of brokers is unknown",
+                  "replace mode: global with the number of replicas");
+    }
     if (service.replicas.text.empty()) return 1;
     const auto count = whole_number<std::uint32_t>(service.replicas.text);
     if (!count) {
@@ -306,8 +314,8 @@ class ComposeReader {
                     (has_text(where, "properties") ? "give that file instead" : std::string(kResolveHint)) + ".");
     }
     if (!unset_.empty()) {
-      draft_.assume("Whatever depends on " + shown_names(unset_) + " is assumed to be unset; " +
-                    std::string(kResolveHint) + ".");
+      draft_.assume("The file gives no value for " + shown_names(unset_) +
+                    ", so the dependent settings are assumed to be unset; " + std::string(kResolveHint) + ".");
     }
     if (!defaulted_.empty()) {
       draft_.assume("The file's defaults are assumed for " + shown_names(defaulted_) + "; " +

@@ -86,23 +86,28 @@ class ServiceReader {
   std::vector<ComposeService> read() {
     std::vector<Definition> definitions;
     for (const YamlDocument& document : documents_) {
+      if (const Value* volumes = value_at(*document.root, "volumes")) {
+        for (const Member& volume : volumes->members) {
+          if (text_at(volume.value, "driver_opts type") == "tmpfs") tmpfs_volumes_.insert(volume.key);
+        }
+      }
       for (const Member& member : services_in(*document.root).members) {
         if (member.value.is_object() && !member.key.starts_with("x-")) definitions.push_back({document, &member});
       }
-      if (definitions.size() <= kServicesMax) continue;
+      if (definitions.size() <= kServicesMax && documents_.size() <= kServicesMax) continue;
       draft_.fail(place_in(document.file, *document.root), "too-large",
                   "the files have more than " + std::to_string(kServicesMax) + " services",
                   "leave out the services that do not belong to the Kafka cluster");
       return {};
     }
     std::stable_partition(definitions.begin(), definitions.end(),
-                          [](const Definition& each) { return has_own_image(each.member->value); });
+                          [&](const Definition& each) { return !is_override(each); });
     std::vector<ComposeService> services;
     for (const Definition& definition : definitions) {
       const Member& member = *definition.member;
       auto service = std::find_if(services.begin(), services.end(),
                                   [&](const ComposeService& each) { return each.name == member.key; });
-      if (service == services.end() || has_own_image(member.value)) {
+      if (service == services.end() || !is_override(definition)) {
         service = services.emplace(services.end());
         service->name = member.key;
         service->at = {definition.document.file, member.key_at.offset, member.key_end};
@@ -121,6 +126,11 @@ class ServiceReader {
     const Member* member = nullptr;
   };
 
+  bool is_override(const Definition& definition) const {
+    return !has_own_image(definition.member->value) ||
+           has_text(last_path_part(draft_.source(definition.document.file).name()), ".override.");
+  }
+
   ComposeText text_of(std::size_t file, std::string_view text, const Value& at) {
     return draft_.count_copy(place_in(file, at), text.size()) ? interpolate(text) : ComposeText{};
   }
@@ -129,7 +139,7 @@ class ServiceReader {
     const Value& body = definition.member->value;
     const std::size_t file = definition.document.file;
     if (const Value* base = value_at(body, "extends")) extend(definition.document, *base, depth, service);
-    if (draft_.has_failed()) return;
+    if (!draft_.count_copy(service.at, body.members.size())) return;
     if (const Value* image = value_at(body, "image")) service.image = text_of(file, image->text, *image);
     for (const std::string_view path : {"hostname", "container_name"}) {
       if (const Value* host = value_at(body, path)) service.hosts.push_back(text_of(file, host->text, *host).text);
@@ -137,12 +147,13 @@ class ServiceReader {
     for (const std::string_view path : {"scale", "deploy replicas"}) {
       if (const Value* count = value_at(body, path)) service.replicas = text_of(file, count->text, *count);
     }
+    service.is_global = service.is_global || text_at(body, "deploy mode") == "global";
     read_words(file, body, "entrypoint", service.entrypoint);
     read_words(file, body, "command", service.command);
     service.has_env_file = service.has_env_file || !items_at(body, "env_file").empty();
     service.has_profiles = service.has_profiles || !items_at(body, "profiles").empty();
     if (const Value* environment = value_at(body, "environment")) read_environment(file, *environment, service);
-    read_mounts(definition.document, body, service);
+    read_mounts(file, body, service);
   }
 
   void extend(const YamlDocument& document, const Value& base, std::size_t depth, ComposeService& service) {
@@ -200,13 +211,11 @@ class ServiceReader {
     }
   }
 
-  void read_mounts(const YamlDocument& document, const Value& body, ComposeService& service) {
-    const Value* volumes = value_at(*document.root, "volumes");
+  void read_mounts(std::size_t file, const Value& body, ComposeService& service) {
     for (const std::string_view key : {"volumes", "tmpfs", "configs", "secrets"}) {
       for (const Value& mount : items_at(body, key)) {
         const std::string text =
-            text_of(document.file, mount.is_string() ? std::string_view(mount.text) : text_at(mount, "target"), mount)
-                .text;
+            text_of(file, mount.is_string() ? std::string_view(mount.text) : text_at(mount, "target"), mount).text;
         // SOURCE:TARGET:MODE, or TARGET:OPTIONS for tmpfs. A Windows source has a colon of its own.
         std::string_view target;
         const std::vector<std::string_view> parts = split_at_any(text, ":");
@@ -215,9 +224,8 @@ class ServiceReader {
         }
         if (target.empty() || draft_.has_failed()) continue;
         const std::string_view source = mount.is_string() ? parts.front() : text_at(mount, "source");
-        const Value* volume = volumes != nullptr ? volumes->find(source) : nullptr;
-        const bool is_tmpfs = key == "tmpfs" || text_at(mount, "type") == "tmpfs" ||
-                              (volume != nullptr && text_at(*volume, "driver_opts type") == "tmpfs");
+
+        const bool is_tmpfs = key == "tmpfs" || text_at(mount, "type") == "tmpfs" || tmpfs_volumes_.contains(source);
         service.mounts.push_back({std::string(trimmed(target, "/")), is_tmpfs});
       }
     }
@@ -226,6 +234,7 @@ class ServiceReader {
   std::span<const YamlDocument> documents_;
   DeploymentDraft& draft_;
   std::set<std::pair<std::size_t, std::string>> bases_;
+  std::set<std::string_view> tmpfs_volumes_;
 };
 
 }  // namespace

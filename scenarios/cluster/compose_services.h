@@ -39,7 +39,8 @@ struct ComposeService {
   std::string entrypoint, command;
   std::map<std::string, ComposeVariable> environment;
   std::vector<ComposeMount> mounts;
-  ComposeText replicas;  // empty: one
+  ComposeText replicas;    // empty: one
+  bool is_global = false;  // Swarm runs one replica on each machine
   bool has_env_file = false, has_profiles = false;
   std::string missing_base;  // the service that it extends, if that service is not in the files
 };
@@ -47,8 +48,8 @@ struct ComposeService {
 // Returns whether the document has the form of a Compose file, including format 1, which has no `services` key.
 bool is_compose(const Value& document);
 
-// A service without an image overrides the service of the same name in another file. All other services are distinct,
-// because some clusters have one Compose file for each host.
+// A service overrides the service of the same name if it has no image, or if its file is named like
+// compose.override.yml. All other services are distinct, because some clusters have one Compose file for each host.
 std::vector<ComposeService> read_services(std::span<const YamlDocument> documents, DeploymentDraft& draft);
 
 }  // namespace scenarios

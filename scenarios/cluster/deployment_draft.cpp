@@ -4,7 +4,10 @@
 #include <utility>
 
 #include "model/rules/releases.h"
+#include "scenarios/cluster/node_file.h"
+#include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
+#include "scenarios/plan/key_tables.h"
 #include "scenarios/plan/plan_builder.h"
 #include "scenarios/plan/topics.h"
 
@@ -109,6 +112,13 @@ Result<Deployment> DeploymentDraft::finish() {
     result_.value = std::move(deployment_);
   }
   return std::move(result_);
+}
+
+bool is_worth_keeping(std::string_view key) {
+  if (key.starts_with("confluent.")) return false;
+  if (shows_value(key) || is_unmodelled<model::BrokerSettings>(key)) return true;
+  return is_plain_key(key) && (key.starts_with("replica") || key.starts_with("min.i") || key.starts_with("unclean") ||
+                               edit_distance(key, "default.replication.factor") <= 3);
 }
 
 const Property* find_property(const std::vector<Property>& properties, std::string_view key) {

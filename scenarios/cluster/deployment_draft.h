@@ -2,9 +2,8 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
 #include <deque>
-#include <optional>
+#include <initializer_list>
 #include <set>
 #include <span>
 #include <string>
@@ -63,6 +62,10 @@ class DeploymentDraft {
   std::set<std::string> topic_names_, assumed_, versions_;
   std::size_t copied_bytes_ = 0;
 };
+
+// Images and plugins have many settings of their own, which must not cause warnings. An unknown key is therefore kept
+// only if it looks like a misspelt replication setting. The reader of the properties then warns about it.
+bool is_worth_keeping(std::string_view key);
 
 const Property* find_property(const std::vector<Property>& properties, std::string_view key);
 // Sets a property that the file only implies, and replaces an earlier value.

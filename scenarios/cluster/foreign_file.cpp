@@ -84,7 +84,8 @@ void survey_line(std::string_view line, std::string_view previous, bool is_inden
   survey.has_helm_action = survey.has_helm_action ||
                            (has_text(line, "{{") &&
                             has_any_text(line, {".Values", ".Release", ".Chart", "{{- ", "{{ include", "{{ template"}));
-  survey.has_template_action = survey.has_template_action || has_any_text(line, {"{{", "{%"});
+  survey.has_template_action =
+      survey.has_template_action || (has_any_text(line, {"{{", "{%"}) && !has_text(line, "${{"));
   survey.has_ansible = survey.has_ansible || has_any_text(line, {"ansible_", "ansible.builtin", "_custom_properties"});
 }
 
@@ -112,7 +113,7 @@ LineSurvey survey_lines(std::string_view text) {
 }
 
 bool is_yaml_text(const LineSurvey& survey) {
-  if (survey.is_nested || survey.starts_with_list) return true;
+  if (survey.is_nested || survey.starts_with_list || survey.top_keys.contains("apiVersion")) return true;
   // Properties may be written `key: value` too, but their keys have dots, or are one word in lower case.
   const auto is_dotted = [](std::string_view key) { return has_text(key, "."); };
   const auto is_compound = [](std::string_view key) {
@@ -132,8 +133,9 @@ ForeignFile kind_of_yaml(const LineSurvey& survey) {
   };
   const bool is_manifest = survey.top_keys.contains("apiVersion") && survey.top_keys.contains("kind");
   const bool has_values =
-      !is_manifest && has_any_key({"replicaCount", "nameOverride", "fullnameOverride", "pullPolicy", "imagePullSecrets",
-                                   "persistence", "extraConfig", "configurationOverrides", "provisioning"});
+      !is_manifest &&
+      has_any_key({"replicaCount", "nameOverride", "fullnameOverride", "pullPolicy", "imagePullSecrets", "persistence",
+                   "extraConfig", "configurationOverrides", "provisioning", "nodeSelector", "tolerations"});
   if (has_values) return {"a file of Helm values", live};
   if (survey.has_helm_action) {
     return {"a Helm template", "give the output of helm template if it has Strimzi resources, or else " + live};

@@ -9,9 +9,7 @@
 #include "model/rules/releases.h"
 #include "scenarios/cluster/environment_file.h"
 #include "scenarios/cluster/node_file.h"
-#include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
-#include "scenarios/plan/key_tables.h"
 
 namespace scenarios {
 namespace {
@@ -123,15 +121,6 @@ std::string key_of_variable(const std::string& name) {
   return split.entries.size() == 1 ? split.entries.front().key : "";
 }
 
-// The images have many variables of their own, so an unknown key is kept only if it looks like a mistaken attempt to
-// set replication. The reader of the properties then warns about it.
-bool is_worth_keeping(const std::string& key) {
-  if (key.starts_with("confluent.")) return false;
-  if (shows_value(key) || is_unmodelled<model::BrokerSettings>(key)) return true;
-  return is_plain_key(key) && (key.starts_with("replica") || key.starts_with("min.i") || key.starts_with("unclean") ||
-                               edit_distance(key, "default.replication.factor") <= 3);
-}
-
 // Does the simulation depend on the value?
 bool decides_outcome(std::string_view key) {
   return shows_value(key) || key == "offsets.topic.replication.factor" || key.starts_with("log.flush.interval.");
@@ -170,15 +159,18 @@ class KafkaServiceReader {
     const bool runs_image_script = has_any_text(
         words_, {"/docker/run", "/docker/launch", "/docker/configure", "kafka/run.sh", " /run.sh", "start-kafka"});
     const bool runs_kafka_directly = !runs_image_script && has_text(words_, "kafka-server-start");
-    if (!runs_kafka_directly || (has_bitnami_names_ && service_.entrypoint.empty())) read_variables();
+    // An unknown image may apply its variables in its own entrypoint, as Bitnami's image does.
+    const bool has_own_entrypoint =
+        has_bitnami_names_ || (image_.family == ImageFamily::other && !has_text(words_, "--override"));
+    if (!runs_kafka_directly || (has_own_entrypoint && service_.entrypoint.empty())) read_variables();
     if (runs_kafka_directly) read_overrides();
+    find_hidden_settings(runs_kafka_directly);
     if (!runs_image_script && !runs_kafka_directly && !is_broker()) return std::nullopt;
     if (runs_image_script && image_.family == ImageFamily::other && !has_broker_settings()) return std::nullopt;
-    find_hidden_settings(runs_kafka_directly);
     if (kafka_.hidden_settings.empty()) add_single_node_defaults();
     add_sample_file_defaults();
     kafka_.version = kafka_version_in_tag(image_.family, name_);
-    note_variables(service_.image, kafka_.version.empty());
+    note_tag_variables();
     kafka_.is_ephemeral = is_on_tmpfs();
     kafka_.creates_topics = image_.family == ImageFamily::wurstmeister || image_.family == ImageFamily::other ||
                             image_.family == ImageFamily::debezium;
@@ -201,6 +193,14 @@ class KafkaServiceReader {
   void note_variables(const ComposeText& text, bool with_unset) {
     if (with_unset) kafka_.unset.insert(text.unset.begin(), text.unset.end());
     kafka_.defaulted.insert(text.defaulted.begin(), text.defaulted.end());
+  }
+  // A variable in the image matters only if it decides the version.
+  void note_tag_variables() {
+    if (!kafka_.version.empty()) note_variables(service_.image, false);
+    if (image_.family == ImageFamily::debezium) return;
+    const ComposeText tag =
+        interpolate(name_.tag.empty() ? name_.repository.substr(name_.repository.rfind('/') + 1) : name_.tag);
+    kafka_.unset.insert(tag.unset.begin(), tag.unset.end());
   }
 
   void set(const std::string& key, const ComposeVariable& variable) {
@@ -245,7 +245,7 @@ class KafkaServiceReader {
   // kafka-server-start.sh FILE --override KEY=VALUE, where the container's shell expands the service's variables.
   void read_overrides() {
     const std::vector<std::string_view> words = split_at_any(words_, " \t\n\\");
-    for (std::size_t i = 0; i + 1 < words.size(); ++i) {
+    for (std::size_t i = 0; i + 1 < std::min(words.size(), kPropertiesMax); ++i) {
       const std::string_view setting = trimmed(words[i + 1], "\"';");
       const std::size_t equals = setting.find('=');
       if (words[i] != "--override" || equals == std::string_view::npos) continue;
@@ -271,7 +271,13 @@ class KafkaServiceReader {
 
   bool is_broker() const {
     const std::string_view words = trimmed(words_);
-    if (words.empty() || words == "start") return image_.family != ImageFamily::other || has_broker_settings();
+    if (words.empty() || words == "start") {
+      // A service such as kafka-2 must not drop out of the cluster only because its settings are hidden.
+      const std::string_view stem = trimmed(service_.name, "0123456789-_");
+      const bool is_named_broker = stem == "kafka" || stem == "broker" || stem == "kafka-broker";
+      return image_.family != ImageFamily::other || has_broker_settings() ||
+             (is_named_broker && !kafka_.hidden_settings.empty());
+    }
     // A container may inherit a broker's variables through an anchor, and still run something else.
     const bool runs_tool =
         has_any_text(words, {"kafka-topics", "kafka-console-", "kafka-configs", "kafka-acls", "kafka-storage",

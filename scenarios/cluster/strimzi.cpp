@@ -140,13 +140,22 @@ class StrimziReader {
     if (!is_kraft && text_at(*kafka.root, "spec zookeeper storage type") == "ephemeral") {
       draft_.assume("ZooKeeper is assumed to keep its data, although spec.zookeeper.storage is ephemeral.");
     }
-    for (const std::string_view path : {"spec kafka version", "status kafkaVersion"}) {
-      if (text_at(*kafka.root, path).empty()) continue;
-      draft_.add_version(text_at(*kafka.root, path));
-      break;
-    }
+    read_version(*kafka.root);
     assign_ids(pools);
     add_processes(kafka, pools, is_kraft);
+  }
+
+  void read_version(const Value& kafka) {
+    std::string_view version = text_at(kafka, "spec kafka version");
+    if (version.empty()) version = text_at(kafka, "status kafkaVersion");
+    if (version.empty()) return;
+    draft_.add_version(version);
+    const std::string_view level = text_at(kafka, "spec kafka metadataVersion");
+    const std::string line(level.substr(0, level.find('-')));
+    if (line.empty() || version == line || version.starts_with(line + ".")) return;
+    draft_.assume("The cluster is assumed to have the features of Kafka " + shown_name(version) +
+                  ", although its metadataVersion is " + shown_name(level) +
+                  "; the output of kafka-features.sh describe shows the real features.");
   }
 
   std::vector<NodePool> read_pools(const YamlDocument& kafka) {
@@ -242,7 +251,9 @@ class StrimziReader {
 
   void add_processes(const YamlDocument& kafka, const std::vector<NodePool>& pools, bool is_kraft) {
     std::vector<Property> config = properties_of_config(value_at(*kafka.root, "spec kafka config"));
-    std::erase_if(config, [](const Property& property) { return model::is_among(kOperatorKeys, property.key); });
+    std::erase_if(config, [](const Property& property) {
+      return model::is_among(kOperatorKeys, property.key) || !is_worth_keeping(property.key);
+    });
     // A process has one file, and that is the file of its settings. Its pool may be in another file.
     const FilePlace at = place_at(kafka, "metadata name");
     std::string voters;

@@ -222,6 +222,8 @@ class YamlReader {
   void check_entry(const YamlNode& mapping, const YamlNode& node, std::size_t begin) {
     if (mapping.children.size() % 2 == 0) {
       if (node.depth > 0) fail("yaml", begin, "a key must be a plain text", "quote a value that begins with {{");
+      constexpr std::size_t kYamlKeyBytesMax = 1'024;  // YAML's own limit for a key without "?"
+      if (node.bytes > kYamlKeyBytesMax) refuse_size(begin, std::to_string(kYamlKeyBytesMax) + " bytes in one key");
       if (mapping.children.size() / 2 >= kMembersMax) {
         refuse_size(begin, std::to_string(kMembersMax) + " keys in one mapping");
       }
