@@ -15,17 +15,17 @@ namespace {
 
 constexpr std::string_view kResolveHint = "give the output of docker compose config";
 
-std::string_view setting_of(const KafkaService& kafka, std::string_view key) {
+std::string_view service_setting(const KafkaService& kafka, std::string_view key) {
   const Property* property = find_property(kafka.properties, key);
   return property != nullptr ? std::string_view(property->value) : std::string_view();
 }
 
-bool is_kraft_service(const KafkaService& kafka) { return !setting_of(kafka, "process.roles").empty(); }
+bool is_kraft_service(const KafkaService& kafka) { return !service_setting(kafka, "process.roles").empty(); }
 
 // The text of the id, which may be invalid. It is empty if the process gets no id from its settings.
 std::string_view written_id(const KafkaService& kafka) {
-  const std::string_view node = setting_of(kafka, "node.id");
-  const std::string_view id = node.empty() ? setting_of(kafka, "broker.id") : node;
+  const std::string_view node = service_setting(kafka, "node.id");
+  const std::string_view id = node.empty() ? service_setting(kafka, "broker.id") : node;
   return id == "-1" ? std::string_view() : id;
 }
 
@@ -49,7 +49,7 @@ class ComposeReader {
     choose_services();
     check_includes();
     if (kafka_.empty()) {
-      draft_.fail(place_in(documents_.front().file, *documents_.front().root), "no-broker",
+      draft_.fail(place_of_value(documents_.front().file, *documents_.front().root), "no-broker",
                   "no service of this Compose file is recognised as a Kafka broker",
                   "give the file that sets the brokers' KAFKA_ variables, or each broker's server.properties");
     }
@@ -72,8 +72,8 @@ class ComposeReader {
       const std::string base = model::lower_case(service.missing_base);
       if (kafka && service.replicas.text != "0") {
         kafka_.push_back(std::move(*kafka));
-      } else if (!kafka && has_any_text(base, {"kafka", "broker"}) && service.command.empty() &&
-                 !has_any_text(base, {"ui", "connect", "rest", "init", "setup", "exporter", "schema"})) {
+      } else if (!kafka && contains_any(base, {"kafka", "broker"}) && service.command.empty() &&
+                 !contains_any(base, {"ui", "connect", "rest", "init", "setup", "exporter", "schema"})) {
         draft_.fail(service.at, "hidden-settings",
                     "the service " + shown_name(service.name) + " extends a service that is not in the files",
                     std::string(kResolveHint));
@@ -97,7 +97,7 @@ class ComposeReader {
       const Value* include = value_at(*document.root, "include");
       if (include == nullptr) continue;
       if (kafka_.empty()) {
-        draft_.fail(place_in(document.file, *include), "hidden-settings",
+        draft_.fail(place_of_value(document.file, *include), "hidden-settings",
                     "this Compose file has no Kafka broker, and the files that it includes are not read",
                     std::string(kResolveHint));
       }
@@ -106,13 +106,13 @@ class ComposeReader {
   }
 
   void check_mode(const KafkaService& kafka) {
-    if (is_kraft_service(kafka) || !setting_of(kafka, "zookeeper.connect").empty()) return;
+    if (is_kraft_service(kafka) || !service_setting(kafka, "zookeeper.connect").empty()) return;
     const std::string service = "the service " + shown_name(kafka.service->name);
     if (!kafka.hidden_settings.empty()) {
       draft_.fail(kafka.service->at, "hidden-settings",
                   service + " takes its settings from " + kafka.hidden_settings + ", which is not read",
-                  has_text(kafka.hidden_settings, "properties") ? "give that properties file instead"
-                                                                : std::string(kResolveHint));
+                  contains_text(kafka.hidden_settings, "properties") ? "give that properties file instead"
+                                                                     : std::string(kResolveHint));
       return;
     }
     std::string hint = "set one of them in its environment";
@@ -131,19 +131,19 @@ class ComposeReader {
     std::set<std::string> names;
     if (is_kraft_service(kafka)) {
       for (const std::string_view key : {"controller.quorum.voters", "controller.quorum.bootstrap.servers"}) {
-        const std::vector<std::string_view> addresses = split_at_any(setting_of(kafka, key), ",");
+        const std::vector<std::string_view> addresses = split_at_any(service_setting(kafka, key), ",");
         for (const std::string_view address : addresses) {
           if (!draft_.count_copy(kafka.service->at, address.size())) return names;
           const std::string_view host = host_in_address(address);
           const bool is_itself = addresses.size() == 1 && (host == "localhost" || host == "127.0.0.1") &&
-                                 has_text(setting_of(kafka, "process.roles"), "controller");
+                                 contains_text(service_setting(kafka, "process.roles"), "controller");
           names.insert("quorum " + (is_itself ? kafka.service->name : service_or_host(host)));
         }
       }
       if (names.empty()) names.insert("quorum");
       return names;
     }
-    const std::string_view connect = setting_of(kafka, "zookeeper.connect");
+    const std::string_view connect = service_setting(kafka, "zookeeper.connect");
     const std::size_t slash = std::min(connect.find('/'), connect.size());
     const std::string prefix = "zookeeper /" + shown_name(trimmed(connect.substr(slash), "/")) + " ";
     for (const std::string_view address : split_at_any(connect.substr(0, slash), ",")) {
@@ -210,19 +210,19 @@ class ComposeReader {
   // A controller has the id under which the voters list its host. ZooKeeper generates ids from 1001.
   std::string assumed_id(const KafkaService& kafka) {
     std::set<std::string_view> voters;
-    for (const std::string_view voter : split_at_any(setting_of(kafka, "controller.quorum.voters"), ",")) {
+    for (const std::string_view voter : split_at_any(service_setting(kafka, "controller.quorum.voters"), ",")) {
       const std::string_view id = voter.substr(0, voter.find('@'));
       const bool is_own = model::is_among(kafka.service->hosts, host_in_address(voter));
       if (is_own && !ids_.contains(std::string(id))) return std::string(id);
       voters.insert(id);
     }
     numbered_.insert(kafka.service->name);
-    if (has_text(setting_of(kafka, "process.roles"), "controller")) {
+    if (contains_text(service_setting(kafka, "process.roles"), "controller")) {
       for (const std::string_view id : voters) {
         if (!ids_.contains(std::string(id))) return std::string(id);
       }
     }
-    const auto reserved = whole_number<std::int32_t>(setting_of(kafka, "reserved.broker.max.id"));
+    const auto reserved = whole_number<std::int32_t>(service_setting(kafka, "reserved.broker.max.id"));
     std::int64_t id = is_kraft_service(kafka) ? 1 : std::int64_t{reserved.value_or(1000)} + 1;
     while (ids_.contains(std::to_string(id)) || voters.contains(std::to_string(id))) ++id;
     return std::to_string(id);
@@ -268,10 +268,10 @@ class ComposeReader {
     const auto separator = environment.find("KAFKA_CREATE_TOPICS_SEPARATOR");
     const bool has_separator = separator != environment.end() && separator->second.value.text.size() == 1;
     const std::string separators = ", \n\"'" + (has_separator ? separator->second.value.text : "");
-    const FilePlace& at = variable.value_at;
+    const YamlPlace& at = variable.value_at;
     for (const std::string_view entry : split_at_any(variable.value.text, separators)) {
       const std::vector<std::string_view> parts = split_at_any(entry, ":");
-      if (parts.empty() || has_text(entry, "${") || !draft_.count_copy(at, entry.size())) continue;
+      if (parts.empty() || contains_text(entry, "${") || !draft_.count_copy(at, entry.size())) continue;
       const auto count = [&](std::size_t index) -> std::optional<std::int32_t> {
         if (index >= parts.size() || parts[index] == "-1") return std::nullopt;
         const auto number = whole_number<std::int32_t>(parts[index]);
@@ -311,7 +311,7 @@ class ComposeReader {
     for (const auto& [where, names] : hidden) {
       draft_.assume("Further settings of " + shown_names(names) + " are in " + where +
                     ", and are assumed to be the defaults; " +
-                    (has_text(where, "properties") ? "give that file instead" : std::string(kResolveHint)) + ".");
+                    (contains_text(where, "properties") ? "give that file instead" : std::string(kResolveHint)) + ".");
     }
     if (!unset_.empty()) {
       draft_.assume("The file gives no value for " + shown_names(unset_) +

@@ -95,7 +95,7 @@ class ServiceReader {
         if (member.value.is_object() && !member.key.starts_with("x-")) definitions.push_back({document, &member});
       }
       if (definitions.size() <= kServicesMax && documents_.size() <= kServicesMax) continue;
-      draft_.fail(place_in(document.file, *document.root), "too-large",
+      draft_.fail(place_of_value(document.file, *document.root), "too-large",
                   "the files have more than " + std::to_string(kServicesMax) + " services",
                   "leave out the services that do not belong to the Kafka cluster");
       return {};
@@ -128,11 +128,11 @@ class ServiceReader {
 
   bool is_override(const Definition& definition) const {
     return !has_own_image(definition.member->value) ||
-           has_text(last_path_part(draft_.source(definition.document.file).name()), ".override.");
+           contains_text(last_path_part(draft_.source(definition.document.file).name()), ".override.");
   }
 
   ComposeText text_of(std::size_t file, std::string_view text, const Value& at) {
-    return draft_.count_copy(place_in(file, at), text.size()) ? interpolate(text) : ComposeText{};
+    return draft_.count_copy(place_of_value(file, at), text.size()) ? interpolate(text) : ComposeText{};
   }
 
   void apply(const Definition& definition, std::size_t depth, ComposeService& service) {
@@ -158,7 +158,7 @@ class ServiceReader {
 
   void extend(const YamlDocument& document, const Value& base, std::size_t depth, ComposeService& service) {
     if (depth >= kExtendsMax) {
-      draft_.fail(place_in(document.file, base), "too-deep",
+      draft_.fail(place_of_value(document.file, base), "too-deep",
                   "extends forms a cycle or a chain of more than " + std::to_string(kExtendsMax) + " services",
                   "let the chain end at a service with an image");
       return;
@@ -189,14 +189,14 @@ class ServiceReader {
   void read_environment(std::size_t file, const Value& environment, ComposeService& service) {
     const auto from_shell = [](const std::string& name) { return ComposeText{"${" + name + "}", {name}, {}}; };
     for (const Member& member : environment.members) {
-      const FilePlace name_at{file, member.key_at.offset, member.key_end};
+      const YamlPlace name_at{file, member.key_at.offset, member.key_end};
       if (!draft_.count_copy(name_at, member.key.size())) return;
       service.environment[member.key] = {
           member.value.is_string() ? text_of(file, member.value.text, member.value) : from_shell(member.key), name_at,
-          place_in(file, member.value)};
+          place_of_value(file, member.value)};
     }
     for (const Value& item : environment.items) {
-      const FilePlace at = place_in(file, item);
+      const YamlPlace at = place_of_value(file, item);
       const std::size_t equals = std::min(item.text.find('='), item.text.size());
       if (!draft_.count_copy(at, equals)) return;
       const std::string name = item.text.substr(0, equals);

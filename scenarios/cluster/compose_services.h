@@ -23,7 +23,7 @@ ComposeText interpolate(std::string_view text);
 
 struct ComposeVariable {
   ComposeText value;
-  FilePlace name_at, value_at;
+  YamlPlace name_at, value_at;
 };
 
 struct ComposeMount {
@@ -33,7 +33,7 @@ struct ComposeMount {
 
 struct ComposeService {
   std::string name;
-  FilePlace at;                    // of its name
+  YamlPlace at;                    // of its name
   std::vector<std::string> hosts;  // its name, host name and container name
   ComposeText image;
   std::string entrypoint, command;

@@ -18,7 +18,7 @@ bool has_template_action(const Value& value) {
     // Annotations for Vault or Datadog use the same braces in finished manifests.
     return member.key != "annotations" && has_template_action(member.value);
   };
-  return has_text(value.text, "{{") || model::has_any(value.items, has_template_action) ||
+  return contains_text(value.text, "{{") || model::has_any(value.items, has_template_action) ||
          model::has_any(value.members, in_member);
 }
 
@@ -30,10 +30,10 @@ bool looks_like_deployment(std::string_view text) {
     const std::string_view whole = text.substr(begin, end - begin);
     const std::string_view line = trimmed(whole.substr(0, whole.find('#')), " \t\r");
     begin = end + 1;
-    const bool is_template = line.starts_with("{{") || has_any_text(line, {"{%", ": {{", "- {{"});
+    const bool is_template = line.starts_with("{{") || contains_any(line, {"{%", ": {{", "- {{"});
     if (is_template) return false;
     has_services = has_services || (line == "services:" && whole.starts_with(line));
-    has_strimzi = has_strimzi || (has_text(line, "apiVersion:") && has_text(line, "kafka.strimzi.io/"));
+    has_strimzi = has_strimzi || (contains_text(line, "apiVersion:") && contains_text(line, "kafka.strimzi.io/"));
     has_kind = has_kind || line == "kind: Kafka" || line == "kind: KafkaNodePool" || line == "kind: KafkaTopic";
   }
   return has_services || (has_strimzi && has_kind);
@@ -42,7 +42,7 @@ bool looks_like_deployment(std::string_view text) {
 }  // namespace
 
 bool is_deployment(std::string_view text) {
-  if (!has_any_text(text, {"kafka.strimzi.io/", "services", "image:", "build:", "include:"})) return false;
+  if (!contains_any(text, {"kafka.strimzi.io/", "services", "image:", "build:", "include:"})) return false;
   const Result<std::vector<Value>> documents = read_yaml(Source("", text));
   if (!documents.value) return looks_like_deployment(without_mark(text));
   bool is_found = false;
@@ -78,7 +78,7 @@ Result<Deployment> read_deployment(std::span<const ClusterFile> files) {
     }
   }
   if (!compose.empty() && !strimzi.empty()) {
-    draft.fail(place_in(strimzi.front().file, *strimzi.front().root), "several-clusters",
+    draft.fail(place_of_value(strimzi.front().file, *strimzi.front().root), "several-clusters",
                "the files hold both Compose services and Strimzi resources", "give the files of one cluster");
   }
   if (draft.has_failed()) return draft.finish();

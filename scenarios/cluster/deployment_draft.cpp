@@ -13,13 +13,13 @@
 
 namespace scenarios {
 
-FilePlace place_in(std::size_t file, const Value& value) { return {file, value.at.offset, value.end}; }
+YamlPlace place_of_value(std::size_t file, const Value& value) { return {file, value.at.offset, value.end}; }
 
 DeploymentDraft::DeploymentDraft(std::span<const ClusterFile> files) {
   for (const ClusterFile& file : files) sources_.emplace_back(file.name, file.text);
 }
 
-Problem DeploymentDraft::problem_at(const FilePlace& at, std::string_view code, std::string message,
+Problem DeploymentDraft::problem_at(const YamlPlace& at, std::string_view code, std::string message,
                                     std::string hint) const {
   const Position position = source(at.file).position(at.begin);
   Problem problem;
@@ -36,11 +36,11 @@ void DeploymentDraft::fail(Problem problem) {
   if (!has_failed()) result_.errors.push_back(std::move(problem));
 }
 
-void DeploymentDraft::fail(const FilePlace& at, std::string_view code, std::string message, std::string hint) {
+void DeploymentDraft::fail(const YamlPlace& at, std::string_view code, std::string message, std::string hint) {
   fail(problem_at(at, code, std::move(message), std::move(hint)));
 }
 
-void DeploymentDraft::warn(const FilePlace& at, std::string_view code, std::string message, std::string hint) {
+void DeploymentDraft::warn(const YamlPlace& at, std::string_view code, std::string message, std::string hint) {
   constexpr std::size_t kWarningsMax = 20;
   const auto is_same = [&](const Problem& problem) { return problem.message == message; };
   std::vector<Problem>& warnings = result_.warnings;
@@ -53,7 +53,7 @@ void DeploymentDraft::assume(std::string sentence) {
   if (assumed_.insert(sentence).second) deployment_.assumptions.push_back(std::move(sentence));
 }
 
-bool DeploymentDraft::count_copy(const FilePlace& at, std::size_t bytes) {
+bool DeploymentDraft::count_copy(const YamlPlace& at, std::size_t bytes) {
   constexpr std::size_t kBytesMax = 4 * kTextBytesMax;
   copied_bytes_ += sizeof(Property) + bytes;
   if (copied_bytes_ > kBytesMax) {
@@ -63,7 +63,7 @@ bool DeploymentDraft::count_copy(const FilePlace& at, std::size_t bytes) {
   return !has_failed();
 }
 
-bool DeploymentDraft::has_room_for(const FilePlace& at, std::size_t processes) {
+bool DeploymentDraft::has_room_for(const YamlPlace& at, std::size_t processes) {
   constexpr std::size_t kProcessesMax = std::size_t{kBrokersMax} + std::size_t{kControllersMax};
   if (deployment_.processes.size() + processes > kProcessesMax) {
     fail(at, "out-of-range",
@@ -74,13 +74,13 @@ bool DeploymentDraft::has_room_for(const FilePlace& at, std::size_t processes) {
   return !has_failed();
 }
 
-void DeploymentDraft::add_process(const FilePlace& at, DeployedProcess process) {
+void DeploymentDraft::add_process(const YamlPlace& at, DeployedProcess process) {
   for (const Property& property : process.properties) count_copy(at, property.key.size() + property.value.size());
   if (has_room_for(at, 1)) deployment_.processes.push_back(std::move(process));
 }
 
 void DeploymentDraft::add_topic(DeployedTopic topic) {
-  const FilePlace at{topic.file, topic.begin, topic.end};
+  const YamlPlace at{topic.file, topic.begin, topic.end};
   if (!is_topic_name(topic.name)) {
     fail(at, "bad-value", "this is not a valid topic name", "use up to 249 letters, digits, '.', '_' and '-'");
   } else if (topic_names_.insert(topic.name).second) {
@@ -90,7 +90,7 @@ void DeploymentDraft::add_topic(DeployedTopic topic) {
 
 void DeploymentDraft::add_version(std::string_view number) {
   std::string_view known = number;
-  while (!model::release_of(known) && has_text(known, ".")) known = known.substr(0, known.rfind('.'));
+  while (!model::release_of(known) && contains_text(known, ".")) known = known.substr(0, known.rfind('.'));
   const auto release = model::release_of(known);
   if (!release) {
     assume("The files name Kafka " + shown_name(number) +
@@ -127,7 +127,7 @@ const Property* find_property(const std::vector<Property>& properties, std::stri
   return found == properties.end() ? nullptr : &*found;
 }
 
-void imply_property(std::vector<Property>& properties, std::string_view key, std::string value, const FilePlace& at) {
+void imply_property(std::vector<Property>& properties, std::string_view key, std::string value, const YamlPlace& at) {
   std::erase_if(properties, [&](const Property& each) { return each.key == key; });
   properties.push_back({std::string(key), std::move(value), at.begin, at.end, at.begin, at.end});
 }
@@ -143,10 +143,10 @@ std::vector<std::string_view> split_at_any(std::string_view text, std::string_vi
   return parts;
 }
 
-bool has_text(std::string_view text, std::string_view part) { return text.find(part) != std::string_view::npos; }
+bool contains_text(std::string_view text, std::string_view part) { return text.find(part) != std::string_view::npos; }
 
-bool has_any_text(std::string_view text, std::initializer_list<std::string_view> parts) {
-  return std::any_of(parts.begin(), parts.end(), [&](std::string_view part) { return has_text(text, part); });
+bool contains_any(std::string_view text, std::initializer_list<std::string_view> parts) {
+  return std::any_of(parts.begin(), parts.end(), [&](std::string_view part) { return contains_text(text, part); });
 }
 
 std::string shown_name(std::string_view name) {

@@ -16,10 +16,10 @@
 namespace scenarios {
 
 // A range of bytes in one of the files.
-struct FilePlace {
+struct YamlPlace {
   std::size_t file = 0, begin = 0, end = 0;
 };
-FilePlace place_in(std::size_t file, const Value& value);
+YamlPlace place_of_value(std::size_t file, const Value& value);
 
 struct YamlDocument {
   std::size_t file = 0;
@@ -35,16 +35,16 @@ class DeploymentDraft {
   const Source& source(std::size_t file) const { return sources_[file]; }
   bool has_failed() const { return !result_.errors.empty(); }
   void fail(Problem problem);
-  void fail(const FilePlace& at, std::string_view code, std::string message, std::string hint);
-  void warn(const FilePlace& at, std::string_view code, std::string message, std::string hint);
+  void fail(const YamlPlace& at, std::string_view code, std::string message, std::string hint);
+  void warn(const YamlPlace& at, std::string_view code, std::string message, std::string hint);
   void assume(std::string sentence);  // a repeated sentence is kept once
 
   // Counts one copied value of that size. `extends` and replicas multiply a small file, so their total is limited.
   // Returns false if the draft has failed.
-  bool count_copy(const FilePlace& at, std::size_t bytes);
+  bool count_copy(const YamlPlace& at, std::size_t bytes);
   // Fails if the deployment would have more processes than a scenario can hold.
-  bool has_room_for(const FilePlace& at, std::size_t processes);
-  void add_process(const FilePlace& at, DeployedProcess process);
+  bool has_room_for(const YamlPlace& at, std::size_t processes);
+  void add_process(const YamlPlace& at, DeployedProcess process);
   // Fails on an invalid name. Of two topics with one name, the first is kept.
   void add_topic(DeployedTopic topic);
   // `number` is Kafka's version. An unknown patch release counts as its minor release. If several versions are given,
@@ -54,7 +54,7 @@ class DeploymentDraft {
   Result<Deployment> finish();
 
  private:
-  Problem problem_at(const FilePlace& at, std::string_view code, std::string message, std::string hint) const;
+  Problem problem_at(const YamlPlace& at, std::string_view code, std::string message, std::string hint) const;
 
   std::deque<Source> sources_;
   Deployment deployment_;
@@ -69,12 +69,12 @@ bool is_worth_keeping(std::string_view key);
 
 const Property* find_property(const std::vector<Property>& properties, std::string_view key);
 // Sets a property that the file only implies, and replaces an earlier value.
-void imply_property(std::vector<Property>& properties, std::string_view key, std::string value, const FilePlace& at);
+void imply_property(std::vector<Property>& properties, std::string_view key, std::string value, const YamlPlace& at);
 
 // Returns the parts between any of the separators, trimmed and without empty parts.
 std::vector<std::string_view> split_at_any(std::string_view text, std::string_view separators);
-bool has_text(std::string_view text, std::string_view part);
-bool has_any_text(std::string_view text, std::initializer_list<std::string_view> parts);
+bool contains_text(std::string_view text, std::string_view part);
+bool contains_any(std::string_view text, std::initializer_list<std::string_view> parts);
 // Returns a name from a file in a form that is safe to print: short, and without control characters.
 std::string shown_name(std::string_view name);
 // "a, b, c and 4 more"

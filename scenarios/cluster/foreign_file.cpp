@@ -43,7 +43,7 @@ bool is_terraform_line(std::string_view line) {
   if (word == "terraform" || word == "locals") return rest == "{";
   if (word == "resource" || word == "module" || word == "variable" || word == "provider" || word == "data" ||
       word == "output") {
-    return rest.starts_with('"') && has_text(rest, "{");
+    return rest.starts_with('"') && contains_text(rest, "{");
   }
   // A file of variables assigns here-documents and maps.
   const bool is_lower_case = is_made_of(word, "_") && word.front() >= 'a';
@@ -53,7 +53,7 @@ bool is_terraform_line(std::string_view line) {
 bool is_tool_output_line(std::string_view line) {
   return line.starts_with("Topic:") || line.starts_with("Feature:") || line.starts_with("ClusterId:") ||
          line.starts_with("Metadata for ") || line.starts_with("Querying brokers") ||
-         has_any_text(line, {" sensitive=", "Config values:", " configs for "});
+         contains_any(line, {" sensitive=", "Config values:", " configs for "});
 }
 
 // Adds what one line shows. `previous` is the line before it, and both are trimmed.
@@ -74,7 +74,7 @@ void survey_line(std::string_view line, std::string_view previous, bool is_inden
     survey.has_spring = survey.has_spring || word == "spring" || word.starts_with("spring.");
     survey.has_tool_output = survey.has_tool_output || is_tool_output_line(line);
   }
-  survey.has_tool_output = survey.has_tool_output || (line.starts_with("Topic:") && has_text(line, "Partition"));
+  survey.has_tool_output = survey.has_tool_output || (line.starts_with("Topic:") && contains_text(line, "Partition"));
   // A group of an inventory lists hosts, while a section of another INI file lists assignments.
   if (previous.starts_with('[') && previous.ends_with(']') && is_made_of(trimmed(previous, "[]"), "_-:")) {
     const std::string_view first = line.substr(0, line.find(' '));
@@ -82,11 +82,11 @@ void survey_line(std::string_view line, std::string_view previous, bool is_inden
     survey.has_inventory_group = survey.has_inventory_group || is_host || previous.ends_with(":vars]");
   }
   survey.has_helm_action = survey.has_helm_action ||
-                           (has_text(line, "{{") &&
-                            has_any_text(line, {".Values", ".Release", ".Chart", "{{- ", "{{ include", "{{ template"}));
+                           (contains_text(line, "{{") &&
+                            contains_any(line, {".Values", ".Release", ".Chart", "{{- ", "{{ include", "{{ template"}));
   survey.has_template_action =
-      survey.has_template_action || (has_any_text(line, {"{{", "{%"}) && !has_text(line, "${{"));
-  survey.has_ansible = survey.has_ansible || has_any_text(line, {"ansible_", "ansible.builtin", "_custom_properties"});
+      survey.has_template_action || (contains_any(line, {"{{", "{%"}) && !contains_text(line, "${{"));
+  survey.has_ansible = survey.has_ansible || contains_any(line, {"ansible_", "ansible.builtin", "_custom_properties"});
 }
 
 LineSurvey survey_lines(std::string_view text) {
@@ -106,7 +106,7 @@ LineSurvey survey_lines(std::string_view text) {
     if (line.starts_with("{{") || line.starts_with("{%")) continue;
     const bool has_key = !yaml_key_in(line).empty();
     if (open_key_indent && (line.starts_with("- ") || indent > *open_key_indent)) survey.is_nested = true;
-    const bool is_open = has_key && (line.ends_with(':') || has_any_text(line, {": |", ": >", ": &"}));
+    const bool is_open = has_key && (line.ends_with(':') || contains_any(line, {": |", ": >", ": &"}));
     open_key_indent = is_open ? std::optional(indent) : std::nullopt;
   }
   return survey;
@@ -115,7 +115,7 @@ LineSurvey survey_lines(std::string_view text) {
 bool is_yaml_text(const LineSurvey& survey) {
   if (survey.is_nested || survey.starts_with_list || survey.top_keys.contains("apiVersion")) return true;
   // Properties may be written `key: value` too, but their keys have dots, or are one word in lower case.
-  const auto is_dotted = [](std::string_view key) { return has_text(key, "."); };
+  const auto is_dotted = [](std::string_view key) { return contains_text(key, "."); };
   const auto is_compound = [](std::string_view key) {
     return key.front() >= 'a' && model::has_any(key, [](char c) { return c == '_' || (c >= 'A' && c <= 'Z'); });
   };

@@ -80,7 +80,7 @@ KafkaImage image_of(std::string_view repository) {
 // "3.6.1" of "3.6.1-debian-11-r0". A major version alone says too little.
 std::string leading_version(std::string_view tag) {
   const std::string_view number = trimmed(tag.substr(0, tag.find_first_not_of("0123456789.")), ".");
-  return has_text(number, ".") ? std::string(number) : "";
+  return contains_text(number, ".") ? std::string(number) : "";
 }
 
 std::string kafka_version_in_confluent(std::string number) {
@@ -134,7 +134,7 @@ bool needs_no_hosts(std::string_view key, std::string_view value) {
   }
   const std::vector<std::string_view> voters = split_at_any(value, ",");
   return std::none_of(voters.begin(), voters.end(),
-                      [](std::string_view voter) { return has_text(voter.substr(0, voter.find('@')), "$"); });
+                      [](std::string_view voter) { return contains_text(voter.substr(0, voter.find('@')), "$"); });
 }
 
 bool is_within(std::string_view path, std::string_view folder) {
@@ -156,12 +156,12 @@ class KafkaServiceReader {
 
   std::optional<KafkaService> read() {
     // The images' start scripts write the variables into the properties. Kafka's own script does not.
-    const bool runs_image_script = has_any_text(
+    const bool runs_image_script = contains_any(
         words_, {"/docker/run", "/docker/launch", "/docker/configure", "kafka/run.sh", " /run.sh", "start-kafka"});
-    const bool runs_kafka_directly = !runs_image_script && has_text(words_, "kafka-server-start");
+    const bool runs_kafka_directly = !runs_image_script && contains_text(words_, "kafka-server-start");
     // An unknown image may apply its variables in its own entrypoint, as Bitnami's image does.
     const bool has_own_entrypoint =
-        has_bitnami_names_ || (image_.family == ImageFamily::other && !has_text(words_, "--override"));
+        has_bitnami_names_ || (image_.family == ImageFamily::other && !contains_text(words_, "--override"));
     if (!runs_kafka_directly || (has_own_entrypoint && service_.entrypoint.empty())) read_variables();
     if (runs_kafka_directly) read_overrides();
     find_hidden_settings(runs_kafka_directly);
@@ -213,8 +213,8 @@ class KafkaServiceReader {
     if (is_open || value.empty()) return;
     // A process has one file, so a variable from another file points to the service.
     const bool is_local = variable.name_at.file == service_.at.file;
-    const FilePlace name_at = is_local ? variable.name_at : service_.at;
-    const FilePlace value_at = is_local ? variable.value_at : service_.at;
+    const YamlPlace name_at = is_local ? variable.name_at : service_.at;
+    const YamlPlace value_at = is_local ? variable.value_at : service_.at;
     const auto [place, is_new] = places_.emplace(key, kafka_.properties.size());
     if (is_new) kafka_.properties.emplace_back();
     kafka_.properties[place->second] = {key,         std::string(value), name_at.begin,
@@ -280,10 +280,10 @@ class KafkaServiceReader {
     }
     // A container may inherit a broker's variables through an anchor, and still run something else.
     const bool runs_tool =
-        has_any_text(words, {"kafka-topics", "kafka-console-", "kafka-configs", "kafka-acls", "kafka-storage",
+        contains_any(words, {"kafka-topics", "kafka-console-", "kafka-configs", "kafka-acls", "kafka-storage",
                              "-perf-test", "cub kafka-ready", "connect-", "mirror-maker", "zookeeper-server-start",
                              "sleep infinity", "tail -f", "create-topic", "create_topic"});
-    const bool is_shell = words == "true" || (words.ends_with("sh") && !has_any_text(words, {" ", ".sh"}));
+    const bool is_shell = words == "true" || (words.ends_with("sh") && !contains_any(words, {" ", ".sh"}));
     return !runs_tool && !is_shell && has_broker_settings();
   }
 
@@ -316,7 +316,7 @@ class KafkaServiceReader {
     if (has("zookeeper.connect") || open_keys_.contains("process.roles")) return;
     const bool is_bitnami_kraft =
         has_bitnami_names_ && (has("controller.quorum.voters") || name_.tag.starts_with("3.4") ||
-                               has_any_text(model::lower_case(variable("KAFKA_ENABLE_KRAFT")), {"yes", "true"}));
+                               contains_any(model::lower_case(variable("KAFKA_ENABLE_KRAFT")), {"yes", "true"}));
     const bool is_debezium_kraft = image_.family == ImageFamily::debezium && !variable("CLUSTER_ID").empty();
     const bool is_plain_apache = image_.family == ImageFamily::apache && !has_settings_;
     if (!is_bitnami_kraft && !is_debezium_kraft && !is_plain_apache && image_.family != ImageFamily::confluent_local) {

@@ -31,7 +31,7 @@ constexpr auto kOperatorKeys = std::to_array<std::string_view>({
 struct NodePool {
   std::string name;
   YamlDocument resource;
-  FilePlace at;  // of its number of replicas
+  YamlPlace at;  // of its number of replicas
   std::size_t replicas = 0;
   bool is_broker = true, is_controller = false, is_ephemeral = false;
   std::vector<std::int32_t> ids{};
@@ -94,9 +94,9 @@ class StrimziReader {
   }
 
  private:
-  static FilePlace place_at(const YamlDocument& resource, std::string_view path) {
+  static YamlPlace place_at(const YamlDocument& resource, std::string_view path) {
     const Value* value = value_at(*resource.root, path);
-    return place_in(resource.file, value != nullptr ? *value : *resource.root);
+    return place_of_value(resource.file, value != nullptr ? *value : *resource.root);
   }
 
   // A resource without the label counts as a part of the cluster, because Kustomize often adds the label.
@@ -255,7 +255,7 @@ class StrimziReader {
       return model::is_among(kOperatorKeys, property.key) || !is_worth_keeping(property.key);
     });
     // A process has one file, and that is the file of its settings. Its pool may be in another file.
-    const FilePlace at = place_at(kafka, "metadata name");
+    const YamlPlace at = place_at(kafka, "metadata name");
     std::string voters;
     for (const NodePool& pool : pools) {
       if (!pool.is_controller) continue;
@@ -296,7 +296,7 @@ class StrimziReader {
                   "give the Kafka resource of one cluster too, or only its topics");
     }
     const std::string_view path = text_at(root, "spec topicName").empty() ? "metadata name" : "spec topicName";
-    const FilePlace at = place_at(resource, path);
+    const YamlPlace at = place_at(resource, path);
     const std::string name(text_at(root, path));
     if (!topic_names_.insert(name).second) {
       draft_.fail(at, "conflict", "two KafkaTopic resources describe the topic " + shown_name(name),

@@ -2,7 +2,6 @@
 
 #include <string>
 
-#include "scenarios/cluster/node_file.h"
 #include "tests/support/scenarios/deployments.h"
 
 namespace compose_test {
@@ -194,7 +193,7 @@ TEST_CASE("several clusters in one Compose file are refused") {
                   "broker.id") == "k1=1 k2=2");
 }
 
-TEST_CASE("the image's own variables cause no warning, but a misspelt replication setting does") {
+TEST_CASE("the image's own variables are dropped, but a misspelt replication setting is kept for a warning") {
   const Read read = read_services(service(
       "k", "confluentinc/cp-server:7.6.1",
       "KAFKA_BROKER_ID: 1, KAFKA_ZOOKEEPER_CONNECT: zk, KAFKA_HEAP_OPTS: -Xmx1G, KAFKA_JMX_PORT: 1, CLUSTER_ID: a, "
@@ -202,11 +201,9 @@ TEST_CASE("the image's own variables cause no warning, but a misspelt replicatio
       "KAFKA_SSL_KEYSTORE_FILENAME: a, KAFKA_MIN_INSYNC_REPLICA: 2"));
   const scenarios::Deployment deployment = read.value.value_or(scenarios::Deployment{});
   REQUIRE(deployment.processes.size() == 1);
-  const scenarios::Source source("1.yml", "");
-  scenarios::Problems problems(source);
-  scenarios::NodeFile node;
-  scenarios::read_settings(deployment.processes.front().properties, false, node, problems);
-  CHECK(node.unknown == std::vector<std::string>{"min.insync.replica"});
+  std::string keys;
+  for (const scenarios::Property& property : deployment.processes.front().properties) keys += property.key + " ";
+  CHECK(keys == "broker.id min.insync.replica zookeeper.connect ");
 }
 
 TEST_CASE("only tmpfs on the log directory makes a container ephemeral") {
