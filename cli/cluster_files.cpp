@@ -10,10 +10,9 @@
 #include "cli/templates.h"
 #include "model/base/lower_case.h"
 #include "scenarios/audit/audit.h"
-#include "scenarios/cluster/cluster_reading.h"
-#include "scenarios/cluster/from_cluster.h"
+#include "scenarios/cluster/cluster_input.h"
+#include "scenarios/cluster/file_kinds.h"
 #include "scenarios/cluster/topic_description.h"
-#include "scenarios/json/source.h"
 #include "scenarios/loader.h"
 #include "scenarios/write/writer.h"
 
@@ -30,71 +29,146 @@ bool read_file(const std::string& path, Unmarked unmarked, scenarios::ClusterFil
   return text.ok();
 }
 
-// Otherwise each of its lines would be reported as an unknown key.
-bool is_description(const scenarios::ClusterFile& file) {
-  const scenarios::Source source(file.name, file.text);
-  scenarios::Problems problems(source);
-  return !scenarios::read_topic_description(problems).empty();
-}
-
-// Files that may be about a cluster, in the order of their names.
-std::vector<std::string> texts_in(const std::string& folder) {
-  constexpr auto kExtensions = std::to_array<std::string_view>({".env", ".properties", ".txt"});
+// The files of a folder, in the order of their names, without hidden files and backups.
+std::vector<std::string> files_in(const std::string& folder) {
+  constexpr auto kBackups = std::to_array<std::string_view>(
+      {"~", ".bak", ".backup", ".old", ".orig", ".dpkg-dist", ".dpkg-old", ".rpmnew", ".rpmsave"});
   std::vector<std::string> paths;
   std::error_code error;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder, error)) {
-    const std::string extension = model::lower_case(entry.path().extension().string());
-    const bool is_text = std::find(kExtensions.begin(), kExtensions.end(), extension) != kExtensions.end();
-    if (is_text && entry.is_regular_file(error)) paths.push_back(entry.path().generic_string());
+    const std::string name = model::lower_case(entry.path().filename().string());
+    const bool is_backup = std::any_of(kBackups.begin(), kBackups.end(), [&](auto end) { return name.ends_with(end); });
+    if (!is_backup && !name.starts_with('.') && entry.is_regular_file(error)) {
+      paths.push_back(entry.path().generic_string());
+    }
   }
   std::sort(paths.begin(), paths.end());
   return paths;
 }
 
-// Takes the brokers' and controllers' files of a folder, and the description of topics that lies beside them unless one
-// was given. Those of clients, of ZooKeeper and of logs lie in such folders too.
-bool read_folder(const std::string& folder, scenarios::ClusterFiles& files) {
-  const std::size_t before = files.properties.size();
-  std::string left_out;
-  for (const std::string& path : texts_in(folder)) {
-    scenarios::ClusterFile file;
-    if (!read_file(path, Unmarked::latin1, file)) return false;
-    if (scenarios::is_of_process(file.text)) {
-      files.properties.push_back(std::move(file));
-    } else if (!files.topics && is_description(file)) {
-      files.topics = std::move(file);
-    } else {
-      left_out += (left_out.empty() ? "" : ", ") + fs::path(path).filename().string();
-    }
+void tell_left_out(const std::string& command, const std::string& place, const std::vector<std::string>& paths) {
+  constexpr std::size_t kToldMax = 15;
+  if (paths.empty()) return;
+  std::string names;
+  for (std::size_t i = 0; i < std::min(paths.size(), kToldMax); ++i) {
+    names += (i == 0 ? "" : ", ") + scenarios::file_name_of(paths[i]);
   }
-  if (files.properties.size() == before) {
-    print_error(folder + ": error[no-file]: no file of this folder has the settings of a broker or a controller\n");
-    return false;
-  }
-  if (!left_out.empty()) {
-    print_error("fencepost new: left out of " + folder +
-                ", because they hold no broker or controller settings: " + left_out + "\n");
-  }
-  return true;
+  if (paths.size() > kToldMax) names += " and " + std::to_string(paths.size() - kToldMax) + " more";
+  print_error("fencepost " + command + ": left out" + place +
+              ", because they hold no broker or controller settings: " + names + "\n");
 }
 
-bool read_properties(const std::string& path, scenarios::ClusterFiles& files) {
-  std::error_code error;
-  if (fs::is_directory(path, error)) return read_folder(path, files);
-  if (!read_file(path, Unmarked::latin1, files.properties.emplace_back())) return false;
-  if (!is_description(files.properties.back())) return true;
-  print_error(path + ": error[wrong-file]: this is the output of kafka-topics.sh; give it as --topics\n");
-  return false;
+bool is_description(const scenarios::RecognisedFile& recognised) {
+  return recognised.kinds == std::vector{scenarios::InputKind::description};
+}
+
+// Takes the files of a folder that describe a cluster. A description that was given with --topics replaces those of the
+// folder.
+bool read_folder(const std::string& command, const std::string& folder, scenarios::ClusterFiles& files) {
+  const std::size_t before = files.properties.size();
+  const bool has_description = files.topics && is_description(scenarios::recognise_file(files.topics->text));
+  std::vector<std::string> left_out;
+  std::vector<scenarios::ClusterFile> descriptions;
+  std::optional<scenarios::ClusterFile> foreign;
+  for (const std::string& path : files_in(folder)) {
+    auto text = read_input(path, scenarios::kDescriptionBytesMax, Unmarked::latin1);
+    // A folder may hold key stores and archives. A file with one of these extensions was meant to be read.
+    const std::string extension = model::lower_case(fs::path(path).extension().string());
+    if (!text.ok() && (extension == ".properties" || extension == ".env" || extension == ".txt")) {
+      print_problems(text.errors);
+      return false;
+    }
+    const scenarios::RecognisedFile recognised = scenarios::recognise_file(text.value.value_or(""));
+    if (!text.value || recognised.kinds.empty()) {
+      if (!text.value || !recognised.is_empty) left_out.push_back(path);
+      if (text.value && recognised.is_foreign && !foreign) foreign = {path, std::move(*text.value)};
+    } else if (!is_description(recognised)) {
+      files.properties.push_back({path, std::move(*text.value)});
+    } else if (!has_description) {
+      descriptions.push_back({path, std::move(*text.value)});
+    }
+  }
+  // A scenario names its files in this order, so it is the same as with --topics.
+  for (scenarios::ClusterFile& file : descriptions) files.properties.push_back(std::move(file));
+  if (files.properties.size() > before) {
+    tell_left_out(command, " of " + folder, left_out);
+  } else if (foreign) {
+    files.properties.push_back(std::move(*foreign));  // describe_cluster() names its kind
+  } else {
+    print_error(folder + ": error[no-file]: no file of this folder has the settings of a broker or a controller\n");
+  }
+  return files.properties.size() > before;
+}
+
+// A shell's *.properties also names the files of clients, of ZooKeeper and of log4j.
+void leave_out_bystanders(const std::string& command, scenarios::ClusterFiles& files) {
+  std::vector<scenarios::RecognisedFile> recognised;
+  recognised.reserve(files.properties.size());
+  for (const scenarios::ClusterFile& file : files.properties)
+    recognised.push_back(scenarios::recognise_file(file.text));
+  const auto is_usable = [](const scenarios::RecognisedFile& file) { return !file.kinds.empty(); };
+  const auto is_foreign = [](const scenarios::RecognisedFile& file) { return file.is_foreign; };
+  if (std::none_of(recognised.begin(), recognised.end(), is_usable)) return;
+  if (std::any_of(recognised.begin(), recognised.end(), is_foreign)) return;
+  std::vector<scenarios::ClusterFile> kept;
+  std::vector<std::string> left_out;
+  for (std::size_t i = 0; i < recognised.size(); ++i) {
+    if (!is_usable(recognised[i])) left_out.push_back(files.properties[i].name);
+    if (is_usable(recognised[i])) kept.push_back(std::move(files.properties[i]));
+  }
+  files.properties = std::move(kept);
+  tell_left_out(command, "", left_out);
+}
+
+std::string text_of_assumptions(const scenarios::DescribedCluster& cluster) {
+  const scenarios::KafkaRelease& release = cluster.release;
+  std::string text;
+  if (!cluster.release_doubt.empty()) {
+    text += "assumed: Kafka " + release.version + " in " + (release.mode == "kraft" ? "KRaft" : "ZooKeeper") +
+            " mode (" + cluster.release_doubt + ")\n";
+  }
+  for (const std::string& assumption : cluster.assumptions) text += "assumed: " + assumption + "\n";
+  return text;
 }
 
 }  // namespace
 
 bool is_cluster_file(const std::string& name) {
   const std::vector<std::string> known = names_to_start_from();
-  const bool is_scenario = name.ends_with(".json");  // which is copied by its name
-  if (is_scenario || std::find(known.begin(), known.end(), name) != known.end()) return false;
+  const auto is_known = [&](const std::string& word) {
+    return std::find(known.begin(), known.end(), word) != known.end();
+  };
   std::error_code error;
-  return name.ends_with(".properties") || name.find('/') != std::string::npos || std::filesystem::exists(name, error);
+  // A scenario of the library is copied by its name, with or without .json.
+  if (name.ends_with(".json")) return !is_known(name.substr(0, name.rfind('.'))) && fs::exists(name, error);
+  if (is_known(name)) return false;
+  return name == kStandardInput || name.ends_with(".properties") || name.find('/') != std::string::npos ||
+         fs::exists(name, error);
+}
+
+std::optional<scenarios::ClusterFiles> read_cluster_files(const char* command, const std::vector<std::string>& from,
+                                                          const std::string& topics) {
+  scenarios::ClusterFiles files;
+  bool is_read = topics.empty() || read_file(topics, Unmarked::latin1, files.topics.emplace());
+  for (const std::string& path : from) {
+    std::error_code error;
+    const bool is_folder = fs::is_directory(path, error);
+    is_read = (is_folder ? read_folder(command, path, files)
+                         : read_file(path, Unmarked::latin1, files.properties.emplace_back())) &&
+              is_read;
+  }
+  if (!is_read) return std::nullopt;
+  leave_out_bystanders(command, files);
+  return files;
+}
+
+std::optional<scenarios::DescribedCluster> described_cluster(const scenarios::ClusterFiles& files, int& exit) {
+  scenarios::Result<scenarios::DescribedCluster> made = scenarios::describe_cluster(files);
+  print_problems(made.errors);
+  print_problems(made.warnings);
+  const auto is_of_option = [](const scenarios::Problem& problem) { return problem.line == 0; };
+  exit = made.ok() ? kGood : std::any_of(made.errors.begin(), made.errors.end(), is_of_option) ? kUsage : kBadScenario;
+  return std::move(made.value);
 }
 
 std::vector<std::string> story_names() {
@@ -104,29 +178,22 @@ std::vector<std::string> story_names() {
 }
 
 std::optional<ClusterScenarios> scenarios_of_files(const NewArguments& arguments, int& exit, bool with_attack) {
-  scenarios::ClusterFiles files;
-  files.version = arguments.version;
-  bool is_read = arguments.topics.empty() || read_file(arguments.topics, Unmarked::refused, files.topics.emplace());
-  for (const std::string& path : arguments.from) is_read = read_properties(path, files) && is_read;
+  // Only `new` asks for the attack.
+  std::optional<scenarios::ClusterFiles> files =
+      read_cluster_files(with_attack ? "new" : "audit", arguments.from, arguments.topics);
   exit = kBadScenario;
-  if (!is_read) return std::nullopt;
+  if (!files) return std::nullopt;
+  files->version = arguments.version;
   for (const scenarios::ClusterStoryName& row : scenarios::cluster_stories()) {
-    if (row.name == arguments.story) files.wanted = row.scenario;
+    if (row.name == arguments.story) files->wanted = row.scenario;
   }
-  scenarios::Result<std::string> made = scenarios::scenario_from_cluster(files);
-  for (const auto* problems : {&made.errors, &made.warnings}) {
-    for (const scenarios::Problem& problem : *problems) {
-      print_error(scenarios::text_of(problem) + "\n");
-      if (problem.line == 0) exit = kUsage;  // an option's
-    }
-  }
-  if (!made.ok()) return std::nullopt;
-  exit = kGood;
-  if (!arguments.story.empty() || !with_attack) return ClusterScenarios{std::move(*made.value), ""};
-  const sim::Plan cluster = *scenarios::load_scenario("cluster", *made.value).value;
-  std::string attack =
-      scenarios::worst_loss(cluster, scenarios::scenario_of(cluster, scenarios::tree_of_json(*made.value)));
-  return ClusterScenarios{std::move(*made.value), std::move(attack)};
+  const std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
+  if (!described) return std::nullopt;
+  ClusterScenarios made{described->scenario, "", text_of_assumptions(*described)};
+  if (!arguments.story.empty() || !with_attack) return made;
+  const sim::Plan cluster = *scenarios::load_scenario("cluster", made.story).value;
+  made.attack = scenarios::worst_loss(cluster, scenarios::scenario_of(cluster, scenarios::tree_of_json(made.story)));
+  return made;
 }
 
 }  // namespace cli

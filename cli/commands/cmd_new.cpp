@@ -10,6 +10,7 @@
 #include "cli/new_scenario.h"
 #include "cli/output.h"
 #include "cli/paths.h"
+#include "cli/standard_input.h"
 #include "cli/templates.h"
 #include "scenarios/cluster/from_cluster.h"
 #include "scenarios/json/json_value.h"
@@ -97,7 +98,7 @@ int write_cluster(const NewArguments& arguments, const std::string& stem) {
   }
   std::string text = next_step(arguments, path, ": " + about_story(arguments.story));
   if (!made->attack.empty()) text += next_step(arguments, attack, ": whether acknowledged records can be lost");
-  return print(text + put_schema_beside("new", path, scenario)) ? kGood : kInternal;
+  return print(text + put_schema_beside("new", path, scenario) + made->assumed) ? kGood : kInternal;
 }
 
 int new_command(const NewArguments& arguments) {
@@ -106,7 +107,7 @@ int new_command(const NewArguments& arguments) {
   const std::string name = arguments.from.empty() ? "" : arguments.from.front();
   const std::string stem =
       arguments.name.ends_with(".json") ? arguments.name.substr(0, arguments.name.size() - 5) : arguments.name;
-  if (is_cluster_file(name)) return write_cluster(arguments, stem);
+  if (is_cluster_file(name) || !arguments.topics.empty()) return write_cluster(arguments, stem);
   int exit = kGood;
   const std::optional<std::string> text = text_of_name(name, exit);
   if (!text) return exit;
@@ -120,10 +121,11 @@ Writes NAME.json, a small scenario that passes and has notes on what to change. 
 from a template or from the library. The command never overwrites a file. It also writes
 fencepost.schema.json, which lets editors complete and check the keys. Commit both files.
 
-The command can also describe your own cluster. Give --from the server.properties of the brokers and
-controllers: one shared file, several files, or a folder. The environment variables of a Docker
-image work too. Give --topics the output of kafka-topics.sh --describe. Broker 101 is then called
-b101. The scenario lists the settings that the model ignores, and never contains a password.
+The command can also describe your own cluster. Give --from files or a folder, in any order. Each
+file is recognised by its content: server.properties, a Compose file, Strimzi resources, a server
+log, a producer's properties, or the output of kcat -L or of Kafka's tools (kafka-topics.sh,
+kafka-configs.sh and others). Broker 101 is then called b101. The command prints what it had to
+assume. The scenario lists the settings that the model ignores, and never contains a password.
 
 For your own cluster the command writes two scenarios. In NAME.json the leader of the first
 partition crashes. The command also runs a short audit, and NAME-attack.json reproduces a loss of
@@ -144,14 +146,14 @@ void add_new_options(Options& options, NewArguments& create) {
   options.add({"NAME", &create.name, "", "the name of the new file, with or without .json", FileKind::any});
   options.add(
       {"--from", &create.from, "NAME|FILE...",
-       "a template (default " + std::string(templates().front().name) + "), a library scenario, or properties files",
+       "a template (default " + std::string(templates().front().name) + "), a library scenario, or a cluster's files",
        FileKind::any, names_to_start_from()});
-  options.add({"--topics", &create.topics, "FILE", "with properties files: the output of kafka-topics.sh --describe",
-               FileKind::any});
-  add_version(options, "--kafka-version", create.version, "with properties files: the Kafka version of the cluster");
+  options.add(
+      {"--topics", &create.topics, "FILE", "the output of kafka-topics.sh --describe, or of kcat -L", FileKind::any});
+  add_version(options, "--kafka-version", create.version, "with a cluster's files: the Kafka version of the cluster");
   options
       .add({"--story", &create.story_text, "NAME",
-            "with properties files: what happens; without NAME, list the stories"})
+            "with a cluster's files: what happens; without NAME, list the stories"})
       .choices = story_names();
   options.add({"--list", &create.list, "", "list the templates"});
 }
@@ -161,7 +163,7 @@ void take_name_from_files(NewArguments& arguments) {
   if (!arguments.name.empty() || arguments.list || arguments.from.size() < 2) return;
   std::error_code error;
   const std::string& last = arguments.from.back();
-  if (last.ends_with(".properties") || std::filesystem::is_regular_file(last, error)) return;
+  if (last == kStandardInput || last.ends_with(".properties") || std::filesystem::is_regular_file(last, error)) return;
   arguments.name = last;
   arguments.from.pop_back();
 }
@@ -175,7 +177,9 @@ Wrong read_new(const Texts& /*texts*/, NewArguments& arguments) {
     return arguments.list ? "--list writes no file; leave NAME out"
                           : "which NAME? --list shows what there is to start from";
   }
-  const bool has_files = std::any_of(arguments.from.begin(), arguments.from.end(), is_cluster_file);
+  const bool has_files = arguments.from.empty()
+                             ? !arguments.topics.empty()
+                             : std::any_of(arguments.from.begin(), arguments.from.end(), is_cluster_file);
   if (!has_files && !(arguments.topics.empty() && arguments.version.empty())) {
     return "--topics and --kafka-version go with --from server.properties";
   }

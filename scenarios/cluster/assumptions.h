@@ -3,10 +3,12 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
+#include <string>
 #include <vector>
 
+#include "scenarios/cluster/cluster_input.h"
 #include "scenarios/cluster/cluster_sketch.h"
+#include "scenarios/cluster/node_file.h"
 
 namespace scenarios {
 
@@ -15,8 +17,19 @@ namespace scenarios {
 std::vector<std::int32_t> continue_ids(std::size_t count, const std::vector<std::int32_t>& taken,
                                        std::vector<std::int32_t>& ids);
 
-// A topic with the number of partitions and replicas that topics get by default, as far as there are brokers.
-SketchTopic assumed_topic(const std::vector<std::int32_t>& brokers, std::optional<std::int32_t> partitions,
-                          std::optional<std::int32_t> replicas);
+// Adds the topics that stand in for missing ones: `t` if there is no topic of an application, and __consumer_offsets if
+// no file lists the topics of a running cluster. They have no partitions yet.
+void assume_topics(const std::vector<NodeFile>& nodes, std::vector<DescribedTopic>& topics, ClusterInput& input);
+
+// Places the partitions whose replicas no file names, as Kafka does for a new topic. The brokers and racks of `sketch`
+// are known. Returns the names of these topics.
+std::vector<std::string> place_topics(const std::vector<NodeFile>& nodes, const ClusterSketch& sketch,
+                                      std::vector<DescribedTopic>& topics, ClusterInput& input);
+
+// Says which brokers have no settings or no rack, and which topics have no settings. `assumed`: brokers that no file
+// names.
+void tell_missing_settings(const std::vector<NodeFile>& nodes, const ClusterSketch& sketch,
+                           const std::vector<std::int32_t>& assumed, const std::vector<DescribedTopic>& topics,
+                           ClusterInput& input);
 
 }  // namespace scenarios

@@ -2,26 +2,25 @@
 // brokers.
 #pragma once
 
-#include <cstdint>
-#include <functional>
-#include <string_view>
+#include <string>
 #include <vector>
 
-#include "model/rules/held_rules.h"
 #include "scenarios/cluster/cluster_sketch.h"
 #include "scenarios/cluster/cluster_weakness.h"
 #include "scenarios/cluster/node_file.h"
+#include "scenarios/cluster/plausible_releases.h"
 
 namespace scenarios {
 
-// Fills config, per_broker and racks of `sketch`, whose brokers are known. A file without an id is the first broker's.
-// `differs`: a value that the model has once differs between `first`, which counts, and `other`.
-void merge_settings(
-    const std::vector<const NodeFile*>& nodes, ClusterSketch& sketch,
-    const std::function<void(std::string_view key, const NodeFile& first, const NodeFile& other)>& differs);
+// Fills config, per_broker and racks of `sketch`, whose nodes are known. A node without an id is the first broker.
+// Warns where the model has one value and the nodes have several. Returns what was assumed.
+//
+// With eligible leader replicas, the active controller writes its own min.insync.replicas into the metadata log as the
+// cluster's default, which outranks the brokers' files (KAFKA-16540).
+std::vector<std::string> merge_settings(const std::vector<NodeFile>& nodes, const ReleaseDecision& decision,
+                                        const std::vector<DescribedTopic>& topics, ClusterSketch& sketch);
 
-// The defaults of topics without settings of their own, by the rules of a version. `voters`: as in TopicDefaults.
-TopicDefaults topic_defaults(const std::vector<const NodeFile*>& nodes, bool is_kraft, const model::Rules& rules,
-                             std::vector<std::int32_t> voters);
+// The defaults of topics without settings of their own, after merge_settings().
+TopicDefaults topic_defaults(const ClusterSketch& sketch, const model::Profile& profile);
 
 }  // namespace scenarios

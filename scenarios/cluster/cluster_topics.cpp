@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "model/ids.h"
-#include "scenarios/cluster/cluster_weakness.h"
+#include "scenarios/cluster/cluster_state.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/plan/plan_builder.h"
@@ -19,10 +19,11 @@ constexpr std::size_t kTopicsToldMax = 12;  // of a kind, by name
 
 class Chooser {
  public:
-  Chooser(const std::vector<DescribedTopic>& described, Problems& problems)
-      : described_(described), problems_(problems) {}
+  Chooser(const std::vector<DescribedTopic>& described, const TopicDefaults& defaults, const Ids& down)
+      : described_(described), defaults_(defaults), down_(down) {}
 
-  ClusterTopics choose(std::optional<std::size_t> weakest) {
+  ClusterTopics choose() {
+    const std::optional<std::size_t> weakest = weakest_topic(described_, defaults_);
     std::vector<std::size_t> taken(described_.size());  // of each topic, how many partitions
     if (weakest) taken[*weakest] = take(described_[*weakest]);
     for (std::size_t i = 0; i < described_.size(); ++i) {
@@ -69,10 +70,13 @@ class Chooser {
     topics_ += taken > 0 ? 1 : 0;
     if (taken == count) return taken;
     others_ += static_cast<std::int64_t>(count - taken);
-    problems_.warning("left-out", topic.at, topic.end,
-                      "a scenario has at most " + obstacle + ": of the " + std::to_string(count) + " partitions of \"" +
-                          topic.name + "\" it shows " + (taken == 0 ? "none" : "the first " + std::to_string(taken)) +
-                          "; the others are only counted");
+    cut_.push_back(topic.name);
+    if (!is_internal(topic.name) && first_obstacle_.empty()) first_obstacle_ = obstacle;
+    topic.problems->warning("left-out", topic.at, topic.end,
+                            "a scenario has at most " + obstacle + ": of the " + std::to_string(count) +
+                                " partitions of \"" + topic.name + "\" it shows " +
+                                (taken == 0 ? "none" : "the first " + std::to_string(taken)) +
+                                "; the others are only counted");
     return taken;
   }
 
@@ -82,16 +86,36 @@ class Chooser {
     for (std::size_t i = 0; i < partitions; ++i) {
       topic.partitions.push_back(described.partitions[i].replicas);
       tell_difference(topic.name, described.partitions[i]);
+      Ids isr = first_isr_of(described.partitions[i], down_);
+      if (described.partitions[i].has_isr && !described.partitions[i].leader &&
+          (isr.empty() || !contains(down_, isr.front()))) {
+        revived_.push_back(topic.name + "-" + std::to_string(i));
+      }
+      if (!isr.empty()) topic.isr.emplace_back(static_cast<std::int32_t>(i), std::move(isr));
     }
+    limit_isr(topic);
     read_config(described, topic);
     result_.topics.push_back(std::move(topic));
   }
 
-  // A run starts with every replica in the ISR and the preferred one as leader.
+  // A JSON object and a JSON file have limits. The smallest ISRs are the ones that matter.
+  void limit_isr(SketchTopic& topic) {
+    constexpr std::size_t kIsrsInAllMax = 20'000;
+    const std::size_t room = std::min(kMembersMax, kIsrsInAllMax - std::min(isrs_, kIsrsInAllMax - 1));
+    if (topic.isr.size() > room) {
+      std::stable_sort(topic.isr.begin(), topic.isr.end(),
+                       [](const auto& a, const auto& b) { return a.second.size() < b.second.size(); });
+      healed_ += topic.isr.size() - room;
+      topic.isr.resize(room);
+      std::sort(topic.isr.begin(), topic.isr.end());
+    }
+    isrs_ += topic.isr.size();
+  }
+
   void tell_difference(const std::string& topic, const DescribedPartition& partition) {
     std::string text;
     const auto add = [&](const std::string& words) { text += (text.empty() ? " " : ", ") + words; };
-    if (!partition.leader) add("without a leader");
+    if (partition.has_isr && !partition.leader) add("without a leader");
     if (partition.leader && *partition.leader != partition.replicas.front()) {
       add("led by " + std::to_string(*partition.leader) + ", not by the preferred " +
           std::to_string(partition.replicas.front()));
@@ -110,36 +134,45 @@ class Chooser {
       difference_ += " " + topic + "-" + std::to_string(partition.number) + text + ";";
   }
 
+  // An inherited value is repeated only if the scenario's cluster would give the topic another one. Brokers report
+  // their own unclean.leader.election.enable, so "false" says nothing about the controller, which decides.
+  bool is_usual(const DescribedConfig& config) const {
+    if (!config.is_inherited) return false;
+    if (config.key == "min.insync.replicas") return config.value == std::to_string(defaults_.min_insync);
+    return config.value == "false" || defaults_.is_unclean;
+  }
+
   void read_config(const DescribedTopic& described, SketchTopic& topic) {
     std::vector<std::string_view> known(unmodelled_topic_keys().begin(), unmodelled_topic_keys().end());
     for (const auto& row : topic_settings()) known.push_back(row.key);
-    Value object;
-    object.kind = Value::Kind::object;
+    model::TopicConfig settings;
+    std::set<std::string_view> applied;
     for (const DescribedConfig& config : described.configs) {
-      const Position at = problems_.source().position(config.key_begin);
+      Problems& problems = *config.problems;
+      const Position at = problems.source().position(config.key_begin);
       const bool is_modelled = find_setting<model::TopicConfig>(config.key) != nullptr;
       if (is_unmodelled<model::TopicConfig>(config.key)) {
         without_effect_.insert(config.key);
       } else if (!is_modelled) {
-        problems_.warning("unknown-key", at, config.key_end, "this is not a topic key of Kafka",
-                          did_you_mean(config.key, known));
+        problems.warning("unknown-key", at, config.key_end, "this is not a topic key of Kafka",
+                         did_you_mean(config.key, known));
         ++unknown_;
-      } else if (object.find(config.key) == nullptr) {
-        Member member;
+      } else if (!is_usual(config) && applied.insert(config.key).second) {
+        Value object;
+        object.kind = Value::Kind::object;
+        Member& member = object.members.emplace_back();
         member.key = config.key;
         member.key_at = at;
         member.key_end = config.key_end;
         member.value.kind = Value::Kind::string;
         member.value.text = config.value;
-        member.value.at = problems_.source().position(std::min(config.key_end + 1, config.value_end));
+        member.value.at = problems.source().position(std::min(config.key_end + 1, config.value_end));
         member.value.end = config.value_end;
-        object.members.push_back(std::move(member));
+        apply_config(object, settings, problems);
       }
     }
-    model::TopicConfig settings;
-    apply_config(object, settings, problems_);
     for (const auto& row : topic_settings()) {
-      if (object.find(row.key) != nullptr)
+      if (applied.contains(row.key))
         topic.config.push_back({std::string(row.key), value_text(row, settings), row.kind == SettingKind::text});
     }
   }
@@ -154,8 +187,8 @@ class Chooser {
     }
     if (!difference_.empty()) {
       std::string note =
-          "A run starts with every replica in the ISR and the preferred one as leader. The described cluster was in a "
-          "different state:" +
+          "A run starts with the described ISRs and without reassignments. Where an ISR is complete, the preferred "
+          "replica leads. The files show:" +
           difference_;
       note.back() = '.';
       if (differences_ > kTopicsToldMax)
@@ -173,18 +206,40 @@ class Chooser {
     if (others_ > 0)
       result_.others_note = "Partitions that only cost time. Left out because a scenario has no room for them: " +
                             std::to_string(others_) + ".";
-    if (!result_.topics.empty() || problems_.has_errors()) return;
+    if (others_ > 0) {
+      result_.assumptions.push_back("A scenario has no room for " + std::to_string(others_) +
+                                    (others_ == 1 ? " partition of " : " partitions of ") + topics_named(cut_) +
+                                    "; they are not tested.");
+    }
+    if (healed_ > 0) {
+      result_.assumptions.push_back("A scenario has no room for the ISRs of " + std::to_string(healed_) +
+                                    " partitions; their running replicas start in sync.");
+    }
+    if (!revived_.empty()) {
+      const std::string more = revived_.size() == 1 ? "" : " and " + std::to_string(revived_.size() - 1) + " more";
+      result_.assumptions.push_back("A running replica is assumed to lead " + revived_.front() + more +
+                                    ", although the files show no leader.");
+    }
+    if (result_.topics.empty()) report_no_topic();
+  }
+
+  void report_no_topic() const {
     const DescribedTopic& first = described_.front();
-    problems_.error("no-topic", first.at, first.end,
-                    "no topic is left for a scenario: the file describes only Kafka's internal topics, or topics that "
-                    "are being deleted",
-                    "describe one of your own topics, or leave out --topics");
+    const std::string reason = first_obstacle_.empty()
+                                   ? "the file describes only Kafka's internal topics, or topics that are being deleted"
+                                   : "a scenario has at most " + first_obstacle_;
+    first.problems->error("no-topic", first.at, first.end, "no topic is left for a scenario: " + reason,
+                          first_obstacle_.empty() ? "describe one of your own topics, or leave out --topics"
+                                                  : "describe a smaller topic");
   }
 
   const std::vector<DescribedTopic>& described_;
-  Problems& problems_;
+  const TopicDefaults& defaults_;
+  const Ids& down_;
+  std::vector<std::string> cut_, revived_;
+  std::string first_obstacle_;
   ClusterTopics result_;
-  std::size_t topics_ = 0, replicas_ = 0, differences_ = 0, unknown_ = 0;
+  std::size_t topics_ = 0, replicas_ = 0, differences_ = 0, unknown_ = 0, isrs_ = 0, healed_ = 0;
   std::int64_t others_ = 0;
   std::size_t deleted_count_ = 0;
   std::string difference_, deleted_;
@@ -193,19 +248,22 @@ class Chooser {
 
 }  // namespace
 
-ClusterTopics choose_topics(const std::vector<DescribedTopic>& described, std::optional<std::size_t> weakest,
-                            Problems& problems) {
-  return Chooser(described, problems).choose(weakest);
+ClusterTopics choose_topics(const std::vector<DescribedTopic>& described, const TopicDefaults& defaults,
+                            const Ids& down) {
+  return Chooser(described, defaults, down).choose();
 }
 
-Ids with_replicas(const Ids& brokers, const std::vector<DescribedTopic>& described) {
-  std::set<std::int32_t> all(brokers.begin(), brokers.end());
-  for (const DescribedTopic& topic : described) {
-    for (const DescribedPartition& partition : topic.partitions) {
-      all.insert(partition.replicas.begin(), partition.replicas.end());
-    }
-  }
-  return {all.begin(), all.end()};
+std::string brokers_named(const Ids& ids) {
+  constexpr std::size_t kTextMax = 40;
+  const std::string text = text_of(ids);
+  if (text.size() > kTextMax) return std::to_string(ids.size()) + " brokers";
+  return (ids.size() == 1 ? "broker " : "brokers ") + text;
+}
+
+std::string topics_named(const std::vector<std::string>& names) {
+  if (names.size() == 1) return names.front();
+  return names.front() + " and " +
+         (names.size() == 2 ? names.back() : std::to_string(names.size() - 1) + " more topics");
 }
 
 bool contains(const Ids& ids, std::int32_t id) { return std::find(ids.begin(), ids.end(), id) != ids.end(); }

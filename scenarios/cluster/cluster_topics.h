@@ -1,4 +1,4 @@
-// The topics of a description as a scenario has them: all but Kafka's own and those that are being deleted.
+// The topics of a description as a scenario has them: all but those that are being deleted.
 #pragma once
 
 #include <cstddef>
@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "scenarios/cluster/cluster_sketch.h"
+#include "scenarios/cluster/cluster_weakness.h"
 #include "scenarios/cluster/topic_description.h"
-#include "scenarios/json/source.h"
 
 namespace scenarios {
 
@@ -19,19 +19,21 @@ struct ClusterTopics {
   std::int64_t other_partitions = 0;
   std::string others_note;
   std::vector<std::string> notes;
+  std::vector<std::string> assumptions;  // as in DescribedCluster
 };
 
-// `weakest`: the topic that gets its room first, by its place in the description. Reports that no topic is left, and
-// warns of partitions beyond the limits of a scenario: they are only counted.
-ClusterTopics choose_topics(const std::vector<DescribedTopic>& described, std::optional<std::size_t> weakest,
-                            Problems& problems);
-
-// `brokers` and all that have a replica, ascending.
-std::vector<std::int32_t> with_replicas(const std::vector<std::int32_t>& brokers,
-                                        const std::vector<DescribedTopic>& described);
+// The weakest topic gets its room first. Reports that no topic is left, and warns of partitions beyond the limits of a
+// scenario: they are only counted. `down`: the brokers that do not run at the start.
+ClusterTopics choose_topics(const std::vector<DescribedTopic>& described, const TopicDefaults& defaults,
+                            const std::vector<std::int32_t>& down);
 
 // "101, 102, 200 to 260"
 std::string text_of(const std::vector<std::int32_t>& ids);
+
+// "broker 4", "brokers 4, 5"
+std::string brokers_named(const std::vector<std::int32_t>& ids);
+// "orders", "orders and payments", "orders and 3 more topics"
+std::string topics_named(const std::vector<std::string>& names);
 
 bool contains(const std::vector<std::int32_t>& ids, std::int32_t id);
 

@@ -124,18 +124,4 @@ PropertiesText split_environment(std::string_view text) {
   return properties;
 }
 
-std::string_view foreign_format_of(std::string_view text) {
-  bool has_version = false, has_kind = false, has_services = false;
-  for (std::size_t begin = text.size() - without_mark(text).size(); begin < text.size();) {
-    const std::size_t end = std::min(text.find('\n', begin), text.size());
-    const std::string_view line = trimmed(text.substr(begin, end - begin), "\r");
-    has_version = has_version || line.starts_with("apiVersion:");
-    has_kind = has_kind || line.starts_with("kind:");
-    has_services = has_services || line == "services:";
-    begin = end + 1;
-  }
-  if (has_version && has_kind) return "a manifest of Kubernetes";
-  return has_services ? "a file of Docker Compose" : "";
-}
-
 }  // namespace scenarios

@@ -15,7 +15,4 @@ bool is_environment(std::string_view text);
 // KAFKA_HEAP_OPTS, and those of others are passed over.
 PropertiesText split_environment(std::string_view text);
 
-// "a manifest of Kubernetes": of a whole cluster, and in a language of its own. Empty: it is none.
-std::string_view foreign_format_of(std::string_view text);
-
 }  // namespace scenarios

@@ -1,4 +1,5 @@
-// A scenario from a real cluster's files: the properties of its processes and the output of kafka-topics.sh --describe.
+// A scenario from a real cluster's files. docs/cluster-files.md lists the kinds of files, and what is inferred from
+// them.
 #pragma once
 
 #include <cstdint>
@@ -33,9 +34,9 @@ struct ClusterStoryName {
 };
 std::span<const ClusterStoryName> cluster_stories();
 struct ClusterFiles {
-  std::vector<ClusterFile> properties;  // of one process each
-  std::optional<ClusterFile> topics;
-  std::string version;  // of Kafka; empty: by inter.broker.protocol.version, else the newest of the mode
+  std::vector<ClusterFile> properties;  // of any kind, in any order: each file is recognised by its content
+  std::optional<ClusterFile> topics;    // of any kind too; it outranks other descriptions of the same topics
+  std::string version;                  // of Kafka; empty: what the files allow
   ClusterScenario wanted = ClusterScenario::crash;
   // These settle what the files leave open.
   std::string mode{};  // "kraft" or "zookeeper"
@@ -52,7 +53,9 @@ struct KafkaRelease {
 struct DescribedCluster {
   // The text of a scenario that loads. If the files hold a producer's settings, its first client has them.
   std::string scenario;
-  KafkaRelease release;  // of that scenario: the newest plausible one, without eligible leader replicas if possible
+  // Of that scenario: the newest plausible one, without eligible leader replicas if possible. If plausible, ZooKeeper
+  // mode is preferred for a file with broker.id, and the version of inter.broker.protocol.version in that mode.
+  KafkaRelease release;
   // Every release that the files and the options allow, oldest first within a mode. There is at least one.
   std::vector<KafkaRelease> plausible{};
   // Why several releases are plausible, and how to settle it: "topics.txt shows no eligible leader replicas; set

@@ -6,6 +6,7 @@
 
 #include "model/base/lower_case.h"
 #include "model/base/small_vec.h"
+#include "model/rules/rules.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/apply_key.h"
@@ -23,8 +24,10 @@ constexpr auto kPlaceKeys = std::to_array<std::string_view>({
     "controller.quorum.voters",
     "default.replication.factor",
     "inter.broker.protocol.version",
+    "metadata.version",
     "node.id",
     "num.partitions",
+    "offsets.topic.replication.factor",
     "process.roles",
     "zookeeper.connect",
     "zookeeper.metadata.migration.enable",
@@ -75,12 +78,10 @@ std::optional<std::int32_t> number_of(std::string_view text) {
 
 class NodeReader {
  public:
-  NodeReader(const std::vector<Property>& properties, Problems& problems)
-      : properties_(properties), problems_(problems) {}
+  explicit NodeReader(NodeFile& node) : node_(node) {}
 
-  NodeFile read() {
-    NodeFile node;
-    node.name = problems_.source().name();
+  void read() {
+    NodeFile& node = node_;
     read_id(node);
     read_roles(node);
     read_voters(node);
@@ -94,19 +95,16 @@ class NodeReader {
       node.protocol = trimmed_as_kafka(protocol->value);
     node.partitions = count("num.partitions");
     node.replicas = count("default.replication.factor");
-    return node;
+    node.offsets_replicas = count("offsets.topic.replication.factor");
   }
 
  private:
   const Property* find(std::string_view key) const {
-    for (const Property& property : properties_) {
-      if (property.key == key) return &property;
-    }
-    return nullptr;
+    const StatedSetting* setting = node_.find(key);
+    return setting != nullptr ? &setting->property : nullptr;
   }
   void error(std::string_view code, const Property& at, std::string message, std::string hint = {}) {
-    problems_.error(code, problems_.source().position(at.value_begin), at.value_end, std::move(message),
-                    std::move(hint));
+    node_.find(at.key)->value_place().error(code, std::move(message), std::move(hint));
   }
 
   std::optional<std::int32_t> integer(std::string_view key, std::int32_t min) {
@@ -170,8 +168,7 @@ class NodeReader {
     node.says_kraft = node.says_kraft || !node.voters.empty();
   }
 
-  const std::vector<Property>& properties_;
-  Problems& problems_;
+  NodeFile& node_;
 };
 
 // As the loader knows it: a member of an object of keys, which stands in the properties file.
@@ -215,7 +212,7 @@ void note_unknown(const Property& property, NodeFile& node, Problems& problems) 
   const bool is_told = node.unknown.size() + node.unreadable < Problems::kProblemsMax;  // no more are kept
   const std::string hint = is_told ? advice_on_broker_key(property.key) : std::string();
   const Position at = problems.source().position(property.key_begin);
-  if (is_plain_key(property.key)) {
+  if (has_plain_key(property)) {
     node.unknown.push_back(property.key);
     problems.warning("unknown-key", at, property.key_end, "\"" + property.key + "\" is not a broker key of Kafka",
                      hint);
@@ -225,46 +222,88 @@ void note_unknown(const Property& property, NodeFile& node, Problems& problems) 
   }
 }
 
+// Kafka reports every key, also those of the other mode. Such a key is skipped without a warning.
+void read_reported_setting(const StatedSetting& setting, std::string_view version, bool is_kraft, NodeFile& node) {
+  const std::string& key = setting.property.key;
+  model::BrokerSettings broker = node.broker;
+  model::QuorumSettings quorum = node.quorum;
+  const Member member = member_of(setting.property, setting.file->source);
+  const Complaint complaint = apply_key(version, key, member.value.text, NodeSettings{broker, &quorum, is_kraft});
+  if (!complaint.message.empty()) {
+    if (!complaint.is_warning) setting.value_place().error(complaint.code, complaint.message, complaint.hint);
+    return;
+  }
+  if (broker == node.broker && quorum == node.quorum) return;
+  node.broker = broker;
+  node.quorum = quorum;
+  if (has_effect(key, is_kraft, node)) node.written.push_back(key);
+}
+
+void read_setting(const StatedSetting& setting, std::string_view version, bool is_kraft, NodeFile& node) {
+  const Property& property = setting.property;
+  Problems& problems = setting.file->problems;
+  const bool is_reported = setting.origin != SettingOrigin::file;
+  const bool asks_for_nothing = property.key == kAutoCreate && lower(property.value) == "false";
+  const bool is_left_out = is_own_class(property) || (is_about_replication(property.key) && !asks_for_nothing);
+  if (is_modelled(property.key) && !is_own_class(property)) {
+    if (is_reported) return read_reported_setting(setting, version, is_kraft, node);
+    Value object;
+    object.kind = Value::Kind::object;
+    object.members.push_back(member_of(property, problems.source()));
+    apply_config(object, NodeSettings{node.broker, &node.quorum, is_kraft}, problems);
+    (has_effect(property.key, is_kraft, node) ? node.written : node.without_effect).push_back(property.key);
+  } else if (setting.is_default) {
+    return;
+  } else if (is_left_out || asks_for_nothing || is_without_effect(property.key)) {
+    if (!model::is_among(kPlaceKeys, property.key)) node.without_effect.push_back(property.key);
+    if (!is_left_out) return;
+    setting.key_place().warning("not-modelled",
+                                "\"" + property.key + "\" is a real key of Kafka, but has no effect in the model");
+  } else if (!model::is_among(kPlaceKeys, property.key)) {
+    note_unknown(property, node, problems);
+  }
+}
+
 }  // namespace
+
+const StatedSetting* NodeFile::find(std::string_view key) const {
+  const auto is_it = [&](const StatedSetting& setting) { return setting.property.key == key; };
+  const auto found = std::find_if(settings.begin(), settings.end(), is_it);
+  return found == settings.end() ? nullptr : &*found;
+}
+
+InputPlace NodeFile::place_of(std::string_view key) const {
+  const StatedSetting* setting = find(key);
+  return setting != nullptr ? setting->key_place() : place;
+}
 
 bool is_of_controller(std::string_view key) {
   return key.starts_with("leader.imbalance.") || key == "auto.leader.rebalance.enable" ||
          key == "unclean.leader.election.enable";
 }
 
+bool is_about_replication(std::string_view key) { return model::is_among(kReplicationKeys, key); }
+
 bool shows_value(std::string_view key) { return is_modelled(key) || model::is_among(kPlaceKeys, key); }
 
-NodeFile read_node(const std::vector<Property>& properties, Problems& problems) {
-  return NodeReader(properties, problems).read();
+NodeFile read_node(const InputPlace& place, std::vector<StatedSetting> settings) {
+  NodeFile node;
+  node.place = place;
+  node.settings = std::move(settings);
+  std::erase_if(node.settings, [](const StatedSetting& setting) { return setting.is_unset; });
+  NodeReader(node).read();
+  return node;
 }
 
-void read_settings(const std::vector<Property>& properties, bool is_kraft, NodeFile& node, Problems& problems) {
-  Value object;
-  object.kind = Value::Kind::object;
-  for (const Property& property : properties) {
-    const bool asks_for_nothing = property.key == kAutoCreate && lower(property.value) == "false";
-    const bool is_left_out =
-        is_own_class(property) || (model::is_among(kReplicationKeys, property.key) && !asks_for_nothing);
-    if (is_modelled(property.key) && !is_own_class(property)) {
-      object.members.push_back(member_of(property, problems.source()));
-      (has_effect(property.key, is_kraft, node) ? node.written : node.without_effect).push_back(property.key);
-    } else if (is_left_out || asks_for_nothing || is_without_effect(property.key)) {
-      if (!model::is_among(kPlaceKeys, property.key)) node.without_effect.push_back(property.key);
-      if (!is_left_out) continue;
-      problems.warning("not-modelled", problems.source().position(property.key_begin), property.key_end,
-                       "\"" + property.key + "\" is a real key of Kafka, but has no effect in the model");
-    } else if (!model::is_among(kPlaceKeys, property.key)) {
-      note_unknown(property, node, problems);
-    }
-  }
-  apply_config(object, NodeSettings{node.broker, &node.quorum, is_kraft}, problems);
+void read_settings(const model::Profile& profile, bool is_kraft, NodeFile& node) {
+  node.broker = profile.broker;
+  node.quorum = profile.quorum;
+  for (const StatedSetting& setting : node.settings) read_setting(setting, profile.version, is_kraft, node);
   const std::string conflict = broker_conflict(node.broker);
   if (conflict.empty()) return;
-  for (const Member& member : object.members) {
-    if (member.key.starts_with("replica.")) {
-      problems.error("conflict", member.value, conflict);
-      return;
-    }
+  for (const StatedSetting& setting : node.settings) {
+    const std::string& key = setting.property.key;
+    if (key.starts_with("replica.") && is_modelled(key)) return setting.value_place().error("conflict", conflict);
   }
 }
 

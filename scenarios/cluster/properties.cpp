@@ -217,7 +217,7 @@ std::string without_values(std::string_view text, const PropertiesText& properti
   }
   for (const Property& property : properties.entries) {
     // A key that cannot be repeated may be the rest of a value.
-    if (!is_plain_key(property.key)) continue;
+    if (!has_plain_key(property)) continue;
     const std::size_t end = is_shown(property.key) ? property.value_end : property.value_begin;
     std::copy(text.begin() + static_cast<std::ptrdiff_t>(property.key_begin),
               text.begin() + static_cast<std::ptrdiff_t>(end),
@@ -234,6 +234,10 @@ bool is_plain_key(std::string_view key) {
            return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' ||
                   c == '-';
          });
+}
+
+bool has_plain_key(const Property& property) {
+  return is_plain_key(property.key) && (!property.value.empty() || property.value_begin != property.key_end);
 }
 
 std::vector<Property> read_properties(const PropertiesText& properties, Problems& problems) {
@@ -261,7 +265,7 @@ std::vector<Property> read_properties(const PropertiesText& properties, Problems
       last.push_back(property);
       continue;
     }
-    const std::string name = is_plain_key(property.key) ? "\"" + property.key + "\"" : "this key";
+    const std::string name = has_plain_key(property) ? "\"" + property.key + "\"" : "this key";
     const std::int32_t line = source.position(last[place->second].key_begin).line;
     problems.warning(
         "duplicate-key", source.position(property.key_begin), property.key_end,

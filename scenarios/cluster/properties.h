@@ -36,6 +36,8 @@ std::string without_values(std::string_view text, const PropertiesText& properti
 // May a message repeat this key? It has the form of Kafka's; what stands in its place may as well be a piece of a
 // password whose line was broken.
 bool is_plain_key(std::string_view key);
+// The same for a whole entry. In a line without a separator, the value may have become a part of the key.
+bool has_plain_key(const Property& property);
 
 // Reports bad escapes, a key that stands twice, and a file above the limits. Each key once, with its last value.
 std::vector<Property> read_properties(const PropertiesText& properties, Problems& problems);

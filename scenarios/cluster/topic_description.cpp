@@ -212,6 +212,7 @@ class Reader {
     if (is_new) {
       DescribedTopic topic;
       topic.name = name;
+      topic.problems = &problems_;
       topic.at = source_.position(column.value_begin);
       topic.end = column.value_end;
       topics_.push_back(std::move(topic));
@@ -223,7 +224,7 @@ class Reader {
             "\"" + name + "\" is described in line " + std::to_string(topic.at.line) + " already");
       return nullptr;
     }
-    topic.has_header = true;
+    topic.has_header = topic.has_settings = true;
     return &topic;
   }
 
@@ -239,8 +240,10 @@ class Reader {
         case Label::deleted:
           topic.is_deleted = value_of(column) == "true";
           break;
-        case Label::topic:
         case Label::id:
+          topic.has_id = value_of(column).find_first_not_of('A') != std::string_view::npos;  // all A: the zero id
+          break;
+        case Label::topic:
         case Label::factor:
         case Label::partition:
         case Label::leader:
@@ -264,8 +267,8 @@ class Reader {
       const std::string_view part = text_.substr(begin, end - begin);
       const std::size_t equals = part.find('=');
       if (equals != std::string_view::npos) {
-        topic.configs.push_back(
-            {std::string(part.substr(0, equals)), std::string(part.substr(equals + 1)), begin, begin + equals, end});
+        topic.configs.push_back({std::string(part.substr(0, equals)), std::string(part.substr(equals + 1)), begin,
+                                 begin + equals, end, &problems_});
       } else if (!topic.configs.empty()) {
         topic.configs.back().value += "," + std::string(part);
         topic.configs.back().value_end = end;
@@ -353,13 +356,16 @@ class Reader {
           partition.observers = read_brokers(column);
           if (!partition.observers.empty() && observers_ == 0) first_observers_ = column;
           break;
+        case Label::elr:
+        case Label::last_known:
+          partition.elr_column = value_of(column) == "N/A" ? ElrColumn::unavailable : ElrColumn::reported;
+          if (partition.eligible.empty()) partition.eligible = read_brokers(column);
+          break;
         case Label::topic:
         case Label::id:
         case Label::count:
         case Label::factor:
         case Label::configs:
-        case Label::elr:
-        case Label::last_known:
         case Label::offline:
           break;
       }
@@ -368,6 +374,11 @@ class Reader {
       is_damaged_ = true;
       return;
     }
+    check_replicas(partition, has_replicas);
+    topic.partitions.push_back(std::move(partition));
+  }
+
+  void check_replicas(DescribedPartition& partition, bool has_replicas) {
     if (!has_replicas || partition.replicas.empty()) {
       problems_.error("missing-column", partition.at, partition.end,
                       has_replicas ? "the partition has no replicas" : "the line has no \"Replicas:\"",
@@ -379,7 +390,6 @@ class Reader {
       problems_.error("bad-value", partition.at, partition.end,
                       "broker " + std::to_string(member) + " is in the ISR, but not among the replicas");
     }
-    topic.partitions.push_back(std::move(partition));
   }
 
   static bool contains(const std::vector<std::int32_t>& list, std::int32_t broker) {

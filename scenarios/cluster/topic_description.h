@@ -1,6 +1,6 @@
 // The output of kafka-topics.sh --describe, as Kafka's TopicCommand prints it: "Topic:t\tPartitionCount:1" before 2.4,
 // "Topic: t\tPartitionCount: 1" since, with TopicId (2.8), Adding and Removing Replicas (2.5), Elr and LastKnownElr
-// (3.7). A terminal turns tabs into blanks, so any blank between two columns will do.
+// (3.8). A terminal turns tabs into blanks, so any blank between two columns will do.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +16,8 @@ namespace scenarios {
 inline constexpr std::size_t kDescriptionBytesMax = std::size_t{16} << 20;
 inline constexpr std::size_t kDescribedPartitionsMax = 200'000;  // of all topics
 
+enum class ElrColumn : std::uint8_t { missing, unavailable, reported };  // unavailable: "N/A"
+
 // Brokers by Kafka's ids.
 struct DescribedPartition {
   std::int32_t number = 0;
@@ -26,10 +28,14 @@ struct DescribedPartition {
   bool has_isr = false;                 // a line may have lost its last columns
   Position at;                          // of the number
   std::size_t end = 0;
+  ElrColumn elr_column = ElrColumn::missing;
+  std::vector<std::int32_t> eligible{};  // Elr, or LastKnownElr if Elr is empty
 };
 struct DescribedConfig {
   std::string key, value;
   std::size_t key_begin = 0, key_end = 0, value_end = 0;
+  Problems* problems = nullptr;  // of the file that the offsets point into
+  bool is_inherited = false;     // the value comes from the broker that answered
 };
 struct DescribedTopic {
   std::string name;
@@ -40,6 +46,10 @@ struct DescribedTopic {
   std::optional<std::int32_t> partition_count;
   std::vector<DescribedConfig> configs;
   std::vector<DescribedPartition> partitions;  // 0, 1, ...
+  Problems* problems = nullptr;                // of the file that `at` points into
+  bool has_id = false;
+  bool has_settings = false;                         // `configs` holds everything that is set for the topic
+  std::optional<std::int32_t> replication_factor{};  // of a topic whose replicas no file names
 };
 // In the order of the text. Reports what is no line of the tool, and topics of which partitions are missing.
 std::vector<DescribedTopic> read_topic_description(Problems& problems);

@@ -65,11 +65,10 @@ def test_scenario_as_command():
 def test_wrong_kind_of_file():
     """A file of another kind is one error, which names the command that takes it"""
     recording = os.path.join(ROOT, "tests", "recordings", "z02-controller-pause.json")
-    topics = os.path.join(ROOT, "tests", "cluster_files", "topics-2.3.describe")
     write("sheet.json", '{"lesson": "1", "name": "Ada"}')
     for arguments, wanted in [(["run", recording], "fencepost conform FILE"), (["run", "sheet.json"], "fencepost lab check FILE"),
                               (["conform", "crash.json"], "fencepost run FILE"),
-                              (["new", "made", "--from", topics], "give it as --topics")]:
+                              (["new", "made", "--topics", "crash.json"], "a Fencepost scenario")]:
         result = run(*arguments)
         same((result.returncode, result.out), (65, ""))
         has(result.err, wanted)

@@ -51,7 +51,9 @@ def test_passes():
             same((checked.returncode, checked.out.splitlines()[-1]), (0, "1 file, 0 errors, 0 warnings"))
             once = run(*command.split())
             # An attack that costs acknowledged records says so in its verdict.
-            has(once.out, "\nPASS WITH LOSS  " if '"fact": "record_lost"' in read(file) else "\nPASS  ")
+            # An attack whose loss depends on the seed expects nothing, and shows the loss with its own seed.
+            passed = "PASS WITH LOSS" if '"fact": "record_lost"' in read(file) else "PASS"
+            has(once.out, "\n" + (passed if '"expect"' in read(file) else "LOST") + "  ")
             same(once.err, "")
     tested = run("test", ".", "--seeds", f"1:{fewer(20)}")
     same((tested.returncode, tested.out.splitlines()[-1]), (0, f"{2 * len(shapes)} passed, 0 failed"))
@@ -119,7 +121,7 @@ def test_stories():
         tested = run("test", f"{name}.json", "--seeds", f"1:{fewer(20)}")
         same((tested.returncode, tested.out.splitlines()[-1]), (0, "1 passed, 0 failed"))
     has(read("rolling-restart.json"), '"stop": "b205"')
-    has(read("rack-outage.json"), '"power_loss": "rack(eu-west-1a)"')
+    has(read("rack-outage.json"), '"power_loss": "rack(eu-west-1b)"')
     has(read("disk-lost.json"), '"wipe": "b101"')
     write("no-rack.properties", "broker.id=1\n")
     made = new("dark", ["no-rack.properties"], None, "--story", "rack-outage")
@@ -170,10 +172,10 @@ def test_docker_and_kubernetes():
                        "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS=0@a:9093,1@b:9093,2@c:9093\nKAFKA_CFG_MIN_INSYNC_REPLICAS=2\n")
     same(new("docker", ["kafka.env"]).returncode, 0)
     has(read("docker.json"), '"min.insync.replicas": 2')
-    write("kafka.yaml", "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nspec:\n  kafka:\n    replicas: 3\n")
+    write("kafka.yaml", "apiVersion: apps/v1\nkind: StatefulSet\nspec:\n  replicas: 3\n")
     made = new("kubernetes", ["kafka.yaml"])
     same((made.returncode, made.err.count("error["), made.err.count("warning[")), (65, 1, 0))
-    has(made.err, "a manifest of Kubernetes")
+    has(made.err, "a Kubernetes")
 
 
 def test_pasted_description():
@@ -206,7 +208,7 @@ def test_wrong_files():
 def test_wrong_usage():
     """Options that do not go together are wrong usage, and a file that exists stays as it is"""
     for arguments, words in [
-            (["x", "--topics", "t.txt"], "go with --from server.properties"),
+            (["x", "--from", "crash", "--topics", "t.txt"], "go with --from server.properties"),
             (["x", "--from", "crash", "--kafka-version", "3.9"], "go with --from server.properties"),
             (["x", "--from", "crash", "--story", "disk-lost"], "--story goes with --from server.properties"),
             (["x", "--from", ZOOKEEPER[0], "--story", "disk"], "rack-outage, reassignment or disk-lost"),

@@ -158,7 +158,8 @@ TEST_CASE("a file of thousands of unknown keys is listed as far as a reader woul
   REQUIRE(made.ok());
   CHECK(made.value->size() < 50'000);
   CHECK(has(*made.value, "and 4250 more."));
-  CHECK(made.warnings.size() == 200);
+  REQUIRE(made.warnings.size() == 7);
+  CHECK(made.warnings.back().code == "too-many-warnings");
 }
 
 TEST_CASE("one file with CR LF of a node that Kafka's own example describes is a cluster of one") {
@@ -172,7 +173,8 @@ TEST_CASE("without a description one file stands for three brokers, and the topi
   const ClusterFiles from = one("broker.id=7\nnum.partitions=2\ndefault.replication.factor=2\n");
   const sim::Plan plan = plan_of(from);
   CHECK(plan.config.brokers.size() == 3);
-  REQUIRE(plan.config.topics.size() == 1);
+  REQUIRE(plan.config.topics.size() == 2);
+  CHECK(plan.config.topics[1].name == "__consumer_offsets");
   CHECK(plan.config.topics[0].assignment.size() == 2);
   CHECK(plan.config.topics[0].assignment[0].size() == 2);
   CHECK(has(good(from), "Topic t is made up"));
@@ -212,14 +214,13 @@ TEST_CASE("the version is what the option says, else the nearest to the protocol
 TEST_CASE("what is wrong in all of the files is told at once, with places") {
   ClusterFiles from;
   from.properties = {{"a.properties", "broker.id=1\nreplica.lag.time.max.ms=soon\nmin.insync.replicas=0\n"},
-                     {"b.properties", "broker.id=1\nunclean.leader.election.enable=maybe\n"}};
+                     {"b.properties", "broker.id=2\nunclean.leader.election.enable=maybe\n"}};
   from.topics = ClusterFile{"topics", "Topic: t\tPartitionCount: 1\n"};
   CHECK(
       headlines(scenario_from_cluster(from).errors) ==
       std::vector<std::string>{
           "a.properties:2:25: error[bad-value]: replica.lag.time.max.ms is a whole number, not \"soon\"",
           "a.properties:3:21: error[out-of-range]: min.insync.replicas is 1 to 2147483647, not 0",
-          "b.properties:1:1: error[duplicate-id]: another file already has the id 1",
           "b.properties:2:32: error[bad-value]: unclean.leader.election.enable is true or false, not \"maybe\"",
           "topics:1:8: error[missing-partition]: \"t\" has 1 partitions, but 0 are described; give the whole output of "
           "kafka-topics.sh --describe"});
@@ -329,7 +330,7 @@ TEST_CASE("racks that differ in letters that a scenario does not take stay diffe
     from.properties.push_back({number, "broker.id=" + number + "\nbroker.rack=" + rack + "\n"});
   }
   const std::vector<std::string> racks = plan_of(from).config.racks;
-  CHECK(racks == std::vector<std::string>{"Z-rich", "Z-rich-2", "Z-rich-3", "Z-rich", "-", "--2"});
+  CHECK(racks == std::vector<std::string>{"Z-rich", "Z-rich-2", "Z-rich-3", "Z-rich", "rack", "rack-2"});
 }
 
 TEST_CASE("what a controller's file has without effect is not said of a key that a broker's file sets") {
@@ -361,11 +362,12 @@ TEST_CASE("the variables of Docker images are read as the properties that they b
   CHECK_FALSE(has(*made.value + all_text(made.warnings), "swordfish"));
 }
 
-TEST_CASE("a file of a whole cluster in a language of its own is refused with its cause, and with nothing else") {
+TEST_CASE("a file in a language of its own is refused with its cause, and with nothing else") {
   for (const auto& [text, wanted] :
-       {std::pair{"apiVersion: apps/v1\nkind: StatefulSet\nspec:\n  replicas: 3\n  broker.id: 1\n",
-                  "a manifest of Kubernetes"},
-        std::pair{"services:\n  kafka-1:\n    environment:\n      KAFKA_NODE_ID: 1\n", "a file of Docker Compose"}}) {
+       {std::pair{"apiVersion: apps/v1\nkind: StatefulSet\nspec:\n  replicas: 3\n  broker.id: 1\n", "a Kubernetes"},
+        std::pair{"resource \"aws_msk_configuration\" \"c\" {\n  server_properties = <<P\nbroker.id=1\nP\n}\n",
+                  "a Terraform file"},
+        std::pair{"{\"cluster\": {\"brokers\": 3}}\n", "a Fencepost scenario"}}) {
     const auto made = scenario_from_cluster(one(text));
     REQUIRE(made.errors.size() == 1);
     CHECK(made.warnings.empty());
@@ -409,14 +411,21 @@ std::string damaged(std::string text, damage::Random& random) {
 
 }  // namespace
 
-TEST_CASE("a thousand damaged sets of files give positioned errors, or scenarios that load") {
-  const std::array<ClusterFiles, 5> originals{
-      files(kZooKeeper, "topics-2.3.describe"), files({"kraft-combined.properties"}, "topics-3.6.describe"),
+TEST_CASE("two thousand damaged sets of files give positioned errors, or scenarios that load") {
+  const std::array<ClusterFiles, 10> originals{
+      files(kZooKeeper, "topics-2.3.describe"),
+      files({"kraft-combined.properties"}, "topics-3.6.describe"),
       files({"kraft-controller-3000.properties", "kraft-broker-0.properties"}, "topics-4.0-pasted.describe"),
-      files({"kraft-quickstart-crlf.properties"}), files({"kraft-broker-0.properties"})};
+      files({"kraft-quickstart-crlf.properties"}),
+      files({"kraft-broker-0.properties"}),
+      files({"outputs/broker-configs.out", "outputs/topic-configs.out"}, "outputs/kcat.out"),
+      files({"outputs/server-log.out", "outputs/producer.out"}, "outputs/kcat-json.out"),
+      files({"outputs/features.out", "outputs/quorum.out"}, "outputs/log-dirs.out"),
+      files({"outputs/reassignment.out"}, "outputs/topics.out"),
+      files({"outputs/log-dirs.out", "outputs/kcat.out"})};
   damage::Random random{20'240'731};
   std::size_t made_count = 0;
-  for (std::size_t i = 0; i < 1'000; ++i) {
+  for (std::size_t i = 0; i < 2'000; ++i) {
     ClusterFiles from = originals[i % originals.size()];
     for (std::size_t k = 0; k <= random.below(3); ++k) {
       const std::size_t which = random.below(from.properties.size() + 1);
@@ -434,10 +443,11 @@ TEST_CASE("a thousand damaged sets of files give positioned errors, or scenarios
     CHECK(unsoundness_of(made, all) == "");
     for (const Problem& problem : made.errors) CHECK_FALSE(has(problem.message, "would not load"));
     CHECK_FALSE(has(made.value.value_or("") + all_text(made.warnings), "swordfish"));
+    if (i % originals.size() >= 5) CHECK_FALSE(has(all_text(made.errors), "swordfish"));
     made_count += made.ok() ? 1 : 0;
   }
-  CHECK(made_count > 300);
-  CHECK(made_count < 900);
+  CHECK(made_count > 600);
+  CHECK(made_count < 1'800);
 }
 
 }  // namespace from_cluster_test
