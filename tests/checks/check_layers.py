@@ -54,6 +54,7 @@ ROOMS = {
             "scenarios/cluster", "scenarios/write", "scenarios/audit", "reports/text", "reports/test",
             "reports/describe"],
     "cli/arguments": ["model", "sim/run", "sim/search", "scenarios/json", "scenarios/plan", "reports/text", "cli"],
+    "cli/collect": ["model", "scenarios/json", "scenarios/plan", "scenarios/cluster", "cli", "cli/arguments"],
     "cli/commands": ...,
     "cli/main.cpp": ["cli", "cli/commands"],
     "cli/precompiled": ["sim/run"],

@@ -1,0 +1,32 @@
+// `audit --bootstrap-server`: describes a running cluster with Kafka's own read-only tools, and saves their output in
+// files that --from reads. docs/live-cluster.md is the manual.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/arguments/options.h"
+#include "model/time.h"
+
+namespace cli {
+
+struct CollectArguments {
+  std::string bootstrap_server, command_config, kafka_home, timeout_text;
+  model::Duration timeout = model::seconds(60);  // for each tool, in real time
+};
+
+// Adds --bootstrap-server, --command-config, --kafka-home and --tool-timeout.
+void add_collect_options(Options& options, CollectArguments& collect);
+
+// Checks the options and sets `timeout`. The other three options need --bootstrap-server.
+Wrong read_collect(CollectArguments& collect);
+
+// Runs the tools, saves their output without secrets in `folder`, and returns the paths of the saved files. `folder`
+// ends with a slash and need not exist. The files of an earlier collection are removed, but only after the required
+// tools have succeeded. Progress goes to standard error. Call this before the program starts a thread.
+// nullopt: one message on standard error names the cause, and `exit` is set.
+std::optional<std::vector<std::string>> collect_cluster(const CollectArguments& collect, const std::string& folder,
+                                                        int& exit);
+
+}  // namespace cli
