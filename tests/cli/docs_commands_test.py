@@ -20,6 +20,7 @@ PAGES = ["README.md", *sorted(f"docs/{page.name}" for page in Path(ROOT, "docs")
 TESTED_ELSEWHERE = {
     "docs/ci.md": "ci_docs_test.py runs its jobs and commands as printed",
     "docs/library.md": "tests/checks/library_page.py generates it and runs its commands, of which there are about 200",
+    "docs/live-cluster.md": "collect_test.py runs its commands with stand-ins for Kafka's tools",
 }
 VERDICTS = {0, 10, 11, 12, 14}  # Any other exit code means that the command could not do its work.
 RUNS_MAX, SEEDS_MAX, PAIRS_MAX = 200, 2, 3
