@@ -1,0 +1,156 @@
+#!/usr/bin/env python3
+"""Audits a real Kafka that this test starts on the loopback interface: `live_audit_test.py PROGRAM JARS [VERSION]`.
+
+The test needs Java 17 and Maven, and keeps the jars of each release below the folder JARS. It speaks TAP, and its last
+line is `N passed, N failed`."""
+
+import contextlib
+import functools
+import io
+import json
+import shlex
+import socket
+import subprocess
+import sys
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parent.parent / "cli"))
+
+import real_kafka
+from real_kafka import HIDDEN_SETTING, PASSWORDS
+
+import tap
+from place import Place
+from tap import has, same
+
+if len(sys.argv) not in (3, 4):
+    sys.exit(__doc__)
+PLACE = Place(sys.argv[1])
+VERSION = sys.argv[3] if len(sys.argv) == 4 else "3.9.1"
+JARS = Path(sys.argv[2], VERSION).resolve()
+WRONG_PASSWORD = "wrongHq57Lm2x"
+SECRETS = [*PASSWORDS.values(), HIDDEN_SETTING, WRONG_PASSWORD]
+OPTIONS = ["--pairs", "5", "--format", "json"]
+RUNNING = contextlib.ExitStack()
+
+
+@functools.cache
+def kafka():
+    """Starts the node. The user `auditor` gets only the ACLs that docs/live-cluster.md lists."""
+    node = RUNNING.enter_context(real_kafka.started(JARS, Path(PLACE.path("kafka"))))
+    topic = ["--topic", "orders", "--partitions", "2", "--replication-factor", "1", "--config", "retention.ms=86400000"]
+    node.administer("kafka-topics", "--create", *topic)
+    operations = ["--operation", "Describe", "--operation", "DescribeConfigs"]
+    node.administer(
+        "kafka-acls", "--add", "--allow-principal", "User:auditor", *operations, "--cluster", "--topic", "*"
+    )
+    return node
+
+
+def audit(out, config, address=None, timeout="5m"):
+    """Runs an audit, and checks that neither its output nor its files hold a secret or a stack trace."""
+    connection = ["--bootstrap-server", address or kafka().address, "--command-config", str(config)]
+    tools = ["--kafka-home", str(kafka().home), "--tool-timeout", timeout]
+    result = PLACE.run("audit", *connection, *tools, "--out", out, *OPTIONS)
+    texts = [result.out, result.err, *(path.read_text() for path in Path(PLACE.path(out)).rglob("*.*"))]
+    same([part for part in [*SECRETS, ".java:"] if any(part in text for text in texts)], [])
+    return result
+
+
+@functools.cache
+def live():
+    return audit("live", kafka().command_config("auditor", PASSWORDS["auditor"]))
+
+
+def json_of(result):
+    same((result.returncode, result.err if result.returncode else ""), (0, ""))
+    return json.loads(result.out)
+
+
+def refused(result, cause):
+    has(result.err, cause)
+    same((result.returncode, result.out, result.err.count("fencepost audit:")), (65, "", 1))
+
+
+def test_collects():
+    """All five tools work with the documented ACLs, and their output is saved"""
+    same([line for line in live().err.splitlines() if "continuing without" in line], [])
+    has(live().err, "fencepost audit --from live/collected/")
+    has(PLACE.read("live/collected/topics.txt"), "retention.ms=86400000")
+    has(PLACE.read("live/collected/topics.txt"), "Topic: orders\tPartition: 1\tLeader: 1\tReplicas: 1\tIsr: 1")
+    has(PLACE.read("live/collected/configs.txt"), "  replica.lag.time.max.ms=12000 sensitive=false")
+    has(PLACE.read("live/collected/features.txt"), "Feature: metadata.version")
+    has(PLACE.read("live/collected/quorum.txt"), "CurrentVoters:")
+    has(PLACE.read("live/collected/log-dirs.txt"), '"partition":"orders-1"')
+
+
+def test_hidden_setting():
+    """Kafka's tool prints a secret that is not marked as sensitive, and the saved file has every key without it"""
+    printed = kafka().administer("kafka-configs", "--describe", "--all", "--entity-type", "brokers")
+    has(printed, HIDDEN_SETTING)
+    live()
+    saved = PLACE.read("live/collected/configs.txt")
+    has(saved, "  sasl.oauthbearer.token.endpoint.url=null sensitive=false synonyms={}\n")
+    same(*({line.partition("=")[0] for line in text.splitlines()} for text in (saved, printed)))
+
+
+def test_version_and_mode():
+    """The audit finds the version and the mode, and assumes neither"""
+    result = json_of(live())
+    same((result["kafka"], result["mode"]), (VERSION.rpartition(".")[0], "kraft"))
+    assumptions = [json.dumps(each) for each in result["assumptions"]]
+    same([each for each in assumptions if "--kafka-version" in each or "--mode" in each], [])
+
+
+def test_loss():
+    """One failure loses records of the topic that has one replica"""
+    findings = json_of(live())["findings"]
+    same(min(each["failures"] for each in findings if each["harm"] == "loss" and "orders" in each["topics"]), 1)
+
+
+def test_offline():
+    """The saved files give the same findings"""
+    online = json_of(live())
+    offline = json_of(PLACE.run("audit", "--from", "live/collected/", "--out", "live", *OPTIONS))
+    for member in ("kafka", "mode", "findings"):
+        same(offline[member], online[member])
+
+
+def test_wrong_password():
+    """A wrong password is reported as failed authentication"""
+    refused(audit("wrong", kafka().command_config("auditor", WRONG_PASSWORD)), "authentication failed")
+
+
+def test_broken_config():
+    """A password that Kafka's client repeats in its error shows only in the suggested command's output"""
+    config = kafka().command_config("auditor", WRONG_PASSWORD)
+    config.write_text(config.read_text().replace(f'password="{WRONG_PASSWORD}"', WRONG_PASSWORD))
+    result = audit("broken", config)
+    refused(result, "rejected its settings")
+    by_hand = subprocess.run(shlex.split(result.err.partition("run: ")[2]), capture_output=True, text=True, timeout=300)
+    has(by_hand.stdout + by_hand.stderr, WRONG_PASSWORD)
+
+
+def test_unreachable():
+    """A port on which nobody listens is reported as unreachable"""
+    config = kafka().command_config("auditor", PASSWORDS["auditor"])
+    config.write_text(config.read_text() + "request.timeout.ms=2000\ndefault.api.timeout.ms=2000\n")
+    with socket.socket() as reserved:
+        reserved.bind(("127.0.0.1", 0))
+        refused(audit("closed", config, f"127.0.0.1:{reserved.getsockname()[1]}"), "the cluster is unreachable")
+
+
+def main():
+    real_kafka.fetch(VERSION, JARS)
+    with RUNNING:
+        kafka()
+        with contextlib.redirect_stdout(io.StringIO()) as report:
+            code = tap.main(tap.cases_of(globals()))
+    text = report.getvalue()
+    passed, failed = (sum(line.startswith(word) for line in text.splitlines()) for word in ("ok ", "not ok "))
+    print(f"{text}{passed} passed, {failed} failed")
+    return code
+
+
+if __name__ == "__main__":
+    sys.exit(main())
