@@ -52,7 +52,8 @@ std::string kept_topic_configs(std::string_view column) {
 }
 
 bool is_saved_broker_key(std::string_view key) {
-  return scenarios::shows_value(key) || key == "offsets.topic.replication.factor";
+  return scenarios::shows_value(key) || scenarios::is_about_replication(key) ||
+         key == "offsets.topic.replication.factor";
 }
 
 bool is_setting_name(std::string_view key) {

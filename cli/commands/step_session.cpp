@@ -85,7 +85,7 @@ std::string StepSession::prompt() const {
 }
 
 const std::vector<StepSession::Command>& StepSession::commands() {
-  static const std::vector<Command> kCommands{
+  static const std::vector<Command> kStepCommands{
       {"next", "n", "[N]", "the next step, or N of them", &StepSession::next, true},
       {"prev", "p", "[N]", "one step back, or N", &StepSession::previous, true},
       {"tell", "t", "", "go to the next step that has a line in the story", &StepSession::tell, true},
@@ -114,7 +114,7 @@ const std::vector<StepSession::Command>& StepSession::commands() {
       {"help", "h", "[COMMAND]", "this list, or examples of one command", &StepSession::help, false},
       {"quit", "q", "", "leave", &StepSession::quit, false},
   };
-  return kCommands;
+  return kStepCommands;
 }
 
 const StepSession::Command* StepSession::find_command(std::string_view word) const {

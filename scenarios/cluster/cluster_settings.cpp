@@ -82,13 +82,13 @@ void merge_brokers(const std::vector<const NodeFile*>& brokers, const std::vecto
 
 // A scenario's names of racks are plainer than Kafka's may be: a character that it does not take is a hyphen.
 std::string plain_name(const std::string& rack) {
-  constexpr std::size_t kNameMax = 60;  // there is room for a number behind it
+  constexpr std::size_t kRackNameMax = 60;  // there is room for a number behind it
   std::string name;
   for (const char c : rack) {
     const bool is_plain =
         (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
     const bool is_continued = (static_cast<unsigned char>(c) & 0xC0U) == 0x80U;
-    if (name.size() < kNameMax && !is_continued) name += is_plain ? c : '-';
+    if (name.size() < kRackNameMax && !is_continued) name += is_plain ? c : '-';
   }
   return name.find_first_not_of(".-") == std::string::npos ? "rack" : name;
 }
@@ -111,12 +111,12 @@ class Racks {
   }
   // Returns an empty text if every rack keeps its name.
   std::string renaming() const {
-    constexpr std::size_t kToldMax = 3, kNameMax = 60;
+    constexpr std::size_t kToldMax = 3, kRackNameMax = 60;
     std::string text;
     std::size_t count = 0;
     for (std::size_t i = 0; i < names_.size(); ++i) {
       if (names_[i] == racks_[i].name || ++count > kToldMax) continue;
-      text += (count == 1 ? "" : ", ") + (names_[i].size() > kNameMax ? "a long name" : json_string(names_[i])) +
+      text += (count == 1 ? "" : ", ") + (names_[i].size() > kRackNameMax ? "a long name" : json_string(names_[i])) +
               " is " + racks_[i].name;
     }
     if (count > kToldMax) text += ", and " + std::to_string(count - kToldMax) + " more";

@@ -178,9 +178,9 @@ std::span<const ClusterStoryName> cluster_stories() {
       {"rolling-restart", "each broker in turn restarts, when the previous broker is in sync again", rolling_restart},
       {"rolling-restart-no-wait", "each broker in turn restarts, whether the previous broker is in sync or not",
        rolling_restart_no_wait},
-      {"rack-outage", "the rack of a leader loses power", rack_outage},
+      {"rack-outage", "the rack that hurts most loses power", rack_outage},
       {"reassignment", "replicas move to other brokers under a throttle", reassignment},
-      {"disk-lost", "a leader comes back with an empty disk", disk_lost},
+      {"disk-lost", "the broker whose disk matters most comes back with an empty one", disk_lost},
   });
   return kStories;
 }

@@ -55,7 +55,7 @@ struct LibrdkafkaName {
   KeyOwner owner{};
   std::string_view theirs, java;
 };
-constexpr auto kLibrdkafkaKeys = std::to_array<LibrdkafkaName>({
+constexpr auto kLibrdkafkaAliases = std::to_array<LibrdkafkaName>({
     {KeyOwner::producer, "compression.codec", "compression.type"},
     {KeyOwner::producer, "max.in.flight", "max.in.flight.requests.per.connection"},
     {KeyOwner::producer, "message.send.max.retries", "retries"},
@@ -126,7 +126,7 @@ constexpr std::string_view kBrokerRack = "broker.rack";
 
 template <typename Owner>
 std::string hint_for_unknown(std::string_view key) {
-  std::string java = advice_on_librdkafka(kLibrdkafkaKeys, keys_of<Owner>().owner, key);
+  std::string java = advice_on_librdkafka(kLibrdkafkaAliases, keys_of<Owner>().owner, key);
   if (!java.empty()) return java;
   const std::string meant = meant_in_family(key);
   if (!meant.empty()) return "did you mean \"" + meant + "\"?";

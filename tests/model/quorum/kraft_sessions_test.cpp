@@ -286,7 +286,9 @@ TEST_CASE("a periodic election that ends the office plans no other") {
     PartitionRegistration leaderless = driven.partition();
     leaderless.leader = kNoNode;
     driven.set_partition(leaderless);
-    driven.controller().working->topics[0].settings.unclean_leader_election_enable = true;
+    auto topic = driven.controller().working->topics[0];
+    topic.settings.unclean_leader_election_enable = true;
+    driven.controller().working->topics.set(0, topic);
     driven.lose_next_write();
     driven.fire({kind});
     CHECK_FALSE(is_active(driven.controller()));

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""How `new` and `audit` take a cluster's files. `cluster_inputs_test.py PROGRAM`; speaks TAP."""
+"""How `new` and `audit` take a cluster's files. `cluster_kinds_test.py PROGRAM`; speaks TAP."""
 
 import os
 import sys

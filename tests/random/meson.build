@@ -1,0 +1,17 @@
+# Searches and audits on drawn faults and clusters.
+test(
+  'a search breaks no invariant',
+  python,
+  args: [files('searches.py'), fencepost, 'sound'],
+  workdir: source_root,
+  timeout: 600,
+  suite: 'library',
+)
+test(
+  'audit_against_runs',
+  python,
+  args: [files('audits.py'), fencepost, '1', '2', '--runs', '30'],
+  timeout: 600,
+  suite: 'unit',
+)
+test('known gaps break no invariant', fencepost, args: ['test', 'tests/random/gaps'], workdir: source_root, suite: 'library')
