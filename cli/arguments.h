@@ -15,7 +15,8 @@ namespace cli {
 using sim::kBadScenario, sim::kGood, sim::kInternal, sim::kInterrupted, sim::kNondeterminism, sim::kNotMet,
     sim::kRefuted, sim::kUsage, sim::kVacuous;
 
-enum class Format : std::uint8_t { text, json, jsonl, junit, github };  // jsonl of `run`, the last two of `test` alone
+// Only `run` has jsonl, only `test` has junit and github, and only `audit` has markdown.
+enum class Format : std::uint8_t { text, json, jsonl, junit, github, markdown };
 enum class Colour : std::uint8_t { automatic, always, never };
 
 struct RunArguments {
@@ -56,15 +57,11 @@ struct GoalArguments {
 
 // Of audit, find, shrink and merge.
 struct SearchArguments {
-  RunArguments run;  // has one file; of merge, records and their folders; of audit none if it has `from`
+  RunArguments run;  // has one file; of merge, records and their folders
   GoalArguments goal;
   std::string out;  // a folder; of shrink, a file; empty: named after the scenario
   int failures = 2, runs = 10'000, shard = 1, shards = 1;
   bool finds_all = false, keeps_record = false;
-  std::vector<std::string> from;  // as of `new`
-  std::string topics;
-  model::Duration repair = model::seconds(600);
-  int pairs = 100, tolerate = 0;
 };
 
 struct NewArguments {

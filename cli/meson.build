@@ -2,6 +2,7 @@
 with_rules = files(
   'arguments/shared_options.cpp',
   'arguments/values.cpp',
+  'commands/audit_input.cpp',
   'commands/cmd_describe.cpp',
   'describe_topics.cpp',
   'known_words.cpp',

@@ -8,7 +8,11 @@ with_rules = files(
   'story/narrator_replicas.cpp',
 )
 reports_sources = with_rules + files(
+  'audit/audit_json.cpp',
   'audit/audit_report.cpp',
+  'audit/audit_table.cpp',
+  'audit/finding_words.cpp',
+  'audit/fix_commands.cpp',
   'conform/conform_json.cpp',
   'conform/conform_readers.cpp',
   'conform/conform_text.cpp',

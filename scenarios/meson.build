@@ -1,6 +1,8 @@
 # These include model/rules/rules.h. They share their unity groups, so that a new rule recompiles few others.
 with_rules = files(
-  'audit/survey.cpp',
+  'audit/audit.cpp',
+  'audit/cases.cpp',
+  'audit/remedies.cpp',
   'cluster/cluster_settings.cpp',
   'cluster/cluster_sketch.cpp',
   'cluster/from_cluster.cpp',
@@ -17,8 +19,14 @@ with_rules = files(
   'recording/recordings.cpp',
 )
 scenarios_sources = with_rules + files(
-  'audit/audit.cpp',
+  'audit/evidence.cpp',
+  'audit/failover.cpp',
+  'audit/findings.cpp',
+  'audit/fixes.cpp',
   'audit/probes.cpp',
+  'audit/survey.cpp',
+  'audit/table.cpp',
+  'audit/worst_loss.cpp',
   'cluster/assumptions.cpp',
   'cluster/cluster_input.cpp',
   'cluster/cluster_maintenance.cpp',

@@ -2,10 +2,13 @@ subdir('kernel')
 
 # These include model/rules/rules.h. They share their unity groups, so that a new rule recompiles few others.
 with_rules = files(
+  'audit/risks.cpp',
   'run/outage_tallier.cpp',
   'run/recorder.cpp',
 )
 sim_sources = files(
+  'audit/loss_causes.cpp',
+  'audit/loss_sizes.cpp',
   'audit/worst.cpp',
   'replay/committed_story.cpp',
   'replay/conform.cpp',

@@ -119,7 +119,7 @@ void share(const RunArguments& a, RunArguments& b) {
 
 Wrong read_format(const Texts& texts, const std::vector<std::string>& known, Format& format) {
   constexpr auto kNames =
-      std::to_array<std::string_view>({"text", "json", "jsonl", "junit", "github"});  // as in Format
+      std::to_array<std::string_view>({"text", "json", "jsonl", "junit", "github", "markdown"});  // as in Format
   if (Wrong wrong = choose("--format", texts.format, known)) return wrong;
   format = static_cast<Format>(std::find(kNames.begin(), kNames.end(), texts.format) - kNames.begin());
   return std::nullopt;
@@ -161,7 +161,9 @@ Wrong read_runs(const Texts& texts, RunArguments& run) {
   return read_colour(texts, run.colour);
 }
 
-Wrong read_search(const Texts& texts, SearchArguments& search) {
+Wrong read_search(const Texts& texts, SearchArguments& search) { return read_search_with(formats(), texts, search); }
+
+Wrong read_search_with(const std::vector<std::string>& known_formats, const Texts& texts, SearchArguments& search) {
   search.run.jobs = 0;
   if (auto wrong = read_runs(texts, search.run)) return wrong;
   // The scenario of a finding has to hold it.
@@ -179,7 +181,7 @@ Wrong read_search(const Texts& texts, SearchArguments& search) {
     return "--breaks: \"" + name + "\" is not in \"fencepost describe invariants\"" + suggestion(name, names);
   }
   search.keeps_record = !texts.shard.empty();
-  return read_format(texts, formats(), search.run.format);
+  return read_format(texts, known_formats, search.run.format);
 }
 
 }  // namespace cli

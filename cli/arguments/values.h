@@ -42,6 +42,7 @@ Wrong read_count(std::string_view option, const std::string& text, int least, in
 
 Wrong read_runs(const Texts& texts, RunArguments& run);  // what all commands that run scenarios have
 Wrong read_search(const Texts& texts, SearchArguments& search);
+Wrong read_search_with(const std::vector<std::string>& known_formats, const Texts& texts, SearchArguments& search);
 
 // Gives side B of a comparison the options for both sides, which the parser has stored in A.
 void share(const RunArguments& a, RunArguments& b);

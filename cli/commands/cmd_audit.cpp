@@ -1,93 +1,151 @@
+#include <filesystem>
+
 #include "cli/arguments/shared_options.h"
+#include "cli/commands/audit_input.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/searching.h"
+#include "cli/load.h"
 #include "cli/output.h"
 #include "cli/progress.h"
+#include "cli/standard_input.h"
 #include "reports/audit/audit_report.h"
-#include "scenarios/audit/audit.h"
+#include "reports/audit/fix_commands.h"
 
 namespace cli {
 namespace {
 
-int audit_command(const SearchArguments& arguments) {
-  int exit = kGood;
-  const std::optional<Searched> searched = load_searched(arguments, exit);
-  if (!searched) return exit;
-  const sim::Plan& cluster = searched->plan;
-  if (cluster.config.topics.empty()) {
-    print_error("fencepost audit: this cluster has no topic, so nothing can be lost; add \"topics\" to it\n");
-    return kBadScenario;
+const std::vector<std::string>& audit_formats() {
+  static const std::vector<std::string> formats{"text", "json", "markdown"};
+  return formats;
+}
+
+std::string audit_folder(const SearchArguments& search) {
+  if (!search.out.empty()) return search.out;
+  if (search.run.files.empty()) return "cluster-audit";
+  const std::string& path = search.run.files.front();
+  return (path == kStandardInput ? "scenario" : std::filesystem::path(path).stem().string()) + "-audit";
+}
+
+// Nobody must apply a reassignment that an earlier audit wrote for another state of the cluster.
+void remove_old_fixes(const std::string& folder) {
+  std::error_code error;
+  std::vector<std::filesystem::path> old;
+  for (const std::filesystem::directory_entry& entry : std::filesystem::directory_iterator(folder, error)) {
+    if (reports::is_fix_file(entry.path().filename().string())) old.push_back(entry.path());
   }
-  const std::optional<std::string> folder =
-      made_folder(arguments.out.empty() ? searched->name + "-audit" : arguments.out);
-  if (!folder) return kUsage;
-  Progress progress(0);
-  const sim::WorstOptions options{
-      .repair = arguments.repair, .pairs = static_cast<std::size_t>(arguments.pairs), .jobs = arguments.run.jobs};
-  const sim::Audit audit =
-      scenarios::audit(cluster, searched->scenario, options, [&](std::size_t runs) { progress.add(runs, ""); });
-  progress.clear();
+  for (const std::filesystem::path& path : old) std::filesystem::remove(path, error);
+}
+
+bool write_audit_files(const sim::Audit& audit, const reports::AuditContext& context) {
+  const auto put = [&](const std::string& file, const std::string& text) {
+    return file.empty() || put_scenario("audit", context.folder + file, text);
+  };
   for (const sim::TopicKind& kind : audit.kinds) {
     for (const sim::AuditColumn& column : kind.columns) {
       for (const sim::AuditCell& cell : column.cells.each) {
-        if (!cell.file.empty() && !put_scenario("audit", *folder + cell.file, cell.scenario)) return kUsage;
+        if (!put(cell.file, cell.scenario)) return false;
       }
     }
   }
-  const bool is_json = arguments.run.format == Format::json;
-  if (!print(is_json ? reports::json_of_audit(cluster, audit, *folder)
-                     : reports::text_of_audit(cluster, audit, *folder, columns())))
-    return kInternal;
-  const bool loses =
-      (arguments.tolerate == 1 && audit.now.lose_by_one > 0) || (arguments.tolerate == 2 && audit.now.lose_by_two > 0);
-  return loses ? kRefuted : kGood;
+  for (const std::vector<sim::AuditFinding>* findings : {&audit.findings, &audit.accepted}) {
+    for (const sim::AuditFinding& finding : *findings) {
+      if (!put(finding.file, finding.scenario)) return false;
+    }
+  }
+  remove_old_fixes(context.folder);
+  for (const reports::FixFile& file : reports::fix_files_of(audit, context)) {
+    if (!replace_file(context.folder + file.name, file.text)) return false;
+  }
+  return replace_file(context.folder + reports::kWholeAuditFile,
+                      reports::whole_text_of_audit(audit, context, columns()));
+}
+
+std::string audit_output(const sim::Audit& audit, const reports::AuditContext& context, const RunArguments& run) {
+  if (run.format == Format::json) return reports::json_of_audit(audit, context);
+  if (run.format == Format::markdown) return reports::markdown_of_audit(audit, context);
+  return run.verbose ? reports::whole_text_of_audit(audit, context, columns())
+                     : reports::text_of_audit(audit, context, columns());
+}
+
+int audit_command(const AuditArguments& arguments) {
+  const RunArguments& run = arguments.search.run;
+  const std::string out = audit_folder(arguments.search);
+  int exit = kGood;
+  std::vector<std::string> files = arguments.from;
+  if (!arguments.collect.bootstrap_server.empty()) {
+    const auto collected =
+        collect_cluster(arguments.collect, out + (out.ends_with('/') ? "" : "/") + "collected/", exit);
+    if (!collected) return exit;
+    files.insert(files.end(), collected->begin(), collected->end());
+  }
+  const std::optional<scenarios::AuditInput> input = load_audit_input(arguments, files, exit);
+  if (!input) return exit;
+  const std::optional<std::string> folder = made_folder(out);
+  if (!folder) return kUsage;
+  Progress progress(0);
+  const sim::WorstOptions options{
+      .repair = arguments.repair, .pairs = static_cast<std::size_t>(arguments.pairs), .jobs = run.jobs};
+  const sim::Audit audit = scenarios::audit(*input, options, [&](std::size_t runs) { progress.add(runs, ""); });
+  progress.clear();
+  // A command would take a folder that begins with a dash for an option.
+  const reports::AuditContext context{run.program, folder->starts_with('-') ? "./" + *folder : *folder,
+                                      arguments.collect.bootstrap_server, shell_word};
+  if (!write_audit_files(audit, context)) return kUsage;
+  if (!print(audit_output(audit, context, run))) return kInternal;
+  return arguments.tolerate == 0 || sim::tolerates(audit, arguments.tolerate) ? kGood : kRefuted;
 }
 
 constexpr const char* kAuditHelp = R"(
 Tries every single failure, and the most dangerous pairs of failures, on each kind of topic in a
-cluster. A table shows whether acknowledged records can be lost, how long writes are refused, and
-how long a partition has no leader. Each answer names the failure and a scenario that reproduces it.
-Below the table, the command shows what changed when it tried other settings.
+cluster. It reports where acknowledged records can be lost and where writes stop. Each finding has
+a cause, a scenario that reproduces it, and a fix that removed it when the audit tried that fix.
+Where the input leaves something open, the audit tries the plausible cases and reports the worst.
 
-If FILE is a scenario, the audit uses its cluster and ignores its clients, faults and expectations.
-docs/search.md explains the table.
+--from recognises each file by its content: server.properties, the output of Kafka's tools and of
+kcat, a server log, Docker Compose, Strimzi, and a producer's properties. --bootstrap-server asks a
+running cluster with Kafka's own read-only tools. If FILE is a scenario, the audit uses its cluster
+and ignores its clients, faults and expectations. docs/audit.md explains the results.
 
 Examples:
   fencepost audit leader-crash
   fencepost audit --from kafka/*.properties --topics topics.txt --tolerate 1)";
 
-void add_audit_options(Options& options, SearchArguments& audit) {
+void add_audit_options(Options& options, AuditArguments& audit) {
   Texts& texts = options.texts;
-  add_one_run(options, audit.run);
-  options.all.front().is_required = false;  // --from replaces FILE
-  options.add({"--from", &audit.from, "FILE...",
-               "the server.properties of the brokers and controllers, or their folder", FileKind::any});
-  options.add(
-      {"--topics", &audit.topics, "FILE", "with --from: the output of kafka-topics.sh --describe", FileKind::any});
+  add_one_run(options, audit.search.run);
+  options.all.front().is_required = false;  // the files of a cluster replace FILE
+  options.add({"--from", &audit.from, "FILE...", "the files of your cluster, or their folder", FileKind::any});
+  options.add({"--topics", &audit.topics, "FILE", "the output of kafka-topics.sh --describe", FileKind::any});
+  add_collect_options(options, audit.collect);
+  options.add({"--controller-racks", &audit.controller_racks, "A,B,C", "the rack of each dedicated controller"});
   options.add({"--repair", &texts.repair, "TIME", "a failed machine returns after TIME (default 10m)"});
   options.add({"--pairs", &texts.pairs, "N", "try N pairs of failures on each kind of partition (default 100)"});
-  options.add({"--tolerate", &texts.tolerate, "N", "exit with 10 if N failures (1 or 2) can lose acks=all records"});
+  options.add({"--tolerate", &texts.tolerate, "N", "exit with 10 if N failures (1 or 2) can lose records"});
+  options.add({"--accept", &audit.accept, "TOPIC", "accept the risks of these topics (a glob); can be repeated"});
   add_jobs(options, kSearchJobsAbout);
-  options.add(
-      {"--out,-o", &audit.out, "DIR", "write the scenarios to this folder (default NAME-audit)", FileKind::any});
-  add_format(options);
+  options.add({"--out,-o", &audit.search.out, "DIR", "write scenarios and fixes to this folder (default NAME-audit)",
+               FileKind::any});
+  add_format(options, audit_formats(), "text for people, json for programs, markdown for a pull request");
+  options.add({"--verbose,-v", &audit.search.run.verbose, "", "print every finding in full, and the table"});
 }
 
-Wrong read_audit(const Texts& texts, SearchArguments& audit) {
-  std::erase(audit.run.files, "");
-  if (audit.run.files.empty() == audit.from.empty()) return "give either a scenario or --from server.properties";
-  if (audit.from.empty() && !audit.topics.empty()) return "--topics goes with --from server.properties";
+Wrong read_audit(const Texts& texts, AuditArguments& audit) {
+  RunArguments& run = audit.search.run;
+  std::erase(run.files, "");
+  if (auto wrong = read_collect(audit.collect)) return wrong;
+  const bool has_cluster = !audit.from.empty() || !audit.topics.empty() || !audit.collect.bootstrap_server.empty();
+  if (run.files.empty() != has_cluster) return "give either a scenario or --from, --topics or --bootstrap-server";
   std::optional<model::Duration> repair;
   if (auto wrong = read_length("--repair", texts.repair, repair)) return wrong;
   audit.repair = repair.value_or(audit.repair);
   if (auto wrong = read_count("--pairs", texts.pairs, 1, 100'000, audit.pairs)) return wrong;
   if (auto wrong = read_count("--tolerate", texts.tolerate, 0, 2, audit.tolerate)) return wrong;
-  return read_search(texts, audit);
+  return read_search_with(audit_formats(), texts, audit.search);
 }
 
 }  // namespace
 
-constexpr Command kAuditCommand = make_command<SearchArguments, add_audit_options, read_audit, audit_command>(
+constexpr Command kAuditCommand = make_command<AuditArguments, add_audit_options, read_audit, audit_command>(
     {"audit", Task::check_a_cluster, "find the worst that one or two failures can do to a cluster", kAuditHelp});
 
 }  // namespace cli

@@ -140,6 +140,7 @@ class Workers {
 std::string report_of(Format format, const std::vector<reports::TestedScenario>& scenarios, bool colour) {
   switch (format) {
     case Format::text:
+    case Format::markdown:
       return reports::text_of_test(scenarios, colour);
     case Format::json:
     case Format::jsonl:

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "cli/cluster_files.h"
 #include "cli/load.h"
 #include "cli/new_scenario.h"
 #include "cli/output.h"
 #include "cli/standard_input.h"
 #include "reports/search/search_report.h"
 #include "scenarios/plan/release.h"
+#include "scenarios/plan/settings.h"
 #include "scenarios/write/record_file.h"
 #include "scenarios/write/writer.h"
 
@@ -35,22 +35,6 @@ bool take_expectation(const std::string& words, Searched& searched) {
   return loaded.ok();
 }
 
-std::optional<std::string> searched_text(const SearchArguments& arguments, int& exit) {
-  if (arguments.from.empty()) {
-    const std::string& path = arguments.run.files.front();
-    scenarios::Result<std::string> text = read_input(path, scenarios::kTextBytesMax);
-    if (!text.ok()) print_problems(load_plan(path, {}).errors);  // with the nearest name
-    exit = kBadScenario;
-    return std::move(text.value);
-  }
-  NewArguments files;
-  files.from = arguments.from;
-  files.topics = arguments.topics;
-  files.version = arguments.run.version;
-  const std::optional<ClusterScenarios> made = scenarios_of_files(files, exit, false);
-  return made ? std::optional(made->story) : std::nullopt;
-}
-
 // A plan does not keep its feature level, so the writer has to find the level of --set in the scenario.
 scenarios::Value origin_of(const std::string& text, const RunArguments& run, const sim::Plan& plan) {
   scenarios::Value origin = scenarios::tree_of_json(text);
@@ -62,29 +46,63 @@ scenarios::Value origin_of(const std::string& text, const RunArguments& run, con
   return origin;
 }
 
+// The errors say why no scenario can describe the plan.
+scenarios::Result<Searched> searched_of_plan(const std::string& path, const std::string& text, const RunArguments& run,
+                                             sim::Plan plan) {
+  plan.seed = run.seed.value_or(plan.seed);
+  const scenarios::Value origin = origin_of(text, run, plan);
+  const scenarios::Value* cluster = origin.find("cluster");
+  const bool names_version = !run.version.empty() || (cluster != nullptr && cluster->find("version") != nullptr);
+  scenarios::Value scenario = scenarios::scenario_of(plan, origin);
+  scenarios::Result<sim::Plan> again = scenarios::load_scenario("", scenarios::json_of(scenario));
+  if (!again.ok()) return {{}, std::move(again.errors), {}};
+  const std::string name = path == kStandardInput ? "scenario" : std::filesystem::path(path).stem().string();
+  return {Searched{std::move(*again.value), std::move(scenario), name, names_version}, {}, {}};
+}
+
 }  // namespace
 
-std::optional<Searched> load_searched(const SearchArguments& arguments, int& exit) {
-  const std::optional<std::string> text = searched_text(arguments, exit);
-  if (!text) return std::nullopt;
-  const std::string path = arguments.from.empty() ? arguments.run.files.front() : "cluster";
-  scenarios::Result<sim::Plan> loaded = scenarios::load_scenario(shown_name(path), *text, load_options(arguments.run));
+std::optional<Searched> searched_of_text(const std::string& path, const std::string& text, const RunArguments& run,
+                                         int& exit) {
+  scenarios::Result<sim::Plan> loaded = scenarios::load_scenario(shown_name(path), text, load_options(run));
   print_problems(loaded.errors);
   print_problems(loaded.warnings);
   exit = loaded.ok() ? kUsage : kBadScenario;
-  if (!loaded.ok() || !change_plan(arguments.run, *loaded.value)) return std::nullopt;
-  Searched searched{
-      std::move(*loaded.value), {}, path == kStandardInput ? "scenario" : std::filesystem::path(path).stem().string()};
-  searched.plan.seed = arguments.run.seed.value_or(searched.plan.seed);
-  searched.scenario = scenarios::scenario_of(searched.plan, origin_of(*text, arguments.run, searched.plan));
-  const scenarios::Result<sim::Plan> again = scenarios::load_scenario("", scenarios::json_of(searched.scenario));
-  if (!again.ok()) {
+  if (!loaded.ok() || !change_plan(run, *loaded.value)) return std::nullopt;
+  scenarios::Result<Searched> searched = searched_of_plan(path, text, run, std::move(*loaded.value));
+  if (!searched.ok()) {
     print_error("fencepost: with these options no scenario could show a finding: " +
-                scenarios::sentences_of(again.errors) + "\n");
+                scenarios::sentences_of(searched.errors) + "\n");
+  }
+  return std::move(searched.value);
+}
+
+std::optional<Searched> searched_quietly(const std::string& text, const RunArguments& run) {
+  std::optional<sim::Plan> plan = scenarios::load_scenario("", text, load_options(run)).value;
+  if (!plan) return std::nullopt;
+  for (const std::string& setting : run.settings) {
+    for (const scenarios::Problem& problem : scenarios::apply_setting(*plan, setting)) {
+      if (problem.severity == scenarios::Problem::Severity::error) return std::nullopt;
+    }
+  }
+  RunArguments defects;
+  defects.defects = run.defects;
+  defects.shared_defects = run.defects.size();  // a shared defect is not warned about again
+  if (!change_plan(defects, *plan)) return std::nullopt;
+  return searched_of_plan("", text, run, std::move(*plan)).value;
+}
+
+std::optional<Searched> load_searched(const SearchArguments& arguments, int& exit) {
+  const std::string& path = arguments.run.files.front();
+  const scenarios::Result<std::string> text = read_input(path, scenarios::kTextBytesMax);
+  exit = kBadScenario;
+  if (!text.ok()) {
+    print_problems(load_plan(path, {}).errors);  // with the nearest name
     return std::nullopt;
   }
-  searched.plan = *again.value;
-  if (!arguments.goal.expect.empty() && !take_expectation(arguments.goal.expect, searched)) return std::nullopt;
+  std::optional<Searched> searched = searched_of_text(path, *text.value, arguments.run, exit);
+  if (searched && !arguments.goal.expect.empty() && !take_expectation(arguments.goal.expect, *searched))
+    return std::nullopt;
   return searched;
 }
 

@@ -15,10 +15,16 @@ namespace cli {
 struct Searched {
   sim::Plan plan;
   scenarios::Value scenario;
-  std::string name;  // for files: "leader-crash"
+  std::string name;           // for files: "leader-crash"
+  bool names_version = true;  // the scenario or an option does
 };
 // nullopt: the problem is on standard error, and `exit` is set.
 std::optional<Searched> load_searched(const SearchArguments& arguments, int& exit);
+// The same for the text of a scenario. `path` is for messages and for the name.
+std::optional<Searched> searched_of_text(const std::string& path, const std::string& text, const RunArguments& run,
+                                         int& exit);
+// The same without any message, for a variant of a scenario whose problems have been told.
+std::optional<Searched> searched_quietly(const std::string& text, const RunArguments& run);
 // nullopt: no run of the plan can reach it, which is said.
 std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Plan& plan);
 

@@ -3,230 +3,235 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
 
-#include "reports/text/json_writer.h"
+#include "reports/audit/audit_table.h"
+#include "reports/audit/finding_words.h"
+#include "reports/audit/fix_commands.h"
+#include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 
 namespace reports {
 namespace {
 
-using sim::Harm;
+constexpr std::size_t kLabelColumns = 8, kCommandsShown = 3;
 
-constexpr sim::ByHarm<const char*> kHarmLabels{{"acks=all lost", "acks=1 lost", "writes refused", "no leader"}};
-constexpr sim::ByHarm<const char*> kHarmMembers{
-    {"records_lost", "acks1_records_lost", "writes_refused_us", "leaderless_us"}};
-constexpr std::size_t kHarmColumns = 18;
+// A finding as people read it. An outage with the cause, the partitions and the fix of a loss is a part of its block.
+struct FindingBlock {
+  const sim::AuditFinding* finding = nullptr;
+  std::string title, why, how, fix, cost, see;
+  std::vector<std::string> commands;
+};
 
-std::string first_names(std::vector<std::string> names, std::size_t most) {
-  if (names.size() > most + 1) {
-    names[most] = grouped(names.size() - most) + " more";
-    names.resize(most + 1);
-  }
-  return listed(names);
+bool is_part_of(const sim::AuditFinding& later, const sim::AuditFinding& first) {
+  return first.risk.cause == later.risk.cause && first.risk.failures == later.risk.failures &&
+         first.risk.effect == sim::Effect::loss && later.risk.effect != sim::Effect::loss &&
+         first.topics == later.topics && first.partitions == later.partitions && first.assumption == later.assumption &&
+         (first.fix ? summary_of(*first.fix) : "") == (later.fix ? summary_of(*later.fix) : "");
 }
 
-std::string audit_answer(const sim::Audit& audit) {
-  std::array<std::vector<std::string>, 2> losing;
-  std::array<std::int64_t, 2> tried{};
-  for (const sim::TopicKind& kind : audit.kinds) {
-    const auto loses = [&](std::size_t column) {
-      return kind.columns[column].cells[Harm::records_lost].damage.amount > 0;
+std::string further_harm(const sim::AuditFinding& finding) {
+  return fmt::format(" {} while the {} is down.",
+                     finding.risk.effect == sim::Effect::no_leader ? "There is no leader" : "Writes stop",
+                     finding.needs_rack ? "rack" : "broker");
+}
+
+FindingBlock block_of(const sim::AuditFinding& finding, const sim::Audit& audit, const AuditContext& context) {
+  FindingBlock block;
+  block.finding = &finding;
+  block.title = heading_of(finding) + ": " + subject_of(finding, audit);
+  if (!finding.assumption.empty()) block.title += " (assumed: " + finding.assumption + ")";
+  block.why = cause_of(finding);
+  if (finding.risk.failures > 0)
+    block.how = fmt::format("{} ({}).", finding.failures, counted(finding.machines, "machine"));
+  if (!finding.losses.empty()) block.how += " " + losses_text(finding.losses);
+  block.fix = finding.fix ? summary_of(*finding.fix) : "None found: the usual changes did not remove this finding.";
+  if (finding.fix) {
+    block.commands = steps_of(*finding.fix, audit, context);
+    block.cost = cost_of(*finding.fix);
+  }
+  block.see = context.shell_word(context.program) + " run " + context.shell_word(context.folder + finding.file);
+  return block;
+}
+
+std::vector<FindingBlock> blocks_of(const sim::Audit& audit, const AuditContext& context) {
+  std::vector<FindingBlock> blocks;
+  for (const sim::AuditFinding& finding : audit.findings) {
+    const auto first = std::find_if(blocks.begin(), blocks.end(),
+                                    [&](const FindingBlock& block) { return is_part_of(finding, *block.finding); });
+    if (first == blocks.end()) {
+      blocks.push_back(block_of(finding, audit, context));
+    } else {
+      first->why += further_harm(finding);
+    }
+  }
+  return blocks;
+}
+
+// Findings show only what goes wrong, so this says which losses were looked for and not found.
+std::string good_news(const sim::Audit& audit) {
+  if (!sim::tolerates(audit, 1)) return "";
+  if (sim::tolerates(audit, 2)) return answer_of(audit);
+  return audit.accepted.empty() ? "No single failure that was tried loses records with acks=all." : "";
+}
+
+std::string runs_line(const sim::Audit& audit) {
+  return fmt::format("The audit made {}. A repair takes {}.", counted(audit.runs, "run"), short_seconds(audit.repair));
+}
+
+class AuditText {
+ public:
+  AuditText(const sim::Audit& audit, const AuditContext& context, std::size_t columns)
+      : audit_(audit), context_(context), columns_(columns), blocks_(blocks_of(audit, context)) {}
+
+  std::size_t block_count() const { return blocks_.size(); }
+
+  // The `whole` most urgent blocks are in full, and the others of the `shown` most urgent have only title and fix.
+  std::string with_blocks(std::size_t whole, std::size_t shown) const {
+    std::string text = paragraph(release_line(audit_)) + paragraph(cluster_line(audit_));
+    for (const std::string& assumption : audit_.assumptions) text += labelled("Assumed: ", assumption);
+    if (const std::string news = good_news(audit_); !news.empty()) text += "\n" + paragraph(news);
+    bool follows_short = false;
+    for (std::size_t i = 0; i < blocks_.size(); ++i) {
+      const std::size_t rank = urgency_rank(i);
+      if (rank >= shown) continue;
+      if (rank < whole || !follows_short) text += "\n";
+      follows_short = rank >= whole;
+      append_wrapped(text, blocks_[i].title, kLabelColumns, columns_, 0);
+      text += rank < whole ? whole_block(blocks_[i]) : labelled("  fix   ", blocks_[i].fix);
+    }
+    if (shown < blocks_.size())
+      text += "... and " + counted(static_cast<std::int64_t>(blocks_.size() - shown), "more finding") + "\n";
+    text += "\n";
+    for (const std::string& remark : remarks_on(audit_)) text += paragraph(remark);
+    return text;
+  }
+
+  std::string paragraph(const std::string& text) const { return labelled("", text); }
+
+ private:
+  // Counts the blocks that are more urgent: those with fewer failures, and among equals the earlier ones. An outage
+  // that rests on an assumption counts as one with two failures.
+  std::size_t urgency_rank(std::size_t block) const {
+    const auto key = [&](std::size_t i) {
+      const sim::AuditFinding& finding = *blocks_[i].finding;
+      const bool is_doubtful =
+          finding.risk.failures > 0 && finding.risk.effect != sim::Effect::loss && !finding.assumption.empty();
+      return std::tuple(is_doubtful ? 2 : finding.risk.failures, i);
     };
-    for (const std::size_t column : {0U, 1U}) tried[column] += kind.columns[column].tried;
-    std::vector<std::string>& names = losing[loses(0) ? 0 : 1];
-    if (loses(1)) names.insert(names.end(), kind.topics.begin(), kind.topics.end());
+    std::size_t rank = 0;
+    for (std::size_t other = 0; other < blocks_.size(); ++other) rank += key(other) < key(block) ? 1U : 0U;
+    return rank;
   }
-  const std::string records = "records that were acknowledged with acks=all";
-  const std::string one = losing[0].empty()
-                              ? "None of " + counted(tried[0], "schedule") + " with one failure loses " + records
-                              : "One failure can lose " + records + ", in " + first_names(losing[0], 5);
-  if (!losing[1].empty())
-    return one + ". Two failures can" + (losing[0].empty() ? "" : " also") + " lose them in " +
-           first_names(losing[1], 5) + ".";
-  return one + ". None of " + counted(tried[1], "schedule") + " with two failures loses any" +
-         (losing[0].empty() ? "." : " in another topic.");
-}
 
-std::vector<std::string> not_tried(const sim::Plan& cluster) {
-  std::vector<std::string> all{"three failures or more",
-                               "most pairs of failures (--pairs)",
-                               "other moments and other repair times (--repair)",
-                               "the settings of your clients",
-                               "the load that partitions put on each other",
-                               "disks that stall, fill up or corrupt records"};
-  if (!cluster.config.is_kraft()) all.emplace_back("failures within ZooKeeper");
-  if (cluster.config.voters.size() == 1) all.emplace_back("the lost disk of the only controller");
-  if (cluster.config.racks.empty()) all.emplace_back("racks, because no broker has one");
-  return all;
-}
+  std::string labelled(const std::string& label, const std::string& text) const {
+    std::string line = label;
+    append_wrapped(line, text, label.size(), columns_);
+    return text.empty() ? "" : line;
+  }
 
-std::string damage_words(Harm harm, const sim::Damage& damage) {
-  if (sim::is_loss(harm)) return "YES, " + counted(damage.amount, "record");
-  if (damage.is_endless) return "to the end of the run";
-  return damage.until_repair ? "until it is back" : tenths({damage.amount});
-}
-
-std::vector<std::string> cell_lines(const sim::AuditColumn& column, Harm harm, std::size_t width) {
-  const sim::AuditCell& cell = column.cells[harm];
-  if (cell.damage.amount == 0) return {"in none of " + counted(column.tried, "schedule")};
-  std::string text;
-  append_wrapped(text, damage_words(harm, cell.damage) + ": " + cell.failures, 0, width);
-  std::vector<std::string> lines;
-  for (std::size_t at = 0; at < text.size(); at += lines.back().size() + 1)
-    lines.push_back(text.substr(at, text.find('\n', at) - at));
-  lines.push_back("  " + cell.file);
-  return lines;
-}
-
-std::string kind_rows(const sim::TopicKind& kind, std::size_t width, std::size_t columns) {
-  std::string text;
-  append_wrapped(text, first_names(kind.topics, 50), 0, columns);
-  append_wrapped(text,
-                 fmt::format("({}, {}; {}, min.insync.replicas={}{})",
-                             counted(static_cast<std::int64_t>(kind.topics.size()), "topic"),
-                             counted(kind.partitions, "partition"), counted(kind.replicas, "replica"),
-                             kind.min_insync_replicas, kind.is_unclean ? ", unclean elections" : ""),
-                 0, columns);
-  for (const Harm harm : sim::kHarms) {
-    std::vector<std::string> left = cell_lines(kind.columns[0], harm, width - 2),
-                             right = cell_lines(kind.columns[1], harm, width);
-    const std::string& file = kind.columns[0].cells[harm].file;
-    if (!file.empty() && file == kind.columns[1].cells[harm].file) right = {"the same"};
-    left.resize(std::max(left.size(), right.size()));
-    for (std::size_t i = 0; i < left.size(); ++i) {
-      text += "  " + padded(i == 0 ? kHarmLabels[harm] : "", kHarmColumns - 2);
-      text += (i < right.size() ? padded(left[i] + " ", width) + right[i] : left[i]) + "\n";
+  // A command stays on one line, so that it can be copied.
+  std::string whole_block(const FindingBlock& block) const {
+    std::string text =
+        labelled("  why   ", block.why) + labelled("  how   ", block.how) + labelled("  fix   ", block.fix);
+    const std::string indent(kLabelColumns, ' ');
+    if (block.commands.size() > kCommandsShown) {
+      text += fmt::format("{}{}\n{}... and {} more lines in {}\n", indent, one_line(block.commands.front()), indent,
+                          grouped(block.commands.size() - 1),
+                          one_line(context_.folder + command_file_of(*block.finding->fix, audit_)));
+    } else {
+      for (const std::string& command : block.commands) text += indent + one_line(command) + "\n";
     }
+    return text + labelled("  cost  ", block.cost) + "  see   " + one_line(block.see) + "\n";
   }
-  for (const sim::RackOutage& outage : kind.racks) {
-    text += padded("  rack outage", kHarmColumns);
-    append_wrapped(text,
-                   fmt::format("without {}, writes are refused by {}: {}", outage.rack,
-                               counted(static_cast<std::int64_t>(outage.partitions.size()), "partition"),
-                               first_names(outage.partitions, 8)),
-                   kHarmColumns, columns);
-  }
-  return text;
-}
 
-std::vector<std::string> advice_effects(const sim::Exposures& now, const sim::Exposures& after) {
-  std::vector<std::string> effects;
-  const auto count = [&](std::int64_t sim::Exposures::*figure, const char* what) {
-    if (now.*figure != after.*figure)
-      effects.push_back(fmt::format("partitions that {}: {} instead of {}", what, after.*figure, now.*figure));
-  };
-  // Chance alone moves a time by some per cent.
-  const auto time = [&](std::int64_t sim::Exposures::*figure, const char* what) {
-    if (std::abs(now.*figure - after.*figure) < now.*figure / 10 || now.*figure == 0 || after.*figure == 0) return;
-    effects.push_back(fmt::format("longest time {} that ends by itself: {} instead of {}", what,
-                                  tenths({after.*figure}), tenths({now.*figure})));
-  };
-  count(&sim::Exposures::lose_by_one, "lose records after one failure");
-  count(&sim::Exposures::lose_by_two, "lose records after two failures");
-  count(&sim::Exposures::refuse_by_one, "refuse writes until one failure is repaired");
-  time(&sim::Exposures::refused_us, "of refused writes");
-  time(&sim::Exposures::leaderless_us, "without a leader");
-  if (effects.empty()) effects.emplace_back("changes neither losses nor the longest outages");
-  return effects;
-}
+  const sim::Audit& audit_;
+  const AuditContext& context_;
+  std::size_t columns_;
+  std::vector<FindingBlock> blocks_;
+};
 
-void write_audit_column(JsonWriter& json, const char* name, const sim::AuditColumn& column, const std::string& folder) {
-  json.key(name);
-  json.begin_object();
-  std::vector<const char*> until_repair, endless;
-  for (const Harm harm : sim::kHarms) {
-    const sim::Damage& damage = column.cells[harm].damage;
-    json.member(kHarmMembers[harm], damage.amount);
-    if (damage.until_repair) until_repair.push_back(kHarmMembers[harm]);
-    if (damage.is_endless) endless.push_back(kHarmMembers[harm]);
-  }
-  json.list("until_repair", until_repair);
-  json.list("endless", endless);
-  for (const bool is_files : {false, true}) {
-    json.key(is_files ? "scenarios" : "failures");
-    json.begin_object();
-    for (const Harm harm : sim::kHarms) {
-      const sim::AuditCell& cell = column.cells[harm];
-      json.key(kHarmMembers[harm]);
-      cell.damage.amount == 0 ? json.null() : json.value(is_files ? folder + cell.file : cell.failures);
+// Parentheses and names such as __consumer_offsets stay readable in the source too. Parentheses cannot make a link,
+// because brackets are escaped.
+std::string markdown_words(const std::string& text) {
+  constexpr std::string_view kOfNames = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+  std::string out;
+  for (std::size_t begin = 0; begin < text.size();) {
+    const std::size_t name_end = std::min(text.find_first_not_of(kOfNames, begin), text.size());
+    const std::size_t end = name_end > begin ? name_end : std::min(text.find_first_of(kOfNames, begin), text.size());
+    const std::string part = text.substr(begin, end - begin);
+    if (name_end > begin && part.find('_') != std::string::npos) {
+      const std::size_t length = part.find_last_not_of('.') + 1;
+      out += "`" + part.substr(0, length) + "`" + part.substr(length);
+    } else {
+      out += part.find_first_not_of("() ,.:;") == std::string::npos ? part : markdown(part);
     }
-    json.end_object();
+    begin = end;
   }
-  json.member("tried", column.tried);
-  json.end_object();
+  return out;
 }
 
-void write_topic_kind(JsonWriter& json, const sim::TopicKind& kind, const std::string& folder) {
-  json.begin_object();
-  json.list("topics", kind.topics);
-  json.member("partitions", kind.partitions);
-  json.member("replicas", kind.replicas);
-  json.member("min_insync_replicas", kind.min_insync_replicas);
-  json.member("unclean", kind.is_unclean);
-  write_audit_column(json, "one_failure", kind.columns[0], folder);
-  write_audit_column(json, "two_failures", kind.columns[1], folder);
-  json.key("racks");
-  json.begin_array();
-  for (const sim::RackOutage& outage : kind.racks) {
-    json.begin_object();
-    json.member("rack", outage.rack);
-    json.list("refusing", outage.partitions);
-    json.end_object();
-  }
-  json.end_array();
-  json.end_object();
+// No text of the input can close the fence, because no line of a command begins with a backtick.
+std::string fenced_commands(const std::vector<std::string>& commands) {
+  std::string text = "  ```sh\n";
+  for (const std::string& command : commands) text += "  " + one_line(command) + "\n";
+  return text + "  ```\n";
 }
 
 }  // namespace
 
-std::string text_of_audit(const sim::Plan& cluster, const sim::Audit& audit, const std::string& folder,
-                          std::size_t columns) {
-  const std::size_t width = (std::max<std::size_t>(columns, 80) - kHarmColumns) / 2;
-  std::string text;
-  append_wrapped(text, audit_answer(audit), 0, columns);
-  text += "\n" + padded("", kHarmColumns) + padded("ONE FAILURE", width) + "TWO FAILURES\n";
-  for (const sim::TopicKind& kind : audit.kinds) text += kind_rows(kind, width, columns) + "\n";
-  if (!audit.advice.empty()) text += "Changes with the largest effect (each tried separately):\n";
-  for (const sim::Advice& advice : audit.advice) {
-    text += "  " + advice.setting + "\n";
-    for (const std::string& effect : advice_effects(audit.now, advice.after)) text += "    " + effect + "\n";
+std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns) {
+  const AuditText layout(audit, context, columns);
+  const std::string last =
+      layout.paragraph("All details, and what was not tried: -v, or " + context.folder + kWholeAuditFile);
+  std::size_t whole = layout.block_count();
+  std::size_t shown = whole;
+  while (true) {
+    std::string text = layout.with_blocks(whole, shown) + last;
+    if (std::cmp_less_equal(std::count(text.begin(), text.end(), '\n'), kAuditLinesMax) || shown <= 1) return text;
+    --(whole > 1 ? whole : shown);
   }
-  text += "\n";
-  append_wrapped(
-      text,
-      fmt::format("{} in {} mode with the rules of Kafka {}. A repair takes {}. Producers write one record per second. "
-                  "The scenarios are in {}",
-                  counted(audit.runs, "run"), cluster.mode, cluster.version, short_seconds(audit.repair), folder),
-      0, columns);
-  append_wrapped(text, "Not tried: " + joined(not_tried(cluster), "; ") + ".", 0, columns);
-  return text;
 }
 
-std::string json_of_audit(const sim::Plan& cluster, const sim::Audit& audit, const std::string& folder) {
-  std::string out;
-  JsonWriter json(out, 4);
-  json.begin_object();
-  json.member("version", 1);
-  json.member("answer", audit_answer(audit));
-  json.member("runs", audit.runs);
-  json.member("repair_us", audit.repair.us);
-  json.key("kinds");
-  json.begin_array();
-  for (const sim::TopicKind& kind : audit.kinds) write_topic_kind(json, kind, folder);
-  json.end_array();
-  json.key("settings");
-  json.begin_array();
-  for (const sim::Advice& advice : audit.advice) {
-    json.begin_object();
-    json.member("setting", advice.setting);
-    json.list("effects", advice_effects(audit.now, advice.after));
-    json.end_object();
+std::string whole_text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns) {
+  const AuditText layout(audit, context, columns);
+  std::string text = layout.with_blocks(layout.block_count(), layout.block_count());
+  for (const sim::ShorterTimeout& timeout : audit.timeouts) {
+    text += layout.paragraph(fmt::format("{}: {}. A shorter stall then counts as a failure.", timeout.setting,
+                                         joined(gains_of(timeout), "; ")));
   }
-  json.end_array();
-  json.list("not_tried", not_tried(cluster));
-  json.end_object();
-  return out + "\n";
+  if (!sim::tolerates(audit, 2)) text += "\n" + layout.paragraph(answer_of(audit));
+  text += "\n" + table_of_audit(audit, columns);
+  text += layout.paragraph(runs_line(audit) + " The table is for Kafka " + audit.version + ". The scenarios are in " +
+                           context.folder);
+  return text + layout.paragraph("Not tried: " + joined(audit.not_tried, "; ") + ".");
+}
+
+std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& context) {
+  constexpr std::size_t kCommandsMax = 10;
+  const auto item = [](const char* label, const std::string& words) {
+    return words.empty() ? "" : fmt::format("- **{}** {}\n", label, markdown_words(words));
+  };
+  std::string text = "## Kafka audit\n\n**" + markdown_words(answer_of(audit)) + "**\n\n";
+  text += "- " + markdown_words(release_line(audit)) + "\n- " + markdown_words(cluster_line(audit)) + "\n";
+  for (const std::string& assumption : audit.assumptions) text += item("Assumed:", assumption);
+  for (FindingBlock& block : blocks_of(audit, context)) {
+    text += "\n### " + markdown_words(block.title) + "\n\n" + item("Why:", block.why) + item("How:", block.how);
+    text += item("Fix:", block.fix);
+    if (const std::size_t count = block.commands.size(); count > kCommandsMax) {
+      block.commands.resize(kCommandsMax);
+      block.commands.back() = fmt::format("# ... and {} more lines in {}", grouped(count - kCommandsMax + 1),
+                                          context.folder + command_file_of(*block.finding->fix, audit));
+    }
+    if (!block.commands.empty()) text += fenced_commands(block.commands);
+    text += item("Cost:", block.cost) + "- **See:**\n" + fenced_commands({block.see});
+  }
+  for (const std::string& remark : remarks_on(audit)) text += "\n" + markdown_words(remark) + "\n";
+  return text + "\n" + markdown_words(runs_line(audit) + " Not tried: " + joined(audit.not_tried, "; ") + ".") + "\n";
 }
 
 }  // namespace reports

@@ -1,14 +1,30 @@
-// What `audit` prints. `folder`: where the scenarios are, with its slash.
+// What `audit` prints.
 #pragma once
 
+#include <cstddef>
+#include <functional>
 #include <string>
 
 #include "sim/audit/audit.h"
 
 namespace reports {
 
-std::string text_of_audit(const sim::Plan& cluster, const sim::Audit& audit, const std::string& folder,
-                          std::size_t columns);
-std::string json_of_audit(const sim::Plan& cluster, const sim::Audit& audit, const std::string& folder);
+struct AuditContext {
+  std::string program;           // as the user called it
+  std::string folder;            // of the scenarios and the other files, with its slash
+  std::string bootstrap_server;  // for the commands of Kafka's tools; empty: unknown
+  std::function<std::string(const std::string&)> shell_word;
+};
+
+inline constexpr std::size_t kAuditLinesMax = 40;
+inline constexpr const char* kWholeAuditFile = "findings.txt";  // in the folder; it has the whole text
+
+// Fits kAuditLinesMax lines by shortening the findings that need the most failures. The assumptions and one finding
+// stay whole.
+std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns);
+// Every finding in full, the table, and what was not tried.
+std::string whole_text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns);
+std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& context);
+std::string json_of_audit(const sim::Audit& audit, const AuditContext& context);
 
 }  // namespace reports

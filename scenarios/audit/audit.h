@@ -1,19 +1,38 @@
-// The worst that can happen to a cluster. Only the cluster of a scenario counts: its clients, faults and expectations
-// do not. `scenario` is what scenario_of() wrote of `cluster`, which has at least one topic.
+// Finds the worst that can happen to a cluster. Only the cluster of a scenario counts, and not its faults and
+// expectations. Every cluster has at least one topic.
 #pragma once
 
+#include <cstdint>
+#include <map>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "scenarios/audit/survey.h"
+#include "sim/audit/audit.h"
 
 namespace scenarios {
 
-sim::Audit audit(const sim::Plan& cluster, const Value& scenario, const sim::WorstOptions& options,
-                 const CountRuns& count);
+struct AuditInput {
+  // The cluster with each plausible release of Kafka, at most 64. They are ordered by version within a mode.
+  std::vector<AuditedCluster> releases;
+  std::size_t usual = 0;  // the release to report if no other is worse
+  std::string release_doubt{};
+  std::vector<std::string> assumptions{};
+  std::set<std::string> placed_topics{};    // their replicas are unknown, so Kafka's own placement stands for them
+  std::set<std::string> accepted_topics{};  // their risks are known to the operator
+  std::map<std::string, std::int64_t> topic_bytes{};
+  // A scenario defines its cluster completely. Controllers that it puts in no rack are varied only for single failures.
+  bool is_scenario = false;
+  bool has_producer = false;  // the probes use the settings of the operator's producer
+  bool judges_acks1 = false;  // that producer does not wait for all replicas
+};
+
+sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, const CountRuns& count);
 
 // The text of a scenario with the worst loss that a brief audit finds. That is records of acks=all by one failure, else
 // by two, else by any number of crashes; else records of acks=1. It expects the loss, unless that depends on the seed.
-// Empty: nothing is lost.
+// Empty: nothing is lost. `scenario` is what scenario_of() wrote of `cluster`.
 std::string worst_loss(const sim::Plan& cluster, const Value& scenario);
 
 }  // namespace scenarios

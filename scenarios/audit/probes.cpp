@@ -27,9 +27,10 @@ std::vector<std::string> broker_shapes(const sim::Plan& cluster) {
       return !rack.empty() && cluster.place_of(other) == rack;
     });
     const sim::Bandwidth bandwidth = cluster.links.bandwidths.empty() ? sim::Bandwidth{} : cluster.links.bandwidths[id];
-    shapes.push_back(fmt::format("{:x} {} {} {} {} {} {}", model::hash_of(config.broker(node)), bandwidth.network,
+    shapes.push_back(fmt::format("{:x} {} {} {} {} {} {} {} {}", model::hash_of(config.broker(node)), bandwidth.network,
                                  bandwidth.disk, deciders.contains(node), near, rack.empty(),
-                                 cluster.links.by_way.empty() ? "" : rack));
+                                 cluster.links.by_way.empty() ? "" : rack, model::is_among(cluster.down, node),
+                                 model::is_among(cluster.ephemeral, node)));
   }
   return shapes;
 }
@@ -53,6 +54,33 @@ std::string replicas_shape(const sim::Plan& cluster, const model::Replicas& repl
   return shape;
 }
 
+// Empty: every replica is in the ISR.
+model::Replicas first_isr_of(const model::TopicConfig& topic, std::size_t number) {
+  return number < topic.first_isr.size() ? topic.first_isr[number] : model::Replicas{};
+}
+
+std::string isr_shape(const model::Replicas& replicas, const model::Replicas& isr) {
+  std::string shape;
+  for (const model::NodeId member : isr)
+    shape += fmt::format(" i{}", std::find(replicas.begin(), replicas.end(), member) - replicas.begin());
+  return shape;
+}
+
+// The plan may have moved controllers since the scenario was written.
+void write_racks(Value& cluster, const sim::Plan& plan) {
+  if (cluster.find("racks") == nullptr || plan.config.controllers == 0) return;
+  for (std::int32_t number = 1; number <= plan.config.controllers; ++number) {
+    const model::NodeId node = plan.config.controller(number);
+    const std::string name = plan.config.name_of(node);
+    for (Member& rack : member_in(cluster, "racks").members)
+      std::erase_if(rack.value.items, [&](const Value& item) { return item.text == name; });
+    if (plan.place_of(node).empty()) continue;
+    Value& rack = member_in(member_in(cluster, "racks"), plan.place_of(node));
+    rack.kind = Value::Kind::array;
+    rack.items.push_back(string_value(name));
+  }
+}
+
 std::vector<model::NodeId> probe_brokers(const sim::Plan& cluster, const model::Replicas& replicas) {
   const model::ClusterConfig& config = cluster.config;
   std::set<model::NodeId> kept(replicas.begin(), replicas.end());
@@ -61,7 +89,8 @@ std::vector<model::NodeId> probe_brokers(const sim::Plan& cluster, const model::
     const model::NodeId node = model::node_id(id);
     // A latency names its racks, so somebody has to stand in each.
     const bool opens_rack = racks.insert(cluster.place_of(node)).second && !cluster.links.by_way.empty();
-    if (opens_rack || config.voters.contains(node) || kept.size() < std::max(kProbeBrokers, replicas.size() + 1))
+    const bool has_room = kept.size() < std::max(kProbeBrokers, replicas.size() + 1);
+    if (opens_rack || config.voters.contains(node) || (has_room && !model::is_among(cluster.down, node)))
       kept.insert(node);
   }
   return {kept.begin(), kept.end()};
@@ -84,6 +113,46 @@ void drop_unused_latencies(Value& cluster, const sim::Plan& plan) {
 
 }  // namespace
 
+AuditedCluster audited_cluster(sim::Plan plan, Value scenario, bool keeps_producer) {
+  Value clients = tree_of_json(R"([{"producer": "p1", "acks": "all", "rate": "1/s"},
+                                   {"producer": "p2", "acks": 1, "rate": "1/s"}])");
+  for (const char* key : {"config", "props"}) {
+    const Value* settings = keeps_producer ? scenario.find("clients")->items.front().find(key) : nullptr;
+    for (std::size_t i = 0; settings != nullptr && i < clients.items.size(); ++i) {
+      Value& own = member_in(clients.items[i], "config") = *settings;
+      erase_member(own, "acks");
+      // Failures come within seconds, and only records that have been sent can be lost.
+      if (plan.config.producers.front().linger > model::milliseconds(500))
+        member_in(own, "linger.ms") = integer_value(500);
+      // Kafka's idempotent producer needs acks=all.
+      if (i > 0) erase_member(own, "enable.idempotence");
+    }
+  }
+  std::erase_if(scenario.members, [](const Member& part) { return part.key != "cluster" && part.key != "defects"; });
+  member_in(scenario, "clients") = std::move(clients);
+  member_in(scenario, "seed") = integer_value(static_cast<std::int64_t>(plan.seed));
+  Value& cluster = member_in(scenario, "cluster");
+  std::erase_if(cluster.members, [](const Member& part) { return part.key.starts_with("boot"); });
+  drop_unused_latencies(cluster, plan);
+  for (Member& topic : member_in(cluster, "topics").members) {
+    for (const char* key : {"partitions", "replicas", "isr", "config", "note"}) erase_member(topic.value, key);
+  }
+  return {std::move(plan), std::move(scenario)};
+}
+
+std::string shape_of(const AuditedCluster& cluster) {
+  std::string shape;
+  for (const Member& part : cluster.scenario.find("cluster")->members) {
+    if (part.key != "topics" && part.key != "racks") shape += part.key + json_of(part.value);
+  }
+  std::map<std::string_view, int> voters;
+  for (const model::NodeId voter : cluster.plan.config.voters) ++voters[cluster.plan.place_of(voter)];
+  std::multiset<int> counts;
+  for (const auto& [rack, count] : voters) counts.insert(rack.empty() ? -count : count);
+  for (const int count : counts) shape += fmt::format(" {}", count);
+  return fmt::format("{:x} ", model::hash_of(shape));
+}
+
 std::vector<PartitionClass> classes_of(const sim::Plan& cluster) {
   const std::vector<std::string> brokers = broker_shapes(cluster);
   std::vector<PartitionClass> classes;
@@ -103,7 +172,8 @@ std::vector<PartitionClass> classes_of(const sim::Plan& cluster) {
         kinds.try_emplace(fmt::format("{}{} {}", settings, fewest, outside), kinds.size()).first->second;
     std::int32_t p = topic.first_partition;
     for (const model::Replicas& replicas : topic.assignment) {
-      const std::string shape = settings + replicas_shape(cluster, replicas, brokers);
+      const model::Replicas isr = first_isr_of(topic, static_cast<std::size_t>(p - topic.first_partition));
+      const std::string shape = settings + replicas_shape(cluster, replicas, brokers) + isr_shape(replicas, isr);
       const auto [at, is_new] = places.try_emplace({kind, shape}, classes.size());
       if (is_new) classes.push_back({shape, kind, {}});
       classes[at->second].partitions.push_back(model::partition_id(p++));
@@ -112,33 +182,30 @@ std::vector<PartitionClass> classes_of(const sim::Plan& cluster) {
   return classes;
 }
 
-Probe probe_of(const sim::Plan& cluster, const Value& scenario, model::PartitionId partition) {
-  const model::TopicConfig& topic = cluster.config.topic_of(partition);
-  const model::Replicas& replicas = sim::first_replicas(cluster.config, partition);
-  Value made = tree_of_json(fmt::format(R"({{"seed": {1}, "clients": [
-      {{"producer": "p1", "topic": {0}, "acks": "all", "rate": "1/s"}},
-      {{"producer": "p2", "topic": {0}, "acks": 1, "rate": "1/s"}}]}})",
-                                        json_string(topic.name), cluster.seed));
-  if (const Value* defects = scenario.find("defects")) member_in(made, "defects") = *defects;
+std::optional<Probe> probe_of(const AuditedCluster& cluster, model::PartitionId partition) {
+  const model::ClusterConfig& config = cluster.plan.config;
+  const model::TopicConfig& topic = config.topic_of(partition);
+  const model::Replicas& replicas = sim::first_replicas(config, partition);
+  Value made = cluster.scenario;
+  for (Value& client : member_in(made, "clients").items) member_in(client, "topic") = string_value(topic.name);
   Value& small = member_in(made, "cluster");
-  for (const Member& part : scenario.find("cluster")->members) {
-    if (part.key != "topics" && !part.key.starts_with("boot")) small.members.push_back(part);
-  }
-  drop_unused_latencies(small, cluster);
-  Value& only = member_in(member_in(small, "topics"), topic.name) =
-      *scenario.find("cluster")->find("topics")->find(topic.name);
-  for (const char* key : {"replicas", "note"}) erase_member(only, key);
-  member_in(only, "partitions") = partitions_value({replicas}, cluster.config);
+  write_racks(small, cluster.plan);
+  Value& topics = member_in(small, "topics");
+  std::erase_if(topics.members, [&](const Member& other) { return other.key != topic.name; });
+  Value& only = member_in(topics, topic.name);
+  member_in(only, "partitions") = partitions_value({replicas}, config);
+  const model::Replicas isr = first_isr_of(topic, static_cast<std::size_t>(config.partitions[index(partition)].number));
+  if (!isr.empty()) member_in(member_in(only, "isr"), "0") = partitions_value({isr}, config).items.front();
   member_in(only, "config") =
       tree_of_json(fmt::format(R"({{"min.insync.replicas": {}, "unclean.leader.election.enable": {}}})",
                                topic.min_insync_replicas, topic.unclean_leader_election_enable));
   Value fewer = made;
-  keep_brokers(fewer, cluster.config, probe_brokers(cluster, replicas));
-  if (std::optional<sim::Plan> plan = plan_of_tree(fewer)) return {std::move(fewer), std::move(*plan)};
+  keep_brokers(fewer, config, probe_brokers(cluster.plan, replicas));
+  if (std::optional<sim::Plan> plan = plan_of_tree(fewer)) return Probe{std::move(fewer), std::move(*plan)};
   // A broker that may become a voter later is named among the controllers.
   std::optional<sim::Plan> plan = plan_of_tree(made);
-  ENSURE(plan.has_value());
-  return {std::move(made), std::move(*plan)};
+  if (!plan) return std::nullopt;
+  return Probe{std::move(made), std::move(*plan)};
 }
 
 }  // namespace scenarios

@@ -2,6 +2,7 @@
 // cluster with that partition alone (sim/audit/worst.h).
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,21 +11,33 @@
 
 namespace scenarios {
 
+// A cluster that an audit can change cheaply, without loading it again. The plan decides the racks, and the replicas,
+// ISRs and settings of the topics. The scenario decides everything else.
+struct AuditedCluster {
+  sim::Plan plan;
+  Value scenario;
+};
+// `scenario` is what scenario_of() wrote of `plan`. If `keeps_producer` is set, the producers of the probes get the
+// settings of the scenario's first client, with a linger.ms of at most 500.
+AuditedCluster audited_cluster(sim::Plan plan, Value scenario, bool keeps_producer);
+
 struct PartitionClass {
-  // What decides their fate: the settings of the topic, which replicas share a rack, the settings and roles of their
-  // brokers.
+  // What decides their fate: the settings of the topic, which replicas share a rack or are behind, and the settings and
+  // roles of their brokers.
   std::string shape;
   std::size_t kind = 0;                        // numbers topics with the same settings and equally exposed partitions
   std::vector<model::PartitionId> partitions;  // the first stands for all
 };
 std::vector<PartitionClass> classes_of(const sim::Plan& cluster);
+// Partitions of two clusters fare alike if they have the same shape and this text is equal too.
+std::string shape_of(const AuditedCluster& cluster);
 
 struct Probe {
   Value scenario;
   sim::Plan plan;
 };
-// `scenario`: as scenario_of() wrote it. The topics of `cluster` may have other settings and replicas by now. Of a
-// large cluster a probe keeps the replicas, the controllers and some others.
-Probe probe_of(const sim::Plan& cluster, const Value& scenario, model::PartitionId partition);
+// Of a large cluster, a probe keeps the replicas, the controllers and some other brokers. nullopt: the cluster was
+// changed in a way that no scenario allows.
+std::optional<Probe> probe_of(const AuditedCluster& cluster, model::PartitionId partition);
 
 }  // namespace scenarios

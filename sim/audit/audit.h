@@ -1,11 +1,13 @@
-// The result of an audit: the worst that one failure and two failures do to each kind of topic of a cluster.
+// The result of an audit: its findings, and a table of the worst that one and two failures do to each kind of topic.
 #pragma once
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "sim/audit/finding.h"
 #include "sim/audit/worst.h"
 
 namespace sim {
@@ -36,24 +38,42 @@ struct TopicKind {
   std::vector<RackOutage> racks;
 };
 
-// The whole cluster in a few figures.
-struct Exposures {
-  std::int64_t lose_by_one = 0, lose_by_two = 0;   // partitions that can lose records of acks=all
-  std::int64_t refuse_by_one = 0;                  // partitions that can refuse writes until the repair
-  std::int64_t leaderless_us = 0, refused_us = 0;  // by one failure, the longest that end without a repair
+// A timeout that was tried with a lower value. The times are the longest that one failure causes without a repair.
+struct ShorterTimeout {
+  std::string setting;  // "broker.session.timeout.ms=6000"
+  model::Duration leaderless, leaderless_before, refused, refused_before;
 };
 
-struct Advice {
-  std::string setting;  // "min.insync.replicas=2"
-  Exposures after;
+// How long writes stop in topics that survive the failure. nullopt: no topic survives it.
+struct EverydayCost {
+  std::optional<model::Duration> crash, restart;
 };
 
 struct Audit {
-  std::vector<TopicKind> kinds;  // the most endangered first
-  Exposures now;
-  std::vector<Advice> advice;  // at most three, the most helpful first
+  // The cluster, in the worst of the cases that were tried.
+  std::string mode, version;
+  std::optional<bool> has_eligible_leader_replicas;  // nullopt: the version does not have the feature
+  std::int64_t brokers = 0, racks = 0, topics = 0, partitions = 0;
+  std::string release_doubt;   // why the release is assumed, and what settles it; empty: it is known
+  std::string releases_tried;  // "Kafka 3.3 to 4.4"; empty if only one release was tried
+  std::vector<std::string> assumptions, not_tried;
+
+  std::vector<AuditFinding> findings, accepted;  // the most harmful first
+  std::optional<Fix> all_fixes;                  // the fixes of the topics, applied together; set if there are several
+  std::vector<LossSize> acks1_losses;            // by one failure
+  EverydayCost everyday;
+  std::vector<ShorterTimeout> timeouts;  // only those that shorten an outage
+  std::vector<TopicKind> kinds;          // the most endangered first
   model::Duration repair;
+  std::int64_t pairs = 0;  // at most so many were tried on each class of partitions
   std::int64_t runs = 0;
 };
+
+// Whether no finding loses records with at most `failures` failures, and no partition is out of service already.
+inline bool tolerates(const Audit& audit, std::int32_t failures) {
+  return !model::has_any(audit.findings, [&](const AuditFinding& finding) {
+    return finding.risk.failures == 0 || (finding.risk.effect == Effect::loss && finding.risk.failures <= failures);
+  });
+}
 
 }  // namespace sim

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "sim/audit/loss_causes.h"
 #include "sim/run/threads.h"
 #include "sim/search/draw.h"
 #include "sim/search/goal.h"
@@ -28,17 +29,25 @@ struct Weakened {
 
 class Weakening final : public Observer {
  public:
-  explicit Weakening(Time repair) : repair_(repair) {}
-  void on_fact(Time at, model::NodeId, const model::Fact& fact) override {
+  Weakening(Time repair, model::NodeId producer) : repair_(repair), producer_(producer) {}
+  void on_fact(Time at, model::NodeId node, const model::Fact& fact) override {
+    const auto* acknowledged = std::get_if<model::RecordsAcknowledged>(&fact);
+    if (acknowledged != nullptr && node == producer_)
+      acknowledgements.push_back({acknowledged->first_value, acknowledged->count, isr_});
     const auto* changed = std::get_if<model::PartitionStateChanged>(&fact);
-    if (changed == nullptr || at >= repair_) return;
+    if (changed == nullptr) return;
+    isr_ = changed->state.isr;
+    if (at >= repair_) return;
     found.since = at;
     found.state = changed->state;
   }
   Weakened found;
+  std::vector<Acknowledgement> acknowledgements;
 
  private:
   Time repair_;
+  model::NodeId producer_;
+  model::Replicas isr_;
 };
 
 std::size_t rank_of(const Failure& failure) {
@@ -91,43 +100,65 @@ ByHarm<Damage> damage_with_whole_repair(const Plan& probe, const Attempt& attemp
   return damage_of(whole, attempt);
 }
 
+model::NodeId first_leader(const Plan& probe) {
+  const model::Replicas isr = in_sync_at_start(probe, {});
+  return isr.empty() ? model::kNoNode : isr.front();
+}
+
 Weakened try_out(const Plan& probe, Attempt& attempt, const WorstOptions& options) {
   const Plan plan = plan_of(probe, attempt, options.repair, false);
   const Fault& last = plan.faults.back();
-  Weakening weakening(first_repair(plan, attempt).value_or(last.lasts ? last.at + *last.lasts : plan.until));
+  Weakening weakening(first_repair(plan, attempt).value_or(last.lasts ? last.at + *last.lasts : plan.until),
+                      plan.config.producer_id(0));
   const Outcome outcome = run(plan, {.keep_figures = true, .observer = &weakening});
   attempt.damage = damage_in(plan, attempt, outcome);
+  attempt.loss_causes = loss_causes(plan, attempt.failures, weakening.acknowledgements, outcome);
+  attempt.without_controller = outcome.controller.longest;
+  weakening.found.lacks_controller = outcome.controller.longest > pace_of(probe.config).notice;
   // A producer may need longer than an early repair takes. Only the whole time tells whether it waits for the repair.
   const model::PartitionState& state = weakening.found.state;
   const bool is_stuck = state.leader == model::kNoNode ||
                         std::cmp_less(state.isr.size(), probe.config.topics.front().min_insync_replicas);
   const Damage refused = attempt.damage[Harm::writes_refused];
-  if (!options.is_brief && (refused.until_repair ? !is_stuck : refused.is_endless)) {
+  const bool is_cut = !attempt.failures.empty() && attempt.failures.front().fault.kind == FaultKind::cut;
+  // Without a controller nothing changes before the repair.
+  const bool is_settled = (refused.until_repair && weakening.found.lacks_controller) ||
+                          (!options.times_all_outages && (is_cut || attempt.failures.size() > 1));
+  if (!options.is_brief && !is_settled && (refused.until_repair ? !is_stuck : refused.is_endless)) {
     const ByHarm<Damage> whole = damage_with_whole_repair(probe, attempt, options.repair, plan.until);
     for (const Harm harm : kHarms) {
       if (!is_loss(harm) || whole[harm].amount > 0) attempt.damage[harm] = whole[harm];
     }
+    if (attempt.loss_causes.empty() && whole[Harm::records_lost].amount > 0)
+      attempt.loss_causes = {RiskCause::unexplained};
   }
-  weakening.found.lacks_controller = outcome.controller.longest > pace_of(probe.config).notice;
   const std::int64_t later = attempt.damage[Harm::writes_refused].amount - attempt.damage[Harm::leaderless].amount;
   attempt.leaves_producer_behind = attempt.failures.size() == 1 && attempt.failures.front().needs_repair &&
                                    later > kAWhile.us && !is_stuck && !weakening.found.lacks_controller &&
-                                   state.leader != first_replicas(probe.config, {}).front();
+                                   state.leader != first_leader(probe);
   return weakening.found;
 }
 
 // The files of a cluster do not say which broker is the controller, and tomorrow it is another.
 model::NodeId controller_at(const Plan& probe, std::size_t moment) {
-  const model::Replicas& replicas = first_replicas(probe.config, {});
+  const model::Replicas replicas = in_sync_at_start(probe, {});
+  if (replicas.empty()) return model::kNoNode;
   const model::NodeId broker = moment == 0 ? replicas.front() : replicas.back();
   return !probe.config.is_kraft() || probe.config.voters.contains(broker) ? broker : model::kNoNode;
 }
 
-bool hits(const Failure& failure, model::NodeId node) {
-  return std::count(failure.hits.begin(), failure.hits.end(), node) > 0;
+// A machine that is down already cannot fail, and the repair of such a failure would start it.
+std::vector<Failure> possible_failures(const Plan& probe) {
+  std::vector<Failure> failures = single_failures(probe);
+  std::erase_if(failures, [&](const Failure& failure) {
+    return std::all_of(failure.hits.begin(), failure.hits.end(),
+                       [&](model::NodeId node) { return model::is_among(probe.down, node); });
+  });
+  return failures;
 }
 
 bool takes_copies(const Failure& failure, const model::Replicas& replicas) {
+  if (replicas.empty()) return false;
   const Fault& fault = failure.fault;
   if (fault.kind == FaultKind::crash) return hits(failure, replicas.back());
   const bool sheds_followers =
@@ -251,6 +282,34 @@ Failure crash_of(const Plan& probe, std::span<const model::NodeId> brokers, Time
   return failure;
 }
 
+bool is_tried_first(const Plan& probe, const Failure& failure, const WorstOptions& options) {
+  if (options.is_brief) return takes_copies(failure, in_sync_at_start(probe, {}));
+  if (!options.racks.empty()) return options.racks.contains(std::string(rack_of(failure)));
+  const model::NodeId node = failure.hits.front();
+  return !options.is_screening || !rack_of(failure).empty() || !probe.config.is_controller(node) ||
+         node == probe.config.controller(1);
+}
+
+// Two voters crash one after the other, the partition's replicas first. nullopt: the quorum has no such two.
+std::optional<Attempt> quorum_check(const Plan& probe) {
+  std::vector<model::NodeId> voters;
+  const model::Replicas isr = in_sync_at_start(probe, {});
+  for (const model::Replicas* nodes : {&isr, &probe.config.voters}) {
+    for (const model::NodeId node : *nodes) {
+      const bool is_new = !model::is_among(voters, node) && !model::is_among(probe.down, node);
+      if (is_new && probe.config.voters.contains(node)) voters.push_back(node);
+    }
+  }
+  if (voters.size() < 2) return std::nullopt;
+  const Time first = kFailureMoments.front();
+  Attempt attempt{{crash_of(probe, std::span(voters).subspan(1, 1), first),
+                   crash_of(probe, std::span(voters).first(1), first + model::seconds(1))},
+                  probe.seed,
+                  3 * kRanksOfKind};
+  attempt.is_quorum_check = true;
+  return attempt;
+}
+
 }  // namespace
 
 bool is_worse(Harm harm, const Attempt& a, const Attempt& b) {
@@ -260,6 +319,15 @@ bool is_worse(Harm harm, const Attempt& a, const Attempt& b) {
     return std::tuple(damage.amount > 0, damage.until_repair, size, SIZE_MAX - attempt.rank, damage.amount);
   };
   return weight(a) > weight(b);
+}
+
+Attempt with_crash_of_leader(const Plan& probe, Attempt attempt) {
+  const std::array leader{first_leader(probe)};
+  const auto hits_leader = [&](const Failure& failure) { return hits(failure, leader.front()); };
+  if (attempt.failures.empty() || leader.front() == model::kNoNode || model::has_any(attempt.failures, hits_leader))
+    return attempt;
+  attempt.failures.push_back(crash_of(probe, leader, attempt.failures.back().fault.at + model::seconds(1)));
+  return attempt;
 }
 
 Plan plan_of(const Plan& probe, const Attempt& attempt, model::Duration repair, bool is_whole) {
@@ -282,11 +350,13 @@ ByHarm<Damage> damage_of(const Plan& plan, const Attempt& attempt) {
 }
 
 std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options) {
-  const std::vector<Failure> failures = single_failures(probe);
+  const std::vector<Failure> failures = possible_failures(probe);
+  const bool has_dedicated = probe.config.controllers > 0;
+  const std::size_t first_moment = options.is_screening && has_dedicated ? 1 : 0;
   std::vector<Attempt> attempts(1);
-  for (std::size_t moment = 0; moment < (options.is_brief ? 1 : kFailureMoments.size()); ++moment) {
+  for (std::size_t moment = first_moment; moment < (options.is_brief ? 1 : kFailureMoments.size()); ++moment) {
     for (const Failure& failure : failures) {
-      if (options.is_brief && !takes_copies(failure, first_replicas(probe.config, {}))) continue;
+      if (!is_tried_first(probe, failure, options)) continue;
       attempts.push_back({{failure}, probe.seed + moment, rank_of(failure), controller_at(probe, moment)});
       attempts.back().failures.front().fault.at = kFailureMoments[moment];
     }
@@ -298,9 +368,12 @@ std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options)
   });
   if (options.has_second_looks && !options.is_brief) add_second_looks(probe, attempts, options);
   std::erase_if(firsts, [&](const Weakened& one) {
-    return one.attempt == 0 || (one.attempt > failures.size() && probe.config.controllers > 0);
+    return one.attempt == 0 || (has_dedicated && attempts[one.attempt].seed != probe.seed + first_moment);
   });
-  std::vector<Attempt> pairs = pairs_after(attempts, std::move(firsts), failures, options, pace_of(probe.config));
+  std::vector<Attempt> pairs;
+  if (!firsts.empty()) pairs = pairs_after(attempts, std::move(firsts), failures, options, pace_of(probe.config));
+  if (const std::optional<Attempt> check = quorum_check(probe); check && !options.is_brief && options.racks.empty())
+    pairs.push_back(*check);
   if (!options.is_brief)
     for_each_on_threads(pairs.size(), options.jobs, [&](std::size_t i) { try_out(probe, pairs[i], options); });
   const auto loses = [](const Attempt& attempt) { return attempt.damage[Harm::records_lost].amount > 0; };
@@ -313,14 +386,19 @@ std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options)
 }
 
 std::vector<Attempt> last_attempts_on(const Plan& probe, const WorstOptions& options) {
-  const model::Replicas& all = first_replicas(probe.config, {});
+  const model::Replicas all = in_sync_at_start(probe, {});
   const std::span<const model::NodeId> replicas(all.begin(), all.size());
   const Time first = kFailureMoments.front();
   std::vector<Attempt> attempts;
-  for (Failure& failure : single_failures(probe)) {
-    if (failure.words != probe.config.name_of(all.front()) + std::string(kIsolated)) continue;
-    failure.fault.at = first;
-    attempts.push_back({{failure}, probe.seed, rank_of(failure), controller_at(probe, 1)});
+  // The last cut of a machine is the one from the whole cluster.
+  std::optional<Failure> isolation;
+  for (const Failure& failure : possible_failures(probe)) {
+    const bool is_cut = failure.fault.kind == FaultKind::cut && !failure.fault.one_way && rack_of(failure).empty();
+    if (is_cut && hits(failure, first_leader(probe))) isolation = failure;
+  }
+  if (isolation) {
+    isolation->fault.at = first;
+    attempts.push_back({{*isolation}, probe.seed, rank_of(*isolation), controller_at(probe, 1)});
   }
   const model::Duration apart = pace_of(probe.config).notice + kAWhile;
   for (std::size_t behind = 1; behind < all.size(); ++behind) {

@@ -7,9 +7,11 @@
 
 #include <array>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "sim/audit/risk.h"
 #include "sim/search/failures.h"
 
 namespace sim {
@@ -43,7 +45,10 @@ struct Attempt {
   // The partition has a new leader that takes writes, and the producer is slow to find it. How slow depends on which
   // broker it happens to ask: one without power costs it a time-out, those that are cut off may keep it for good.
   bool leaves_producer_behind = false;
-  bool is_second_look = false;  // at such a failure, with another seed
+  bool is_second_look = false;   // at such a failure, with another seed
+  bool is_quorum_check = false;  // two voters crash, which is tried besides the pairs
+  std::set<RiskCause> loss_causes{};
+  model::Duration without_controller{};  // the longest time
 };
 
 // Of losses, and of times that last until the repair, the commoner failure is the worse.
@@ -54,6 +59,12 @@ struct WorstOptions {
   std::size_t pairs = 100;  // schedules with two failures
   bool is_brief = false;    // only failures that take copies away, and only until records of acks=all are lost
   bool has_second_looks = true;
+  // The length of an outage after a cut or a pair matters to a table, but not to the risks (sim/audit/risks.h).
+  bool times_all_outages = true;
+  // One dedicated controller stands for the others, and the second moment stands for both unless brokers can be the
+  // controller.
+  bool is_screening = false;
+  std::set<std::string> racks{};  // if there are any, the first failure is always that of one of these racks
   int jobs = 1;
 };
 
@@ -64,6 +75,9 @@ std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options)
 // For a partition that keeps its records of acks=all through two failures. Its leader is cut off from the cluster. And
 // any number of replicas crash: some followers are down, and return when all the others have crashed.
 std::vector<Attempt> last_attempts_on(const Plan& probe, const WorstOptions& options);
+
+// Adds a crash of the partition's leader after the last failure, unless a failure hits that leader already.
+Attempt with_crash_of_leader(const Plan& probe, Attempt attempt);
 
 // `is_whole`: with the whole time of the repair.
 Plan plan_of(const Plan& probe, const Attempt& attempt, model::Duration repair, bool is_whole);

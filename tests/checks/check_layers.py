@@ -18,7 +18,7 @@ ROOMS = {
     "sim/replay": ["model", "sim/kernel", "sim/run"],
     "sim/why": ["model", "sim/kernel", "sim/run"],
     "sim/search": ["model", "sim/kernel", "sim/run"],
-    "sim/audit": ["sim/run", "sim/search"],
+    "sim/audit": ["model", "sim/run", "sim/search"],
     "sim/precompiled": ["sim/run"],
 
     "scenarios/json": ["model"],
@@ -47,7 +47,7 @@ ROOMS = {
     "reports/page": ["model", "sim/kernel", "sim/run", "sim/why", "reports/text", "reports/state", "reports/story",
                      "reports/run", "reports/export", "reports/why"],
     "reports/search": ["sim/run", "sim/search", "reports/text"],
-    "reports/audit": ["sim/audit", "reports/text"],
+    "reports/audit": ["model", "sim/audit", "reports/text"],
     "reports/precompiled": ["model", "sim/run"],
 
     "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",

@@ -79,8 +79,8 @@ def test_scenarios():
 def test_settings():
     """The settings that help are named, the best first, and an audit with one of them agrees"""
     same(
-        [row["setting"] for row in AUDIT["settings"]],
-        ["replication.factor=3", "replicas placed by broker.rack", "min.insync.replicas=2"],
+        [row["setting"] for row in AUDIT["settings"]][:3],
+        ["3 replicas, min.insync.replicas=2", "min.insync.replicas=2", "replicas placed by broker.rack"],
     )
     same(
         PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "2", "--set", "min.insync.replicas=2").returncode, 0
@@ -89,10 +89,10 @@ def test_settings():
 
 def test_policy():
     """--tolerate decides the exit code, and the number of workers changes nothing"""
-    one = PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "1", "--jobs", "1")
-    two = PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "2", "--jobs", "3")
+    one = PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "1", "--jobs", "1", "-v")
+    two = PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "2", "--jobs", "3", "-v")
     same((one.returncode, two.returncode, one.out), (0, 10, two.out))
-    for words in ("schedules with one failure loses records", "until it is back", "Not tried: three failures"):
+    for words in ("schedules with one failure loses records", "past the repair", "Not tried: three failures"):
         has(one.out, words)
 
 

@@ -61,9 +61,10 @@ def same(found, wanted):
         raise AssertionError(f"found {found!r}, wanted {wanted!r}")
 
 
-def has(text, part):
-    if part not in text:
-        raise AssertionError(f"{part!r} is not in:\n{text}")
+def has(text, part, *more):
+    for one in (part, *more):
+        if one not in text:
+            raise AssertionError(f"{one!r} is not in:\n{text}")
 
 
 if __name__ == "__main__":

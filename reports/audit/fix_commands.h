@@ -1,0 +1,26 @@
+// The commands of Kafka's tools that apply a fix, and the files that these commands read. Nothing here runs them.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "reports/audit/audit_report.h"
+
+namespace reports {
+
+// `fix` is that of one of the audit's findings. The commands are quoted for a shell, and are in the order of their use.
+std::vector<std::string> commands_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context);
+// The same, with a comment wherever the operator has to wait or to act between two commands.
+std::vector<std::string> steps_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context);
+// Returns the name of the file that lists these steps. Only a fix with several commands has that file.
+std::string command_file_of(const sim::Fix& fix, const sim::Audit& audit);
+
+bool is_fix_file(std::string_view name);  // "fix-3.json"
+
+struct FixFile {
+  std::string name, text;
+};
+std::vector<FixFile> fix_files_of(const sim::Audit& audit, const AuditContext& context);
+
+}  // namespace reports

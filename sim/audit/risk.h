@@ -1,0 +1,43 @@
+// What can go wrong with a partition, how many failures that takes, and why it happens.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+
+namespace sim {
+
+enum class Effect : std::uint8_t { loss, no_writes, no_leader };  // in the order of a report
+
+enum class RiskCause : std::uint8_t {
+  only_replica,
+  shrunken_isr,  // the cluster is in that state before anything fails
+  ephemeral_storage,
+  acks,  // the producer does not wait for the followers
+  unclean_election,
+  leader_alone,           // the leader acknowledged records while it was the only member of the ISR
+  shared_rack,            // one rack holds several replicas
+  every_copy,             // each replica that had the records lost its power or its disk
+  last_replica_standing,  // a copy survived, but the replica that was elected had lost its own (KIP-966)
+  kafka_bug,
+  no_spare_replica,  // min.insync.replicas needs every replica, or more replicas than there are
+  quorum_in_rack,
+  small_quorum,
+  partial_cut,  // a machine reaches only a part of the cluster
+  unexplained,
+};
+constexpr bool is_of_quorum(RiskCause cause) {
+  return cause == RiskCause::quorum_in_rack || cause == RiskCause::small_quorum;
+}
+
+struct Risk {
+  std::int32_t failures = 0;  // 0, 1 or 2
+  Effect effect{};
+  RiskCause cause{};
+  auto operator<=>(const Risk&) const = default;
+};
+
+// A partial cut stops the writes of every partition with min.insync.replicas=2, which is that setting's purpose. It is
+// therefore reported as the cost of the setting, and is not a finding.
+constexpr bool is_finding(const Risk& risk) { return risk.cause != RiskCause::partial_cut; }
+
+}  // namespace sim

@@ -1,0 +1,217 @@
+#!/usr/bin/env python3
+"""The findings of `audit`, their scenarios and their fixes. `audit_findings_test.py PROGRAM`; speaks TAP."""
+
+import json
+import re
+import shlex
+import sys
+
+import tap
+from audited import QUICK, audit, found, harms, write_nodes, write_topics
+from place import Place
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+TWO = "min.insync.replicas=2"
+TOPICS = {
+    "good": (TWO, ["1,2,3"]),
+    "lopsided": (TWO, ["1,2,3", "1,4,2"]),
+    "-single": ("", ["2"]),
+    "reckless": ("unclean.leader.election.enable=true", ["1,2,3"]),
+    "strict": ("min.insync.replicas=3", ["1,2,3"]),
+    "__consumer_offsets": ("", ["1,2,3"]),
+}
+NODES = ["--from", write_nodes(PLACE, "four", "abca"), "--kafka-version", "3.9", "--controller-racks", "a,b,c"]
+CLUSTER = [*NODES, "--topics", write_topics(PLACE, "topics.txt", TOPICS), "--out", "my audit"]
+AUDIT = audit(PLACE, *CLUSTER)
+
+
+def with_topics(topics, *arguments):
+    return audit(PLACE, *NODES, "--topics", write_topics(PLACE, "other.txt", topics), *arguments)
+
+
+def test_findings():
+    """Each weakness is a finding with its own cause, losses come first, and a good topic has no finding by one failure"""
+    same(
+        harms(AUDIT, 1),
+        {("loss", 1, "-single"), ("no_leader", 1, "-single"), ("no_writes", 1, "lopsided"), ("no_writes", 1, "strict")},
+    )
+    order = [(finding["harm"] != "loss", finding["failures"]) for finding in AUDIT["findings"]]
+    same(order[0], (False, 1))
+    same([outage for outage, _ in order], sorted(outage for outage, _ in order))
+    same(found(AUDIT, "share a rack, and min.insync.replicas=2")["partitions"], 1)
+    same(found(AUDIT, "unclean election")["topics"], ["reckless"])
+    same("good" in found(AUDIT, "The last member of an ISR")["topics"], True)
+    has(found(AUDIT, "DATA LOSS after two failures: __consumer_offsets")["cause"], "consumer groups")
+
+
+def test_largest_loss():
+    """A loss is told as a time of writes, which does not depend on the age of the topic in the search"""
+    loss = found(AUDIT, "DATA LOSS after one failure")
+    seconds = re.fullmatch(
+        r"A power loss takes up to (\d+) s of writes; a lost disk the whole log.", loss["largest_loss"]
+    )
+    same(30 <= int(seconds[1]) <= 36, True)
+    same((loss["likeliest"], loss["machines"]), ("b2 loses power", 1))
+
+
+def test_scenarios():
+    """The scenario of each finding shows its harm in one of its topics"""
+    for finding in AUDIT["findings"]:
+        run = json.loads(PLACE.run("run", finding["scenario"], "--format", "json").out)
+        (topic,) = json.loads(PLACE.read(finding["scenario"]))["cluster"]["topics"]
+        shown = run["producers"][0]["lost"] > 0
+        if finding["harm"] != "loss":
+            shown = run["producers"][0]["longest_silence_us"] > 100_000_000
+        same((finding["title"], shown, topic in finding["topics"]), (finding["title"], True, True))
+
+
+def test_fixes():
+    """After the printed commands are applied to the files, no finding by one failure is left"""
+    topics = {name: [configs.split(",") if configs else [], list(parts)] for name, (configs, parts) in TOPICS.items()}
+    for finding in AUDIT["findings"]:
+        for command in finding["commands"]:
+            words = [part for word in shlex.split(command) for part in re.split(r"(?<=--entity-name)=", word)]
+            if "--reassignment-json-file" in words:
+                for move in json.loads(PLACE.read(words[-1]))["partitions"]:
+                    topics[move["topic"]][1][move["partition"]] = ",".join(map(str, move["replicas"]))
+            elif "--entity-name" in words:
+                topics[words[words.index("--entity-name") + 1]][0][:0] = words[-1].split(",")
+    after = with_topics({name: (",".join(configs), parts) for name, (configs, parts) in topics.items()})
+    same(harms(after, 1), set())
+    causes = {finding["cause"].split(".")[0] for finding in after["findings"] if finding["harm"] == "loss"}
+    same(causes, {"The last member of an ISR loses records and leads again, so its followers delete their copies"})
+
+
+def test_advice():
+    """Both usual settings are advised although some loss survives each, and a fix names its cost"""
+    has(
+        found(AUDIT, "unclean election")["fix"],
+        "--entity-name reckless --add-config unclean.leader.election.enable=false",
+    )
+    alone = [finding for finding in AUDIT["findings"] if "alone in its ISR" in finding["cause"]]
+    same([TWO in finding["fix"] for finding in alone], [True, True])
+    has(alone[0]["cost"], "cut off from its followers refuses writes")
+    has(found(AUDIT, "needs all 3 replicas")["fix"], TWO)
+    has(found(AUDIT, "DATA LOSS after one failure")["fix"], "--entity-name=-single", "'my audit/fix-1.json'\n# Wait")
+
+
+def test_no_useless_fix():
+    """No fix is printed where none helps, and no timeout that is not shorter"""
+    nodes = write_nodes(PLACE, "one-rack", "aaa", "broker.session.timeout.ms=4000\n")
+    topics = write_topics(PLACE, "other.txt", {"t": (TWO, ["1,2,3"])})
+    result = audit(PLACE, "--from", nodes, topics, "--kafka-version", "3.9", "--controller-racks", "x,y,z")
+    loss = found(result, "DATA LOSS after one failure")
+    same((loss["fix"], loss["commands"]), (None, []))
+    same([row for row in result["settings"] if "session" in row["setting"]], [])
+
+
+def test_present_state():
+    """A topic that refuses every write comes first, a shrunken ISR is a loss by one failure, and both fail --tolerate"""
+    refusing = with_topics({"lax": ("", ["1,2,3/1"]), "stuck": (TWO, ["1,2,3/1"])}, "--tolerate", "1")
+    first = refusing["findings"][0]
+    same((first["harm"], first["failures"], first["topics"], refusing["exit"]), ("no_writes", 0, ["stuck"], 10))
+    same(found(refusing, "DATA LOSS after one failure")["topics"], ["lax"])
+    has(refusing["answer"], "Without any failure, writes with acks=all are refused in stuck")
+    impossible = write_topics(PLACE, "other.txt", {"t": (TWO, ["1"])})
+    old = audit(PLACE, "--from", "four", impossible, "--kafka-version", "3.5", "--pairs", "1", "--tolerate", "1")
+    same((old["findings"][0]["failures"], old["exit"], "None of" in old["answer"]), (0, 10, False))
+
+
+def test_no_quorum():
+    """A cluster whose quorum is down already is not called safe"""
+    cluster = {"mode": "kraft", "version": "4.4", "down": ["c1", "c2"], "topics": {"t": {"partitions": [[1, 2, 3]]}}}
+    result = audit(PLACE, PLACE.write("dead.json", json.dumps({"cluster": cluster})), "--pairs", "1", "--tolerate", "1")
+    same((result["exit"], result["findings"][0]["failures"]), (10, 0))
+
+
+def test_producer():
+    """A producer's file sets the producer that is judged"""
+    PLACE.write("producer.properties", "bootstrap.servers=k:9092\nrequest.required.acks=1\n")
+    good = write_topics(PLACE, "other.txt", {"good": TOPICS["good"]})
+    result = audit(PLACE, *NODES[2:], "--from", "four", good, "producer.properties", "--tolerate", "1")
+    same((result["exit"], found(result, "does not use acks=all")["fix"]), (10, "acks=all in the producer."))
+
+
+def test_slow_producer():
+    """A producer that waits long before it sends does not make a single replica look safe, and --set acks=1 counts"""
+    PLACE.write("slow.properties", "bootstrap.servers=k:9092\nacks=all\nlinger.ms=60000\n")
+    single = write_topics(PLACE, "other.txt", {"t": ("", ["1"])})
+    strict = ["--pairs", "1", "--tolerate", "1"]
+    same(audit(PLACE, *NODES[2:], "--from", "four", single, "slow.properties", *strict)["exit"], 10)
+    same(with_topics({"good": TOPICS["good"]}, "--set", "acks=1", *strict)["exit"], 10)
+
+
+def test_trade_off():
+    """A fix that lowers min.insync.replicas says that it costs durability"""
+    topics = write_topics(PLACE, "other.txt", {"t": (TWO, ["1,2"])})
+    result = audit(PLACE, "--from", write_nodes(PLACE, "two", ["", ""]), topics, "--kafka-version", "3.9")
+    stop = found(result, "WRITES STOP")
+    has(stop["fix"], "min.insync.replicas=1")
+    has(stop["cost"], "ess durability")
+
+
+def test_mixed_topics():
+    """A cause names no numbers that are true of only some of its topics"""
+    result = with_topics({"a": (TWO, ["1,2"]), "b": TOPICS["strict"]}, "--pairs", "1")
+    same(found(result, "WRITES STOP")["cause"], "min.insync.replicas needs every replica.")
+
+
+def test_old_fixes():
+    """A new audit removes the fixes of an earlier one, and no other file"""
+    for name in ("fix-7.json", "fix-7.txt", "fix-mine.json"):
+        PLACE.write(f"again/{name}", "")
+    with_topics({"good": TOPICS["good"]}, "--pairs", "1", "--out", "again")
+    same([PLACE.exists(f"again/fix-{end}") for end in ("7.json", "7.txt", "mine.json")], [False, False, True])
+
+
+def test_ephemeral_storage():
+    """With ephemeral storage, a plain crash loses the whole log of a single replica"""
+    cluster = {"version": "3.9", "ephemeral": ["b1"], "topics": {"t": {"partitions": [[1]]}}}
+    result = audit(PLACE, PLACE.write("pods.json", json.dumps({"cluster": cluster})), "--pairs", "1")
+    loss = found(result, "The storage is ephemeral")
+    same((loss["failures"], loss["likeliest"]), (1, "b1 crashes"))
+    has(loss["largest_loss"], "the whole log")
+
+
+def test_accept():
+    """--accept takes the findings of matching topics out of the verdict, and warns of a glob without a topic"""
+    topics = write_topics(PLACE, "other.txt", {"tmp.a": ("", ["1"]), "keep": ("", ["2"])})
+    given = [*NODES, "--topics", topics, "--pairs", "1", "--tolerate", "1", "--accept", "tmp.*"]
+    some = audit(PLACE, *given)
+    same((some["exit"], found(some, "DATA LOSS")["topics"], some["accepted"][0]["topics"]), (10, ["keep"], ["tmp.a"]))
+    ended = PLACE.run("audit", *given, "--accept", "k*", "--accept", "typo")
+    same(ended.returncode, 0)
+    has(ended.out, "Accepted: ")
+    has(ended.err, 'no topic matches "typo"')
+
+
+def test_one_screen():
+    """The text fits 40 lines and names every harm, and the whole text is saved"""
+    text = PLACE.run("audit", *CLUSTER, *QUICK).out
+    same(len(text.splitlines()) <= 40, True)
+    has(text, "Kafka 3.9\nKRaft, 4 brokers in 3 racks, 6 topics, 7 partitions\n", "WRITES STOP while one rack is down")
+    has(text, "  why   ", "  fix   ", "  cost  ", " run 'my audit/lost-", "Everyday cost: a broker crash")
+    whole = PLACE.read("my audit/findings.txt")
+    same(("TWO FAILURES" in text, "TWO FAILURES" in whole, len(whole.splitlines()) > 40), (False, True, True))
+
+
+def test_markdown():
+    """Markdown has every finding, and shows names as text"""
+    has(AUDIT["markdown"], "### DATA LOSS after one failure", "`__consumer_offsets` (1 partition)", "```sh")
+    same(AUDIT["markdown"].count("\n### "), len(AUDIT["findings"]) - 1)  # one outage is a part of its loss
+    topics = write_topics(PLACE, "other.txt", {"t": ("", ["1"])})
+    has(PLACE.run("audit", *NODES, "--topics", topics, "--pairs", "1", "--format", "markdown").out, "## Kafka audit\n")
+
+
+def test_short_repair():
+    """An outage that outlasts a short repair is shown with its time, and is no finding"""
+    file = PLACE.write("z.json", json.dumps({"cluster": {"version": "3.9", "topics": {"t": [[1, 2, 3]]}}}))
+    text = PLACE.run("audit", file, "--repair", "5s", "--pairs", "1", "-v").out
+    same(float(re.search(r"no leader +([\d.]+) s, past the repair", text)[1]) > 10, True)
+    has(text, "a longer --repair may show more harm")
+    same("NO LEADER" in text or "WRITES STOP" in text, False)
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
