@@ -22,6 +22,9 @@ inputs:
   tolerate:
     description: The audit fails if this many failures (1 or 2) can lose records written with acks=all.
     default: '1'
+  accept:
+    description: Topics whose findings do not fail the audit, as globs separated by spaces.
+    default: ''
   url:
     description: The URL of a Fencepost tarball. By default, the action downloads its own release.
     default: ''
@@ -63,9 +66,20 @@ runs:
       env:
         AUDIT: ${{ inputs.audit }}
         TOLERATE: ${{ inputs.tolerate }}
+        ACCEPT: ${{ inputs.accept }}
       run: |
+        # The globs of AUDIT name files, and the shell expands them. Those of ACCEPT name topics.
+        set -- $AUDIT --tolerate "$TOLERATE"
+        set -f
+        for topics in $ACCEPT; do set -- "$@" "--accept=$topics"; done
+        indent=
+        case " $AUDIT" in
+          *" --format markdown"* | *" --format=markdown"*) ;;
+          *" --format"*) indent='    ' ;;
+          *) set -- "$@" --format markdown ;;
+        esac
         code=0
-        fencepost audit $AUDIT --tolerate "$TOLERATE" >"$RUNNER_TEMP/audit.txt" || code=$?
+        fencepost audit "$@" >"$RUNNER_TEMP/audit.txt" || code=$?
         cat "$RUNNER_TEMP/audit.txt"
-        sed 's/^/    /' "$RUNNER_TEMP/audit.txt" >>"$GITHUB_STEP_SUMMARY"
+        sed "s/^/$indent/" "$RUNNER_TEMP/audit.txt" >>"$GITHUB_STEP_SUMMARY"
         exit $code

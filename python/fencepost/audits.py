@@ -26,10 +26,17 @@ class Audit(dict[str, Any]):
     """What `fencepost audit --format json` prints, parsed. A notebook shows it as a table."""
 
     def tolerates(self, failures: int) -> bool:
-        """Whether no schedule with so many failures, 1 or 2, lost records that were acknowledged with acks=all."""
+        """Whether `--tolerate` passes: so many failures, 1 or 2, lose no records, and every partition takes writes."""
         if failures not in COLUMNS:
             raise ValueError("an audit tries one or two failures")
-        return all(kind[COLUMNS[failures]]["records_lost"] == 0 for kind in self["kinds"])
+        return not any(
+            finding["failures"] == 0 or (finding["harm"] == "loss" and finding["failures"] <= failures)
+            for finding in self["findings"]
+        )
+
+    def markdown(self) -> str:
+        """The findings as `--format markdown` prints them, for a pull request."""
+        return str(self["markdown"])
 
     def records(self) -> list[dict[str, Any]]:
         """A row for each kind of topic and number of failures: `pandas.DataFrame(audit.records())` is the table."""
@@ -59,7 +66,10 @@ class Audit(dict[str, Any]):
         below = [f"{row['setting']}: {'; '.join(row['effects'])}" for row in self["settings"]]
         below.append("Not tried: " + "; ".join(self["not_tried"]))
         items = "".join(f"<li>{html.escape(line)}</li>" for line in below)
-        return f"<p><b>{html.escape(self['answer'])}</b></p><table>{rows}</table><ul>{items}</ul>"
+        assumed = "".join(f"<p><i>{html.escape(line)}</i></p>" for line in self["assumptions"])
+        findings = "".join(map(_finding, self["findings"]))
+        answer = f"<p><b>{html.escape(self['answer'])}</b></p>"
+        return f"{answer}{assumed}<ol>{findings}</ol><table>{rows}</table><ul>{items}</ul>"
 
 
 def audit(
@@ -72,26 +82,39 @@ def audit(
     settings: Mapping[str, object] | None = None,
     kafka_version: str | None = None,
     mode: str | None = None,
+    accept: str | Iterable[str] = (),
+    controller_racks: Iterable[str] = (),
     out: File | None = None,
     jobs: int = 0,
 ) -> Audit:
     """Audits the cluster of `scenario`, as run() takes it, or that of the files `properties` and `topics`.
 
+    properties: every kind of file that `--from` reads. accept: globs of the topics whose findings are known.
+    controller_racks: the rack of each dedicated controller.
     repair: when a failed machine is back, such as "10m". pairs: schedules with two failures for each class of
     partitions. out: the folder for the scenarios that the table names. The others are those of run().
 
     Raises ScenarioError if one of them is wrong.
     """
     files = [properties] if isinstance(properties, (str, os.PathLike)) else list(properties)
-    if (scenario is None) != bool(files):
-        raise ScenarioError("give either a scenario or properties")
+    if (scenario is None) != (bool(files) or topics is not None):
+        raise ScenarioError("give either a scenario, or properties or topics")
     asked = _asked("" if scenario is None else scenario, settings, kafka_version, mode, ())
-    cluster = ["--from", *(as_argument(os.fspath(file)) for file in files)] if files else [asked.scenario]
+    cluster = ["--from", *(as_argument(os.fspath(file)) for file in files)] if files else []
+    cluster += [] if scenario is None else [asked.scenario]
     named = {"topics": topics, "repair": repair, "pairs": pairs, "out": out, "jobs": jobs, "format": "json"}
+    named["controller-racks"] = ",".join(controller_racks) or None
     options = [f"--{name}={value}" for name, value in named.items() if value is not None]
+    options += [f"--accept={glob}" for glob in ([accept] if isinstance(accept, str) else accept)]
     answer = require("audit", *cluster, *options, *asked.changes, text=asked.text)
     _warn(answer)
     return Audit(json.loads(answer.out))
+
+
+def _finding(finding: Mapping[str, Any]) -> str:
+    title, cause, scenario = (html.escape(finding[part]) for part in ("title", "cause", "scenario"))
+    fix = html.escape(finding["fix"].splitlines()[0] if finding["fix"] else "none found")
+    return f"<li><b>{title}</b><br>{cause}<br>Fix: {fix}<br><code>{scenario}</code></li>"
 
 
 def _cell(column: Mapping[str, Any], harm: str) -> str:
@@ -100,7 +123,7 @@ def _cell(column: Mapping[str, Any], harm: str) -> str:
     if harm in column["endless"]:
         worst = "to the end of the run"
     elif harm in column["until_repair"]:
-        worst = "until it is back"
+        worst = f"{column[harm] / 1e6:.1f} s, past the repair"
     else:
         worst = f"{column[harm] / 1e6:.1f} s" if harm.endswith("_us") else f"yes, {column[harm]:,}"
     failure, file = (html.escape(column[part][harm]) for part in ("failures", "scenarios"))

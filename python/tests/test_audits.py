@@ -10,8 +10,25 @@ def test_a_single_copy_tolerates_no_failure(tmp_path):
     shown = fencepost.run(audit["kinds"][0]["one_failure"]["scenarios"]["records_lost"])
     assert shown["producers"][0]["lost"] == audit.records()[0]["records_lost"] > 0
     table = audit._repr_html_()
-    assert "<b>until it is back</b>: b1 crashes" in table
+    assert " s, past the repair</b>: b1 crashes" in table
+    assert "<b>DATA LOSS after one failure: t (1 partition)</b>" in table
+    assert "### DATA LOSS after one failure" in audit.markdown()
     assert "a&lt;b" in table
+
+
+def test_an_accepted_topic_is_tolerated(tmp_path):
+    (tmp_path / "topics.txt").write_text(
+        "Topic: tmp.a\tPartitionCount: 1\tConfigs:\n\tTopic: tmp.a\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n"
+    )
+    given = {
+        "topics": tmp_path / "topics.txt",
+        "mode": "zookeeper",
+        "kafka_version": "3.9",
+        "pairs": 1,
+        "out": tmp_path,
+    }
+    assert not fencepost.audit(**given).tolerates(1)
+    assert fencepost.audit(**given, accept="tmp.*").tolerates(1)
 
 
 def test_files_of_a_cluster(tmp_path):

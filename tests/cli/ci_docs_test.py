@@ -112,16 +112,18 @@ def test_settings():
 
 
 def test_tolerate():
-    """The job that audits a cluster is green with two replicas, and red with one"""
+    """The job that audits a cluster is green with two replicas, and red with one unless it accepts that topic"""
     steps = yaml.load(blocks("yaml")[4], yaml.BaseLoader)["audit"]["steps"]
-    for replicas, exit_code in [("1,2", 0), ("1", 10)]:
+    for topic, replicas, exit_code in [("t", "1,2", 0), ("t", "1", 10), ("scratch.a", "1", 0)]:
         place = Place(PROGRAM)
-        place.write("kafka/server.properties", "broker.id=1\nzookeeper.connect=zk:2181\n")
-        place.write("kafka/topics.txt", "Topic: t\tPartitionCount: 1\tConfigs:\n"
-                                        f"\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: {replicas}\tIsr: {replicas}\n")
+        place.write("scratch.file", "")  # the shell must not expand the glob of topics
+        place.write("kafka/server.properties", "broker.id=1\nzookeeper.connect=zk:2181\ninter.broker.protocol.version=3.9\n")
+        place.write("kafka/topics.txt", f"Topic: {topic}\tPartitionCount: 1\tConfigs:\n"
+                                        f"\tTopic: {topic}\tPartition: 0\tLeader: 1\tReplicas: {replicas}\tIsr: {replicas}\n")
         code, out, _ = github(place).job(steps)
         same(code, exit_code)
-        has(out, "TWO FAILURES")
+        has(out, "## Kafka audit")
+        same("### DATA LOSS after one failure" in out, exit_code == 10)
 
 
 def test_upgrade():
