@@ -8,7 +8,6 @@
 #include "scenarios/cluster/node_file.h"
 #include "scenarios/cluster/producer_file.h"
 #include "scenarios/cluster/release_clues.h"
-#include "scenarios/cluster/text_lines.h"
 #include "scenarios/cluster/tool_output.h"
 #include "scenarios/json/lookalikes.h"
 
@@ -54,17 +53,8 @@ ProcessPart read_settings_file(const ClusterFile& file, bool (*is_used)(std::str
   return part_of_properties(read_properties(text, reading.problems), reading, is_used);
 }
 
-// The reader of descriptions refuses lines that it does not know, so the output of other tools is blanked out.
-std::string only_description(std::string_view text) {
-  std::string kept(text);
-  for_each_text_line(text, [&](std::string_view line) {
-    if (!is_description_line(line)) std::fill_n(kept.begin() + (line.data() - text.data()), line.size(), ' ');
-  });
-  return kept;
-}
-
 void read_description_file(const ClusterFile& file, bool is_alone, ClusterInput& input) {
-  Reading& reading = input.readings.emplace_back(file.name, is_alone ? file.text : only_description(file.text),
+  Reading& reading = input.readings.emplace_back(file.name, is_alone ? file.text : description_lines_of(file.text),
                                                  ShownLines::partitions);
   TopicList list{TopicSource::description, &reading, read_topic_description(reading.problems)};
   add_column_clues(list, input.clues);
@@ -139,18 +129,20 @@ void read_given_file(const GivenFile& given, InputKind kind, std::vector<Cluster
                      ClusterInput& input) {
   const ClusterFile& file = *given.file;
   const auto output = [&]() -> Reading& { return input.readings.emplace_back(file.name, file.text, ShownLines::none); };
+  const bool is_alone = given.recognised.kinds.size() == 1;
+  const auto settings = [&] { return is_alone ? file : ClusterFile{file.name, setting_lines_of(file.text)}; };
   switch (kind) {
     case InputKind::process:
-      input.processes.push_back(read_settings_file(file, shows_value, input));
+      input.processes.push_back(read_settings_file(settings(), shows_value, input));
       break;
     case InputKind::producer:
-      input.producers.push_back(read_settings_file(file, is_used_producer_key, input));
+      input.producers.push_back(read_settings_file(settings(), is_used_producer_key, input));
       break;
     case InputKind::deployment:
       deployments.push_back(file);
       break;
     case InputKind::description:
-      read_description_file(file, given.recognised.kinds.size() == 1, input);
+      read_description_file(file, is_alone, input);
       if (given.is_topics_option) input.topics_option = &input.readings.back();
       break;
     case InputKind::server_log:

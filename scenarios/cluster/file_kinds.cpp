@@ -1,11 +1,13 @@
 #include "scenarios/cluster/file_kinds.h"
 
 #include <algorithm>
+#include <array>
 #include <initializer_list>
 #include <optional>
 #include <set>
 #include <utility>
 
+#include "model/base/small_vec.h"
 #include "scenarios/cluster/deployment.h"
 #include "scenarios/cluster/environment_file.h"
 #include "scenarios/cluster/producer_file.h"
@@ -56,6 +58,18 @@ std::size_t size_of_object(std::string_view text) {
   return text.size();
 }
 
+bool is_description_line(std::string_view line) {
+  return has_text(line, "Topic:") && (has_text(line, "Partition:") || has_text(line, "PartitionCount:"));
+}
+
+// A log can quote any other output. A quotation has the log's prefix in front of it.
+bool starts_as_output(std::string_view line) {
+  constexpr auto kStarts = std::to_array<std::string_view>(
+      {"Topic:", "All configs ", "Dynamic configs ", "Default configs ",
+       "Feature:", "ClusterId:", "LeaderId:", "CurrentVoters:", "Metadata for ", "partition "});
+  return model::has_any(kStarts, [&](std::string_view start) { return line.starts_with(start); });
+}
+
 std::optional<InputKind> kind_of_output_line(std::string_view line) {
   if (line.starts_with('#')) return std::nullopt;
   if (has_text(line, "KafkaConfig values:")) return InputKind::server_log;
@@ -74,7 +88,53 @@ bool is_client_key(const std::string& key) {
   return is_key_of(KeyOwner::producer, key) || is_key_of(KeyOwner::consumer, key);
 }
 
-RecognisedFile recognise_settings(const std::vector<Property>& entries) {
+// KEY=VALUE. In a log, "KEY = VALUE" and variables are the log's own lines.
+bool is_setting_line(std::string_view line, bool is_in_log) {
+  const std::size_t equals = line.find('=');
+  if (equals == std::string_view::npos || has_text(line, " sensitive=")) return false;
+  const std::string key(is_in_log ? line.substr(0, equals) : trimmed(line.substr(0, equals), kLineBlanks));
+  if (key.starts_with("KAFKA_") || key.starts_with("export KAFKA_")) return !is_in_log;
+  return !has_text(key, " ") && (is_plain_key(key) || is_broker_key(key) || is_producer_key(key));
+}
+
+// Returns whether `line` may be the rest of `previous`, which is a line of kafka-topics.sh --describe.
+bool continues_description(std::string_view previous, std::string_view line) {
+  if (starts_as_output(line) || kind_of_output_line(line)) return false;
+  if (has_text(previous, "PartitionCount:")) return true;  // only a partition may follow
+  const auto is_in_column = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || has_text(" \t,:/", {&c, 1});
+  };
+  return std::all_of(line.begin(), line.end(), is_in_column) &&
+         (has_text(line, ":") || line.find_first_not_of("0123456789, \t") == std::string_view::npos);
+}
+
+enum class MixedPart : std::uint8_t { description, settings, other };
+
+std::string lines_of_part(std::string_view text, MixedPart wanted) {
+  const bool is_log = has_text(text, "KafkaConfig values:");
+  std::string kept;
+  std::size_t done = 0;
+  std::string_view previous;  // empty unless the previous line is one of a description
+  for_each_text_line(text, [&](std::string_view line) {
+    const bool is_described =
+        line.starts_with("Topic:") || (!is_log && kind_of_output_line(line) == InputKind::description);
+    MixedPart part = MixedPart::description;
+    if (!is_described && (previous.empty() || !continues_description(previous, line))) {
+      part = is_setting_line(line, is_log) ? MixedPart::settings : MixedPart::other;
+    }
+    previous = is_described ? line : std::string_view();
+    if (part != wanted) return;
+    const auto begin = static_cast<std::size_t>(line.data() - text.data());
+    const std::string_view skipped = text.substr(done, begin - done);
+    kept.append(static_cast<std::size_t>(std::count(skipped.begin(), skipped.end(), '\n')), '\n');
+    kept.append(skipped.substr(skipped.rfind('\n') + 1)).append(line);
+    done = begin + line.size();
+  });
+  return kept;
+}
+
+RecognisedFile recognise_settings(std::string_view text) {
+  const std::vector<Property> entries = split_settings(text).entries;
   std::set<std::string> keys;
   for (const Property& entry : entries) keys.insert(entry.key);
   const auto count = [&](const auto& is_counted) {
@@ -118,9 +178,9 @@ PropertiesText split_settings(std::string_view text) {
   return is_environment(text) ? split_environment(text) : split_properties(text);
 }
 
-bool is_description_line(std::string_view line) {
-  return has_text(line, "Topic:") && (has_text(line, "Partition:") || has_text(line, "PartitionCount:"));
-}
+std::string description_lines_of(std::string_view text) { return lines_of_part(text, MixedPart::description); }
+
+std::string setting_lines_of(std::string_view text) { return lines_of_part(text, MixedPart::settings); }
 
 std::vector<JsonDocument> json_documents_in(std::string_view text) {
   std::vector<JsonDocument> documents;
@@ -136,24 +196,30 @@ std::vector<JsonDocument> json_documents_in(std::string_view text) {
 }
 
 RecognisedFile recognise_file(std::string_view text) {
-  std::set<InputKind> kinds;
+  std::set<InputKind> kinds, unquoted{InputKind::server_log};
   bool is_empty = true;
   for_each_text_line(text, [&](std::string_view line) {
     is_empty = false;
-    if (const std::optional<InputKind> kind = kind_of_output_line(line)) kinds.insert(*kind);
+    const std::optional<InputKind> kind = kind_of_output_line(line);
+    if (kind) kinds.insert(*kind);
+    if (kind && starts_as_output(line)) unquoted.insert(*kind);
   });
   if (is_empty) return {{}, "an empty file", "check that the command which wrote it succeeded", false, true};
-  // A log can quote any other output.
-  if (kinds.contains(InputKind::server_log)) return {{InputKind::server_log}};
+  const bool is_log = kinds.contains(InputKind::server_log);
+  if (is_log) kinds = unquoted;
   if (kinds.empty() && is_deployment(text)) return {{InputKind::deployment}};
   const std::vector<JsonDocument> documents = json_documents_in(text);
   for (const JsonDocument& document : documents) {
     if (document.kind == JsonKind::scenario) {
+      if (is_log) continue;
       return {{}, "a Fencepost scenario", "give a scenario to audit or run without --from or --topics", true};
     }
     if (document.kind != JsonKind::other) kinds.insert(InputKind::json);
   }
-  if (!kinds.empty()) return {{kinds.begin(), kinds.end()}};
+  if (!kinds.empty()) {
+    for (const InputKind kind : recognise_settings(setting_lines_of(text)).kinds) kinds.insert(kind);
+    return {{kinds.begin(), kinds.end()}};
+  }
   if (std::optional<ForeignFile> foreign = foreign_file_of(text)) {
     return {{}, std::move(foreign->kind), std::move(foreign->hint), true};
   }
@@ -161,7 +227,7 @@ RecognisedFile recognise_file(std::string_view text) {
   if (!documents.empty() && (content.starts_with('{') || content.starts_with('['))) {
     return unusable_file("JSON, but neither a reassignment nor the output of kcat or kafka-log-dirs.sh", true);
   }
-  return recognise_settings(split_settings(text).entries);
+  return recognise_settings(text);
 }
 
 }  // namespace scenarios

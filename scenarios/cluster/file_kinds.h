@@ -25,7 +25,7 @@ enum class InputKind : std::uint8_t {
 };
 
 struct RecognisedFile {
-  // Several kinds: the outputs of several tools were saved in one file. None: the file does not describe a cluster.
+  // Several kinds: one file holds several outputs, or settings too. None: the file does not describe a cluster.
   std::vector<InputKind> kinds{};
   // The remaining members apply only if there is no kind.
   std::string name{}, hint{};  // "a consumer's configuration"; what to give instead
@@ -39,8 +39,10 @@ RecognisedFile recognise_file(std::string_view text);
 // Splits a properties file, or a file of environment variables.
 PropertiesText split_settings(std::string_view text);
 
-// Returns whether the line belongs to the output of kafka-topics.sh --describe.
-bool is_description_line(std::string_view line);
+// These two split a file of several kinds. All other lines become empty, so that line numbers stay the same.
+// The output of kafka-topics.sh --describe includes the rest of a wrapped line, which its reader then refuses.
+std::string description_lines_of(std::string_view text);
+std::string setting_lines_of(std::string_view text);
 
 enum class JsonKind : std::uint8_t { kcat, log_dirs, reassignment, scenario, other };
 struct JsonDocument {

@@ -39,6 +39,7 @@ class TopicMerger {
                                    (moved_ == 1 ? " partition has" : " partitions have") + " its replicas.");
     }
     add_reported_settings();
+    tell_missing_isrs();
     return std::move(topics_);
   }
 
@@ -115,6 +116,17 @@ class TopicMerger {
     partition.replicas = replicas;
     partition.adding.clear();
     partition.removing.clear();
+  }
+
+  void tell_missing_isrs() {
+    const auto lacks_isr = [](const DescribedPartition& partition) { return partition.leader && !partition.has_isr; };
+    std::vector<std::string> names;
+    for (const DescribedTopic& topic : topics_) {
+      if (std::any_of(topic.partitions.begin(), topic.partitions.end(), lacks_isr)) names.push_back(topic.name);
+    }
+    if (names.empty()) return;
+    input_.assumptions.push_back("Partitions of " + topics_named(names) +
+                                 " have no Isr column, so their replicas start in sync; give the whole lines.");
   }
 
   void add_reported_settings() {

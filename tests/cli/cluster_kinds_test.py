@@ -20,6 +20,23 @@ def output(name):
     return source("tests", "cluster_files", "outputs", name)
 
 
+HEADER = "Topic: a\tPartitionCount: 1\tReplicationFactor: 3\tConfigs: min.insync.replicas=2"
+PARTITION = "\n\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1,2,3"
+TOPIC = HEADER + PARTITION + "\tIsr: 1,2,3\n"
+LOG = "[t] INFO KafkaConfig values: \n\tbroker.id = 1\n\tbroker.rack = r9\n\tmin.insync.replicas = 2\n"
+LOG_END = "\tunclean.leader.election.enable = true\n (kafka.server.KafkaConfig)\n"
+
+
+def made_from(*texts, folder=None):
+    """Runs `new` on these files, or on a folder with the named files. Returns the result and the scenario's text."""
+    place = Place(sys.argv[1])
+    paths = [place.write(f"f{number}", text) for number, text in enumerate(texts)]
+    for name, text in (folder or {}).items():
+        place.write("folder/" + name, text)
+    made = place.run("new", "s", "--from", *(paths or ["folder"]), *STORY)
+    return made, place.read("s.json") if made.returncode == 0 else ""
+
+
 def test_any_name():
     """Each kind is read under any name and through a pipe, and no secret is repeated"""
     for number, name in enumerate(["broker-configs", "server-log", "quorum", "kcat", "kcat-json", "log-dirs"]):
@@ -78,6 +95,23 @@ def test_foreign_file():
         ended = run(*arguments)
         same((ended.returncode, ended.out, len(ended.err.splitlines())), (65, "", 1))
         has(ended.err, "msk.tf:1:1: error[wrong-file]: this is a Terraform file")
+
+
+def test_wrapped_lines():
+    """A wrapped line of a description is refused beside other output too, and a missing ISR is an assumption"""
+    features = output("features.out")
+    for wrapped in [PARTITION + "\n\tIsr: 1\n", PARTITION + "\tIsr: 1\n,2\n", ",\nretention.ms=1" + PARTITION + "\n"]:
+        has(made_from(HEADER + wrapped + features)[0].err, "error[bad-line]")
+    same(made_from(TOPIC + "== features ==\n" + features)[0].err, "")
+    has(made_from(HEADER + PARTITION)[0].out, "Partitions of a have no Isr column")
+
+
+def test_mixed_file():
+    """Every part of a file is read, and output that a log only quotes is not"""
+    scenario = made_from(LOG + LOG_END + "[t] INFO Topic: quoted Partition: 0\n" + TOPIC)[1]
+    same(['"r9"' in scenario, '"a"' in scenario, "quoted" in scenario], [True, True, False])
+    has(made_from(BROKER + "broker.rack=r9\n" + output("kcat.out"))[1], '"r9"')
+    has(made_from(TOPIC + "acks=1\n" + output("features.out"))[1], '"acks": 1')
 
 
 if __name__ == "__main__":
