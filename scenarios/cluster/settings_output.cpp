@@ -16,6 +16,7 @@ namespace {
 struct ReportedProcess {
   ProcessPart part;
   std::set<std::string_view> keys{};  // all that this Kafka knows
+  bool is_cut_off = false;
 };
 
 // `key` and `value` are views into the file.
@@ -136,13 +137,14 @@ class ServerLogReader {
 
   void read() {
     for_each_text_line(file_.text, [&](std::string_view line) { read_line(line); });
-    for (auto& [container, process] : open_) end_block(std::move(process));
+    for (auto& [container, process] : open_) end_block(std::move(process), "");
     if (last_.empty()) {
       InputPlace{&file_}.error("no-broker", "no setting follows \"KafkaConfig values:\" in this log",
                                "also give the lines after it, which have the form \"key = value\"");
     }
     for (auto& [id, process] : last_) {
-      add_key_list_clue(process.part.place, process.keys, input_.clues);
+      if (process.is_cut_off) tell_cut_off(process.part.place);
+      if (!process.is_cut_off) add_key_list_clue(process.part.place, process.keys, input_.clues);
       input_.processes.push_back(std::move(process.part));
     }
     for (const auto& [container, version] : versions_)
@@ -164,7 +166,7 @@ class ServerLogReader {
       // A value can have several lines. The block ends with the logger's name or with the next message.
       const auto has = [&](std::string_view part) { return has_text(line, part); };
       if (!has("Config)") && !has("INFO") && !has("WARN") && !has("ERROR") && !has(" values:")) return;
-      end_block(std::move(open->second));
+      end_block(std::move(open->second), line);
       open_.erase(open);
     }
     if (has_text(line, "KafkaConfig values:")) {
@@ -195,9 +197,26 @@ class ServerLogReader {
     return true;
   }
 
-  void end_block(ReportedProcess process) {
-    const std::int32_t id = process.part.id.value_or(-1);
-    if (!process.keys.empty()) last_[id] = std::move(process);
+  // `next` is the line that ends the block; it is empty at the end of the file. Kafka sorts the keys, so the last key
+  // shows whether a block without the logger's name is complete.
+  void end_block(ReportedProcess process, std::string_view next) {
+    if (process.keys.empty()) return;
+    const bool has_next_message = !next.empty() && !has_text(next, "KafkaConfig values:");
+    const std::string_view last_needed = has_next_message ? "unclean.leader.election.enable" : "zookeeper.connect";
+    process.is_cut_off = !has_text(next, "KafkaConfig)") && *process.keys.rbegin() < last_needed;
+    ReportedProcess& last = last_[process.part.id.value_or(-1)];
+    for (const StatedSetting& earlier : last.part.settings) {
+      if (process.is_cut_off && !process.keys.contains(earlier.property.key)) process.part.settings.push_back(earlier);
+    }
+    last = std::move(process);
+  }
+
+  void tell_cut_off(const InputPlace& place) {
+    place.warning("cut-off", "this list of settings is cut off", "give all lines up to \"(kafka.server.KafkaConfig)\"");
+    const std::string assumption = "The settings in " + file_name_of(file_.name) +
+                                   " are cut off, so the missing keys have their defaults unless the input sets them "
+                                   "elsewhere; give the whole block.";
+    if (input_.assumptions.empty() || input_.assumptions.back() != assumption) input_.assumptions.push_back(assumption);
   }
 
   Reading& file_;

@@ -114,5 +114,14 @@ def test_mixed_file():
     has(made_from(TOPIC + "acks=1\n" + output("features.out"))[1], '"acks": 1')
 
 
+def test_cut_log():
+    """A block of settings that is cut off is reported, and does not hide the keys of an earlier block"""
+    made, scenario = made_from(LOG + LOG_END + LOG)
+    has(made.err, "warning[cut-off]")
+    has(made.out, "assumed: The settings in f0 are cut off")
+    has(scenario, '"unclean.leader.election.enable": true')
+    same(made_from(LOG + LOG_END)[0].err, "")
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))
