@@ -72,16 +72,23 @@ void assume_topics(const std::vector<NodeFile>& nodes, std::vector<DescribedTopi
   }
   const auto is_listing = [](const TopicList& list) { return list.source != TopicSource::deployment; };
   const auto is_offsets = [](const DescribedTopic& topic) { return topic.name == "__consumer_offsets"; };
-  if (std::any_of(input.topic_lists.begin(), input.topic_lists.end(), is_listing)) return;
-  const std::int32_t replicas = least_default(nodes, &NodeFile::offsets_replicas).value_or(kOffsetsReplicas);
+  const std::optional<std::int32_t> factor = least_default(nodes, &NodeFile::offsets_replicas);
+  const std::int32_t replicas = factor.value_or(kOffsetsReplicas);
   const auto offsets = std::find_if(topics.begin(), topics.end(), is_offsets);
+  if (std::any_of(input.topic_lists.begin(), input.topic_lists.end(), is_listing)) {
+    if (offsets != topics.end() || replicas >= kOffsetsReplicas) return;
+    input.assumptions.push_back(
+        "No file lists __consumer_offsets, so it is not tried, although offsets.topic.replication.factor is only " +
+        std::to_string(replicas) + ".");
+    return;
+  }
   if (offsets != topics.end()) {
     offsets->replication_factor = offsets->replication_factor.value_or(replicas);
     return;
   }
-  input.assumptions.push_back("__consumer_offsets is assumed to have " +
-                              add("__consumer_offsets", kOffsetsPartitions, replicas) +
-                              ", as offsets.topic.replication.factor says.");
+  input.assumptions.push_back("__consumer_offsets has " + add("__consumer_offsets", kOffsetsPartitions, replicas) +
+                              ", which is the " + (factor ? "value" : "default") +
+                              " of offsets.topic.replication.factor.");
 }
 
 std::vector<std::string> place_topics(const std::vector<NodeFile>& nodes, const ClusterSketch& sketch,

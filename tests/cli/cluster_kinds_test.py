@@ -123,5 +123,13 @@ def test_cut_log():
     same(made_from(LOG + LOG_END)[0].err, "")
 
 
+def test_offsets_topic():
+    """A weak __consumer_offsets that no list has is named, and a default is called a default"""
+    weak = BROKER + "offsets.topic.replication.factor=1\n"
+    has(made_from(weak, TOPIC)[0].out, "not tried, although offsets.topic.replication.factor is only 1.")
+    same("__consumer_offsets" in made_from(BROKER, TOPIC)[0].out, False)
+    has(made_from(BROKER)[0].out, "3 replicas, which is the default of offsets.topic.replication.factor")
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))
