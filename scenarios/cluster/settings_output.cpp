@@ -90,6 +90,22 @@ class ConfigsReader {
     }
   }
 
+  // The result must not depend on the order of the files: the less safe value wins, or else the last file by name.
+  void keep_default(StatedSetting setting) {
+    const Property& added = setting.property;
+    for (const StatedSetting& earlier : input_.cluster_defaults) {
+      const Property& known = earlier.property;
+      if (known.key != added.key || known.value == added.value) continue;
+      const bool is_kept = is_less_safe(known.key, known.value, added.value) ||
+                           (!is_less_safe(known.key, added.value, known.value) && earlier.file->name > file_.name);
+      const StatedSetting &used = is_kept ? earlier : setting, &unused = is_kept ? setting : earlier;
+      unused.key_place().warning("conflict", "the cluster's default of \"" + known.key + "\" has another value in " +
+                                                 file_name_of(used.file->name) + ", which is used");
+      if (is_kept) return;
+    }
+    keep_reported(std::move(setting), input_.cluster_defaults);
+  }
+
   // KEY=VALUE sensitive=false synonyms={SOURCE:KEY=VALUE, ...}. The first synonym is the one in force.
   void read_entry(std::string_view line) {
     const std::string_view assignment = line.substr(0, line.find(" sensitive="));
@@ -105,11 +121,11 @@ class ConfigsReader {
       process_.keys.insert(key);
       // A default of the cluster also applies to the nodes that this file does not list, such as the controllers.
       if (sources.starts_with("DYNAMIC_DEFAULT_BROKER_CONFIG")) {
-        keep_reported({setting.property, &file_, SettingOrigin::cluster_default}, input_.cluster_defaults);
+        keep_default({setting.property, &file_, SettingOrigin::cluster_default});
       }
       keep_reported(std::move(setting), process_.part.settings);
     } else if (is_defaults) {
-      keep_reported(std::move(setting), input_.cluster_defaults);
+      keep_default(std::move(setting));
     } else if (section_ == Section::topic && !setting.is_unset && find_setting<model::TopicConfig>(key) != nullptr) {
       const Property& entry = setting.property;
       input_.topic_settings.back().configs.push_back({entry.key, entry.value, entry.key_begin, entry.key_end,
@@ -227,6 +243,12 @@ class ServerLogReader {
 };
 
 }  // namespace
+
+bool is_less_safe(std::string_view key, std::string_view value, std::string_view other) {
+  if (key == "unclean.leader.election.enable") return value == "true" && other != "true";
+  return key == "min.insync.replicas" &&
+         whole_number<std::int32_t>(value).value_or(1) < whole_number<std::int32_t>(other).value_or(1);
+}
 
 void read_configs_output(Reading& file, ClusterInput& input) { ConfigsReader(file, input).read(); }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "scenarios/cluster/cluster_input.h"
 
@@ -27,6 +28,9 @@ void read_kcat_output(Reading& file, ClusterInput& input);
 // kcat -L -J (metadata_print_json in json.c), kafka-log-dirs.sh --describe (LogDirsCommand), and the input and output
 // of kafka-reassign-partitions.sh (ReassignPartitionsCommand).
 void read_json_output(Reading& file, ClusterInput& input);
+
+// Returns whether `value` risks more records than `other`. It is false for a key whose values have no such order.
+bool is_less_safe(std::string_view key, std::string_view value, std::string_view other);
 
 // Returns a topic without partitions. Reports a name that Kafka does not allow.
 DescribedTopic topic_at(std::string name, const InputPlace& place);

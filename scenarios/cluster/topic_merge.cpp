@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "scenarios/cluster/cluster_topics.h"
+#include "scenarios/cluster/tool_output.h"
 #include "scenarios/plan/key_tables.h"
 
 namespace scenarios {
@@ -132,6 +133,7 @@ class TopicMerger {
   void add_reported_settings() {
     const bool has_list = !topics_.empty();
     std::vector<std::string> left_out;
+    std::set<std::pair<std::string_view, std::string_view>> seen;  // topics and keys
     for (const DescribedTopic& reported : input_.topic_settings) {
       if (has_list && !places_.contains(reported.name)) {
         left_out.push_back(reported.name);
@@ -142,6 +144,11 @@ class TopicMerger {
       for (const DescribedConfig& config : reported.configs) {
         const auto is_same_key = [&](const DescribedConfig& other) { return other.key == config.key; };
         const auto earlier = std::find_if(merged.configs.begin(), merged.configs.end(), is_same_key);
+        const bool is_repeated = !seen.emplace(reported.name, config.key).second;
+        if (is_repeated && earlier != merged.configs.end() && is_less_safe(config.key, earlier->value, config.value)) {
+          warn(reported, "another file gives topics of this file a less safe \"" + config.key + "\", which is used");
+          continue;
+        }
         if (earlier != merged.configs.end() && earlier->value != config.value && !config.value.empty()) {
           warn(reported, "another file gives topics of this file another \"" + config.key + "\"; this file is used");
         }

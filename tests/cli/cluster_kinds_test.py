@@ -131,5 +131,15 @@ def test_offsets_topic():
     has(made_from(BROKER)[0].out, "3 replicas, which is the default of offsets.topic.replication.factor")
 
 
+def test_conflicting_defaults():
+    """Of two outputs of kafka-configs.sh, the less safe value is used in either order"""
+    for whose in ["Default configs for brokers in the cluster", "Dynamic configs for topic t"]:
+        entry = " are:\n  min.insync.replicas=%d sensitive=false synonyms={DYNAMIC_TOPIC_CONFIG:x=1}\n"
+        for values in [(2, 3), (3, 2)]:
+            made, scenario = made_from(BROKER, *(whose + entry % value for value in values))
+            has(made.err, "warning[conflict]")
+            same(['"min.insync.replicas": 2' in scenario, '"min.insync.replicas": 3' in scenario], [True, False])
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))
