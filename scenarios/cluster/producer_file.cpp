@@ -68,12 +68,27 @@ constexpr auto kLibrdkafkaDefaults = std::to_array<ProducerDefault>({
     {"retries", "2147483647"},
 });
 
-std::string_view java_key_of(std::string_view key) {
-  for (const ProducerAlias& alias : kProducerAliases) {
-    if (alias.of_librdkafka == key) return alias.of_java;
+// Applications that embed a producer put one of these prefixes before its keys.
+std::string_view without_producer_prefix(std::string_view key) {
+  for (const std::string_view prefix : {"kafka.producer.", "producer.override.", "producer."}) {
+    if (key.starts_with(prefix)) return key.substr(prefix.size());
   }
   return key;
 }
+
+// librdkafka's tools also accept a key of a topic with the prefix "topic.".
+std::string_view java_key_of(std::string_view key) {
+  constexpr std::string_view kTopic = "topic.";
+  key = without_producer_prefix(key);
+  const std::string_view of_topic = key.starts_with(kTopic) ? key.substr(kTopic.size()) : key;
+  for (const ProducerAlias& alias : kProducerAliases) {
+    if (alias.of_librdkafka == key || alias.of_librdkafka == of_topic) return alias.of_java;
+  }
+  return of_topic == "acks" || of_topic.ends_with(".timeout.ms") ? of_topic : key;
+}
+
+// 0, 1, and 2 for all.
+int strength_of(model::Acks acks) { return acks == model::Acks::all ? 2 : acks == model::Acks::leader ? 1 : 0; }
 
 class ProducerReader {
  public:
@@ -81,7 +96,7 @@ class ProducerReader {
 
   SketchProducer read(std::vector<std::string>& assumptions) {
     for (const StatedSetting& setting : part_.settings) {
-      const std::string& key = setting.property.key;
+      const std::string_view key = without_producer_prefix(setting.property.key);
       is_librdkafka_ = is_librdkafka_ || java_key_of(key) != key || model::is_among(kLibrdkafkaKeys, key);
     }
     for (const StatedSetting& setting : part_.settings) collect(setting);
@@ -129,11 +144,12 @@ class ProducerReader {
     const std::string_view key = java_key_of(setting.property.key);
     std::string text = model::lower_case(trimmed(setting.property.value, kLineBlanks));
     if (key == "acks") {
-      acks_ = acks_of(text);
-      if (!acks_) setting.value_place().error("bad-value", "acks is 0, 1, all or -1");
+      const std::optional<model::Acks> acks = acks_of(text);
+      if (!acks) return setting.value_place().error("bad-value", "acks is 0, 1, all or -1");
+      if (!acks_ || strength_of(*acks) < strength_of(*acks_)) acks_ = acks;  // several keys can set it
     }
     // In librdkafka, metadata.max.age.ms limits a cache and does not start a refresh.
-    const bool is_cache_age = is_librdkafka_ && setting.property.key == "metadata.max.age.ms";
+    const bool is_cache_age = is_librdkafka_ && without_producer_prefix(setting.property.key) == "metadata.max.age.ms";
     if (find_setting<model::ProducerConfig>(key) == nullptr || is_cache_age) return;
     if (key == "linger.ms" && is_librdkafka_) text.resize(std::min(text.find('.'), text.size()));  // it takes 0.5
     const std::optional<std::int32_t> kilobytes = whole_number<std::int32_t>(text);
@@ -168,9 +184,6 @@ class ProducerReader {
   std::optional<model::Acks> acks_;
   std::map<std::string, ProducerValue> values_;
 };
-
-// 0, 1, and 2 for all.
-int strength_of(model::Acks acks) { return acks == model::Acks::all ? 2 : acks == model::Acks::leader ? 1 : 0; }
 
 }  // namespace
 

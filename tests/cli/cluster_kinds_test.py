@@ -141,5 +141,11 @@ def test_conflicting_defaults():
             same(['"min.insync.replicas": 2' in scenario, '"min.insync.replicas": 3' in scenario], [True, False])
 
 
+def test_producer_prefixes():
+    """A producer's keys count with the prefixes of librdkafka and of embedding programs"""
+    for key in ["topic.request.required.acks", "topic.acks", "producer.acks", "producer.override.acks"]:
+        has(made_from(BROKER, f"bootstrap.servers=b:1\n{key}=1\nacks=all\n")[1], '"acks": 1')
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))
