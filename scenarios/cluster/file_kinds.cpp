@@ -133,6 +133,18 @@ std::string lines_of_part(std::string_view text, MixedPart wanted) {
   return kept;
 }
 
+// Many programs and start scripts have a log.dir. Such a key shows a broker only if the file has nothing else.
+bool is_only_log_folder(std::string_view text, const std::vector<Property>& entries) {
+  std::size_t lines = 0, of_broker = 0;
+  for_each_text_line(text, [&](std::string_view line) { lines += line.starts_with('#') ? 0 : 1; });
+  for (const Property& entry : entries) {
+    if (!is_broker_key(entry.key)) continue;
+    if (!entry.key.starts_with("log.dir") && !is_client_key(entry.key)) return false;
+    ++of_broker;
+  }
+  return of_broker < lines;
+}
+
 RecognisedFile recognise_settings(std::string_view text) {
   const std::vector<Property> entries = split_settings(text).entries;
   std::set<std::string> keys;
@@ -147,7 +159,8 @@ RecognisedFile recognise_settings(std::string_view text) {
            }) > 0;
   };
   const std::size_t own = count([](const std::string& key) { return is_broker_key(key) && !is_client_key(key); });
-  const bool is_mostly_broker = own > 0 && count(is_broker_key) * 2 >= keys.size();
+  const bool is_mostly_broker =
+      own > 0 && count(is_broker_key) * 2 >= keys.size() && !is_only_log_folder(text, entries);
   const bool is_mostly_keys = count([](const std::string& key) {
                                 return is_plain_key(key) || is_broker_key(key) || is_producer_key(key);
                               }) * 2 >=

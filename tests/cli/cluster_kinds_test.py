@@ -147,5 +147,12 @@ def test_producer_prefixes():
         has(made_from(BROKER, f"bootstrap.servers=b:1\n{key}=1\nacks=all\n")[1], '"acks": 1')
 
 
+def test_log_folder_alone():
+    """A log folder among the keys of another program does not make a broker"""
+    for text in ["log.dir=/var/log/shop\nshop.port=80\n", "export KAFKA_LOG_DIRS=/x\nexport KAFKA_HEAP_OPTS=-Xmx1g\n"]:
+        has(made_from(text)[0].err, "neither a broker's configuration")
+    same(made_from("log.dirs=/data\n")[0].returncode, 0)
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))
