@@ -39,6 +39,7 @@ class Builder {
  private:
   // The settings are read even after an error, so that all mistakes in the files are reported at once.
   void describe() {
+    drop_stale_reassignments(input_);
     std::vector<std::int32_t> listed = listed_brokers(input_);
     // decide_nodes() checks the exact limit. Far beyond it, merging the nodes would only waste memory.
     constexpr std::size_t kNodesMax = std::size_t{5} * kBrokersMax;

@@ -171,6 +171,32 @@ class TopicMerger {
 
 std::vector<DescribedTopic> merge_topics(ClusterInput& input) { return TopicMerger(input).merge(); }
 
+void drop_stale_reassignments(ClusterInput& input) {
+  std::map<std::string, std::int32_t> last_partitions;
+  for (const TopicList& list : input.topic_lists) {
+    if (list.source != TopicSource::description && list.source != TopicSource::kcat) continue;
+    for (const DescribedTopic& topic : list.topics) {
+      std::int32_t& last = last_partitions[topic.name];
+      for (const DescribedPartition& partition : topic.partitions) last = std::max(last, partition.number);
+    }
+  }
+  if (last_partitions.empty()) return;
+  for (TopicList& list : input.topic_lists) {
+    if (list.source != TopicSource::reassignment && list.source != TopicSource::current_assignment) continue;
+    for (DescribedTopic& topic : list.topics) {
+      const auto last = last_partitions.find(topic.name);
+      const auto is_unknown = [&](const DescribedPartition& partition) {
+        return last == last_partitions.end() || partition.number > last->second;
+      };
+      if (std::erase_if(topic.partitions, is_unknown) == 0) continue;
+      topic.problems->warning("left-out", topic.at, topic.end,
+                              "the described cluster lacks partitions of \"" + topic.name +
+                                  "\" that this reassignment names; they are left out");
+    }
+    std::erase_if(list.topics, [](const DescribedTopic& topic) { return topic.partitions.empty(); });
+  }
+}
+
 std::vector<std::int32_t> listed_brokers(const ClusterInput& input) {
   std::set<std::int32_t> all;
   for (const TopicList& list : input.topic_lists) {

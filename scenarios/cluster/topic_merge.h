@@ -16,4 +16,8 @@ std::vector<DescribedTopic> merge_topics(ClusterInput& input);
 // Returns the brokers that hold a replica or that a tool lists as running, ascending.
 std::vector<std::int32_t> listed_brokers(const ClusterInput& input);
 
+// If a file describes the running cluster, removes the topics and partitions that only a reassignment names. Such a
+// reassignment is old, or belongs to another cluster.
+void drop_stale_reassignments(ClusterInput& input);
+
 }  // namespace scenarios

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """How `new` and `audit` take a cluster's files. `cluster_kinds_test.py PROGRAM`; speaks TAP."""
 
+import json
 import os
 import sys
 
@@ -152,6 +153,15 @@ def test_log_folder_alone():
     for text in ["log.dir=/var/log/shop\nshop.port=80\n", "export KAFKA_LOG_DIRS=/x\nexport KAFKA_HEAP_OPTS=-Xmx1g\n"]:
         has(made_from(text)[0].err, "neither a broker's configuration")
     same(made_from("log.dirs=/data\n")[0].returncode, 0)
+
+
+def test_stale_reassignment():
+    """A reassignment adds no topic and no partition to a described cluster"""
+    for name, number in [("old", 0), ("a", 1)]:
+        move = {"version": 1, "partitions": [{"topic": name, "partition": number, "replicas": [7, 8, 9]}]}
+        made, scenario = made_from(TOPIC, json.dumps(move))
+        has(made.err, "warning[left-out]")
+        same(scenario, made_from(TOPIC, "")[1].replace("Made from f0.", "Made from f0, f1."))
 
 
 if __name__ == "__main__":
