@@ -8,6 +8,7 @@
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
+#include "scenarios/plan/plan_builder.h"
 #include "scenarios/plan/topics.h"
 
 namespace scenarios {
@@ -298,6 +299,10 @@ class Reader {
       const auto broker = whole_number<std::int32_t>(part);
       if (!broker || *broker < 0) {
         error("bad-value", begin, std::max(end, begin + 1), "brokers are numbers with commas between them");
+        return brokers;
+      }
+      if (brokers.size() == static_cast<std::size_t>(kBrokersMax)) {
+        error("too-many", begin, end, "a list has at most " + std::to_string(kBrokersMax) + " brokers");
         return brokers;
       }
       if (std::find(brokers.begin(), brokers.end(), *broker) != brokers.end()) {

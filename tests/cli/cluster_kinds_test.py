@@ -164,5 +164,10 @@ def test_stale_reassignment():
         same(scenario, made_from(TOPIC, "")[1].replace("Made from f0.", "Made from f0, f1."))
 
 
+def test_long_list():
+    """The reader stops at the first broker beyond the limit"""
+    has(made_from(PARTITION + "".join(f",{n}" for n in range(4, 2000)))[0].err, "a list has at most 1000 brokers")
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))
