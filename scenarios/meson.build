@@ -38,6 +38,7 @@ scenarios_sources = with_rules + files(
   'cluster/cluster_weakness.cpp',
   'cluster/compose.cpp',
   'cluster/compose_services.cpp',
+  'cluster/compose_topics.cpp',
   'cluster/deployment.cpp',
   'cluster/deployment_draft.cpp',
   'cluster/environment_file.cpp',

@@ -6,6 +6,7 @@
 
 #include "model/base/lower_case.h"
 #include "model/base/small_vec.h"
+#include "scenarios/cluster/compose_topics.h"
 #include "scenarios/cluster/kafka_images.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/yaml/yaml_documents.h"
@@ -62,6 +63,7 @@ class ComposeReader {
       read_topics(kafka);
       warn_of_ignored(kafka);
     }
+    for (const ComposeService& service : services_) read_created_topics(service, draft_);
     tell_assumptions();
   }
 

@@ -89,6 +89,9 @@ class ServiceReader {
       if (const Value* volumes = value_at(*document.root, "volumes")) {
         for (const Member& volume : volumes->members) {
           if (text_at(volume.value, "driver_opts type") == "tmpfs") tmpfs_volumes_.insert(volume.key);
+          if (!text_at(volume.value, "driver_opts device").empty() || text_at(volume.value, "external") == "true") {
+            filled_volumes_.insert(volume.key);
+          }
         }
       }
       for (const Member& member : services_in(*document.root).members) {
@@ -148,8 +151,8 @@ class ServiceReader {
       if (const Value* count = value_at(body, path)) service.replicas = text_of(file, count->text, *count);
     }
     service.is_global = service.is_global || text_at(body, "deploy mode") == "global";
-    read_words(file, body, "entrypoint", service.entrypoint);
-    read_words(file, body, "command", service.command);
+    read_words(file, body, "entrypoint", service.entrypoint, service);
+    read_words(file, body, "command", service.command, service);
     service.has_env_file = service.has_env_file || !items_at(body, "env_file").empty();
     service.has_profiles = service.has_profiles || !items_at(body, "profiles").empty();
     if (const Value* environment = value_at(body, "environment")) read_environment(file, *environment, service);
@@ -178,10 +181,15 @@ class ServiceReader {
     service.missing_base = name;
   }
 
-  void read_words(std::size_t file, const Value& body, std::string_view key, std::string& words) {
+  void read_words(std::size_t file, const Value& body, std::string_view key, std::string& words,
+                  ComposeService& service) {
     if (body.find(key) == nullptr) return;
     words.clear();
-    for (const Value& word : items_at(body, key)) words += text_of(file, word.text, word).text + " ";
+    for (const Value& word : items_at(body, key)) {
+      const ComposeText text = text_of(file, word.text, word);
+      words += text.text + " ";
+      service.defaulted_in_command.insert(text.defaulted.begin(), text.defaulted.end());
+    }
     words = std::string(trimmed(words, " \n"));
   }
 
@@ -226,7 +234,12 @@ class ServiceReader {
         const std::string_view source = mount.is_string() ? parts.front() : text_at(mount, "source");
 
         const bool is_tmpfs = key == "tmpfs" || text_at(mount, "type") == "tmpfs" || tmpfs_volumes_.contains(source);
-        service.mounts.push_back({std::string(trimmed(target, "/")), is_tmpfs});
+        const std::string_view origin =
+            mount.is_string() ? std::string_view(text).substr(0, text.rfind(target)) : source;
+        const bool is_bind = text_at(mount, "type") == "bind" || origin.starts_with('.') ||
+                             contains_any(origin, {"/", "\\", "~", "$"}) || filled_volumes_.contains(source);
+        service.mounts.push_back(
+            {std::string(trimmed(target, "/")), is_tmpfs, !is_tmpfs && (key != "volumes" || is_bind)});
       }
     }
   }
@@ -235,6 +248,7 @@ class ServiceReader {
   DeploymentDraft& draft_;
   std::set<std::pair<std::size_t, std::string>> bases_;
   std::set<std::string_view> tmpfs_volumes_;
+  std::set<std::string_view> filled_volumes_;  // with files from outside of Compose
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -29,6 +30,7 @@ struct ComposeVariable {
 struct ComposeMount {
   std::string target;  // without a slash at either end
   bool is_tmpfs = false;
+  bool supplies_files = false;  // a plain volume starts with the files of the image
 };
 
 struct ComposeService {
@@ -37,6 +39,7 @@ struct ComposeService {
   std::vector<std::string> hosts;  // its name, host name and container name
   ComposeText image;
   std::string entrypoint, command;
+  std::set<std::string> defaulted_in_command;  // variables whose default was used in these two
   std::map<std::string, ComposeVariable> environment;
   std::vector<ComposeMount> mounts;
   ComposeText replicas;    // empty: one

@@ -291,7 +291,7 @@ class KafkaServiceReader {
     constexpr auto kFolders = std::to_array<std::string_view>(
         {"bitnami/kafka/config", "etc/kafka", "mnt/shared/config", "opt/bitnami/kafka/config", "opt/kafka/config"});
     const auto holds_settings = [&](const ComposeMount& mount) {
-      return !mount.is_tmpfs &&
+      return mount.supplies_files &&
              (mount.target.ends_with("server.properties") || mount.target.ends_with("/kafka.properties") ||
               model::is_among(kFolders, mount.target));
     };

@@ -25,6 +25,10 @@ HEADER = "Topic: a\tPartitionCount: 1\tReplicationFactor: 3\tConfigs: min.insync
 PARTITION = "\n\tTopic: a\tPartition: 0\tLeader: 1\tReplicas: 1,2,3"
 TOPIC = HEADER + PARTITION + "\tIsr: 1,2,3\n"
 LOG = "[t] INFO KafkaConfig values: \n\tbroker.id = 1\n\tbroker.rack = r9\n\tmin.insync.replicas = 2\n"
+COMPOSE = (
+    "services:\n  k:\n    image: apache/kafka:3.7.0\n    environment:\n      KAFKA_NODE_ID: 5\n"
+    "      KAFKA_PROCESS_ROLES: broker,controller\n      KAFKA_CONTROLLER_QUORUM_VOTERS: 5@k:9093\n"
+)
 LOG_END = "\tunclean.leader.election.enable = true\n (kafka.server.KafkaConfig)\n"
 
 
@@ -167,6 +171,24 @@ def test_stale_reassignment():
 def test_long_list():
     """The reader stops at the first broker beyond the limit"""
     has(made_from(PARTITION + "".join(f",{n}" for n in range(4, 2000)))[0].err, "a list has at most 1000 brokers")
+
+
+def test_compose_commands():
+    """Literal commands create topics, other commands are an assumption, and a plain volume supplies no settings"""
+    script = (
+        "kafka-topics --bootstrap-server $$B --create --topic jobs --partitions=2 \\\n"
+        "        --replication-factor 1 --config unclean.leader.election.enable=true && echo done\n"
+        "      # kafka-topics --create --topic retired\n"
+    )
+    compose = COMPOSE + "    volumes: ['%s:/mnt/shared/config']\n  init:\n    image: tools\n    command: |\n      %s"
+    made, scenario = made_from(compose % ("settings", script))
+    topic = json.loads(scenario)["topics"][0]
+    same((topic["name"], len(topic["assignment"])), ("jobs", 2))
+    has(scenario, '"unclean.leader.election.enable": true')
+    same([words for words in ("retired", "mounted", "cannot resolve") if words in made.out + scenario], [])
+    made = made_from(compose % ("./settings", "for t in a b; do kafka-topics --create --topic $$t; done\n"))[0]
+    has(made.out, "The service init creates or alters topics with commands that Fencepost cannot resolve")
+    has(made.out, "a mounted properties file")
 
 
 if __name__ == "__main__":
