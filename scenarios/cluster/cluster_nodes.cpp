@@ -105,14 +105,14 @@ class NodeDecider {
     }
     if (assumed.empty()) return {};
     input_.assumptions.push_back(
-        "The files do not say how many brokers there are. Assumed, with the same settings: " + text_of(assumed) + ".");
+        "The files do not say how many brokers there are. Added, with the same settings: " + text_of(assumed) + ".");
     return assumed;
   }
 
   void tell_assumed_controllers(std::size_t count, const std::string& kind) {
     if (are_voters_named_ || is_deployed()) return;
-    input_.assumptions.push_back("The quorum is assumed to have " + std::to_string(count) + " " + kind +
-                                 (count == 1 ? "" : "s") + "; add kafka-metadata-quorum.sh describe --status.");
+    input_.assumptions.push_back("The quorum has " + std::to_string(count) + " " + kind + (count == 1 ? "" : "s") +
+                                 "; add kafka-metadata-quorum.sh describe --status.");
   }
 
   void decide_combined(const Ids& both) {

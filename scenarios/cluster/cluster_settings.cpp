@@ -154,7 +154,7 @@ std::string use_min_insync_of_controllers(const std::vector<NodeFile>& nodes, co
   const std::int32_t of_brokers = topic_defaults(sketch, profile).min_insync;
   if (lowest == nullptr) {
     if (of_brokers == 1) return "";
-    return "Controllers are assumed to have min.insync.replicas=" + std::to_string(of_brokers) +
+    return "Controllers have min.insync.replicas=" + std::to_string(of_brokers) +
            ", which counts with eligible leader replicas; add a controller's file.";
   }
   const std::string value = std::to_string(lowest->broker.min_insync_replicas);

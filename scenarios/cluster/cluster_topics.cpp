@@ -217,7 +217,7 @@ class Chooser {
     }
     if (!revived_.empty()) {
       const std::string more = revived_.size() == 1 ? "" : " and " + std::to_string(revived_.size() - 1) + " more";
-      result_.assumptions.push_back("A running replica is assumed to lead " + revived_.front() + more +
+      result_.assumptions.push_back("A running replica leads " + revived_.front() + more +
                                     ", although the files show no leader.");
     }
     if (result_.topics.empty()) report_no_topic();

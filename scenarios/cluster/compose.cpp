@@ -90,7 +90,7 @@ class ComposeReader {
     }
     std::erase_if(kafka_, is_optional);
     if (names.empty()) return;
-    draft_.assume("Services with profiles are assumed not to run (" + shown_names(names) +
+    draft_.assume("Services with profiles do not run (" + shown_names(names) +
                   "); remove their profiles to include them.");
   }
 
@@ -103,7 +103,7 @@ class ComposeReader {
                     "this Compose file has no Kafka broker, and the files that it includes are not read",
                     std::string(kResolveHint));
       }
-      draft_.assume("The files under include are assumed to add no brokers; " + std::string(kResolveHint) + ".");
+      draft_.assume("The files under include add no brokers; " + std::string(kResolveHint) + ".");
     }
   }
 
@@ -285,7 +285,7 @@ class ComposeReader {
       draft_.add_topic({at.file, at.begin, at.end, std::string(parts.front()), count(1), count(2), {}});
       if (kafka.creates_topics) continue;
       draft_.assume(
-          "The image ignores KAFKA_CREATE_TOPICS, but its topics are assumed to exist as written; the output of "
+          "The image ignores KAFKA_CREATE_TOPICS, but its topics exist as written; the output of "
           "kafka-topics.sh --describe shows the real topics.");
     }
   }
@@ -312,20 +312,19 @@ class ComposeReader {
     }
     for (const auto& [where, names] : hidden) {
       draft_.assume("Further settings of " + shown_names(names) + " are in " + where +
-                    ", and are assumed to be the defaults; " +
+                    ", and have their default values; " +
                     (contains_text(where, "properties") ? "give that file instead" : std::string(kResolveHint)) + ".");
     }
     if (!unset_.empty()) {
-      draft_.assume("The file gives no value for " + shown_names(unset_) +
-                    ", so the dependent settings are assumed to be unset; " + std::string(kResolveHint) + ".");
+      draft_.assume("The file gives no value for " + shown_names(unset_) + ", so the dependent settings are unset; " +
+                    std::string(kResolveHint) + ".");
     }
     if (!defaulted_.empty()) {
-      draft_.assume("The file's defaults are assumed for " + shown_names(defaulted_) + "; " +
-                    std::string(kResolveHint) + ".");
+      draft_.assume("The file's defaults apply to " + shown_names(defaulted_) + "; " + std::string(kResolveHint) + ".");
     }
     if (!numbered_.empty() && ids_.size() > 1) {
       draft_.assume("The file gives no id to " + shown_names(numbered_) +
-                    ", so ids are assumed in the order of the services; set node.id or broker.id.");
+                    ", so ids follow the order of the services; set node.id or broker.id.");
     }
   }
 

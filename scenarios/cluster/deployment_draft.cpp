@@ -103,7 +103,7 @@ void DeploymentDraft::add_version(std::string_view number) {
 
 Result<Deployment> DeploymentDraft::finish() {
   if (versions_.size() > 1) {
-    assume("The images have different versions (" + shown_names(versions_) + "), and all nodes are assumed to run " +
+    assume("The images have different versions (" + shown_names(versions_) + "), and all nodes run " +
            deployment_.version + "; set --kafka-version.");
   }
   if (has_failed()) {

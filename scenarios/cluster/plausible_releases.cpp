@@ -68,7 +68,6 @@ class ReleaseDecider {
     for (const ReleaseCandidate& candidate : candidates_) decision.plausible.push_back(release_of(candidate));
     decision.doubt = doubt();
     set_levels(chosen, decision);
-    tell_patch_release(decision.release.version);
     return decision;
   }
 
@@ -184,7 +183,8 @@ class ReleaseDecider {
 
   KafkaRelease release_of(const ReleaseCandidate& candidate) const {
     const std::string& minor = model::profiles()[static_cast<std::size_t>(candidate.line)].version;
-    return {candidate.is_kraft ? "kraft" : "zookeeper", version_.empty() ? minor : version_, candidate.has_elr};
+    return {candidate.is_kraft ? "kraft" : "zookeeper", version_.empty() ? named_release(minor) : version_,
+            candidate.has_elr};
   }
 
   std::string doubt() const {
@@ -228,21 +228,18 @@ class ReleaseDecider {
     }
   }
 
-  // A minor version stands for its last patch release, which may have fixes that the cluster lacks.
-  void tell_patch_release(const std::string& version) {
-    const auto used = model::release_of(version);
+  // A minor version stands for its last patch release. Returns the oldest patch release in the files instead, if that
+  // release lacks some fixes.
+  std::string named_release(std::string version) const {
     for (const ReleaseClue& clue : input_.clues) {
-      const auto named = model::release_of(clue.patch_release);
+      const auto used = model::release_of(version), named = model::release_of(clue.patch_release);
       if (!used || !named || named->line != used->line) continue;
       const auto is_later_fix = [&](const model::Change& change) {
         return change.gate != model::Gate::client && model::has(*used, change) && !model::has(*named, change);
       };
-      if (std::none_of(model::changes().begin(), model::changes().end(), is_later_fix)) continue;
-      input_.assumptions.push_back("The rules include the fixes of Kafka " + model::text_of(*used) +
-                                   "; set --kafka-version " + clue.patch_release + " for the version in " +
-                                   file_name_of(clue.place.file->name) + ".");
-      return;
+      if (std::any_of(model::changes().begin(), model::changes().end(), is_later_fix)) version = clue.patch_release;
     }
+    return version;
   }
 
   const ClusterFiles& options_;

@@ -118,7 +118,7 @@ class ProducerReader {
     if (!conflict.empty()) part_.place.error("conflict", conflict);
     if (!acks_ && !is_librdkafka_) {
       assumptions.push_back(file_name_of(part_.place.file->name) +
-                            " sets no acks, so acks=all is assumed; Java clients before 3.0 use acks=1.");
+                            " sets no acks, so acks=all applies; Java clients before 3.0 use acks=1.");
     }
     return producer;
   }

@@ -134,11 +134,11 @@ class StrimziReader {
       return;
     }
     if (kraft == "migration" || kraft == "rollback") {
-      draft_.assume("The cluster is migrating between ZooKeeper and KRaft, and is assumed to run in " +
+      draft_.assume("The cluster is migrating between ZooKeeper and KRaft, and runs in " +
                     std::string(is_kraft ? "KRaft" : "ZooKeeper") + " mode.");
     }
     if (!is_kraft && text_at(*kafka.root, "spec zookeeper storage type") == "ephemeral") {
-      draft_.assume("ZooKeeper is assumed to keep its data, although spec.zookeeper.storage is ephemeral.");
+      draft_.assume("ZooKeeper keeps its data, although spec.zookeeper.storage is ephemeral.");
     }
     read_version(*kafka.root);
     assign_ids(pools);
@@ -153,7 +153,7 @@ class StrimziReader {
     const std::string_view level = text_at(kafka, "spec kafka metadataVersion");
     const std::string line(level.substr(0, level.find('-')));
     if (line.empty() || version == line || version.starts_with(line + ".")) return;
-    draft_.assume("The cluster is assumed to have the features of Kafka " + shown_name(version) +
+    draft_.assume("The cluster has the features of Kafka " + shown_name(version) +
                   ", although its metadataVersion is " + shown_name(level) +
                   "; the output of kafka-features.sh describe shows the real features.");
   }
@@ -196,7 +196,7 @@ class StrimziReader {
     if (volumes != nullptr && pool.is_ephemeral &&
         !std::all_of(volumes->items.begin(), volumes->items.end(), is_ephemeral)) {
       draft_.assume("Only some volumes of " + shown_name(pool.name) +
-                    " are ephemeral, but a restart is assumed to lose all of them.");
+                    " are ephemeral, but a restart loses all of them.");
     }
     return pool;
   }
@@ -244,7 +244,7 @@ class StrimziReader {
     }
     if (pools_numbered_in_turn > 1) {
       draft_.assume(
-          "Node ids are assumed to follow the alphabetical order of the node pools; kubectl get kafkanodepool -o yaml "
+          "Node ids follow the alphabetical order of the node pools; kubectl get kafkanodepool -o yaml "
           "shows the real ids.");
     }
   }
@@ -281,8 +281,7 @@ class StrimziReader {
       }
     }
     if (brokers > 1) {
-      draft_.assume("Kubernetes chooses the racks, so the brokers are assumed to be spread evenly over " +
-                    std::to_string(std::min(brokers, kAssumedZones)) +
+      draft_.assume("Kubernetes spreads the brokers evenly over " + std::to_string(std::min(brokers, kAssumedZones)) +
                     " zones; the output of kafka-configs.sh --describe --all shows the real racks.");
     }
   }

@@ -191,5 +191,12 @@ def test_compose_commands():
     has(made.out, "a mounted properties file")
 
 
+def test_patch_release():
+    """The patch release of an image is used, and no assumption repeats its label"""
+    has(made_from(COMPOSE)[1], '"version": "3.7.0"')
+    lines = made_from("node.id=1\nprocess.roles=broker\n", "linger.ms=1\n")[0].out.lower().splitlines()
+    same(max(line.count("assumed") for line in lines), 1)
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))

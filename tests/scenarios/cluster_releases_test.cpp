@@ -119,7 +119,7 @@ TEST_CASE("the complete key list of each release allows that release and few oth
 TEST_CASE("logs of a rolling upgrade allow every version between them") {
   const ClusterFile log = tool_output("server-log.out");
   CHECK(ranges_of(given({log, {"other", edited(log, "3.7.2", "7.9.0-ccs").text}})) == "kraft 3.7-3.9");
-  CHECK(mentions(load_cluster(given({edited(log, "3.7.2", "3.7.0")})).assumptions, "set --kafka-version 3.7.0"));
+  CHECK(load_cluster(given({edited(log, "3.7.2", "3.7.0")})).described.release.version == "3.7.0");
 }
 
 TEST_CASE("an option that contradicts weak evidence is used, with a warning") {
@@ -158,7 +158,7 @@ TEST_CASE("with eligible leader replicas the controller's min.insync.replicas is
   CHECK(mentions(overruled.warnings, "n9:1:1: warning[conflict]: with eligible leader replicas"));
   const auto unknown = with_feature(given({broker}));
   CHECK(unknown.plan.config.topics[0].min_insync_replicas == 2);
-  CHECK(mentions(unknown.assumptions, "Controllers are assumed to have min.insync.replicas=2"));
+  CHECK(mentions(unknown.assumptions, "Controllers have min.insync.replicas=2"));
   const auto in_force =
       with_feature(given({tool_output("broker-configs.out"), {"c", "process.roles=controller\nnode.id=21"}}));
   CHECK(in_force.plan.config.topics[0].min_insync_replicas == 2);

@@ -59,7 +59,7 @@ TEST_CASE("the last member of the ISR of a partition without a leader is down") 
   CHECK(load_cluster(given({eligible})).first_isr() == "t all 3");
   const auto running = load_cluster(given({description({healthy, "Leader: -1 Replicas: 1,2 Isr: 2"})}));
   CHECK(running.plan.down.empty());
-  CHECK(mentions(running.assumptions, "A running replica is assumed to lead t-1"));
+  CHECK(mentions(running.assumptions, "A running replica leads t-1"));
 }
 
 TEST_CASE("a broker is down if a list of running brokers lacks it") {

@@ -125,7 +125,7 @@ TEST_CASE("a variable without a default is unset, even if this process has it") 
   CHECK(values_of(read, "broker.rack") == "k=-");
   CHECK(values_of(read, "controller.quorum.voters") == "k=3@${HOST}:9093");
   CHECK(assumes(read, "no value for KAFKA_NUM_PARTITIONS and PATH,"));
-  CHECK(assumes(read, "defaults are assumed for ID and OTHER;"));
+  CHECK(assumes(read, "defaults apply to ID and OTHER;"));
   CHECK_FALSE(assumes(read, "fish"));
 }
 
@@ -145,7 +145,7 @@ TEST_CASE("only the services that run Kafka's server are brokers") {
               "command: 'bin/kafka-server-start.sh a --override broker.id=3 --override zookeeper.connect=$${ZK}'") +
       zookeeper_broker(4, "profiles: [large]") + zookeeper_broker(5, "scale: 0"));
   CHECK(values_of(read, "broker.id") == "k1=1 own=2 direct=3");
-  CHECK(assumes(read, "not to run (k4)"));
+  CHECK(assumes(read, "do not run (k4)"));
   CHECK(errors_of(read_services(service("db", "postgres", ""))) == "1.yml:1 no-broker");
 }
 
