@@ -4,6 +4,7 @@
 #include <array>
 #include <filesystem>
 
+#include "cli/folder_extras.h"
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/standard_input.h"
@@ -68,7 +69,7 @@ bool read_folder(const std::string& command, const std::string& folder, scenario
   const std::size_t before = files.properties.size();
   const bool has_description = files.topics && is_description(scenarios::recognise_file(files.topics->text));
   std::vector<std::string> left_out;
-  std::vector<scenarios::ClusterFile> descriptions;
+  std::vector<scenarios::ClusterFile> taken, descriptions;
   std::optional<scenarios::ClusterFile> foreign;
   for (const std::string& path : files_in(folder)) {
     auto text = read_input(path, scenarios::kDescriptionBytesMax, Unmarked::latin1);
@@ -83,13 +84,16 @@ bool read_folder(const std::string& command, const std::string& folder, scenario
       if (!text.value || !recognised.is_empty) left_out.push_back(path);
       if (text.value && recognised.is_foreign && !foreign) foreign = {path, std::move(*text.value)};
     } else if (!is_description(recognised)) {
-      files.properties.push_back({path, std::move(*text.value)});
+      taken.push_back({path, std::move(*text.value)});
     } else if (!has_description) {
       descriptions.push_back({path, std::move(*text.value)});
     }
   }
   // A scenario names its files in this order, so it is the same as with --topics.
-  for (scenarios::ClusterFile& file : descriptions) files.properties.push_back(std::move(file));
+  for (scenarios::ClusterFile& file : descriptions) taken.push_back(std::move(file));
+  const std::string start = "fencepost " + command + ": left out of " + folder + ": ";
+  for (const std::string& line : remove_unusable_extras(taken)) print_error(start + line + "\n");
+  for (scenarios::ClusterFile& file : taken) files.properties.push_back(std::move(file));
   if (files.properties.size() > before) {
     tell_left_out(command, " of " + folder, left_out);
   } else if (foreign) {

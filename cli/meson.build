@@ -45,6 +45,7 @@ cli_sources = with_rules + files(
   'commands/step_session.cpp',
   'commands/step_session_forks.cpp',
   'commands/step_session_shows.cpp',
+  'folder_extras.cpp',
   'lessons.cpp',
   'load.cpp',
   'main.cpp',

@@ -113,6 +113,12 @@ class ProducerReader {
       return std::any_of(producer.config.begin(), producer.config.end(),
                          [&](const auto& row) { return row.key == key; });
     };
+    if (is_set("delivery.timeout.ms") && config.delivery_timeout < config.linger + config.request_timeout) {
+      values_.at("delivery.timeout.ms")
+          .place.warning("conflict",
+                         "delivery.timeout.ms must be at least linger.ms + request.timeout.ms; it is taken as not set");
+      std::erase_if(producer.config, [](const SketchSetting& row) { return row.key == "delivery.timeout.ms"; });
+    }
     const ExplicitKeys set{is_set("enable.idempotence"), is_set("delivery.timeout.ms"), is_set(kInFlightKey)};
     const std::string conflict = settle_producer(config, set, profile_.version).conflict;
     if (!conflict.empty()) part_.place.error("conflict", conflict);

@@ -182,8 +182,7 @@ def test_compose_commands():
     )
     compose = COMPOSE + "    volumes: ['%s:/mnt/shared/config']\n  init:\n    image: tools\n    command: |\n      %s"
     made, scenario = made_from(compose % ("settings", script))
-    topic = json.loads(scenario)["topics"][0]
-    same((topic["name"], len(topic["assignment"])), ("jobs", 2))
+    same(json.loads(scenario)["cluster"]["topics"]["jobs"]["partitions"], [[5], [5]])
     has(scenario, '"unclean.leader.election.enable": true')
     same([words for words in ("retired", "mounted", "cannot resolve") if words in made.out + scenario], [])
     made = made_from(compose % ("./settings", "for t in a b; do kafka-topics --create --topic $$t; done\n"))[0]
@@ -196,6 +195,26 @@ def test_patch_release():
     has(made_from(COMPOSE)[1], '"version": "3.7.0"')
     lines = made_from("node.id=1\nprocess.roles=broker\n", "linger.ms=1\n")[0].out.lower().splitlines()
     same(max(line.count("assumed") for line in lines), 1)
+
+
+def test_folder_extras():
+    """A folder with a broker's properties is not refused for another file, and is not merged with another cluster"""
+    broker = {"b.properties": "node.id=1\nprocess.roles=broker\n"}
+    expected = made_from(folder=broker)[1]
+    for name, text in [
+        ("ui.yml", "services:\n  ui:\n    image: dashboard\n"),
+        ("show.sh", 'grep -A300 "KafkaConfig values:" server.log\n'),
+        ("producer.properties", "acks=all # safest\n"),
+        ("compose.yml", COMPOSE),
+        ("other-roles.yml", COMPOSE.replace("5", "1")),
+    ]:
+        made, scenario = made_from(folder={**broker, name: text})
+        same((scenario, len(made.err.splitlines())), (expected, 1))
+        has(made.err, f"left out of folder: {name}: ")
+    made, scenario = made_from(folder={**broker, "producer.properties": "acks=1\ndelivery.timeout.ms=10000\n"})
+    has(made.err, "warning[conflict]: delivery.timeout.ms")
+    has(scenario, '"acks": 1')
+    same(made_from(folder={**broker, "c.properties": "node.id=x\n", "p": "acks=1\n"})[0].returncode, 65)
 
 
 if __name__ == "__main__":
