@@ -15,7 +15,9 @@
 #include "cli/collect/tool_process.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "scenarios/cluster/cluster_input.h"
 #include "scenarios/cluster/topic_description.h"
+#include "scenarios/cluster/topic_merge.h"
 #include "scenarios/json/text_parts.h"
 
 namespace cli {
@@ -109,6 +111,19 @@ bool has_only_log_lines(std::string_view output) {
                              [](std::string_view line) { return line.empty() || line.starts_with('['); });
 }
 
+// Returns why an audit would refuse this output. An optional output need not name a broker.
+std::optional<ToolFailure> reading_failure(const KafkaTool& tool, const std::string& output) {
+  scenarios::ClusterInput input;
+  scenarios::read_cluster_input({{{std::string(tool.file), output}}, {}, {}}, input);
+  if (!input.has_errors()) scenarios::merge_topics(input);
+  std::vector<scenarios::Problem> errors, warnings;
+  scenarios::take_problems(input, errors, warnings);
+  for (const scenarios::Problem& error : errors) {
+    if (error.code != "no-broker") return ToolFailure{"an audit cannot read the output: " + error.message, ""};
+  }
+  return std::nullopt;
+}
+
 // Returns the text to save. That text is empty only for a cluster without topics.
 std::variant<std::string, ToolFailure> ask_tool(const KafkaTool& tool, const CollectArguments& collect) {
   const std::vector<std::string> command = tool_command(tool, collect);
@@ -121,6 +136,9 @@ std::variant<std::string, ToolFailure> ask_tool(const KafkaTool& tool, const Col
     return ToolFailure{"the output is larger than the " + std::to_string(scenarios::kDescriptionBytesMax >> 20U) +
                            " MiB that an audit reads",
                        ""};
+  }
+  if (!kept.empty() && !tool.is_required) {
+    if (std::optional<ToolFailure> failure = reading_failure(tool, kept)) return std::move(*failure);
   }
   if (!kept.empty()) return kept;
   if (tool.kept_of != kept_of_topics || !has_only_log_lines(run.out)) {

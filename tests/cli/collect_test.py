@@ -391,5 +391,15 @@ def test_manual():
         same((command, result.returncode, result.err if result.returncode else ""), (command, 0, ""))
 
 
+def test_unreadable_optional_output():
+    """An optional output that the audit would refuse is dropped with one line"""
+    for old, new in [("orders-0", "orders-200000"), ('"version":1}', "")]:
+        cluster = Cluster()
+        cluster.tool("kafka-log-dirs", out=OUTPUTS["kafka-log-dirs"].replace(old, new))
+        result = cluster.audit()
+        has(result.err, "continuing without kafka-log-dirs: an audit cannot read the output: ")
+        same((result.returncode, "log-dirs.txt" in cluster.saved()), (0, False))
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))
