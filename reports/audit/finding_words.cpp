@@ -310,7 +310,7 @@ std::string subject_of(const sim::AuditFinding& finding, const sim::Audit& audit
 }
 
 std::string cause_of(const sim::AuditFinding& finding) {
-  const std::string text = own_cause_of(finding);
+  std::string text = own_cause_of(finding);
   if (sim::is_of_quorum(finding.risk.cause)) return text + " Without it, no failed leader is replaced.";
   if (!model::is_among(finding.topics, sim::kConsumerOffsets)) return text;
   const std::string groups = finding.risk.effect == Effect::loss

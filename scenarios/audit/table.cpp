@@ -92,6 +92,7 @@ std::vector<Classes> rows_in(const sim::Plan& cluster, const Survey& survey) {
     rows[safety].insert(rows[safety].end(), classes.begin(), classes.end());
   }
   std::vector<Classes> ordered;
+  ordered.reserve(rows.size());
   for (const auto& [safety, classes] : rows) ordered.push_back(classes);
   return ordered;
 }

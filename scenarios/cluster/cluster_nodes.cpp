@@ -40,7 +40,7 @@ class NodeDecider {
       brokers.insert(both.begin(), both.end());
     }
     sketch_.brokers.assign(brokers.begin(), brokers.end());
-    const Ids assumed = assume_brokers();
+    Ids assumed = assume_brokers();
     if (sketch_.brokers.size() > static_cast<std::size_t>(kBrokersMax)) {
       first_file().error("out-of-range", "a scenario has at most " + std::to_string(kBrokersMax) + " brokers, not " +
                                              std::to_string(sketch_.brokers.size()));

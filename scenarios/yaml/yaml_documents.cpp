@@ -56,7 +56,7 @@ class YamlEvents {
   }
   // libyaml's messages are fixed texts, so they repeat nothing from the file.
   std::string error_text() const {
-    const std::string problem = parser_.problem != nullptr ? parser_.problem : "it cannot be read";
+    std::string problem = parser_.problem != nullptr ? parser_.problem : "it cannot be read";
     if (parser_.context == nullptr) return problem;
     return problem + " " + parser_.context + " from line " + std::to_string(parser_.context_mark.line + 1);
   }

@@ -64,8 +64,7 @@ TEST_CASE("properties, variables, JSON and the output of Kafka's tools are never
            "Metadata for all topics (from broker 1: a:9092/1):\n 1 brokers:\n  broker 1 at a:9092\n",
            "Querying brokers for log directories information\n{\"brokers\":[]}\n",
            "[2026-01-05 09:00:01,120] INFO KafkaConfig values: \n\tbroker.id = 1\n (kafka.server.KafkaConfig)\n",
-           "[2026-01-05 09:00:01,120] INFO starting\nstate:\n  a: b\n[2026] INFO KafkaConfig values:\n\tbroker.id = "
-           "1\n",
+           "[2026-01-05 09:00:01,120] INFO up\nstate:\n  a: b\n[2026] INFO KafkaConfig values:\n\tbroker.id = 1\n",
        }) {
     CAPTURE(std::string(text));
     CHECK(kind_of(text) == "");
