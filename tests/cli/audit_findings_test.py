@@ -209,7 +209,7 @@ def test_short_repair():
     file = PLACE.write("z.json", json.dumps({"cluster": {"version": "3.9", "topics": {"t": [[1, 2, 3]]}}}))
     text = PLACE.run("audit", file, "--repair", "5s", "--pairs", "1", "-v").out
     same(float(re.search(r"no leader +([\d.]+) s, past the repair", text)[1]) > 10, True)
-    has(text, "a longer --repair may show more harm")
+    has(text, "Assumed: Machines return after 5 s")
     same("NO LEADER" in text or "WRITES STOP" in text, False)
 
 
