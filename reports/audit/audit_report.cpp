@@ -46,8 +46,10 @@ FindingBlock block_of(const sim::AuditFinding& finding, const sim::Audit& audit,
   block.title = heading_of(finding) + ": " + subject_of(finding, audit);
   if (!finding.assumption.empty()) block.title += " (assumed: " + finding.assumption + ")";
   block.why = cause_of(finding);
-  if (finding.risk.failures > 0)
-    block.how = fmt::format("{} ({}).", finding.failures, counted(finding.machines, "machine"));
+  if (finding.risk.failures > 0) {
+    const bool is_plain = finding.risk.failures == 1 && finding.machines == 1;
+    block.how = finding.failures + (is_plain ? "." : " (" + counted(finding.machines, "machine") + ").");
+  }
   if (!finding.losses.empty()) block.how += " " + losses_text(finding.losses);
   block.fix = finding.fix ? summary_of(*finding.fix) : "None found: the usual changes did not remove this finding.";
   if (finding.fix) {
@@ -102,7 +104,7 @@ class AuditText {
       if (rank < whole || !follows_short) text += "\n";
       follows_short = rank >= whole;
       append_wrapped(text, blocks_[i].title, kLabelColumns, columns_, 0);
-      text += rank < whole ? whole_block(blocks_[i]) : labelled("  fix   ", blocks_[i].fix);
+      text += rank < whole ? whole_block(blocks_[i]) : short_block(blocks_[i]);
     }
     if (shown < blocks_.size())
       text += "... and " + counted(static_cast<std::int64_t>(blocks_.size() - shown), "more finding") + "\n";
@@ -132,6 +134,15 @@ class AuditText {
     std::string line = label;
     append_wrapped(line, text, label.size(), columns_);
     return text.empty() ? "" : line;
+  }
+
+  // Only the fix. Several commands are in a file, and a single command is shown if one failure is enough.
+  std::string short_block(const FindingBlock& block) const {
+    if (block.commands.size() > 1)
+      return labelled("  fix   ", block.fix + " See " + context_.folder + command_file_of(*block.finding->fix, audit_));
+    const bool has_command = !block.commands.empty() && block.finding->risk.failures < 2;
+    return labelled("  fix   ", block.fix) +
+           (has_command ? std::string(kLabelColumns, ' ') + one_line(block.commands.front()) + "\n" : "");
   }
 
   // A command stays on one line, so that it can be copied.

@@ -46,14 +46,23 @@ std::array<std::size_t, 4> badness_of(const Survey& survey) {
   return counts;
 }
 
-std::vector<AuditCase> variations_of(const AuditInput& input, std::size_t release) {
+// A loss by two failures that depends on the controllers' racks matters only for a partition without another loss.
+Depth depth_of_racks(const AuditInput& input, const Survey& survey) {
+  const auto keeps_records = [](const Surveyed& one) {
+    return std::none_of(one.tried->risks.begin(), one.tried->risks.end(),
+                        [](const auto& row) { return row.first.effect == sim::Effect::loss; });
+  };
+  return !input.is_scenario && model::has_any(survey, keeps_records) ? Depth::rack_pairs : Depth::racks;
+}
+
+std::vector<AuditCase> variations_of(const AuditInput& input, std::size_t release, Depth depth) {
   const sim::Plan& plan = input.releases[release].plan;
   std::vector<AuditCase> cases;
   if (lacks_controller_racks(plan)) {
     const std::size_t racks = racks_of_brokers(plan).size();
-    if (racks > 1) cases.push_back({release, Variation::controllers_spread, 0, Depth::racks});
+    if (racks > 1) cases.push_back({release, Variation::controllers_spread, 0, depth});
     for (std::size_t rack = 0; rack < racks; ++rack)
-      cases.push_back({release, Variation::controllers_together, rack, Depth::racks});
+      cases.push_back({release, Variation::controllers_together, rack, depth});
   }
   const std::size_t placements = input.placed_topics.empty() ? 0 : std::min(plan.config.brokers.size(), kPlacementsMax);
   for (std::size_t placement = 0; placement < placements; ++placement)
@@ -106,7 +115,8 @@ AuditCases try_cases(const AuditInput& input, Surveyor& surveyor) {
   }
   for (std::size_t release = 0; release < input.releases.size(); ++release) {
     if (cases.all[release].depth < Depth::thorough) continue;
-    for (AuditCase& one : variations_of(input, release)) survey(cases.all.emplace_back(std::move(one)));
+    const Depth depth = depth_of_racks(input, cases.all[release].survey);
+    for (AuditCase& one : variations_of(input, release, depth)) survey(cases.all.emplace_back(std::move(one)));
   }
   return cases;
 }

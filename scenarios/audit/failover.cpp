@@ -55,11 +55,12 @@ struct Failovers {
 };
 
 // Settings are compared by these times, so the luck of a producer has no part in them.
-Failovers longest_failovers(const std::vector<sim::Attempt>& attempts) {
+// Only attempts with the seed `seed` count, because each moment of a failure has a seed of its own.
+Failovers longest_failovers(const std::vector<sim::Attempt>& attempts, std::uint64_t seed) {
   Failovers longest;
   for (const sim::Attempt& attempt : attempts) {
     const sim::Damage& refused = attempt.damage[sim::Harm::writes_refused];
-    if (attempt.failures.size() != 1 || refused.until_repair || refused.is_endless || attempt.is_second_look) continue;
+    if (attempt.failures.size() != 1 || refused.until_repair || refused.is_endless || attempt.seed != seed) continue;
     longest.leaderless = std::max(longest.leaderless, {attempt.damage[sim::Harm::leaderless].amount});
     if (!attempt.leaves_producer_behind) longest.refused = std::max(longest.refused, {refused.amount});
   }
@@ -96,7 +97,7 @@ std::vector<sim::ShorterTimeout> shorter_timeouts(const Survey& survey, Surveyor
   const TriedProbe* slowest = nullptr;
   Failovers now;
   for (const Surveyed& one : survey) {
-    const Failovers own = longest_failovers(one.tried->attempts);
+    const Failovers own = longest_failovers(one.tried->attempts, one.tried->probe.plan.seed + 1);
     if (waits_for_one_broker(*one.tried) || own.leaderless + own.refused <= now.leaderless + now.refused) continue;
     slowest = one.tried;
     now = own;
@@ -105,13 +106,14 @@ std::vector<sim::ShorterTimeout> shorter_timeouts(const Survey& survey, Surveyor
   sim::WorstOptions singles = surveyor.options();
   singles.pairs = 0;
   singles.has_second_looks = false;
+  singles.is_screening = true;  // which always includes the second moment
   std::vector<sim::ShorterTimeout> shorter;
   for (const std::string& setting : halved_timeouts(slowest->probe.plan.config)) {
     sim::Plan probe = slowest->probe.plan;
     if (!apply_setting(probe, setting).empty()) continue;
     const std::vector<sim::Attempt> attempts = sim::attempts_on(probe, singles);
     surveyor.count(attempts.size());
-    const Failovers after = longest_failovers(attempts);
+    const Failovers after = longest_failovers(attempts, probe.seed + 1);
     const bool gains = is_clearly_less(after.leaderless, now.leaderless) || is_clearly_less(after.refused, now.refused);
     const bool costs = is_clearly_less(now.leaderless, after.leaderless) || is_clearly_less(now.refused, after.refused);
     const sim::Witnesses risks = sim::risks_in(probe, attempts, singles.repair, surveyor.judges_acks1());

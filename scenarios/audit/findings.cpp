@@ -128,7 +128,6 @@ std::map<GroupKey, Group> groups_in(const AuditCases& cases, const AuditInput& i
       const std::string& topic = config.topic_of(p).name;
       // Brokers write the offsets themselves, always with acks=all.
       if (risk.cause == sim::RiskCause::acks && topic == sim::kConsumerOffsets) continue;
-      if (input.is_scenario && risk.failures == 2 && presence.releases == 0) continue;
       const int by_release = (presence.releases & judges) == judges ? 0 : 1;
       Group& group =
           groups[{risk, risk == of_offsets && topic == sim::kConsumerOffsets, presence.releases == 0 ? 2 : by_release,

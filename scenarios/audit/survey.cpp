@@ -10,9 +10,9 @@ constexpr std::size_t kScreenedPairs = 10, kRackPairs = 4;
 sim::WorstOptions options_at(Depth depth, sim::WorstOptions options, const sim::Plan& cluster) {
   options.has_second_looks = options.times_all_outages = depth == Depth::table;
   options.is_screening = depth <= Depth::screening;
-  if (options.is_screening)
-    options.pairs = std::min(options.pairs, depth == Depth::racks ? kRackPairs : kScreenedPairs);
-  if (depth != Depth::racks) return options;
+  if (depth == Depth::screening) options.pairs = std::min(options.pairs, kScreenedPairs);
+  if (depth >= Depth::screening) return options;
+  options.pairs = depth == Depth::racks ? 0 : std::min(options.pairs, kRackPairs);
   for (const model::NodeId voter : cluster.config.voters) {
     if (!cluster.place_of(voter).empty()) options.racks.emplace(cluster.place_of(voter));
   }

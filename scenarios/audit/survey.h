@@ -39,10 +39,11 @@ using Survey = std::vector<Surveyed>;
 std::map<sim::Risk, std::int64_t> risks_by_partitions(const Survey& survey);
 
 enum class Depth : std::uint8_t {
-  racks,      // the failures of the racks that hold controllers, and a few pairs that begin with one of them
-  screening,  // the single failures that can change the risks, and a few pairs
-  thorough,   // every single failure at both moments, and all pairs that the options ask for
-  table,      // the same, with second looks, and always on a probe of the class's own partition
+  racks,       // the failures of the racks that hold controllers
+  rack_pairs,  // the same, and a few pairs that begin with one of them
+  screening,   // the single failures that can change the risks, and a few pairs
+  thorough,    // every single failure at both moments, and all pairs that the options ask for
+  table,       // the same, with second looks, and always on a probe of the class's own partition
 };
 
 // Except for a table, the surveyor tries no shape again that it has tried at least as deeply.
