@@ -138,7 +138,8 @@ def test_slow_producer():
     PLACE.write("slow.properties", "bootstrap.servers=k:9092\nacks=all\nlinger.ms=60000\n")
     single = write_topics(PLACE, "other.txt", {"t": ("", ["1"])})
     strict = ["--pairs", "1", "--tolerate", "1"]
-    same(audit(PLACE, *NODES[2:], "--from", "four", single, "slow.properties", *strict)["exit"], 10)
+    slow = audit(PLACE, *NODES[2:], "--from", "four", single, "slow.properties", *strict)
+    same((slow["exit"], slow["findings"][0]["harm"], slow["findings"][0]["failures"]), (10, "loss", 1))
     same(with_topics({"good": TOPICS["good"]}, "--set", "acks=1", *strict)["exit"], 10)
 
 
