@@ -189,8 +189,8 @@ struct Plan {
   std::vector<Expectation> expectations;
   std::vector<model::InvariantId> exposes;  // that the run must put to the test, else it is vacuous
   LinkSettings links;
-  std::vector<std::string> places;  // by NodeId: the rack where a node stands, empty: anywhere; none at all: no racks
-  std::vector<model::NodeId> down{};       // brokers that do not run until a fault starts them, ascending
+  std::vector<std::string> places;    // by NodeId: the rack where a node stands, empty: anywhere; none at all: no racks
+  std::vector<model::NodeId> down{};  // brokers that do not run until a fault starts them, ascending
   std::vector<model::NodeId> ephemeral{};  // servers that start with an empty disk every time, ascending
 
   std::string_view place_of(model::NodeId node) const {
