@@ -31,7 +31,7 @@ def with_topics(topics, *arguments):
 
 
 def test_findings():
-    """Each weakness is a finding with its own cause, losses come first, and a good topic has no finding by one failure"""
+    """Each weakness is a finding with its own cause, losses come first, and one failure does not harm a good topic"""
     same(
         harms(AUDIT, 1),
         {("loss", 1, "-single"), ("no_leader", 1, "-single"), ("no_writes", 1, "lopsided"), ("no_writes", 1, "strict")},
@@ -107,7 +107,7 @@ def test_no_useless_fix():
 
 
 def test_present_state():
-    """A topic that refuses every write comes first, a shrunken ISR is a loss by one failure, and both fail --tolerate"""
+    """A topic that refuses every write comes first and fails --tolerate, and a shrunken ISR is a loss"""
     refusing = with_topics({"lax": ("", ["1,2,3/1"]), "stuck": (TWO, ["1,2,3/1"])}, "--tolerate", "1")
     first = refusing["findings"][0]
     same((first["harm"], first["failures"], first["topics"], refusing["exit"]), ("no_writes", 0, ["stuck"], 10))

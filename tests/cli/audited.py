@@ -1,13 +1,19 @@
 """Small clusters for the tests of `audit`, written as the files that operators have."""
 
 import json
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+Json = dict[str, Any]
 
 # Short timeouts make the runs of an audit three times as fast.
 FAST = "replica.lag.time.max.ms=6000\nrequest.timeout.ms=5000\n"
 QUICK = ("--repair", "2m", "--pairs", "12")
 
 
-def write_nodes(place, folder, racks, settings="", controllers=(101, 102, 103)):
+def write_nodes(
+    place: Any, folder: str, racks: Iterable[str], settings: str = "", controllers: Sequence[int] = (101, 102, 103)
+) -> str:
     """One file for each broker, which is in the rack at its position. Returns the folder."""
     voters = ",".join(f"{number}@c{number}:9093" for number in controllers)
     for number, rack in enumerate(racks, 1):
@@ -20,7 +26,7 @@ def write_nodes(place, folder, racks, settings="", controllers=(101, 102, 103)):
     return folder
 
 
-def write_topics(place, name, topics, columns=""):
+def write_topics(place: Any, name: str, topics: Mapping[str, tuple[str, list[str]]], columns: str = "") -> str:
     """`topics` maps a name to its configs and its partitions. A partition is "1,2,3", or "1,2,3/1" with its ISR."""
     lines = []
     for topic, (configs, partitions) in topics.items():
@@ -30,17 +36,18 @@ def write_topics(place, name, topics, columns=""):
             isr = isr or replicas
             state = f"Leader: {isr.split(',')[0]}\tReplicas: {replicas}\tIsr: {isr}"
             lines.append(f"\tTopic: {topic}\tPartition: {number}\t{state}{columns}")
-    return place.write(name, "\n".join(lines) + "\n")
+    place.write(name, "\n".join(lines) + "\n")
+    return name
 
 
-def audit(place, *arguments):
+def audit(place: Any, *arguments: str) -> Json:
     """The JSON of a quick audit, with the exit code as the member "exit"."""
     ended = place.run("audit", *arguments, *([] if "--pairs" in arguments else QUICK), "--format", "json")
     assert ended.out, ended.err
     return {**json.loads(ended.out), "exit": ended.returncode}
 
 
-def harms(result, most=2):
+def harms(result: Json, most: int = 2) -> set[tuple[str, int, str]]:
     """(harm, failures, topic) for each finding with at most so many failures."""
     return {
         (finding["harm"], finding["failures"], topic)
@@ -50,8 +57,10 @@ def harms(result, most=2):
     }
 
 
-def found(result, words):
+def found(result: Json, words: str) -> Json:
     """The only finding whose title or cause has these words."""
-    matching = [finding for finding in result["findings"] if words in finding["title"] + " " + finding["cause"]]
+    matching: list[Json] = [
+        finding for finding in result["findings"] if words in finding["title"] + " " + finding["cause"]
+    ]
     assert len(matching) == 1, (words, [(finding["title"], finding["cause"]) for finding in result["findings"]])
     return matching[0]
