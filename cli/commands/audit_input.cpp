@@ -59,6 +59,9 @@ std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& argume
   files->version = run.version;
   files->mode = run.mode;
   files->has_eligible_leader_replicas = eligible_leader_replicas_in(run.settings);
+  // If the files have the other mode, --mode asks what would happen after a migration. The loader then changes the
+  // mode.
+  if (!run.mode.empty() && !scenarios::describe_cluster(*files).ok()) files->mode.clear();
   std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
   if (!described) return std::nullopt;
   std::optional<Searched> usual = searched_of_text("cluster", described->scenario, run, exit);

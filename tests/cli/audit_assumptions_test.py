@@ -70,6 +70,14 @@ def test_no_topics():
     has("\n".join(result["assumptions"]), "Topic t is made up")
 
 
+def test_other_mode():
+    """--mode audits the files of one mode as a cluster of the other mode"""
+    topics = write_topics(PLACE, "plain.txt", LEDGER)
+    for folder, mode in [(THREE, "zookeeper"), (write_nodes(PLACE, "zk", "abc", controllers=()), "kraft")]:
+        result = audit(PLACE, "--from", folder, topics, "--mode", mode, "--kafka-version", "3.9", "--pairs", "1")
+        same((result["exit"], result["mode"]), (0, mode))
+
+
 def drawn_cluster(dice):
     brokers = dice.choice([3, 4, 5])
     racks = [("abc"[: dice.choice([2, 3, 3])] * brokers)[number] for number in range(brokers)]
