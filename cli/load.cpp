@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "cli/huge_pages.h"
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "cli/standard_input.h"
@@ -192,6 +193,7 @@ LoadedPlans load_plans(const RunArguments& arguments, bool without_expectations)
     loaded.plans.push_back({path, std::move(plan), rules, clients, defects});
   }
   if (loaded.exit != kGood) loaded.plans.clear();
+  if (loaded.plans.size() == 1) use_huge_pages_for(loaded.plans.front().plan.config.partitions.size());
   return loaded;
 }
 
