@@ -128,8 +128,13 @@ std::string text_of_assumptions(const scenarios::DescribedCluster& cluster) {
   const scenarios::KafkaRelease& release = cluster.release;
   std::string text;
   if (!cluster.release_doubt.empty()) {
-    text += "assumed: Kafka " + release.version + " in " + (release.mode == "kraft" ? "KRaft" : "ZooKeeper") +
-            " mode (" + cluster.release_doubt + ")\n";
+    const auto differs = [&](const scenarios::KafkaRelease& other) {
+      return other.version == release.version && other.has_eligible_leader_replicas;
+    };
+    const bool leaves_out_elr =
+        !release.has_eligible_leader_replicas && std::ranges::any_of(cluster.plausible, differs);
+    text += "assumed: Kafka " + release.version + " in " + (release.mode == "kraft" ? "KRaft" : "ZooKeeper") + " mode" +
+            (leaves_out_elr ? ", without eligible leader replicas" : "") + " (" + cluster.release_doubt + ")\n";
   }
   for (const std::string& assumption : cluster.assumptions) text += "assumed: " + assumption + "\n";
   return text;
