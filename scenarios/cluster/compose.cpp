@@ -8,6 +8,7 @@
 #include "model/base/small_vec.h"
 #include "scenarios/cluster/compose_topics.h"
 #include "scenarios/cluster/kafka_images.h"
+#include "scenarios/cluster/text_lines.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/yaml/yaml_documents.h"
 
@@ -113,8 +114,8 @@ class ComposeReader {
     if (!kafka.hidden_settings.empty()) {
       draft_.fail(kafka.service->at, "hidden-settings",
                   service + " takes its settings from " + kafka.hidden_settings + ", which is not read",
-                  contains_text(kafka.hidden_settings, "properties") ? "give that properties file instead"
-                                                                     : std::string(kResolveHint));
+                  has_text(kafka.hidden_settings, "properties") ? "give that properties file instead"
+                                                                : std::string(kResolveHint));
       return;
     }
     std::string hint = "set one of them in its environment";
@@ -138,7 +139,7 @@ class ComposeReader {
           if (!draft_.count_copy(kafka.service->at, address.size())) return names;
           const std::string_view host = host_in_address(address);
           const bool is_itself = addresses.size() == 1 && (host == "localhost" || host == "127.0.0.1") &&
-                                 contains_text(service_setting(kafka, "process.roles"), "controller");
+                                 has_text(service_setting(kafka, "process.roles"), "controller");
           names.insert("quorum " + (is_itself ? kafka.service->name : service_or_host(host)));
         }
       }
@@ -219,7 +220,7 @@ class ComposeReader {
       voters.insert(id);
     }
     numbered_.insert(kafka.service->name);
-    if (contains_text(service_setting(kafka, "process.roles"), "controller")) {
+    if (has_text(service_setting(kafka, "process.roles"), "controller")) {
       for (const std::string_view id : voters) {
         if (!ids_.contains(std::string(id))) return std::string(id);
       }
@@ -273,7 +274,7 @@ class ComposeReader {
     const YamlPlace& at = variable.value_at;
     for (const std::string_view entry : split_at_any(variable.value.text, separators)) {
       const std::vector<std::string_view> parts = split_at_any(entry, ":");
-      if (parts.empty() || contains_text(entry, "${") || !draft_.count_copy(at, entry.size())) continue;
+      if (parts.empty() || has_text(entry, "${") || !draft_.count_copy(at, entry.size())) continue;
       const auto count = [&](std::size_t index) -> std::optional<std::int32_t> {
         if (index >= parts.size() || parts[index] == "-1") return std::nullopt;
         const auto number = whole_number<std::int32_t>(parts[index]);
@@ -313,7 +314,7 @@ class ComposeReader {
     for (const auto& [where, names] : hidden) {
       draft_.assume("Further settings of " + shown_names(names) + " are in " + where +
                     ", and have their default values; " +
-                    (contains_text(where, "properties") ? "give that file instead" : std::string(kResolveHint)) + ".");
+                    (has_text(where, "properties") ? "give that file instead" : std::string(kResolveHint)) + ".");
     }
     if (!unset_.empty()) {
       draft_.assume("The file gives no value for " + shown_names(unset_) + ", so the dependent settings are unset; " +

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/base/small_vec.h"
+#include "scenarios/cluster/text_lines.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/yaml/yaml_documents.h"
 
@@ -131,7 +132,7 @@ class ServiceReader {
 
   bool is_override(const Definition& definition) const {
     return !has_own_image(definition.member->value) ||
-           contains_text(last_path_part(draft_.source(definition.document.file).name()), ".override.");
+           has_text(last_path_part(draft_.source(definition.document.file).name()), ".override.");
   }
 
   ComposeText text_of(std::size_t file, std::string_view text, const Value& at) {

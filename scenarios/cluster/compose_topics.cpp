@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/base/small_vec.h"
+#include "scenarios/cluster/text_lines.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/topics.h"
 
@@ -24,7 +25,7 @@ std::vector<ShellCommand> shell_commands_in(std::string_view script) {
       if (!std::exchange(is_continued, false)) commands.emplace_back();
       for (std::string_view word : split_at_any(part, " \t")) {
         // YAML's folded style joins the lines of a script.
-        if (contains_text(word, "kafka-topics")) commands.emplace_back();
+        if (has_text(word, "kafka-topics")) commands.emplace_back();
         word = trimmed(word, "\"'\\()");
         const std::size_t equals = word.starts_with("--") ? word.find('=') : std::string_view::npos;
         if (!word.empty()) commands.back().push_back(word.substr(0, equals));

@@ -7,6 +7,7 @@
 #include "scenarios/cluster/compose.h"
 #include "scenarios/cluster/compose_services.h"
 #include "scenarios/cluster/strimzi.h"
+#include "scenarios/cluster/text_lines.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/yaml/yaml_documents.h"
 
@@ -18,7 +19,7 @@ bool has_template_action(const Value& value) {
     // Annotations for Vault or Datadog use the same braces in finished manifests.
     return member.key != "annotations" && has_template_action(member.value);
   };
-  return contains_text(value.text, "{{") || model::has_any(value.items, has_template_action) ||
+  return has_text(value.text, "{{") || model::has_any(value.items, has_template_action) ||
          model::has_any(value.members, in_member);
 }
 
@@ -33,7 +34,7 @@ bool looks_like_deployment(std::string_view text) {
     const bool is_template = line.starts_with("{{") || contains_any(line, {"{%", ": {{", "- {{"});
     if (is_template) return false;
     has_services = has_services || (line == "services:" && whole.starts_with(line));
-    has_strimzi = has_strimzi || (contains_text(line, "apiVersion:") && contains_text(line, "kafka.strimzi.io/"));
+    has_strimzi = has_strimzi || (has_text(line, "apiVersion:") && has_text(line, "kafka.strimzi.io/"));
     has_kind = has_kind || line == "kind: Kafka" || line == "kind: KafkaNodePool" || line == "kind: KafkaTopic";
   }
   return has_services || (has_strimzi && has_kind);

@@ -5,6 +5,7 @@
 
 #include "model/rules/releases.h"
 #include "scenarios/cluster/node_file.h"
+#include "scenarios/cluster/text_lines.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/key_tables.h"
@@ -90,7 +91,7 @@ void DeploymentDraft::add_topic(DeployedTopic topic) {
 
 void DeploymentDraft::add_version(std::string_view number) {
   std::string_view known = number;
-  while (!model::release_of(known) && contains_text(known, ".")) known = known.substr(0, known.rfind('.'));
+  while (!model::release_of(known) && has_text(known, ".")) known = known.substr(0, known.rfind('.'));
   const auto release = model::release_of(known);
   if (!release) {
     assume("The files name Kafka " + shown_name(number) +
@@ -143,10 +144,8 @@ std::vector<std::string_view> split_at_any(std::string_view text, std::string_vi
   return parts;
 }
 
-bool contains_text(std::string_view text, std::string_view part) { return text.find(part) != std::string_view::npos; }
-
 bool contains_any(std::string_view text, std::initializer_list<std::string_view> parts) {
-  return std::any_of(parts.begin(), parts.end(), [&](std::string_view part) { return contains_text(text, part); });
+  return std::any_of(parts.begin(), parts.end(), [&](std::string_view part) { return has_text(text, part); });
 }
 
 std::string shown_name(std::string_view name) {

@@ -73,7 +73,6 @@ void imply_property(std::vector<Property>& properties, std::string_view key, std
 
 // Returns the parts between any of the separators, trimmed and without empty parts.
 std::vector<std::string_view> split_at_any(std::string_view text, std::string_view separators);
-bool contains_text(std::string_view text, std::string_view part);
 bool contains_any(std::string_view text, std::initializer_list<std::string_view> parts);
 // Returns a name from a file in a form that is safe to print: short, and without control characters.
 std::string shown_name(std::string_view name);

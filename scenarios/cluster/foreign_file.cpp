@@ -6,6 +6,7 @@
 #include "scenarios/cluster/deployment.h"
 #include "scenarios/cluster/deployment_draft.h"
 #include "scenarios/cluster/node_file.h"
+#include "scenarios/cluster/text_lines.h"
 #include "scenarios/json/text_parts.h"
 
 namespace scenarios {
@@ -43,7 +44,7 @@ bool is_terraform_line(std::string_view line) {
   if (word == "terraform" || word == "locals") return rest == "{";
   if (word == "resource" || word == "module" || word == "variable" || word == "provider" || word == "data" ||
       word == "output") {
-    return rest.starts_with('"') && contains_text(rest, "{");
+    return rest.starts_with('"') && has_text(rest, "{");
   }
   // A file of variables assigns here-documents and maps.
   const bool is_lower_case = is_made_of(word, "_") && word.front() >= 'a';
@@ -74,7 +75,7 @@ void survey_line(std::string_view line, std::string_view previous, bool is_inden
     survey.has_spring = survey.has_spring || word == "spring" || word.starts_with("spring.");
     survey.has_tool_output = survey.has_tool_output || is_tool_output_line(line);
   }
-  survey.has_tool_output = survey.has_tool_output || (line.starts_with("Topic:") && contains_text(line, "Partition"));
+  survey.has_tool_output = survey.has_tool_output || (line.starts_with("Topic:") && has_text(line, "Partition"));
   // A group of an inventory lists hosts, while a section of another INI file lists assignments.
   if (previous.starts_with('[') && previous.ends_with(']') && is_made_of(trimmed(previous, "[]"), "_-:")) {
     const std::string_view first = line.substr(0, line.find(' '));
@@ -82,10 +83,10 @@ void survey_line(std::string_view line, std::string_view previous, bool is_inden
     survey.has_inventory_group = survey.has_inventory_group || is_host || previous.ends_with(":vars]");
   }
   survey.has_helm_action = survey.has_helm_action ||
-                           (contains_text(line, "{{") &&
+                           (has_text(line, "{{") &&
                             contains_any(line, {".Values", ".Release", ".Chart", "{{- ", "{{ include", "{{ template"}));
   survey.has_template_action =
-      survey.has_template_action || (contains_any(line, {"{{", "{%"}) && !contains_text(line, "${{"));
+      survey.has_template_action || (contains_any(line, {"{{", "{%"}) && !has_text(line, "${{"));
   survey.has_ansible = survey.has_ansible || contains_any(line, {"ansible_", "ansible.builtin", "_custom_properties"});
 }
 
@@ -115,7 +116,7 @@ LineSurvey survey_lines(std::string_view text) {
 bool is_yaml_text(const LineSurvey& survey) {
   if (survey.is_nested || survey.starts_with_list || survey.top_keys.contains("apiVersion")) return true;
   // Properties may be written `key: value` too, but their keys have dots, or are one word in lower case.
-  const auto is_dotted = [](std::string_view key) { return contains_text(key, "."); };
+  const auto is_dotted = [](std::string_view key) { return has_text(key, "."); };
   const auto is_compound = [](std::string_view key) {
     return key.front() >= 'a' && model::has_any(key, [](char c) { return c == '_' || (c >= 'A' && c <= 'Z'); });
   };

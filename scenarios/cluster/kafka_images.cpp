@@ -9,6 +9,7 @@
 #include "model/rules/releases.h"
 #include "scenarios/cluster/environment_file.h"
 #include "scenarios/cluster/node_file.h"
+#include "scenarios/cluster/text_lines.h"
 #include "scenarios/json/text_parts.h"
 
 namespace scenarios {
@@ -80,7 +81,7 @@ KafkaImage image_of(std::string_view repository) {
 // "3.6.1" of "3.6.1-debian-11-r0". A major version alone says too little.
 std::string leading_version(std::string_view tag) {
   const std::string_view number = trimmed(tag.substr(0, tag.find_first_not_of("0123456789.")), ".");
-  return contains_text(number, ".") ? std::string(number) : "";
+  return has_text(number, ".") ? std::string(number) : "";
 }
 
 std::string kafka_version_in_confluent(std::string number) {
@@ -134,7 +135,7 @@ bool needs_no_hosts(std::string_view key, std::string_view value) {
   }
   const std::vector<std::string_view> voters = split_at_any(value, ",");
   return std::none_of(voters.begin(), voters.end(),
-                      [](std::string_view voter) { return contains_text(voter.substr(0, voter.find('@')), "$"); });
+                      [](std::string_view voter) { return has_text(voter.substr(0, voter.find('@')), "$"); });
 }
 
 bool is_within(std::string_view path, std::string_view folder) {
@@ -158,10 +159,10 @@ class KafkaServiceReader {
     // The images' start scripts write the variables into the properties. Kafka's own script does not.
     const bool runs_image_script = contains_any(
         words_, {"/docker/run", "/docker/launch", "/docker/configure", "kafka/run.sh", " /run.sh", "start-kafka"});
-    const bool runs_kafka_directly = !runs_image_script && contains_text(words_, "kafka-server-start");
+    const bool runs_kafka_directly = !runs_image_script && has_text(words_, "kafka-server-start");
     // An unknown image may apply its variables in its own entrypoint, as Bitnami's image does.
     const bool has_own_entrypoint =
-        has_bitnami_names_ || (image_.family == ImageFamily::other && !contains_text(words_, "--override"));
+        has_bitnami_names_ || (image_.family == ImageFamily::other && !has_text(words_, "--override"));
     if (!runs_kafka_directly || (has_own_entrypoint && service_.entrypoint.empty())) read_variables();
     if (runs_kafka_directly) read_overrides();
     find_hidden_settings(runs_kafka_directly);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/base/small_vec.h"
+#include "model/data/first_isr.h"
 
 namespace sim {
 namespace {
@@ -77,11 +78,9 @@ std::set<RiskCause> loss_causes(const Plan& probe, const std::vector<Failure>& f
 }
 
 model::Replicas in_sync_at_start(const Plan& plan, model::PartitionId partition) {
-  const std::vector<model::Replicas>& given = plan.config.topic_of(partition).first_isr;
-  const auto number = static_cast<std::size_t>(plan.config.partitions[index(partition)].number);
-  const bool is_given = number < given.size() && !given[number].empty();
+  const model::Replicas* given = model::given_isr(plan.config, partition);
   model::Replicas running;
-  for (const model::NodeId replica : is_given ? given[number] : first_replicas(plan.config, partition)) {
+  for (const model::NodeId replica : given != nullptr ? *given : first_replicas(plan.config, partition)) {
     if (!model::is_among(plan.down, replica)) running.push_back(replica);
   }
   return running;

@@ -10,6 +10,8 @@
 namespace sim {
 namespace {
 
+constexpr std::string_view kIsolated = " is cut off from the cluster";  // follows a name
+
 using Machines = std::vector<model::NodeId>;
 
 constexpr model::Duration kSlowWrite = model::seconds(2), kRestart = model::seconds(30);

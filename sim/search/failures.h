@@ -17,8 +17,6 @@ struct Pace {
 };
 Pace pace_of(const model::ClusterConfig& config);
 
-inline constexpr std::string_view kIsolated = " is cut off from the cluster";  // in Failure::words, after a name
-
 struct Failure {
   Fault fault;                      // without a time
   std::string words;                // as an operator says it: "b2 loses power"
