@@ -58,7 +58,7 @@ def test_topics_alone():
     """--topics works without --from, and `new` prints what it assumed"""
     made = run("new", "hosted", "--topics", os.path.join(OUTPUTS, "kcat.out"))
     same(made.returncode, 0)
-    has(made.out, "in KRaft mode (the files name no version; set --kafka-version)\n")
+    has(made.out, "in KRaft mode, without eligible leader replicas (the files name no version; set --kafka-version)\n")
     has(made.out, "assumed: Brokers have Kafka's default settings")
     same(run("run", "hosted.json").returncode, 0)
 
