@@ -191,6 +191,9 @@ void write_story(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& 
     json.member("what", line.what);
     json.member("why", line.why);
     json.member("ink", ink_name(line.ink));
+    json.member("sentence", line.plain.sentence);
+    json.member("stress", line.plain.stress);
+    json.member("label", line.plain.label);
     const sim::Cause teller = line.facts.empty() ? sim::Cause() : run.told_by[line.facts.front()];
     if (teller != sim::Cause()) json.member("row", focus.row_of(run.order(teller)));
     json.end_object();

@@ -12,6 +12,13 @@
 
 namespace reports {
 
+// A line as a learner reads it. It tells nothing that happens after the line's time.
+struct PlainLine {
+  std::string sentence = {};  // "b2 follows b3 and truncates its log. Ten acknowledged records are lost."
+  std::string stress = {};    // the part of the sentence that matters most; may be empty
+  std::string label = {};     // at most 32 characters, for the time bar: "b2 truncates its log"
+};
+
 struct Line {
   sim::Time at;
   std::string who;   // "FAULT", "ACT", "zk", "b2", "p1"
@@ -19,6 +26,7 @@ struct Line {
   std::string why;   // "b1 is dead"; may be empty
   Ink ink = Ink::plain;
   std::vector<std::size_t> facts = {};  // of Outcome::facts: what it tells; of a fault none
+  PlainLine plain = {};
 };
 
 // In short, many lines that differ only in details become one without them: of a hundred partitions that their

@@ -73,6 +73,7 @@ class Connections {
     cuts_.add(application, row, from, to);
   }
   bool any_cut() const { return cuts_.any(); }
+  const Cuts& cuts() const { return cuts_; }
   // Delay and loss: a packet that is lost arrives with the sender's retransmission, and so does what was sent
   // behind it. Slow disks count as processing by the receiver.
   Disturbances& disturbances() { return disturbances_; }

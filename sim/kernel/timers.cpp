@@ -63,6 +63,12 @@ void Timers::disarm(model::NodeId node, model::TimerKey key) {
   if (slot != kNoSlot) at(slot).armed = false;
 }
 
+std::optional<std::int64_t> Timers::due_us(model::NodeId node, model::TimerKey key) const {
+  const std::uint32_t slot = find(node, key);
+  if (slot == kNoSlot || !at(slot).armed) return std::nullopt;
+  return at(slot).deadline.at_us;
+}
+
 void Timers::disarm_all(model::NodeId node) {
   for (const std::uint32_t slot : tables_[static_cast<std::size_t>(node)].slots) {
     Timer& timer = at(slot);

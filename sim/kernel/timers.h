@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "model/ids.h"
@@ -39,6 +40,7 @@ class Timers {
   std::int64_t rescale(std::int64_t now_us, model::NodeId node, std::int32_t before, std::int32_t after);
   model::TimerKey key(std::uint32_t slot) const { return at(slot).key; }
   model::NodeId node(std::uint32_t slot) const { return at(slot).node; }
+  std::optional<std::int64_t> due_us(model::NodeId node, model::TimerKey key) const;  // empty: it is not armed
 
   // They only load data into the processor's cache; see prefetch.h.
   void prefetch(std::uint32_t slot) const;

@@ -28,6 +28,11 @@ std::uint64_t World::fingerprint() const { return engine_->hasher.value(); }
 const std::vector<model::Node>& World::nodes() const { return engine_->nodes; }
 bool World::is_running(model::NodeId node) const { return engine_->process(node).running; }
 bool World::is_paused(model::NodeId node) const { return engine_->process(node).paused; }
+bool World::is_cut(model::NodeId from, model::NodeId to) const { return engine_->connections.cuts().is_cut(from, to); }
+std::optional<Time> World::due(model::NodeId node, model::TimerKey timer) const {
+  const std::optional<std::int64_t> at_us = engine_->timers.due_us(node, timer);
+  return at_us ? std::optional(Time{*at_us}) : std::nullopt;
+}
 bool World::is_disturbed() const {
   const auto& processes = engine_->processes;
   Connections& connections = engine_->connections;

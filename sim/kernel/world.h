@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "model/node.h"
@@ -34,6 +35,9 @@ class World {
   const std::vector<model::Node>& nodes() const;
   bool is_running(model::NodeId node) const;  // paused included
   bool is_paused(model::NodeId node) const;
+  bool is_cut(model::NodeId from, model::NodeId to) const;  // every packet in this direction is lost now
+  // When the timer fires, or is empty if it is not armed. The time is in the past if the timer waits for a paused node.
+  std::optional<Time> due(model::NodeId node, model::TimerKey timer) const;
 
   // A fault that only its end can undo is at work: a process sleeps, a link is cut.
   bool is_disturbed() const;

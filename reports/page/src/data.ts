@@ -1,0 +1,80 @@
+// The data of one run, as reports/page/page_data.h writes it. `report` embeds the data, and the playground gets it from
+// the engine. Times are microseconds of simulated time. A row is a step of the run: an event or a fault.
+import type { Scene } from './picture/scene.ts';
+
+export type Ink = '' | 'bad' | 'good' | 'warn' | 'note';
+
+export interface StoryLine {
+  t: number;
+  who: string;
+  what: string;
+  why: string;
+  ink: Ink;
+  /** The line as one or two plain sentences. */
+  sentence: string;
+  /** The part of the sentence that matters most. It may be empty. */
+  stress: string;
+  /** A few words for the time bar. */
+  label: string;
+  row?: number;
+}
+
+/** A position of the cursor. Each line of the story has one moment, and other moments show what happens between lines. */
+export interface Moment {
+  t: number;
+  /** The last row that has happened. */
+  row: number;
+  /** The index of the story line whose stop this is, or -1. */
+  line: number;
+  /** What happens at a moment between lines, such as "b3 copies record C from b2." */
+  says?: string;
+}
+
+export interface AppliedFault {
+  row: number;
+  /** The index of the fault in the plan. */
+  of: number;
+  undo: boolean;
+  act: boolean;
+  kind: string;
+  lasts?: number;
+  who: number[];
+  from: number[];
+  to: number[];
+  effect: string;
+}
+
+export interface NodeInfo {
+  name: string;
+  kind: 'zookeeper' | 'broker' | 'controller' | 'client';
+}
+
+export interface RunData {
+  title: string;
+  about: string;
+  file: string;
+  mode: string;
+  kafka: string;
+  seed: string;
+  fingerprint: string;
+  events: number;
+  begins: number;
+  until: number;
+  verdict: string;
+  found: string[];
+  nodes: NodeInfo[];
+  partitions: string[];
+  faults: AppliedFault[];
+  story: StoryLine[];
+  /** In the order of time. The last moment is the end of the run. */
+  moments: Moment[];
+  /** The index of the moment that shows the point of the run best. */
+  key: number;
+  scene: Scene;
+}
+
+/** What a click on the picture chooses. Nodes have the names that a scenario uses. */
+export type Target =
+  | { kind: 'node'; name: string }
+  | { kind: 'link'; from: string; to: string }
+  | { kind: 'rack'; name: string; nodes: string[] };
