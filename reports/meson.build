@@ -34,6 +34,7 @@ reports_sources = with_rules + files(
   'page/page_data.cpp',
   'page/page_focus.cpp',
   'page/page_trace.cpp',
+  'page/watched_run.cpp',
   'run/client_summary.cpp',
   'run/closing.cpp',
   'run/compare.cpp',

@@ -2,9 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "model/base/ensure.h"
 #include "reports/page/page_asset.h"
-#include "reports/page/page_data.h"
+#include "reports/page/watched_run.h"
 #include "reports/run/verdict.h"
 #include "reports/story/narrate.h"
 #include "reports/text/escape.h"
@@ -27,10 +26,8 @@ std::string story(const sim::Plan& plan, const sim::Outcome& outcome) {
 }  // namespace
 
 Page page_of(const sim::Plan& plan, const std::string& repeat) {
-  sim::CausalRun run = sim::run_with_causes(plan);
-  PageTrace trace(plan, PageFocus(plan, run));
-  // The observer did not change the run, or the page would show another one.
-  ENSURE(watch(plan, trace) == run.outcome.fingerprint);
+  WatchedRun watched = watched_run(plan, {.repeat = repeat, .with_causes = true, .times = {}});
+  sim::CausalRun& run = watched.run;
   Page page;
   const PageAsset asset = page_asset();
   const std::string title = plan.title.empty() ? plan.file : plan.title;
@@ -45,7 +42,7 @@ Page page_of(const sim::Plan& plan, const std::string& repeat) {
   page.html += "</style>\n</head>\n<body>\n<div id=\"page\">\n";
   page.html += story(plan, run.outcome);
   page.html += "</div>\n<script type=\"application/json\" id=\"run\">";
-  page.html += page_data(plan, run, trace, repeat);
+  page.html += watched.data;
   page.html += "</script>\n<script>";
   page.html += asset.script;
   page.html += "</script>\n</body>\n</html>\n";

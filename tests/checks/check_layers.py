@@ -50,6 +50,8 @@ ROOMS = {
     "reports/audit": ["model", "sim/audit", "reports/text"],
     "reports/precompiled": ["model", "sim/run"],
 
+    "playground": ["sim/kernel", "scenarios/json", "reports/text", "reports/page"],
+
     "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
             "scenarios/cluster", "scenarios/write", "scenarios/audit", "reports/text", "reports/test",
             "reports/describe"],
@@ -63,7 +65,7 @@ ROOMS = {
 MAY_INCLUDE = {room: list(ROOMS)[:list(ROOMS).index(room)] if below is ... else below for room, below in ROOMS.items()}
 # Third-party headers, by their first folder or their name: the folders or files that may include them.
 LIBRARIES = {
-    "fmt": ["model", "sim", "scenarios", "reports", "cli", "tests"],
+    "fmt": ["model", "sim", "scenarios", "reports", "playground", "cli", "tests"],
     "nlohmann": ["scenarios", "tests"],
     "CLI": ["cli/arguments/parser.cpp"],
     "doctest": ["tests"],
@@ -82,6 +84,7 @@ BANNED = {
             "unordered_set"},
     "scenarios": {"chrono", "ctime", "random", "regex", "thread"},
     "reports": {"chrono", "ctime", "random", "regex", "thread"},
+    "playground": CLOCKS_AND_DICE,
     "cli": {"random", "regex"},
     "tests": set(),
 }

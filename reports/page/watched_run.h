@@ -1,0 +1,28 @@
+// Runs a plan and produces the data that the page shows. `report` and the playground's engine share this step.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "reports/page/page_focus.h"
+#include "sim/kernel/plan.h"
+#include "sim/why/causes.h"
+
+namespace reports {
+
+struct DataOptions {
+  std::string repeat;            // the command that repeats the run
+  bool with_causes = true;       // the playground leaves the causes out, and asks for them one at a time
+  std::vector<sim::Time> times;  // the run gets an additional moment at each of these times
+};
+
+struct WatchedRun {
+  sim::CausalRun run;
+  PageFocus focus;
+  std::string data;  // as page_data.h describes it
+};
+
+// Runs the plan twice: once to judge it, and once to look at every event.
+WatchedRun watched_run(const sim::Plan& plan, const DataOptions& options);
+
+}  // namespace reports
