@@ -2,13 +2,21 @@
 import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vite';
 
+const LICENCES = {
+  Preact: 'preact/LICENSE',
+  'jsonc-parser': 'jsonc-parser/LICENSE.md',
+  'the font Inter': '@fontsource-variable/inter/LICENSE',
+};
+
 // The licence of what is not ours goes wherever it goes. A minifier would drop it.
 const withLicences = {
   name: 'with-licences',
   generateBundle(_, bundle) {
-    const text = readFileSync('node_modules/preact/LICENSE', 'utf8').trim();
+    const text = Object.entries(LICENCES)
+      .map(([name, path]) => `Contains ${name}:\n\n${readFileSync(`node_modules/${path}`, 'utf8').trim()}`)
+      .join('\n\n').replaceAll('\r', '');
     for (const file of Object.values(bundle)) {
-      if (file.type === 'chunk') file.code = `/*! Contains Preact:\n\n${text}\n*/\n${file.code}`;
+      if (file.type === 'chunk') file.code = `/*! ${text}\n*/\n${file.code}`;
     }
   },
 };
@@ -21,7 +29,7 @@ export default defineConfig({
     modulePreload: false,
     cssCodeSplit: false,
     rollupOptions: {
-      input: 'src/main.jsx',
+      input: 'src/main.tsx',
       output: { format: 'iife', entryFileNames: 'page.js', assetFileNames: 'page.[ext]' },
     },
   },

@@ -36,12 +36,12 @@ export function Story({ run, row, go }) {
           </li>
         ))}
       </ol>
-      <Outcome {...{ run }} />
+      {!run.isPartial && <Outcome {...{ run }} />}
     </div>
   );
 }
 
-function Outcome({ run }) {
+export function Outcome({ run }) {
   const { data } = run;
   return (
     <section class="outcome" aria-label="Outcome">
@@ -50,8 +50,8 @@ function Outcome({ run }) {
       {data.complaints.map((text, i) => <p key={i}>{text}</p>)}
       {data.losses && <p>{data.losses}</p>}
       {data.clients.map((text, i) => <p key={i}>{text}</p>)}
-      <p>fingerprint {data.fingerprint}{data.defects.length > 0 && ` · planted: ${data.defects.join(', ')}`}</p>
-      <p>again: <code>{data.repeat}</code></p>
+      <p>fingerprint {data.fingerprint} · {data.events.toLocaleString('en')} events{data.defects.length > 0 && ` · planted: ${data.defects.join(', ')}`}</p>
+      {data.repeat && <p>again: <code>{data.repeat}</code></p>}
     </section>
   );
 }
@@ -87,7 +87,7 @@ export function Rows({ run, row, go, chosen, wanted }) {
     <div class="scroll rows" ref={place} role="listbox" tabIndex={0} aria-label="Events"
       aria-activedescendant={chosen[index] === row ? `row-${row}` : undefined} onScroll={(event) => setTop(event.target.scrollTop)}>
       <div style={{ height: `${chosen.length * HIGH}px` }}>{items}</div>
-      {chosen.length === 0 && <p class="about">No event fits. Press Escape in the search to show all again.</p>}
+      {chosen.length === 0 && <p class="about">No event fits{run.isPartial && ' so far'}. Press Escape in the search to show all again.</p>}
     </div>
   );
 }
@@ -95,6 +95,7 @@ export function Rows({ run, row, go, chosen, wanted }) {
 export function Invariants({ run, go }) {
   const markOf = (one) => run.marks.find((mark) => mark.name === one.name);
   const word = (one) => {
+    if (one.held && run.isPartial) return 'not broken so far';
     if (one.held) return one.exposures > 0 ? '✔ held' : '– not exercised';
     return markOf(one).fails ? '✖ BROKEN' : `✖ broken, ${markOf(one).note}`;
   };

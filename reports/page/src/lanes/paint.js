@@ -73,6 +73,12 @@ export function paintScene(canvas, { run, scene, layout, view, scroll, tone, cho
     }
     for (const bar of scene.bars) faultBar(p, bar, here);
     broken(p, here);
+    if (run.isPartial) {
+      p.c.fillStyle = tone.line;
+      p.c.globalAlpha = 0.55;
+      p.c.fillRect(Math.max(left, x(run.data.until)), head, width, height);
+      p.c.globalAlpha = 1;
+    }
   });
   p.within(0, head, width, height - head, () => {
     p.c.translate(0, -scroll);

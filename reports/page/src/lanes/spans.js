@@ -28,7 +28,7 @@ const wordsOf = (role, epoch, letter = role[0].toUpperCase()) => [`${letter} ${r
 export function processSpans(run, node) {
   const find = (name) => run.fields.find(node, name);
   return pieces(run, [find('process')], (process) =>
-    process === 'running' ? { key: 'running', tone: 'running', words: [] }
+    process === 'not started' ? null : process === 'running' ? { key: 'running', tone: 'running', words: [] }
       : { key: process, tone: process, words: process === 'paused' ? ['P paused', 'P'] : ['× down', '×'] });
 }
 

@@ -4,7 +4,7 @@ import { controllerSpans, faultBars, highWatermarks, isrSpans, processSpans, rep
 export const AXIS = 20, BAR = 16, THIN = 15, STRIP = 38, FAULT_ROW = 18, MARK_ROW = 16;
 const GAP = 12, WIDEST_GAP = 64, RIGHT = 8, MARK_ROWS = 3;
 const ORDER = ['zookeeper', 'controller', 'broker', 'client'];
-export const FONT = 'ui-sans-serif, system-ui, "DejaVu Sans", sans-serif';
+export const FONT = 'Inter, ui-sans-serif, system-ui, "DejaVu Sans", sans-serif';
 const ruler = document.createElement('canvas').getContext('2d');
 
 export function widthOf(text, size, bold = false) {

@@ -52,7 +52,7 @@ const Step = ({ run, row, go, what }) => (
 );
 
 // All that led there, and which faults, in the words of `why`.
-const WhyCommand = ({ run, row }) => run.number[row] > 0 && (
+const WhyCommand = ({ run, row }) => run.number[row] > 0 && run.data.repeat && (
   <p class="dim">In full: <code>{run.data.repeat.replace(/ (run|report) /, ' why ')} {run.number[row]}</code></p>
 );
 

@@ -2,6 +2,7 @@
 
 export const MESSAGE = 0;
 const TIMER = 1, CONNECTED = 2, DISCONNECTED = 3, FAULT = 6;
+const ENDED_BY_START = ['crash', 'power_loss', 'stop', 'wipe'];
 
 function summed(steps, Column) {
   const out = new Column(steps.length);
@@ -145,13 +146,35 @@ export class Run {
     this.level = Uint8Array.from(rows.level);
     this.firstRow = Math.max(0, after(this.t, -1));
     this.marks = this.findMarks();
-    this.story = data.story.map((line) => ({ ...line, row: line.row ?? this.rowOf(line) }));
+    const stops = new Map(data.moments.map((moment) => [moment.line, Math.max(0, moment.row)]));
+    this.story = data.story.map((line, i) => ({ ...line, row: stops.get(i) }));
+  }
+
+  // The run as it is known after a row, which is what the curtain leaves visible.
+  upTo(row) {
+    const isPast = (one) => one.row <= row;
+    const fields = Object.create(this.fields);
+    fields.changes = (field) => this.fields.changes(field).filter(isPast);
+    // The effect of a fault is a total over the whole run.
+    const faults = this.data.faults.filter(isPast).map((fault) => ({ ...fault, effect: '' }));
+    const marks = this.marks.filter(isPast).map((mark) => ({ ...mark, exposures: 0 }));
+    const invariants = this.data.invariants.map(({ name }) => marks.find((mark) => mark.name === name) ?? { name, held: true });
+    // The extra microsecond keeps the roles that begin at this row.
+    const data = { ...this.data, faults, invariants, about: '', focus: '', repeat: '', until: this.t[row] + 1 };
+    // The terse form of a line can tell how long something will last.
+    const story = this.story.filter(isPast).map((line) => ({ ...line, what: line.sentence, why: '' }));
+    return Object.assign(Object.create(this), { isPartial: true, data, fields, marks, story });
   }
 
   isFault(i) { return this.kind[i] >= FAULT; }
   text(i) { return this.data.texts[i]; }
   faultOf(i) { return this.data.faults.find((fault) => fault.row === i); }
-  whoOf(i) { return this.isFault(i) ? (this.faultOf(i).act ? 'ACT' : 'FAULT') : this.nameOf(this.node[i]); }
+  whoOf(i) {
+    if (!this.isFault(i)) return this.nameOf(this.node[i]);
+    const { kind, undo, act } = this.faultOf(i);
+    if (undo) return ENDED_BY_START.includes(kind) ? 'ACT' : 'CLEAR';
+    return kind === 'resume' || kind === 'heal' ? 'CLEAR' : act ? 'ACT' : 'FAULT';
+  }
   nameOf(node) { return node === this.nodes.length ? 'cluster' : (this.nodes[node]?.name ?? ''); }
   cause(i) { return this.back[i] > 0 ? i - this.back[i] : -1; }
   // A timer that was set when it went off before has no other cause.
@@ -165,11 +188,6 @@ export class Run {
     let i = 0;
     while (i < this.count && this.number[i] < number) i++;
     return Math.min(i, this.count - 1);
-  }
-  // Of a line of the story that no step told: the fault that it is about, or the end of what was told by then.
-  rowOf(line) {
-    const end = after(this.t, line.t) - 1, isIt = (fault) => this.t[fault.row] === line.t && line.what.startsWith(this.label(fault.row));
-    return this.data.faults.find(isIt)?.row ?? Math.max(0, end);
   }
   findMarks() {
     return this.data.invariants.map((row, i) => ({ ...row, promise: this.data.promises[i] })).filter((row) => !row.held).map((row) => ({

@@ -1,0 +1,73 @@
+// The page of `fencepost report`: one run, whose data is part of the page.
+import type { JSX } from 'preact';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import type { RunData } from '../data.ts';
+import { type Cursor, cursorAt, cursorAtRow, openingCursor } from '../stage/cursor.ts';
+import { useDocumentTitle } from '../stage/hooks.ts';
+import { OutcomePanel } from '../stage/outcome_panel.tsx';
+import { Panel } from '../stage/panel.tsx';
+import { isRevealed, runOf, Stage } from '../stage/stage.tsx';
+import { modeText, verdictOf } from '../stage/words.ts';
+import { addressOfCursor, cursorOfAddress } from './address.ts';
+
+/** A reader who opens a failed run wants the failure, and not a riddle. */
+function firstCursor(data: RunData): Cursor {
+  const run = runOf(data);
+  const isBroken = data.verdict === 'FAIL' && run.marks.length > 0;
+  return cursorOfAddress(run, location.hash) ?? (isBroken ? cursorAtRow(data, run.opening()) : openingCursor(data));
+}
+
+export function Report({ data }: { data: RunData }): JSX.Element {
+  const run = runOf(data);
+  const [cursor, setCursor] = useState(() => firstCursor(data));
+  const [lifted, setLifted] = useState(data.verdict === 'FAIL' || location.hash === '#key');
+  // Most events have no moment of their own, so the address of such an event opens the lanes.
+  const needsLanes = (to: Cursor) => /^#e/.test(location.hash) && cursorAt(data, to.moment).row !== to.row;
+  const [lanes, setLanes] = useState(() => needsLanes(cursor));
+  const revealed = isRevealed({ data, cursor, lifted });
+  const title = revealed ? data.title || data.file : 'A simulated Kafka cluster';
+  useDocumentTitle(`${title} · seed ${data.seed} · Fencepost`);
+  useLayoutEffect(() => {
+    try {
+      history.replaceState(null, '', addressOfCursor(run, cursor, lanes));
+    } catch {
+      // Some origins may not change the address, and browsers limit how often it changes.
+    }
+  }, [cursor, lanes]);
+  useLayoutEffect(() => {
+    const follow = () => {
+      const to = cursorOfAddress(run, location.hash);
+      if (!to) return;
+      if (location.hash === '#key') setLifted(true);
+      if (needsLanes(to)) setLanes(true);
+      setCursor(to);
+    };
+    addEventListener('hashchange', follow);
+    return () => removeEventListener('hashchange', follow);
+  }, []);
+
+  const lift = () => setLifted(true);
+  const panel = revealed ? (
+    <OutcomePanel data={data} actions={
+      <>
+        <button class="btn go" onClick={() => { lift(); setCursor(cursorAt(data, data.key)); }}>Key moment</button>
+        {lifted && <button class="btn" onClick={() => setLifted(false)}>Lower the curtain</button>}
+      </>
+    } />
+  ) : (
+    <Panel tag="Predict" title="What will happen next? Press Next to find out."
+      actions={<><button class="btn" onClick={lift}>Lift the curtain</button><span>It hides the ending.</span></>} />
+  );
+  const menus = (
+    <>
+      <span class="chip">{modeText(data.mode)}</span>
+      <span class="chip">Kafka {data.kafka}</span>
+      <span class="chip">seed {data.seed}</span>
+      {revealed && lanes && <strong>{verdictOf(data).text}{data.found.length > 1 && `: ${data.found[0]}`}</strong>}
+    </>
+  );
+  return (
+    <Stage {...{ data, cursor, lifted, lanes, panel, menus }} heading={<span title={title}>{title}</span>}
+      onCursor={setCursor} onLift={lift} onLanes={setLanes} />
+  );
+}

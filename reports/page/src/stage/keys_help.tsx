@@ -1,0 +1,25 @@
+import { Fragment, type JSX } from 'preact';
+import { Popup } from './popup.tsx';
+
+const KEYS = [
+  ['→ ←', 'next and previous stop'], ['. ,', 'next and previous moment between the stops'], ['space', 'play or stop'],
+  ['Home End', 'start and end of the run'], ['w', 'why did this happen?'], ['s', 'the whole story'],
+  ['l', 'the lanes, or back to the picture'], ['?', 'these keys'],
+];
+
+export function KeysHelp({ onClose }: { onClose: () => void }): JSX.Element {
+  return (
+    <Popup label="Keys" onClose={onClose}>
+      <h2>Keys</h2>
+      <dl>
+        {KEYS.map(([keys, meaning]) => (
+          <Fragment key={keys}>
+            <dt>{keys.split(' ').map((key) => <kbd key={key}>{key}</kbd>)}</dt>
+            <dd>{meaning}</dd>
+          </Fragment>
+        ))}
+      </dl>
+      <div class="popup-actions"><button class="btn" onClick={onClose}>Close</button></div>
+    </Popup>
+  );
+}

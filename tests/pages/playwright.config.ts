@@ -1,0 +1,22 @@
+// tests/pages/run sets FENCEPOST_PROGRAM and CHROMIUM.
+import { dirname, join } from 'node:path';
+import { defineConfig } from '@playwright/test';
+
+const program = process.env.FENCEPOST_PROGRAM ?? '';
+
+export default defineConfig({
+  // The program lies in BUILD/cli.
+  outputDir: join(dirname(program), '..', 'page-tests'),
+  workers: 1,
+  fullyParallel: true,
+  forbidOnly: Boolean(process.env.CI),
+  // No test judges time. The limits only end a test that hangs, even on a busy machine.
+  timeout: 180_000,
+  expect: { timeout: 30_000 },
+  reporter: [['list'], ['./totals.ts']],
+  use: {
+    viewport: { width: 1280, height: 720 },
+    actionTimeout: 30_000,
+    launchOptions: { executablePath: process.env.CHROMIUM },
+  },
+});
