@@ -1,17 +1,24 @@
 // One script serves two pages: `report` embeds the data of a run, and the playground embeds the engine.
-import { render } from 'preact';
+import { render, type VNode } from 'preact';
 import './page.css';
 import type { RunData } from './data.ts';
+import { Engine, readEmbedded } from './engine/client.ts';
 import { loadFont } from './font.ts';
+import { Routes } from './playground/routes.tsx';
 import { Report } from './report/report.tsx';
 
+function application(): VNode {
+  const embedded = readEmbedded();
+  if (embedded) return <Routes engine={new Engine(embedded.module)} embedded={embedded} />;
+  return <Report data={JSON.parse(document.getElementById('run')?.textContent ?? '') as RunData} />;
+}
+
 const place = document.getElementById('page');
-const embedded = document.getElementById('run');
-if (place && embedded) {
+if (place) {
+  const root = application();
   loadFont();
-  const data = JSON.parse(embedded.textContent) as RunData;
   // The data and the story for readers without scripts would give away what the curtain hides.
-  embedded.remove();
+  document.querySelector('#run, #playground')?.remove();
   place.textContent = '';
-  render(<Report data={data} />, place);
+  render(root, place);
 }

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useRef, useState } from 'preact/hooks';
+import { useMemo, useRef, useState } from 'preact/hooks';
 import type { PlacedBand } from './rail.ts';
 import { SECOND } from './words.ts';
 
@@ -31,6 +31,8 @@ function EditableBand({ band, editor }: { band: PlacedBand; editor: FaultEditor 
   const { of } = band.fault;
   const press = useRef<{ x: number; isDrag: boolean }>(null);
   const [pixels, setPixels] = useState<number>();
+  // Keys that are pressed before the next run arrives add up.
+  const wanted = useMemo(() => ({ t: band.t }), [band.fault]);
   const dragged = (event: PointerEvent) => {
     if (!press.current || event.buttons === 0) return;
     press.current.isDrag ||= Math.abs(event.clientX - press.current.x) > DRAG_THRESHOLD;
@@ -43,10 +45,11 @@ function EditableBand({ band, editor }: { band: PlacedBand; editor: FaultEditor 
   const keyPressed = (event: KeyboardEvent) => {
     const by = event.key === 'ArrowRight' ? 1 : event.key === 'ArrowLeft' ? -1 : 0;
     press.current = null;
-    if (by !== 0) editor.move(of, Math.max(0, band.t + by * (event.shiftKey ? TENTH : SECOND)));
-    else if (event.key === 'Delete' || event.key === 'Backspace') editor.remove(of);
-    else return;
+    if (by === 0 && event.key !== 'Delete' && event.key !== 'Backspace') return;
     event.preventDefault();
+    if (by === 0) return editor.remove(of);
+    wanted.t = Math.max(0, wanted.t + by * (event.shiftKey ? TENTH : SECOND));
+    editor.move(of, wanted.t);
   };
   return (
     <div class="band-body" style={{ translate: `${pixels ?? 0}px` }}>

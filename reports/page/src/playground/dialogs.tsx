@@ -1,0 +1,61 @@
+import type { JSX } from 'preact';
+import type { Target } from '../data.ts';
+import type { Embedded } from '../engine/requests.ts';
+import { Popup } from '../stage/popup.tsx';
+import { addingFault, movingFault, removingFault, restarting } from './changes.ts';
+import type { Change, Shown } from './experiment.ts';
+import { FaultList, TimingForm } from './fault_list.tsx';
+import { FaultMenu } from './fault_menu.tsx';
+import { Library } from './library.tsx';
+import { Settings } from './menus.tsx';
+import { Share } from './share.tsx';
+
+/** The popup that is open, and the place that it belongs to. */
+export type Dialog = { place: DOMRect } & (
+  | { name: 'Library' | 'Settings' | 'Faults' | 'Share' }
+  | { name: 'Break'; target: Target }
+  | { name: 'Fault'; of: number }
+);
+
+interface DialogsProps {
+  dialog: Dialog;
+  embedded: Embedded;
+  shown: Shown;
+  onChange: (change: Change) => void;
+  onDialog: (dialog?: Dialog) => void;
+}
+
+export function Dialogs({ dialog, embedded, shown, onChange, onDialog }: DialogsProps): JSX.Element {
+  const { catalogue, library } = embedded;
+  const { answer, cursor } = shown;
+  const { place } = dialog;
+  const close = () => onDialog(undefined);
+  const finish = (change: Change) => {
+    close();
+    onChange(change);
+  };
+  if (dialog.name === 'Break') {
+    return (
+      <FaultMenu kinds={catalogue.faults} data={answer.run} row={cursor.row} target={dialog.target} place={place}
+        onFault={(members, restarts) => onChange(addingFault(shown, members, restarts))} onClose={close} />
+    );
+  }
+  const fault = dialog.name === 'Fault' && answer.faults[dialog.of];
+  return (
+    <Popup key={dialog.name} label={dialog.name} near={place} onClose={close}>
+      {dialog.name === 'Library' && <Library library={library} onLeave={close} />}
+      {dialog.name === 'Share' && <Share text={shown.text} t={answer.run.moments[cursor.moment].t} />}
+      {dialog.name === 'Faults' && (
+        <FaultList faults={answer.faults} onChoose={(of) => onDialog({ name: 'Fault', of, place })} />
+      )}
+      {dialog.name === 'Settings' && (
+        <Settings {...{ catalogue, answer }} onRestart={(edits, what) => finish(restarting(shown, edits, what))} />
+      )}
+      {fault && (
+        <TimingForm fault={fault} canLast={catalogue.faults.some((kind) => kind.kind === fault.kind && kind.can_last)}
+          onTiming={(timing) => finish(movingFault(shown, fault.index, timing))}
+          onRemove={() => finish(removingFault(shown, fault.index))} />
+      )}
+    </Popup>
+  );
+}

@@ -1,0 +1,87 @@
+import type { JSX } from 'preact';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { Problem } from '../engine/requests.ts';
+import type { Experiment } from './experiment.ts';
+import { problemText } from './explain.ts';
+
+const TYPING_PAUSE_MS = 600;
+/** Longer texts get no line numbers and no marks, because each line is an element. */
+const MARKED_LINES = 3000;
+
+/** Splits a line around a problem. The loader counts columns in code points. */
+function partsOf(line: string, { column, width }: Problem): [string, string, string] {
+  const letters = Array.from(line);
+  const [from, to] = [column - 1, column - 1 + Math.max(1, width)];
+  return [letters.slice(0, from).join(''), letters.slice(from, to).join(''), letters.slice(to).join('')];
+}
+
+/** A copy of the text behind the text area. The copy has the line numbers and the marks, and sets the height. */
+function Backdrop({ lines, problems }: { lines: string[]; problems: Problem[] }): JSX.Element {
+  if (lines.length > MARKED_LINES) return <div class="editor-backdrop" aria-hidden="true" />;
+  return (
+    <div class="editor-backdrop" aria-hidden="true">
+      {lines.map((line, at) => {
+        const problem = problems.find((one) => one.line === at + 1);
+        if (!problem) return <div key={at}>{line}</div>;
+        const [before, wrong, after] = partsOf(line, problem);
+        return <div key={at} class="wrong">{before}<mark>{wrong || ' '}</mark>{after}</div>;
+      })}
+    </div>
+  );
+}
+
+interface EditorProps {
+  /** The text of the run that is shown, or of the scenario that could not run. */
+  text: string;
+  warnings: Problem[];
+  refused: Experiment['refused'];
+  onText: (text: string) => void;
+}
+
+/** Edits the scenario as text. The text runs when the user stops typing. */
+export function Editor({ text, warnings, refused, onText }: EditorProps): JSX.Element {
+  const area = useRef<HTMLTextAreaElement>(null);
+  const sent = useRef(text);
+  const [draft, setDraft] = useState(text);
+  useLayoutEffect(() => {
+    // The run of an earlier draft must not undo what the user has typed since.
+    if (text !== sent.current) setDraft((sent.current = text));
+  }, [text]);
+  useEffect(() => {
+    if (draft === sent.current) return undefined;
+    const timer = setTimeout(() => onText((sent.current = draft)), TYPING_PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [draft]);
+  const errors = refused?.text === draft ? refused.problems : [];
+  const problems = errors.length === 0 && draft === text ? warnings : errors;
+  const lines = draft.split(/\r?\n/);
+  const select = (problem: Problem) => {
+    const [before, wrong] = partsOf(lines[problem.line - 1] ?? '', problem);
+    const from = lines.slice(0, problem.line - 1).reduce((sum, line) => sum + line.length + 1, before.length);
+    area.current?.setSelectionRange(from, from + wrong.length);
+    area.current?.focus({ preventScroll: true });
+    area.current?.parentElement?.querySelector(`.editor-backdrop > :nth-child(${problem.line})`)
+      ?.scrollIntoView({ block: 'center' });
+  };
+  return (
+    <>
+      <div class="editor">
+        <div>
+          <Backdrop lines={lines} problems={problems} />
+          <textarea ref={area} aria-label="Text of the scenario" aria-invalid={errors.length > 0} spellcheck={false}
+            autocapitalize="off" value={draft} onInput={(event) => setDraft(event.currentTarget.value)} />
+        </div>
+      </div>
+      <div class={errors.length > 0 ? 'problems errors' : 'problems'} role="status" tabIndex={0}>
+        {problems.length === 0 && <p>The scenario runs again when you stop typing.</p>}
+        {problems.map((problem, at) => (
+          <p key={at}>
+            <b>{errors.length > 0 ? 'Error' : 'Warning'}</b>
+            {problem.line > 0 && <> in <button onClick={() => select(problem)}>line {problem.line}</button></>}
+            : {problemText(problem)}
+          </p>
+        ))}
+      </div>
+    </>
+  );
+}

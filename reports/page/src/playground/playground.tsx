@@ -1,0 +1,124 @@
+// The playground: a run that the user changes by clicking, or by editing its text.
+import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import './playground.css';
+import type { Engine } from '../engine/client.ts';
+import type { Embedded } from '../engine/requests.ts';
+import type { FaultEditor } from '../stage/band.tsx';
+import { useDocumentTitle } from '../stage/hooks.ts';
+import { Sheet } from '../stage/sheet.tsx';
+import { isRevealed, Stage } from '../stage/stage.tsx';
+import { addressOf } from './address.ts';
+import { movingFault, removingFault, restarting, typing } from './changes.ts';
+import { type Dialog, Dialogs } from './dialogs.tsx';
+import { Editor } from './editor.tsx';
+import { type Change, type Experiment, type Shown, useExperiment } from './experiment.ts';
+import { explainWith } from './explain.ts';
+import { Chips } from './menus.tsx';
+import { saveFile } from './share.tsx';
+import { History, Toast } from './tools.tsx';
+import { TurnPanel } from './turn_panel.tsx';
+import { FreshStart, HOME, Unrunnable } from './unrunnable.tsx';
+
+interface PlaygroundProps {
+  engine: Engine;
+  embedded: Embedded;
+  /** The name of the scenario's file, without its extension. */
+  name: string;
+  first: Change;
+}
+
+interface RunningProps extends PlaygroundProps {
+  experiment: Experiment;
+  shown: Shown;
+}
+
+function faultEditorOf(shown: Shown, apply: Experiment['apply'], open: (dialog: Dialog) => void): FaultEditor {
+  const { faults } = shown.answer;
+  return {
+    fresh: faults.findIndex((fault) => fault.index === shown.fresh),
+    canEdit: (of) => faults[of].index >= 0,
+    move: (of, at) => apply(movingFault(shown, faults[of].index, { at, lasts: faults[of].lasts })),
+    remove: (of) => apply(removingFault(shown, faults[of].index)),
+    open: (of, place) => open({ name: 'Fault', of, place }),
+  };
+}
+
+/** Keeps a changed scenario in the address, so that reloading the page loses nothing. */
+function useAddress({ text, past, future }: Shown): void {
+  useEffect(() => {
+    let isCurrent = past.length + future.length > 0;
+    void addressOf(text).then((address) => isCurrent && history.replaceState(null, '', address));
+    return () => {
+      isCurrent = false;
+    };
+  }, [text]);
+}
+
+function Running({ engine, embedded, name, first, experiment, shown }: RunningProps): JSX.Element {
+  const { text, answer, cursor } = shown;
+  const { apply, refused } = experiment;
+  const data = answer.run;
+  const [lifted, setLifted] = useState(false);
+  const [lanes, setLanes] = useState(false);
+  // If the first text could not run, the user has just repaired it in the editor.
+  const [isEditing, setIsEditing] = useState(text !== first.text);
+  const [dialog, setDialog] = useState<Dialog>();
+  const revealed = isRevealed({ data, cursor, lifted });
+  const title = revealed && data.title ? data.title : 'Playground';
+  useDocumentTitle(`${title} · Fencepost`);
+  useAddress(shown);
+  const opener = (popup: 'Library' | 'Settings' | 'Faults' | 'Share') => ({
+    'aria-haspopup': 'dialog' as const,
+    onClick: (event: { currentTarget: Element }) =>
+      setDialog({ name: popup, place: event.currentTarget.getBoundingClientRect() }),
+  });
+  const menus = (
+    <>
+      <Chips catalogue={embedded.catalogue} answer={answer} onRestart={(...how) => apply(restarting(shown, ...how))} />
+      <button class="chip" {...opener('Settings')}>Settings</button>
+      <button class="chip" {...opener('Faults')}>Faults</button>
+    </>
+  );
+  const tools = (
+    <>
+      <button class="quiet" aria-pressed={isEditing} onClick={() => setIsEditing(!isEditing)}>Text</button>
+      <History experiment={experiment} />
+      <button class="quiet" onClick={() => saveFile(`${revealed ? name : 'playground'}.json`, text)}>Save</button>
+      <button class="quiet" {...opener('Share')}>Share</button>
+    </>
+  );
+  const side = isEditing && (
+    <Sheet title="Scenario" onClose={() => setIsEditing(false)}>
+      <Editor {...{ text, refused }} warnings={answer.warnings} onText={(typed) => apply(typing(shown, typed))} />
+    </Sheet>
+  );
+  return (
+    <>
+      <Stage {...{ data, cursor, lifted, lanes, menus, tools, side }} home={HOME} explain={explainWith(engine, text)}
+        heading={<button {...opener('Library')}><b>Library ▾</b> {revealed && data.title}</button>}
+        panel={<TurnPanel {...{ experiment, shown, lifted }} isRevealed={revealed} onLifted={setLifted} />}
+        editor={faultEditorOf(shown, apply, setDialog)} picked={dialog?.name === 'Break' ? dialog.target : undefined}
+        onPick={(target, place) => setDialog({ name: 'Break', target, place })}
+        onCursor={experiment.setCursor} onLift={() => setLifted(true)} onLanes={setLanes} />
+      {dialog && <Dialogs {...{ dialog, embedded, shown }} onChange={apply} onDialog={setDialog} />}
+      <Toast experiment={experiment} showsProblems={!isEditing} showsNotice={lanes} />
+    </>
+  );
+}
+
+export function Playground(props: PlaygroundProps): JSX.Element {
+  const experiment = useExperiment(props.engine, props.name, props.first);
+  const { shown, refused, apply } = experiment;
+  if (shown) return <Running {...props} experiment={experiment} shown={shown} />;
+  if (!refused) return <Unrunnable title="Running the scenario…" />;
+  return (
+    <Unrunnable title="This scenario cannot run here.">
+      <Editor text={props.first.text} warnings={[]} refused={refused} onText={(text) => apply({ text })} />
+      <div class="popup-actions">
+        <FreshStart />
+        <button class="btn" onClick={() => saveFile(`${props.name}.json`, refused.text)}>Save</button>
+      </div>
+    </Unrunnable>
+  );
+}

@@ -1,0 +1,52 @@
+// Chooses the view by the address: #s=SCENARIO&t=TIME, #library=NAME and #new open the playground, #lesson=NAME opens
+// a lesson, and any other address opens the first screen.
+import { Fragment, type JSX } from 'preact';
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import type { Engine } from '../engine/client.ts';
+import type { Embedded, EmbeddedScenario } from '../engine/requests.ts';
+import { decodeScenario } from './address.ts';
+import { Playground } from './playground.tsx';
+import { STARTER } from './starter.ts';
+import { FreshStart, Unrunnable } from './unrunnable.tsx';
+
+interface RoutesProps {
+  engine: Engine;
+  embedded: Embedded;
+}
+
+function BadLink({ problem }: { problem: string }): JSX.Element {
+  return <Unrunnable title={problem}><div class="popup-actions"><FreshStart /></div></Unrunnable>;
+}
+
+function Link({ engine, embedded, code, t }: RoutesProps & { code: string; t?: number }): JSX.Element {
+  const [decoded, setDecoded] = useState<{ text: string } | { problem: string }>();
+  useEffect(() => void decodeScenario(code, embedded.catalogue.limits.text_bytes).then(setDecoded), [code]);
+  if (!decoded) return <Unrunnable title="Running the scenario…" />;
+  if ('problem' in decoded) return <BadLink problem={decoded.problem} />;
+  return <Playground engine={engine} embedded={embedded} name="playground" first={{ text: decoded.text, t }} />;
+}
+
+function viewOf(hash: string, { engine, embedded }: RoutesProps): JSX.Element {
+  const address = new URLSearchParams(hash.slice(1));
+  const t = /^-?\d{1,12}$/.test(address.get('t') ?? '') ? Number(address.get('t')) : undefined;
+  const open = ({ name, text }: EmbeddedScenario) => <Playground {...{ engine, embedded, name }} first={{ text, t }} />;
+  const code = address.get('s');
+  if (code !== null) return <Link {...{ engine, embedded, code, t }} />;
+  if (address.has('library')) {
+    const scenario = embedded.library.find(({ name }) => name === address.get('library'));
+    return scenario ? open(scenario) : <BadLink problem="The library of this page has no scenario with that name." />;
+  }
+  if (hash === '' && embedded.opening) return open(embedded.opening);
+  return open(STARTER);
+}
+
+export function Routes(props: RoutesProps): JSX.Element {
+  // The playground rewrites the address without an event, so the same address can be visited twice in a row.
+  const [{ hash, visit }, setAddress] = useState({ hash: location.hash, visit: 0 });
+  useLayoutEffect(() => {
+    const follow = () => setAddress((now) => ({ hash: location.hash, visit: now.visit + 1 }));
+    addEventListener('hashchange', follow);
+    return () => removeEventListener('hashchange', follow);
+  }, []);
+  return <Fragment key={visit}>{viewOf(hash, props)}</Fragment>;
+}

@@ -1,0 +1,120 @@
+// Changes to the text of a scenario. They keep its comments and its layout. The text must be one that the engine ran.
+import { applyEdits, findNodeAtLocation, getNodeValue, modify, type Node, parseTree } from 'jsonc-parser';
+import type { RunData } from '../data.ts';
+import type { Edit, Json, Path } from '../engine/requests.ts';
+import { SECOND } from '../stage/words.ts';
+
+/** The members of a fault, without its time. Its "for" is in seconds, such as "20s". */
+export type FaultMembers = Record<string, Json>;
+
+/** With Kafka's default settings, a cluster notices any failure within this time. */
+const TIME_TO_REACT = 45 * SECOND;
+const MILLISECOND = 1000;
+
+export function timeText(us: number): string {
+  return `${us / SECOND}s`;
+}
+
+function nodeAt(text: string, path: Path): Node | undefined {
+  const root = parseTree(text);
+  return root && findNodeAtLocation(root, path);
+}
+
+export function valueAt(text: string, path: Path): Json | undefined {
+  const node = nodeAt(text, path);
+  return node && (getNodeValue(node) as Json);
+}
+
+function oneLine(value: Json): string {
+  if (Array.isArray(value)) return `[${value.map(oneLine).join(', ')}]`;
+  if (typeof value !== 'object') return JSON.stringify(value);
+  return `{${Object.entries(value).map(([key, member]) => `${JSON.stringify(key)}: ${oneLine(member)}`).join(', ')}}`;
+}
+
+const splice = (text: string, from: number, to: number, put: string) => text.slice(0, from) + put + text.slice(to);
+const endOf = (node: Node) => node.offset + node.length;
+
+/** The white space in front of the last child, which a new child gets too. */
+function spaceIn(text: string, parent: Node | undefined): string {
+  const before = text.slice(0, parent?.children?.at(-1)?.offset ?? 0);
+  const space = before.slice(before.trimEnd().length);
+  return space.includes('\n') ? space.slice(space.lastIndexOf('\n')) : ' ';
+}
+
+/** jsonc-parser 3.3 damages a list when it removes a last item that the bracket follows directly. */
+function withoutItem(text: string, list: Node, index: number): string {
+  const [before, item, after] = [-1, 0, 1].map((by) => list.children?.[index + by]);
+  if (!item) return text;
+  if (after) return splice(text, item.offset, after.offset, '');
+  return before ? splice(text, endOf(before), endOf(item), '') : splice(text, list.offset, endOf(list), '[]');
+}
+
+function withEdit(text: string, { path, value }: Edit): string {
+  const parent = nodeAt(text, path.slice(0, -1));
+  if (value === undefined && !nodeAt(text, path)) return text;
+  if (value === undefined && parent?.type === 'array') return withoutItem(text, parent, Number(path.at(-1)));
+  // The library's own formatting would spread each value over many lines.
+  const edits = modify(text, path, value, {}).map((edit) => {
+    const { content: compact } = edit;
+    const content = value === undefined ? compact : compact.replace(JSON.stringify(value), () => oneLine(value));
+    return { ...edit, content: content.replace(/^,/, `,${spaceIn(text, parent)}`) };
+  });
+  return applyEdits(text, edits);
+}
+
+export function withoutExpectations(text: string): string {
+  return ['expect', 'exposes', 'lesson'].reduce((now, key) => withEdit(now, { path: [key] }), text);
+}
+
+/** Applies edits. It also removes what describes or judges the unchanged scenario, because that no longer applies. */
+export function withEdits(text: string, edits: Edit[]): string {
+  const plain = withEdit(withoutExpectations(text), { path: ['story'] });
+  const title = valueAt(text, ['title']);
+  const renaming = plain !== text && title ? [{ path: ['title'], value: `${String(title)} (changed)` }] : [];
+  return [...edits, ...renaming].reduce(withEdit, plain);
+}
+
+/** Makes the run long enough to show what follows from a fault that ends at `end`. */
+function longerRun(end: number, until: number): Edit[] {
+  const wanted = Math.ceil((end + TIME_TO_REACT) / SECOND) * SECOND;
+  return wanted > until ? [{ path: ['until'], value: timeText(wanted) }] : [];
+}
+
+/** Appends a fault. Its place at the end of the list keeps all earlier events as they were. */
+export function withFault(text: string, members: FaultMembers, at: number, until: number): string {
+  const fault = { at: timeText(at), ...members };
+  const listed = withEdits(text, [
+    ...(nodeAt(text, ['faults']) ? [] : [{ path: ['faults'], value: [] }]),
+    ...longerRun(at + parseFloat(String(members.for ?? 0)) * SECOND, until),
+  ]);
+  const list = nodeAt(listed, ['faults']);
+  if (!list || list.children?.length) return withEdit(listed, { path: ['faults', -1], value: fault });
+  return splice(listed, list.offset, endOf(list), `[\n    ${oneLine(fault)}\n  ]`);
+}
+
+export interface Timing {
+  at: number;
+  lasts?: number;
+}
+
+/** Gives a fault another time and duration. A fault that waited for a fact gets a fixed time. */
+export function withTiming(text: string, index: number, { at, lasts }: Timing, until: number): string {
+  return withEdits(text, [
+    { path: ['faults', index, 'at'], value: timeText(at) },
+    { path: ['faults', index, 'for'], value: lasts === undefined ? undefined : timeText(lasts) },
+    ...['when', 'after', 'times'].map((key) => ({ path: ['faults', index, key] })),
+    ...longerRun(at + (lasts ?? 0), until),
+  ]);
+}
+
+/** The time for a fault that is to be the next stop after a moment. */
+export function timeAfter(data: RunData, moment: number): number {
+  const { t, row } = data.moments[moment];
+  const nextStop = data.moments.find((one, at) => at > moment && one.line >= 0);
+  const nextMillisecond = (Math.floor(t / MILLISECOND) + 1) * MILLISECOND;
+  if (!nextStop || nextStop.t > nextMillisecond) return nextMillisecond;
+  // The cursor can stand just before a fault and have that fault's time. The new fault must then come first.
+  const isBeforeFault = nextStop.t === t && data.faults.some((fault) => fault.row === row + 1);
+  const hasRoom = data.moments.every((one, at) => at > moment || one.line < 0 || one.t < t - MILLISECOND);
+  return isBeforeFault && hasRoom ? t - MILLISECOND : t + 1;
+}

@@ -1,0 +1,42 @@
+import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { addressOf } from './address.ts';
+
+export function saveFile(name: string, text: string): void {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(new Blob([text], { type: 'application/json' }));
+  link.download = name;
+  link.click();
+  URL.revokeObjectURL(link.href);
+}
+
+/** A link to a scenario at the time `t`. */
+export function Share({ text, t }: { text: string; t: number }): JSX.Element {
+  const [link, setLink] = useState('');
+  const [result, setResult] = useState('');
+  useEffect(() => {
+    void addressOf(text, t).then((address) => setLink(new URL(address, location.href).href));
+  }, [text, t]);
+  const copy = async () => {
+    try {
+      await navigator.clipboard.writeText(link);
+      setResult('The link is copied.');
+    } catch {
+      setResult('The browser did not allow copying. Select the link and copy it yourself.');
+    }
+  };
+  return (
+    <div class="form">
+      <h2>Share</h2>
+      <p>The link holds the whole scenario and the cursor's time. Nothing is sent to a server.</p>
+      {location.protocol === 'file:' && (
+        <p>This page is a local file. Others can add the part from # onward to the address of their own copy.</p>
+      )}
+      <div class="popup-actions">
+        <button class="btn go" onClick={() => void copy()}>Copy</button>
+        <input readOnly aria-label="Link" value={link} onFocus={(event) => event.currentTarget.select()} />
+      </div>
+      <p role="status">{result}</p>
+    </div>
+  );
+}

@@ -1,0 +1,45 @@
+import type { JSX } from 'preact';
+import { OutcomePanel } from '../stage/outcome_panel.tsx';
+import { Panel } from '../stage/panel.tsx';
+import { runOf } from '../stage/stage.tsx';
+import { addingFault, typing } from './changes.ts';
+import type { Experiment, Shown } from './experiment.ts';
+import { withoutExpectations } from './scenario_text.ts';
+
+interface TurnPanelProps {
+  experiment: Experiment;
+  shown: Shown;
+  isRevealed: boolean;
+  lifted: boolean;
+  onLifted: (lifted: boolean) => void;
+}
+
+/** What the curtain says in the playground: an invitation, a word about the last change, or the outcome. */
+export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted }: TurnPanelProps): JSX.Element {
+  const data = shown.answer.run;
+  const curtain = (lifted || !isRevealed) && (
+    <button class="btn second" onClick={() => onLifted(!lifted)}>{lifted ? 'Lower' : 'Lift'} the curtain</button>
+  );
+  if (shown.notice) {
+    const undo = <button class="btn second" onClick={experiment.undo}>Take it back</button>;
+    return <Panel {...shown.notice} actions={<>{undo}{curtain}</>} />;
+  }
+  const isBroken = runOf(data).marks.some((mark: { fails: boolean }) => mark.fails);
+  const unjudged = isRevealed && data.verdict === 'FAIL' && !isBroken ? withoutExpectations(shown.text) : shown.text;
+  if (unjudged !== shown.text) {
+    const remove = () => experiment.apply({ ...typing(shown, unjudged), notice: undefined });
+    return (
+      <Panel tag="No invariant is broken" tone="warn" title={'The run differs from what the text lists under "expect".'}
+        actions={<button class="btn go" onClick={remove}>Remove the expectations</button>} />
+    );
+  }
+  const [role, target] = data.partitions.length > 0 ? ['leader', `leader(${data.partitions[0]})`] : ['controller'];
+  const crash = (
+    <button class="btn" onClick={() => experiment.apply(addingFault(shown, { crash: target ?? role }))}>
+      Crash the {role}
+    </button>
+  );
+  if (isRevealed) return <OutcomePanel data={data} actions={<>{crash}{curtain}</>} />;
+  const title = 'Break something. Choose a broker, a link or a rack.';
+  return <Panel tag="Your turn" title={title} actions={<>{crash}{curtain}</>} />;
+}
