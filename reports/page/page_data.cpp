@@ -180,11 +180,10 @@ std::string_view ink_name(Ink ink) {
 }
 
 // A step is a row of the timeline: both have events and faults in the order in which they were told.
-void write_story(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus) {
-  const sim::Outcome& outcome = run.outcome;
+void write_story(JsonWriter& json, const sim::CausalRun& run, const std::vector<Line>& lines, const PageFocus& focus) {
   json.key("story");
   json.begin_array();
-  for (const Line& line : narrate(plan, outcome)) {
+  for (const Line& line : lines) {
     json.begin_object();
     json.member("t", line.at.us);
     json.member("who", line.who);
@@ -199,6 +198,23 @@ void write_story(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& 
     json.end_object();
   }
   json.end_array();
+}
+
+void write_scene(JsonWriter& json, const scene::Scene& scene, const PageFocus& focus) {
+  json.key("moments");
+  json.begin_array();
+  for (const scene::Moment& moment : scene.moments()) {
+    json.begin_object();
+    json.member("t", moment.at.us);
+    json.member("row", focus.row_of(std::max<std::size_t>(moment.steps, 1) - 1));
+    json.member("line", moment.line ? static_cast<std::int64_t>(*moment.line) : -1);
+    if (!moment.line) json.member("says", moment.says);
+    json.end_object();
+  }
+  json.end_array();
+  json.member("key", scene.key());
+  json.key("scene");
+  scene.write(json);
 }
 
 void write_meanings(JsonWriter& json) {
@@ -234,19 +250,24 @@ std::string without_markup(std::string json) {
 
 }  // namespace
 
-std::string page_data(const sim::Plan& plan, const sim::CausalRun& run, const PageTrace& trace,
-                      const std::string& repeat) {
+std::string page_data(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
+                      const PageTrace& trace, const scene::Scene& scene, const DataOptions& options) {
   const sim::Outcome& outcome = run.outcome;
   std::string out;
   JsonWriter json(out);
   json.begin_object();
-  write_head(json, plan, outcome, repeat);
+  write_head(json, plan, outcome, options.repeat);
   write_cluster(json, plan.config, trace);
   write_rows(json, trace);
   write_state(json, trace.state());
   write_faults(json, plan, outcome, trace);
-  write_story(json, plan, run, trace.focus());
-  write_causes(json, plan, run, trace.focus());
+  write_story(json, run, lines, trace.focus());
+  write_scene(json, scene, trace.focus());
+  if (options.with_causes) {
+    write_causes(json, plan, run, trace.focus());
+  } else {
+    write_column(json, "causes", {});
+  }
   write_invariants(json, plan, outcome);
   write_promises(json, plan.config);
   write_meanings(json);

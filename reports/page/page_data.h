@@ -1,7 +1,8 @@
 // What a page knows of a run, as JSON without any '<': it stands inside a script element.
 //
 //   {"version":1,"title":…,"verdict":…,"nodes":[…],"partitions":[…],"texts":[…],"shapes":[…],
-//    "rows":{"t":[…],"kind":[…],…},"facts":{…},"fields":[…],"state":{…},"faults":[…],"story":[…],"invariants":[…],…}
+//    "rows":{"t":[…],"kind":[…],…},"facts":{…},"fields":[…],"state":{…},"faults":[…],"story":[…],
+//    "moments":[…],"key":…,"scene":{…},"invariants":[…],…}
 //
 // Columns that only grow (times, rows) hold differences to the value before.
 #pragma once
@@ -9,12 +10,14 @@
 #include <string>
 
 #include "reports/page/page_trace.h"
+#include "reports/page/watched_run.h"
+#include "reports/scene/scene.h"
 #include "sim/why/causes.h"
 
 namespace reports {
 
-// `repeat`: the command that repeats the run.
-std::string page_data(const sim::Plan& plan, const sim::CausalRun& run, const PageTrace& trace,
-                      const std::string& repeat);
+// `lines` is the story of the run. The trace and the scene have watched the run to its end.
+std::string page_data(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
+                      const PageTrace& trace, const scene::Scene& scene, const DataOptions& options);
 
 }  // namespace reports

@@ -1,0 +1,42 @@
+// Turns the logs of one board into cells. All logs share their columns, so that equal offsets stand above each other.
+// A column holds one record, or folds many records between which nothing differs.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "model/config.h"
+#include "reports/scene/log_copy.h"
+#include "reports/scene/views.h"
+
+namespace reports::scene {
+
+// Returns the edges of the columns, from 0 to the largest offset that is given. Each offset of `needed` is an edge.
+// The offsets of `wanted` become edges in their order, as long as there is room. The remaining room goes to single
+// records next to the edges. Up to 17 records, every record has a column.
+std::vector<model::Offset> fold_columns(std::vector<model::Offset> needed, const std::vector<model::Offset>& wanted);
+std::size_t column_at(const std::vector<model::Offset>& edges, model::Offset offset);
+
+// "C" for the third record of the first producer, "c" for that of the second. The alphabet repeats as "A2", "B2".
+std::string record_name(const model::ClusterConfig& config, model::NodeId producer, std::int32_t value);
+// "record C", "records C to F" or "40 records"
+std::string records_name(const model::ClusterConfig& config, const model::Batch& batch);
+
+struct DrawnLog {
+  const LogCopy* copy = nullptr;
+  model::Offset start = 0;  // a snapshot has replaced the records before it
+  model::Offset high_watermark = model::kUnknownOffset;
+  bool is_on_disk = false;  // its process is down
+  bool is_leader = false;   // its log is the one that counts
+  bool should_catch_up = true;
+  std::vector<model::Offset> readers = {};
+  // Names a record that has no producer. It may be empty.
+  std::function<std::string(model::Offset)> name_at = {};
+};
+
+// Sets the board's edges, and the cells and notes of its rows. `logs` has one entry for each row.
+void draw_logs(const model::ClusterConfig& config, const std::vector<DrawnLog>& logs, const RecordFates& fates,
+               BoardView& board);
+
+}  // namespace reports::scene

@@ -1,0 +1,279 @@
+#include "reports/scene/moments.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "model/invariants/invariant.h"
+#include "model/invariants/view.h"
+#include "reports/story/fault_words.h"
+
+namespace reports::scene {
+namespace {
+
+constexpr std::int64_t kTicksMax = 120, kMovesOfRun = 300, kMovesMin = 30, kMovesOfAllBoards = 2'400;
+// Moves are taken in bursts of at least this length, so that a thinned run still shows the whole way of one record.
+constexpr std::int64_t kMovesOfBurst = 6, kMovesSavedMax = 24;
+constexpr model::Duration kSummedUpMax = model::milliseconds(100);
+
+std::size_t steps_until(const sim::CausalRun& run, sim::Time at) {
+  const auto& faults = run.outcome.faults;
+  const auto events = std::partition_point(run.events.begin(), run.events.end(),
+                                           [&](const sim::CausalEvent& event) { return event.at <= at; });
+  const auto applied = std::partition_point(faults.begin(), faults.end(),
+                                            [&](const sim::RecordedFault& fault) { return fault.applied.at <= at; });
+  return static_cast<std::size_t>((events - run.events.begin()) + (applied - faults.begin()));
+}
+
+// Empty for a fact that only the end of the run revealed.
+std::optional<std::size_t> steps_with_fact(const sim::CausalRun& run, std::size_t fact) {
+  const sim::Cause teller = run.told_by[fact];
+  if (teller == sim::Cause() || run.at(teller) != run.outcome.facts[fact].at) return std::nullopt;
+  return run.order(teller) + 1;
+}
+
+// The fault that a line tells. The search begins at `next` and moves it on.
+std::optional<std::size_t> fault_of_line(const sim::Plan& plan, const sim::Outcome& outcome, const Line& line,
+                                         std::size_t& next) {
+  if (!line.facts.empty()) return std::nullopt;
+  while (next < outcome.faults.size() && outcome.faults[next].applied.at < line.at) ++next;
+  for (std::size_t i = next; i < outcome.faults.size() && outcome.faults[i].applied.at == line.at; ++i) {
+    if (!line.what.starts_with(fault_text(plan, outcome.faults[i].applied))) continue;
+    next = i + 1;
+    return i;
+  }
+  return std::nullopt;
+}
+
+// Follows the story from board to board. It stays on a board as long as the lines can be seen there.
+class SubjectFinder {
+ public:
+  SubjectFinder(const sim::Plan& plan, const Boards& boards) : plan_(plan), boards_(boards) {
+    for (const model::ProducerConfig& producer : plan.config.producers) {
+      const std::int32_t number = producer.partitions.empty() ? 0 : producer.partitions.front();
+      const std::optional<std::size_t> board = boards.of(plan.config.partition_of(producer.topic, number));
+      if (!board) continue;
+      partition_ = *board;
+      break;
+    }
+    board_ = partition_;
+  }
+
+  std::size_t board() const { return board_; }
+
+  void follow(const sim::Outcome& outcome, const Line& line) {
+    std::optional<std::size_t> first;
+    for (const std::size_t fact : line.facts) {
+      const std::optional<std::size_t> board = boards_.of(outcome.facts[fact].fact);
+      if (board == board_) return;
+      if (!first) first = board;
+    }
+    if (first) return show(*first);
+    if (line.facts.empty()) return;
+    const model::Fact& fact = outcome.facts[line.facts.front()].fact;
+    if (const auto* changed = std::get_if<model::BrokerChanged>(&fact)) show_broker(changed->broker);
+    if (const auto* closed = std::get_if<model::ZkSessionClosed>(&fact)) show_broker(closed->owner);
+  }
+
+  void follow(const sim::AppliedFault& applied) {
+    const sim::Fault& fault = plan_.faults[applied.row];
+    if (fault.kind == sim::FaultKind::elect || fault.kind == sim::FaultKind::reassign) {
+      return show(boards_.of(fault.partition).value_or(board_));
+    }
+    const std::vector<model::NodeId>& nodes = applied.who.empty() ? applied.from : applied.who;
+    if (nodes.empty()) return;
+    if (plan_.config.is_controller(nodes.front())) return show(boards_.last());
+    if (board_ != boards_.last() || !plan_.config.voters.contains(nodes.front())) show_broker(nodes.front());
+  }
+
+ private:
+  void show(std::size_t board) {
+    board_ = board;
+    if (board != boards_.last()) partition_ = board;
+  }
+
+  bool hosts(model::NodeId broker, std::size_t board) const {
+    const model::PartitionId partition = boards_.partitions()[board];
+    const auto number = static_cast<std::size_t>(plan_.config.partitions[model::index(partition)].number);
+    return plan_.config.topic_of(partition).assignment[number].contains(broker);
+  }
+
+  void show_broker(model::NodeId broker) {
+    if (!plan_.config.is_broker(broker) || boards_.partitions().empty()) return;
+    if (hosts(broker, partition_)) return show(partition_);
+    for (std::size_t board = 0; board < boards_.last(); ++board) {
+      if (hosts(broker, board)) return show(board);
+    }
+  }
+
+  const sim::Plan& plan_;
+  const Boards& boards_;
+  std::size_t board_ = 0, partition_ = 0;  // the subject, and the last subject that was a partition
+};
+
+void show_summed_up_steps(const sim::CausalRun& run, const Line& line, std::size_t next_steps, Moment& stop) {
+  for (const std::size_t fact : line.facts) {
+    const std::size_t steps = steps_with_fact(run, fact).value_or(0);
+    if (steps >= next_steps || run.outcome.facts[fact].at - line.at > kSummedUpMax) continue;
+    stop.shown_steps = std::max(stop.shown_steps, steps);
+  }
+}
+
+std::vector<Moment> stops_of(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
+                             const Boards& boards) {
+  std::vector<Moment> stops;
+  std::vector<bool> has_own_step;
+  SubjectFinder subject(plan, boards);
+  std::size_t next_fault = 0;
+  for (const Line& line : lines) {
+    Moment stop{.at = line.at, .line = stops.size()};
+    std::optional<std::size_t> steps;
+    if (const auto fault = fault_of_line(plan, run.outcome, line, next_fault)) {
+      steps = run.fault_orders[*fault] + 1;
+      subject.follow(run.outcome.faults[*fault].applied);
+    } else {
+      subject.follow(run.outcome, line);
+    }
+    if (!line.facts.empty() && run.outcome.facts[line.facts.front()].at == line.at) {
+      stop.fact = line.facts.front();
+      steps = steps_with_fact(run, line.facts.front());
+    }
+    stop.steps = steps ? *steps : steps_until(run, line.at);
+    stop.board = subject.board();
+    has_own_step.push_back(steps.has_value());
+    stops.push_back(stop);
+  }
+  // Lines of one instant are not always in the order of their steps, and the picture never goes back.
+  for (std::size_t i = stops.size(); i-- > 1;) {
+    if (!has_own_step[i - 1]) stops[i - 1].steps = std::min(stops[i - 1].steps, stops[i].steps);
+  }
+  for (std::size_t i = 1; i < stops.size(); ++i) stops[i].steps = std::max(stops[i].steps, stops[i - 1].steps);
+  for (std::size_t i = 0; i < stops.size(); ++i) {
+    stops[i].shown_steps = stops[i].steps;
+    show_summed_up_steps(run, lines[i], i + 1 < stops.size() ? stops[i + 1].steps : SIZE_MAX, stops[i]);
+  }
+  return stops;
+}
+
+bool is_visible_move(const model::Fact& fact) {
+  using namespace model;
+  if (const auto* moved = std::get_if<HighWatermarkMoved>(&fact)) return moved->as_leader;
+  if (const auto* moved = std::get_if<MetadataHighWatermarkMoved>(&fact)) return moved->as_leader;
+  constexpr FactSet kMoves = facts_of<RecordsAppended, RecordsAcknowledged, RecordsConsumed, BecameLeader,
+                                      BecameFollower, MetadataAppended, VoteAnswered>();
+  return contains(kMoves, fact.index());
+}
+
+// The allowance of moves grows evenly with time, and a move uses one up. That thins a run without looking ahead.
+void add_moves(const sim::Plan& plan, const sim::CausalRun& run, const Boards& boards, std::size_t first_board,
+               std::vector<Moment>& moments) {
+  const std::size_t stops = moments.size();
+  const auto sampled = static_cast<std::int64_t>(boards.last() + plan.config.brokers.size() / 8 + 1);
+  const std::int64_t moves = std::clamp(kMovesOfAllBoards / sampled, kMovesMin, kMovesOfRun);
+  const std::int64_t price = std::max<std::int64_t>(plan.until.us / moves, 1);
+  std::int64_t spent_until = -kMovesSavedMax * price;
+  bool is_in_burst = false;
+  std::size_t next_stop = 0, taken = 0, board = first_board;
+  for (std::size_t i = 0; i < run.outcome.facts.size(); ++i) {
+    const sim::RecordedFact& told = run.outcome.facts[i];
+    if (told.at.us < 0 || !is_visible_move(told.fact)) continue;
+    const std::size_t steps = steps_with_fact(run, i).value_or(0);
+    for (; next_stop < stops && moments[next_stop].steps <= steps; ++next_stop) {
+      board = moments[next_stop].board;
+      taken = std::max(taken, moments[next_stop].shown_steps);
+    }
+    if (steps <= taken || boards.of(told.fact) != board) continue;
+    const bool is_observer =
+        board == boards.last() && !plan.config.is_controller(told.node) && !plan.config.voters.contains(told.node);
+    if (is_observer) continue;
+    spent_until = std::max(spent_until, told.at.us - kMovesSavedMax * price);
+    is_in_burst = told.at.us - spent_until >= (is_in_burst ? 1 : kMovesOfBurst) * price;
+    if (!is_in_burst) continue;
+    spent_until += price;
+    taken = steps;
+    moments.push_back({.at = told.at, .steps = steps, .shown_steps = steps, .fact = i, .board = board});
+  }
+}
+
+// The page opens at such a moment, so that the reader sees the cluster before anything happens to it.
+void add_moments_before_faults(const sim::CausalRun& run, std::vector<Moment>& moments) {
+  for (std::size_t i = 0; i < run.fault_orders.size(); ++i) {
+    const sim::Time at = run.outcome.faults[i].applied.at;
+    if (at.us < 0 || (i > 0 && run.outcome.faults[i - 1].applied.at == at)) continue;
+    moments.push_back({.at = at, .steps = run.fault_orders[i], .shown_steps = run.fault_orders[i]});
+  }
+}
+
+std::vector<sim::Time> ticks_of(const sim::Plan& plan, std::vector<sim::Time> times) {
+  const std::int64_t second = model::seconds(1).us;
+  const std::int64_t apart = second * std::max<std::int64_t>((plan.until.us / second + kTicksMax - 1) / kTicksMax, 1);
+  for (std::int64_t us = 0; us < plan.until.us; us += apart) times.push_back({us});
+  times.push_back(plan.until);
+  std::erase_if(times, [&](sim::Time at) { return at < plan.begins || at > plan.until; });
+  std::sort(times.begin(), times.end());
+  times.erase(std::unique(times.begin(), times.end()), times.end());
+  return times;
+}
+
+}  // namespace
+
+Boards::Boards(const sim::Plan& plan, const sim::Outcome& outcome, const std::vector<Line>& lines,
+               std::vector<model::PartitionId> focus)
+    : partitions_(std::move(focus)), places_(plan.config.partitions.size(), -1), is_kraft_(plan.config.is_kraft()) {
+  if (partitions_.empty()) {
+    const auto add = [&](const model::PartitionId* partition) {
+      if (partition == nullptr || partitions_.size() == kPartitionsMax) return;
+      if (std::exchange(places_[model::index(*partition)], 0) < 0) partitions_.push_back(*partition);
+    };
+    for (const sim::RecordedFact& loss : outcome.losses) add(model::partition_of(loss.fact));
+    for (const Line& line : lines) {
+      if (!line.facts.empty()) add(model::partition_of(outcome.facts[line.facts.front()].fact));
+    }
+    for (std::size_t i = 0; i < places_.size(); ++i) {
+      const model::PartitionId partition = model::partition_id(i);
+      add(&partition);
+    }
+    std::sort(partitions_.begin(), partitions_.end());
+  }
+  for (std::size_t i = 0; i < partitions_.size(); ++i) {
+    places_[model::index(partitions_[i])] = static_cast<std::int32_t>(i);
+  }
+}
+
+std::optional<std::size_t> Boards::of(model::PartitionId partition) const {
+  if (model::index(partition) >= places_.size() || places_[model::index(partition)] < 0) return std::nullopt;
+  return static_cast<std::size_t>(places_[model::index(partition)]);
+}
+
+std::optional<std::size_t> Boards::of(const model::Fact& fact) const {
+  using namespace model;
+  if (const PartitionId* partition = partition_of(fact)) return of(*partition);
+  constexpr FactSet kOfQuorum =
+      facts_of<LeaderChange, QuorumRoleChanged, VoteAnswered, MetadataAppended, MetadataTruncated,
+               MetadataHighWatermarkMoved, MetadataSnapshot, MetadataLogLost, QuorumFailed, VotersChanged,
+               VoterChangeRefused, ControllerElected, BelievesController, ControllerResigned>();
+  return is_kraft_ && contains(kOfQuorum, fact.index()) ? std::optional(last()) : std::nullopt;
+}
+
+std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
+                                   const Boards& boards, const std::vector<sim::Time>& times) {
+  std::vector<Moment> moments = stops_of(plan, run, lines, boards);
+  std::size_t board = SubjectFinder(plan, boards).board();
+  add_moves(plan, run, boards, board, moments);
+  add_moments_before_faults(run, moments);
+  for (const sim::Time at : ticks_of(plan, times)) {
+    const std::size_t steps = steps_until(run, at);
+    moments.push_back({.at = at, .steps = steps, .shown_steps = steps});
+  }
+  std::stable_sort(moments.begin(), moments.end(),
+                   [](const Moment& a, const Moment& b) { return std::tie(a.at, a.steps) < std::tie(b.at, b.steps); });
+  std::size_t shown = 0;
+  for (Moment& moment : moments) {
+    if (moment.line) board = moment.board;
+    moment.board = board;
+    moment.shown_steps = shown = std::max(shown, moment.shown_steps);
+  }
+  return moments;
+}
+
+}  // namespace reports::scene

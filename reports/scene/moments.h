@@ -1,0 +1,61 @@
+// The positions of the page's cursor, and which log each of them is about. They are chosen from the first run, so that
+// the second run only has to stop at them.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "reports/story/narrate.h"
+#include "sim/why/causes.h"
+
+namespace reports::scene {
+
+// A board is a set of rows that the picture can show. Each of the chosen partitions has one. The last board shows the
+// metadata quorum in KRaft mode, and the brokers without any log in ZooKeeper mode.
+class Boards {
+ public:
+  static constexpr std::size_t kPartitionsMax = 64;
+
+  // `focus` names the partitions of a large run. If it is empty, the partitions that the story mentions come first.
+  Boards(const sim::Plan& plan, const sim::Outcome& outcome, const std::vector<Line>& lines,
+         std::vector<model::PartitionId> focus);
+
+  const std::vector<model::PartitionId>& partitions() const { return partitions_; }
+  std::size_t last() const { return partitions_.size(); }
+  std::optional<std::size_t> of(model::PartitionId partition) const;
+  std::optional<std::size_t> of(const model::Fact& fact) const;  // empty if the fact is about no board
+
+ private:
+  std::vector<model::PartitionId> partitions_;
+  std::vector<std::int32_t> places_;  // by PartitionId; -1 if the partition has no board
+  bool is_kraft_ = false;
+};
+
+// A step is an event or a fault, as CausalRun::order counts them.
+struct Moment {
+  sim::Time at;
+  std::size_t steps = 0;  // how many steps have happened; the last of them is the moment's own
+  // How many steps the picture shows. A line that sums up several steps is drawn after the last of them.
+  std::size_t shown_steps = 0;
+  std::optional<std::size_t> line = {};
+  std::optional<std::size_t> fact = {};  // index into Outcome::facts of what happens; empty if only time passes
+  std::size_t board = 0;
+  // The scene fills these in when it takes the picture.
+  std::string says = {};    // only between lines
+  bool has_zombie = false;  // a running node acts in a role that it has lost
+};
+
+// Returns the moments in the order of time: one for each line, one before each fault, the start, the end, each of
+// `times`, up to 120 whole seconds, and about 300 at which a record or a vote moves. The choice depends only on the run
+// before the moment and on the run's length, so a later fault leaves it alone.
+std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
+                                   const Boards& boards, const std::vector<sim::Time>& times);
+
+// The moment of the first loss or broken invariant, or else of the most telling line after the first fault.
+std::size_t key_moment(const sim::Plan& plan, const sim::Outcome& outcome, const std::vector<Line>& lines,
+                       const std::vector<Moment>& moments);
+
+}  // namespace reports::scene

@@ -1,0 +1,51 @@
+// The board of one partition: a row for each replica, with the clients that use it.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "reports/scene/log_copy.h"
+#include "reports/scene/troubles.h"
+#include "reports/scene/views.h"
+
+namespace reports::scene {
+
+class PartitionBoard {
+ public:
+  PartitionBoard(const model::ClusterConfig& config, model::PartitionId partition);
+
+  // Takes a fact about this partition, or about its topic, right after the step that told it.
+  void on_fact(const sim::World& world, model::NodeId node, const model::Fact& fact);
+  BoardView view(const Sight& sight, const std::vector<ServerView>& servers);
+  // A sentence about a fact that moves a record or changes a role.
+  std::string says(const Sight& sight, model::NodeId node, const model::Fact& fact);
+
+ private:
+  struct Replica {
+    model::NodeId node{};
+    LogCopy log;
+  };
+  struct Tally {
+    std::int64_t done = 0, failed = 0, lost = 0;  // done: acknowledged or read
+  };
+
+  LogCopy& log_of(model::NodeId broker);
+  void on_client_fact(model::NodeId node, const model::Fact& fact);
+  std::string membership(const Sight& sight, model::NodeId broker, const model::PartitionState& stored) const;
+  void add_role(const Sight& sight, const ServerView& server, const model::PartitionState& stored, RowView& row) const;
+  void add_producers(const Sight& sight, model::NodeId leader, BoardView& board);
+  std::vector<model::Offset> add_readers(const Sight& sight, model::NodeId leader, BoardView& board, std::size_t row);
+  void add_words(const Sight& sight, const model::PartitionState* stored, BoardView& board);
+
+  const model::ClusterConfig& config_;
+  model::PartitionId partition_;
+  std::vector<Replica> replicas_;  // in the order of their first assignment, so that rows keep their places
+  std::vector<model::NodeId> producers_, readers_;  // the first few
+  std::map<model::NodeId, Tally> tallies_;
+  std::map<model::LossReason, std::int64_t> losses_;
+  RecordFates fates_;
+  model::Replicas adding_, removing_, eligible_;
+  std::int32_t min_insync_replicas_ = 1;
+};
+
+}  // namespace reports::scene

@@ -1,0 +1,224 @@
+#include "reports/scene/quorum_board.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "model/text.h"
+#include "reports/scene/log_cells.h"
+#include "reports/scene/message_words.h"
+#include "reports/text/words.h"
+
+namespace reports::scene {
+namespace {
+
+using model::NodeId;
+
+// A word that fits a cell, for what a metadata record is about. A record that changes nothing has none.
+struct RecordWord {
+  const model::ClusterConfig& config;
+
+  std::string of(model::PartitionId partition) const {
+    constexpr std::size_t kLettersMax = 5;
+    const std::string name = config.name_of(partition);
+    return name.size() <= kLettersMax ? name : "part.";
+  }
+  std::string operator()(const model::NoOpRecord&) const { return ""; }
+  std::string operator()(const model::RegisterControllerRecord& r) const { return config.name_of(r.controller); }
+  std::string operator()(const model::TopicRecord&) const { return "topic"; }
+  std::string operator()(const model::PartitionRecord& r) const { return of(r.partition); }
+  std::string operator()(const model::PartitionChangeRecord& r) const { return of(r.partition); }
+  std::string operator()(const model::ConfigRecord&) const { return "conf."; }
+  std::string operator()(const model::FeatureLevelRecord&) const { return "feat."; }
+  std::string operator()(const model::LeaderChangeRecord&) const { return "lead"; }
+  std::string operator()(const model::VotersRecord&) const { return "voter"; }
+  std::string operator()(const auto& about_broker) const { return config.name_of(about_broker.broker); }
+};
+
+std::string word_at(const model::ClusterConfig& config, const model::MetadataLog& log, model::Offset offset) {
+  const std::size_t at = model::first_batch_at(log, offset);
+  if (at == log.batches.size() || log.batches[at].base_offset > offset) return {};
+  const model::MetadataBatch& batch = log.batches[at];
+  return std::visit(RecordWord{config}, batch.records[static_cast<std::size_t>(offset - batch.base_offset)]);
+}
+
+// Words for an awake member of the quorum in each of its roles.
+class MemberPainter {
+ public:
+  MemberPainter(const Sight& sight, const ServerView& server, RowView& row, BoardView& board)
+      : sight_(sight),
+        server_(server),
+        row_(row),
+        board_(board),
+        member_(model::member_of(sight.node(row.node))),
+        settings_(sight.plan.config.quorum) {}
+
+  void operator()(const model::Leader& leader) {
+    row_.look = server_.is_zombie ? "zombie" : "leader";
+    row_.role = server_.is_zombie ? "believes it leads" : fmt::format("leads, epoch {}", row_.epoch);
+    row_.detail = server_.is_zombie ? fmt::format("but epoch {} is over", row_.epoch) : "active controller";
+    row_.asides = {"elected by " + model::text_of(leader.granting, sight_.plan.config)};
+    const auto reachable = std::count_if(voters().begin(), voters().end(), [&](model::ReplicaKey voter) {
+      return sight_.can_talk(row_.node, voter.node);
+    });
+    add_ring(model::TimerKind::quorum_check, settings_.controller_quorum_fetch_timeout * 3 / 2, reachable < majority(),
+             "resigns in", "{} gets no fetches from a majority, and will resign.");
+  }
+  void operator()(const model::Follower& follower) {
+    row_.role = "follows " + sight_.name(follower.leader);
+    add_vote();
+    add_ring(model::TimerKind::quorum_fetch, settings_.controller_quorum_fetch_timeout,
+             !sight_.can_talk(row_.node, follower.leader), "times out in",
+             "{} gets no answer from its leader, and waits for its fetch timeout.");
+  }
+  void operator()(const model::Candidate& candidate) {
+    row_.role = "candidate";
+    add_answers(candidate.answers, false);
+    if (!candidate.backing_off) return add_election_ring();
+    add_ring(model::TimerKind::quorum_backoff, settings_.controller_quorum_election_backoff_max, true, "tries again in",
+             "{} has not won, and waits for a random time before it tries again.");
+  }
+  void operator()(const model::Prospective& prospective) {
+    row_.role = "prospective";
+    add_answers(prospective.answers, true);
+    add_election_ring();
+  }
+  void operator()(const model::Unattached&) {
+    row_.role = "has no leader";
+    add_vote();
+    add_election_ring();
+  }
+  void operator()(const model::Resigned&) {
+    row_.role = "resigned";
+    add_election_ring();
+  }
+
+ private:
+  const model::Voters& voters() const { return member_.memory->voters; }
+  std::ptrdiff_t majority() const { return static_cast<std::ptrdiff_t>(voters().size() / 2 + 1); }
+  bool is_voter() const { return model::nodes_of(voters()).contains(row_.node); }
+
+  void add_ring(model::TimerKind timer, model::Duration span, bool is_urgent, std::string_view label,
+                std::string_view says) {
+    const std::optional<sim::Time> due = sight_.world.due(row_.node, {timer, 0});
+    if (!due || !is_voter()) return;
+    row_.ring = {*due, span, is_urgent, label,
+                 is_urgent ? fmt::format(fmt::runtime(says), sight_.name(row_.node)) : ""};
+  }
+
+  void add_election_ring() {
+    add_ring(model::TimerKind::quorum_election, settings_.controller_quorum_election_timeout * 2, true, "election in",
+             "{} knows no leader, and waits for its election timer.");
+  }
+
+  void add_vote() {
+    const NodeId voted = member_.disk->election.voted.node;
+    if (!is_voter()) {
+      row_.asides = {"observer", "has no vote"};
+    } else {
+      row_.asides = {voted == model::kNoNode ? "has not voted" : "voted for " + sight_.name(voted),
+                     fmt::format("in epoch {}", row_.epoch)};
+    }
+  }
+
+  void add_answers(const model::SmallVec<model::VoterAnswer, 5>& answers, bool is_pre_vote) {
+    row_.look = "candidate";
+    std::vector<std::string> granted, refused;
+    for (const model::VoterAnswer& answer : answers) {
+      const std::string name = answer.voter == row_.node ? "its own" : sight_.name(answer.voter);
+      if (answer.vote == model::Vote::granted) granted.push_back(name);
+      if (answer.vote == model::Vote::rejected) refused.push_back(name);
+      if (answer.vote != model::Vote::unrecorded || !sight_.world.is_running(answer.voter)) continue;
+      board_.messages.push_back({row_.node, answer.voter,
+                                 vote_request_words(row_.epoch, member_.disk->log.end(), is_pre_vote),
+                                 !sight_.can_talk(row_.node, answer.voter)});
+    }
+    row_.asides = {
+        fmt::format("{} of {} needed", counted(std::ssize(granted), is_pre_vote ? "pre-vote" : "vote"), majority()),
+        joined(granted, ", ")};
+    if (!refused.empty()) row_.asides.push_back("refused by " + joined(refused, ", "));
+  }
+
+  const Sight& sight_;
+  const ServerView& server_;
+  RowView& row_;
+  BoardView& board_;
+  model::QuorumMember member_;
+  const model::QuorumSettings& settings_;
+};
+
+}  // namespace
+
+QuorumBoard::QuorumBoard(const model::ClusterConfig& config) {
+  for (const NodeId voter : config.voters) logs_[voter];
+  for (std::int32_t number = 1; number <= config.controllers; ++number) logs_[config.controller(number)];
+}
+
+void QuorumBoard::on_fact(const sim::World& world, NodeId node, const model::Fact& fact) {
+  const auto log = logs_.find(node);
+  if (log == logs_.end()) return;
+  if (std::holds_alternative<model::MetadataAppended>(fact)) {
+    log->second.follow(model::raft_disk_of(world.nodes()[static_cast<std::size_t>(node)])->log);
+  } else if (const auto* truncated = std::get_if<model::MetadataTruncated>(&fact)) {
+    log->second.cut(truncated->to, "truncated", {});
+  } else if (const auto* wiped = std::get_if<model::MetadataLogLost>(&fact)) {
+    log->second.cut(wiped->to, "gone from the disk", {});
+  } else if (const auto* snapshot = std::get_if<model::MetadataSnapshot>(&fact)) {
+    if (snapshot->loaded) log->second.cut(0, {}, {});
+  }
+}
+
+BoardView QuorumBoard::view(const Sight& sight, const std::vector<ServerView>& servers) {
+  const model::ClusterConfig& config = sight.plan.config;
+  BoardView board{.summary = "The metadata quorum has no leader.", .alarm = "no leader"};
+  std::vector<DrawnLog> logs;
+  for (auto& [node, copy] : logs_) {
+    const ServerView& server = servers[static_cast<std::size_t>(node)];
+    const model::RaftDisk* disk = model::raft_disk_of(sight.node(node));
+    const model::RaftMemory* memory = model::member_of(sight.node(node)).memory;
+    RowView row{.node = node, .role = "starting"};
+    DrawnLog log{.copy = &copy, .is_on_disk = !sight.world.is_running(node)};
+    if (disk != nullptr) {
+      copy.follow(disk->log);
+      copy.review({});
+      row.epoch = disk->election.epoch;
+      row.detail = fmt::format("{}epoch {}", disk->election.leader == node ? "led in " : "", row.epoch);
+      log.start = disk->log.start;
+      log.name_at = [&config, disk](model::Offset offset) { return word_at(config, disk->log, offset); };
+    }
+    const bool is_member = memory != nullptr && memory->running;
+    if (is_member) log.high_watermark = memory->high_watermark;
+    log.is_leader = !server.badge.empty() && !server.is_zombie;
+    if (!show_stopped(server, row) && is_member) std::visit(MemberPainter(sight, server, row, board), memory->state);
+    if (log.is_leader) {
+      board.summary = fmt::format("{} {} the metadata quorum in epoch {}.", sight.name(node),
+                                  sight.is_awake(node) ? "leads" : "is paused, but still leads", row.epoch);
+      board.alarm.clear();
+    }
+    board.has_zombie |= row.look == "zombie";
+    board.rows.push_back(std::move(row));
+    logs.push_back(std::move(log));
+  }
+  draw_logs(config, logs, {}, board);
+  return board;
+}
+
+std::string quorum_says(const Sight& sight, NodeId node, const model::Fact& fact) {
+  const std::string who = sight.name(node);
+  if (const auto* appended = std::get_if<model::MetadataAppended>(&fact)) {
+    const std::string what = counted(appended->count, "metadata record");
+    return appended->as_leader ? fmt::format("{} appends {}.", who, what)
+                               : fmt::format("{} copies {} from the leader.", who, what);
+  }
+  if (const auto* moved = std::get_if<model::MetadataHighWatermarkMoved>(&fact)) {
+    return fmt::format("A majority has the metadata log up to offset {}, so {} commits it.",
+                       grouped(static_cast<std::uint64_t>(moved->to)), who);
+  }
+  if (const auto* vote = std::get_if<model::VoteAnswered>(&fact)) {
+    return fmt::format("{} {} its {} to {}.", who, vote->granted ? "gives" : "refuses",
+                       vote->pre_vote ? "pre-vote" : "vote", sight.name(vote->candidate));
+  }
+  return {};
+}
+
+}  // namespace reports::scene

@@ -1,0 +1,202 @@
+#include "reports/scene/scene.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "model/invariants/view.h"
+#include "reports/scene/message_words.h"
+
+namespace reports::scene {
+namespace {
+
+// With more partitions, a board is described again only if something has happened to it.
+constexpr std::size_t kPartitionsAlwaysTakenMax = 8;
+constexpr std::size_t kAlarmsMax = 2;
+
+// Its picture may change although no fact says so.
+bool is_restless(const BoardView& board) {
+  return !board.messages.empty() || std::any_of(board.rows.begin(), board.rows.end(), [](const RowView& row) {
+    return row.ring || row.note || row.look == "paused";
+  });
+}
+
+// The timer that runs out first, of those that nothing resets now.
+const Ring* most_urgent(const std::vector<ServerView>& servers, const BoardView& board) {
+  const Ring* first = nullptr;
+  const auto weigh = [&](const std::optional<Ring>& ring) {
+    if (ring && ring->is_urgent && (first == nullptr || ring->due < first->due)) first = &*ring;
+  };
+  for (const RowView& row : board.rows) weigh(row.ring);
+  for (const ServerView& server : servers) weigh(server.ring);
+  return first;
+}
+
+}  // namespace
+
+Scene::Scene(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
+             std::vector<model::PartitionId> focus, const std::vector<sim::Time>& times)
+    : plan_(plan),
+      run_(run),
+      lines_(lines),
+      boards_(plan, run.outcome, lines, std::move(focus)),
+      moments_(choose_moments(plan, run, lines, boards_, times)),
+      causes_(moments_.size()),
+      troubles_(plan),
+      past_{std::vector<ServerPast::Life>(plan.config.node_count())},
+      servers_(plan.config.node_count()),
+      is_outdated_(boards_.last(), true),
+      quorum_(plan.config),
+      film_(plan.config.node_count(), boards_.last() + 1) {
+  partitions_.reserve(boards_.last());
+  for (const model::PartitionId partition : boards_.partitions()) partitions_.emplace_back(plan.config, partition);
+  constexpr model::FactSet kFindings = model::facts_of<model::RecordLost, model::InvariantViolated>();
+  for (std::size_t i = 0; i < run.outcome.facts.size(); ++i) {
+    if (model::contains(kFindings, run.outcome.facts[i].fact.index())) findings_.push_back(i);
+  }
+}
+
+void Scene::record(sim::World& world) {
+  world_ = &world;
+  for (std::size_t i = 0; i < moments_.size(); ++i) {
+    while (steps_ < moments_[i].shown_steps && world.step()) {
+    }
+    take_picture(i);
+  }
+  world.run();
+  world_ = nullptr;
+}
+
+void Scene::on_event(const sim::EventView& event) {
+  ++steps_;
+  for (; next_cause_ < moments_.size() && moments_[next_cause_].steps <= steps_; ++next_cause_) {
+    const Moment& moment = moments_[next_cause_];
+    if (moment.steps < steps_ || !moment.fact) continue;
+    const auto partition =
+        moment.board == boards_.last() ? std::nullopt : std::optional(boards_.partitions()[moment.board]);
+    causes_[next_cause_] = message_of(plan_.config, event, partition);
+  }
+}
+
+void Scene::on_fault(const sim::AppliedFault& applied) {
+  ++steps_;
+  troubles_.on_fault(applied);
+  past_.on_fault(plan_, applied);
+  if (!plan_.faults[applied.row].is_old_topic) is_outdated_.assign(is_outdated_.size(), true);
+}
+
+void Scene::on_fact(sim::Time, model::NodeId node, const model::Fact& fact) {
+  if (const auto* configured = std::get_if<model::TopicConfigChanged>(&fact)) {
+    for (std::size_t i = 0; i < partitions_.size(); ++i) {
+      if (plan_.config.partitions[model::index(boards_.partitions()[i])].topic != configured->topic) continue;
+      partitions_[i].on_fact(*world_, node, fact);
+      is_outdated_[i] = true;
+    }
+  }
+  const std::optional<std::size_t> board = boards_.of(fact);
+  if (board && *board < boards_.last()) {
+    partitions_[*board].on_fact(*world_, node, fact);
+    is_outdated_[*board] = true;
+    return;
+  }
+  if (board) quorum_.on_fact(*world_, node, fact);
+  past_.on_fact(node, fact);
+}
+
+// Losses and broken invariants are found by the judge of the first run, which the second run does not have.
+void Scene::take_findings(const Moment& moment) {
+  for (; next_finding_ < findings_.size(); ++next_finding_) {
+    const sim::RecordedFact& told = run_.outcome.facts[findings_[next_finding_]];
+    const sim::Cause teller = run_.told_by[findings_[next_finding_]];
+    if (told.at > std::max(moment.at, world_->now()) || (teller != sim::Cause() && run_.order(teller) >= steps_))
+      return;
+    on_fact(told.at, told.node, told.fact);
+    const auto* broken = std::get_if<model::InvariantViolated>(&told.fact);
+    if (broken == nullptr || frame_.alarms.size() == kAlarmsMax) continue;
+    const auto row = static_cast<std::size_t>(broken->invariant);
+    frame_.alarms.push_back(fmt::format("Invariant {} was broken: {}", model::invariants()[row].name,
+                                        run_.outcome.invariants[row].breach.what));
+  }
+}
+
+// Returns the view of the moment's own board.
+BoardView Scene::take_boards(const Sight& sight, std::size_t moment) {
+  const std::size_t subject = moments_[moment].board;
+  BoardView shown;
+  for (std::size_t i = 0; i < partitions_.size(); ++i) {
+    if (i != subject && !is_outdated_[i] && partitions_.size() > kPartitionsAlwaysTakenMax) continue;
+    BoardView view = partitions_[i].view(sight, servers_);
+    film_.put(moment, i, view);
+    is_outdated_[i] = is_restless(view);
+    if (i == subject) shown = std::move(view);
+  }
+  if (!plan_.config.is_kraft() && !partitions_.empty()) return shown;
+  BoardView last = plan_.config.is_kraft() ? quorum_.view(sight, servers_) : brokers_board(sight, servers_);
+  film_.put(moment, boards_.last(), last);
+  if (subject == boards_.last()) shown = std::move(last);
+  return shown;
+}
+
+std::string Scene::says(const Sight& sight, const Moment& moment, const BoardView& subject) {
+  if (moment.fact) {
+    const sim::RecordedFact& told = run_.outcome.facts[*moment.fact];
+    std::string sentence = moment.board == boards_.last() ? quorum_says(sight, told.node, told.fact)
+                                                          : partitions_[moment.board].says(sight, told.node, told.fact);
+    if (!sentence.empty()) return sentence;
+  }
+  if (&moment == &moments_.back()) return "The run ends. " + subject.summary;
+  const Ring* urgent = most_urgent(servers_, subject);
+  return urgent != nullptr ? urgent->says : subject.summary;
+}
+
+void Scene::take_picture(std::size_t index) {
+  Moment& moment = moments_[index];
+  const Sight sight{plan_, *world_, troubles_, std::max(moment.at, world_->now())};
+  take_findings(moment);
+  std::vector<ServerView> servers = server_views(sight, past_);
+  for (std::size_t i = 0; i < servers.size(); ++i) {
+    if (servers[i] == servers_[i]) continue;
+    film_.put(index, i, servers[i]);
+    if (servers[i].state != servers_[i].state) is_outdated_.assign(is_outdated_.size(), true);
+  }
+  servers_ = std::move(servers);
+  const BoardView subject = take_boards(sight, index);
+
+  frame_.board = moment.board;
+  if (moment.board != boards_.last()) frame_.partition = moment.board;
+  frame_.registry = plan_.config.is_kraft() ? world_->controller() : model::kZooKeeper;
+  frame_.links = troubles_.links();
+  frame_.messages.clear();
+  if (const std::optional<MessageView>& cause = causes_[index]) frame_.messages.push_back(*cause);
+  if (moment.fact) {
+    const sim::RecordedFact& told = run_.outcome.facts[*moment.fact];
+    if (const auto answer = answer_of(told.node, told.fact)) frame_.messages.push_back(*answer);
+  }
+  film_.put(index, frame_);
+
+  const auto is_awake_zombie = [](const ServerView& server) { return server.is_zombie && server.look == "plain"; };
+  moment.has_zombie = subject.has_zombie || (world_->controller() != model::kNoNode &&
+                                             std::any_of(servers_.begin(), servers_.end(), is_awake_zombie));
+  if (!moment.line) moment.says = says(sight, moment, subject);
+}
+
+void Scene::write(JsonWriter& json) const {
+  const model::ClusterConfig& config = plan_.config;
+  json.begin_object();
+  json.key("racks");
+  json.begin_array();
+  for (std::size_t i = 0; i < config.node_count(); ++i) json.value(plan_.place_of(model::node_id(i)));
+  json.end_array();
+  json.key("partitions");
+  json.begin_array();
+  for (const model::PartitionId partition : boards_.partitions()) json.value(config.name_of(partition));
+  json.end_array();
+  json.member("allPartitions", config.partitions.size());
+  json.member("otherPartitions", config.other_partitions.count);
+  json.member("hasQuorum", config.is_kraft());
+  json.member("hasTiles", config.brokers.size() > kBrokersWithoutTilesMax);
+  film_.write(json);
+  json.end_object();
+}
+
+}  // namespace reports::scene

@@ -1,0 +1,60 @@
+// The picture of the cluster at each moment of a run. The scene observes a second run of the plan, stops it at each
+// moment and describes what there is to see. Between two moments it only keeps its copies of the logs up to date.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "reports/scene/film.h"
+#include "reports/scene/moments.h"
+#include "reports/scene/partition_board.h"
+#include "reports/scene/quorum_board.h"
+
+namespace reports::scene {
+
+class Scene final : public sim::Observer {
+ public:
+  // The plan, the run and its lines outlive the scene. `focus` is as for Boards, and `times` as for choose_moments.
+  Scene(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
+        std::vector<model::PartitionId> focus, const std::vector<sim::Time>& times);
+
+  // Runs a new world of the plan to its end. The world's observer must pass everything on to this scene.
+  void record(sim::World& world);
+
+  bool wants_events() const override { return true; }
+  void on_start(sim::Time, model::NodeId node) override { past_.on_start(node); }
+  void on_event(const sim::EventView& event) override;
+  void on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) override;
+  void on_fault(const sim::AppliedFault& applied) override;
+
+  const std::vector<Moment>& moments() const { return moments_; }
+  std::size_t key() const { return key_moment(plan_, run_.outcome, lines_, moments_); }
+  // Writes one object, as reports/page/src/picture/scene.ts describes it.
+  void write(JsonWriter& json) const;
+
+ private:
+  void take_findings(const Moment& moment);
+  BoardView take_boards(const Sight& sight, std::size_t moment);
+  void take_picture(std::size_t index);
+  std::string says(const Sight& sight, const Moment& moment, const BoardView& subject);
+
+  const sim::Plan& plan_;
+  const sim::CausalRun& run_;
+  const std::vector<Line>& lines_;
+  Boards boards_;
+  std::vector<Moment> moments_;
+  std::vector<std::optional<MessageView>> causes_;  // by moment: the message that brought it about
+  std::vector<std::size_t> findings_;               // the facts of the first run that its judge added
+  const sim::World* world_ = nullptr;
+  std::size_t steps_ = 0, next_cause_ = 0, next_finding_ = 0;
+  Troubles troubles_;
+  ServerPast past_;
+  std::vector<ServerView> servers_;  // as the last picture has them
+  std::vector<PartitionBoard> partitions_;
+  std::vector<bool> is_outdated_;  // by partition
+  QuorumBoard quorum_;
+  FrameView frame_;
+  Film film_;
+};
+
+}  // namespace reports::scene

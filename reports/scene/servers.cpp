@@ -1,0 +1,194 @@
+#include "reports/scene/servers.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "model/invariants/invariant.h"
+
+namespace reports::scene {
+namespace {
+
+using model::NodeId;
+
+std::string_view state_of_process(const model::Node& node) {
+  using model::BrokerState;
+  const auto* broker = std::get_if<model::Broker>(&node);
+  if (broker == nullptr) return "";
+  if (const auto& kraft = broker->memory.kraft) {
+    const BrokerState state = kraft->lifecycle.state;
+    if (state == BrokerState::running) return "";
+    return state < BrokerState::running ? "starting" : "stopping";
+  }
+  if (broker->memory.phase == model::BrokerPhase::running) return "";
+  return broker->memory.phase == model::BrokerPhase::stopping ? "stopping" : "starting";
+}
+
+ServerView process_view(const Sight& sight, const ServerPast& past, NodeId node) {
+  ServerView view{"plain", state_of_process(sight.node(node)), ""};
+  if (!sight.world.is_running(node)) {
+    view.look = "down";
+    view.state = past.of(node).has_started ? past.of(node).ending : "not started";
+  } else if (sight.world.is_paused(node)) {
+    view.look = view.state = "paused";
+  }
+  view.marks = sight.troubles.marks_of(node);
+  return view;
+}
+
+void show_office(bool believes, bool holds, ServerView& view) {
+  if (!believes) return;
+  view.is_zombie = !holds;
+  view.badge = holds ? "controller" : "zombie controller";
+}
+
+// A healthy broker reports three times within a timeout, so half a timeout of silence is trouble.
+void add_session_ring(const Sight& sight, NodeId broker, NodeId registry, Ring ring, ServerView& view) {
+  const sim::Time half_over = ring.due - ring.span / 2;
+  ring.is_urgent = !sight.can_talk(broker, registry) || sight.now > half_over;
+  if (ring.due < sight.now) ring.label = "has timed out";
+  if (ring.is_urgent) {
+    ring.says = fmt::format("{} does not hear from {}, and waits for the session to expire.", sight.name(registry),
+                            sight.name(broker));
+  }
+  if (ring.is_urgent || sight.plan.config.brokers.size() <= kBrokersWithoutTilesMax) view.ring = std::move(ring);
+}
+
+// ZooKeeper ends a session at its first tick after the timeout.
+void add_zookeeper_rings(const Sight& sight, const model::ZooKeeper& server, std::vector<ServerView>& views) {
+  const std::optional<sim::Time> tick = sight.world.due(model::kZooKeeper, {model::TimerKind::zk_expire, 0});
+  if (!tick || !sight.is_awake(model::kZooKeeper) || server.memory.live.size() != server.disk.sessions.size()) return;
+  const std::int64_t period = std::max<std::int64_t>(
+      sight.troubles.clock_of(model::kZooKeeper).takes_us(sight.plan.config.zookeeper_tick.us), 1);
+  for (std::size_t i = 0; i < server.disk.sessions.size(); ++i) {
+    const model::ZkSession& session = server.disk.sessions[i];
+    const model::Znode* znode = model::find(server.disk.tree, model::paths::broker_id(session.owner));
+    if (znode == nullptr || znode->stat.ephemeral_owner != session.id) continue;
+    const sim::Time timeout = sight.after(model::kZooKeeper, server.memory.live[i].touched, session.timeout);
+    const std::int64_t ticks = timeout < *tick ? 0 : (timeout - *tick).us / period + 1;
+    const sim::Time due{tick->us + ticks * period};
+    add_session_ring(sight, session.owner, model::kZooKeeper,
+                     {due, session.timeout + (due - timeout), false, "expires in"},
+                     views[static_cast<std::size_t>(session.owner)]);
+  }
+}
+
+void add_zookeeper_mode(const Sight& sight, const ServerPast& past, std::vector<ServerView>& views) {
+  const model::ClusterConfig& config = sight.plan.config;
+  const NodeId controller = sight.world.controller();
+  for (std::size_t i = 1; i <= config.brokers.size(); ++i) {
+    const NodeId id = model::node_id(i);
+    ServerView& view = views[i];
+    const bool believes = std::get<model::Broker>(sight.node(id)).memory.controller.active_id == id;
+    show_office(believes && sight.world.is_running(id), controller == id, view);
+    view.session = "/brokers/ids/" + std::to_string(config.kafka_id(id));
+    view.is_registered = sim::is_registered(sight.world.view(), id);
+    if (!view.is_registered) view.session_note = past.of(id).session_ending;
+    if (controller == id) view.holds = fmt::format("/controller, epoch {}", past.epoch);
+  }
+  add_zookeeper_rings(sight, std::get<model::ZooKeeper>(sight.node(model::kZooKeeper)), views);
+}
+
+void add_kraft_mode(const Sight& sight, const ServerPast& past, std::vector<ServerView>& views) {
+  const model::ClusterConfig& config = sight.plan.config;
+  for (std::size_t i = 1; i < views.size(); ++i) {
+    const NodeId id = model::node_id(i);
+    const model::QuorumMember member = model::member_of(sight.node(id));
+    if (member.memory != nullptr) {
+      show_office(model::is_leader(*member.memory), member.memory->epoch >= past.epoch, views[i]);
+    }
+    if (!config.is_broker(id)) continue;
+    const model::BrokerRegistration* registration = model::find_broker(sight.world.view().committed->image(), id);
+    views[i].session = "session";
+    views[i].is_registered = registration != nullptr && !registration->fenced;
+    if (!views[i].is_registered) views[i].session_note = registration == nullptr ? "not registered" : "fenced";
+  }
+  const NodeId leader = sight.world.controller();
+  if (leader == model::kNoNode || !sight.is_awake(leader)) return;
+  const model::QuorumController* active = model::member_of(sight.node(leader)).controller;
+  if (active == nullptr) return;
+  const model::Duration timeout = config.quorum.broker_session_timeout;
+  for (const model::BrokerContact& contact : active->contacts) {
+    ServerView& view = views[static_cast<std::size_t>(contact.broker)];
+    if (!contact.tracked || !view.is_registered) continue;
+    add_session_ring(sight, contact.broker, leader,
+                     {sight.after(leader, contact.contact, timeout), timeout, false, "expires in"}, view);
+  }
+}
+
+}  // namespace
+
+void ServerPast::on_start(NodeId node) {
+  Life& life = lives[static_cast<std::size_t>(node)];
+  life.has_started = true;
+  life.ending = "down";
+}
+
+void ServerPast::on_fault(const sim::Plan& plan, const sim::AppliedFault& applied) {
+  const sim::FaultKind kind = plan.faults[applied.row].kind;
+  if (applied.undo || (kind != sim::FaultKind::power_loss && kind != sim::FaultKind::wipe)) return;
+  for (const NodeId node : applied.who) {
+    lives[static_cast<std::size_t>(node)].ending = kind == sim::FaultKind::wipe ? "disk replaced" : "power is off";
+  }
+}
+
+void ServerPast::on_fact(NodeId node, const model::Fact& fact) {
+  if (const auto* closed = std::get_if<model::ZkSessionClosed>(&fact)) {
+    lives[static_cast<std::size_t>(closed->owner)].session_ending =
+        closed->expired ? "session expired" : "session closed";
+  } else if (std::holds_alternative<model::Stopped>(fact)) {
+    lives[static_cast<std::size_t>(node)].ending = "shut down";
+  } else if (std::holds_alternative<model::StartFailed>(fact)) {
+    lives[static_cast<std::size_t>(node)].ending = "failed to start";
+  } else if (const auto* raised = std::get_if<model::ControllerEpochChanged>(&fact)) {
+    epoch = std::max(epoch, raised->epoch);
+  } else if (const auto* changed = std::get_if<model::QuorumRoleChanged>(&fact)) {
+    if (changed->role == model::QuorumRole::leader) epoch = std::max(epoch, changed->epoch);
+  }
+}
+
+std::vector<ServerView> server_views(const Sight& sight, const ServerPast& past) {
+  const model::ClusterConfig& config = sight.plan.config;
+  std::vector<ServerView> views(config.node_count());
+  for (std::size_t i = config.is_kraft() ? 1 : 0; i < views.size(); ++i) {
+    const NodeId id = model::node_id(i);
+    if (!config.is_producer(id) && !config.is_consumer(id)) views[i] = process_view(sight, past, id);
+  }
+  if (config.is_kraft()) {
+    add_kraft_mode(sight, past, views);
+  } else {
+    add_zookeeper_mode(sight, past, views);
+  }
+  return views;
+}
+
+bool show_stopped(const ServerView& server, RowView& row) {
+  if (server.look == "plain") return false;
+  row.look = server.look;
+  row.role = server.state;
+  return true;
+}
+
+BoardView brokers_board(const Sight& sight, const std::vector<ServerView>& servers) {
+  BoardView board;
+  const NodeId controller = sight.world.controller();
+  const std::size_t brokers = sight.plan.config.brokers.size();
+  for (std::size_t i = 1; i <= brokers; ++i) {
+    const ServerView& server = servers[i];
+    RowView row{.node = model::node_id(i)};
+    if (brokers > kBrokersWithoutTilesMax && row.node != controller && server.badge.empty()) continue;
+    if (!show_stopped(server, row)) {
+      const NodeId known = std::get<model::Broker>(sight.node(row.node)).memory.controller.active_id;
+      row.role = server.state.empty() ? "running" : server.state;
+      if (known == model::kNoNode) row.detail = "knows no controller";
+      if (known != model::kNoNode && known != row.node) row.detail = "obeys " + sight.name(known);
+    }
+    board.rows.push_back(std::move(row));
+  }
+  if (controller == model::kNoNode) board.alarm = "no controller";
+  board.summary = controller == model::kNoNode ? "The cluster has no controller."
+                                               : fmt::format("{} holds /controller.", sight.name(controller));
+  return board;
+}
+
+}  // namespace reports::scene
