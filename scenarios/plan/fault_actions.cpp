@@ -104,8 +104,8 @@ constexpr auto kNeedBrokers = std::to_array<NeedsBroker>({
 
 // Reports nodes that this kind of fault cannot hit. Roles always resolve to brokers.
 void check_who(const Member& verb, const Fault& fault, const FaultContext& context) {
-  const auto* row = std::find_if(kNeedBrokers.begin(), kNeedBrokers.end(),
-                                 [&](const NeedsBroker& needs) { return needs.kind == fault.kind; });
+  const auto row = std::find_if(kNeedBrokers.begin(), kNeedBrokers.end(),
+                                [&](const NeedsBroker& needs) { return needs.kind == fault.kind; });
   if (row == kNeedBrokers.end()) return;
   for (const sim::Target& target : fault.who) {
     if (target.form != sim::Target::Form::node || context.plan.config.is_broker(target.node)) continue;

@@ -237,9 +237,9 @@ std::array<std::string_view, kStateWords.size()> state_words() {
 const StateWord* state_word_of(std::string_view key) {
   const auto call = parse_call(key);
   if (!call) return nullptr;
-  const auto* row = std::find_if(kStateWords.begin(), kStateWords.end(),
-                                 [&](const StateWord& known) { return known.word == call->role; });
-  return row == kStateWords.end() ? nullptr : row;
+  const auto row = std::find_if(kStateWords.begin(), kStateWords.end(),
+                                [&](const StateWord& known) { return known.word == call->role; });
+  return row == kStateWords.end() ? nullptr : &*row;
 }
 
 std::optional<Condition> read_state(const Member& member, const Names& names, Problems& problems) {
@@ -269,8 +269,8 @@ std::optional<Condition> read_condition(const Member& member, const Names& names
 }
 
 std::string state_text(const Condition& condition, const model::ClusterConfig& config) {
-  const auto* row = std::find_if(kStateWords.begin(), kStateWords.end(),
-                                 [&](const StateWord& known) { return known.kind == condition.word; });
+  const auto row = std::find_if(kStateWords.begin(), kStateWords.end(),
+                                [&](const StateWord& known) { return known.kind == condition.word; });
   std::string text{row->word};
   if (row->takes_partition) text += "(" + config.name_of(condition.partition);
   if (row->takes_broker) text += (row->takes_partition ? ", " : "(") + config.name_of(condition.broker);

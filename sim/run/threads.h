@@ -12,10 +12,15 @@ namespace sim {
 // Calls work(0) on this thread and work(1) to work(count - 1) on others, and waits for all. It must not throw.
 template <typename Work>
 void on_threads(std::size_t count, const Work& work) {
+#ifdef __wasi__
+  // The playground's WebAssembly module has no threads.
+  for (std::size_t i = 0; i < std::max<std::size_t>(count, 1); ++i) work(i);
+#else
   std::vector<std::thread> threads;
   for (std::size_t i = 1; i < count; ++i) threads.emplace_back([&work, i] { work(i); });
   work(0);
   for (std::thread& thread : threads) thread.join();
+#endif
 }
 
 // Calls work(i) for each i below `count`, on at most `jobs` threads.
