@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "scenarios/json/json_lookalikes.h"
+#include "scenarios/json/long_strings.h"
 
 namespace scenarios {
 namespace {
@@ -85,10 +86,11 @@ class TreeBuilder {
   using string_t = nlohmann::json::string_t;
   using binary_t = nlohmann::json::binary_t;
 
-  TreeBuilder(Problems& problems, const std::size_t& taken)
+  TreeBuilder(Problems& problems, const std::size_t& taken, std::size_t string_bytes_max)
       : problems_(problems),
         source_(problems.source()),
         taken_(taken),
+        string_bytes_max_(string_bytes_max),
         begin_(source_.text().size() - without_mark(source_.text()).size()),
         last_end_(begin_) {}
 
@@ -112,10 +114,10 @@ class TreeBuilder {
   }
   bool string(string_t& value) {
     Value made = token(Value::Kind::string, string_length());
-    if (value.size() > kStringBytesMax) {
+    if (value.size() > string_bytes_max_) {
       problems_.error(
           "too-long", made,
-          "a string has at most " + std::to_string(kStringBytesMax) + " bytes, not " + std::to_string(value.size()));
+          "a string has at most " + std::to_string(string_bytes_max_) + " bytes, not " + std::to_string(value.size()));
       value.clear();
     }
     made.text = std::move(value);
@@ -216,6 +218,7 @@ class TreeBuilder {
   Problems& problems_;
   const Source& source_;
   const std::size_t& taken_;
+  const std::size_t string_bytes_max_;
   const std::size_t begin_;  // behind a byte-order mark
   std::size_t last_end_;
   std::size_t values_ = 0;
@@ -314,7 +317,9 @@ std::string describe(const Value& value) {
   return {};
 }
 
-std::optional<Value> parse_json(Problems& problems) {
+std::optional<Value> parse_json(Problems& problems) { return parse_json_with_long_strings(problems, kStringBytesMax); }
+
+std::optional<Value> parse_json_with_long_strings(Problems& problems, std::size_t string_bytes_max) {
   const std::string_view text = problems.source().text();
   if (text.size() > kTextBytesMax) {
     problems.error("too-large", Position{}, 0,
@@ -333,7 +338,7 @@ std::optional<Value> parse_json(Problems& problems) {
   }
   std::size_t taken = 0;
   std::size_t uncounted = 0;  // of the end iterator, which never moves
-  TreeBuilder builder(problems, taken);
+  TreeBuilder builder(problems, taken, string_bytes_max);
   const CountingIterator begin(text.data(), &taken);
   const CountingIterator end(text.data() + text.size(), &uncounted);
   const bool is_well_formed = nlohmann::json::sax_parse(begin, end, &builder, nlohmann::json::input_format_t::json,

@@ -8,6 +8,7 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/fault_actions.h"
+#include "scenarios/plan/fault_verbs.h"
 #include "scenarios/plan/pins.h"
 #include "scenarios/plan/state_words.h"
 
@@ -17,13 +18,7 @@ namespace {
 using sim::Fault;
 using sim::FaultKind;
 
-struct Verb {
-  std::string_view key;
-  FaultKind kind;
-  bool can_last;                           // "for" undoes it
-  std::array<std::string_view, 3> also{};  // members that go with it
-};
-constexpr std::array<Verb, sim::kFaultKinds> kVerbs{{
+constexpr std::array<FaultVerb, sim::kFaultKinds> kVerbs{{
     {"crash", FaultKind::crash, true},
     {"power_loss", FaultKind::power_loss, true},
     {"stop", FaultKind::stop, true},
@@ -95,12 +90,13 @@ constexpr auto kFaultKeys = std::to_array<std::string_view>({
 constexpr DurationRange kLater{{0}, model::seconds(86'400)};
 
 // Which of the members says what happens; null after a report.
-const Member* find_verb(const Value& object, const Verb*& verb, Problems& problems) {
+const Member* find_verb(const Value& object, const FaultVerb*& verb, Problems& problems) {
   const Member* found = nullptr;
   bool has_guess = false;
   for (const Member& member : object.members) {
     if (member.key == "throttle" && object.find("reassign") != nullptr) continue;  // it is the tool's option there
-    const auto row = std::find_if(kVerbs.begin(), kVerbs.end(), [&](const Verb& v) { return v.key == member.key; });
+    const auto row =
+        std::find_if(kVerbs.begin(), kVerbs.end(), [&](const FaultVerb& v) { return v.key == member.key; });
     if (row == kVerbs.end()) {
       if (std::find(kFaultKeys.begin(), kFaultKeys.end(), member.key) == kFaultKeys.end()) {
         problems.error_at_key("unknown-key", member, "\"" + member.key + "\" is not a fault or a member of one",
@@ -122,12 +118,13 @@ const Member* find_verb(const Value& object, const Verb*& verb, Problems& proble
   return found;
 }
 
-void check_members(const Value& object, const Verb& verb, Problems& problems) {
+void check_members(const Value& object, const FaultVerb& verb, Problems& problems) {
   const auto has = [](const auto& keys, std::string_view key) {
     return std::find(keys.begin(), keys.end(), key) != keys.end();
   };
   for (const Member& member : object.members) {
-    const bool is_verb = std::any_of(kVerbs.begin(), kVerbs.end(), [&](const Verb& v) { return v.key == member.key; });
+    const bool is_verb =
+        std::any_of(kVerbs.begin(), kVerbs.end(), [&](const FaultVerb& v) { return v.key == member.key; });
     // Another verb, or no key of a fault at all, has been reported.
     if (is_verb || !has(kFaultKeys, member.key) || has(kCommonKeys, member.key) || has(verb.also, member.key)) continue;
     if (member.key == "for" && verb.can_last) continue;
@@ -214,7 +211,7 @@ void read_fault(const Value& object, const FaultContext& context, std::vector<Fa
   }
   Fault fault;
   fault.line = object.at.line;
-  const Verb* verb = nullptr;
+  const FaultVerb* verb = nullptr;
   const Member* member = find_verb(object, verb, context.problems);
   read_trigger(object, fault, context);
   if (member == nullptr) return;
@@ -232,6 +229,7 @@ void read_fault(const Value& object, const FaultContext& context, std::vector<Fa
 
 }  // namespace
 
+std::span<const FaultVerb> fault_verbs() { return kVerbs; }
 std::span<const std::string_view> fault_keys() { return kFaultKeys; }
 
 void read_faults(const Value& list, const Names& names, sim::Plan& plan, Problems& problems) {
