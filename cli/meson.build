@@ -29,6 +29,7 @@ cli_sources = with_rules + files(
   'commands/cmd_list.cpp',
   'commands/cmd_merge.cpp',
   'commands/cmd_new.cpp',
+  'commands/cmd_playground.cpp',
   'commands/cmd_report.cpp',
   'commands/cmd_run.cpp',
   'commands/cmd_schema.cpp',
@@ -69,7 +70,7 @@ fencepost = executable(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
-  dependencies: [scenarios_dep, reports_dep, cli11_dep, libedit_dep],
+  dependencies: [playground_dep, scenarios_dep, reports_dep, cli11_dep, libedit_dep],
   cpp_args: [
     '-DFENCEPOST_VERSION="@0@"'.format(meson.project_version()),
     '-DFENCEPOST_LIBEDIT=@0@'.format(libedit_dep.found().to_int()),

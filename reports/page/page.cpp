@@ -23,31 +23,47 @@ std::string story(const sim::Plan& plan, const sim::Outcome& outcome) {
   return text + "</ol>\n";
 }
 
+// A '<' could end the script element. JSON has this character only inside strings, where an escape means the same.
+void append_without_markup(std::string& html, std::string_view json) {
+  for (std::size_t at = json.find('<'); at != std::string_view::npos; at = json.find('<')) {
+    html.append(json.substr(0, at)).append("\\u003c");
+    json.remove_prefix(at + 1);
+  }
+  html += json;
+}
+
 }  // namespace
+
+std::string html_of(const PageParts& parts) {
+  const PageAsset asset = page_asset();
+  std::string html = fmt::format(
+      "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+      "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; script-src '{}'{}; style-src '{}'; "
+      "img-src data:; base-uri 'none'; form-action 'none'\">\n"
+      "<meta name=\"viewport\" content=\"width=device-width\">\n<meta name=\"color-scheme\" content=\"light dark\">\n"
+      "<link rel=\"icon\" href=\"data:,\">\n<title>{}</title>\n<style>",
+      asset.script_hash, parts.runs_engine ? " 'wasm-unsafe-eval'; worker-src blob:" : "", asset.style_hash,
+      xml_text(parts.title));
+  html += asset.style;
+  html += "</style>\n</head>\n<body>\n<div id=\"page\">\n";
+  html += parts.fallback;
+  html += fmt::format("</div>\n<script type=\"application/json\" id=\"{}\">", parts.data_id);
+  append_without_markup(html, parts.data);
+  html += "</script>\n<script>";
+  html += asset.script;
+  html += "</script>\n</body>\n</html>\n";
+  return html;
+}
 
 Page page_of(const sim::Plan& plan, const std::string& repeat) {
   WatchedRun watched = watched_run(plan, {.repeat = repeat, .with_causes = true, .times = {}});
-  sim::CausalRun& run = watched.run;
-  Page page;
-  const PageAsset asset = page_asset();
-  const std::string title = plan.title.empty() ? plan.file : plan.title;
-  page.html = fmt::format(
-      "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-      "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; script-src '{}'; style-src '{}'; "
-      "img-src data:; base-uri 'none'; form-action 'none'\">\n"
-      "<meta name=\"viewport\" content=\"width=device-width\">\n<meta name=\"color-scheme\" content=\"light dark\">\n"
-      "<link rel=\"icon\" href=\"data:,\">\n<title>{} · seed {} · Fencepost</title>\n<style>",
-      asset.script_hash, asset.style_hash, xml_text(title), run.outcome.seed);
-  page.html += asset.style;
-  page.html += "</style>\n</head>\n<body>\n<div id=\"page\">\n";
-  page.html += story(plan, run.outcome);
-  page.html += "</div>\n<script type=\"application/json\" id=\"run\">";
-  page.html += watched.data;
-  page.html += "</script>\n<script>";
-  page.html += asset.script;
-  page.html += "</script>\n</body>\n</html>\n";
-  page.outcome = std::move(run.outcome);
-  return page;
+  sim::Outcome& outcome = watched.run.outcome;
+  std::string html = html_of(
+      {.title = fmt::format("{} · seed {} · Fencepost", plan.title.empty() ? plan.file : plan.title, outcome.seed),
+       .fallback = story(plan, outcome),
+       .data_id = "run",
+       .data = std::move(watched.data)});
+  return {std::move(html), std::move(outcome)};
 }
 
 }  // namespace reports

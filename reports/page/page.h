@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "sim/kernel/plan.h"
 #include "sim/run/run.h"
@@ -17,5 +18,15 @@ struct Page {
 // Runs the plan twice, once to judge it and once to look at every event. Bytes depend on the plan and on `repeat`,
 // the command that the page shows to repeat the run.
 Page page_of(const sim::Plan& plan, const std::string& repeat);
+
+// What differs between a report and the playground, which have the same script and the same style.
+struct PageParts {
+  std::string title;         // plain text
+  std::string fallback;      // HTML that is shown until the script runs, or if scripts are off
+  std::string_view data_id;  // the id of the element that holds `data`
+  std::string data;          // JSON
+  bool runs_engine = false;  // the content policy then also allows WebAssembly, and workers from blobs
+};
+std::string html_of(const PageParts& parts);
 
 }  // namespace reports

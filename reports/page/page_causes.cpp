@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "reports/story/step_words.h"
@@ -34,6 +35,44 @@ std::map<std::uint64_t, std::vector<Cause>> questions_of(const StepWords& words,
   return questions;
 }
 
+void write_causal_steps(JsonWriter& json, const StepWords& words, const sim::CausalRun& run, const PageFocus& focus,
+                        const sim::Slice& slice, const std::vector<Cause>& steps) {
+  json.member("left", slice.steps.size() - steps.size());
+  json.key("steps");
+  json.begin_array();
+  for (const ReasonedStep& reasoned : reasoned_steps(words, run, slice, steps)) {
+    json.begin_object();
+    json.member("row", focus.row_of(run.order(reasoned.step)));
+    json.member("what", reasoned.what);
+    json.member("why", reasoned.why);
+    json.end_object();
+  }
+  json.end_array();
+}
+
+std::optional<Cause> step_of_row(const sim::CausalRun& run, const PageFocus& focus, std::int64_t row) {
+  const auto is_at_row = [&](Cause step) {
+    return focus.has_row(run.order(step)) && focus.row_of(run.order(step)) == row;
+  };
+  for (std::uint32_t fault = 1; fault <= run.fault_orders.size(); ++fault) {
+    if (is_at_row(Cause::fault(fault))) return Cause::fault(fault);
+  }
+  for (std::uint64_t event = 1; event <= run.events.size(); ++event) {
+    if (is_at_row(Cause::event(event))) return Cause::event(event);
+  }
+  return std::nullopt;
+}
+
+// If the step broke an invariant, the step that put the invariant to the test is explained as well.
+std::vector<Cause> targets_of_step(const sim::CausalRun& run, Cause step) {
+  for (std::size_t i = 0; i < run.outcome.invariants.size(); ++i) {
+    if (!step.is_event() || run.outcome.invariants[i].event != step.event()) continue;
+    std::vector<Cause> targets = sim::question_of_breach(run, i).targets;
+    if (!targets.empty()) return targets;
+  }
+  return {step};
+}
+
 }  // namespace
 
 void write_causes(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus) {
@@ -54,20 +93,19 @@ void write_causes(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun&
     if (steps.size() < 2) continue;
     json.begin_object();
     json.member("row", focus.row_of(run.order(Cause::event(events[i]))));
-    json.member("left", slice.steps.size() - steps.size());
-    json.key("steps");
-    json.begin_array();
-    for (const ReasonedStep& reasoned : reasoned_steps(words, run, slice, steps)) {
-      json.begin_object();
-      json.member("row", focus.row_of(run.order(reasoned.step)));
-      json.member("what", reasoned.what);
-      json.member("why", reasoned.why);
-      json.end_object();
-    }
-    json.end_array();
+    write_causal_steps(json, words, run, focus, slice, steps);
     json.end_object();
   }
   json.end_array();
+}
+
+bool write_causes_of_row(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus,
+                         std::int64_t row) {
+  const std::optional<Cause> step = step_of_row(run, focus, row);
+  if (!step) return false;
+  const sim::Slice slice = sim::slice_of(plan, run, targets_of_step(run, *step));
+  write_causal_steps(json, StepWords(plan, run), run, focus, slice, sim::essence_of(slice, kStepsShown));
+  return true;
 }
 
 }  // namespace reports

@@ -51,7 +51,10 @@ ROOMS = {
     "reports/audit": ["model", "sim/audit", "reports/text"],
     "reports/precompiled": ["model", "sim/run"],
 
-    "playground": ["sim/kernel", "scenarios/json", "reports/text", "reports/page"],
+    "playground": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios", "reports/text",
+                   "reports/page"],
+    "playground/file": ["reports/text", "reports/page", "playground"],
+    "playground/wasm": ["playground"],
 
     "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
             "scenarios/cluster", "scenarios/write", "scenarios/audit", "reports/text", "reports/test",

@@ -20,7 +20,7 @@ SCRIPTS = (".py", ".sh", ".build")
 TEXT = CODE + SCRIPTS + (".md", ".txt", ".yml", ".json", ".html", ".css", ".js", ".jsx")
 SCRIPT_NAMES = {"fencepost", "fetch", "run", "install-packages", "set-up-build", "set-up-python", "ccache", "lint"}
 SKIP = re.compile(r"^(\.git|build[^/]*|\.cache|subprojects)(/|$)|(^|/)(__pycache__|node_modules)(/|$)"
-                  r"|^reports/page/dist(/|$)"  # built
+                  r"|^(reports/page|playground)/dist(/|$)"  # built
                   r"|^tests/(recordings|zookeeper)/.*\.(json|txt)$")
 
 # Written in two halves, so that this file does not find itself.

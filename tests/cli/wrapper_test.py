@@ -16,7 +16,7 @@ from place import ROOT, Place
 from tap import same
 
 PLACE = Place(sys.argv[1])
-FOLDERS = ["cli", "model", "reports", "scenarios", "sim"]
+FOLDERS = ["cli", "model", "playground", "reports", "scenarios", "sim"]
 READ_AT_RUN_TIME = ("scenarios/history/", "scenarios/lessons/", "scenarios/library/")
 
 

@@ -11,7 +11,7 @@ interface Exports {
 }
 
 const NOT_SUPPORTED = 52; // WASI's ENOSYS
-const OUT_OF_MEMORY = 71; // kOutOfMemory in exports.cpp
+const OUT_OF_MEMORY = 12; // kOutOfMemory in exports.cpp
 
 let engine: Exports | undefined;
 let printed = '';

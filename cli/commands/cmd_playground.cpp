@@ -1,0 +1,102 @@
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cli/arguments/shared_options.h"
+#include "cli/commands/commands.h"
+#include "cli/lessons.h"
+#include "cli/load.h"
+#include "cli/output.h"
+#include "cli/paths.h"
+#include "cli/scenario_file.h"
+#include "cli/targets.h"
+#include "playground/file/playground_file.h"
+#include "playground/scenario_limits.h"
+#include "reports/text/words.h"
+
+namespace cli {
+namespace {
+
+struct PlaygroundArguments {
+  std::string scenario;  // empty: the page opens on its first screen
+  std::string out;       // empty: playground.html; "-": standard output
+};
+
+// Loading tells the title, and keeps a broken file out of the page. The problems are printed on standard error.
+std::optional<playground::EmbeddedScenario> load_to_embed(const std::string& path, bool checks_limits) {
+  scenarios::Result<sim::Plan> loaded = load_plan(path, {});
+  std::string text = text_of_file(path);
+  if (loaded.value && checks_limits) {
+    loaded.errors = playground::check_text_size(text);
+    if (loaded.errors.empty()) loaded.errors = playground::check_plan_size(*loaded.value);
+    for (scenarios::Problem& problem : loaded.errors) problem.file = path;
+  }
+  print_problems(loaded.errors);
+  if (!loaded.value || !loaded.errors.empty()) return std::nullopt;
+  return playground::EmbeddedScenario{name_of(path), loaded.value->title, std::move(text)};
+}
+
+bool embed_all(const std::vector<std::string>& paths, std::vector<playground::EmbeddedScenario>& list) {
+  for (const std::string& path : paths) {
+    std::optional<playground::EmbeddedScenario> scenario = load_to_embed(path, false);
+    if (!scenario) return false;
+    list.push_back(std::move(*scenario));
+  }
+  return true;
+}
+
+int playground_command(const PlaygroundArguments& arguments) {
+  const std::string out = arguments.out.empty() ? "playground.html" : arguments.out;
+  const std::string library = library_folder();
+  const std::vector<std::string> lessons = lesson_files();
+  if (library.empty() || lessons.empty()) {
+    print_error("fencepost playground: scenarios/library and scenarios/lessons are not here or beside the program\n");
+    return kUsage;
+  }
+  playground::FileContents contents;
+  std::vector<std::string> inputs;
+  if (!arguments.scenario.empty()) {
+    inputs.push_back(scenario_named(arguments.scenario));
+    contents.opening = load_to_embed(inputs.front(), true);
+    if (!contents.opening) return kBadScenario;
+  }
+  if (!may_write("playground", out, inputs)) return kUsage;
+  if (!embed_all(find_scenarios({library}).files, contents.library)) return kBadScenario;
+  if (!embed_all(lessons, contents.lessons)) return kBadScenario;
+  const std::string html = playground::playground_html(contents);
+  if (out == "-") return print(html) ? kGood : kInternal;
+  if (!write_file(out, html)) return kUsage;
+  return print(out + "  " + reports::grouped(html.size() / 1024) + " KB; open it in a browser\n") ? kGood : kInternal;
+}
+
+constexpr const char* kPlaygroundHelp = R"(
+Writes the playground as one HTML file. The file contains the simulator, the lessons and the
+library. In the playground you can answer the lessons' questions, inject faults with a click, change
+settings and share a scenario as a link. The file works from a disk or from any static web host, and
+it needs no network.
+
+With a scenario, the page opens on that scenario instead of the list of topics.
+
+Examples:
+  fencepost playground
+  fencepost playground zombie-leader -o zombie.html)";
+
+void add_playground_options(Options& options, PlaygroundArguments& arguments) {
+  options.add({"SCENARIO", &arguments.scenario, "", "the scenario to open with", FileKind::scenario});
+  options.add(
+      {"--out,-o", &arguments.out, "FILE", "the page (default playground.html); - is standard output", FileKind::any});
+}
+
+Wrong read_playground(const Texts& /*texts*/, PlaygroundArguments& arguments) {
+  if (arguments.scenario == "-") return "the scenario must be a file, not standard input";
+  return std::nullopt;
+}
+
+}  // namespace
+
+constexpr Command kPlaygroundCommand =
+    make_command<PlaygroundArguments, add_playground_options, read_playground, playground_command>(
+        {"playground", Task::learn, "write a page on which you can break a cluster yourself", kPlaygroundHelp});
+
+}  // namespace cli

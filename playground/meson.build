@@ -1,0 +1,37 @@
+# These include model/rules/rules.h.
+with_rules = files(
+  'catalogue.cpp',
+  'mode_switch.cpp',
+)
+playground_sources = with_rules + files(
+  'engine.cpp',
+  'file/playground_file.cpp',
+  'request.cpp',
+  'run_requests.cpp',
+  'scenario_limits.cpp',
+  'setting_menus.cpp',
+)
+
+# The module is committed, so building Fencepost needs no compiler for WebAssembly.
+module_asset = custom_target(
+  'module_asset',
+  input: files('dist/engine.wasm.gz', 'dist/licences.txt'),
+  output: 'module_asset.cpp',
+  command: [find_program('python3'), files('file/embed_module.py'), '@INPUT@', '@OUTPUT@'],
+)
+
+playground_lib = static_library(
+  'playground',
+  playground_sources + [module_asset],
+  # Only playground/renew compiles this file.
+  extra_files: files('wasm/exports.cpp'),
+  include_directories: root,
+  implicit_include_directories: false,
+  override_options: not_hot,
+  dependencies: [scenarios_dep, reports_dep],
+  cpp_args: '-DFENCEPOST_VERSION="@0@"'.format(meson.project_version()),
+)
+playground_dep = declare_dependency(
+  link_with: playground_lib,
+  dependencies: [scenarios_dep, reports_dep],
+)

@@ -1,0 +1,115 @@
+#include "playground/run_requests.h"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "model/base/ensure.h"
+#include "playground/mode_switch.h"
+#include "playground/scenario_limits.h"
+#include "playground/setting_menus.h"
+#include "reports/page/page_causes.h"
+#include "scenarios/loader.h"
+
+namespace playground {
+namespace {
+
+constexpr std::size_t kExtraTimesMax = 100;
+
+// The name becomes part of the command that the page offers for copying, so a link must not be able to put shell
+// syntax or an option there.
+std::string file_name_in(const scenarios::Value& request) {
+  constexpr std::string_view kPlain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
+  constexpr std::size_t kNameBytesMax = 100;
+  const std::string name(text_member(request, "name"));
+  const bool is_plain = name.find_first_not_of(kPlain) == std::string::npos && !name.starts_with('-');
+  if (name.empty() || name.size() > kNameBytesMax || !is_plain) return "scenario.json";
+  return name.ends_with(".json") ? name : name + ".json";
+}
+
+std::vector<sim::Time> extra_times_in(const scenarios::Value& request, const sim::Plan& plan) {
+  std::vector<sim::Time> times;
+  const scenarios::Value* list = request.find("times");
+  if (list == nullptr) return times;
+  for (const scenarios::Value& item : list->items) {
+    const sim::Time time{item.integer};
+    const bool is_in_run = item.is_integer() && plan.begins <= time && time <= plan.until;
+    if (is_in_run && times.size() < kExtraTimesMax) times.push_back(time);
+  }
+  return times;
+}
+
+scenarios::Result<sim::Plan> load_within_limits(const scenarios::Value& request) {
+  const std::string_view text = text_member(request, "text");
+  if (ProblemList problems = check_text_size(text); !problems.empty()) return {{}, std::move(problems), {}};
+  scenarios::Result<sim::Plan> loaded = scenarios::load_scenario(file_name_in(request), text);
+  if (!loaded.value) return loaded;
+  if (ProblemList problems = check_plan_size(*loaded.value); !problems.empty()) return {{}, std::move(problems), {}};
+  return loaded;
+}
+
+// The loader puts the steps of the boot before the faults of the text, and keeps the order of the text.
+void write_planned_faults(reports::JsonWriter& json, const sim::Plan& plan, const scenarios::Value& root) {
+  const scenarios::Value* written = root.find("faults");
+  std::int64_t index = (written == nullptr ? 0 : std::ssize(written->items)) - std::ssize(plan.faults);
+  json.key("faults");
+  json.begin_array();
+  for (const sim::Fault& fault : plan.faults) {
+    json.begin_object();
+    json.member("index", index < 0 ? -1 : index);
+    json.member("kind", sim::name_of(fault.kind));
+    json.member("text", fault.text);
+    if (!fault.when && !fault.when_state) json.member("at", fault.at.us);
+    if (fault.lasts) json.member("lasts", fault.lasts->us);
+    json.end_object();
+    ++index;
+  }
+  json.end_array();
+}
+
+}  // namespace
+
+ProblemList answer_run(const scenarios::Value& request, Session& session, reports::JsonWriter& json) {
+  scenarios::Result<sim::Plan> loaded = load_within_limits(request);
+  if (!loaded.value) return loaded.errors;
+  sim::Plan& plan = *loaded.value;
+  session.last.reset();  // the module's memory need not hold two runs
+  reports::WatchedRun watched = reports::watched_run(
+      plan, {.repeat = "fencepost run " + plan.file, .with_causes = false, .times = extra_times_in(request, plan)});
+  json.key("run");
+  json.raw(watched.data);
+
+  const scenarios::Source source(plan.file, text_member(request, "text"));
+  scenarios::Problems problems(source);
+  const std::optional<scenarios::Value> root = scenarios::parse_json(problems);
+  ENSURE(root.has_value());
+  write_planned_faults(json, plan, *root);
+  write_resolved_settings(json, plan, *root);
+  write_mode_switch(json, plan, *root, source);
+  write_problems(json, "warnings", loaded.warnings);
+  session.last = std::make_unique<KeptRun>(
+      KeptRun{std::string(source.text()), std::move(plan), std::move(watched.run), std::move(watched.focus)});
+  return {};
+}
+
+ProblemList answer_why(const scenarios::Value& request, Session& session, reports::JsonWriter& json) {
+  const std::string_view text = text_member(request, "text");
+  if (session.last == nullptr || session.last->text != text) {
+    scenarios::Result<sim::Plan> loaded = load_within_limits(request);
+    if (!loaded.value) return loaded.errors;
+    session.last = std::make_unique<KeptRun>(KeptRun{std::string(text), std::move(*loaded.value), {}, {}});
+    session.last->run = sim::run_with_causes(session.last->plan);
+    session.last->focus = reports::PageFocus(session.last->plan, session.last->run);
+  }
+  const KeptRun& kept = *session.last;
+  const scenarios::Value* row = request.find("row");
+  if (row != nullptr && row->is_integer() &&
+      reports::write_causes_of_row(json, kept.plan, kept.run, kept.focus, row->integer)) {
+    return {};
+  }
+  return {problem_without_place("bad-request", "The run has no such row.")};
+}
+
+}  // namespace playground

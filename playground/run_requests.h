@@ -1,0 +1,14 @@
+// The requests that run a scenario. Both keep the run in the session.
+#pragma once
+
+#include "playground/request.h"
+
+namespace playground {
+
+// Answers with the data that `report` embeds, and with what the page needs to edit the scenario's text.
+ProblemList answer_run(const scenarios::Value& request, Session& session, reports::JsonWriter& json);
+
+// Answers with the steps that led to one row. The scenario runs again only if the session holds another one.
+ProblemList answer_why(const scenarios::Value& request, Session& session, reports::JsonWriter& json);
+
+}  // namespace playground
