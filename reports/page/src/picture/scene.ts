@@ -1,2 +1,129 @@
-// What the picture draws at each moment, as reports/scene writes it.
-export type Scene = unknown;
+// What the picture draws at each moment, as reports/scene writes it. reports/scene/views.h explains the members. Empty
+// texts and lists and false flags are left out. A node is an index into `RunData.nodes`.
+import type { RunData } from '../data.ts';
+
+/** Pairs of a moment and the index of the part that is shown from that moment on. */
+type Track = number[];
+
+export interface Scene {
+  /** By node. The name is empty if the node stands in no rack. */
+  racks: string[];
+  /** The partitions that have a board. One more board follows, for the quorum or for brokers without logs. */
+  partitions: string[];
+  allPartitions: number;
+  otherPartitions: number;
+  hasQuorum: boolean;
+  hasTiles: boolean;
+  parts: unknown[];
+  frames: Track;
+  servers: Track[];
+  boards: Track[];
+}
+
+export interface Ring { due: number; span: number; urgent?: true; label: string }
+export interface Note { at: number; text: string; tone?: 'bad'; epoch?: number }
+export type Span = [at: number, epoch: number, look: string, labels: string[]];
+export interface Ghost { spans: Span[]; note: Note }
+export interface Message { from: number; to: number; text: string; waits?: true }
+export interface Link { from: number[]; to: number[]; cut?: true; oneWay?: true; text: string }
+
+export interface Server {
+  look: 'plain' | 'paused' | 'down';
+  state?: string;
+  badge?: string;
+  zombie?: true;
+  marks?: string[];
+  session?: string;
+  sessionNote?: string;
+  registered?: true;
+  holds?: string;
+  ring?: Ring;
+}
+
+export interface Client {
+  node: number;
+  reads?: true;
+  setting: string;
+  status: string;
+  alarm?: string;
+  stopped?: true;
+  at?: number;
+}
+
+export interface Row {
+  node: number;
+  look: Server['look'] | 'leader' | 'elected' | 'zombie' | 'candidate';
+  epoch: number;
+  role: string;
+  detail?: string;
+  spans: Span[];
+  epochs: Note[];
+  note?: Note;
+  highWatermark?: Note;
+  ghosts: Ghost[];
+  ring?: Ring;
+  asides?: string[];
+  clients?: Client[];
+}
+
+export interface Board {
+  edges: number[];
+  rows: Row[];
+  summary: string;
+  rule?: string;
+  alarm?: string;
+  losses?: string[];
+  messages?: Message[];
+}
+
+export interface Frame {
+  board: number;
+  partition: number;
+  /** The node at which brokers have their sessions, or -1. */
+  registry: number;
+  links: Link[];
+  messages?: Message[];
+  alarms?: string[];
+}
+
+/** A part as it is stored: the members `K` are indexes of other parts. */
+type Stored<T, K extends keyof T> = Omit<T, K> & Record<K, number>;
+type StoredRow = Stored<Omit<Row, 'ghosts'>, 'spans' | 'epochs'> & { ghosts?: Stored<Ghost, 'spans'>[] };
+type StoredBoard = Stored<Omit<Board, 'rows'>, 'edges'> & { rows: number[] };
+
+function partAt<T>(scene: Scene, track: Track, moment: number): T | undefined {
+  let [low, high] = [0, track.length / 2];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (track[2 * middle] <= moment) low = middle + 1;
+    else high = middle;
+  }
+  return scene.parts[track[2 * low - 1]] as T | undefined;
+}
+
+export function frameAt(scene: Scene, moment: number): Frame {
+  const frame = partAt<Stored<Frame, 'links'>>(scene, scene.frames, moment)!;
+  return { ...frame, links: scene.parts[frame.links] as Link[] };
+}
+
+/** Undefined for a client, and for ZooKeeper in KRaft mode. */
+export function serverAt(scene: Scene, node: number, moment: number): Server | undefined {
+  return partAt<Server>(scene, scene.servers[node], moment);
+}
+
+export function boardAt(scene: Scene, index: number, moment: number): Board {
+  const board = partAt<StoredBoard>(scene, scene.boards[index], moment)!;
+  const rows = board.rows.map((part): Row => {
+    const row = scene.parts[part] as StoredRow;
+    const ghosts = (row.ghosts ?? []).map((ghost) => ({ ...ghost, spans: scene.parts[ghost.spans] as Span[] }));
+    return { ...row, ghosts, spans: scene.parts[row.spans] as Span[], epochs: scene.parts[row.epochs] as Note[] };
+  });
+  return { ...board, rows, edges: scene.parts[board.edges] as number[] };
+}
+
+/** The name of the running leader of the log that the moment is about. */
+export function leaderAt({ scene, nodes }: RunData, moment: number): string | undefined {
+  const { rows } = boardAt(scene, frameAt(scene, moment).board, moment);
+  const leader = rows.find(({ look }) => look === 'leader' || look === 'elected');
+  return leader && nodes[leader.node].name;
+}

@@ -1,0 +1,64 @@
+import type { JSX } from 'preact';
+import { type Columns, exactCount } from './columns.ts';
+import { Bolt, Pick } from './pick.tsx';
+import { Ruler } from './ruler.tsx';
+import type { Board } from './scene.ts';
+import { classes, nameOf, nodeTarget, serverOf, useSight } from './sight.ts';
+
+interface ChoiceProps {
+  index: number;
+  isPinned: boolean;
+  /** Called with undefined when the picture is to follow the story again. */
+  onChoose: (index: number | undefined) => void;
+}
+
+function BoardChoice({ index, isPinned, onChoose }: ChoiceProps): JSX.Element {
+  const { partitions, allPartitions, otherPartitions, hasQuorum } = useSight().data.scene;
+  const names = hasQuorum ? [...partitions, 'metadata log'] : partitions;
+  const all = allPartitions + otherPartitions;
+  if (names.length === 0) return <div class="choice">no topics</div>;
+  return (
+    <div class="choice">
+      {names.length === 1 ? <b>{names[0]}</b> : (
+        <select aria-label="The log that is shown" value={index} class={classes(isPinned && 'pinned')}
+          onChange={({ currentTarget: { value } }) => onChoose(value === '' ? undefined : Number(value))}>
+          {isPinned && <option value="">Follow the story</option>}
+          {names.map((name, i) => <option key={i} value={i}>{name}</option>)}
+        </select>
+      )}
+      <span>{all > 1 && index < partitions.length && `of ${exactCount(all)} `}· offset</span>
+    </div>
+  );
+}
+
+/** The title of the left column, which holds the sessions or the election timers. */
+function Registry({ isQuorum }: { isQuorum: boolean }): JSX.Element {
+  const sight = useSight();
+  const { registry } = sight.frame;
+  if (isQuorum) return <b class="registry">Election timers</b>;
+  if (sight.data.scene.hasQuorum) {
+    return <b class="registry">{registry < 0 ? 'No active controller' : `Sessions at ${nameOf(sight, registry)}`}</b>;
+  }
+  const { look, state, marks = [] } = serverOf(sight, registry);
+  const words = [state, ...marks].filter(Boolean).join(', ');
+  return (
+    <Pick class={classes('registry', look)} target={nodeTarget(sight, registry)}
+      label={words ? `ZooKeeper, ${words}` : 'ZooKeeper'}>
+      <b>ZooKeeper</b>{words && <b class="bad">{words}</b>}<Bolt />
+    </Pick>
+  );
+}
+
+export function BoardHead(props: ChoiceProps & { board: Board; columns: Columns; isQuorum: boolean }): JSX.Element {
+  const { board, columns, isQuorum } = props;
+  return (
+    <div class="board-head">
+      <Registry isQuorum={isQuorum} />
+      <div class="frame">
+        <BoardChoice {...props} />
+        <Ruler columns={columns} />
+        <div class="rule">{board.alarm ? <b class="note bad">{board.alarm}</b> : board.rule}</div>
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,111 @@
+import type { JSX } from 'preact';
+import { type Columns, exactCount, recordsIn, shortCount, spanStyle } from './columns.ts';
+import { type Label, Labels } from './labels.tsx';
+import type { Ghost, Note, Row, Span } from './scene.ts';
+import { classes, epochClass, nameOf, type Sight, troubleOf, useSight } from './sight.ts';
+
+/** An epoch's full name needs this much of the log's width, in percent. */
+const EPOCH_ROOM = 11;
+
+function CellText({ label, records }: { label: string; records: number }): JSX.Element {
+  if (records > 1) return <span class="count">{shortCount(records)}<small>records</small></span>;
+  const [, letter, round] = /^(.)(\d*)$/u.exec(label) ?? [];
+  return letter ? <span>{letter}<sub>{round.length < 4 && round}</sub></span> : <span class="word">{label}</span>;
+}
+
+function Cells({ spans, columns, hasLetters }: { spans: Span[]; columns: Columns; hasLetters: boolean }): JSX.Element {
+  return (
+    <>
+      {spans.flatMap(([at, epoch, look, labels]) => labels.map((label, i) => {
+        const records = recordsIn(columns, at + i);
+        return (
+          <div key={columns.edges[at + i]} class={classes('cell', look, epochClass(epoch), records > 1 && 'fold')}
+            style={spanStyle(columns, at + i, at + i + 1)}>
+            {hasLetters || records > 1 ? <CellText {...{ label, records }} /> : <span class="word">{label}</span>}
+          </div>
+        );
+      }))}
+    </>
+  );
+}
+
+function noteLabel({ places }: Columns, note: Note): Label {
+  return { place: places[note.at], text: note.text, class: classes('note', note.tone) };
+}
+
+function epochLabels({ places }: Columns, row: Row): Label[] {
+  const starts = row.epochs.map(({ at }) => places[at]);
+  return row.epochs.map(({ text, epoch }, i) => {
+    const isTight = epoch !== undefined && i + 1 < starts.length && starts[i + 1] - starts[i] < EPOCH_ROOM;
+    const look = epoch === undefined ? 'epoch' : `epoch ${epochClass(epoch)}`;
+    return { place: starts[i], text: isTight ? `e${epoch}` : text, class: look };
+  });
+}
+
+function lowerLabels(sight: Sight, { places }: Columns, row: Row): Label[] {
+  const labels = (row.clients ?? []).flatMap(({ node, at }): Label[] =>
+    at === undefined ? [] : [{ place: places[at], text: nameOf(sight, node), class: 'reads' }]);
+  const { highWatermark } = row;
+  if (!highWatermark) return labels.slice(0, 2);
+  const place = places[highWatermark.at];
+  const hasReaderBefore = labels.some((label) => label.place < place);
+  const ends = place >= 25 && !(hasReaderBefore && place <= 70);
+  return [{ place, text: highWatermark.text, class: 'watermark', ends }, ...labels.slice(0, 2)];
+}
+
+function describe({ edges }: Columns, spans: Span[]): string {
+  const stretches = spans.map(([at, epoch, look, labels]) => {
+    const offsets = `offsets ${exactCount(edges[at])} to ${exactCount(edges[at + labels.length] - 1)}`;
+    return look === 'missing' ? `${offsets} missing` : `${offsets} of epoch ${epoch}, ${look}`;
+  });
+  return stretches.join('; ') || 'empty';
+}
+
+const endOf = (spans: Span[]) => Math.max(0, ...spans.map(([at, , , labels]) => at + labels.length));
+
+/** Records that were removed from offsets which the log has filled again. */
+function GhostStrip({ ghost, columns }: { ghost: Ghost; columns: Columns }): JSX.Element {
+  const [from, to] = [columns.places[ghost.note.at], columns.places[endOf(ghost.spans)]];
+  const beside = from > 100 - to ? { marginRight: `${100 - from}%`, textAlign: 'right' } : { marginLeft: `${to}%` };
+  const hasRoom = Math.max(from, 100 - to) >= 30;
+  return (
+    <div class={classes('ghost', hasRoom && 'beside')}>
+      <div class="cells" role="img" aria-label={`Removed: ${describe(columns, ghost.spans)}`}>
+        <Cells spans={ghost.spans} columns={columns} hasLetters />
+      </div>
+      <p style={hasRoom ? beside : undefined}><span class={classes('note', ghost.note.tone)}>{ghost.note.text}</span></p>
+    </div>
+  );
+}
+
+/** A replica's log: cells coloured by leader epoch, a post at the high watermark, and a triangle for each reader. */
+export function Log({ row, columns, hasLetters }: { row: Row; columns: Columns; hasLetters: boolean }): JSX.Element {
+  const sight = useSight();
+  const { places } = columns;
+  const clients = row.clients ?? [];
+  const writer = clients.find((client) => !client.reads && !client.stopped);
+  const isWaiting = sight.messages.some(({ from, waits }) => waits && from === writer?.node);
+  const trouble = writer && troubleOf(sight, writer.node, row.node);
+  const note = row.note && noteLabel(columns, row.note);
+  return (
+    <div class="log">
+      <Labels labels={[...epochLabels(columns, row), ...(note ? [note] : [])]} />
+      <div class="cells" role="img" aria-label={`Log of ${nameOf(sight, row.node)}: ${describe(columns, row.spans)}`}>
+        <Cells spans={row.spans} {...{ columns, hasLetters }} />
+        {row.spans.length === 0 && <span class="empty">empty log</span>}
+        {writer && row.spans.length > 0 && (
+          <i class={classes('inflow', trouble, (isWaiting || row.look === 'down') && 'silent')}
+            style={{ left: `${places[endOf(row.spans)]}%` }}>
+            <i class="tip leftward" />
+          </i>
+        )}
+        {row.highWatermark && <i class="post" style={{ left: `${places[row.highWatermark.at]}%` }} />}
+        {clients.map(({ node, at }) =>
+          at !== undefined && <i key={node} class="triangle" style={{ left: `${places[at]}%` }} />)}
+      </div>
+      <Labels labels={lowerLabels(sight, columns, row)} />
+      {note && <p class="narrow-note"><span class={note.class}>{note.text}</span></p>}
+      {row.ghosts.map((ghost, i) => <GhostStrip key={i} {...{ ghost, columns }} />)}
+    </div>
+  );
+}

@@ -1,0 +1,44 @@
+import type { ComponentChildren, JSX } from 'preact';
+import type { Target } from '../data.ts';
+import { classes, useSight } from './sight.ts';
+
+interface PickProps {
+  target: Target;
+  /** The accessible name. It begins with the name of the target. */
+  label: string;
+  class: string;
+  children?: ComponentChildren;
+}
+
+const keyOf = (target: Target) =>
+  target.kind === 'link' ? `link ${[target.from, target.to].sort().join(' ')}` : `${target.kind} ${target.name}`;
+
+/** A node, a link or a rack. It is a button if the page lets the user choose it. */
+export function Pick({ target, label, class: look, children }: PickProps): JSX.Element {
+  const { onPick, picked } = useSight();
+  const shared = { 'aria-label': label, 'data-node': target.kind === 'node' ? target.name : undefined };
+  if (!onPick) return <div class={look} role="group" {...shared}>{children}</div>;
+  const isPicked = picked !== undefined && keyOf(picked) === keyOf(target);
+  return (
+    <button type="button" class={classes(look, isPicked && 'picked')} aria-haspopup="dialog" title={label} {...shared}
+      onClick={(event) => onPick(target, event.currentTarget.getBoundingClientRect())}>
+      {children}
+    </button>
+  );
+}
+
+/** Marks what the user can break. */
+export function Bolt(): JSX.Element | null {
+  if (!useSight().onPick) return null;
+  return <svg class="bolt" viewBox="0 0 12 18" aria-hidden="true"><path d="M8 0 0 10.5h4.5L3.5 18 12 7H7z" /></svg>;
+}
+
+export function Rack({ name }: { name: string }): JSX.Element {
+  const { nodes, scene } = useSight().data;
+  const members = nodes.filter((_, node) => scene.racks[node] === name).map((node) => node.name);
+  return (
+    <Pick class="rack" label={`rack ${name}`} target={{ kind: 'rack', name, nodes: members }}>
+      <span>rack {name}</span><Bolt />
+    </Pick>
+  );
+}

@@ -1,0 +1,61 @@
+import type { JSX } from 'preact';
+import { Card } from './card.tsx';
+import type { Columns } from './columns.ts';
+import { Log } from './log.tsx';
+import { Pick, Rack } from './pick.tsx';
+import type { Client, Row } from './scene.ts';
+import { Session, SessionWire } from './session.tsx';
+import { classes, nameOf, nodeTarget, serverOf, troubleOf, useSight } from './sight.ts';
+import { Timer } from './timer.tsx';
+
+function ClientPill({ client, broker }: { client: Client; broker: number }): JSX.Element {
+  const sight = useSight();
+  const { racks } = sight.data.scene;
+  const name = nameOf(sight, client.node);
+  const rack = racks[client.node];
+  const setting = [name !== client.setting && client.setting, rack && rack !== racks[broker] && `in ${rack}`];
+  const isCut = troubleOf(sight, client.node, broker) === 'cut';
+  return (
+    <div class="client">
+      <Pick class={classes('client-pill', client.reads && 'reads', client.stopped && 'stopped', isCut && 'cut')}
+        target={nodeTarget(sight, client.node)} label={`${name}, ${client.setting}, ${client.status}`}>
+        <b>{name}</b> <span>{setting.filter(Boolean).join(' ')}</span>
+      </Pick>
+      <span class="status">{client.status}</span>
+      {client.alarm && <b class="status bad">{client.alarm}</b>}
+    </div>
+  );
+}
+
+export interface ReplicaRowProps {
+  row: Row;
+  columns: Columns;
+  isQuorum: boolean;
+  /** The row's line in the board's grid. */
+  line: number;
+}
+
+/** One server of a board, framed by its rack. Its session, or its election timer, stands to the left of the frame. */
+export function ReplicaRow({ row, columns, isQuorum, line }: ReplicaRowProps): JSX.Element {
+  const sight = useSight();
+  const rack = sight.data.scene.racks[row.node];
+  const asides = [...(row.asides ?? []), ...(serverOf(sight, row.node).marks ?? [])];
+  return (
+    <div class="replica" style={{ gridRow: line }}>
+      <div class="lead">{isQuorum ? row.ring && <Timer ring={row.ring} /> : <Session node={row.node} />}</div>
+      {!isQuorum && <SessionWire node={row.node} />}
+      <div class="frame">
+        <Card row={row} hasBadge={!isQuorum} />
+        {columns.edges.length > 0 && <Log {...{ row, columns }} hasLetters={!isQuorum} />}
+        <div class="beside-log">
+          {rack && <Rack name={rack} />}
+          <div class="asides">
+            {asides.map((text) => <span key={text} class="aside">{text}</span>)}
+            {!isQuorum && row.ring && <Timer ring={row.ring} />}
+            {row.clients?.map((client) => <ClientPill key={client.node} client={client} broker={row.node} />)}
+          </div>
+        </div>
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,53 @@
+// What every part of the picture knows about the moment that is drawn.
+import { createContext } from 'preact';
+import { useContext } from 'preact/hooks';
+import type { RunData, Target } from '../data.ts';
+import { type Frame, type Link, type Message, type Server, serverAt } from './scene.ts';
+
+export interface Sight {
+  data: RunData;
+  moment: number;
+  frame: Frame;
+  /** Those of the moment and those of the board that is shown. */
+  messages: Message[];
+  onPick?: (target: Target, place: DOMRect) => void;
+  picked?: Target;
+}
+
+export const SightContext = createContext<Sight | undefined>(undefined);
+export const useSight = (): Sight => useContext(SightContext)!;
+
+export function nameOf({ data }: Sight, node: number): string {
+  return data.nodes[node].kind === 'zookeeper' ? 'ZooKeeper' : data.nodes[node].name;
+}
+
+export function serverOf({ data, moment }: Sight, node: number): Server {
+  return serverAt(data.scene, node, moment) ?? { look: 'plain' };
+}
+
+export function nodeTarget({ data }: Sight, node: number): Target {
+  return { kind: 'node', name: data.nodes[node].name };
+}
+
+export function linkTarget({ data }: Sight, from: number, to: number): Target {
+  return { kind: 'link', from: data.nodes[from].name, to: data.nodes[to].name };
+}
+
+export function joins(link: Link, from: number, to: number): boolean {
+  return link.from.includes(from) && link.to.includes(to);
+}
+
+/** The worst fault on the link between two nodes. */
+export function troubleOf({ frame }: Sight, a: number, b: number): 'cut' | 'slow' | undefined {
+  const links = a === b ? [] : frame.links.filter((link) => joins(link, a, b) || joins(link, b, a));
+  return links.some((link) => link.cut) ? 'cut' : links.length > 0 ? 'slow' : undefined;
+}
+
+/** The class that colours a leader epoch. Neighbouring epochs differ in lightness too. */
+export function epochClass(epoch: number): string {
+  return `epoch-${epoch % 6}`;
+}
+
+export function classes(...names: (string | false | undefined)[]): string {
+  return names.filter(Boolean).join(' ');
+}

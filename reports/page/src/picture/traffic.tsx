@@ -1,0 +1,124 @@
+// Messages and faulty links. Their words stand in the gaps between the rows, and lines join the rows that they connect.
+import type { JSX } from 'preact';
+import { Bolt, Pick } from './pick.tsx';
+import type { Board, Link, Message } from './scene.ts';
+import { classes, joins, linkTarget, nameOf, type Sight, useSight } from './sight.ts';
+
+const LINES_MAX = 9;
+const LANES = 3;
+
+/** The grid's first line is the ruler. Rows and gaps alternate after it. */
+export const gridLineOf = (row: number): number => 2 + 2 * row;
+
+const rowOf = (board: Board, node: number) => board.rows.findIndex((row) => row.node === node);
+
+/** The gap next to row `near`, on the side of row `far`. Either may be -1, for a node without a row. */
+function gapOf(board: Board, near: number, far: number): number {
+  const last = Math.max(0, board.rows.length - 2);
+  if (near < 0) return far < 0 ? last : Math.min(far, last);
+  return far >= 0 && far < near ? near - 1 : Math.min(near, last);
+}
+
+function gapOfMessage(board: Board, { from, to, waits }: Message): number {
+  const [sender, receiver] = [rowOf(board, from), rowOf(board, to)];
+  return waits ? gapOf(board, sender, receiver) : gapOf(board, receiver, sender);
+}
+
+function gapOfLink(board: Board, link: Link): number {
+  const first = (nodes: number[]) => board.rows.findIndex((row) => nodes.includes(row.node));
+  return gapOf(board, first(link.from), first(link.to));
+}
+
+function MessagePill({ message }: { message: Message }): JSX.Element {
+  const sight = useSight();
+  return (
+    <p class={classes('pill', message.waits && 'waits')}>
+      <b>{nameOf(sight, message.from)} <i class="to" role="img" aria-label="to" /> {nameOf(sight, message.to)}</b>{' '}
+      {message.text}{message.waits && ': no answer'}
+    </p>
+  );
+}
+
+function LinkPill({ link }: { link: Link }): JSX.Element {
+  const sight = useSight();
+  const look = classes('pill', link.cut ? 'cut' : 'slow');
+  if (link.from.length > 1 || link.to.length > 1) return <p class={look}>{link.text}</p>;
+  return <Pick class={look} target={linkTarget(sight, link.from[0], link.to[0])} label={link.text}>{link.text}</Pick>;
+}
+
+/** Each gap offers the link between the leader and the neighbouring row that is further from the leader. */
+function LinkButton({ board, gap }: { board: Board; gap: number }): JSX.Element | null {
+  const sight = useSight();
+  if (!sight.onPick || gap + 1 >= board.rows.length) return null;
+  const leader = Math.max(0, board.rows.findIndex(({ look }) => look === 'leader' || look === 'elected'));
+  const [from, to] = [board.rows[leader].node, board.rows[gap < leader ? gap : gap + 1].node];
+  const names = [nameOf(sight, from), nameOf(sight, to)];
+  return (
+    <Pick class="link" target={linkTarget(sight, from, to)} label={`link ${names.join(' ')}`}>
+      link {names.join('–')}<Bolt />
+    </Pick>
+  );
+}
+
+export function Gap({ board, gap }: { board: Board; gap: number }): JSX.Element {
+  const { messages, frame } = useSight();
+  const hasLoss = ({ note, ghosts }: Board['rows'][number]) =>
+    [note, ...ghosts.map((ghost) => ghost.note)].some((one) => one?.tone === 'bad');
+  const losses = gap === gapOf(board, board.rows.findIndex(hasLoss), -1) ? board.losses : [];
+  return (
+    <div class="gap" style={{ gridRow: gridLineOf(gap) + 1 }}>
+      <div class="pills">
+        {messages.map((one, i) => gapOfMessage(board, one) === gap && <MessagePill key={i} message={one} />)}
+        {frame.links.map((link) => gapOfLink(board, link) === gap && <LinkPill key={link.text} link={link} />)}
+        {losses?.map((text) => <p key={text} class="pill loss">{text}</p>)}
+      </div>
+      <LinkButton {...{ board, gap }} />
+    </div>
+  );
+}
+
+interface Line {
+  upper: number;
+  lower: number;
+  look: string;
+  points?: 'up' | 'down';
+}
+
+function linesOf({ messages, frame }: Sight, board: Board): Line[] {
+  const lines: Line[] = [];
+  board.rows.forEach(({ node: a }, upper) => board.rows.forEach(({ node: b }, lower) => {
+    if (upper >= lower) return;
+    const links = frame.links.filter((link) => joins(link, a, b) || joins(link, b, a));
+    const link = links.find(({ cut }) => cut) ?? links[0];
+    const points = link?.oneWay && links.length === 1 ? (joins(link, a, b) ? 'down' : 'up') : undefined;
+    if (link) lines.push({ upper, lower, look: link.cut ? 'cut' : 'slow', points });
+    for (const { from, to, waits } of messages) {
+      if (!(from === a && to === b) && !(from === b && to === a)) continue;
+      if (waits && link?.cut) continue;
+      lines.push({ upper, lower, look: waits ? 'silent' : '', points: from === a ? 'down' : 'up' });
+    }
+  }));
+  return lines.slice(0, LINES_MAX);
+}
+
+/** Neighbouring rows are joined straight across their gap. Other rows are joined by a bracket beside the frames. */
+export function Lines({ board }: { board: Board }): JSX.Element {
+  const lines = linesOf(useSight(), board);
+  const isStraight = ({ upper, lower }: Line) => lower === upper + 1;
+  const sharesWay = (a: Line, b: Line) => (isStraight(a) ? isStraight(b) && a.upper === b.upper : !isStraight(b));
+  return (
+    <>
+      {lines.map((line, i) => {
+        const lane = lines.slice(0, i).filter((other) => sharesWay(line, other)).length % LANES;
+        const first = gridLineOf(line.upper) + (isStraight(line) ? 1 : 0);
+        return (
+          <i key={i} class={classes(isStraight(line) ? 'straight' : 'bracket', line.look)}
+            style={{ gridRow: `${first} / ${gridLineOf(line.lower)}`, '--lane': lane }}>
+            {line.points && <i class={`tip ${line.points}`} />}
+            {line.look === 'cut' && <i class="cross" />}
+          </i>
+        );
+      })}
+    </>
+  );
+}
