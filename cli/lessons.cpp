@@ -93,7 +93,9 @@ bool is_of_check(std::string_view text) {
 
 std::vector<std::string> lesson_files() {
   const std::string folder = lessons_folder();
-  return folder.empty() ? std::vector<std::string>() : find_scenarios({folder}).files;
+  std::vector<std::string> files = folder.empty() ? std::vector<std::string>() : find_scenarios({folder}).files;
+  std::ranges::stable_sort(files, {}, [](const std::string& file) { return scenarios::lesson_number(name_of(file)); });
+  return files;
 }
 
 std::string lesson_file_of(const std::string& word, std::string& wrong) {
@@ -137,8 +139,10 @@ LoadedSheet load_sheet(const std::string& path, bool with_first) {
   if (root) loaded.sheet = scenarios::read_sheet(*root, problems);
   if (root && loaded.sheet.lesson_value.is_string() && load_lesson_of(loaded, problems)) {
     scenarios::check_questions(loaded.sheet, loaded.lesson, problems);
-    loaded.now = scenarios::judge(loaded.lesson, loaded.sheet.answers, problems);
     if (with_first) loaded.first = scenarios::judge(loaded.lesson, loaded.sheet.checked.first, problems);
+    const bool is_whole = !problems.has_errors();
+    loaded.now = scenarios::judge(loaded.lesson, loaded.sheet.answers, problems);
+    loaded.is_readable = is_whole && (!problems.has_errors() || !loaded.now->runs.empty());
   }
   take(loaded.problems, problems.finish(0));
   return loaded;

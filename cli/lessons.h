@@ -28,7 +28,8 @@ struct LoadedSheet {
   scenarios::Lesson lesson;
   std::optional<scenarios::Judgement> now;    // of its answers
   std::optional<scenarios::Judgement> first;  // of the first ones, if it has been checked
-  std::vector<scenarios::Problem> problems;   // with an error neither
+  std::vector<scenarios::Problem> problems;
+  bool is_readable = false;  // if there are problems, they concern only some of its answers
 };
 // Reads and judges it. `with_first`: the first answers as well.
 LoadedSheet load_sheet(const std::string& path, bool with_first);

@@ -27,6 +27,8 @@ reports_sources = with_rules + files(
   'export/trace_jsonl.cpp',
   'export/trace_line.cpp',
   'lesson/class_table.cpp',
+  'lesson/evidence_words.cpp',
+  'lesson/glossary.cpp',
   'lesson/lesson_check.cpp',
   'lesson/lesson_page.cpp',
   'page/page.cpp',

@@ -69,6 +69,7 @@ scenarios_sources = with_rules + files(
   'lab/answer.cpp',
   'lab/judged_sheet.cpp',
   'lab/lesson.cpp',
+  'lab/rounds.cpp',
   'lab/sheet.cpp',
   'loader.cpp',
   'plan/boot.cpp',

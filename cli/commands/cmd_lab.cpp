@@ -28,7 +28,7 @@ int list_lessons(const LabArguments& arguments) {
   for (const std::string& file : files) {
     const auto lesson = load(file);
     if (!lesson) return kBadScenario;
-    lessons.push_back({lesson->number(), lesson->name, lesson->plan.title, lesson->minutes});
+    lessons.push_back({lesson->number(), lesson->name, lesson->plan.title, lesson->minutes, lesson->is_topic()});
   }
   const std::string text =
       arguments.format == Format::json
@@ -80,7 +80,8 @@ int lab_command(const LabArguments& arguments) {
 }
 
 constexpr const char* kLabHelp = R"(
-"lab list" shows the fourteen one-page lessons.
+"lab list" shows the fourteen one-page lessons, and the short topics of a first course, which are
+numbered from 101.
 
 "lab start" writes an answer sheet, which has a story and questions with a blank for each
 prediction.

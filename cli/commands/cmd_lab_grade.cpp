@@ -75,13 +75,15 @@ int grade_sheets(const LabArguments& arguments) {
   if (!found.left_out.empty()) print_error("fencepost lab: " + found.left_out + "\n");
   std::vector<reports::GradedSheet> sheets;
   std::size_t broken = 0;
+  bool are_all_good = true;
   for (const std::string& path : found.files) {
     const bool is_named = std::find(arguments.which.begin(), arguments.which.end(), path) != arguments.which.end();
     // In a folder of sheets lie the scenarios that `check` has written beside them.
     if (!is_named && kind_of_file(path) == scenarios::FileKind::scenario) continue;
     const LoadedSheet loaded = load_sheet(path, true);
     print_problems(loaded.problems);
-    if (is_good(loaded)) {
+    are_all_good = are_all_good && is_good(loaded);
+    if (loaded.is_readable) {
       sheets.push_back(graded_of(loaded));
     } else {
       ++broken;
@@ -90,7 +92,7 @@ int grade_sheets(const LabArguments& arguments) {
   const std::string text = arguments.format == Format::json ? reports::json_of_class(sheets, broken)
                                                             : reports::text_of_class(sheets, broken);
   if (!print(text)) return kInternal;
-  return broken == 0 ? kGood : kBadScenario;
+  return are_all_good ? kGood : kBadScenario;
 }
 
 }  // namespace cli

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "reports/lesson/glossary.h"
 #include "reports/run/settings.h"
 #include "reports/text/escape.h"
 #include "reports/text/json_writer.h"
@@ -84,6 +85,19 @@ void add_question(Sheet& sheet, const PageQuestion& question) {
   sheet.fill_in(question.id, "null");
 }
 
+void add_terms(Sheet& sheet, const LessonPage& page) {
+  std::string text = fmt::format("{} {} {} {}", page.title, page.story, page.goal, page.switch_ask);
+  if (!page.plan->config.producers.empty()) text += " acks";  // the table of the cluster names this setting
+  for (const auto* part : {&page.questions, &page.switched}) {
+    for (const PageQuestion& question : *part) text += " " + question.ask;
+  }
+  sheet.blank();
+  sheet.line("TERMS");
+  for (const Term& term : glossary()) {
+    if (is_used_in(term, text)) sheet.words("", fmt::format("{}: {}", term.name, term.meaning));
+  }
+}
+
 std::string render(const LessonPage& page, bool is_json) {
   Sheet sheet(is_json);
   sheet.json(fmt::format("{{\n  \"lesson\": \"{}\",\n\n", page.name));
@@ -91,12 +105,12 @@ std::string render(const LessonPage& page, bool is_json) {
   sheet.box(1, "STORY");
   sheet.words("", page.story);
   sheet.words("", "Goal: " + page.goal);
-  sheet.line("");
+  sheet.line("    The cluster at 0 s, before any fault:");
   std::string picture;
   for (const char c : cluster_picture(*page.plan, kSheetColumns - 10))
     picture += c == '\n' ? std::string("\n    ") : std::string(1, c);
   sheet.lines("    " + picture);
-  sheet.box(2, "PREDICT, before anything runs");
+  sheet.box(2, "PREDICT, before anything runs (the terms are explained at the end)");
   for (const PageQuestion& question : page.questions) add_question(sheet, question);
   sheet.box(3, "RUN");
   for (const std::string& command : page.commands) sheet.line("    " + command);
@@ -109,6 +123,7 @@ std::string render(const LessonPage& page, bool is_json) {
   sheet.box(6, "HAND IN: your name, and one sentence on what you believed before and believe now");
   sheet.fill_in("name", "\"\"");
   sheet.fill_in("sentence", "\"\"", true);
+  add_terms(sheet, page);
   sheet.json("}\n");
   return sheet.text();
 }
@@ -167,7 +182,10 @@ std::string text_of_lessons(const std::vector<ListedLesson>& lessons) {
   std::size_t width = 0;
   for (const ListedLesson& lesson : lessons) width = std::max(width, width_of(lesson.name));
   std::string out;
+  bool was_topic = false;
   for (const ListedLesson& lesson : lessons) {
+    if (lesson.is_topic && !was_topic) out += "\nA first course, with slow runs of a few records:\n";
+    was_topic = lesson.is_topic;
     out += fmt::format("{:>3}  {}  {:>3} min  {}\n", lesson.number, padded(lesson.name, width), lesson.minutes,
                        one_line(lesson.title));
   }
@@ -187,6 +205,7 @@ std::string json_of_lessons(const std::vector<ListedLesson>& lessons) {
     json.member("name", lesson.name);
     json.member("title", lesson.title);
     json.member("minutes", lesson.minutes);
+    json.member("course", lesson.is_topic);
     json.end_object();
   }
   json.end_array();

@@ -38,6 +38,7 @@ struct ListedLesson {
   int number = 0;
   std::string name, title;
   std::int64_t minutes = 0;
+  bool is_topic = false;  // of the first course
 };
 std::string text_of_lessons(const std::vector<ListedLesson>& lessons);
 std::string json_of_lessons(const std::vector<ListedLesson>& lessons);

@@ -1,11 +1,13 @@
 #include "scenarios/lab/answer.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <string_view>
 
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/names.h"
 #include "scenarios/plan/state_words.h"
 
 namespace scenarios {
@@ -40,6 +42,72 @@ bool asks_yes_or_no(const Question& question) {
   const std::optional<AnswerWord> word = holed_word(question);
   return word == AnswerWord::running || word == AnswerWord::registered || word == AnswerWord::in_sync ||
          word == AnswerWord::believes_controller;
+}
+
+bool asks_for_one_node(const Question& question) {
+  const std::optional<AnswerWord> word = holed_word(question);
+  return word == AnswerWord::leader || word == AnswerWord::controller;
+}
+
+// The words of a text in lower case. Blanks and commas separate them.
+std::vector<std::string> words_of_answer(std::string_view text) {
+  std::vector<std::string> words(1);
+  for (const char c : text) {
+    if (c != ' ' && c != ',') {
+      words.back() += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    } else if (!words.back().empty()) {
+      words.emplace_back();
+    }
+  }
+  if (words.back().empty()) words.pop_back();
+  return words;
+}
+
+bool means_nobody(std::string_view text) {
+  constexpr auto kNobody = std::to_array<std::string_view>({"none", "nobody", "no one", "no leader", "empty"});
+  return std::ranges::any_of(kNobody, [&](auto word) { return words_of_answer(word) == words_of_answer(text); });
+}
+
+Value word_in_place_of(Value place, std::string word) {
+  place.kind = Value::Kind::string;
+  place.text = std::move(word);
+  place.items.clear();
+  return place;
+}
+
+// Returns the choice that differs from the answer only in capitals or blanks, or else a single word in lower case.
+Value with_usual_spelling(const Question& question, Value answer) {
+  if (!answer.is_string()) return answer;
+  const std::vector<std::string> words = words_of_answer(answer.text);
+  auto choice = std::ranges::find(question.choices, answer.text, &Choice::word);
+  if (choice != question.choices.end()) return answer;
+  choice = std::ranges::find(question.choices, words, [](const Choice& one) { return words_of_answer(one.word); });
+  if (choice != question.choices.end()) answer.text = choice->word;
+  if (holed_word(question) && words.size() == 1) answer.text = words.front();
+  return answer;
+}
+
+Value taken_as_one_node(Value answer) {
+  const bool is_empty = answer.is_array() && answer.items.empty();
+  if (answer.is_array() && answer.items.size() == 1) answer = Value(answer.items.front());
+  return is_empty || (answer.is_string() && means_nobody(answer.text)) ? word_in_place_of(answer, "none") : answer;
+}
+
+Value taken_as_isr(Value answer) {
+  if (!answer.is_string() && !answer.is_array()) return answer;
+  const std::vector<Value> written = answer.is_array() ? answer.items : std::vector<Value>{answer};
+  std::vector<Value> members;
+  for (const Value& item : written) {
+    const std::vector<std::string> words = item.is_string() ? words_of_answer(item.text) : std::vector<std::string>();
+    if (words.empty()) members.push_back(item);
+    if (written.size() == 1 && means_nobody(item.text)) break;
+    for (const std::string& word : words) {
+      if (word != "and") members.push_back(word_in_place_of(item, word));
+    }
+  }
+  answer.kind = Value::Kind::array;
+  answer.items = std::move(members);
+  return answer;
 }
 
 bool is_choice(const Question& question, std::string_view word) {
@@ -106,7 +174,47 @@ std::string form_of(const Question& question) {
   return holed == nullptr ? "a value" : form_of_row(*holed);
 }
 
+AnswerKind kind_of_answer(const Question& question) {
+  if (!question.change.is(Value::Kind::null)) return AnswerKind::design;
+  if (asks_for_number(question)) return AnswerKind::number;
+  if (holed_word(question) == AnswerWord::isr) return AnswerKind::some_of;
+  return !question.choices.empty() || holed_word(question) ? AnswerKind::one_of : AnswerKind::text;
+}
+
+std::vector<std::string> options_of(const Question& question, const model::ClusterConfig& config) {
+  if (asks_yes_or_no(question)) return {"yes", "no"};
+  const std::optional<AnswerWord> word = holed_word(question);
+  if (word == AnswerWord::role) return {"leader", "follower", "none"};
+  std::vector<std::string> options;
+  for (const Choice& choice : question.choices) options.push_back(choice.word);
+  if (word == AnswerWord::controller && config.is_kraft()) {
+    for (const model::NodeId voter : config.voters) options.push_back(config.name_of(voter));
+  } else if (word == AnswerWord::isr || asks_for_one_node(question)) {
+    for (std::size_t i = 1; i <= config.brokers.size(); ++i) options.push_back(config.name_of(model::node_id(i)));
+  }
+  if (asks_for_one_node(question)) options.emplace_back("none");
+  return options;
+}
+
+std::optional<model::Replicas> nodes_named(const Question& question, const Value& answer,
+                                           const model::ClusterConfig& config) {
+  const bool is_list = holed_word(question) == AnswerWord::isr && answer.is_array();
+  if (!is_list && !(asks_for_one_node(question) && answer.is_string())) return std::nullopt;
+  if (answer.items.size() > model::kReplicasMax) return std::nullopt;
+  const Names names(config);
+  model::Replicas nodes;
+  for (const Value& item : is_list ? answer.items : std::vector<Value>{answer}) {
+    const auto node = item.is_string() ? names.node(item.text) : std::nullopt;
+    if (!node || nodes.contains(*node)) return std::nullopt;
+    nodes.push_back(*node);
+  }
+  return nodes;
+}
+
 Value taken_as(const Question& question, Value answer) {
+  if (holed_word(question) == AnswerWord::isr) return taken_as_isr(std::move(answer));
+  if (asks_for_one_node(question)) answer = taken_as_one_node(std::move(answer));
+  answer = with_usual_spelling(question, std::move(answer));
   if (answer.is(Value::Kind::boolean) && is_choice(question, "yes") && is_choice(question, "no")) {
     answer.kind = Value::Kind::string;
     answer.text = answer.boolean ? "yes" : "no";

@@ -3,40 +3,35 @@
 #include <algorithm>
 
 #include "scenarios/lab/answer.h"
-#include "scenarios/lab/sheet.h"
 
 namespace scenarios {
 namespace {
 
-struct SheetRange {
-  std::size_t begin = 0, end = 0;  // of the run's expectations
-};
-
 // The run that the question is about: one of its own if its answer changes the scenario, else that of its part.
-std::size_t run_of(Judgement& judgement, const Question& question, sim::Plan plan, const Value& answer,
-                   SheetRange& rows) {
+std::size_t run_of(Judgement& judgement, sim::Plan plan, JudgedAnswer& judged) {
+  const Question& question = *judged.question;
   const bool is_own = !question.change.is(Value::Kind::null);
   const std::string name = is_own ? question.id : std::to_string(question.part());
   std::vector<JudgedRun>& runs = judgement.runs;
   const auto known = std::find_if(runs.begin(), runs.end(), [&](const JudgedRun& run) { return run.name == name; });
   if (known == runs.end()) {
-    rows = {0, plan.expectations.size()};
-    runs.push_back({name, std::move(plan), {}, &question, answer});
+    judged.rows_end = plan.expectations.size();
+    runs.push_back({name, std::move(plan), {}, &question, judged.answer});
     return runs.size() - 1;
   }
   std::vector<sim::Expectation>& expectations = known->plan.expectations;
-  rows.begin = expectations.size();
+  judged.rows_begin = expectations.size();
   expectations.insert(expectations.end(), plan.expectations.begin(), plan.expectations.end());
-  rows.end = expectations.size();
+  judged.rows_end = expectations.size();
   return static_cast<std::size_t>(known - runs.begin());
 }
 
-void mark(JudgedAnswer& judged, const JudgedRun& run, SheetRange rows) {
+void mark(JudgedAnswer& judged, const JudgedRun& run) {
   if (is_too_wide(*judged.question, judged.answer)) {
     judged.mark = Mark::too_wide;
     return;
   }
-  for (std::size_t i = rows.begin; i < rows.end; ++i) {
+  for (std::size_t i = judged.rows_begin; i < judged.rows_end; ++i) {
     const sim::ExpectationResult& result = run.run.outcome.expectations[i];
     if (result.decided && result.met) continue;
     judged.mark = Mark::wrong;
@@ -52,15 +47,14 @@ void mark(JudgedAnswer& judged, const JudgedRun& run, SheetRange rows) {
 
 }  // namespace
 
-std::optional<Judgement> judge(const Lesson& lesson, const std::vector<Member>& answers, Problems& problems) {
+Judgement judge(const Lesson& lesson, const std::vector<Member>& answers, Problems& problems, PartOrder order) {
   Judgement judgement;
-  std::vector<SheetRange> rows(lesson.questions.size());
-  const bool is_part_1_open = std::any_of(
-      lesson.questions.begin(), lesson.questions.end(),
-      [&](const Question& question) { return question.part() == 1 && find_answer(answers, question.id) == nullptr; });
-  bool is_good = true;
-  for (std::size_t i = 0; i < lesson.questions.size(); ++i) {
-    const Question& question = lesson.questions[i];
+  const bool is_part_1_open =
+      order == PartOrder::part_1_first &&
+      std::any_of(lesson.questions.begin(), lesson.questions.end(), [&](const Question& question) {
+        return question.part() == 1 && find_answer(answers, question.id) == nullptr;
+      });
+  for (const Question& question : lesson.questions) {
     JudgedAnswer& judged = judgement.answers.emplace_back();
     judged.question = &question;
     const Value* answer = find_answer(answers, question.id);
@@ -68,18 +62,35 @@ std::optional<Judgement> judge(const Lesson& lesson, const std::vector<Member>& 
     judged.answer = *answer;
     // Mistakes are reported even if the answer is not judged.
     auto plan = plan_of(lesson, question, *answer, problems);
-    is_good = is_good && plan.has_value();
+    judged.mark = Mark::unreadable;
     if (!plan) continue;
     judged.mark = question.part() == 2 && is_part_1_open ? Mark::waiting : Mark::right;
-    if (judged.mark == Mark::right) judged.run = run_of(judgement, question, std::move(*plan), *answer, rows[i]);
+    if (judged.mark == Mark::right) judged.run = run_of(judgement, std::move(*plan), judged);
   }
-  if (!is_good) return std::nullopt;
   for (JudgedRun& run : judgement.runs) run.run = sim::run_with_causes(run.plan);
-  for (std::size_t i = 0; i < judgement.answers.size(); ++i) {
-    JudgedAnswer& judged = judgement.answers[i];
-    if (judged.mark == Mark::right) mark(judged, judgement.runs[judged.run], rows[i]);
+  for (JudgedAnswer& judged : judgement.answers) {
+    if (judged.mark == Mark::right) mark(judged, judgement.runs[judged.run]);
   }
   return judgement;
+}
+
+Checked checked_of(const Judgement& judgement, std::vector<Member> first, std::string version,
+                   std::string (*fingerprint_of)(std::uint64_t)) {
+  Checked checked{std::move(version), {}, std::move(first), {}};
+  for (const JudgedRun& run : judgement.runs) {
+    checked.runs.emplace_back(run.name, fingerprint_of(run.run.outcome.fingerprint));
+  }
+  for (const JudgedAnswer& judged : judgement.answers) {
+    // An answer that no run can refute is no prediction, so it is not kept as the first one.
+    if (!is_judged(judged) || judged.mark == Mark::too_wide) continue;
+    Member answer;
+    answer.key = judged.question->id;
+    answer.value = judged.answer;
+    checked.last.push_back(answer);
+    if (find_answer(checked.first, answer.key) == nullptr) checked.first.push_back(std::move(answer));
+  }
+  std::ranges::stable_sort(checked.first, {}, &Member::key);
+  return checked;
 }
 
 std::size_t count_right(const Judgement& judgement) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "model/base/ensure.h"
 #include "model/rules/defect.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
@@ -17,12 +18,15 @@ namespace scenarios {
 namespace {
 
 constexpr auto kLessonKeys =
-    std::to_array<std::string_view>({"goal", "minutes", "note", "questions", "switch", "teacher"});
-constexpr auto kSwitchKeys = std::to_array<std::string_view>({"ask", "change", "defect", "note", "questions"});
+    std::to_array<std::string_view>({"course", "goal", "minutes", "note", "questions", "switch", "teacher"});
+constexpr auto kSwitchKeys =
+    std::to_array<std::string_view>({"ask", "change", "defect", "detail", "label", "note", "questions"});
+constexpr auto kCourseKeys = std::to_array<std::string_view>({"note", "precisely", "usually"});
 constexpr auto kQuestionKeys = std::to_array<std::string_view>(
-    {"answer", "ask", "because", "budget", "change", "choices", "id", "note", "predict"});
+    {"answer", "ask", "because", "budget", "change", "choices", "curtain", "id", "note", "predict"});
 constexpr auto kWrongKeys = std::to_array<std::string_view>({"answer", "because", "note"});
 constexpr std::int64_t kMinutesMax = 240, kBudgetMax = 100;
+constexpr DurationRange kCurtainRange{{}, model::seconds(86'400)};
 
 // Takes over the errors. The warnings have been reported for the scenario itself.
 void take_errors(Problems& from, Problems& to) {
@@ -42,6 +46,11 @@ std::string read_needed_text(const Value& object, std::string_view key, std::str
   const Value* value = find_needed(object, key, what, problems);
   if (value == nullptr) return {};
   return read_text(*value, "\"" + std::string(key) + "\"", problems).value_or("");
+}
+
+std::string read_optional_text(const Value& object, std::string_view key, Problems& problems) {
+  const Value* value = object.find(key);
+  return value == nullptr ? "" : read_text(*value, "\"" + std::string(key) + "\"", problems).value_or("");
 }
 
 bool is_object_or_error(const Value& value, std::string_view what, Problems& problems) {
@@ -136,9 +145,11 @@ void read_question(const Value& object, char part, std::vector<Question>& questi
     const auto most = read_integer(*budget, "\"budget\"", 1, kBudgetMax, problems);
     question.budget = static_cast<std::size_t>(most.value_or(0));
   }
-  if (const Value* because = object.find("because")) {
-    question.because = read_text(*because, "\"because\"", problems).value_or("");
+  if (const Value* curtain = object.find("curtain")) {
+    const auto since_start = read_duration(*curtain, "\"curtain\"", kCurtainRange, problems);
+    if (since_start) question.curtain = sim::Time{since_start->us};
   }
+  question.because = read_optional_text(object, "because", problems);
   if (const Value* answer = find_needed(object, "answer", "the question", problems)) question.answer = *answer;
   read_wrong(object, question, problems);
   questions.push_back(std::move(question));
@@ -156,6 +167,8 @@ void read_switch(const Value& lesson_value, Lesson& lesson, Problems& problems) 
   if (move == nullptr || !is_object_or_error(*move, "\"switch\"", problems)) return;
   check_keys(*move, kSwitchKeys, "the switch", problems);
   lesson.switch_ask = read_needed_text(*move, "ask", "the switch", problems);
+  lesson.switch_label = read_optional_text(*move, "label", problems);
+  lesson.switch_detail = read_optional_text(*move, "detail", problems);
   const Value* change = move->find("change");
   const Value* defect = move->find("defect");
   if (change == nullptr && defect == nullptr) {
@@ -176,6 +189,14 @@ void read_switch(const Value& lesson_value, Lesson& lesson, Problems& problems) 
   read_questions(*move, "the switch", '2', lesson.questions, problems);
 }
 
+void read_course(const Value& lesson_value, Lesson& lesson, Problems& problems) {
+  const Value* course = lesson_value.find("course");
+  if (course == nullptr || !is_object_or_error(*course, "\"course\"", problems)) return;
+  check_keys(*course, kCourseKeys, "\"course\"", problems);
+  lesson.usually = read_needed_text(*course, "usually", "\"course\"", problems);
+  lesson.precisely = read_needed_text(*course, "precisely", "\"course\"", problems);
+}
+
 void plant(const Lesson& lesson, sim::Plan& plan) {
   const model::Defect* defect = model::find_defect(lesson.defect);
   if (defect == nullptr) return;
@@ -187,12 +208,6 @@ Value without_questions(const Value& root) {
   Value scenario = root;
   std::erase_if(scenario.members,
                 [](const Member& member) { return member.key == "lesson" || member.key == "expect"; });
-  return scenario;
-}
-
-Value scenario_of_part(const Lesson& lesson, int part) {
-  Value scenario = lesson.scenario;
-  if (part == 2 && lesson.switch_change.is_object()) merge_patch(scenario, lesson.switch_change);
   return scenario;
 }
 
@@ -236,8 +251,12 @@ std::optional<sim::Plan> plan_of(const Lesson& lesson, const Question& question,
   Problems inner(problems.source());
   const Value taken = taken_as(question, answer);
   const bool has_form = keeps_places || check_form(question, taken, inner);
-  const auto rows = has_form ? rows_of(question, taken, keeps_places, inner) : std::nullopt;
   sim::Plan plan = question.part() == 1 ? lesson.plan : lesson.switched;
+  // An expectation may not name an empty ISR, or a broker as a KRaft controller, but a learner may believe in both.
+  // The rows are therefore read with the right answer, and the learner's nodes are put in afterwards.
+  const auto named = keeps_places ? std::nullopt : nodes_named(question, taken, plan.config);
+  const Value filling = named ? taken_as(question, question.answer) : taken;
+  const auto rows = has_form ? rows_of(question, filling, keeps_places, inner) : std::nullopt;
   if (rows && !question.change.is(Value::Kind::null)) {
     Value scenario = scenario_of_part(lesson, question.part());
     Value change = question.change;
@@ -251,6 +270,10 @@ std::optional<sim::Plan> plan_of(const Lesson& lesson, const Question& question,
   }
   if (rows && !inner.has_errors()) read_expectations(*rows, Names(plan.config), plan, inner);
   const bool is_good = !inner.has_errors();
+  for (std::size_t i = 0; is_good && named && i < question.predict.items.size(); ++i) {
+    ENSURE(plan.expectations.size() == question.predict.items.size());
+    if (count_holes(question.predict.items[i]) > 0) plan.expectations[i].condition.nodes = *named;
+  }
   take_errors(inner, problems);
   return is_good ? std::optional(std::move(plan)) : std::nullopt;
 }
@@ -289,6 +312,7 @@ Lesson read_lesson(const Value& root, std::string_view name, Problems& problems)
   }
   lesson.goal = read_needed_text(value, "goal", "the lesson", problems);
   lesson.teacher = read_needed_text(value, "teacher", "the lesson", problems);
+  read_course(value, lesson, problems);
   read_questions(value, "the lesson", '1', lesson.questions, problems);
   read_switch(value, lesson, problems);
   if (!problems.has_errors()) build_plans(lesson, problems);
@@ -333,6 +357,12 @@ Result<Lesson> load_lesson_file(const std::string& path) {
 std::optional<sim::Plan> plan_of(const Lesson& lesson, const Question& question, const Value& answer,
                                  Problems& problems) {
   return plan_of(lesson, question, answer, false, problems);
+}
+
+Value scenario_of_part(const Lesson& lesson, int part) {
+  Value scenario = lesson.scenario;
+  if (part == 2 && lesson.switch_change.is_object()) merge_patch(scenario, lesson.switch_change);
+  return scenario;
 }
 
 Value scenario_of(const Lesson& lesson, const Question& question, const Value& answer) {

@@ -42,18 +42,24 @@ struct Question {
   Value answer;            // the right one
   std::string because;     // why it is right; may be empty
   std::vector<WrongAnswer> wrong;
+  std::optional<sim::Time> curtain;  // how far the page shows the run before it asks; empty: rounds.h decides
   int part() const { return id.starts_with('2') ? 2 : 1; }
 };
 struct Lesson {
   std::string name;  // of its file: "05-unclean"
   std::int64_t minutes = 0;
   std::string goal, teacher;
+  // A topic of the first course has both: the usual explanation, and where that explanation simplifies.
+  std::string usually, precisely;
   std::string switch_ask, defect;
+  std::string switch_label;         // completes "Again with ..."; may be empty
+  std::string switch_detail;        // would give answers of part 1 away, so it is on no sheet; may be empty
   Value switch_change;              // null: there is only the defect
   std::vector<Question> questions;  // of part 1, then of part 2
   Value scenario;                   // the whole file but "lesson" and "expect"
   sim::Plan plan, switched;         // of part 1 and 2, without expectations
   int number() const { return lesson_number(name); }
+  bool is_topic() const { return !usually.empty(); }
 };
 
 // Checks the member "lesson" of a scenario, and whether its parts could be run. It does not run them: a test shows that
@@ -68,6 +74,8 @@ Result<Lesson> load_lesson_file(const std::string& path);  // problem "no-file" 
 // expects of the run. What is wrong with the answer is told at its place, which is in the source of `problems`.
 std::optional<sim::Plan> plan_of(const Lesson& lesson, const Question& question, const Value& answer,
                                  Problems& problems);
+// The scenario of part 1 or 2, without the defect that the switch may plant.
+Value scenario_of_part(const Lesson& lesson, int part);
 // That run's scenario, to be written as a file of its own. The answer has been found good.
 Value scenario_of(const Lesson& lesson, const Question& question, const Value& answer);
 

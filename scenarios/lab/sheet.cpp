@@ -132,6 +132,16 @@ std::string with_checked(std::string_view text, const Sheet& sheet, const Checke
   return out + std::string(text.substr(sheet.checked_end));
 }
 
+std::string text_of_sheet(const Lesson& lesson, const Sheet& sheet) {
+  std::string text = "{\n  \"lesson\": " + json_string(lesson.name) + ",\n";
+  for (const Question& question : lesson.questions) {
+    const Value* answer = find_answer(sheet.answers, question.id);
+    text += "  " + json_string(question.id) + ": " + (answer == nullptr ? "null" : json_of(*answer)) + ",\n";
+  }
+  return text + "  \"name\": " + json_string(sheet.name) + ",\n  \"sentence\": " + json_string(sheet.sentence) +
+         ",\n  \"checked\": " + json_of(sheet.checked) + "\n}\n";
+}
+
 const Value* find_answer(const std::vector<Member>& answers, std::string_view id) {
   const auto at = std::find_if(answers.begin(), answers.end(), [&](const Member& one) { return one.key == id; });
   return at == answers.end() || at->value.is(Value::Kind::null) ? nullptr : &at->value;

@@ -37,6 +37,9 @@ void check_questions(const Sheet& sheet, const Lesson& lesson, Problems& problem
 // The text of the sheet with what has been checked; the rest of it stays byte for byte.
 std::string with_checked(std::string_view text, const Sheet& sheet, const Checked& checked);
 
+// A whole checked sheet, without the printed page. A question that `sheet` does not answer gets a blank.
+std::string text_of_sheet(const Lesson& lesson, const Sheet& sheet);
+
 // The value under that key; null if there is none or if it is null.
 const Value* find_answer(const std::vector<Member>& answers, std::string_view id);
 

@@ -14,7 +14,9 @@ import tap
 from place import Place, ROOT
 from tap import has, same
 
-LESSONS = sorted(glob.glob(os.path.join(ROOT, "scenarios", "lessons", "*.json")))
+LESSONS = dict(sorted((int(os.path.basename(path).split("-")[0]), path)
+                      for path in glob.glob(os.path.join(ROOT, "scenarios", "lessons", "*.json"))))
+NUMBERS = [*range(1, 15), *range(101, 111)]
 GOLDEN = os.path.join(ROOT, "tests", "golden")
 PLACE = Place(sys.argv[1])
 run, path_of, read, write = PLACE.run, PLACE.path, PLACE.read, PLACE.write
@@ -30,7 +32,7 @@ def member(name, key):
 
 
 def lesson_of(number):
-    with open(LESSONS[number - 1], encoding="utf-8") as file:
+    with open(LESSONS[number], encoding="utf-8") as file:
         return json.load(file)["lesson"]
 
 
@@ -78,31 +80,35 @@ def commands_in(text):
 
 
 def test_list():
-    """List shows fourteen lessons with their number, time and title, and is a table for programs too"""
+    """List shows lessons and topics with their number, time and title, and is a table for programs too"""
     result = run("lab", "list")
     same(result.returncode, 0)
-    lines = [line for line in result.out.splitlines() if re.match(r" *\d+  \d\d-[a-z0-9-]+ +\d+ min  \S", line)]
-    same([int(line.split()[0]) for line in lines], list(range(1, 15)))
+    lines = [line for line in result.out.splitlines() if re.match(r" *\d+  \d+-[a-z0-9-]+ +\d+ min  \S", line)]
+    same([int(line.split()[0]) for line in lines], NUMBERS)
     found = json.loads(run("lab", "list", "--format", "json").out)
-    same((found["version"], [lesson["number"] for lesson in found["lessons"]]), (1, list(range(1, 15))))
+    same((found["version"], [lesson["number"] for lesson in found["lessons"]]), (1, NUMBERS))
+    same([lesson["number"] for lesson in found["lessons"] if lesson["course"]], NUMBERS[14:])
 
 
 def test_sheets():
     """Every sheet is one page with a blank for each question, and what it says hangs on no answer"""
-    for number, path in enumerate(LESSONS, 1):
+    for number, path in LESSONS.items():
         name = f"page-{number}.json"
         start(number, name)
         text = read(name)
         # Elsewhere than in the checkout, commands name lessons by their whole path, however long that is.
         lines = text.replace(os.path.dirname(path), "scenarios/lessons").splitlines()
-        if len(lines) > LINES or max(map(len, lines)) > COLUMNS:
+        # The terms are the back of the page.
+        front = lines.index("  // TERMS")
+        if max(front, len(lines) - front) > LINES or max(map(len, lines)) > COLUMNS:
             raise AssertionError(f"{path}: {len(lines)} lines of up to {max(map(len, lines))} columns")
         blanks = json.loads(without_comments(text))
         same({key for key, value in blanks.items() if value is None}, {q["id"] for q in questions_of(number)})
         same((blanks["name"], blanks["sentence"]), ("", ""))
         for box in ["1  STORY", "2  PREDICT", "3  RUN", "4  REFUTE", "5  MOVE ONE SWITCH", "6  HAND IN"]:
             has(text, "// " + box)
-        told = [lesson_of(number)["teacher"]]
+        told = [lesson_of(number)["teacher"], lesson_of(number)["switch"].get("detail", ""),
+                *lesson_of(number).get("course", {}).values()]
         for question in questions_of(number):
             told += [question.get("because", "")] + [wrong["because"] for wrong in question["wrong"]]
         flat = " ".join(re.sub(r"^ *//", "", text, flags=re.M).split())
@@ -117,13 +123,13 @@ def sentences_in(value, key=""):
         return [each for name, inner in value.items() for each in sentences_in(inner, name)]
     if isinstance(value, list):
         return [each for inner in value for each in sentences_in(inner)]
-    is_text = isinstance(value, str) and key in ("story", "goal", "ask", "because", "teacher")
+    is_text = isinstance(value, str) and key in ("story", "goal", "ask", "because", "teacher", "detail", "usually", "precisely")
     return re.split(r"(?<=[.!?])\s+", value) if is_text else []
 
 
 def test_sentences():
     """A sentence of a lesson has at most 24 words, so that it is read once"""
-    for path in LESSONS:
+    for path in LESSONS.values():
         with open(path, encoding="utf-8") as file:
             sentences = sentences_in(json.load(file))
         if len(sentences) < 20:
@@ -135,7 +141,7 @@ def test_no_answer_on_a_sheet():
     """A sheet is the same whatever the answers of its lesson are"""
     place = path_of("elsewhere/scenarios/lessons")
     os.makedirs(place)
-    for number, path in enumerate(LESSONS, 1):
+    for number, path in LESSONS.items():
         with open(path, encoding="utf-8") as file:
             scenario = json.load(file)
         for question in scenario["lesson"]["questions"] + scenario["lesson"]["switch"]["questions"]:
@@ -187,7 +193,9 @@ def test_check():
     result = run("lab", "check", name)
     same(result.returncode, 11)
     same(re.findall(r"^Part 1: .*", result.out, re.M), ["Part 1: 2 of 4 right. Part 2: 3 of 3 right."])
-    has(" ".join(result.out.split()), "But isr(t-0) was b2, since event ")
+    has(" ".join(result.out.split()), "At 20 s the ISR of t-0 is b2. That has been so since 16.2")
+    has(" ".join(result.out.split()), "See event ")
+    same("later" in result.out, False)
     fill(name, 5)
     result = run("lab", "check", name)
     same(result.returncode, 0)
@@ -199,7 +207,7 @@ def test_check():
     same([line for line in comments if line not in read(name)], [])
     once = read(name)
     same((run("lab", "check", name).returncode, read(name)), (0, once))
-    result = run("run", LESSONS[4], "--seed", "1")
+    result = run("run", LESSONS[5], "--seed", "1")
     has(result.out, checked["runs"]["1"])
 
 
@@ -222,6 +230,45 @@ def test_no_prediction():
     result = run("lab", "check", name)
     same(result.returncode, 65)
     has(result.err, 'the answer to 1a is a number, not "many"; write 5\n')
+
+
+def test_unreadable_answer():
+    """An empty ISR is judged, and an answer that cannot be read stops neither the check nor the grade of the others"""
+    name = "natural.json"
+    start(5, name)
+    fill(name, 5)
+    answer(name, _2b=[])
+    result = run("lab", "check", name)
+    same((result.returncode, result.err), (11, ""))
+    has(result.out, "[]  WRONG\n      The ISR never becomes empty.")
+    start(5, name)
+    fill(name, 5)
+    answer(name, _1c="perhaps")
+    result = run("lab", "check", name)
+    same(result.returncode, 65)
+    has(result.err, '"perhaps" is not an answer to 1c')
+    has(result.out, '"perhaps"  CANNOT BE READ')
+    has(result.out, "Part 1: 3 of 4 right, 1 not answered. Part 2: 3 of 3 right.")
+    same("1c" in member(name, "checked")["first"], False)
+    result = run("lab", "grade", name, "--format", "json")
+    same((result.returncode, json.loads(result.out)["sheets"][0]["now"]), (65, 6))
+
+
+def test_what_a_sheet_explains():
+    """A sheet dates its table and explains its own terms, and a check adds what would have given answers away"""
+    name = "fourteen.json"
+    start(14, name)
+    has(read(name), "The cluster at 0 s, before any fault:")
+    has(read(name), "//     epoch: A number that grows")
+    same("//     unclean election: " in read(name), False)
+    same("KAFKA-6082" in run("lab", "check", name).out, False)
+    fill(name, 14)
+    has(run("lab", "check", name).out, "KAFKA-6082")
+    start(110, name)
+    has(read(name), "//     acks: ")
+    same("No crash is needed" in run("lab", "check", name).out, False)
+    fill(name, 110)
+    has(run("lab", "check", name).out, "In fact     No crash is needed")
 
 
 def test_bad_sheets():
@@ -247,12 +294,15 @@ def test_bad_sheets():
 
 def test_commands():
     """Every command that a check prints works, and runs what the check has run"""
-    for number in range(1, len(LESSONS) + 1):
+    for number in LESSONS:
         name = f"commands/{number}.json"
         start(number, name)
         fill(name, number, wrong=[question["id"] for question in questions_of(number)])
         result = run("lab", "check", name)
         same(result.returncode, 11)
+        # The explanations are sentences. They have no names of facts or states, and no lists of fields.
+        prose = re.sub(r".*(  WRONG$|fencepost (run|why) ).*", "", result.out, flags=re.M)
+        same(re.findall(r"\w+_\w+|\w\(t-0|\(t-0, ", prose), [])
         commands = commands_in(result.out)
         if len(commands) < len(questions_of(number)) + 1:
             raise AssertionError(result.out)
@@ -290,7 +340,7 @@ def test_own_files():
 
 def test_lessons_run():
     """Each lesson is a scenario that passes"""
-    for path in LESSONS:
+    for path in LESSONS.values():
         result = run("run", path)
         if result.returncode != 0:
             raise AssertionError(result.out + result.err)
@@ -378,7 +428,7 @@ def test_page_of_lessons():
     """docs/lessons.md has a row for each lesson, with its title, time and goal"""
     with open(os.path.join(ROOT, "docs", "lessons.md"), encoding="utf-8") as file:
         page = file.read()
-    for number, path in enumerate(LESSONS, 1):
+    for number, path in LESSONS.items():
         with open(path, encoding="utf-8") as file:
             scenario = json.load(file)
         has(page, f"| {number} | {scenario['title']} | {scenario['lesson']['minutes']} | "
@@ -399,8 +449,8 @@ def test_golden():
                  sheet.replace(program, "fencepost"))
     fill("golden/" + name, 2, wrong=["1c", "2b"])
     result = run("lab", "check", name, cwd=place)
-    check_golden("lab_check.txt", "What a learner is told by \"lab check\" whose answers 1c and 2b are wrong: the event "
-                 "that contradicts\nthe first, that no event supports the other, and commands that show more.\n\n" +
+    check_golden("lab_check.txt", "What a learner is told by \"lab check\" whose answers 1c and 2b are wrong: the belief "
+                 "behind each,\nwhat the run shows instead, and commands that show more.\n\n" +
                  result.out.replace(program, "fencepost"))
 
 

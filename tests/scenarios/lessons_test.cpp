@@ -11,6 +11,7 @@
 #include "scenarios/lab/answer.h"
 #include "scenarios/lab/judged_sheet.h"
 #include "scenarios/lab/lesson.h"
+#include "scenarios/lab/rounds.h"
 #include "scenarios/lab/sheet.h"
 
 namespace lessons_test {
@@ -30,7 +31,7 @@ std::vector<std::string> lesson_files() {
   for (const auto& entry : std::filesystem::directory_iterator("scenarios/lessons")) {
     files.push_back(entry.path().generic_string());
   }
-  std::sort(files.begin(), files.end());
+  std::ranges::sort(files, {}, [](const std::string& file) { return lesson_number(file.substr(file.rfind('/') + 1)); });
   return files;
 }
 
@@ -60,8 +61,8 @@ Judgement judged(const Lesson& lesson, const std::vector<Member>& answers) {
   Problems problems(source);
   auto judgement = judge(lesson, answers, problems);
   const auto result = problems.finish(0);
-  REQUIRE_MESSAGE(judgement.has_value(), text_of(result.errors.front()));
-  return std::move(*judgement);
+  REQUIRE_MESSAGE(result.ok(), text_of(result.errors.front()));
+  return judgement;
 }
 
 std::vector<Member> key_of(const Lesson& lesson) {
@@ -93,12 +94,17 @@ void check_is_refuted(const JudgedAnswer& judged, const Judgement& judgement) {
 
 }  // namespace
 
-TEST_CASE("there are fourteen lessons, numbered in their order") {
+TEST_CASE("there are fourteen lessons and ten topics of a course, numbered in their order") {
   const std::vector<std::string> files = lesson_files();
-  REQUIRE(files.size() == 14);
+  REQUIRE(files.size() == 24);
   for (std::size_t i = 0; i < files.size(); ++i) {
     const Lesson lesson = lesson_of(files[i]);
-    CHECK(lesson.number() == static_cast<int>(i) + 1);
+    CHECK(lesson.is_topic() == (i >= 14));
+    CHECK(lesson.number() == static_cast<int>(lesson.is_topic() ? 101 + i - 14 : i + 1));
+    CHECK_FALSE(lesson.switch_label.empty());
+    for (const sim::Plan* plan : {&lesson.plan, &lesson.switched}) {
+      for (const auto& producer : plan->config.producers) CHECK((!lesson.is_topic() || producer.count <= 15));
+    }
     CHECK(lesson.minutes > 0);
     CHECK_FALSE(lesson.plan.title.empty());
     CHECK_FALSE(lesson.plan.story.empty());
@@ -252,6 +258,80 @@ TEST_CASE("an answer may be written as people write it") {
   CHECK(mark_of(eleven, "1a", "true") == Mark::wrong);
   CHECK(mark_of(first_lesson(), "1a", "\"50\"") == Mark::right);
   CHECK(mark_of(first_lesson(), "1a", "\"49\"") == Mark::wrong);
+}
+
+TEST_CASE("a natural wrong answer is judged, and its belief is recognised") {
+  const Lesson five = lesson_of("scenarios/lessons/05-the-price-of-an-unclean-election.json");
+  Judgement judgement;
+  for (const char* text : {"[]", R"("none")", R"(["Nobody"])"}) {
+    CAPTURE(text);
+    const JudgedAnswer& empty_isr = judged_instead(five, 5, parsed(text), judgement);
+    CHECK(empty_isr.mark == Mark::wrong);
+    CHECK(empty_isr.known == &five.questions[5].wrong.back());
+  }
+  CHECK(judged_instead(five, 5, parsed(R"("B2")"), judgement).mark == Mark::right);
+  CHECK(judged_instead(five, 5, parsed(R"("b3, b2")"), judgement).known == &five.questions[5].wrong[1]);
+  CHECK(judged_instead(five, 5, parsed(R"(["b1", "p1"])"), judgement).mark == Mark::wrong);
+  CHECK(judged_instead(five, 4, parsed("[]"), judgement).mark == Mark::right);
+  CHECK(judged_instead(five, 4, parsed(R"("no leader")"), judgement).mark == Mark::right);
+  CHECK(judged_instead(five, 1, parsed(R"(["b3"])"), judgement).mark == Mark::right);
+  CHECK(judged_instead(five, 1, parsed(R"("zookeeper")"), judgement).mark == Mark::wrong);
+  CHECK(judged_instead(five, 2, parsed(R"("Yes ")"), judgement).mark == Mark::right);
+  const Lesson ten = lesson_of("scenarios/lessons/10-the-other-quorum.json");
+  CHECK(judged_instead(ten, 0, parsed(R"("b1")"), judgement).mark == Mark::wrong);
+}
+
+TEST_CASE("an answer that cannot be read is reported, and all other answers are judged") {
+  const Lesson lesson = first_lesson();
+  std::vector<Member> answers = key_of(lesson);
+  answers.front().value = parsed(R"("many")");
+  const Source source("sheet.json", "{}");
+  Problems problems(source);
+  const Judgement judgement = judge(lesson, answers, problems);
+  CHECK(problems.finish(0).errors.size() == 1);
+  CHECK(judgement.answers.front().mark == Mark::unreadable);
+  CHECK(count_right(judgement) == lesson.questions.size() - 1);
+}
+
+TEST_CASE("no curtain shows the proof of a question that is still open, whatever the seed") {
+  for (const std::string& file : lesson_files()) {
+    Lesson lesson = lesson_of(file);
+    for (const int variant : {0, 1, 2, 3}) {
+      set_seed(lesson, 1 + static_cast<std::uint64_t>(variant / 2));
+      const Judgement key = judged_key(lesson, 1 + variant % 2);
+      RunPoint shown;
+      for (const Round& round : rounds_of(key)) {
+        CHECK(shown <= round.curtain);
+        for (const Question* question : round.questions) {
+          CAPTURE(file);
+          CAPTURE(question->id);
+          const JudgedAnswer& answer = *std::ranges::find(key.answers, question, &JudgedAnswer::question);
+          CHECK(round.curtain < proof_of(key.runs.front(), answer));
+          const sim::Refutation evidence = evidence_of(key.runs.front(), answer.rows_begin);
+          // Only a lesson's own "curtain" may show a state that then stays as it is.
+          const bool may_be_shown = !evidence.fact && (question->curtain || evidence.at <= sim::Time{0});
+          if (evidence.step == sim::Cause() || may_be_shown) continue;
+          CHECK(round.curtain.steps <= key.runs.front().run.order(evidence.step));
+        }
+        shown = std::max(shown, std::ranges::max(round.proofs));
+      }
+    }
+  }
+}
+
+TEST_CASE("questions share a round if the proof of one would answer the other") {
+  const auto rounds_in = [](const char* name) {
+    const Lesson lesson = lesson_of(std::string("scenarios/lessons/") + name + ".json");
+    std::string text;
+    for (const Round& round : rounds_of(judged_key(lesson, 1))) {
+      text += "|" + std::to_string(round.curtain.at.us / 1'000'000) + " s:";
+      for (const Question* question : round.questions) text += " " + question->id;
+    }
+    return text;
+  };
+  CHECK(rounds_in("02-the-fetch-loop") == "|0 s: 1a 1b 1c 1d");
+  CHECK(rounds_in("07-a-leader-that-was-asleep") == "|10 s: 1a 1b|30 s: 1c|30 s: 1d");
+  CHECK(rounds_in("101-noticing-a-dead-broker") == "|6 s: 1a|20 s: 1b");
 }
 
 TEST_CASE("a number near a known mistake is the same mistake") {
