@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "playground/catalogue.h"
+#include "playground/lesson_requests.h"
 #include "playground/request.h"
 #include "playground/run_requests.h"
 #include "playground/scenario_limits.h"
@@ -20,7 +21,10 @@ struct Request {
 };
 constexpr auto kRequests = std::to_array<Request>({
     {"catalogue", answer_catalogue},
+    {"judge", answer_judge},
+    {"lesson", answer_lesson},
     {"run", answer_run},
+    {"sheet", answer_sheet},
     {"why", answer_why},
 });
 

@@ -6,6 +6,7 @@ with_rules = files(
 playground_sources = with_rules + files(
   'engine.cpp',
   'file/playground_file.cpp',
+  'lesson_requests.cpp',
   'request.cpp',
   'run_requests.cpp',
   'scenario_limits.cpp',

@@ -51,8 +51,8 @@ ROOMS = {
     "reports/audit": ["model", "sim/audit", "reports/text"],
     "reports/precompiled": ["model", "sim/run"],
 
-    "playground": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios", "reports/text",
-                   "reports/page"],
+    "playground": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
+                   "reports/text", "reports/lesson", "reports/page"],
     "playground/file": ["reports/text", "reports/page", "playground"],
     "playground/wasm": ["playground"],
 

@@ -1,0 +1,301 @@
+#include "playground/lesson_requests.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "playground/scenario_limits.h"
+#include "reports/lesson/evidence_words.h"
+#include "reports/lesson/glossary.h"
+#include "reports/page/page_focus.h"
+#include "reports/text/words.h"
+#include "scenarios/json/value_tree.h"
+#include "scenarios/lab/answer.h"
+#include "scenarios/lab/rounds.h"
+
+namespace playground {
+namespace {
+
+using reports::JsonWriter;
+using scenarios::AnswerKind;
+using scenarios::JudgedAnswer;
+using scenarios::JudgedRun;
+using scenarios::Judgement;
+using scenarios::Lesson;
+using scenarios::Mark;
+using scenarios::Member;
+using scenarios::Question;
+using scenarios::Value;
+
+scenarios::Result<Lesson> requested_lesson(const Value& request) {
+  const std::string_view text = text_member(request, "text");
+  ProblemList problems = check_text_size(text);
+  if (!problems.empty()) return {{}, std::move(problems), {}};
+  auto lesson = scenarios::load_lesson(text_member(request, "name"), text);
+  if (!lesson.value) return lesson;
+  problems = check_plan_size(lesson.value->plan);
+  if (problems.empty()) problems = check_plan_size(lesson.value->switched);
+  if (!problems.empty()) return {{}, std::move(problems), {}};
+  return lesson;
+}
+
+// The problems of answers that cannot be read, or that design too large a run. They have no place in any text.
+ProblemList check_page_answers(const Lesson& lesson, const std::vector<Member>& answers) {
+  const scenarios::Source nowhere("", "");
+  scenarios::Problems problems(nowhere);
+  for (const Member& answer : answers) {
+    const auto question = std::ranges::find(lesson.questions, answer.key, &Question::id);
+    if (question == lesson.questions.end()) {
+      return {problem_without_place("unknown-key", "the lesson has no question " + scenarios::json_string(answer.key))};
+    }
+    const auto plan = scenarios::plan_of(lesson, *question, answer.value, problems);
+    if (!plan || kind_of_answer(*question) != AnswerKind::design) continue;
+    if (ProblemList too_large = check_plan_size(*plan); !too_large.empty()) return too_large;
+  }
+  ProblemList found;
+  for (const scenarios::Problem& one : problems.finish(0).errors) {
+    found.push_back(problem_without_place(one.code, one.message, one.hint));
+  }
+  return found;
+}
+
+Judgement judge_checked_answers(const Lesson& lesson, const std::vector<Member>& answers, scenarios::PartOrder order) {
+  const scenarios::Source nowhere("", "");
+  scenarios::Problems none(nowhere);
+  return scenarios::judge(lesson, answers, none, order);
+}
+
+// A file of its own, which the requests "run" and "why" and the command line can take.
+std::string scenario_file_text(const Lesson& lesson, Value scenario, int part) {
+  scenarios::erase_member(scenario, "$schema");
+  if (part == 2 && !lesson.defect.empty()) {
+    Value& defects = scenarios::member_in(scenario, "defects");
+    defects.kind = Value::Kind::array;
+    defects.items.push_back(scenarios::tree_of_json(scenarios::json_string(lesson.defect)));
+  }
+  if (part == 2 && scenario.find("story") != nullptr) {
+    scenarios::member_in(scenario, "story").text += " In this run one thing is changed. " + lesson.switch_ask;
+  }
+  return scenarios::json_text_of(scenario) + "\n";
+}
+
+// "b1 and b2", "yes", "50", or "crash b2, at 10s; pause b3, at 20s, for 5s".
+std::string answer_in_words(const Value& answer) {
+  if (answer.is(Value::Kind::boolean)) return answer.boolean ? "yes" : "no";
+  if (answer.is_string()) return answer.text;
+  std::vector<std::string> parts;
+  for (const Value& item : answer.items) parts.push_back(answer_in_words(item));
+  for (const Member& member : answer.members) parts.push_back(member.key + " " + answer_in_words(member.value));
+  if (answer.is_object()) return reports::joined(parts, ", ");
+  if (!answer.is_array()) return scenarios::json_of(answer);
+  if (parts.empty()) return "none";
+  return answer.items.front().is_object() ? reports::joined(parts, "; ") : reports::listed(parts);
+}
+
+void write_run_point(JsonWriter& json, std::string_view key, const JudgedRun& run, scenarios::RunPoint point) {
+  json.key(key);
+  json.begin_object();
+  json.member("t", point.at.us);
+  json.member("row", point.steps == 0 ? -1 : reports::PageFocus(run.plan, run.run).row_of(point.steps - 1));
+  json.end_object();
+}
+
+// The designs that the lesson knows, in alphabetical order, so that their order does not show the right one.
+void write_known_designs(JsonWriter& json, const Question& question) {
+  std::vector<std::pair<std::string, std::string>> designs;
+  designs.emplace_back(answer_in_words(question.answer), scenarios::json_of(question.answer));
+  for (const scenarios::WrongAnswer& wrong : question.wrong) {
+    designs.emplace_back(answer_in_words(wrong.answer), scenarios::json_of(wrong.answer));
+  }
+  std::ranges::sort(designs);
+  json.key("designs");
+  json.begin_array();
+  for (const auto& [label, answer] : designs) {
+    json.begin_object();
+    json.member("label", label);
+    json.member("json", answer);
+    json.end_object();
+  }
+  json.end_array();
+}
+
+std::string_view name_of_answer_kind(AnswerKind kind) {
+  switch (kind) {
+    case AnswerKind::one_of:
+      return "one_of";
+    case AnswerKind::some_of:
+      return "some_of";
+    case AnswerKind::number:
+      return "number";
+    case AnswerKind::design:
+      return "design";
+    case AnswerKind::text:
+      break;
+  }
+  return "text";
+}
+
+void write_lesson_question(JsonWriter& json, const Lesson& lesson, const Question& question) {
+  json.begin_object();
+  json.member("id", question.id);
+  json.member("ask", question.ask);
+  json.member("kind", name_of_answer_kind(kind_of_answer(question)));
+  json.list("options", options_of(question, (question.part() == 1 ? lesson.plan : lesson.switched).config));
+  if (kind_of_answer(question) == AnswerKind::design) {
+    json.member("budget", question.budget);
+    write_known_designs(json, question);
+  }
+  json.end_object();
+}
+
+void write_lesson_part(JsonWriter& json, const Lesson& lesson, int part) {
+  const Judgement key = scenarios::judged_key(lesson, part);
+  std::vector<std::int64_t> times;
+  json.begin_object();
+  json.member("text", scenario_file_text(lesson, scenarios::scenario_of_part(lesson, part), part));
+  json.key("rounds");
+  json.begin_array();
+  for (const scenarios::Round& round : scenarios::rounds_of(key)) {
+    json.begin_object();
+    write_run_point(json, "curtain", key.runs.front(), round.curtain);
+    json.key("questions");
+    json.begin_array();
+    for (const Question* question : round.questions) write_lesson_question(json, lesson, *question);
+    json.end_array();
+    json.end_object();
+    times.push_back(round.curtain.at.us);
+    for (const scenarios::RunPoint& proof : round.proofs) times.push_back(proof.at.us);
+  }
+  // The run does not show how to design another run, so these questions come last and have no curtain.
+  for (const Question& question : lesson.questions) {
+    if (question.part() != part || kind_of_answer(question) != AnswerKind::design) continue;
+    json.begin_object();
+    json.key("questions");
+    json.begin_array();
+    write_lesson_question(json, lesson, question);
+    json.end_array();
+    json.end_object();
+  }
+  json.end_array();
+  json.list("times", times);
+  json.end_object();
+}
+
+void write_glossary(JsonWriter& json) {
+  json.key("terms");
+  json.begin_array();
+  for (const reports::Term& term : reports::glossary()) {
+    json.begin_object();
+    json.member("name", term.name);
+    json.member("meaning", term.meaning);
+    json.list("words", reports::words_of_term(term));
+    json.end_object();
+  }
+  json.end_array();
+}
+
+// What the run shows about each expectation of a right answer, or about the first one that a wrong answer misses.
+void write_shown(JsonWriter& json, const JudgedRun& run, const JudgedAnswer& shown) {
+  const bool is_wrong = shown.mark == Mark::wrong;
+  const std::size_t begin = is_wrong ? shown.expectation : shown.rows_begin;
+  std::vector<std::string> findings;
+  for (std::size_t i = begin; i < (is_wrong ? begin + 1 : shown.rows_end); ++i) {
+    const reports::EvidenceWords words = reports::words_of_evidence(run.plan, run.run, i, evidence_of(run, i));
+    // Only the first expectation is what the question asks. A sentence about a later fact would be unclear.
+    const bool is_state = run.plan.expectations[i].form == sim::Expectation::Form::state;
+    if (i == begin || is_state) findings.push_back(words.finding.empty() ? words.event : words.finding);
+  }
+  json.member("finding", reports::joined(findings, " "));
+  write_run_point(json, "proof", run, proof_of(run, shown));
+}
+
+const JudgedAnswer& judged_answer_to(const Judgement& judgement, std::string_view id) {
+  return *std::ranges::find_if(judgement.answers, [&](const JudgedAnswer& one) { return one.question->id == id; });
+}
+
+std::vector<Member> answers_in(const Value& request, std::string_view key) {
+  const Value* answers = request.find(key);
+  return answers == nullptr ? std::vector<Member>() : answers->members;
+}
+
+}  // namespace
+
+ProblemList answer_lesson(const Value& request, Session& /*session*/, JsonWriter& json) {
+  const auto loaded = requested_lesson(request);
+  if (!loaded.value) return loaded.errors;
+  const Lesson& lesson = *loaded.value;
+  json.member("number", lesson.number());
+  json.member("title", lesson.plan.title);
+  json.member("story", lesson.plan.story);
+  json.member("usually", lesson.usually);
+  json.member("precisely", lesson.precisely);
+  json.member("switch_label", lesson.switch_label);
+  json.member("switch_ask", lesson.switch_ask + (lesson.switch_detail.empty() ? "" : " ") + lesson.switch_detail);
+  json.key("parts");
+  json.begin_array();
+  for (const int part : {1, 2}) write_lesson_part(json, lesson, part);
+  json.end_array();
+  write_glossary(json);
+  return {};
+}
+
+ProblemList answer_judge(const Value& request, Session& /*session*/, JsonWriter& json) {
+  const auto loaded = requested_lesson(request);
+  if (!loaded.value) return loaded.errors;
+  const Lesson& lesson = *loaded.value;
+  const std::string id(text_member(request, "question"));
+  const Value* answer = request.find("answer");
+  if (answer == nullptr || answer->is(Value::Kind::null)) {
+    return {problem_without_place("missing-key", "the request has no answer")};
+  }
+  const std::vector<Member> answers{{id, {}, 0, *answer}};
+  if (ProblemList problems = check_page_answers(lesson, answers); !problems.empty()) return problems;
+  const Judgement judgement = judge_checked_answers(lesson, answers, scenarios::PartOrder::any);
+  const JudgedAnswer& judged = judged_answer_to(judgement, id);
+  const Question& question = *judged.question;
+  if (judged.mark == Mark::too_wide) {
+    return {problem_without_place("bad-value", "several answers fit this range", "give one number")};
+  }
+  const bool is_design = kind_of_answer(question) == AnswerKind::design;
+  json.member("right", judged.mark == Mark::right);
+  json.member("said", answer_in_words(taken_as(question, *answer)));
+  // The reason of the right answer would give a design away, and the learner may try again.
+  const bool withholds = is_design && judged.mark == Mark::wrong;
+  json.member("because", judged.known != nullptr ? judged.known->because : withholds ? "" : question.because);
+  if (is_design) {
+    json.member("text", scenario_file_text(lesson, scenario_of(lesson, question, *answer), question.part()));
+    write_shown(json, judgement.runs.front(), judged);
+    return {};
+  }
+  json.member("truth", answer_in_words(taken_as(question, question.answer)));
+  // Every answer leads to the proof of the right one. The rounds rely on that.
+  const Judgement key = scenarios::judged_key(lesson, question.part());
+  write_shown(json, key.runs.front(), judged_answer_to(key, id));
+  return {};
+}
+
+ProblemList answer_sheet(const Value& request, Session& /*session*/, JsonWriter& json) {
+  const auto loaded = requested_lesson(request);
+  if (!loaded.value) return loaded.errors;
+  const Lesson& lesson = *loaded.value;
+  scenarios::Sheet sheet;
+  sheet.name = text_member(request, "learner");
+  sheet.sentence = text_member(request, "sentence");
+  if (std::max(sheet.name.size(), sheet.sentence.size()) > scenarios::kStringBytesMax) {
+    return {problem_without_place("too-long", "the name or the sentence is too long for a sheet", "shorten it")};
+  }
+  sheet.answers = answers_in(request, "last");
+  std::vector<Member> first = answers_in(request, "first");
+  for (const auto* answers : {&first, &sheet.answers}) {
+    if (ProblemList problems = check_page_answers(lesson, *answers); !problems.empty()) return problems;
+  }
+  const Judgement judgement = judge_checked_answers(lesson, sheet.answers, scenarios::PartOrder::part_1_first);
+  sheet.checked = checked_of(judgement, std::move(first), FENCEPOST_VERSION, reports::hex16);
+  json.member("file", "lab-" + lesson.name + ".json");
+  json.member("sheet", text_of_sheet(lesson, sheet));
+  return {};
+}
+
+}  // namespace playground
