@@ -76,6 +76,7 @@ class Installed:
 
     def writes_pages(self):
         self.good("report", "mine.json", "--out", "mine.html")
+        self.good("playground", "mine.json", "--out", "playground.html")
         with open(os.path.join(self.folder, "mine.html"), encoding="utf-8") as file:
             has(file.read(), "Contains Preact")
 

@@ -1,0 +1,114 @@
+#!/usr/bin/env python3
+"""Tests `fencepost playground`, and the check for a stale module. `playground_test.py PROGRAM`; speaks TAP."""
+
+import base64
+import json
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import tap
+from place import LIBRARY, ROOT, Place, source
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+run, read, write = PLACE.run, PLACE.read, PLACE.write
+SMALL = {"cluster": {"brokers": 3}, "until": "5s"}
+
+
+def embedded(page):
+    return json.loads(re.search(r'<script type="application/json" id="playground">(.*?)</script>', page)[1])
+
+
+def policy(page):
+    text = re.search(r'http-equiv="Content-Security-Policy" content="([^"]*)"', page)[1]
+    return re.sub(r"'sha256-[^']*'", "HASH", text)
+
+
+def test_file():
+    """The playground is one file of at most 3 MB with the module, the catalogue, the library and the lessons"""
+    result = run("playground")
+    same((result.returncode, result.err), (0, ""))
+    has(result.out, "playground.html", "open it in a browser")
+    page = read("playground.html")
+    assert len(page.encode()) <= 3_000_000, len(page.encode())
+    same(run("playground", "-o", "-").out == page, True)
+    data = embedded(page)
+    same(base64.b64decode(data["module"]) == Path(ROOT, "playground/dist/engine.wasm.gz").read_bytes(), True)
+    has(data["licences"], "wasi-libc")
+    has([fault["kind"] for fault in data["catalogue"]["faults"]], "crash", "throttle")
+    for key, folder in (("library", Path(LIBRARY)), ("lessons", Path(ROOT, "scenarios/lessons"))):
+        files = {path.stem: path.read_text("utf-8") for path in folder.glob("*.json")}
+        same({entry["name"]: entry["text"] for entry in data[key]} == files, True)
+    same("opening" in data, False)
+
+
+def test_policy():
+    """Only the playground's policy allows WebAssembly and workers, and a report has no module"""
+    rest = "style-src HASH; img-src data:; base-uri 'none'; form-action 'none'"
+    report = run("report", write("small.json", json.dumps(SMALL)), "-o", "-").out
+    page = run("playground", "-o", "-").out
+    opened = policy(page).replace("script-src HASH 'wasm-unsafe-eval'; worker-src blob:;", "script-src HASH;")
+    same((opened, opened != policy(page)), (policy(report), True))
+    has(policy(report), "default-src 'none'; script-src HASH; ", *rest.split("; "))
+    same(embedded(page)["module"][:100] in report, False)
+
+
+def test_opening():
+    """The page opens on a named scenario, whose text stays text"""
+    opening = embedded(run("playground", "zombie-leader", "-o", "-").out)["opening"]
+    same((opening["name"], opening["text"]), ("zombie-leader", source("scenarios", "library", "zombie-leader.json")))
+    title = "</script><!-- <b>"
+    page = run("playground", write("markup.json", json.dumps({**SMALL, "title": title})), "-o", "-").out
+    same((embedded(page)["opening"]["title"], title in page, page.count("</script>")), (title, False, 2))
+
+
+def test_mistakes():
+    """A wrong or oversized scenario and a wrong output file are refused, and nothing is written"""
+    write("mine.json", json.dumps(SMALL))
+    write("wrong.json", json.dumps({**SMALL, "untl": "1s"}))
+    write("large.json", json.dumps({"cluster": {"brokers": 200}}))
+    for arguments, code, words in [
+        (["wrong.json", "-o", "no.html"], 65, 'did you mean "until"?'),
+        (["large.json", "-o", "no.html"], 65, "the playground allows at most 100"),
+        (["zombie-leadr", "-o", "no.html"], 65, "zombie-leader"),
+        (["-", "-o", "no.html"], 64, "must be a file"),
+        (["-o", "mine.json"], 64, "mine.json"),
+        (["-o", "no/such/folder.html"], 64, "no/such"),
+    ]:
+        result = run("playground", *arguments)
+        same((result.returncode, result.out), (code, ""))
+        has(" ".join(result.err.split()), words)
+    same((PLACE.exists("no.html"), read("mine.json")), (False, json.dumps(SMALL)))
+
+
+def test_stale_module():
+    """packaging/build refuses a module whose sources have changed, and other changes do not make the module stale"""
+    copy = Path(PLACE.path("copy"))
+    for folder in ("model", "sim", "scenarios", "reports", "playground", "packaging"):
+        shutil.copytree(Path(ROOT, folder), copy / folder, ignore=shutil.ignore_patterns("node_modules"))
+    shutil.copy(Path(ROOT, "meson.build"), copy)
+    # The committed module may be stale between releases, so the copy is first marked as fresh.
+    mark = "import runpy; runpy.run_path('renew')['write_results']({})"
+    subprocess.run([sys.executable, "-c", mark], cwd=copy / "playground", check=True)
+
+    def is_fresh_after(path):
+        before = (copy / path).read_bytes()
+        (copy / path).write_bytes(before + b"\n")
+        check = subprocess.run([sys.executable, copy / "playground/renew", "--check"], capture_output=True, check=False)
+        (copy / path).write_bytes(before)
+        return check.returncode == 0
+
+    same(is_fresh_after("sim/search/search.cpp"), True)
+    for path in ("model/step.h", "reports/story/narrator.cpp", "playground/dist/engine.wasm.gz"):
+        same((path, is_fresh_after(path)), (path, False))
+    (copy / "model/step.h").write_text("")
+    build = subprocess.run([copy / "packaging/build"], capture_output=True, text=True, check=False)
+    same((build.returncode, (copy / "build-packages").exists()), (1, False))
+    has(build.stderr, "stale", "playground/renew")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
