@@ -31,7 +31,7 @@ const hashOf = (data) => createHash('sha256').update(data).digest('hex').slice(0
 
 /** @returns {Engine} */
 function startEngine() {
-  const module = new WebAssembly.Module(gunzipSync(read('playground/dist/engine.wasm.gz')));
+  const module = new WebAssembly.Module(new Uint8Array(gunzipSync(read('playground/dist/engine.wasm.gz'))));
   // The module calls the system only when it fails.
   const calls = WebAssembly.Module.imports(module).map(({ name }) => [
     name,
