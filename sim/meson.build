@@ -23,6 +23,7 @@ sim_sources = files(
   'run/fates.cpp',
   'run/fault_spans.cpp',
   'run/figures.cpp',
+  'run/milestones.cpp',
   'run/node_digests.cpp',
   'run/outages.cpp',
   'run/processes.cpp',

@@ -20,12 +20,6 @@ std::string listed_names(const std::vector<model::NodeId>& nodes, const model::C
   return listed(names);
 }
 
-// "10%", "0.5%"
-std::string percent(std::int32_t per_mille) {
-  return per_mille % 10 == 0 ? fmt::format("{}%", per_mille / 10)
-                             : fmt::format("{}.{}%", per_mille / 10, per_mille % 10);
-}
-
 std::string other_side(const sim::Fault& fault, const sim::AppliedFault& applied, const model::ClusterConfig& config) {
   if (fault.to.empty() && !fault.from.empty()) return "everybody else";
   // Leaves the broker itself out of "brokers": it has no link to itself.
@@ -92,7 +86,8 @@ std::string beginning(const sim::Plan& plan, const sim::AppliedFault& applied, c
     case FaultKind::delay:
       return "delay packets " + ways(fault, applied, config, note) + added_time(fault);
     case FaultKind::lose:
-      return fmt::format("lose {} of the packets {}", percent(fault.per_mille), ways(fault, applied, config, note));
+      return fmt::format("lose {} of the packets {}", percent_text(fault.per_mille),
+                         ways(fault, applied, config, note));
     case FaultKind::reset:
       return "reset the connections " + ways(fault, applied, config, note);
     case FaultKind::wipe:
@@ -103,7 +98,7 @@ std::string beginning(const sim::Plan& plan, const sim::AppliedFault& applied, c
       }
       return fmt::format("slow down the disk of {}{} per write", who, added_time(fault));
     case FaultKind::clock_rate:
-      return fmt::format("run the clock of {} at {}", who, percent(fault.per_mille));
+      return fmt::format("run the clock of {} at {}", who, percent_text(fault.per_mille));
     case FaultKind::expire_session:
       return "expire the session of " + who;
     case FaultKind::elect:
@@ -214,6 +209,18 @@ bool is_the_same(const std::vector<model::NodeId>& a, const std::vector<model::N
 }
 
 }  // namespace
+
+std::string percent_text(std::int32_t per_mille) {
+  return per_mille % 10 == 0 ? fmt::format("{}%", per_mille / 10)
+                             : fmt::format("{}.{}%", per_mille / 10, per_mille % 10);
+}
+
+std::string_view actor_of(const sim::Plan& plan, const sim::AppliedFault& applied) {
+  const FaultKind kind = plan.faults[applied.row].kind;
+  // Somebody starts a process that a fault has ended, whether the fault says when or an act of its own.
+  if (sim::traits_of(kind).is_act || (applied.undo && sim::traits_of(kind).ends_process)) return kAct;
+  return applied.undo || kind == FaultKind::resume || kind == FaultKind::heal ? kClear : kFault;
+}
 
 std::string fault_text(const sim::Plan& plan, const sim::AppliedFault& applied) {
   if (applied.undo) return ending(plan, applied);

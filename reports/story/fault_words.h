@@ -8,6 +8,12 @@
 
 namespace reports {
 
+// The second column of a line about a fault, about the end of a fault, and about what an operator does.
+inline constexpr std::string_view kFault = "FAULT", kClear = "CLEAR", kAct = "ACT";
+std::string_view actor_of(const sim::Plan& plan, const sim::AppliedFault& applied);
+
+std::string percent_text(std::int32_t per_mille);  // "10%", "0.5%"
+
 // One line for people: what happens to whom, roles resolved. "pause b1 (controller, leader of t-0) for 25 s",
 // "cut b1 (controller) from zookeeper for 5 s", "heal b1 from zookeeper".
 std::string fault_text(const sim::Plan& plan, const sim::AppliedFault& applied);

@@ -12,16 +12,19 @@
 
 namespace reports {
 
-// A line as a learner reads it. It tells nothing that happens after the line's time.
+inline constexpr std::size_t kLongestSentence = 160, kLongestLabel = 32;
+
+// A line as a learner reads it. It tells nothing that happens after the line's time, whereas `what` and `why` may look
+// ahead. Equal events within 100 ms count as one event, and so does one node's decision about many partitions.
 struct PlainLine {
   std::string sentence = {};  // "b2 follows b3 and truncates its log. Ten acknowledged records are lost."
   std::string stress = {};    // the part of the sentence that matters most; may be empty
-  std::string label = {};     // at most 32 characters, for the time bar: "b2 truncates its log"
+  std::string label = {};     // for the time bar: "b2 truncates its log"
 };
 
 struct Line {
   sim::Time at;
-  std::string who;   // "FAULT", "ACT", "zk", "b2", "p1"
+  std::string who;   // "FAULT", "CLEAR", "ACT", "zk", "b2", "p1"
   std::string what;  // "t-0 no leader · leader epoch 1 · isr b2 b3"
   std::string why;   // "b1 is dead"; may be empty
   Ink ink = Ink::plain;

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "model/rules/rules.h"
 #include "reports/story/fault_words.h"
+#include "reports/story/plain_faults.h"
 #include "reports/story/start_words.h"
 #include "reports/text/words.h"
 
@@ -43,31 +43,137 @@ std::string Narrator::fate_of(const sim::RecordedFault& recorded) const {
   return is_answered ? "" : "it is never committed";
 }
 
-void Narrator::fault(const sim::RecordedFault& recorded) {
-  story_.about({});
-  const sim::AppliedFault& applied = recorded.applied;
-  const sim::FaultKind kind = plan_.faults[applied.row].kind;
+void Narrator::note_processes(const sim::AppliedFault& applied) {
+  using sim::FaultKind;
+  const sim::Fault& fault = plan_.faults[applied.row];
+  const FaultKind kind = fault.kind;
   for (const NodeId node : applied.who) {
-    if (kind == sim::FaultKind::stop && !applied.undo) stopping_.insert(node);
-    const bool is_new_process = kind == sim::FaultKind::start || (sim::traits_of(kind).ends_process && applied.undo);
+    ProcessStory& known = process(node);
+    const bool ends = sim::traits_of(kind).ends_process && !applied.undo;
+    const bool stops_gently = kind == FaultKind::stop && (config_.is_broker(node) || config_.is_controller(node));
+    if (ends && kind == FaultKind::stop) stopping_.insert(node);
+    if (ends && !stops_gently) known = {.is_down = true, .leads = {}};
+    if (kind == FaultKind::pause || kind == FaultKind::resume) {
+      known.is_paused = kind == FaultKind::pause && !applied.undo && !known.is_down;
+    }
+    const bool is_new_process = kind == FaultKind::start || (sim::traits_of(kind).ends_process && applied.undo);
     if (!is_new_process) continue;
+    known.is_down = false;
     members_[static_cast<std::size_t>(node)] = {};
     if (config_.is_controller(node)) stopping_.erase(node);
   }
+  if (kind != FaultKind::cut && kind != FaultKind::heal) return;
+  if (applied.from.empty() && fault.from.empty()) cut_voters_.clear();
+  const auto note_way = [&](NodeId from, NodeId to) {
+    if (kind == FaultKind::cut && !applied.undo) {
+      cut_voters_.insert({from, to});
+    } else {
+      cut_voters_.erase({from, to});
+    }
+  };
+  for (const NodeId from : applied.from) {
+    if (!voters_.contains(from)) continue;
+    for (const NodeId to : applied.to) {
+      if (!voters_.contains(to)) continue;
+      note_way(from, to);
+      if (!fault.one_way) note_way(to, from);
+    }
+  }
+}
+
+// "the controller and the leader of t-1". Empty: the node has no role that a reader needs to know.
+std::string Narrator::role_of(NodeId node) const {
+  std::vector<std::string> roles;
+  if (node == controller_) roles.emplace_back(config_.is_kraft() ? "the active controller" : "the controller");
+  std::vector<PartitionId> led;
+  bool follows = false;
+  for (std::size_t i = 0; i < partitions_.size(); ++i) {
+    const std::optional<model::PartitionState>& state = partitions_[i].state;
+    if (!state || state->leader == model::kNoNode) continue;
+    if (state->leader == node) led.push_back(model::partition_id(i));
+    follows = follows || state->isr.contains(node);
+  }
+  constexpr std::size_t kLongestName = 24;
+  if (has_one_partition(config_)) {
+    if (follows) roles.emplace_back(led.empty() ? "a follower" : "the leader");
+  } else if (led.size() == 1 && config_.name_of(led.front()).size() <= kLongestName) {
+    roles.push_back("the leader of " + config_.name_of(led.front()));
+  } else if (!led.empty()) {
+    roles.push_back("the leader of " + spelled(std::ssize(led), "partition"));
+  }
+  return listed(roles);
+}
+
+// A process that resumes does not know that it was replaced during its pause.
+std::optional<Wording> Narrator::awakening(NodeId node) const {
+  const ProcessStory& known = process(node);
+  const bool is_zombie_leader = std::ranges::any_of(known.leads, [&](PartitionId partition) {
+    const std::optional<model::PartitionState>& state = partitions_[model::index(partition)].state;
+    return state && state->leader != node;
+  });
+  const bool is_zombie_controller = known.believes_controller && controller_ != node;
+  if (!is_zombie_leader && !is_zombie_controller) return std::nullopt;
+  const char* role = !is_zombie_controller ? (has_one_partition(config_) ? "the leader" : "a leader")
+                     : config_.is_kraft()  ? "the active controller"
+                                           : "the controller";
+  return Wording("<nodes> resumes", fmt::format("<nodes> resumes and *still believes that it is {}*.", role),
+                 "It lost that role during the pause.");
+}
+
+// It describes the processes as they were before the fault.
+Wording Narrator::plain_fault(const sim::RecordedFault& recorded) const {
+  using sim::FaultKind;
+  const sim::AppliedFault& applied = recorded.applied;
+  const sim::Fault& fault = plan_.faults[applied.row];
+  const std::vector<NodeId>& targets = targets_of(applied);
+  const auto all_are = [&](bool ProcessStory::*state, bool value) {
+    return !targets.empty() && std::ranges::all_of(targets, [&](NodeId node) { return process(node).*state == value; });
+  };
+  const bool resumes = fault.kind == FaultKind::resume || (fault.kind == FaultKind::pause && applied.undo);
+  const bool needs_process =
+      fault.kind == FaultKind::crash || fault.kind == FaultKind::stop || fault.kind == FaultKind::pause;
+  if (resumes && all_are(&ProcessStory::is_paused, false)) {
+    return {"nothing changes", "A pause is due to end, but <nodes> [n:is|are] not paused, so nothing changes."};
+  }
+  if (needs_process && !applied.undo && all_are(&ProcessStory::is_down, true)) {
+    return {"nothing changes", fmt::format("<nodes> [n:is|are] already down, so the {} changes nothing.",
+                                           fault.kind == FaultKind::stop ? "shutdown" : sim::name_of(fault.kind))};
+  }
+  if (resumes && targets.size() == 1) {
+    if (std::optional<Wording> zombie = awakening(targets.front())) return *std::move(zombie);
+  }
+  const bool has_role = targets.size() == 1 && !applied.undo && !process(targets.front()).is_down;
+  Wording wording = fault_wording(plan_, applied, has_role ? role_of(targets.front()) : "");
+  const std::string needless = applied.undo ? "" : needlessness(fault);
+  if (!needless.empty()) {
+    wording.detail = needless + ".";
+  } else if (config_.is_kraft() && sim::traits_of(fault.kind).is_asked && !recorded.effect.acted) {
+    wording.detail = "No active controller answers.";
+  }
+  return wording;
+}
+
+void Narrator::fault(const sim::RecordedFault& recorded) {
+  story_.about({});
+  const sim::AppliedFault& applied = recorded.applied;
+  const sim::Fault& fault = plan_.faults[applied.row];
   const bool is_boot =
-      applied.at < sim::Time{0} && (kind == sim::FaultKind::create_topic || kind == sim::FaultKind::start);
-  if (is_boot) return;
-  // Somebody starts a process that a fault has ended, whether the fault says when or an act of its own.
-  const bool is_act = sim::traits_of(kind).is_act || (applied.undo && sim::traits_of(kind).ends_process);
+      applied.at < sim::Time{0} && (fault.kind == sim::FaultKind::create_topic || fault.kind == sim::FaultKind::start);
+  if (is_boot) return note_processes(applied);
+  const std::string_view actor = actor_of(plan_, applied);
   std::string why;
-  if (is_act) why = applied.undo ? "" : needlessness(plan_.faults[applied.row]);
-  if (is_act && why.empty()) why = fate_of(recorded);
+  if (actor == kAct) why = applied.undo ? "" : needlessness(fault);
+  if (actor == kAct && why.empty()) why = fate_of(recorded);
   story_.tell({.at = applied.at,
-               .who = is_act ? std::string(kAct) : "FAULT",
+               .who = std::string(actor),
                .what = fault_text(plan_, applied),
                .why = why,
-               .ink = is_act ? Ink::cyan : Ink::yellow,
-               .is_alone = true});
+               .ink = actor == kAct ? Ink::cyan : Ink::yellow,
+               .is_alone = true,
+               .plain = plain_fault(recorded)},
+              fault_cast(plan_, applied));
+  since_fault_ = story_.size();
+  note_processes(applied);
 }
 
 // Lists of places make it cheap to look ahead, also with many partitions.
@@ -83,10 +189,36 @@ void Narrator::find_places() {
   }
 }
 
+// These facts count even if the line about an earlier fact has used them.
+void Narrator::note_beliefs() {
+  const model::Fact& fact = now_->fact;
+  ProcessStory& known = process(now_->node);
+  if (const auto* leads = std::get_if<model::BecameLeader>(&fact)) {
+    known.leads.insert(leads->partition);
+    PartitionStory& partition = partitions_[model::index(leads->partition)];
+    if (partition.acting != now_->node) partition.acted_before = std::exchange(partition.acting, now_->node);
+    partition.former_leaders[now_->node] = 0;
+    partition.zombies.erase(now_->node);
+  } else if (const auto* follows = std::get_if<model::BecameFollower>(&fact)) {
+    known.leads.erase(follows->partition);
+  } else if (const auto* deleted = std::get_if<model::ReplicaDeleted>(&fact)) {
+    known.leads.erase(deleted->partition);
+  } else if (std::holds_alternative<model::BelievesController>(fact)) {
+    known.believes_controller = true;
+  } else if (std::holds_alternative<model::ControllerResigned>(fact)) {
+    known.believes_controller = false;
+  } else if (std::holds_alternative<model::Stopped>(fact) || std::holds_alternative<model::StartFailed>(fact) ||
+             std::holds_alternative<model::QuorumFailed>(fact)) {
+    known = {.is_down = true, .leads = {}};
+  }
+}
+
 void Narrator::fact(std::size_t i) {
-  if (used_[i]) return;
   index_ = i;
   now_ = &facts_[i];
+  is_milestone_ = milestones_.take(*now_);
+  note_beliefs();
+  if (used_[i]) return;
   story_.about({i});
   std::visit(*this, facts_[i].fact);
 }
@@ -95,19 +227,73 @@ void Narrator::fact(std::size_t i) {
 void Narrator::boot_ends() {
   if (!std::exchange(in_boot_, false)) return;
   story_.about({});
-  for (const std::string& text : {degraded_text(plan_), ephemeral_text(plan_)}) {
-    if (!text.empty()) story_.tell({.who = "START", .what = text, .ink = Ink::yellow, .is_alone = true});
+  const auto tell_start = [&](const std::string& text, Wording (*plain)(const sim::Plan&)) {
+    if (text.empty()) return;
+    story_.tell({.who = "START", .what = text, .ink = Ink::yellow, .is_alone = true, .plain = plain(plan_)});
+  };
+  tell_start(degraded_text(plan_), degraded_wording);
+  tell_start(ephemeral_text(plan_), ephemeral_wording);
+  if (boot_elected_) tell_first_controller(*boot_elected_);
+  if (boot_states_) tell_first_leaders(*boot_states_);
+}
+
+void Narrator::tell_first_controller(sim::Time at) {
+  // A fault in the boot may have taken the role away again.
+  const auto elected = controllers_.find(epoch_);
+  const NodeId first = elected != controllers_.end() ? elected->second : controller_;
+  Draft draft{.at = at,
+              .who = name(first),
+              .what = fmt::format("controller, epoch {}", epoch_),
+              .why = came_second_.empty() ? "" : names_of(came_second_, config_) + " came second",
+              .ink = Ink::dim,
+              .is_alone = true,
+              .plain = {"<who> is the controller",
+                        "<who> is the first to create /controller in ZooKeeper, so *<who> is the controller*."}};
+  if (config_.is_kraft()) {
+    const bool is_alone = config_.voters.size() == 1;
+    draft.what = fmt::format("leads the metadata quorum, epoch {}{}", epoch_, following());
+    draft.why = is_alone ? "it is the only voter" : "stood at its election timeout: a new quorum has no leader";
+    draft.plain = {"<who> is the active controller",
+                   is_alone ? "<who> is the only voter, so it elects itself and *becomes the active controller*."
+                            : "The new quorum has no leader, so <who> stands for election. It wins and *becomes the "
+                              "active controller*."};
   }
-  if (boot_elected_) {
-    story_.tell({.at = *boot_elected_,
-                 .who = name(controller_),
-                 .what = config_.is_kraft() ? fmt::format("leads the metadata quorum, epoch {}{}", epoch_, following())
-                                            : fmt::format("controller, epoch {}", epoch_),
-                 .why = came_second_.empty() ? "" : names_of(came_second_, config_) + " came second",
-                 .ink = Ink::dim,
-                 .is_alone = true});
+  story_.tell(std::move(draft));
+}
+
+Wording Narrator::first_leaders_wording() const {
+  std::vector<std::string> pairs;
+  std::set<NodeId> leaders;
+  std::int64_t led = 0;
+  const model::PartitionState* last = nullptr;
+  bool isrs_are_full = true;
+  for (std::size_t i = 0; i < partitions_.size(); ++i) {
+    const std::optional<model::PartitionState>& state = partitions_[i].state;
+    if (!state) continue;
+    isrs_are_full = isrs_are_full && state->isr.size() == partitions_[i].assignment.replicas.size();
+    if (state->leader == model::kNoNode) continue;
+    last = &*state;
+    leaders.insert(state->leader);
+    if (++led <= 3) pairs.push_back(name(state->leader) + " leads " + config_.name_of(model::partition_id(i)));
   }
-  if (!boot_states_) return;
+  if (last == nullptr) return {"there is no leader", "*No broker leads* a partition at the start."};
+  if (has_one_partition(config_)) {
+    const std::string isr = group(last->isr);
+    return {name(last->leader) + " is the leader",
+            fmt::format("*{} is the leader* of the partition.", name(last->leader)),
+            last->isr.size() == 1 ? "It is the only in-sync replica (ISR)."
+                                  : fmt::format("The in-sync replicas (ISR) are {}.", isr)};
+  }
+  constexpr std::size_t kLongestList = 70;
+  const std::string sentence = led <= 3 && listed(pairs).size() <= kLongestList
+                                   ? fmt::format("*{}*.", listed(pairs))
+                                   : fmt::format("The controller has chosen *leaders for {}*, on {}.",
+                                                 spelled(led, "partition"), spelled(std::ssize(leaders), "broker"));
+  return {"leaders are chosen", sentence,
+          isrs_are_full ? "Every replica is in sync." : "Some replicas are not in sync."};
+}
+
+void Narrator::tell_first_leaders(sim::Time at) {
   std::vector<std::string> leaders;
   std::map<NodeId, int> led;
   bool isrs_are_full = true;
@@ -135,190 +321,12 @@ void Narrator::boot_ends() {
   const std::string isrs = !isrs_are_full                           ? ""
                            : led.size() == 1 && leaders.size() == 1 ? " · isr full"
                                                                     : " · every isr full";
-  story_.tell({.at = *boot_states_,
+  story_.tell({.at = at,
                .who = name(controller_),
                .what = joined(leaders, ", ") + isrs,
                .ink = Ink::dim,
-               .is_alone = true});
-}
-
-// --- ZooKeeper's facts ---------------------------------------------------------------------------
-
-void Narrator::operator()(const model::ZkSessionClosed& f) {
-  std::vector<std::string> gone;
-  for (const model::Path& path : f.ephemerals) gone.push_back(model::text_of(path, config_));
-  const auto same_transaction = [&](const auto&, const auto& next) { return next.zxid == f.zxid; };
-  if (take_next<model::ControllerVacated>({}, same_transaction) != nullptr) controller_ = model::kNoNode;
-  if (take_next<model::BrokerUnregistered>({}, same_transaction) != nullptr) {
-    alive_.erase(f.owner);
-    were_dead_.insert(f.owner);
-  }
-  std::string text = f.expired ? "session of " + name(f.owner) + " expired" : name(f.owner) + " closed its session";
-  if (!gone.empty()) text += fmt::format(": {} {} gone", joined(gone, " and "), gone.size() == 1 ? "is" : "are");
-  const std::string_view alike = f.expired ? "sessions of {} expired: their registrations are gone"
-                                           : "{} closed their sessions: their registrations are gone";
-  tell({.who = "zk", .nodes = {name(f.owner)}, .what = text, .alike = fmt::format(fmt::runtime(alike), kNodes)});
-}
-
-void Narrator::operator()(const model::TopicConfigChanged& f) {
-  say(committer(), fmt::format("config of {}: min.insync.replicas {}, unclean leader election {}",
-                               config_.topics[model::index(f.topic)].name, f.min_insync_replicas,
-                               f.unclean_leader_election_enable ? "allowed" : "forbidden"));
-}
-
-void Narrator::operator()(const model::TopicConfigApplied& f) {
-  tell_again({.subjects = {config_.topics[model::index(f.topic)].name},
-              .what = fmt::format("now uses min.insync.replicas {}", f.min_insync_replicas),
-              .ink = Ink::dim});
-}
-
-void Narrator::operator()(const model::BrokerRegistered& f) {
-  if (config_.is_kraft()) return broker_registers(f.broker, f.session);
-  const bool again = !ever_registered_.insert(f.broker).second;
-  alive_.insert(f.broker);
-  stopping_.erase(f.broker);
-  if (in_boot_) return;
-  tell({.who = "zk",
-        .nodes = {name(f.broker)},
-        .what = fmt::format("{} is registered{}, broker epoch {}", name(f.broker), again ? " again" : "", f.zxid),
-        .alike = fmt::format("{} are registered{}", kNodes, again ? " again" : "")});
-}
-
-void Narrator::operator()(const model::BrokerUnregistered& f) {
-  alive_.erase(f.broker);
-  were_dead_.insert(f.broker);
-  say(committer(), config_.is_kraft() ? name(f.broker) + " is unregistered"
-                                      : fmt::format("/brokers/ids/{} is gone", config_.kafka_id(f.broker)));
-}
-
-// A vacated controller's name is still known by its epoch.
-std::string Narrator::predecessor_of(NodeId node) const {
-  const auto last = controllers_.find(epoch_);
-  if (last == controllers_.end()) return "";
-  return last->second == node ? fmt::format(" (again, was epoch {})", epoch_)
-                              : fmt::format(" (was {}, epoch {})", name(last->second), epoch_);
-}
-
-void Narrator::operator()(const model::ControllerElected& f) {
-  const auto* raised = take_next<model::ControllerEpochChanged>(
-      model::seconds(1),
-      [&](const auto&, const model::ControllerEpochChanged& next) { return next.broker == f.broker; });
-  const std::string was = predecessor_of(f.broker);
-  controller_ = f.broker;
-  elected_at_ = now_->at;
-  if (raised == nullptr) {
-    say(name(f.broker), "takes /controller" + was);
-    return;
-  }
-  epoch_ = raised->epoch;
-  controllers_[epoch_] = f.broker;
-  if (in_boot_) {
-    boot_elected_ = now_->at;
-  } else {
-    say(name(f.broker), fmt::format("controller, epoch {}{}", epoch_, was), Ink::green);
-  }
-}
-
-// A broker that starts later, or learns later that /controller is gone, took no part in the race.
-void Narrator::operator()(const model::ControllerRaceLost& f) {
-  if (!elected_at_ || now_->at - *elected_at_ > kSilence) return;
-  if (in_boot_) {
-    came_second_.push_back(now_->node);
-    return;
-  }
-  const std::string holder = f.controller == model::kNoNode ? "" : fmt::format(", {} holds it", name(f.controller));
-  const std::string_view error = f.error == model::ZkCode::ok ? "" : model::name_of(f.error);
-  tell({.what = fmt::format("comes second: /controller exists{}{}", holder,
-                            error.empty() ? "" : fmt::format(" ({})", error))});
-}
-
-void Narrator::operator()(const model::ControllerVacated& f) {
-  controller_ = model::kNoNode;
-  say("zk", fmt::format("/controller is gone, which {} held", name(f.broker)));
-}
-
-void Narrator::operator()(const model::ControllerEpochChanged& f) {
-  epoch_ = f.epoch;
-  controllers_[epoch_] = f.broker;
-  if (!in_boot_)
-    say(f.broker == model::kNoNode ? "zk" : name(f.broker), fmt::format("raises the controller epoch to {}", f.epoch));
-}
-
-void Narrator::operator()(const model::TopicCreated& f) {
-  if (in_boot_) return;
-  const model::TopicConfig& topic = config_.topics[model::index(f.topic)];
-  say(committer(), fmt::format("topic {} is created, {}", topic.name,
-                               counted(static_cast<std::int64_t>(topic.assignment.size()), "partition")));
-}
-
-// --- a broker's life and the controller's beliefs ------------------------------------------------
-
-void Narrator::operator()(const model::StartFailed&) {
-  if (config_.is_kraft()) {
-    say(teller(),
-        fmt::format("could not register for {}; the process exits",
-                    short_seconds(config_.quorum.initial_broker_registration_timeout)),
-        Ink::red);
-    return;
-  }
-  say(teller(),
-      fmt::format("cannot register: an older session still owns /brokers/ids/{}; the process exits",
-                  config_.kafka_id(now_->node)),
-      Ink::red);
-}
-void Narrator::operator()(const model::Stopped&) { say(teller(), "stopped after a controlled shutdown"); }
-void Narrator::operator()(const model::ZkConnectionLost&) { tell_again({.what = "loses its connection to ZooKeeper"}); }
-
-void Narrator::operator()(const model::ZkSessionExpiredSeen& f) {
-  const bool resigns = resigns_soon(now_->node);
-  const bool is_new = expiry_seen_.insert({now_->node, f.session}).second;
-  if (!is_new && !resigns) return;
-  say(teller(), resigns ? "learns that its session expired, resigns as controller" : "learns that its session expired");
-}
-
-void Narrator::operator()(const model::ControllerResigned& f) {
-  // A leader of the quorum that lost its role has told that already.
-  const auto& role = members_[static_cast<std::size_t>(now_->node)].role;
-  if (config_.is_kraft() && (!role || role->role != model::QuorumRole::leader)) return;
-  if (f.epoch != 0) say(teller(), fmt::format("resigns as controller of epoch {}", f.epoch));
-}
-
-void Narrator::operator()(const model::ControllerMoved& f) {
-  const bool resigns = resigns_soon(now_->node);
-  say(teller(),
-      fmt::format("ZooKeeper refuses its write: controller epoch {} is stale{}", f.epoch, resigns ? "; resigns" : ""),
-      Ink::cyan);
-}
-
-// An election that finds nobody else is no failure of the partition while its leader lives.
-std::string Narrator::why_leader_stays(PartitionId partition, const model::PartitionState& state) const {
-  const std::string stays = "leader stays " + name(state.leader);
-  if (stopping_.contains(state.leader)) {
-    return fmt::format("{}, which is stopping: no other member of isr {} could lead", stays, names(state.isr));
-  }
-  const model::Replicas& assigned = assignment_of(partition);
-  const NodeId preferred = assigned.empty() ? state.leader : assigned.front();
-  if (preferred == state.leader) return stays;
-  const char* why = !alive_.contains(preferred)      ? (config_.is_kraft() ? "is fenced" : "is dead")
-                    : !state.isr.contains(preferred) ? "is not in the isr"
-                                                     : "cannot lead now";
-  return fmt::format("{}: the preferred leader {} {}", stays, name(preferred), why);
-}
-
-void Narrator::operator()(const model::ElectionFailed& f) {
-  const std::optional<model::PartitionState>& state = partitions_[model::index(f.partition)].state;
-  const bool is_led = state && state->leader != model::kNoNode && alive_.contains(state->leader);
-  if (is_led) {
-    tell_again({.subjects = {config_.name_of(f.partition)},
-                .what = why_leader_stays(f.partition, *state),
-                .alike = "keeps its leader: nobody else could lead now"});
-    return;
-  }
-  tell_again({.subjects = {config_.name_of(f.partition)},
-              .what = state ? fmt::format("stays without a leader: no member of isr {} is alive", names(state->isr))
-                            : "stays without a leader",
-              .alike = "stays without a leader: no member of its isr is alive",
-              .ink = Ink::red});
+               .is_alone = true,
+               .plain = first_leaders_wording()});
 }
 
 }  // namespace reports

@@ -1,5 +1,5 @@
 // Turns faults and facts into lines, one after the other. It remembers who controls, who leads and who is dead, and
-// learns that from the facts alone.
+// learns that from the faults and facts alone. Each line is written in its terse and its plain form (wording.h).
 #pragma once
 
 #include <algorithm>
@@ -16,6 +16,7 @@
 #include "model/text.h"
 #include "reports/story/story.h"
 #include "reports/text/words.h"
+#include "sim/run/milestones.h"
 #include "sim/run/run.h"
 
 namespace reports {
@@ -23,8 +24,19 @@ namespace reports {
 // The story tells of a producer that has no answer for longer than this. Causes and effects lie closer together.
 inline constexpr model::Duration kSilence = model::seconds(1);
 
+// The last line about a client's silence. It counts similar silences that follow at once.
+struct SilenceStory {
+  std::optional<std::size_t> line;
+  std::string text;
+  model::Duration length;
+  sim::Time ended;
+  std::int64_t times = 0;
+};
+
 struct ProducerStory {
+  std::optional<sim::Time> started;
   std::optional<sim::Time> heard;  // started, or last acknowledged
+  SilenceStory silence;
   bool acknowledged = false;
   // The line about failures that is still growing.
   std::optional<std::size_t> failure_line;
@@ -41,6 +53,7 @@ struct ReadingStory {                     // of one partition
 struct ConsumerStory {
   std::optional<sim::Time> heard;     // last given records
   std::vector<ReadingStory> reading;  // by PartitionId
+  SilenceStory silence;
 };
 
 struct PartitionStory {
@@ -53,6 +66,14 @@ struct PartitionStory {
   model::Replicas found_lagging;          // those that the last proposal of a smaller ISR left out
   model::Offset committed = -1;           // highest high watermark that a leader told; -1: not told
   std::vector<std::size_t> states, cuts;  // facts about it: partition_state, truncates
+  // The last two brokers that have acted as leader.
+  model::NodeId acting = model::kNoNode, acted_before = model::kNoNode;
+  std::set<model::NodeId> zombies;  // a line has said that they still believe that they lead
+  // The brokers that have led since they last truncated, each with the lost records that are still in its log.
+  std::map<model::NodeId, std::int64_t> former_leaders;
+  // The broker whose truncation has just removed acknowledged records.
+  model::NodeId cutter = model::kNoNode;
+  sim::Time cut_at;
 };
 
 struct RefusedVotes {  // to one candidate for one reason
@@ -67,11 +88,28 @@ struct RefusedVotes {  // to one candidate for one reason
 // What a member of the metadata quorum told of itself, and of a broker what the metadata log says.
 struct MemberStory {
   std::optional<model::QuorumRoleChanged> role;  // none: not since its process began
+  sim::Time since;                               // in that role
   // The line about elections that it does not win, while it is still growing.
   std::optional<std::size_t> election_line;
   model::LeaderEpoch first_election = 0;
+  bool is_retrying = false;  // that line is about the attempts after the first
   // The lines about candidates that it refuses to vote for, while they are still growing.
   std::vector<RefusedVotes> refused;
+};
+// What faults have done to a process, and what the process believes.
+struct ProcessStory {
+  bool is_down = false, is_paused = false;
+  bool believes_controller = false;
+  std::set<model::PartitionId> leads;
+};
+// A reason in both forms. `plain` completes "because ...".
+struct Grounds {
+  std::string terse, plain;
+};
+// Why a broker leaves an ISR or stops leading, as a predicate: terse, and plain for one broker and for several.
+struct Departure {
+  std::string terse, one, many;
+  bool operator==(const Departure&) const = default;
 };
 struct RegistrationStory {
   bool fenced = false;
@@ -87,13 +125,16 @@ class Narrator {
         facts_(outcome.facts),
         faults_(outcome.faults),
         used_(outcome.facts.size(), false),
+        milestones_(plan.config),
         voters_(plan.config.voters),
         partitions_(plan.config.partitions.size()),
+        processes_(plan.config.node_count()),
         members_(plan.config.node_count()),
         registrations_(plan.config.node_count()),
         producers_(plan.config.producers.size()),
-        consumers_(plan.config.consumers.size(), {std::nullopt, std::vector<ReadingStory>(partitions_.size())}) {
+        consumers_(plan.config.consumers.size(), {std::nullopt, std::vector<ReadingStory>(partitions_.size()), {}}) {
     find_places();
+    for (const model::NodeId node : plan.down) process(node).is_down = true;
     for (std::size_t i = 0; i < partitions_.size(); ++i) {
       const auto number = static_cast<std::size_t>(config_.partitions[i].number);
       const model::PartitionId id = model::partition_id(i);
@@ -104,7 +145,7 @@ class Narrator {
   void fault(const sim::RecordedFault& recorded);
   void fact(std::size_t i);
   void boot_ends();
-  std::vector<Line> lines(Telling telling) const { return story_.lines(telling); }
+  std::vector<Line> lines(Telling telling) const { return story_.lines(telling, config_); }
 
   void operator()(const model::ZkSessionClosed&);
   void operator()(const model::BrokerRegistered&);
@@ -122,6 +163,7 @@ class Narrator {
   void operator()(const model::ControllerMoved&);
   void operator()(const model::ControllerRaceLost&);
   void operator()(const model::ElectionFailed&);
+  void operator()(const model::RecordsAppended&);
   void operator()(const model::Truncated&);
   void operator()(const model::HighWatermarkMoved&);
   void operator()(const model::IsrShrinkProposed&);
@@ -142,7 +184,7 @@ class Narrator {
   void operator()(const model::AssignmentChanged&);
   void operator()(const model::ReassignmentRefused&);
   void operator()(const model::ReplicaDeleted&);
-  // The metadata log and its quorum: narrator_quorum.cpp.
+  // The metadata log and its quorum: narrator_quorum.cpp and narrator_votes.cpp.
   void operator()(const model::LeaderChange&);
   void operator()(const model::BrokerChanged&);
   void operator()(const model::ElrChanged&);
@@ -155,7 +197,7 @@ class Narrator {
   void operator()(const model::RegistrationRefused&);
   void operator()(const model::VotersChanged&);
   void operator()(const model::VoterChangeRefused&);
-  // Consumers: narrator_consumers.cpp.
+  // Consumers: narrator_clients.cpp.
   void operator()(const model::FetchesFrom&);
   void operator()(const model::RecordsConsumed&);
   void operator()(const model::PositionReset&);
@@ -171,7 +213,6 @@ class Narrator {
   void operator()(const model::BelievesController&) {}
   void operator()(const model::ControllerSeesBrokers&) {}
   void operator()(const model::BecameLeader&) {}
-  void operator()(const model::RecordsAppended&) {}
   void operator()(const model::IsrCommitted&) {}
   void operator()(const model::ControlRequestApplied&) {}
   void operator()(const model::AcksAllAnswered&) {}
@@ -180,6 +221,17 @@ class Narrator {
 
  private:
   void find_places();
+  void note_processes(const sim::AppliedFault& applied);
+  void note_beliefs();
+  ProcessStory& process(model::NodeId node) { return processes_[static_cast<std::size_t>(node)]; }
+  const ProcessStory& process(model::NodeId node) const { return processes_[static_cast<std::size_t>(node)]; }
+  std::string role_of(model::NodeId node) const;
+  std::optional<Wording> awakening(model::NodeId node) const;
+  Wording plain_fault(const sim::RecordedFault& recorded) const;
+  void tell_first_controller(sim::Time at);
+  void tell_first_leaders(sim::Time at);
+  Wording first_leaders_wording() const;
+  std::string group(const model::Replicas& nodes) const { return group_text({nodes.begin(), nodes.end()}, config_); }
   ConsumerStory& consumer();  // that tells now
   std::string name(model::NodeId node) const { return short_name(node, config_); }
   std::string names(const model::Replicas& nodes) const { return model::text_of(nodes, config_); }
@@ -194,12 +246,13 @@ class Narrator {
   }
   void tell(Draft draft) { story_.tell(now(std::move(draft))); }
   void tell_again(Draft draft) { story_.tell_again(now(std::move(draft))); }
-  void say(std::string who, std::string what, Ink ink = Ink::plain) {
-    story_.tell({.at = now_->at, .who = std::move(who), .what = std::move(what), .ink = ink});
+  void say(std::string who, std::string what, Wording plain, Ink ink = Ink::plain) {
+    story_.tell(
+        {.at = now_->at, .who = std::move(who), .what = std::move(what), .ink = ink, .plain = std::move(plain)});
   }
-  // A line that is changed later; its place in the story.
-  std::size_t say_for_now(std::string what, Ink ink = Ink::plain) {
-    tell({.what = std::move(what), .ink = ink, .is_alone = true});
+  // A line whose terse form is changed later; its place in the story.
+  std::size_t say_for_now(std::string what, Wording plain, Ink ink = Ink::plain) {
+    tell({.what = std::move(what), .ink = ink, .is_alone = true, .plain = std::move(plain)});
     return story_.size() - 1;
   }
   // The first unused fact of this type after the current one, within `within`, that `fits`; marked as used.
@@ -222,6 +275,24 @@ class Narrator {
            }) != nullptr;
   }
   model::NodeId writer_of(const model::PartitionState& before, const model::PartitionState& after) const;
+  Departure absence_of(model::NodeId broker) const;
+  Departure departure_of(model::PartitionId partition, model::NodeId node, const model::PartitionState& before,
+                         const model::PartitionState& after) const;
+  std::optional<Departure> why_replaced(model::PartitionId partition, model::NodeId leader) const;
+  bool is_to_go(model::PartitionId partition, model::NodeId node) const;
+  bool was_eligible(model::PartitionId partition, model::NodeId node) const;
+  model::Replicas passed_over(model::PartitionId partition, const model::PartitionState& before,
+                              const model::PartitionState& after) const;
+  void word_change(Draft& draft, model::PartitionId partition, const model::PartitionState& before,
+                   const model::PartitionState& after) const;
+  void word_election(Draft& draft, model::PartitionId partition, const model::PartitionState& before,
+                     const model::PartitionState& after) const;
+  Wording isr_wording(model::PartitionId partition, const model::PartitionState& before,
+                      const model::PartitionState& after) const;
+  std::int64_t acknowledged_among(const model::Truncated& f);
+  void tell_silence(SilenceStory& silence, model::Duration length, std::string what, Wording plain);
+  bool has_waited(const model::RecordsConsumed& f, model::Duration silence) const;
+  Grounds why_standing(const MemberStory& before) const;
   std::string reason(model::PartitionId partition, const model::PartitionState& before,
                      const model::PartitionState& after) const;
   std::string needlessness(const sim::Fault& fault) const;
@@ -236,16 +307,16 @@ class Narrator {
   std::string predecessor_of(model::NodeId node) const;
   void broker_registers(model::NodeId broker, model::BrokerEpoch broker_epoch);
   void tell_causes(const model::PartitionState& before, const model::PartitionState& after);
-  void becomes_candidate(MemberStory& member, const model::QuorumRoleChanged& f);
+  void becomes_candidate(MemberStory& member, const MemberStory& before, const model::QuorumRoleChanged& f);
   void follows(const MemberStory& member, const model::QuorumRoleChanged& f);
-  std::string why_refused(const model::VoteAnswered& f) const;
+  Grounds why_refused(const model::VoteAnswered& f) const;
   std::string fate_of(const sim::RecordedFault& recorded) const;
   std::string following() const;
   void joins_followers(const model::QuorumRoleChanged& f);
   void refuses_vote(const model::VoteAnswered& f);
   void resigns(const MemberStory& member);
   const model::Replicas& assignment_of(model::PartitionId partition) const;
-  std::string why_leader_stays(model::PartitionId partition, const model::PartitionState& state) const;
+  Grounds why_leader_stays(model::PartitionId partition, const model::PartitionState& state) const;
   bool is_committed_later(model::PartitionId partition, const model::Replicas& isr) const;
   void proposal(model::PartitionId partition, const model::Replicas& isr, const model::Replicas& to);
 
@@ -254,11 +325,16 @@ class Narrator {
   const std::vector<sim::RecordedFact>& facts_;
   const std::vector<sim::RecordedFault>& faults_;
   std::vector<bool> used_;
+  sim::Milestones milestones_;
+  bool is_milestone_ = false;                                       // the current fact
   std::array<std::vector<std::size_t>, model::kFactKinds> places_;  // by kind of fact
   model::Replicas voters_;                                          // of the metadata quorum
   std::vector<PartitionStory> partitions_;
-  std::vector<MemberStory> members_;              // by node
-  std::vector<RegistrationStory> registrations_;  // by node
+  std::vector<ProcessStory> processes_;                           // by node
+  std::set<std::pair<model::NodeId, model::NodeId>> cut_voters_;  // from, to
+  std::size_t since_fault_ = 0;                                   // the first line after the last fault or act
+  std::vector<MemberStory> members_;                              // by node
+  std::vector<RegistrationStory> registrations_;                  // by node
   std::vector<ProducerStory> producers_;
   std::vector<ConsumerStory> consumers_;
   std::map<model::ControllerEpoch, model::NodeId> controllers_;  // who won which epoch, in KRaft mode of the quorum
@@ -280,6 +356,9 @@ class Narrator {
 };
 
 std::string elr_text(const model::ElrChanged& f, const model::ClusterConfig& config);  // "elr b2 · last known elr b3"
+
+// What an error means, as a clause: "the broker is not the leader".
+std::string error_words(model::ErrorCode error);
 
 inline std::size_t producer_index(const model::ClusterConfig& config, model::NodeId node) {
   return static_cast<std::size_t>(node) - 1 - config.brokers.size();

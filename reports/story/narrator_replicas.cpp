@@ -1,11 +1,11 @@
-#include "reports/story/lost_disks.h"
-#include "reports/story/narrator.h"
-
+// Lines about what brokers do with their replicas, the requests that they refuse, and lost records.
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "model/rules/rules.h"
+#include "reports/story/lost_disks.h"
+#include "reports/story/narrator.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -13,190 +13,189 @@ namespace reports {
 using model::NodeId;
 using model::PartitionId;
 
-// The controller, or the leader itself where it writes its ISR to ZooKeeper.
-NodeId Narrator::writer_of(const model::PartitionState& before, const model::PartitionState& after) const {
-  const bool only_isr = before.leader == after.leader && before.leader_epoch == after.leader_epoch;
-  if (only_isr && plan_.rules->isr_channel == model::IsrChannel::zookeeper) return after.leader;
-  const auto found = controllers_.find(after.controller_epoch);
-  return found != controllers_.end() ? found->second : controller_;
+namespace {
+
+// Why acknowledged records can be missing, as a sentence.
+std::string loss_sentence(model::LossReason reason, bool is_disk_lost) {
+  switch (reason) {
+    case model::LossReason::none:
+      return "Kafka promises that this cannot happen.";
+    case model::LossReason::acks:
+      return "With acks=1, only the old leader had to have [c:it|them].";
+    case model::LossReason::unclean_election:
+      return "The unclean election chose a replica that was behind.";
+    case model::LossReason::power_loss:
+      return fmt::format("After the {}, no replica that can lead has [c:it|them].",
+                         is_disk_lost ? "loss of a disk" : "loss of unflushed data");
+    case model::LossReason::lost_isr_write:
+      return "By a Kafka bug, the old leader missed its own ISR change.";
+    case model::LossReason::reassignment:
+      return "By a Kafka bug, a replica that was being removed leads.";
+    case model::LossReason::forgotten_isr_change:
+      return "By a Kafka bug, the old leader forgot an ISR change.";
+    case model::LossReason::raised_min_isr:
+      return "By a Kafka bug, the old leader used an old min.insync.replicas.";
+    case model::LossReason::skipped_leader_epoch:
+      return "By a Kafka bug, the old leader trusted outdated follower offsets.";
+  }
+  return "";
 }
 
-const model::Replicas& Narrator::assignment_of(PartitionId partition) const {
-  return partitions_[model::index(partition)].assignment.replicas;
+// `request` is "a fetch", and `epoch` is "leader epoch".
+Wording refusal_wording(const model::RequestFenced& f, const std::string& request, std::string_view epoch) {
+  const std::string label = "<who> [refuses|refuse] <nodes>";
+  const std::string refuses = fmt::format("*<who> [refuses|refuse] {}* from <nodes><for>", request);
+  if (epoch == "broker epoch" && f.local < 0) return {label, refuses + ", because the sender's registration is gone."};
+  if (f.requested == f.local) return {label, fmt::format("{}, because {}.", refuses, error_words(f.error))};
+  if (epoch == "broker epoch" && f.requested < f.local) {
+    return {label, refuses + ", because the request belongs to an earlier registration."};
+  }
+  return {label,
+          f.requested < f.local ? fmt::format("{}, because the request has an old {}.", refuses, epoch)
+                                : fmt::format("{}, because <who> [does|do] not know the new {} yet.", refuses, epoch),
+          f.requested < f.local ? fmt::format("Epoch {} has replaced epoch {}.", f.local, f.requested) : ""};
 }
 
-// The leader decides this, by its own clock and setting.
-std::string Narrator::lag_text(const model::Replicas& lagging, NodeId leader) const {
-  return fmt::format("{} {} not caught up for {} (replica.lag.time.max.ms)", names(lagging),
-                     lagging.size() == 1 ? "has" : "have", short_seconds(config_.broker(leader).replica_lag_time_max));
-}
+}  // namespace
 
-std::string Narrator::reason(PartitionId partition, const model::PartitionState& before,
-                             const model::PartitionState& after) const {
-  std::vector<std::string> parts;
-  model::Replicas lagging;
-  const char* const dead = config_.is_kraft() ? " is fenced" : " is dead";
-  const model::ReplicaAssignment& assigned = partitions_[model::index(partition)].assignment;
-  const auto is_to_go = [&](NodeId node) {
-    return assigned.removing.contains(node) || !assigned.replicas.contains(node);
-  };
-  for (const NodeId node : before.isr) {
-    if (after.isr.contains(node)) continue;
-    const bool led = config_.is_kraft() && node == before.leader && after.leader != node;
-    const bool is_wiped = config_.is_kraft() && alive_.contains(node) &&
-                          !partitions_[model::index(partition)].found_lagging.contains(node) &&
-                          was_wiped(node, sim::Time{INT64_MIN});
-    const char* what = !alive_.contains(node)     ? dead
-                       : stopping_.contains(node) ? " is stopping"
-                       : is_to_go(node)           ? " is being removed"
-                       : led || is_wiped          ? " has a new disk"
-                                                  : nullptr;
-    if (what == nullptr) {
-      lagging.push_back(node);
-    } else {
-      parts.push_back(name(node) + what);
-    }
+std::string error_words(model::ErrorCode error) {
+  using model::ErrorCode;
+  constexpr auto kWords = std::to_array<std::pair<ErrorCode, std::string_view>>({
+      {ErrorCode::unknown_topic_or_partition, "the receiver does not know the partition"},
+      {ErrorCode::leader_not_available, "there is no leader"},
+      {ErrorCode::not_leader_or_follower, "the broker is not the leader"},
+      {ErrorCode::request_timed_out, "no acknowledgement has come in time"},
+      {ErrorCode::stale_controller_epoch, "the request is out of date"},
+      {ErrorCode::network_exception, "the connection to the broker is lost"},
+      {ErrorCode::not_enough_replicas, "the ISR is smaller than min.insync.replicas"},
+      {ErrorCode::not_enough_replicas_after_append, "the ISR has shrunk below min.insync.replicas"},
+      {ErrorCode::invalid_replica_assignment, "the broker of a new replica is not available"},
+      {ErrorCode::not_controller, "the receiver is not the active controller"},
+      {ErrorCode::invalid_request, "the request is not valid"},
+      {ErrorCode::out_of_order_sequence_number, "the leader finds a gap in the sequence numbers"},
+      {ErrorCode::invalid_producer_epoch, "the producer epoch is out of date"},
+      {ErrorCode::operation_not_attempted, "an earlier change is still under way"},
+      {ErrorCode::unknown_producer_id, "the leader does not know the producer"},
+      {ErrorCode::fenced_leader_epoch, "the leader epoch is out of date"},
+      {ErrorCode::unknown_leader_epoch, "the receiver does not know the leader epoch yet"},
+      {ErrorCode::stale_broker_epoch, "the broker's registration is out of date"},
+      {ErrorCode::invalid_update_version, "the stored state has changed in the meantime"},
+      {ErrorCode::duplicate_broker_registration, "the session of the previous process has not ended yet"},
+      {ErrorCode::broker_id_not_registered, "the broker is not registered"},
+      {ErrorCode::ineligible_replica, "a proposed member is not allowed into the ISR now"},
+      {ErrorCode::new_leader_elected, "the controller has elected another leader"},
+      {ErrorCode::unknown_server_error, "the receiver reports an internal error"},
+  });
+  for (const auto& [code, words] : kWords) {
+    if (code == error) return std::string(words);
   }
-  if (!lagging.empty() && before.leader != model::kNoNode) parts.push_back(lag_text(lagging, before.leader));
-  for (const NodeId node : after.isr) {
-    if (!before.isr.contains(node))
-      parts.push_back(name(node) + (were_dead_.contains(node) ? " is back" : " caught up"));
-  }
-  const bool has_new_leader = after.leader != before.leader && after.leader != model::kNoNode;
-  const bool gives_way =
-      before.isr.contains(before.leader) && alive_.contains(before.leader) && is_to_go(before.leader);
-  const auto& known = partitions_[model::index(partition)];
-  const bool is_eligible = known.eligible.contains(after.leader) ||
-                           (known.elr_changed_at == now_->at && known.just_eligible.contains(after.leader));
-  if (has_new_leader && is_eligible) parts.push_back(name(after.leader) + " was eligible");
-  // One change may admit a replica and elect it. An unclean election leaves its leader alone in the ISR.
-  const bool has_joined = after.isr.size() > 1 && after.isr.contains(after.leader);
-  if (has_new_leader && !before.isr.contains(after.leader) && !is_eligible && !gives_way && !has_joined) {
-    return fmt::format("UNCLEAN: {} was not in isr {}", name(after.leader), names(before.isr));
-  }
-  if (has_new_leader && parts.empty() && before.leader != model::kNoNode) {
-    if (stopping_.contains(before.leader)) {
-      parts.push_back(name(before.leader) + " is stopping");
-    } else if (!alive_.contains(before.leader)) {
-      parts.push_back(name(before.leader) + dead);
-    } else if (is_to_go(before.leader)) {
-      parts.push_back(name(before.leader) + " is being removed");
-    } else if (!assigned.replicas.empty() && assigned.replicas.front() == after.leader) {
-      parts.push_back("preferred leader");
-    }
-  }
-  return joined(parts, ", ");
-}
-
-// "isr without b1": only the difference. Empty: there is none.
-std::string Narrator::isr_change(const model::Replicas& before, const model::Replicas& after) const {
-  model::Replicas gone, come;
-  for (const NodeId node : before) {
-    if (!after.contains(node)) gone.push_back(node);
-  }
-  for (const NodeId node : after) {
-    if (!before.contains(node)) come.push_back(node);
-  }
-  std::vector<std::string> parts;
-  if (!gone.empty()) parts.push_back("isr without " + names(gone));
-  if (!come.empty()) parts.push_back("isr with " + names(come));
-  return joined(parts, ", ");
-}
-
-// What many partitions with the same change have in common. Draft::nodes are their leaders.
-std::string Narrator::change_in_common(const std::optional<model::PartitionState>& before,
-                                       const model::PartitionState& after, bool is_unclean) const {
-  std::vector<std::string> parts;
-  const bool only_isr = before && before->leader == after.leader && before->leader_epoch == after.leader_epoch;
-  if (after.leader == model::kNoNode) {
-    parts.push_back("no leader");
-  } else if (!only_isr) {
-    parts.push_back(fmt::format("{}leader {}", is_unclean ? "UNCLEAN " : "", kNodes));
-  }
-  const std::string isr = before ? isr_change(before->isr, after.isr) : "";
-  if (!isr.empty()) parts.push_back(isr);
-  return joined(parts, " · ");
-}
-
-void Narrator::operator()(const model::PartitionStateChanged& f) {
-  std::optional<model::PartitionState>& known = partitions_[model::index(f.partition)].state;
-  const std::optional<model::PartitionState> before = std::exchange(known, f.state);
-  if (in_boot_) {
-    boot_states_ = now_->at;
-    return;
-  }
-  if (config_.is_kraft() && before) tell_causes(*before, f.state);
-  if (before && *before == f.state) return;  // the new state only says where a log is
-  const bool only_isr = before && before->leader == f.state.leader && before->leader_epoch == f.state.leader_epoch;
-  const std::string leader = f.state.leader == model::kNoNode ? "no leader" : "leader " + name(f.state.leader);
-  std::string what =
-      only_isr ? "isr " + names(f.state.isr)
-               : fmt::format("{} · leader epoch {} · isr {}", leader, f.state.leader_epoch, names(f.state.isr));
-  // One record may change both, which are told one after the other.
-  const auto* elr = index_ + 1 < facts_.size() ? std::get_if<model::ElrChanged>(&facts_[index_ + 1].fact) : nullptr;
-  if (elr != nullptr && elr->partition == f.partition) {
-    used_[index_ + 1] = true;
-    story_.also_about(index_ + 1);
-    what += " · " + elr_text(*elr, config_);
-  }
-  const std::string why = before ? reason(f.partition, *before, f.state) : "";
-  if (elr != nullptr && elr->partition == f.partition) {
-    partitions_[model::index(f.partition)].eligible = elr->eligible_leader_replicas;
-  }
-  const bool is_unclean = why.starts_with("UNCLEAN");
-  const bool is_led = f.state.leader != model::kNoNode;
-  tell({.who = name(before ? writer_of(*before, f.state) : controller_),
-        .subjects = {config_.name_of(f.partition)},
-        .nodes = only_isr || !is_led ? std::vector<std::string>{} : std::vector{name(f.state.leader)},
-        .what = what,
-        .why = why,
-        .alike = change_in_common(before, f.state, is_unclean),
-        .ink = is_unclean || !is_led ? Ink::red : Ink::plain});
-}
-
-void Narrator::operator()(const model::AssignmentChanged& f) {
-  model::ReplicaAssignment& assigned = partitions_[model::index(f.partition)].assignment;
-  assigned = {f.replicas, f.adding, f.removing};
-  std::string what = (is_being_reassigned(assigned) ? "moves to " : "is assigned to ") + names(target_of(assigned));
-  if (!f.adding.empty()) what += " · adding " + names(f.adding);
-  if (!f.removing.empty()) what += " · removing " + names(f.removing);
-  tell({.who = name(controller_),
-        .subjects = {config_.name_of(f.partition)},
-        .what = what,
-        .alike = is_being_reassigned(assigned) ? "moves to other brokers" : "is assigned to its new brokers"});
-}
-
-void Narrator::operator()(const model::ReassignmentRefused& f) {
-  const bool is_dead = f.error == model::ErrorCode::invalid_replica_assignment;
-  tell({.subjects = {config_.name_of(f.partition)},
-        .what = fmt::format("reassignment is refused: {}", model::name_of(f.error)),
-        .why = is_dead ? "a new replica's broker is not alive" : "",
-        .ink = Ink::red});
-}
-
-void Narrator::operator()(const model::ReplicaDeleted& f) {
-  tell({.subjects = {config_.name_of(f.partition)},
-        .what = fmt::format("deletes its replica, {}", kRecords),
-        .alike = fmt::format("deletes its replicas, {}", kRecords),
-        .records = f.log_end_offset});
+  std::string name(model::name_of(error));
+  std::ranges::replace(name, '_', ' ');
+  return fmt::format("the answer is the error \"{}\"", name);
 }
 
 // --- replication ---------------------------------------------------------------------------------
 
+// A produce request has no leader epoch, so nothing tells a replaced leader that it must not accept the write.
+void Narrator::operator()(const model::RecordsAppended& f) {
+  PartitionStory& known = partitions_[model::index(f.partition)];
+  if (!is_milestone_ || !known.state) return;
+  known.zombies.insert(now_->node);
+  const model::TopicId topic = config_.partitions[model::index(f.partition)].topic;
+  bool has_acks_1 = false, has_others = false;
+  for (const model::ProducerConfig& producer : config_.producers) {
+    if (producer.topic == topic) (producer.acks == model::Acks::leader ? has_acks_1 : has_others) = true;
+  }
+  const NodeId leader = known.state->leader;
+  const std::string what =
+      fmt::format("still believes that it leads, {} writes", has_acks_1 && !has_others ? "acknowledges" : "accepts");
+  const std::string believes = "<who> still [believes that it leads|believe that they lead]" +
+                               std::string(has_one_partition(config_) ? "" : " <partitions>");
+  const char* does = !has_acks_1 ? "*[It appends|They append] new records* to [its log|their logs]."
+                     : has_others
+                         ? "[It appends|They append] records and *[acknowledges|acknowledge] those with acks=1*."
+                         : "[It appends|They append] records and *[acknowledges|acknowledge] them*.";
+  const std::string label = "<who> still [takes|take] writes";
+  tell({.subjects = {config_.name_of(f.partition)},
+        .what = what,
+        .why = leader == model::kNoNode ? "nobody leads" : name(leader) + " leads",
+        .alike = what,
+        .plain = {label, fmt::format("{}, although {} does. {}", believes,
+                                     leader == model::kNoNode ? "nobody" : name(leader), does)},
+        .plain_alike = Wording(label, fmt::format("{}. {}", believes, does))});
+}
+
+// How many of the records that a former leader truncates were acknowledged. Their loss was noticed either when another
+// leader took over, or it is noticed now.
+std::int64_t Narrator::acknowledged_among(const model::Truncated& f) {
+  PartitionStory& known = partitions_[model::index(f.partition)];
+  const auto former = known.former_leaders.extract(now_->node);
+  if (former.empty()) return 0;
+  std::int64_t noticed_now = 0;
+  const std::vector<std::size_t>& losses = places_[model::kFactIndex<model::RecordLost>];
+  for (auto at = std::ranges::upper_bound(losses, index_); at != losses.end() && facts_[*at].at == now_->at; ++at) {
+    const auto& lost = std::get<model::RecordLost>(facts_[*at].fact);
+    if (lost.partition == f.partition) noticed_now += lost.count;
+  }
+  if (noticed_now + former.mapped() > f.from - f.to) return 0;  // the lost records were in another log
+  if (noticed_now > 0) {
+    known.cutter = now_->node;
+    known.cut_at = now_->at;
+  }
+  return noticed_now + former.mapped();
+}
+
 void Narrator::operator()(const model::Truncated& f) {
   if (f.from <= f.to) return;
-  const model::Offset committed = partitions_[model::index(f.partition)].committed;
-  const bool is_uncommitted = committed >= 0 && f.to >= committed;
-  tell({.subjects = {config_.name_of(f.partition)},
-        .what = fmt::format("truncates {} to offset {}", kRecords, f.to),
-        .alike = fmt::format("truncates {}", kRecords),
-        .records = f.from - f.to,
-        .noun = is_uncommitted ? "uncommitted record" : "record"});
+  const PartitionStory& known = partitions_[model::index(f.partition)];
+  const bool is_uncommitted = known.committed >= 0 && f.to >= known.committed;
+  const std::int64_t lost = acknowledged_among(f);
+  const bool follows = known.state && known.state->leader != model::kNoNode && known.state->leader != now_->node &&
+                       known.state->leader_epoch == f.leader_epoch;
+  const std::string truncates = follows ? fmt::format("[follows|follow] {} and [truncates its log|truncate their logs]",
+                                                      name(known.state->leader))
+                                        : "[truncates its log|truncate their logs]";
+  const std::string label = "<who> [truncates its log|truncate]";
+  const std::string drops = fmt::format("[It drops|They drop] *<count> {}[c:record|records]*[| in all].",
+                                        is_uncommitted ? "uncommitted " : "");
+  Draft draft{
+      .subjects = {config_.name_of(f.partition)},
+      .what = fmt::format("truncates {} to offset {}", kRecords, f.to),
+      .alike = fmt::format("truncates {}", kRecords),
+      .records = f.from - f.to,
+      .noun = is_uncommitted ? "uncommitted record" : "record",
+      .plain = {label, fmt::format("<who> {}<of> to offset {}. {}", truncates, f.to, drops)},
+      .plain_alike = Wording(
+          label,
+          "<who> [truncates its log|truncate their logs]<of> and [drops|drop] *<count> [c:record|records]* in all.")};
+  if (lost == draft.records) {
+    draft.why = lost == 1 ? "it was acknowledged and is lost" : "all of them were acknowledged and are lost";
+    draft.plain.sentence =
+        fmt::format("<who> {}<of>. *<count> acknowledged [c:record is|records are] lost.*", truncates);
+  } else if (lost > 0) {
+    const char* verbs = lost == 1 ? "was acknowledged and is lost" : "were acknowledged and are lost";
+    draft.why = fmt::format("{} of them {}", grouped(static_cast<std::uint64_t>(lost)), verbs);
+    // The number is true of one log only, so equal lines of other partitions must not share this sentence.
+    draft.plain.sentence =
+        fmt::format("{} {}{}. Of the <count> dropped records, *{} {}*.", teller(), truncates,
+                    has_one_partition(config_) ? "" : " of " + draft.subjects.front(), spelled(lost), verbs);
+  }
+  tell(std::move(draft));
 }
 
 // A follower that lacks committed records fetches them from the end of its own log. If it truncates its log first, the
 // line about the truncation names the offset.
 void Narrator::operator()(const model::BecameFollower& f) {
+  if (f.leader != model::kNoNode && partitions_[model::index(f.partition)].zombies.erase(now_->node) > 0) {
+    const std::string label = "<who> [steps|step] down";
+    tell({.subjects = {config_.name_of(f.partition)},
+          .nodes = {name(f.leader)},
+          .what = fmt::format("learns that {} leads in leader epoch {}", name(f.leader), f.leader_epoch),
+          .alike = fmt::format("learns that {} leads", kNodes),
+          .plain = {label,
+                    "<who> *[learns|learn] that <nodes> [n:leads|lead]* <partitions> now, and [becomes a "
+                    "follower|become followers]."}});
+  }
   const bool lacks_something = f.log_end_offset < partitions_[model::index(f.partition)].committed;
   if (in_boot_ || f.leader == model::kNoNode || !lacks_something) return;
   const std::vector<std::size_t>& cuts = partitions_[model::index(f.partition)].cuts;
@@ -209,7 +208,10 @@ void Narrator::operator()(const model::BecameFollower& f) {
   tell_again({.subjects = {config_.name_of(f.partition)},
               .nodes = {name(f.leader)},
               .what = fmt::format("fetches from {} from offset {} on", kNodes, f.log_end_offset),
-              .alike = fmt::format("fetches what it lacks from {}", kNodes)});
+              .alike = fmt::format("fetches what it lacks from {}", kNodes),
+              .plain = {"<who> [starts|start] to catch up",
+                        "<who> [lacks|lack] committed records<of> and *[starts|start] to fetch them* from <nodes>.",
+                        fmt::format("[Its log ends|Their logs end] at offset {}.", f.log_end_offset)}});
 }
 
 void Narrator::operator()(const model::HighWatermarkMoved& f) {
@@ -235,10 +237,19 @@ void Narrator::proposal(PartitionId partition, const model::Replicas& isr, const
   for (const NodeId node : shrinks ? isr : to) {
     if (!(shrinks ? to : isr).contains(node)) moved.push_back(node);
   }
+  const std::string change =
+      fmt::format("{} {} {} the ISR", shrinks ? "remove" : "add", group(moved), shrinks ? "from" : "to");
+  const std::string why =
+      shrinks ? fmt::format("not caught up for {}", short_seconds(config_.broker(now_->node).replica_lag_time_max))
+              : "caught up";
   tell_again({.subjects = {config_.name_of(partition)},
               .what = fmt::format("proposes isr {}, which is not stored", names(to)),
               .why = shrinks ? lag_text(moved, now_->node) : names(moved) + " caught up",
-              .alike = fmt::format("proposes {}, which is not stored", isr_change(isr, to))});
+              .alike = fmt::format("proposes {}, which is not stored", isr_change(isr, to)),
+              .plain = {shrinks ? "<who> [wants|want] a smaller ISR" : "<who> [wants|want] a larger ISR",
+                        fmt::format("<who> *[tries|try] to {}*<of>.", change),
+                        fmt::format("In [its|their] view, {} {} {}.", group(moved), moved.size() == 1 ? "has" : "have",
+                                    why)}});
 }
 void Narrator::operator()(const model::IsrShrinkProposed& f) {
   partitions_[model::index(f.partition)].found_lagging = model::without(f.isr, f.to);
@@ -249,7 +260,9 @@ void Narrator::operator()(const model::IsrExpandProposed& f) { proposal(f.partit
 void Narrator::operator()(const model::IsrChangeRefused& f) {
   tell_again({.subjects = {config_.name_of(f.partition)},
               .what = fmt::format("isr change is refused: {}", model::name_of(f.error)),
-              .ink = Ink::cyan});
+              .ink = Ink::cyan,
+              .plain = {"the ISR change fails",
+                        fmt::format("<who> *cannot change the ISR*<of>, because {}.", error_words(f.error))}});
 }
 
 bool Narrator::was_controller(NodeId node) const {
@@ -319,52 +332,63 @@ void Narrator::operator()(const model::RequestFenced& f) {
               .nodes = {name(f.sender)},
               .what = fmt::format("{}{} ({})", refuses, which, error),
               .alike = fmt::format("{}{} ({})", refuses, alike.empty() ? "" : " " + alike, error),
-              .ink = Ink::cyan});
+              .ink = Ink::cyan,
+              .plain = refusal_wording(f,
+                                       request == "isr change"        ? "an ISR change"
+                                       : request == "control request" ? "a controller request"
+                                                                      : "a " + std::string(request),
+                                       epoch)});
 }
 
 void Narrator::operator()(const model::NotEnoughReplicas& f) {
   tell_again({.subjects = {config_.name_of(f.partition)},
               .what = fmt::format("refuses writes: isr of {}, min.insync.replicas {}", f.isr, f.min_insync_replicas),
               .alike = "refuses writes: the isr is smaller than min.insync.replicas",
-              .ink = Ink::red});
+              .ink = Ink::red,
+              .plain = {"<who> [refuses|refuse] writes",
+                        "*<who> [refuses|refuse] writes* with acks=all<for>, because the ISR is too small.",
+                        fmt::format("It has {}, and min.insync.replicas is {}.", spelled(f.isr, "member"),
+                                    f.min_insync_replicas)}});
 }
 
-// --- clients -------------------------------------------------------------------------------------
-
-void Narrator::operator()(const model::ProducerStarted&) {
-  producers_[producer_index(config_, now_->node)].heard = now_->at;
-}
-
-void Narrator::operator()(const model::RecordsAcknowledged& f) {
-  ProducerStory& producer = producers_[producer_index(config_, now_->node)];
-  const model::Duration usual = config_.producer(now_->node).interval * 2;
-  if (f.count > 0 && producer.heard && now_->at - *producer.heard > std::max(kSilence, usual)) {
-    const std::string silence = tenths(now_->at - *producer.heard);
-    say(teller(), producer.acknowledged ? fmt::format("acknowledged again after {} of silence", silence)
-                                        : fmt::format("acknowledged for the first time, after {}", silence));
-  }
-  producer.heard = now_->at;
-  producer.acknowledged = true;
-}
+// --- losses --------------------------------------------------------------------------------------
 
 void Narrator::operator()(const model::RecordLost& f) {
   const std::string cause = is_kafka_bug(f.reason) ? ": lost to a Kafka bug, " : ": by design, ";
   const std::string why = f.reason == model::LossReason::none ? "" : cause + loss_text_of(plan_, faults_, *now_);
+  PartitionStory& known = partitions_[model::index(f.partition)];
+  const bool is_cut = known.cutter != model::kNoNode && known.cut_at == now_->at;
+  const auto holder = known.former_leaders.find(known.acted_before);
+  if (!is_cut && holder != known.former_leaders.end()) holder->second += f.count;
+  // A loss to power failures may be found while nobody leads.
+  const bool leads = known.state && known.state->leader == now_->node;
+  const std::string label = "<count> [c:record is|records are] lost";
+  const std::string lost = "*<count> acknowledged [c:record|records] from <nodes> [c:is|are] lost*";
+  const std::string detail = loss_sentence(f.reason, why.find("lost disk") != std::string::npos);
+  const std::string sentence =
+      is_cut  ? "The [leader|leaders] <who> [does|do] not have *the <count> lost [c:record|records]* from <nodes>."
+      : leads ? lost + ": the [leader|leaders] <who> [lacks|lack] [c:it|them]."
+              : lost + ".";
   tell({.subjects = {config_.name_of(f.partition)},
         .nodes = {name(f.producer)},
         .what = fmt::format("lacks {} of {}{}", kRecords, kNodes, why),
+        .why = is_cut ? name(known.cutter) + " has just truncated them" : "",
         .alike = fmt::format("lacks {} of {}{}", kRecords, kNodes, why),
         .records = f.count,
         .noun = "acknowledged record",
-        .ink = Ink::red});
+        .ink = Ink::red,
+        .plain = {label, sentence, detail},
+        .plain_alike = Wording(label, lost + ".", detail)});
 }
 
 void Narrator::operator()(const model::LeaderUnavailable& f) {
   tell({.subjects = {config_.name_of(f.partition)},
         .nodes = {name(f.leader)},
         .what = fmt::format("cannot follow {} in leader epoch {}", name(f.leader), f.leader_epoch),
-        .why = "its metadata shows " + name(f.leader) + " dead",
-        .alike = fmt::format("cannot follow {}", kNodes)});
+        .why = "its metadata does not list " + name(f.leader) + " as alive",
+        .alike = fmt::format("cannot follow {}", kNodes),
+        .plain = {"<who> cannot follow <nodes>",
+                  "*<who> cannot follow <nodes>*<for>, because [its|their] metadata does not list <nodes> as alive."}});
 }
 
 bool Narrator::was_wiped(NodeId node, sim::Time since) const {
@@ -379,38 +403,28 @@ bool Narrator::was_wiped(NodeId node, sim::Time since) const {
 }
 
 void Narrator::operator()(const model::LogLost& f) {
-  const std::string_view with =
-      was_wiped(now_->node, now_->at) ? "with its disk" : "that had not been written to its disk";
+  partitions_[model::index(f.partition)].former_leaders.erase(now_->node);
+  const bool is_wiped = was_wiped(now_->node, now_->at);
+  const std::string_view with = is_wiped ? "with its disk" : "that had not been written to its disk";
   tell({.subjects = {config_.name_of(f.partition)},
         .what = fmt::format("loses {} {}", kRecords, with),
         .why = fmt::format("log end {} -> {}", f.from, f.to),
         .alike = fmt::format("loses {} {}", kRecords, with),
         .records = f.from - f.to,
-        .ink = Ink::red});
+        .ink = Ink::red,
+        .plain = {"<who> [loses|lose] records",
+                  fmt::format(
+                      "*<who> [loses|lose] <count> [c:record|records]*<of>[| in all]{}.",
+                      is_wiped ? " with [its disk|their disks]" : ", because [c:it was|they were] not on disk yet")}});
 }
 
 void Narrator::operator()(const model::InvariantViolated& f) {
   const std::string where = f.has_partition ? config_.name_of(f.partition) + " " : "";
   say(f.broker == model::kNoNode ? "" : name(f.broker),
-      fmt::format("{}breaks {}", where, model::row_of(f.invariant).name), Ink::red);
-}
-
-void Narrator::operator()(const model::RecordsFailed& f) {
-  ProducerStory& producer = producers_[producer_index(config_, now_->node)];
-  const bool continues = producer.failure_line && producer.error == f.error &&
-                         producer.outcome_unknown == f.outcome_unknown && now_->at - producer.failure_last <= kSilence;
-  if (!continues) {
-    producer.failure_line = say_for_now("", Ink::red);
-    producer.failures = 0;
-  }
-  producer.failures += f.count;
-  producer.error = f.error;
-  producer.outcome_unknown = f.outcome_unknown;
-  producer.failure_last = now_->at;
-  Draft& line = story_.at(*producer.failure_line);
-  line.what = fmt::format("gives up on {}: {}", counted(producer.failures, "record"), model::name_of(f.error));
-  if (now_->at > line.at) line.what += ", until " + seconds_text(now_->at.us);
-  if (f.outcome_unknown) line.what += " (may have been appended)";
+      fmt::format("{}breaks {}", where, model::row_of(f.invariant).name),
+      {"an invariant is broken", fmt::format("The run *breaks the invariant {}*.", model::row_of(f.invariant).name),
+       "It demands: " + verbatim(model::row_of(f.invariant).statement)},
+      Ink::red);
 }
 
 }  // namespace reports

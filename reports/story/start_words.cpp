@@ -23,9 +23,12 @@ std::string servers_text(const std::vector<model::NodeId>& servers, const model:
   return listed(names);
 }
 
-}  // namespace
+struct Degradation {
+  std::vector<model::PartitionId> leaderless, lagging;
+  std::set<model::NodeId> behind;
+};
 
-std::string degraded_text(const sim::Plan& plan) {
+Degradation degradation_of(const sim::Plan& plan) {
   const model::ClusterConfig& config = plan.config;
   const auto is_down = [&](model::NodeId node) { return std::ranges::binary_search(plan.down, node); };
   std::vector<model::PartitionId> leaderless, lagging;
@@ -45,6 +48,14 @@ std::string degraded_text(const sim::Plan& plan) {
       if (lagging.empty() || lagging.back() != p) lagging.push_back(p);
     }
   }
+  return {std::move(leaderless), std::move(lagging), std::move(behind)};
+}
+
+}  // namespace
+
+std::string degraded_text(const sim::Plan& plan) {
+  const model::ClusterConfig& config = plan.config;
+  const auto [leaderless, lagging, behind] = degradation_of(plan);
   std::vector<std::string> parts;
   if (!plan.down.empty()) {
     parts.push_back(servers_text(plan.down, config) + (plan.down.size() == 1 ? " is down" : " are down"));
@@ -63,6 +74,29 @@ std::string ephemeral_text(const sim::Plan& plan) {
   if (plan.ephemeral.empty()) return "";
   return servers_text(plan.ephemeral, plan.config) + (plan.ephemeral.size() == 1 ? " has" : " have") +
          " ephemeral storage: every restart begins with an empty disk";
+}
+
+Wording degraded_wording(const sim::Plan& plan) {
+  const Degradation found = degradation_of(plan);
+  const auto are = [&](const std::vector<model::NodeId>& nodes, std::string_view state) {
+    return fmt::format("{} {} {}", group_text(nodes, plan.config), nodes.size() == 1 ? "is" : "are", state);
+  };
+  std::vector<std::string> parts;
+  if (!plan.down.empty()) parts.push_back(are(plan.down, "down"));
+  if (!found.leaderless.empty()) {
+    const auto count = std::ssize(found.leaderless);
+    parts.push_back(fmt::format("{} {} no leader",
+                                has_one_partition(plan.config) ? "the partition" : spelled(count, "partition"),
+                                count == 1 ? "has" : "have"));
+  }
+  if (!found.behind.empty()) parts.push_back(are({found.behind.begin(), found.behind.end()}, "out of sync"));
+  return {"the cluster starts degraded", fmt::format("The cluster starts *degraded*: {}.", listed(parts))};
+}
+
+Wording ephemeral_wording(const sim::Plan& plan) {
+  return {"storage is ephemeral",
+          fmt::format("*Storage is ephemeral* on {}, so every restart begins with an empty disk.",
+                      group_text(plan.ephemeral, plan.config))};
 }
 
 }  // namespace reports

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "reports/story/wording.h"
 #include "sim/kernel/plan.h"
 
 namespace reports {
@@ -11,5 +12,9 @@ namespace reports {
 std::string degraded_text(const sim::Plan& plan);
 // "b1 and b2 have ephemeral storage: ...". Empty: every server keeps its disk.
 std::string ephemeral_text(const sim::Plan& plan);
+
+// The plain forms of these texts, if they are not empty.
+Wording degraded_wording(const sim::Plan& plan);
+Wording ephemeral_wording(const sim::Plan& plan);
 
 }  // namespace reports

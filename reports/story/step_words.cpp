@@ -38,7 +38,12 @@ std::string StepWords::name(model::NodeId node) const { return short_name(node, 
 
 std::string StepWords::who(sim::Cause step) const {
   if (step.is_event()) return name(run_.event(step.event()).node);
-  return sim::traits_of(plan_.faults[run_.fault(step.fault()).applied.row].kind).is_act ? "ACT" : "FAULT";
+  return std::string(actor_of(plan_, run_.fault(step.fault()).applied));
+}
+
+std::string StepWords::who_in_json(sim::Cause step) const {
+  if (step.is_event()) return who(step);
+  return std::string(sim::traits_of(plan_.faults[run_.fault(step.fault()).applied.row].kind).is_act ? kAct : kFault);
 }
 
 std::string StepWords::what(sim::Cause step, std::optional<model::PartitionId> about) const {

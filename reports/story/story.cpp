@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "reports/story/fault_words.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -14,6 +15,8 @@ constexpr std::size_t kNamesShown = 6;
 // Changes of several partitions within this time come from one decision. Later ones may be its effects elsewhere.
 constexpr model::Duration kDecision = model::milliseconds(50);
 constexpr model::Duration kMoment = model::seconds(1);
+// The plain form of a line leaves out what joins the line later than this, because the page hides the future.
+constexpr model::Duration kPresent = model::milliseconds(100);
 constexpr model::Duration kRepetition = model::seconds(10);
 // Up to this number, lines that differ only in details stay apart, if they can name all their partitions. More of them
 // become one line without the details.
@@ -35,7 +38,40 @@ void add_new(std::vector<std::string>& names, const std::vector<std::string>& mo
   }
 }
 
+Cast cast_of(const Draft& draft) {
+  return {{draft.who},
+          {draft.nodes.begin(), draft.nodes.end()},
+          {draft.subjects.begin(), draft.subjects.end()},
+          draft.records};
+}
+
+// Whether both wordings have the same label and sentence. If so, `kept` loses a detail that `other` does not share.
+bool unify(Wording& kept, const Wording& other) {
+  if (kept.label != other.label || kept.sentence != other.sentence) return false;
+  if (kept.detail != other.detail) kept.detail.clear();
+  return true;
+}
+
 }  // namespace
+
+// What the sentence cannot tell truthfully stays out of the sentence.
+void Story::add_to_plain(Told& to, const Draft& more, const Cast& cast) {
+  const auto is_new = [&](const std::string& subject) { return !to.cast.subjects.contains(subject); };
+  const bool is_same_decision = more.who == to.draft.who && std::ranges::any_of(cast.subjects, is_new);
+  if (more.at - to.draft.at > kPresent && !is_same_decision) return;
+  std::optional<Wording>& alike = to.draft.plain_alike;
+  const bool is_alike = alike && more.plain_alike && unify(*alike, *more.plain_alike);
+  if (!unify(to.draft.plain, more.plain)) {
+    if (!is_alike) return;
+    to.draft.plain = *alike;
+  } else if (!is_alike) {
+    alike.reset();
+  }
+  to.cast.tellers.insert(cast.tellers.begin(), cast.tellers.end());
+  to.cast.nodes.insert(cast.nodes.begin(), cast.nodes.end());
+  to.cast.subjects.insert(cast.subjects.begin(), cast.subjects.end());
+  to.cast.records += cast.records;
+}
 
 std::string Story::key(const Draft& draft, Side without) {
   std::string text = draft.what + '\n' + draft.why + '\n' + std::to_string(draft.records) + '\n';
@@ -96,6 +132,7 @@ std::size_t Story::place(Draft draft) {
     if (open == open_[static_cast<std::size_t>(side)].end() || !may_join(open->second, draft, side)) continue;
     Told& told = told_[open->second];
     told.differs = side;
+    add_to_plain(told, draft, cast_of(draft));
     if (side == Side::who) told.others.push_back(draft.who);
     if (side == Side::subject)
       told.draft.subjects.insert(told.draft.subjects.end(), draft.subjects.begin(), draft.subjects.end());
@@ -112,7 +149,8 @@ std::size_t Story::place(Draft draft) {
   }
   if (draft.who == kAct) since_act_ = line + 1;  // what it was repeated for may be what an operator did
   const sim::Time at = draft.at;
-  told_.push_back({std::move(draft), {}, Side::none, 1, at, facts_});
+  Cast cast = cast_of(draft);
+  told_.push_back({std::move(draft), {}, Side::none, 1, at, facts_, false, std::move(cast)});
   return line;
 }
 
@@ -136,6 +174,7 @@ void Story::tell_again(Draft draft) {
 }
 
 void Story::add(Told& to, const Told& more) {
+  add_to_plain(to, more.draft, more.cast);
   add_new(to.draft.subjects, more.draft.subjects);
   add_new(to.draft.nodes, more.draft.nodes);
   std::vector<std::string> tellers{more.draft.who};
@@ -184,10 +223,11 @@ std::vector<Story::Told> Story::gathered() const {
   return kept;
 }
 
-std::vector<Line> Story::lines(Telling telling) const {
+std::vector<Line> Story::lines(Telling telling, const model::ClusterConfig& config) const {
   std::vector<Line> lines;
   for (const Told& told : telling == Telling::in_short ? gathered() : told_) {
-    lines.push_back({told.draft.at, told.draft.who, sentence(told), told.draft.why, told.draft.ink, told.facts});
+    lines.push_back({told.draft.at, told.draft.who, sentence(told), told.draft.why, told.draft.ink, told.facts,
+                     plain_line(told.draft.plain, told.cast, config)});
   }
   return lines;
 }

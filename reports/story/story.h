@@ -5,18 +5,18 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "reports/story/narrate.h"
+#include "reports/story/wording.h"
 
 namespace reports {
 
 inline constexpr std::size_t kNodesNamed = 12;  // more of them are counted
-
-inline constexpr std::string_view kAct = "ACT";  // who acts in the line about an operator
 
 // Stand in a sentence for what may become more.
 inline constexpr std::string_view kNodes = "<nodes>";      // Draft::nodes
@@ -35,6 +35,9 @@ struct Draft {
   std::string_view noun = "record";
   Ink ink = Ink::plain;
   bool is_alone = false;  // no other line joins it: it is still changed, or it is a fault
+  Wording plain;
+  // What is true of this line and of others that join it, if their `plain` differs in details.
+  std::optional<Wording> plain_alike = {};
 };
 
 class Story {
@@ -44,12 +47,14 @@ class Story {
   void also_about(std::size_t fact) { facts_.push_back(fact); }
   // Joins a line that differs from the draft only in who tells it, or in the partition, or in the nodes.
   void tell(Draft draft);
+  // For a draft that is alone, and whose plain form names more than its terse form leaves to the story.
+  void tell(Draft draft, Cast cast) { told_[place(std::move(draft))].cast = std::move(cast); }
   // Counts as another time of a draft that says the same and was told within the last 10 s, unless an operator
   // has acted since.
   void tell_again(Draft draft);
   std::size_t size() const { return told_.size(); }
   Draft& at(std::size_t i) { return told_[i].draft; }
-  std::vector<Line> lines(Telling telling) const;
+  std::vector<Line> lines(Telling telling, const model::ClusterConfig& config) const;
 
  private:
   // In what those that share a line may differ.
@@ -64,6 +69,7 @@ class Story {
     sim::Time last;
     std::vector<std::size_t> facts;
     bool is_sum = false;  // of lines that differ in details
+    Cast cast;            // of the plain form
   };
   struct Repeated {
     std::size_t line = 0;
@@ -74,6 +80,7 @@ class Story {
   static std::string key(const Draft& draft, Side without);
   static std::string sentence(const Told& told);
   static void add(Told& to, const Told& more);
+  static void add_to_plain(Told& to, const Draft& more, const Cast& cast);
   bool may_join(std::size_t line, const Draft& draft, Side side) const;
   std::size_t place(Draft draft);  // the line that tells it now
   std::vector<Told> gathered() const;

@@ -20,18 +20,22 @@ constexpr std::size_t kIndent = kNumberWidth + 2 + kTimeWidth + 2 + kWhoWidth + 
 
 std::string number_of(sim::Cause step) { return step.is_event() ? grouped(step.event()) : ""; }
 
-std::string_view process_text(const sim::World& world, model::NodeId node) {
-  if (!world.is_running(node)) return "down";
+std::string_view process_text(const sim::TimeMachine& machine, model::NodeId node) {
+  const sim::World& world = machine.world();
+  if (!world.is_running(node)) {
+    const auto starts_later = [&](const sim::Start& start) { return start.node == node && start.at >= machine.now(); };
+    return std::ranges::any_of(machine.plan().starts, starts_later) ? "not started" : "down";
+  }
   return world.is_paused(node) ? "paused" : "up";
 }
 
 // "zk, b1, b3 up · b2 paused"
 std::string processes_text(const sim::TimeMachine& machine) {
   std::vector<std::string> parts;
-  for (const std::string_view state : {"up", "paused", "down"}) {
+  for (const std::string_view state : {"up", "paused", "down", "not started"}) {
     std::vector<std::string> names;
     for (const model::NodeId node : nodes_of(machine.plan().config)) {
-      if (process_text(machine.world(), node) == state) names.push_back(short_name(node, machine.plan().config));
+      if (process_text(machine, node) == state) names.push_back(short_name(node, machine.plan().config));
     }
     if (!names.empty()) parts.push_back(fmt::format("{} {}", joined(names, " "), state));
   }

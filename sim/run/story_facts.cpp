@@ -6,7 +6,7 @@
 namespace sim {
 namespace {
 
-// Facts that have no line in any story.
+// Facts that have no line in any story, unless they are milestones.
 bool is_never_told(const model::Fact& fact) {
   return std::holds_alternative<model::RecordsAppended>(fact) || std::holds_alternative<model::AcksAllAnswered>(fact) ||
          std::holds_alternative<model::ControlRequestApplied>(fact) ||
@@ -18,6 +18,7 @@ bool is_never_told(const model::Fact& fact) {
 
 StoryFacts::StoryFacts(const Plan& plan)
     : plan_(plan),
+      milestones_(plan.config),
       clients_(plan.config.node_count()),
       committed_(plan.config.partitions.size()),
       highest_(plan.config.partitions.size(), -1) {}
@@ -46,7 +47,8 @@ void StoryFacts::take_records(const RecordedFact& told, bool is_due, std::vector
 }
 
 void StoryFacts::take(const RecordedFact& told, std::vector<RecordedFact>& facts) {
-  if (is_never_told(told.fact)) return;
+  const bool is_milestone = milestones_.take(told);
+  if (is_never_told(told.fact) && !is_milestone) return;
   if (const auto* moved = std::get_if<model::HighWatermarkMoved>(&told.fact)) {
     const std::size_t partition = model::index(moved->partition);
     if (!moved->as_leader || moved->to <= highest_[partition]) return;
@@ -61,15 +63,18 @@ void StoryFacts::take(const RecordedFact& told, std::vector<RecordedFact>& facts
     const std::size_t partition = model::index(consumed->partition);
     const bool is_due = partition < asks.size() && asks[partition];
     if (is_due) asks[partition] = false;
-    return take_records<model::RecordsConsumed>(told, is_due, facts);
+    return take_records<model::RecordsConsumed>(told, is_due || is_milestone, facts);
   }
   const auto* cut = std::get_if<model::Truncated>(&told.fact);
   const auto* follows = std::get_if<model::BecameFollower>(&told.fact);
-  if (cut != nullptr || follows != nullptr) {
-    std::optional<RecordedFact>& committed =
-        committed_[model::index(cut != nullptr ? cut->partition : follows->partition)];
+  const auto keep_committed = [&](model::PartitionId partition) {
+    std::optional<RecordedFact>& committed = committed_[model::index(partition)];
     if (committed) facts.push_back(*std::exchange(committed, std::nullopt));
+  };
+  if (cut != nullptr || follows != nullptr) {
+    keep_committed(cut != nullptr ? cut->partition : follows->partition);
   } else if (const auto* from = std::get_if<model::FetchesFrom>(&told.fact)) {
+    keep_committed(from->partition);
     std::vector<bool>& asks = clients_[static_cast<std::size_t>(told.node)].asks;
     asks.resize(plan_.config.partitions.size(), false);
     asks[model::index(from->partition)] = true;

@@ -1,6 +1,7 @@
 // Keeps the facts that a story is told from. Most of a long run are facts that come with each record, and of those a
 // story needs few: the first acknowledgement after a silence, the last high watermark before a truncation or before a
-// broker begins to follow. So the memory does not grow while the cluster only writes and reads.
+// broker begins to follow or a consumer to fetch, and the milestones. So the memory does not grow while the cluster
+// only writes and reads.
 //
 // A silence or a truncation needs an earlier fact to be told. If that fact was not kept, it is added just before, with
 // its own earlier time. A client's fact is then added without records (count 0): it says when the client had its last
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "sim/kernel/plan.h"
+#include "sim/run/milestones.h"
 #include "sim/run/run.h"
 
 namespace sim {
@@ -37,6 +39,7 @@ class StoryFacts {
   void take_records(const RecordedFact& told, bool is_due, std::vector<RecordedFact>& facts);
 
   const Plan& plan_;
+  Milestones milestones_;
   std::vector<Client> clients_;  // by NodeId
   std::vector<std::optional<RecordedFact>>
       committed_;                       // by PartitionId: the highest high watermark of a leader, unkept

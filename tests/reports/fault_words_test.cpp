@@ -129,7 +129,7 @@ TEST_CASE("an operator's election says which kind it is, and whether there is an
   CHECK(story_of(elect.plan, outcome) == "ACT: elect a leader of t-0, unclean if need be [b2 already leads]\n");
 }
 
-TEST_CASE("an election that finds nobody is told by what is the case: the leader lives, stops or is dead") {
+TEST_CASE("an election that finds nobody is told by what is the case: the leader lives, stops or is gone") {
   using namespace model;
   const sim::RecordedFact failed{at_ms(20'000), kB1, ElectionFailed{kT0}};
   const sim::RecordedFact b3_leads{at_ms(9'000), kZooKeeper,
@@ -139,10 +139,10 @@ TEST_CASE("an election that finds nobody is told by what is the case: the leader
   CHECK(last_line(told_by_controller({b3_leads, failed})) ==
         "b1: t-0 leader stays b3: the preferred leader b2 is not in the isr\n");
   CHECK(last_line(told_by_controller({b3_leads, b2_is_gone, failed})) ==
-        "b1: t-0 leader stays b3: the preferred leader b2 is dead\n");
+        "b1: t-0 leader stays b3: the preferred leader b2 lost its session\n");
   const sim::RecordedFact alone{at_ms(9'000), kZooKeeper, PartitionStateChanged{80, kT0, {kB2, 1, {kB2}, 1}, 1}};
   CHECK(last_line(told_by_controller({alone, b2_is_gone, failed})) ==
-        "b1: t-0 stays without a leader: no member of isr b2 is alive\n");
+        "b1: t-0 stays without a leader: no member of isr b2 is available\n");
   Applied stop(FaultKind::stop);
   stop.recorded.applied.who = nodes({kB2});
   sim::Outcome outcome;

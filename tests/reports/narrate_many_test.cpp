@@ -50,6 +50,7 @@ struct Cluster {
     }
     return texts;
   }
+  std::string last_sentence() const { return reports::narrate(plan, outcome).back().plain.sentence; }
 };
 
 using Lines = std::vector<std::string>;
@@ -111,8 +112,9 @@ TEST_CASE("leaders that change for one reason are one line, whoever leads now") 
     const NodeId next = p % 2 == 0 ? kB2 : kB3;
     cluster.state(5'000, p, {led ? next : Cluster::leader_of(p), led ? 1 : 0, {kB2, kB3}, 1});
   }
-  check(cluster, Lines{"zk /brokers/ids/1 is gone", "b2 14 partitions: leader b2 b3 · isr without b1 -- b1 is dead",
-                       "b2 t-1 … t-38 (26 partitions) isr b2 b3 -- b1 is dead"});
+  check(cluster,
+        Lines{"zk /brokers/ids/1 is gone", "b2 14 partitions: leader b2 b3 · isr without b1 -- b1 lost its session",
+              "b2 t-1 … t-38 (26 partitions) isr b2 b3 -- b1 lost its session"});
 }
 
 TEST_CASE("what several brokers tell alike within a moment is one line, and later another") {
@@ -124,6 +126,20 @@ TEST_CASE("what several brokers tell alike within a moment is one line, and late
   cluster.tell(17'000, kB3, ZkConnectionLost{});
   check(cluster, Lines{"b1 loses its connection to ZooKeeper (b2 b3 too)  (× 2, until 5.950)",
                        "b3 loses its connection to ZooKeeper"});
+}
+
+TEST_CASE("the sentence of a merged line leaves out what happens later") {
+  Cluster cluster;
+  cluster.tell(5'000, kB1, ZkConnectionLost{});
+  cluster.tell(5'010, kB2, ZkConnectionLost{});
+  cluster.tell(5'900, kB3, ZkConnectionLost{});
+  CHECK(cluster.last_sentence().starts_with("b1 and b2 lose their connections to ZooKeeper."));
+}
+
+TEST_CASE("the sentence of a summed line counts the partitions and the records, and drops what differs") {
+  Cluster cluster;
+  for (int p = 0; p < 20; ++p) cluster.tell(5'000 + p * 10, kB1, Truncated{Cluster::id(p), 102 + p, 100 + p, 1});
+  CHECK(cluster.last_sentence() == "b1 truncates its logs of 20 partitions and drops 40 records in all.");
 }
 
 TEST_CASE("nothing joins a line across a later one about the same partition") {

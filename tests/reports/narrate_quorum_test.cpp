@@ -76,7 +76,8 @@ void check(const Story& story, const Lines& expected, sim::Time from = at_ms(0))
 
 TEST_CASE("a cluster in KRaft mode boots in two lines, told by the leader of the quorum") {
   check(Story(),
-        Lines{"c1 leads the metadata quorum, epoch 1 · followers c2 c3",
+        Lines{"c1 leads the metadata quorum, epoch 1 · followers c2 c3 -- stood at its election timeout: a new quorum "
+              "has no leader",
               "c1 t-0 leader b2, t-1 leader b1 · every isr full"},
         at_ms(-10'000));
 }
@@ -94,19 +95,22 @@ TEST_CASE("an election is told by who asks, who votes and who leads, not by who 
   story.tell(12'104, kB1, QuorumRoleChanged{QuorumRole::follower, 2, kC2, kNoNode});
   story.tell(12'110, kZooKeeper, LeaderChange{40, 2, kC2});
   story.tell(12'111, kC2, BelievesController{2});
-  check(story, Lines{"FAULT crash c1", "c2 candidate, epoch 2", "c3 votes for c2 in epoch 2",
-                     "c2 leads the metadata quorum, epoch 2 (was c1, epoch 1) · follower c3"});
+  check(story,
+        Lines{"FAULT crash c1", "c2 candidate, epoch 2 -- fetch timeout: no answer from c1 for 2 s",
+              "c3 votes for c2 in epoch 2", "c2 leads the metadata quorum, epoch 2 (was c1, epoch 1) · follower c3"});
 }
 
-TEST_CASE("elections that nobody wins are one line that grows") {
+TEST_CASE("elections that nobody wins are one line for the first and one that grows") {
   Story story;
   for (LeaderEpoch epoch = 2; epoch <= 9; ++epoch)
     story.tell(10'000 + epoch * 1'000, kC2, QuorumRoleChanged{QuorumRole::candidate, epoch, kNoNode, kC2});
-  check(story, Lines{"c2 candidate, epochs 2 to 9, until 19.000"});
+  const std::string timed_out = " -- fetch timeout: no answer from c1 for 2 s";
+  const std::string retries = "c2 candidate, epochs 3 to 9, until 19.000 -- no majority in epoch 2";
+  check(story, Lines{"c2 candidate, epoch 2" + timed_out, retries});
   story.tell(20'000, kC2, QuorumRoleChanged{QuorumRole::follower, 10, kC3, kNoNode});
   story.tell(30'000, kC2, QuorumRoleChanged{QuorumRole::candidate, 11, kNoNode, kC2});
-  check(story, Lines{"c2 candidate, epochs 2 to 9, until 19.000", "c2 learns that epoch 10 has begun, follower of c3",
-                     "c2 candidate, epoch 11"});
+  check(story, Lines{"c2 candidate, epoch 2" + timed_out, retries, "c2 learns that epoch 10 has begun, follower of c3",
+                     "c2 candidate, epoch 11 -- fetch timeout: no answer from c3 for 2 s"});
 }
 
 TEST_CASE("a deposed leader learns it; one without a majority resigns, and says so once") {
@@ -138,6 +142,19 @@ TEST_CASE("a process that comes back does not resign from what the one before it
   check(story, Lines{"FAULT crash c1", "ACT start c1"});
 }
 
+TEST_CASE("a candidate stands because its leader has resigned only if the news can have reached it") {
+  for (const bool is_cut : {false, true}) {
+    Story story;
+    if (is_cut) {
+      story.fault(sim::FaultKind::cut, 1'000, kC1);
+      story.outcome.faults.back().applied = {at_ms(1'000), 0, false, {}, {kC1}, {kC2}, ""};
+    }
+    story.tell(5'000, kC1, QuorumRoleChanged{QuorumRole::resigned, 1, kC1, kNoNode});
+    story.tell(5'010, kC2, QuorumRoleChanged{QuorumRole::candidate, 2, kNoNode, kC2});
+    CHECK(story.lines().back().ends_with(is_cut ? "no answer from c1 for 2 s" : "-- c1 has resigned"));
+  }
+}
+
 TEST_CASE("a refused vote always has its reason") {
   Story story;
   story.tell(5'000, kC3, QuorumRoleChanged{QuorumRole::unattached, 2, kNoNode, kC2});
@@ -154,7 +171,8 @@ TEST_CASE("a refused vote always has its reason") {
             "c2 refuses its pre-vote to c1 in epoch 1: it is a follower of c1",
             "c2 refuses its vote to c3 in epoch 1: the log of c3 ends earlier, at offset 41 of epoch 1, its own at 56 "
             "of epoch 1",
-            "c2 candidate, epoch 3", "c2 refuses its vote to c3 in epoch 3: it is a candidate itself",
+            "c2 candidate, epoch 3 -- fetch timeout: no answer from c1 for 2 s",
+            "c2 refuses its vote to c3 in epoch 3: it is a candidate itself",
             "c2 refuses its vote to c1 in epoch 2: epoch 3 has begun"});
 }
 

@@ -1,0 +1,226 @@
+// Lines about producers and consumers: when they wait, where they read, and what they give up.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "reports/story/narrator.h"
+#include "reports/text/words.h"
+
+namespace reports {
+namespace {
+
+// A broker that a consumer leaves again at once has not served it.
+constexpr model::Duration kReadersMoment = model::seconds(2);
+
+std::string reset_text(model::ResetReason reason) {
+  switch (reason) {
+    case model::ResetReason::no_position:
+      return "";
+    case model::ResetReason::out_of_range:
+      return "the leader's log does not hold its position";
+    case model::ResetReason::truncated:
+      return "the records before its position are not the leader's";
+  }
+  return "";
+}
+
+std::string reset_words(model::ResetReason reason) {
+  return reason == model::ResetReason::no_position    ? "[it has|they have] no position yet"
+         : reason == model::ResetReason::out_of_range ? "[its|their] position is outside the leader's log"
+                                                      : "the leader's log differs from what [it has|they have] read";
+}
+
+// The longest time between two batches of a producer for which nothing goes wrong.
+model::Duration usual_gap(const model::ProducerConfig& producer) {
+  return std::max(kSilence, producer.interval * 2 + producer.linger);
+}
+
+}  // namespace
+
+// A client that is slow for a while has one silence after the other. One line counts them.
+void Narrator::tell_silence(SilenceStory& silence, model::Duration length, std::string what, Wording plain) {
+  const bool repeats = silence.line && *silence.line >= since_fault_ && now_->at - length - silence.ended <= kSilence &&
+                       length <= silence.length * 2;
+  if (!repeats) {
+    silence = {say_for_now(what, std::move(plain)), std::move(what), length, now_->at, 1};
+    return;
+  }
+  silence.ended = now_->at;
+  story_.at(*silence.line).what =
+      fmt::format("{}  (× {}, until {})", silence.text, ++silence.times, seconds_text(now_->at.us));
+}
+
+// --- producers -----------------------------------------------------------------------------------
+
+void Narrator::operator()(const model::ProducerStarted&) {
+  ProducerStory& producer = producers_[producer_index(config_, now_->node)];
+  producer.started = producer.heard = now_->at;
+}
+
+void Narrator::operator()(const model::RecordsAcknowledged& f) {
+  ProducerStory& producer = producers_[producer_index(config_, now_->node)];
+  const model::ProducerConfig& settings = config_.producer(now_->node);
+  const model::Duration gap = now_->at - producer.heard.value_or(now_->at);
+  if (f.count > 0 && gap > usual_gap(settings)) {
+    const std::string silence = tenths(gap);
+    // With acks=0 nobody answers. A record counts as acknowledged when it is sent.
+    const bool only_sends = settings.acks == model::Acks::none;
+    const char* event = only_sends ? "can send records" : "gets acknowledgements";
+    if (producer.acknowledged) {
+      tell_silence(producer.silence, gap, fmt::format("acknowledged again after {} of silence", silence),
+                   {only_sends ? "<who> sends again" : "<who> is acknowledged again",
+                    fmt::format("The producer *<who> {} again*, after {} without any.", event, silence)});
+    } else {
+      tell_silence(producer.silence, gap, fmt::format("acknowledged for the first time, after {}", silence),
+                   {only_sends ? "<who> sends" : "<who> is acknowledged",
+                    fmt::format("The producer *<who> {} for the first time*, {} after its start.", event, silence)});
+    }
+  }
+  producer.heard = now_->at;
+  producer.acknowledged = true;
+}
+
+void Narrator::operator()(const model::RecordsFailed& f) {
+  ProducerStory& producer = producers_[producer_index(config_, now_->node)];
+  const bool continues = producer.failure_line && producer.error == f.error &&
+                         producer.outcome_unknown == f.outcome_unknown && now_->at - producer.failure_last <= kSilence;
+  if (!continues) {
+    producer.failure_line =
+        say_for_now("",
+                    {"<who> gives up on records",
+                     fmt::format("The producer *<who> gives up on records*, because {}.", error_words(f.error)),
+                     f.outcome_unknown ? "They may be in the log all the same." : ""},
+                    Ink::red);
+    producer.failures = 0;
+  }
+  producer.failures += f.count;
+  producer.error = f.error;
+  producer.outcome_unknown = f.outcome_unknown;
+  producer.failure_last = now_->at;
+  Draft& line = story_.at(*producer.failure_line);
+  line.what = fmt::format("gives up on {}: {}", counted(producer.failures, "record"), model::name_of(f.error));
+  if (now_->at > line.at) line.what += ", until " + seconds_text(now_->at.us);
+  if (f.outcome_unknown) line.what += " (may have been appended)";
+}
+
+// --- consumers -----------------------------------------------------------------------------------
+
+ConsumerStory& Narrator::consumer() { return consumers_[config_.consumer_index(now_->node)]; }
+
+void Narrator::operator()(const model::FetchesFrom& f) {
+  const auto after = facts_.begin() + static_cast<std::ptrdiff_t>(index_) + 1;
+  const auto next = std::find_if(after, facts_.end(), [&](const sim::RecordedFact& told) {
+    const auto* other = std::get_if<model::FetchesFrom>(&told.fact);
+    return other != nullptr && told.node == now_->node && other->partition == f.partition;
+  });
+  ReadingStory& story = consumer().reading[index(f.partition)];
+  if (next != facts_.end() && next->at - now_->at < kReadersMoment) {
+    ++story.turns;
+    return;
+  }
+  // It asks its leader now and then whether another replica would be better.
+  const std::int64_t turns = std::exchange(story.turns, 0);
+  if (std::exchange(story.broker, f.broker) == f.broker) return;
+  const bool is_served = std::any_of(after, next, [&](const sim::RecordedFact& told) {
+    const auto* consumed = std::get_if<model::RecordsConsumed>(&told.fact);
+    return consumed != nullptr && consumed->count > 0 && told.node == now_->node && consumed->partition == f.partition;
+  });
+  const std::string before =
+      turns > 2 ? fmt::format("after {} at other brokers", counted(turns, "failed attempt")) : "";
+  const std::optional<model::PartitionState>& state = partitions_[index(f.partition)].state;
+  const bool is_follower = state && state->leader != model::kNoNode && state->leader != f.broker;
+  const std::string label = "<who> [turns|turn] to <nodes>";
+  const std::string fetches = "The [consumer|consumers] *<who> [fetches|fetch] from <nodes>*";
+  const Wording plain(label, fmt::format("{}, {}<of>, starting at offset {}.", fetches,
+                                         is_follower                          ? "which is not the leader"
+                                         : state && state->leader == f.broker ? "the leader"
+                                                                              : "a replica",
+                                         f.offset));
+  const Wording plain_alike(label, fetches + "<for>.");
+  if (is_served) {
+    tell({.subjects = {config_.name_of(f.partition)},
+          .nodes = {name(f.broker)},
+          .what = fmt::format("reads from {} from offset {} on", name(f.broker), f.offset),
+          .why = before,
+          .alike = fmt::format("reads from {}", kNodes),
+          .plain = plain,
+          .plain_alike = plain_alike});
+  } else {
+    tell({.subjects = {config_.name_of(f.partition)},
+          .nodes = {name(f.broker)},
+          .what = fmt::format("asks {} for records from offset {} on", name(f.broker), f.offset),
+          .why = next != facts_.end() ? "gets none" : before,
+          .alike = fmt::format("asks {} for records", kNodes),
+          .plain = plain,
+          .plain_alike = plain_alike});
+  }
+}
+
+// A pause between two records is no silence if the producer is that slow, or had nothing to send until now.
+bool Narrator::has_waited(const model::RecordsConsumed& f, model::Duration silence) const {
+  const model::ConsumerConfig& reader = config_.consumer(now_->node);
+  const model::Duration gathering = reader.fetch_min_bytes > 1 ? reader.fetch_max_wait : model::Duration{};
+  if (!config_.is_producer(f.producer)) return silence > kSilence + gathering;
+  const model::ProducerConfig& writer = config_.producer(f.producer);
+  if (silence <= usual_gap(writer) + gathering) return false;
+  const std::optional<sim::Time>& started = producers_[producer_index(config_, f.producer)].started;
+  return !started || now_->at - (*started + writer.due_after(f.first_value)) > kSilence + writer.linger + gathering;
+}
+
+void Narrator::operator()(const model::RecordsConsumed& f) {
+  ConsumerStory& story = consumer();
+  const model::Duration gap = now_->at - story.heard.value_or(now_->at);
+  story.heard = now_->at;
+  if (f.count > 0 && has_waited(f, gap)) {
+    tell_silence(story.silence, gap, fmt::format("receives records again after {} of silence", tenths(gap)),
+                 {"<who> reads again",
+                  fmt::format("The consumer *<who> receives records again*, after {} without any.", tenths(gap))});
+  }
+  if (!is_milestone_) return;
+  const sim::Backlog& backlog = milestones_.backlog(now_->node, f.partition);
+  const std::string took = short_seconds(now_->at - backlog.began), label = "<who> [has|have] read the backlog";
+  const std::string has_read = "The [consumer|consumers] <who> [has|have] read the backlog<of>";
+  tell({.subjects = {config_.name_of(f.partition)},
+        .nodes = {name(f.broker)},
+        .what = fmt::format("has read its backlog of {} from {} in {}", kRecords, kNodes, took),
+        .alike = "has read its backlog",
+        .records = backlog.to - backlog.from,
+        .plain = {label, fmt::format("{}: <count> records from <nodes> *in {}*.", has_read, took)},
+        .plain_alike = Wording(label, has_read + ".")});
+}
+
+void Narrator::operator()(const model::PositionReset& f) {
+  const bool is_first = f.reason == model::ResetReason::no_position;
+  const auto wording = [&](const std::string& offset) {
+    if (is_first) {
+      return Wording("<who> [starts|start] to read",
+                     fmt::format("The [consumer|consumers] *<who> [starts|start] to read* <partitions>{}.", offset));
+    }
+    return Wording("<who> [resets its|reset their] position",
+                   fmt::format("The [consumer|consumers] *<who> [moves its|move their] position*{}<for>, because {}.",
+                               offset, reset_words(f.reason)));
+  };
+  tell({.subjects = {config_.name_of(f.partition)},
+        .what = is_first ? fmt::format("begins at offset {}", f.to)
+                         : fmt::format("continues at offset {}, not {}", f.to, f.from),
+        .why = reset_text(f.reason),
+        .alike = is_first ? "begins to read" : "continues at another offset",
+        .plain =
+            wording(is_first ? fmt::format(" at offset {}", f.to) : fmt::format(" from offset {} to {}", f.from, f.to)),
+        .plain_alike = wording("")});
+}
+
+void Narrator::operator()(const model::ConsumerFailed& f) {
+  const std::string why = f.reason == model::ResetReason::no_position ? "it has no position" : reset_text(f.reason);
+  tell({.subjects = {config_.name_of(f.partition)},
+        .what = "gives up: auto.offset.reset is none",
+        .why = why,
+        .ink = Ink::red,
+        .plain = {"<who> [gives|give] up",
+                  fmt::format("The [consumer|consumers] *<who> [stops|stop] with an error*, because {}.",
+                              reset_words(f.reason)),
+                  "auto.offset.reset=none forbids a reset."}});
+}
+
+}  // namespace reports
