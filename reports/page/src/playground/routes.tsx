@@ -4,6 +4,8 @@ import { Fragment, type JSX } from 'preact';
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import type { Engine } from '../engine/client.ts';
 import type { Embedded, EmbeddedScenario } from '../engine/requests.ts';
+import { Home } from '../lessons/home.tsx';
+import { LessonView } from '../lessons/lesson_view.tsx';
 import { decodeScenario } from './address.ts';
 import { Playground } from './playground.tsx';
 import { STARTER } from './starter.ts';
@@ -37,7 +39,9 @@ function viewOf(hash: string, { engine, embedded }: RoutesProps): JSX.Element {
     return scenario ? open(scenario) : <BadLink problem="The library of this page has no scenario with that name." />;
   }
   if (hash === '' && embedded.opening) return open(embedded.opening);
-  return open(STARTER);
+  const lesson = address.get('lesson');
+  if (lesson !== null) return <LessonView {...{ engine, embedded }} name={lesson} atQuestion={address.has('question')} />;
+  return address.has('new') ? open(STARTER) : <Home engine={engine} embedded={embedded} />;
 }
 
 export function Routes(props: RoutesProps): JSX.Element {

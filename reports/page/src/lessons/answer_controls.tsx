@@ -1,0 +1,56 @@
+// The controls with which a learner answers a question.
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { Json } from '../engine/requests.ts';
+import type { Question } from './requests.ts';
+import { TEXTS } from './texts.ts';
+
+interface AnswerProps {
+  question: Question;
+  onAnswer: (answer: Json) => void;
+}
+
+function SomeOf({ question, onAnswer }: AnswerProps): JSX.Element {
+  const [chosen, setChosen] = useState<string[]>([]);
+  const toggle = (name: string) => {
+    setChosen(question.options.filter((one) => chosen.includes(one) !== (one === name)));
+  };
+  return (
+    <>
+      {question.options.map((name) => (
+        <label key={name} class="btn second lesson-member">
+          <input type="checkbox" checked={chosen.includes(name)} onChange={() => { toggle(name); }} />{name}
+        </label>
+      ))}
+      <button class="btn" onClick={() => { onAnswer(chosen); }}>{TEXTS.answer}</button>
+    </>
+  );
+}
+
+function Typed({ question, onAnswer }: AnswerProps): JSX.Element {
+  const [typed, setTyped] = useState('');
+  const isNumber = question.kind === 'number';
+  const submit = (event: Event) => {
+    event.preventDefault();
+    onAnswer(isNumber ? Number(typed) : typed);
+  };
+  return (
+    <form class="lesson-typed" onSubmit={submit}>
+      <input type={isNumber ? 'number' : 'text'} min={0} required aria-label={TEXTS.yourAnswer} value={typed}
+        placeholder={TEXTS.yourAnswer} onInput={(event) => { setTyped(event.currentTarget.value); }} />
+      <button class="btn">{TEXTS.answer}</button>
+    </form>
+  );
+}
+
+export function AnswerControls({ question, onAnswer }: AnswerProps): JSX.Element {
+  if (question.kind === 'some_of') return <SomeOf question={question} onAnswer={onAnswer} />;
+  if (question.kind !== 'one_of') return <Typed question={question} onAnswer={onAnswer} />;
+  return (
+    <>
+      {question.options.map((option) => (
+        <button key={option} class="btn lesson-option" onClick={() => { onAnswer(option); }}>{option}</button>
+      ))}
+    </>
+  );
+}

@@ -1,0 +1,34 @@
+// The embedded lessons in their order. The first screen lists them without waiting for the engine.
+import { parse } from 'jsonc-parser';
+import type { Embedded, EmbeddedScenario } from '../engine/requests.ts';
+import { TEXTS } from './texts.ts';
+
+export interface Entry extends EmbeddedScenario {
+  isTopic: boolean;
+  /** Topics are counted from 1, and a longer lesson has the number of its file. */
+  number: number;
+  minutes: number;
+}
+
+interface LessonMember {
+  lesson: { minutes: number; course?: object };
+}
+
+/** Returns the topics of the course, and then the longer lessons. */
+export function contentsOf(embedded: Embedded): Entry[] {
+  const entries = embedded.lessons.map((file) => {
+    const { minutes, course } = (parse(file.text) as LessonMember).lesson;
+    return { ...file, minutes, isTopic: course !== undefined, number: parseInt(file.name, 10) };
+  }).sort((a, b) => a.number - b.number);
+  const topics = entries.filter((entry) => entry.isTopic).map((entry, at) => ({ ...entry, number: at + 1 }));
+  return [...topics, ...entries.filter((entry) => !entry.isTopic)];
+}
+
+export function labelOf({ isTopic, number }: Entry): string {
+  return isTopic ? TEXTS.topic(number) : TEXTS.lesson(number);
+}
+
+/** With `atQuestion`, the lesson opens at its first curtain instead of at the start of its run. */
+export function lessonAddress({ name }: Entry, atQuestion = false): string {
+  return `#lesson=${name}${atQuestion ? '&question' : ''}`;
+}

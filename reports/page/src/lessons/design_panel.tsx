@@ -1,0 +1,53 @@
+// A question that asks for an outage. The learner injects faults in the picture, or chooses a prepared outage.
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { Json } from '../engine/requests.ts';
+import { Panel } from '../stage/panel.tsx';
+import { Item, Popup } from '../stage/popup.tsx';
+import { clockText } from '../stage/words.ts';
+import type { Moves, Progress } from './progress.ts';
+import type { Question } from './requests.ts';
+import { ExplainedTitle } from './terms.tsx';
+import { TEXTS } from './texts.ts';
+
+interface DesignProps {
+  tag: string;
+  question: Question;
+  progress: Progress;
+  moves: Moves;
+  problem: string;
+}
+
+export function DesignPanel({ tag, question, progress: { design, ran }, moves, problem }: DesignProps): JSX.Element {
+  const [isChoosing, setChoosing] = useState(false);
+  const actions = (
+    <>
+      <button class="btn" disabled={design.length === 0} onClick={() => { moves.answer(design); }}>{TEXTS.check}</button>
+      <button class="btn second" onClick={() => { setChoosing(true); }}>{TEXTS.choose}</button>
+      {isChoosing && (
+        <Popup label={TEXTS.chooseDesign} onClose={() => { setChoosing(false); }}>
+          {question.designs?.map(({ label, json }) => (
+            <Item key={label} title={label} onClick={() => {
+              setChoosing(false);
+              moves.design(JSON.parse(json) as Json[]);
+            }} />
+          ))}
+        </Popup>
+      )}
+    </>
+  );
+  return (
+    <Panel tag={tag} actions={actions}>
+      <ExplainedTitle text={question.ask} />
+      {design.length === 0 && <p>{TEXTS.designHint}</p>}
+      {design.length > 0 && ran.faults.filter(({ index }) => index >= 0).map(({ index, text, at }) => (
+        <p key={index} class="lesson-fault">
+          {at === undefined ? text : TEXTS.faultAt(text, clockText(at))}
+          <button aria-label={TEXTS.remove(text)}
+            onClick={() => { moves.design(design.filter((_, one) => one !== index)); }}>×</button>
+        </p>
+      ))}
+      {problem && <p role="alert">{problem}</p>}
+    </Panel>
+  );
+}

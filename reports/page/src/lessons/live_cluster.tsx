@@ -1,0 +1,75 @@
+// The picture on the first screen: a healthy cluster that keeps writing records until the visitor breaks it.
+import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import type { RunData, Target } from '../data.ts';
+import type { Engine } from '../engine/client.ts';
+import type { Embedded } from '../engine/requests.ts';
+import { Cluster } from '../picture/cluster.tsx';
+import { addressOf } from '../playground/address.ts';
+import { FaultMenu } from '../playground/fault_menu.tsx';
+import { type FaultMembers, timeAfter, withEdits, withFault } from '../playground/scenario_text.ts';
+import { cursorAt, cursorAtTime } from '../stage/cursor.ts';
+import { clockText, SECOND } from '../stage/words.ts';
+import { answerOf } from './progress.ts';
+import { TEXTS } from './texts.ts';
+
+const MOMENT_MS = 800;
+/** The loop starts when the logs already hold a few records. */
+const LOOP_START = 6 * SECOND;
+
+interface LiveProps {
+  engine: Engine;
+  embedded: Embedded;
+  /** A scenario. The picture shows its cluster without its faults. */
+  scenario: string;
+}
+
+function Loop({ embedded, text, data }: { embedded: Embedded; text: string; data: RunData }): JSX.Element {
+  const first = cursorAtTime(data, LOOP_START).moment;
+  const [moment, setMoment] = useState(first);
+  const [isPlaying, setPlaying] = useState(!matchMedia('(prefers-reduced-motion: reduce)').matches);
+  const [menu, setMenu] = useState<{ target: Target; place: DOMRect }>();
+  useEffect(() => {
+    if (!isPlaying || menu) return undefined;
+    const timer = setTimeout(setMoment, MOMENT_MS, moment + 2 < data.moments.length ? moment + 1 : first);
+    return () => { clearTimeout(timer); };
+  }, [isPlaying, menu, moment]);
+  const breakIt = async (members: FaultMembers) => {
+    const at = timeAfter(data, moment);
+    location.hash = await addressOf(withFault(text, members, at, data.until), at);
+  };
+  const { t, line, says } = data.moments[moment];
+  return (
+    <>
+      <div class="live-head">
+        <time>{clockText(t)}</time>
+        <p>{line < 0 ? says : data.story[line].sentence}</p>
+        <span>{TEXTS.liveHint}</span>
+        <button class="quiet" onClick={() => { setPlaying(!isPlaying); }}>{isPlaying ? TEXTS.pause : TEXTS.play}</button>
+      </div>
+      <div class="live-picture">
+        <Cluster data={data} moment={moment} picked={menu?.target}
+          onPick={(target, place) => { setMenu({ target, place }); }} />
+      </div>
+      {menu && (
+        <FaultMenu kinds={embedded.catalogue.faults} data={data} row={cursorAt(data, moment).row} {...menu}
+          onFault={(members) => void breakIt(members)} onClose={() => { setMenu(undefined); }} />
+      )}
+    </>
+  );
+}
+
+export function LiveCluster({ engine, embedded, scenario }: LiveProps): JSX.Element {
+  const [text] = useState(() => withEdits(scenario, [{ path: ['faults'] }, { path: ['$schema'] }]));
+  const [data, setData] = useState<RunData | Error>();
+  useEffect(() => {
+    engine.ask('run', { text }).then(answerOf).then(({ run }) => { setData(run); }, (error: unknown) => {
+      setData(error as Error);
+    });
+  }, []);
+  return (
+    <section class="live" aria-label={TEXTS.livePicture}>
+      {data instanceof Error ? <p role="alert">{data.message}</p> : data && <Loop {...{ embedded, text, data }} />}
+    </section>
+  );
+}

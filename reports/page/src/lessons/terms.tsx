@@ -1,0 +1,64 @@
+// Terms of the glossary, explained where a text uses them.
+import { type ComponentChildren, createContext, type JSX } from 'preact';
+import { useContext, useState } from 'preact/hooks';
+import { Popup } from '../stage/popup.tsx';
+import type { Term } from './requests.ts';
+import { TEXTS } from './texts.ts';
+
+interface OpenTerm {
+  term: Term;
+  place: DOMRect;
+}
+
+const Glossary = createContext<{ terms: Term[]; open: (term: OpenTerm) => void }>({ terms: [], open: () => undefined });
+
+export function WithGlossary({ terms, children }: { terms: Term[]; children: ComponentChildren }): JSX.Element {
+  const [opened, open] = useState<OpenTerm>();
+  const close = () => {
+    open(undefined);
+  };
+  return (
+    <Glossary.Provider value={{ terms, open }}>
+      {children}
+      {opened && (
+        <Popup label={opened.term.name} near={opened.place} onClose={close}>
+          <p class="lesson-meaning"><b>{opened.term.name}</b> {opened.term.meaning}</p>
+          <button class="quiet" onClick={close}>{TEXTS.close}</button>
+        </Popup>
+      )}
+    </Glossary.Provider>
+  );
+}
+
+/** The first use of each term, in the order of the text. A dot between letters joins a setting's name into one word. */
+export function usesIn(text: string, terms: Term[]): { term: Term; from: number; to: number }[] {
+  const uses = terms.flatMap((term) => {
+    const words = term.words.map((word) => word.replaceAll('.', '\\.')).join('|');
+    const found = new RegExp(`(?<![\\w.])(?:${words})s?(?!\\.?\\w)`, 'i').exec(text);
+    return found ? [{ term, from: found.index, to: found.index + found[0].length }] : [];
+  }).sort((a, b) => a.from - b.from);
+  return uses.filter((use, at) => uses.slice(0, at).every((before) => before.to <= use.from));
+}
+
+/** A text in which each term is a button that shows its meaning. */
+export function Explained({ text }: { text: string }): JSX.Element {
+  const { terms, open } = useContext(Glossary);
+  const uses = usesIn(text, terms);
+  return (
+    <>
+      {uses.map(({ term, from, to }, at) => [
+        text.slice(at === 0 ? 0 : uses[at - 1].to, from),
+        <button key={term.name} class="lesson-term" title={term.meaning} aria-haspopup="dialog" onClick={(event) => {
+          open({ term, place: event.currentTarget.getBoundingClientRect() });
+        }}>{text.slice(from, to)}</button>,
+      ])}
+      {text.slice(uses.at(-1)?.to ?? 0)}
+    </>
+  );
+}
+
+const LONG_TITLE = 70;
+
+export function ExplainedTitle({ text }: { text: string }): JSX.Element {
+  return <h2 class={text.length > LONG_TITLE ? 'long' : undefined}><Explained text={text} /></h2>;
+}
