@@ -14,7 +14,7 @@ namespace playground {
 inline constexpr std::size_t kScenarioBytesMax = 100'000;
 inline constexpr std::size_t kNodesMax = 100;  // servers and clients together
 inline constexpr std::size_t kPartitionsMax = 1'000;
-inline constexpr std::uint64_t kEventsMax = 500'000;
+inline constexpr std::uint64_t kEventsMax = 250'000;
 
 // Returns a problem if the text is too long. Call this function before parsing the text.
 ProblemList check_text_size(std::string_view text);

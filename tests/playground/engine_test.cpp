@@ -164,7 +164,7 @@ TEST_CASE("a scenario at a limit runs, and a scenario beyond a limit is refused"
 
   Json endless = small("kraft");
   endless.set("until", "24h");
-  CHECK(refusal(endless.dump()).starts_with("The run reaches the playground's limit of 500,000 events at "));
+  CHECK(refusal(endless.dump()).starts_with("The run reaches the playground's limit of 250,000 events at "));
 }
 
 TEST_CASE("the loader accepts every fault that the catalogue offers, and refuses the modes that it leaves out") {
