@@ -3,11 +3,12 @@ import { useState } from 'preact/hooks';
 import type { RunData, Target } from '../data.ts';
 import { BoardHead } from './board_head.tsx';
 import { columnsOf } from './columns.ts';
+import { useFit } from './fit.ts';
 import { Others, othersOf, Tiles } from './others.tsx';
 import { ReplicaRow } from './replica_row.tsx';
-import { type Board, boardAt, frameAt } from './scene.ts';
+import { boardAt, frameAt } from './scene.ts';
 import { classes, serverOf, type Sight, SightContext } from './sight.ts';
-import { Gap, gridLineOf, Lines } from './traffic.tsx';
+import { Gap, gapsOf, gridLineOf, Lines } from './traffic.tsx';
 import './cluster.css';
 import './log.css';
 import './traffic.css';
@@ -22,17 +23,6 @@ export interface ClusterProps {
   picked?: Target;
 }
 
-/**
- * The height that the picture needs, in ems. The style sheet chooses the font size by it. Only lasting things count, so
- * that the picture keeps its size while messages come and go.
- */
-function emsNeeded({ data, frame }: Sight, board: Board, others: number): number {
-  const rows = board.rows.reduce((sum, { ghosts, clients = [] }) =>
-    sum + 1.75 + Math.max(6.3 + 2 * ghosts.length, 1.6 + 2.1 * clients.length), 0);
-  const tiles = data.scene.hasTiles ? 0.8 + 2.2 * Math.ceil(data.nodes.length / 40) : 0;
-  return 0.6 + rows + 2.7 * Math.ceil(others / 5) + tiles + 2 * (frame.alarms?.length ?? 0);
-}
-
 /** Draws the cluster at one moment. The picture fills its parent's width, and its height if there is room. */
 export function Cluster({ data, moment, onPick, picked }: ClusterProps): JSX.Element {
   const { scene } = data;
@@ -45,17 +35,19 @@ export function Cluster({ data, moment, onPick, picked }: ClusterProps): JSX.Ele
   const board = boardAt(scene, index, moment);
   const isQuorum = scene.hasQuorum && index === scene.partitions.length;
   const arrived = index === frame.board ? frame.messages ?? [] : [];
-  const pending = (board.messages ?? []).filter((one) => !arrived.some(({ from, to }) => from === one.from && to === one.to));
+  const pending = (board.messages ?? [])
+    .filter((one) => !arrived.some(({ from, to }) => from === one.from && to === one.to));
   const sight: Sight = { data, moment, frame, messages: [...arrived, ...pending], onPick, picked };
   const columns = columnsOf(board.edges);
   const others = othersOf(sight, index, board);
-  const gaps = Math.max(1, board.rows.length - 1);
-  const isCrowded = board.rows.reduce((sum, { clients = [] }) => sum + clients.length, 0) > 1;
+  const gaps = gapsOf(sight, board);
+  const drawing = useFit([data.fingerprint, isQuorum, board.rows.length]);
+  const isCrowded = board.rows.flatMap(({ clients = [] }) => clients).filter(({ reads }) => !reads).length > 2;
   const isRegistryStopped = !isQuorum && frame.registry >= 0 && serverOf(sight, frame.registry).look !== 'plain';
   return (
     <SightContext.Provider value={sight}>
       <div class="cluster">
-        <div class={classes('drawing', isCrowded && 'crowded')} style={{ '--ems': emsNeeded(sight, board, others.length) }}>
+        <div class={classes('drawing', isCrowded && 'crowded')} ref={drawing}>
           {frame.alarms?.map((text) => <p key={text} class="pill loss">{text}</p>)}
           <div class="board" role="group" aria-label={board.summary}>
             <i class={classes('lead-panel', isRegistryStopped && 'stopped')}
@@ -65,7 +57,7 @@ export function Cluster({ data, moment, onPick, picked }: ClusterProps): JSX.Ele
             {board.rows.map((row, i) => (
               <Fragment key={row.node}>
                 <ReplicaRow {...{ row, columns, isQuorum }} line={gridLineOf(i)} />
-                {i < gaps && <Gap board={board} gap={i} />}
+                {gaps[i] && <Gap board={board} gap={i}>{gaps[i]}</Gap>}
               </Fragment>
             ))}
             <Lines board={board} />

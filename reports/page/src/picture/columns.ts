@@ -1,7 +1,7 @@
 // Where the columns of a board stand. All logs of a board share them.
 
 /** A log is at least this many records wide, so that cells stay in place while a short log grows. */
-const ROOM = 17;
+const ROOM = 16;
 const FOLD_WIDTH = 2;
 
 export interface Columns {

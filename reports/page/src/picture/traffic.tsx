@@ -1,11 +1,13 @@
 // Messages and faulty links. Their words stand in the gaps between the rows, and lines join the rows that they connect.
 import type { JSX } from 'preact';
 import { Bolt, Pick } from './pick.tsx';
-import type { Board, Link, Message } from './scene.ts';
+import type { Board, Link, Message, Row } from './scene.ts';
 import { classes, joins, linkTarget, nameOf, type Sight, useSight } from './sight.ts';
 
 const LINES_MAX = 9;
 const LANES = 3;
+/** About this many letters fit on one line of a gap. */
+const GAP_LETTERS = 118;
 
 /** The grid's first line is the ruler. Rows and gaps alternate after it. */
 export const gridLineOf = (row: number): number => 2 + 2 * row;
@@ -60,18 +62,34 @@ function LinkButton({ board, gap }: { board: Board; gap: number }): JSX.Element 
   );
 }
 
-export function Gap({ board, gap }: { board: Board; gap: number }): JSX.Element {
-  const { messages, frame } = useSight();
-  const hasLoss = ({ note, ghosts }: Board['rows'][number]) =>
-    [note, ...ghosts.map((ghost) => ghost.note)].some((one) => one?.tone === 'bad');
-  const losses = gap === gapOf(board, board.rows.findIndex(hasLoss), -1) ? board.losses : [];
+/** The words of each gap. Words that find their own gap full go to the emptiest gap. */
+export function gapsOf({ messages, frame }: Sight, board: Board): JSX.Element[][] {
+  const gaps = board.rows.slice(0, Math.max(1, board.rows.length - 1)).map((): JSX.Element[] => []);
+  const letters = gaps.map(() => 0);
+  const add = (wanted: number, length: number, pill: JSX.Element) => {
+    const fewest = Math.min(...letters);
+    const moves = letters[wanted] > fewest && letters[wanted] + length > GAP_LETTERS;
+    const gap = moves ? letters.indexOf(fewest) : wanted;
+    letters[gap] += length;
+    gaps[gap]?.push(pill);
+  };
+  const hasLoss = ({ spans, ghosts }: Row) =>
+    [...spans, ...ghosts.flatMap((ghost) => ghost.spans)].some(([, , look]) => look === 'lost');
+  const addMessage = (message: Message) =>
+    add(gapOfMessage(board, message), message.text.length + (message.waits ? 26 : 15), <MessagePill message={message} />);
+  messages.filter(({ waits }) => !waits).forEach(addMessage);
+  for (const text of board.losses ?? []) {
+    add(gapOf(board, board.rows.findIndex(hasLoss), -1), text.length + 4, <p class="pill loss">{text}</p>);
+  }
+  messages.filter(({ waits }) => waits).forEach(addMessage);
+  for (const link of frame.links) add(gapOfLink(board, link), link.text.length + 6, <LinkPill link={link} />);
+  return gaps;
+}
+
+export function Gap({ board, gap, children }: { board: Board; gap: number; children: JSX.Element[] }): JSX.Element {
   return (
     <div class="gap" style={{ gridRow: gridLineOf(gap) + 1 }}>
-      <div class="pills">
-        {messages.map((one, i) => gapOfMessage(board, one) === gap && <MessagePill key={i} message={one} />)}
-        {frame.links.map((link) => gapOfLink(board, link) === gap && <LinkPill key={link.text} link={link} />)}
-        {losses?.map((text) => <p key={text} class="pill loss">{text}</p>)}
-      </div>
+      <div class="pills">{children}</div>
       <LinkButton {...{ board, gap }} />
     </div>
   );
