@@ -1,40 +1,41 @@
-// Ranks the lines of a story by how well their picture shows the point of the run.
+// Ranks the moments of a run by how well their picture shows the point of the run.
 #include <algorithm>
 #include <map>
 
+#include "model/invariants/invariant.h"
 #include "reports/scene/moments.h"
 
 namespace reports::scene {
 namespace {
 
-constexpr int kWeightOfHarm = 1'000, kWeightOfZombie = 72, kWeightOfFault = 10, kBonusOfExpectation = 20;
+constexpr int kWeightOfLoss = 1'000, kWeightOfCatchingUp = 62, kWeightOfRoutine = 50;
 
 // A rare outcome weighs more than the steps that every failover has.
 class FactScale {
  public:
-  int operator()(const model::RecordLost&) const { return kWeightOfHarm; }
-  int operator()(const model::InvariantViolated&) const { return kWeightOfHarm; }
+  int operator()(const model::RecordLost&) const { return kWeightOfLoss; }
+  int operator()(const model::InvariantViolated&) const { return kWeightOfLoss + 1; }
   int operator()(const model::QuorumFailed&) const { return 90; }
   int operator()(const model::StartFailed&) const { return 85; }
   int operator()(const model::ConsumerFailed&) const { return 85; }
   int operator()(const model::PositionReset& f) const { return f.reason == model::ResetReason::no_position ? 5 : 80; }
   int operator()(const model::ControllerMoved&) const { return 80; }
   int operator()(const model::MetadataSnapshot& f) const { return f.loaded ? 78 : 5; }
-  int operator()(const model::VoteAnswered& f) const { return f.granted ? 30 : 70; }
-  int operator()(const model::Truncated& f) const { return f.from > f.to ? 68 : 0; }
+  int operator()(const model::VoteAnswered& f) const { return f.granted ? 15 : 48; }
+  int operator()(const model::Truncated& f) const { return f.from > f.to ? 66 : 0; }
   int operator()(const model::MetadataTruncated&) const { return 68; }
   int operator()(const model::ElectionFailed&) const { return 66; }
   int operator()(const model::NotEnoughReplicas&) const { return 65; }
   int operator()(const model::RecordsFailed&) const { return 62; }
   int operator()(const model::LogLost&) const { return 61; }
   int operator()(const model::VotersChanged&) const { return 60; }
-  int operator()(const model::ControllerRaceLost&) const { return 52; }
+  int operator()(const model::ControllerRaceLost&) const { return 44; }
   int operator()(const model::ControllerElected&) const { return 50; }
   int operator()(const model::AssignmentChanged&) const { return 48; }
   int operator()(const model::IsrChangeRefused&) const { return 44; }
   int operator()(const model::IsrShrinkProposed&) const { return 42; }
   int operator()(const model::FetchesFrom&) const { return 35; }
-  int operator()(const model::ReadReplicaPreferred&) const { return 35; }
+  int operator()(const model::ReadReplicaPreferred&) const { return 15; }
   int operator()(const model::QuorumRoleChanged& f) const { return f.role == model::QuorumRole::leader ? 50 : 25; }
   int operator()(const model::RequestFenced& f) const {
     if (f.error == model::ErrorCode::stale_controller_epoch) return 80;
@@ -66,28 +67,80 @@ bool is_named_by_expectation(const sim::Plan& plan, const sim::RecordedFact& tol
   });
 }
 
+int weight_of(Drama drama) {
+  switch (drama) {
+    case Drama::none:
+      return 0;
+    case Drama::stuck:
+      return 84;
+    case Drama::zombie:
+      return 92;
+    case Drama::wrong_log:
+      return kWeightOfLoss - 1;
+  }
+  return 0;
+}
+
+int weight_of(const sim::Plan& plan, const FactScale& scale, const sim::RecordedFact& told) {
+  using namespace model;
+  // Nearly every scenario expects these facts, so expecting them says less about its point.
+  constexpr FactSet kUsual = facts_of<PartitionStateChanged, BrokerChanged, ControllerElected, QuorumRoleChanged,
+                                      ZkSessionClosed, BrokerRegistered, Truncated, IsrShrinkProposed, FetchesFrom>();
+  const int weight = std::visit(scale, told.fact);
+  if (weight >= kWeightOfLoss || !is_named_by_expectation(plan, told)) return weight;
+  return weight + (contains(kUsual, told.fact.index()) ? 15 : 35);
+}
+
+// A run without a telling line is shown at work: at the last read from a follower, or else at the last write.
+std::size_t busy_moment(const sim::Outcome& outcome, const std::vector<Moment>& moments) {
+  std::optional<std::size_t> read, written;
+  model::NodeId leader = model::kNoNode;
+  for (std::size_t i = 0; i < moments.size(); ++i) {
+    if (!moments[i].fact) continue;
+    const sim::RecordedFact& told = outcome.facts[*moments[i].fact];
+    if (const auto* appended = std::get_if<model::RecordsAppended>(&told.fact)) {
+      written = i;
+      if (appended->as_leader) leader = told.node;
+    }
+    const auto* consumed = std::get_if<model::RecordsConsumed>(&told.fact);
+    if (consumed != nullptr && leader != model::kNoNode && consumed->broker != leader) read = i;
+  }
+  return read.value_or(written.value_or(moments.size() - 1));
+}
+
 }  // namespace
 
 std::size_t key_moment(const sim::Plan& plan, const sim::Outcome& outcome, const std::vector<Line>& lines,
                        const std::vector<Moment>& moments) {
   constexpr std::size_t kFactsWeighed = 4;  // a line may sum up thousands of facts of one kind
+  const auto fault = std::find_if(outcome.faults.begin(), outcome.faults.end(),
+                                  [](const sim::RecordedFault& one) { return one.applied.at.us >= 0; });
+  const bool has_fault = fault != outcome.faults.end();
+  const sim::Time from = has_fault ? fault->applied.at : sim::Time{0};
   FactScale scale;
-  std::size_t noted = 0, key = moments.size() - 1;
-  int best = kWeightOfFault - 1;
-  for (std::size_t i = 0; i < moments.size() && best < kWeightOfHarm; ++i) {
+  std::size_t noted = 0, key = busy_moment(outcome, moments);
+  int best = has_fault ? 0 : kWeightOfRoutine;
+  for (std::size_t i = 0; i < moments.size(); ++i) {
     const Moment& moment = moments[i];
-    if (!moment.line) continue;
-    const Line& line = lines[*moment.line];
-    for (; noted < outcome.facts.size() && outcome.facts[noted].at < line.at; ++noted) {
+    for (; noted < outcome.facts.size() && outcome.facts[noted].at < moment.at; ++noted) {
       scale.note(outcome.facts[noted].fact);
     }
-    int weight = moment.has_zombie ? kWeightOfZombie : kWeightOfFault;
-    for (std::size_t k = 0; k < std::min(line.facts.size(), kFactsWeighed); ++k) {
-      const sim::RecordedFact& told = outcome.facts[line.facts[k]];
-      const int own = std::max(std::visit(scale, told.fact), moment.has_zombie ? kWeightOfZombie : 0);
-      weight = std::max(weight, own + (is_named_by_expectation(plan, told) ? kBonusOfExpectation : 0));
+    int weight = 0;
+    if (moment.line) {
+      const std::vector<std::size_t>& facts = lines[*moment.line].facts;
+      for (std::size_t k = 0; k < std::min(facts.size(), kFactsWeighed); ++k) {
+        weight = std::max(weight, weight_of(plan, scale, outcome.facts[facts[k]]));
+      }
+      // A line without facts counts a little.
+      const int drama = moment.drama == Drama::wrong_log ? 0 : weight_of(moment.drama);
+      weight = std::max({weight, 1, drama});
+    } else if (i + 1 == moments.size()) {
+      weight = moment.drama == Drama::wrong_log ? weight_of(moment.drama) : 0;
+    } else if (moment.fact && std::holds_alternative<model::BecameFollower>(outcome.facts[*moment.fact].fact)) {
+      // The story has no line for a follower that begins to catch up.
+      weight = is_named_by_expectation(plan, outcome.facts[*moment.fact]) ? kWeightOfCatchingUp : 0;
     }
-    if (weight <= best || (line.at.us < 0 && weight < kWeightOfHarm)) continue;
+    if (weight <= best || (moment.at < from && weight < kWeightOfLoss)) continue;
     best = weight;
     key = i;
   }

@@ -13,8 +13,8 @@ namespace {
 using model::Offset;
 
 // Widths in records. A fold is as wide as two records, so it always holds more than two.
-constexpr Offset kRoom = 17, kFoldWidth = 2;
-constexpr std::size_t kEpochsMarked = 6;
+constexpr Offset kRoom = 16, kFoldWidth = 2;
+constexpr std::size_t kEpochsMarked = 6, kUnfoldedMax = 7;
 
 Offset width_of(const std::vector<Offset>& edges) {
   Offset width = 0;
@@ -208,7 +208,9 @@ class LogPainter {
     const Offset end = log.copy->records().end();
     if (leading() == nullptr || !log.should_catch_up || leading()->end() <= end) return;
     for (std::size_t i = column(end); i < column(leading()->end()); ++i) add_cell(row.spans, i, 0, "missing", {});
-    if (!row.note) row.note = {column(end), counted(leading()->end() - end, "record") + " behind"};
+    // A healthy follower is one record behind all the time.
+    if (!row.note && leading()->end() - end > 1)
+      row.note = {column(end), counted(leading()->end() - end, "record") + " behind"};
   }
 
   const model::ClusterConfig& config_;
@@ -232,7 +234,9 @@ std::vector<Offset> fold_columns(std::vector<Offset> needed, const std::vector<O
   std::sort(edges.begin(), edges.end());
   edges.erase(std::unique(edges.begin(), edges.end()), edges.end());
   for (const Offset offset : wanted) try_edge(edges, offset);
-  while (unfold_once(edges)) {
+  // A long log shows only a few records beside each edge, because more would distract from the edges.
+  const std::size_t rounds = edges.back() <= kRoom ? static_cast<std::size_t>(kRoom) : kUnfoldedMax;
+  for (std::size_t round = 0; round < rounds && unfold_once(edges); ++round) {
   }
   for (std::size_t i = edges.size(); i-- > 1;) {
     if (edges[i] - edges[i - 1] == kFoldWidth)

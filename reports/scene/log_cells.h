@@ -13,8 +13,8 @@
 namespace reports::scene {
 
 // Returns the edges of the columns, from 0 to the largest offset that is given. Each offset of `needed` is an edge.
-// The offsets of `wanted` become edges in their order, as long as there is room. The remaining room goes to single
-// records next to the edges. Up to 17 records, every record has a column.
+// The offsets of `wanted` become edges in their order, as long as there is room. The remaining room goes to a few
+// single records next to the edges. Up to 16 records, every record has a column.
 std::vector<model::Offset> fold_columns(std::vector<model::Offset> needed, const std::vector<model::Offset>& wanted);
 std::size_t column_at(const std::vector<model::Offset>& edges, model::Offset offset);
 
@@ -27,7 +27,7 @@ struct DrawnLog {
   const LogCopy* copy = nullptr;
   model::Offset start = 0;  // a snapshot has replaced the records before it
   model::Offset high_watermark = model::kUnknownOffset;
-  bool is_on_disk = false;  // its process is down
+  bool is_on_disk = false;  // no running process has opened it
   bool is_leader = false;   // its log is the one that counts
   bool should_catch_up = true;
   std::vector<model::Offset> readers = {};

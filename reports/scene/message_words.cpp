@@ -174,7 +174,10 @@ std::optional<MessageView> message_of(const model::ClusterConfig& config, const 
   return MessageView{event.peer, event.node, std::move(text)};
 }
 
-std::optional<MessageView> answer_of(model::NodeId teller, const model::Fact& fact) {
+std::optional<MessageView> answer_of(model::NodeId teller, const model::Fact& fact, model::NodeId sender) {
+  if (std::holds_alternative<model::NotEnoughReplicas>(fact) && sender != model::kNoNode) {
+    return MessageView{teller, sender, "Refused: not_enough_replicas"};
+  }
   if (const auto* vote = std::get_if<model::VoteAnswered>(&fact)) {
     return MessageView{teller, vote->candidate, std::string(vote_words(vote->reason))};
   }

@@ -14,8 +14,9 @@ namespace reports::scene {
 std::optional<MessageView> message_of(const model::ClusterConfig& config, const sim::EventView& event,
                                       std::optional<model::PartitionId> partition);
 
-// The answer that a node sends when it tells this fact: a vote, or the refusal of a request.
-std::optional<MessageView> answer_of(model::NodeId teller, const model::Fact& fact);
+// The answer that a node sends when it tells this fact: a vote, or the refusal of a request. `sender` has sent
+// the message that led to the fact, or is kNoNode.
+std::optional<MessageView> answer_of(model::NodeId teller, const model::Fact& fact, model::NodeId sender);
 
 std::string vote_request_words(model::LeaderEpoch epoch, model::Offset log_end, bool is_pre_vote);
 

@@ -45,19 +45,20 @@ std::optional<std::size_t> fault_of_line(const sim::Plan& plan, const sim::Outco
   return std::nullopt;
 }
 
+// The partition that gets the first record, so that the picture does not begin with a log that stays empty.
+std::size_t first_board_of(const sim::Outcome& outcome, const Boards& boards) {
+  for (const sim::RecordedFact& told : outcome.facts) {
+    const auto* appended = std::get_if<model::RecordsAppended>(&told.fact);
+    if (const auto board = appended == nullptr ? std::nullopt : boards.of(appended->partition)) return *board;
+  }
+  return 0;
+}
+
 // Follows the story from board to board. It stays on a board as long as the lines can be seen there.
 class SubjectFinder {
  public:
-  SubjectFinder(const sim::Plan& plan, const Boards& boards) : plan_(plan), boards_(boards) {
-    for (const model::ProducerConfig& producer : plan.config.producers) {
-      const std::int32_t number = producer.partitions.empty() ? 0 : producer.partitions.front();
-      const std::optional<std::size_t> board = boards.of(plan.config.partition_of(producer.topic, number));
-      if (!board) continue;
-      partition_ = *board;
-      break;
-    }
-    board_ = partition_;
-  }
+  SubjectFinder(const sim::Plan& plan, const Boards& boards, std::size_t first_board)
+      : plan_(plan), boards_(boards), board_(first_board), partition_(first_board) {}
 
   std::size_t board() const { return board_; }
 
@@ -120,10 +121,14 @@ void show_summed_up_steps(const sim::CausalRun& run, const Line& line, std::size
 }
 
 std::vector<Moment> stops_of(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
-                             const Boards& boards) {
+                             const Boards& boards, std::size_t first_board) {
   std::vector<Moment> stops;
   std::vector<bool> has_own_step;
-  SubjectFinder subject(plan, boards);
+  SubjectFinder subject(plan, boards, first_board);
+  const auto created = std::find_if(run.outcome.facts.begin(), run.outcome.facts.end(), [](const auto& told) {
+    return std::holds_alternative<model::TopicCreated>(told.fact);
+  });
+  const sim::Time first_topic = created == run.outcome.facts.end() ? plan.until : created->at;
   std::size_t next_fault = 0;
   for (const Line& line : lines) {
     Moment stop{.at = line.at, .line = stops.size()};
@@ -139,7 +144,9 @@ std::vector<Moment> stops_of(const sim::Plan& plan, const sim::CausalRun& run, c
       steps = steps_with_fact(run, line.facts.front());
     }
     stop.steps = steps ? *steps : steps_until(run, line.at);
-    stop.board = subject.board();
+    // A quorum elects its first leader before any topic exists.
+    const bool is_before_topics = plan.config.is_kraft() && line.at < first_topic;
+    stop.board = is_before_topics ? boards.last() : subject.board();
     has_own_step.push_back(steps.has_value());
     stops.push_back(stop);
   }
@@ -257,9 +264,9 @@ std::optional<std::size_t> Boards::of(const model::Fact& fact) const {
 
 std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
                                    const Boards& boards, const std::vector<sim::Time>& times) {
-  std::vector<Moment> moments = stops_of(plan, run, lines, boards);
-  std::size_t board = SubjectFinder(plan, boards).board();
-  add_moves(plan, run, boards, board, moments);
+  const std::size_t first_board = first_board_of(run.outcome, boards);
+  std::vector<Moment> moments = stops_of(plan, run, lines, boards, first_board);
+  add_moves(plan, run, boards, first_board, moments);
   add_moments_before_faults(run, moments);
   for (const sim::Time at : ticks_of(plan, times)) {
     const std::size_t steps = steps_until(run, at);
@@ -267,9 +274,10 @@ std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& 
   }
   std::stable_sort(moments.begin(), moments.end(),
                    [](const Moment& a, const Moment& b) { return std::tie(a.at, a.steps) < std::tie(b.at, b.steps); });
-  std::size_t shown = 0;
+  std::size_t shown = 0, board = first_board;
   for (Moment& moment : moments) {
     if (moment.line) board = moment.board;
+
     moment.board = board;
     moment.shown_steps = shown = std::max(shown, moment.shown_steps);
   }

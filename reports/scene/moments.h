@@ -34,6 +34,14 @@ class Boards {
   bool is_kraft_ = false;
 };
 
+// What is remarkable about a picture, whatever its line says.
+enum class Drama : std::uint8_t {
+  none,
+  stuck,      // no leader can be elected now
+  zombie,     // a running node acts in a role that its successor has taken over
+  wrong_log,  // a log has duplicates or failed records, or differs from the leader's
+};
+
 // A step is an event or a fault, as CausalRun::order counts them.
 struct Moment {
   sim::Time at;
@@ -44,8 +52,8 @@ struct Moment {
   std::optional<std::size_t> fact = {};  // index into Outcome::facts of what happens; empty if only time passes
   std::size_t board = 0;
   // The scene fills these in when it takes the picture.
-  std::string says = {};    // only between lines
-  bool has_zombie = false;  // a running node acts in a role that it has lost
+  std::string says = {};  // only between lines
+  Drama drama = Drama::none;
 };
 
 // Returns the moments in the order of time: one for each line, one before each fault, the start, the end, each of
@@ -54,7 +62,8 @@ struct Moment {
 std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
                                    const Boards& boards, const std::vector<sim::Time>& times);
 
-// The moment of the first loss or broken invariant, or else of the most telling line after the first fault.
+// The moment of the first broken invariant, or else of the first loss, or else the most telling one after the first
+// fault. The scene must have taken the pictures.
 std::size_t key_moment(const sim::Plan& plan, const sim::Outcome& outcome, const std::vector<Line>& lines,
                        const std::vector<Moment>& moments);
 

@@ -55,9 +55,9 @@ std::optional<Ring> lag_ring(const Sight& sight, model::PartitionId partition, N
   const model::BrokerSettings& settings = sight.plan.config.broker(leader);
   const model::Duration healthy = std::min(settings.replica_fetch_wait_max * 2, settings.replica_lag_time_max / 2);
   if (sight.now < sight.after(leader, remote.last_caught_up, healthy)) return std::nullopt;
+  const sim::Time due = sight.after(leader, remote.last_caught_up, settings.replica_lag_time_max);
   return Ring{
-      sight.after(leader, remote.last_caught_up, settings.replica_lag_time_max), settings.replica_lag_time_max, true,
-      "lag limit in",
+      due, settings.replica_lag_time_max, true, due < sight.now ? "over the lag limit" : "lag limit in",
       fmt::format("{} has not caught up with {}, but is still in the ISR.", sight.name(follower), sight.name(leader))};
 }
 
@@ -200,7 +200,7 @@ void PartitionBoard::add_role(const Sight& sight, const ServerView& server, cons
     row.look = "elected";
     row.role = fmt::format("elected, epoch {}", stored.leader_epoch);
     row.detail = "ISR " + model::text_of(stored.isr, config_);
-    row.asides.emplace_back("has not heard of it yet");
+    row.asides.push_back(sight.name(row.node) + " is not told yet");
   } else if (replica == nullptr) {
     row.role = server.state.empty() ? "no role yet" : server.state;
   } else if (replica->leader == model::kNoNode) {
@@ -261,13 +261,20 @@ void PartitionBoard::add_words(const Sight& sight, const model::PartitionState* 
   } else if (stored->leader == model::kNoNode) {
     board.summary = name + " has no leader.";
     board.alarm = "no leader";
+    const auto is_awake = [&](NodeId broker) { return sight.is_awake(broker); };
+    board.is_stuck = std::none_of(stored->isr.begin(), stored->isr.end(), is_awake) &&
+                     std::any_of(board.rows.begin(), board.rows.end(), [&](const RowView& row) {
+                       return sight.is_awake(row.node) && sim::is_registered(sight.world.view(), row.node);
+                     });
   } else if (!sight.is_awake(stored->leader)) {
     board.summary = fmt::format("{} is still the leader of {}, but does not run.", sight.name(stored->leader), name);
+    board.is_stuck = !config_.is_kraft() && !sight.is_awake(model::kZooKeeper);
   } else {
+    const Offset end = log_of(stored->leader).records().end();
     board.summary = fmt::format("{} leads {}. Its log has {}.", sight.name(stored->leader), name,
-                                counted(log_of(stored->leader).records().end(), "record"));
+                                end == 0 ? "no records" : counted(end, "record"));
     const bool is_short = std::cmp_less(stored->isr.size(), min_insync_replicas_);
-    if (is_short) board.alarm = "ISR below " + board.rule;
+    if (is_short) board.alarm = fmt::format("ISR below minimum of {}", min_insync_replicas_);
   }
   for (const auto& [reason, count] : losses_) {
     board.losses.push_back(
@@ -276,8 +283,9 @@ void PartitionBoard::add_words(const Sight& sight, const model::PartitionState* 
   }
 }
 
-BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>& servers) {
-  const model::PartitionState* state = sight.world.partition_state(partition_);
+BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>& servers,
+                               const model::PartitionState* told) {
+  const model::PartitionState* state = told != nullptr ? told : sight.world.partition_state(partition_);
   const model::PartitionState stored = state == nullptr ? model::PartitionState{} : *state;
   const model::Replicas assigned = sight.world.assignment(partition_);
   if (stored.leader != model::kNoNode) log_of(stored.leader);
@@ -291,13 +299,13 @@ BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>
     RowView row{.node = replica.node};
     add_role(sight, servers[static_cast<std::size_t>(replica.node)], stored, row);
     if (!is_assigned || state == nullptr) row.detail = is_assigned ? "no replica yet" : "no longer a replica";
-    row.ring = lag_ring(sight, partition_, stored.leader, replica.node);
+    if (stored.isr.contains(replica.node)) row.ring = lag_ring(sight, partition_, stored.leader, replica.node);
     add_waiting_fetch(sight, partition_, replica.node, board);
-    board.has_zombie |= row.look == "zombie" && stored.leader != model::kNoNode;
+
     const model::Partition* memory = replica_in(sight.world, replica.node, partition_);
     logs.push_back({.copy = &replica.log,
                     .high_watermark = memory == nullptr ? model::kUnknownOffset : memory->high_watermark,
-                    .is_on_disk = !sight.world.is_running(replica.node),
+                    .is_on_disk = memory == nullptr,
                     .is_leader = stored.leader == replica.node,
                     .should_catch_up = is_assigned});
     board.rows.push_back(std::move(row));

@@ -16,7 +16,8 @@ class PartitionBoard {
 
   // Takes a fact about this partition, or about its topic, right after the step that told it.
   void on_fact(const sim::World& world, model::NodeId node, const model::Fact& fact);
-  BoardView view(const Sight& sight, const std::vector<ServerView>& servers);
+  // `told` is shown instead of the partition's stored state, unless it is null.
+  BoardView view(const Sight& sight, const std::vector<ServerView>& servers, const model::PartitionState* told);
   // A sentence about a fact that moves a record or changes a role.
   std::string says(const Sight& sight, model::NodeId node, const model::Fact& fact);
 

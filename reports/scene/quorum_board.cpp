@@ -58,17 +58,21 @@ class MemberPainter {
     row_.role = server_.is_zombie ? "believes it leads" : fmt::format("leads, epoch {}", row_.epoch);
     row_.detail = server_.is_zombie ? fmt::format("but epoch {} is over", row_.epoch) : "active controller";
     row_.asides = {"elected by " + model::text_of(leader.granting, sight_.plan.config)};
+    if (member_.memory->high_watermark < 0) row_.asides.emplace_back("no high watermark yet");
     const auto reachable = std::count_if(voters().begin(), voters().end(), [&](model::ReplicaKey voter) {
       return sight_.can_talk(row_.node, voter.node);
     });
     add_ring(model::TimerKind::quorum_check, settings_.controller_quorum_fetch_timeout * 3 / 2, reachable < majority(),
-             "resigns in", "{} gets no fetches from a majority, and will resign.");
+             reachable < majority() ? "resigns in" : "check-quorum timer",
+             "{} gets no fetches from a majority, and will resign.");
   }
   void operator()(const model::Follower& follower) {
     row_.role = "follows " + sight_.name(follower.leader);
-    add_vote();
-    add_ring(model::TimerKind::quorum_fetch, settings_.controller_quorum_fetch_timeout,
-             !sight_.can_talk(row_.node, follower.leader), "times out in",
+    // Older versions forget their vote when they begin to follow.
+    if (!is_voter() || member_.disk->election.voted.node != model::kNoNode) add_vote();
+    const bool is_alone = !sight_.can_talk(row_.node, follower.leader);
+    add_ring(model::TimerKind::quorum_fetch, settings_.controller_quorum_fetch_timeout, is_alone,
+             is_alone ? "times out in" : "fetch timer",
              "{} gets no answer from its leader, and waits for its fetch timeout.");
   }
   void operator()(const model::Candidate& candidate) {
@@ -195,10 +199,15 @@ BoardView QuorumBoard::view(const Sight& sight, const std::vector<ServerView>& s
                                   sight.is_awake(node) ? "leads" : "is paused, but still leads", row.epoch);
       board.alarm.clear();
     }
-    board.has_zombie |= row.look == "zombie";
+
     board.rows.push_back(std::move(row));
     logs.push_back(std::move(log));
   }
+  const auto awake =
+      std::count_if(config.voters.begin(), config.voters.end(), [&](NodeId voter) { return sight.is_awake(voter); });
+  const bool has_candidate =
+      std::any_of(board.rows.begin(), board.rows.end(), [](const RowView& row) { return row.look == "candidate"; });
+  board.is_stuck = has_candidate && 2 * static_cast<std::size_t>(awake) <= config.voters.size();
   draw_logs(config, logs, {}, board);
   return board;
 }

@@ -21,6 +21,22 @@ bool is_restless(const BoardView& board) {
   });
 }
 
+Drama drama_of(const std::vector<ServerView>& servers, const BoardView& board) {
+  const auto has_row = [&](const auto& is_such) { return std::any_of(board.rows.begin(), board.rows.end(), is_such); };
+  const auto has_look = [&](std::string_view look) {
+    return has_row([look](const RowView& row) { return row.look == look; });
+  };
+  const auto has_controller = [&](bool is_zombie) {
+    return std::any_of(servers.begin(), servers.end(), [is_zombie](const ServerView& server) {
+      return !server.badge.empty() && server.is_zombie == is_zombie && server.look == "plain";
+    });
+  };
+  if (has_row([](const RowView& row) { return row.note && row.note->tone == "bad"; })) return Drama::wrong_log;
+  if ((has_look("zombie") && has_look("leader")) || (has_controller(true) && has_controller(false)))
+    return Drama::zombie;
+  return board.is_stuck ? Drama::stuck : Drama::none;
+}
+
 // The timer that runs out first, of those that nothing resets now.
 const Ring* most_urgent(const std::vector<ServerView>& servers, const BoardView& board) {
   const Ring* first = nullptr;
@@ -119,15 +135,29 @@ void Scene::take_findings(const Moment& moment) {
   }
 }
 
+// One step of the quorum can commit several states of a partition. The picture of a line shows the state that it tells.
+const model::PartitionState* Scene::state_told_by(const Moment& moment) const {
+  if (!moment.line || moment.board == boards_.last()) return nullptr;
+  const model::PartitionState* state = nullptr;
+  for (const std::size_t fact : lines_[*moment.line].facts) {
+    const sim::RecordedFact& told = run_.outcome.facts[fact];
+    const auto* changed = std::get_if<model::PartitionStateChanged>(&told.fact);
+    if (changed == nullptr || changed->partition != boards_.partitions()[moment.board]) continue;
+    state = told.at == world_->now() ? &changed->state : nullptr;
+  }
+  return state;
+}
+
 // Returns the view of the moment's own board.
 BoardView Scene::take_boards(const Sight& sight, std::size_t moment) {
   const std::size_t subject = moments_[moment].board;
   BoardView shown;
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     if (i != subject && !is_outdated_[i] && partitions_.size() > kPartitionsAlwaysTakenMax) continue;
-    BoardView view = partitions_[i].view(sight, servers_);
+    const model::PartitionState* told = i == subject ? state_told_by(moments_[moment]) : nullptr;
+    BoardView view = partitions_[i].view(sight, servers_, told);
     film_.put(moment, i, view);
-    is_outdated_[i] = is_restless(view);
+    is_outdated_[i] = told != nullptr || is_restless(view);
     if (i == subject) shown = std::move(view);
   }
   if (!plan_.config.is_kraft() && !partitions_.empty()) return shown;
@@ -170,13 +200,12 @@ void Scene::take_picture(std::size_t index) {
   if (const std::optional<MessageView>& cause = causes_[index]) frame_.messages.push_back(*cause);
   if (moment.fact) {
     const sim::RecordedFact& told = run_.outcome.facts[*moment.fact];
-    if (const auto answer = answer_of(told.node, told.fact)) frame_.messages.push_back(*answer);
+    const model::NodeId sender = frame_.messages.empty() ? model::kNoNode : frame_.messages.front().from;
+    if (const auto answer = answer_of(told.node, told.fact, sender)) frame_.messages.push_back(*answer);
   }
   film_.put(index, frame_);
 
-  const auto is_awake_zombie = [](const ServerView& server) { return server.is_zombie && server.look == "plain"; };
-  moment.has_zombie = subject.has_zombie || (world_->controller() != model::kNoNode &&
-                                             std::any_of(servers_.begin(), servers_.end(), is_awake_zombie));
+  moment.drama = drama_of(servers_, subject);
   if (!moment.line) moment.says = says(sight, moment, subject);
 }
 

@@ -46,7 +46,7 @@ void show_office(bool believes, bool holds, ServerView& view) {
 void add_session_ring(const Sight& sight, NodeId broker, NodeId registry, Ring ring, ServerView& view) {
   const sim::Time half_over = ring.due - ring.span / 2;
   ring.is_urgent = !sight.can_talk(broker, registry) || sight.now > half_over;
-  if (ring.due < sight.now) ring.label = "has timed out";
+  ring.label = !ring.is_urgent ? "session timer" : ring.due < sight.now ? "has timed out" : "expires in";
   if (ring.is_urgent) {
     ring.says = fmt::format("{} does not hear from {}, and waits for the session to expire.", sight.name(registry),
                             sight.name(broker));
@@ -67,8 +67,7 @@ void add_zookeeper_rings(const Sight& sight, const model::ZooKeeper& server, std
     const sim::Time timeout = sight.after(model::kZooKeeper, server.memory.live[i].touched, session.timeout);
     const std::int64_t ticks = timeout < *tick ? 0 : (timeout - *tick).us / period + 1;
     const sim::Time due{tick->us + ticks * period};
-    add_session_ring(sight, session.owner, model::kZooKeeper,
-                     {due, session.timeout + (due - timeout), false, "expires in"},
+    add_session_ring(sight, session.owner, model::kZooKeeper, {due, session.timeout + (due - timeout), false, {}},
                      views[static_cast<std::size_t>(session.owner)]);
   }
 }
@@ -84,7 +83,7 @@ void add_zookeeper_mode(const Sight& sight, const ServerPast& past, std::vector<
     view.session = "/brokers/ids/" + std::to_string(config.kafka_id(id));
     view.is_registered = sim::is_registered(sight.world.view(), id);
     if (!view.is_registered) view.session_note = past.of(id).session_ending;
-    if (controller == id) view.holds = fmt::format("/controller, epoch {}", past.epoch);
+    if (controller == id) view.holds = fmt::format("/controller epoch {}", past.epoch);
   }
   add_zookeeper_rings(sight, std::get<model::ZooKeeper>(sight.node(model::kZooKeeper)), views);
 }
@@ -99,7 +98,7 @@ void add_kraft_mode(const Sight& sight, const ServerPast& past, std::vector<Serv
     }
     if (!config.is_broker(id)) continue;
     const model::BrokerRegistration* registration = model::find_broker(sight.world.view().committed->image(), id);
-    views[i].session = "session";
+    views[i].session = "live session";
     views[i].is_registered = registration != nullptr && !registration->fenced;
     if (!views[i].is_registered) views[i].session_note = registration == nullptr ? "not registered" : "fenced";
   }
@@ -111,8 +110,8 @@ void add_kraft_mode(const Sight& sight, const ServerPast& past, std::vector<Serv
   for (const model::BrokerContact& contact : active->contacts) {
     ServerView& view = views[static_cast<std::size_t>(contact.broker)];
     if (!contact.tracked || !view.is_registered) continue;
-    add_session_ring(sight, contact.broker, leader,
-                     {sight.after(leader, contact.contact, timeout), timeout, false, "expires in"}, view);
+    add_session_ring(sight, contact.broker, leader, {sight.after(leader, contact.contact, timeout), timeout, false, {}},
+                     view);
   }
 }
 

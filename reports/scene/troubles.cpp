@@ -35,7 +35,7 @@ std::string side_name(const model::ClusterConfig& config, const Nodes& nodes, co
   }
   std::vector<std::string> names;
   for (const model::NodeId node : nodes) names.push_back(node_name(config, node));
-  return joined(names, ", ");
+  return joined(names, " + ");
 }
 
 std::string percent_text(std::int32_t per_mille) {

@@ -13,7 +13,7 @@
 
 namespace reports::scene {
 
-// A timer that runs down. The page adds the remaining time to `label`, unless the timer is overdue.
+// A timer that runs down. The page adds the remaining time to the label of an urgent timer that is not overdue.
 struct Ring {
   sim::Time due;
   model::Duration span;    // of a full ring
@@ -97,7 +97,8 @@ struct BoardView {
   std::string alarm = {};    // "no leader"
   std::vector<std::string> losses = {};
   std::vector<MessageView> messages = {};
-  bool has_zombie = false;
+  // A running replica could lead but may not, or too few controllers run to elect anybody.
+  bool is_stuck = false;
 };
 
 // A fault of the network that is at work.

@@ -147,7 +147,12 @@ void PageState::on_fact(model::NodeId node, const model::Fact& fact) {
 }
 
 std::string_view PageState::process_of(const sim::World& world, model::NodeId node) const {
-  if (!world.is_running(node)) return "down";
+  if (!world.is_running(node)) {
+    // The process is a node's first field.
+    const Subject& seen = subjects_[static_cast<std::size_t>(node)];
+    const bool has_run = seen.is_known && texts_.texts()[static_cast<std::size_t>(seen.values[0])] != "not started";
+    return has_run ? "down" : "not started";
+  }
   return world.is_paused(node) ? "paused" : "running";
 }
 

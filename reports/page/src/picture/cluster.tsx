@@ -42,7 +42,7 @@ export function Cluster({ data, moment, onPick, picked }: ClusterProps): JSX.Ele
   const others = othersOf(sight, index, board);
   const gaps = gapsOf(sight, board);
   const drawing = useFit([data.fingerprint, isQuorum, board.rows.length]);
-  const isCrowded = board.rows.flatMap(({ clients = [] }) => clients).filter(({ reads }) => !reads).length > 2;
+  const isCrowded = board.rows.flatMap(({ clients = [] }) => clients).length > 3;
   const isRegistryStopped = !isQuorum && frame.registry >= 0 && serverOf(sight, frame.registry).look !== 'plain';
   return (
     <SightContext.Provider value={sight}>

@@ -3,6 +3,8 @@
 /** A log is at least this many records wide, so that cells stay in place while a short log grows. */
 const ROOM = 16;
 const FOLD_WIDTH = 2;
+/** The room after the last column, for a reader at the end of the log. */
+const MARGIN = 0.6;
 
 export interface Columns {
   /** The offsets at the edges of the columns. */
@@ -14,7 +16,7 @@ export interface Columns {
 export function columnsOf(edges: number[]): Columns {
   let width = 0;
   const units = edges.map((edge, i) => (width += i === 0 ? 0 : Math.min(edge - edges[i - 1], FOLD_WIDTH)));
-  return { edges, places: units.map((unit) => (100 * unit) / Math.max(width, ROOM)) };
+  return { edges, places: units.map((unit) => (100 * unit) / (Math.max(width, ROOM) + MARGIN)) };
 }
 
 export function recordsIn({ edges }: Columns, column: number): number {

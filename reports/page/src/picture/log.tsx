@@ -29,8 +29,10 @@ function Cells({ spans, columns, hasLetters }: { spans: Span[]; columns: Columns
   );
 }
 
-function noteLabel({ places }: Columns, note: Note): Label {
-  return { place: places[note.at], text: note.text, class: classes('note', note.tone) };
+/** A note stands after the names of the epochs, so that it never pushes one of them off its cells. */
+function noteLabel({ places }: Columns, row: Row, note: Note): Label {
+  const at = Math.max(note.at, ...row.epochs.map((epoch) => epoch.at));
+  return { place: places[at], text: note.text, class: classes('note', note.tone) };
 }
 
 function epochLabels({ places }: Columns, row: Row): Label[] {
@@ -42,9 +44,9 @@ function epochLabels({ places }: Columns, row: Row): Label[] {
   });
 }
 
-function lowerLabels(sight: Sight, { places }: Columns, row: Row): Label[] {
-  const labels = (row.clients ?? []).flatMap(({ node, at }): Label[] =>
-    at === undefined ? [] : [{ place: places[at], text: nameOf(sight, node), class: 'reads' }]);
+function lowerLabels(sight: Sight, { edges, places }: Columns, row: Row): Label[] {
+  const labels = (row.clients ?? []).flatMap(({ node, at }): Label[] => at === undefined ? [] :
+    [{ place: places[at], text: `${nameOf(sight, node)} at ${exactCount(edges[at])}`, class: 'reads' }]);
   const { highWatermark } = row;
   if (!highWatermark) return labels.slice(0, 2);
   const place = places[highWatermark.at];
@@ -67,13 +69,15 @@ const endOf = (spans: Span[]) => Math.max(0, ...spans.map(([at, , , labels]) => 
 function GhostStrip({ ghost, columns }: { ghost: Ghost; columns: Columns }): JSX.Element {
   const [from, to] = [columns.places[ghost.note.at], columns.places[endOf(ghost.spans)]];
   const beside = from > 100 - to ? { marginRight: `${100 - from}%`, textAlign: 'right' } : { marginLeft: `${to}%` };
-  const hasRoom = Math.max(from, 100 - to) >= 30;
+  const hasRoom = Math.max(from, 100 - to) >= 22;
   return (
     <div class={classes('ghost', hasRoom && 'beside')}>
       <div class="cells" role="img" aria-label={`Removed: ${describe(columns, ghost.spans)}`}>
         <Cells spans={ghost.spans} columns={columns} hasLetters />
       </div>
-      <p style={hasRoom ? beside : undefined}><span class={classes('note', ghost.note.tone)}>{ghost.note.text}</span></p>
+      <p style={hasRoom ? beside : undefined}>
+        <span class={classes('note', ghost.note.tone)}>{ghost.note.text}</span>
+      </p>
     </div>
   );
 }
@@ -86,7 +90,7 @@ export function Log({ row, columns, hasLetters }: { row: Row; columns: Columns; 
   const writer = clients.find((client) => !client.reads && !client.stopped);
   const isWaiting = sight.messages.some(({ from, waits }) => waits && from === writer?.node);
   const trouble = writer && troubleOf(sight, writer.node, row.node);
-  const note = row.note && noteLabel(columns, row.note);
+  const note = row.note && noteLabel(columns, row, row.note);
   return (
     <div class="log">
       <Labels labels={[...epochLabels(columns, row), ...(note ? [note] : [])]} />

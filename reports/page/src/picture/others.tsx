@@ -22,7 +22,8 @@ function brokersOf({ data }: Sight): number[] {
 export function othersOf(sight: Sight, index: number, board: Board): Other[] {
   const { data: { scene }, frame, moment } = sight;
   const last = scene.partitions.length;
-  const hidden = scene.hasQuorum && last > 0 ? boardAt(scene, index === last ? frame.partition : last, moment).rows : [];
+  const other = index === last ? frame.partition : last;
+  const hidden = scene.hasQuorum && last > 0 ? boardAt(scene, other, moment).rows : [];
   const others: Other[] = hidden.map((row) => ({ node: row.node, row }));
   const rest = brokersOf(sight).filter((node) => ![...board.rows, ...hidden].some((row) => row.node === node));
   const isNotable = (node: number) => {
@@ -39,8 +40,9 @@ function SmallCard({ node, row, isVoter }: Other & { isVoter: boolean }): JSX.El
   const server = serverOf(sight, node);
   const name = nameOf(sight, node);
   const ring = isVoter ? row?.ring : server.ring;
-  const isCut = sight.frame.links.some(({ cut, from, to }) => cut && (from.length <= to.length ? from : to).includes(node))
-    || troubleOf(sight, node, sight.frame.registry) === 'cut';
+  const { links, registry } = sight.frame;
+  const isCut = links.some(({ cut, from, to }) => cut && (to.length < from.length ? to : from).includes(node))
+    || troubleOf(sight, node, registry) === 'cut';
   const role = row?.role ?? server.state ?? 'running';
   const notes = [!isVoter && server.sessionNote, isCut && 'link cut', ...(server.marks ?? [])];
   const words = [role, ...notes].filter(Boolean).join(', ');

@@ -30,7 +30,7 @@ export function Pick({ target, label, class: look, children }: PickProps): JSX.E
 /** Marks what the user can break. */
 export function Bolt(): JSX.Element | null {
   if (!useSight().onPick) return null;
-  return <svg class="bolt" viewBox="0 0 12 18" aria-hidden="true"><path d="M8 0 0 10.5h4.5L3.5 18 12 7H7z" /></svg>;
+  return <svg class="bolt" viewBox="0 0 12 18" aria-hidden="true"><path d="M8 0 0 11h5l-1 7 8-11H7z" /></svg>;
 }
 
 export function Rack({ name }: { name: string }): JSX.Element {

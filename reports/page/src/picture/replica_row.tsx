@@ -13,7 +13,8 @@ function ClientPill({ client, broker }: { client: Client; broker: number }): JSX
   const { racks } = sight.data.scene;
   const name = nameOf(sight, client.node);
   const rack = racks[client.node];
-  const setting = [name !== client.setting && client.setting, rack && rack !== racks[broker] && `in ${rack}`];
+  const place = rack && rack !== racks[broker] && `in ${rack}`;
+  const setting = client.reads ? [place || (name !== client.setting && client.setting)] : [client.setting, place];
   const isCut = troubleOf(sight, client.node, broker) === 'cut';
   return (
     <div class="client">
@@ -21,7 +22,7 @@ function ClientPill({ client, broker }: { client: Client; broker: number }): JSX
         target={nodeTarget(sight, client.node)} label={`${name}, ${client.setting}, ${client.status}`}>
         <b>{name}</b> <span>{setting.filter(Boolean).join(' ')}</span>
       </Pick>
-      <span class="status">{client.status}</span>
+      <span class={classes('status', client.at !== undefined && 'placed')}>{client.status}</span>
       {client.alarm && <b class="status bad">{client.alarm}</b>}
     </div>
   );

@@ -9,13 +9,11 @@ export function Session({ node }: { node: number }): JSX.Element {
   const { session, sessionNote, registered, holds, ring } = serverOf(sight, node);
   return (
     <div class="session">
-      <div class="session-words">
-        {registered ? <span>{session}</span> : <s>{session}</s>}
-        {holds && <b class="holds">{holds}</b>}
-        {sessionNote && <b>{sessionNote}</b>}
-        {ring?.urgent && <b class="urgent" aria-hidden="true">{ringText(sight, ring)}</b>}
-      </div>
+      {holds && <b class="holds">{holds}</b>}
+      {registered ? <span class="path">{session}</span> : <s class="path">{session}</s>}
       {ring && <TimerRing ring={ring} />}
+      {sessionNote && <b class="fate">{sessionNote}</b>}
+      {ring?.urgent && <b class="fate urgent" aria-hidden="true">{ringText(sight, ring)}</b>}
     </div>
   );
 }

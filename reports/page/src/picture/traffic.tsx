@@ -75,8 +75,8 @@ export function gapsOf({ messages, frame }: Sight, board: Board): JSX.Element[][
   };
   const hasLoss = ({ spans, ghosts }: Row) =>
     [...spans, ...ghosts.flatMap((ghost) => ghost.spans)].some(([, , look]) => look === 'lost');
-  const addMessage = (message: Message) =>
-    add(gapOfMessage(board, message), message.text.length + (message.waits ? 26 : 15), <MessagePill message={message} />);
+  const addMessage = (one: Message) =>
+    add(gapOfMessage(board, one), one.text.length + (one.waits ? 26 : 15), <MessagePill message={one} />);
   messages.filter(({ waits }) => !waits).forEach(addMessage);
   for (const text of board.losses ?? []) {
     add(gapOf(board, board.rows.findIndex(hasLoss), -1), text.length + 4, <p class="pill loss">{text}</p>);
