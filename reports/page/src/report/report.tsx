@@ -55,7 +55,7 @@ export function Report({ data }: { data: RunData }): JSX.Element {
       </>
     } />
   ) : (
-    <Panel tag="Predict" title="What will happen next? Press Next to find out."
+    <Panel tag="Predict, then press Next" title="What will happen next?"
       actions={<><button class="btn" onClick={lift}>Lift the curtain</button><span>It hides the ending.</span></>} />
   );
   const menus = (

@@ -4,13 +4,13 @@ import type { Run } from '../lanes/run.js';
 import { countWhile, cursorAtRow } from './cursor.ts';
 
 /**
- * Moments between two stops are spread evenly. Their times would be a worse measure, because the place of the cursor
- * would then tell when the next stop comes.
+ * Moments between two stops are spread evenly, and keep clear of both stops. Their times would be a worse measure,
+ * because the place of the cursor would then tell when the next stop comes.
  */
 export function placeOf(stops: number[], moment: number): number {
   const before = countWhile(stops, (stop) => stop <= moment) - 1;
   const from = stops[before] ?? -1;
-  return from === moment ? before : before + (moment - from) / (stops[before + 1] - from);
+  return from === moment ? before : before + 0.2 + (0.6 * (moment - from)) / (stops[before + 1] - from);
 }
 
 /** The first of `count` stops that the bar shows. The cursor stays at the right end until later stops may be shown. */

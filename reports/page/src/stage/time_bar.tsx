@@ -12,6 +12,7 @@ const NARROW_BAR = 30;
 const SLOT = { wide: 8.4, narrow: 2.4 };
 const LAST_SLOT = { wide: 8.6, narrow: 11 };
 const LETTER = 0.5;
+const SHORTEST_TEXT = 9;
 const WIDEST_TEXT = 19;
 
 interface TimeBarProps {
@@ -40,13 +41,15 @@ function Bands({ run, stops, horizon, editor, onMoment, scale }: TimeBarProps & 
   const x = (at: number) => (placeOf(stops, at) - scale.first) * scale.slot;
   const isFresh = (band: Band) => editor?.fresh === band.fault.of;
   const measured = all.flatMap((band) => {
-    const from = x(band.moment);
+    const from = Math.min(x(band.moment), isFresh(band) ? scale.width - 1 : Infinity);
     const lasts = band.fault.lasts !== undefined;
     const to = !lasts ? from : band.ends > horizon ? scale.width : x(band.ends);
     if ((band.moment > horizon && !isFresh(band)) || to < 0 || from > scale.width) return [];
     const length = Math.max(0, Math.min(to, scale.width) - Math.max(0, from));
     const text = Math.min(WIDEST_TEXT, band.text.length * LETTER) + (editor ? 3 : 1.2);
-    const width = Math.min(scale.width, Math.max(length, text));
+    // A band begins at its fault, unless that would leave too little room for its text.
+    const room = Math.max(scale.width - Math.max(0, from), Math.min(SHORTEST_TEXT, scale.width));
+    const width = Math.min(room, Math.max(length, text));
     const left = Math.max(0, Math.min(from, scale.width - width));
     return [{ ...band, left, from: Math.max(0, from), width, length }];
   });
