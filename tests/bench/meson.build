@@ -48,4 +48,9 @@ benchmark('growth', python, args: [files('growth.py'), fencepost], timeout: 900)
 
 benchmark('instructions', python, args: [files('count_instructions.py'), bench_events], timeout: 300)
 
-benchmark('pages', python, args: [files('../cli/pages_test.py'), fencepost, '--measure'], timeout: 300)
+benchmark(
+  'pages',
+  find_program('../pages/run'),
+  args: [fencepost, '--config', 'scripts.config.ts', 'benchmark'],
+  timeout: 300,
+)

@@ -43,14 +43,3 @@ test(
   suite: 'unit',
 )
 test('the manual is current', python, args: [files('../../packaging/manual.py'), fencepost], suite: 'lint')
-
-# Pages in a real browser; skipped where there is none.
-test(
-  'pages',
-  python,
-  args: [files('pages_test.py'), fencepost, '--pictures', meson.project_build_root() / 'pictures'],
-  protocol: 'tap',
-  workdir: source_root,
-  timeout: 600,
-  suite: 'pages',
-)

@@ -1,0 +1,60 @@
+// Measures the pages: `tests/pages/run PROGRAM --config scripts.config.ts benchmark`. It prints times and judges none.
+import { readFileSync, statSync } from 'node:fs';
+import type { Page } from '@playwright/test';
+import { expect, ROOT, test, writePlayground, writeReport } from './fixture.ts';
+
+const ROUNDS = 5;
+
+function print(what: string, times: number[]): void {
+  const sorted = times.map(Math.round).sort((a, b) => a - b);
+  console.log(`${what}: median ${sorted[ROUNDS >> 1]} ms (${sorted[0]} to ${sorted[ROUNDS - 1]} ms)`);
+}
+
+/** Resolves in the page, with the page's clock, after the frame that first shows an element. */
+function paintedAt(selector: string): Promise<number> {
+  return new Promise((resolve) => {
+    const look = () => {
+      if (document.querySelector(selector)) setTimeout(() => resolve(performance.now()));
+      else requestAnimationFrame(look);
+    };
+    requestAnimationFrame(look);
+  });
+}
+
+async function openingTimes(page: Page, url: string): Promise<number[]> {
+  const times = [];
+  for (let round = 0; round < ROUNDS; round++) {
+    await page.goto('about:blank');
+    await page.goto(url, { waitUntil: 'commit' });
+    times.push(await page.evaluate(paintedAt, '[data-node], .cluster svg'));
+  }
+  return times;
+}
+
+test('the playground', async ({ page }) => {
+  const { path, url } = writePlayground();
+  console.log(`size of the file: ${statSync(path).size.toLocaleString('en')} bytes`);
+  print('first picture', await openingTimes(page, `${url}#new`));
+  for (const address of ['#new', '#library=zombie-leader']) {
+    const times = [];
+    for (let round = 0; round < ROUNDS; round++) {
+      await page.goto('about:blank');
+      await page.goto(url + address);
+      await page.locator('[data-node="b2"]').first().click();
+      const crash = page.getByRole('dialog').getByText('Crash', { exact: true });
+      const painted = page.evaluate(paintedAt, '.band');
+      const clicked = await crash.evaluate((element: HTMLElement) => [performance.now(), element.click()][0]);
+      times.push((await painted) - Number(clicked));
+    }
+    print(`a clicked fault in ${address}`, times);
+  }
+});
+
+test('a long report', async ({ page }) => {
+  const text = readFileSync(`${ROOT}/scenarios/library/zombie-controller.json`, 'utf8');
+  const scenario = JSON.parse(text.replace('"20/s"', '"1100/s"').replace('"count": 2000', '"count": 90000')) as object;
+  const { path, url, data } = writeReport(scenario);
+  expect(data.events).toBeGreaterThanOrEqual(200_000);
+  const size = `${data.events.toLocaleString('en')} events, ${statSync(path).size.toLocaleString('en')} bytes`;
+  print(`a report of ${size}`, await openingTimes(page, url));
+});

@@ -1,0 +1,5 @@
+// The scripts that use the tests' browser and fixture, but are not tests.
+import { defineConfig } from '@playwright/test';
+import tests from './playwright.config.ts';
+
+export default defineConfig(tests, { testMatch: ['benchmark.ts', 'readme_pictures.ts'] });
