@@ -41,10 +41,10 @@ int report_command(const ReportArguments& arguments) {
 }
 
 constexpr const char* kReportHelp = R"(
-Runs a scenario and writes the run as one HTML page that needs no network. The page shows every
-event on a timeline, the role of each node, the ISR and the high watermark, the state before and
-after each step, and the story as text. On the page, j and k step, / searches, and ? lists the other
-keys.
+Runs a scenario and writes the run as one HTML page that needs no network. The page draws the log
+and the role of each replica, and tells the story one sentence at a time. A curtain hides the ending
+until you lift it, unless the run fails. The "Lanes" button shows every event on a timeline, with
+the state before and after each event. On the page, the arrow keys step, and ? lists the other keys.
 
 The exit code is 0 once the page is written, even if the scenario fails.
 
