@@ -114,7 +114,8 @@ std::string absence_sentence(const sim::Plan& plan, const sim::Expectation& row)
   if (row.pattern.fact == model::kFactIndex<model::RecordLost>) {
     return fmt::format("No {}acknowledged record is lost {}.", row.pattern.fields.empty() ? "" : "such ", when);
   }
-  return fmt::format("That does not happen {}.", when);
+  const bool is_forbidden = row.form == sim::Expectation::Form::never;
+  return fmt::format("No event {} {}.", when, is_forbidden ? "shows otherwise" : "confirms that prediction");
 }
 
 }  // namespace
@@ -140,7 +141,10 @@ EvidenceWords words_of_evidence(const sim::Plan& plan, const sim::CausalRun& run
   // The count went on growing after the step that passed the prediction, so that step explains nothing.
   if (evidence.kind == passed) return words;
   const std::string at = seconds_text(evidence.at.us);
-  if (is_state) words.finding += fmt::format(" That has been so since {} s.", at);
+  if (is_state) {
+    const bool is_count = sim::is_count(row.condition.word);
+    words.finding += fmt::format(" {} {} s.", is_count ? "The latest one came at" : "That has been so since", at);
+  }
   words.place = evidence.step.is_event()        ? fmt::format("event {} at {} s", grouped(evidence.step.event()), at)
                 : evidence.step == sim::Cause() ? fmt::format("the end of the run at {} s", at)
                                                 : fmt::format("the fault at {} s", at);

@@ -36,7 +36,7 @@ function Typed({ question, onAnswer }: AnswerProps): JSX.Element {
   };
   return (
     <form class="lesson-typed" onSubmit={submit}>
-      <input type={isNumber ? 'number' : 'text'} min={0} required aria-label={TEXTS.yourAnswer} value={typed}
+      <input {...(isNumber && { type: 'number', min: 0 })} required aria-label={TEXTS.yourAnswer} value={typed}
         placeholder={TEXTS.yourAnswer} onInput={(event) => { setTyped(event.currentTarget.value); }} />
       <button class="btn">{TEXTS.answer}</button>
     </form>

@@ -22,7 +22,9 @@ export function DesignPanel({ tag, question, progress: { design, ran }, moves, p
   const [isChoosing, setChoosing] = useState(false);
   const actions = (
     <>
-      <button class="btn" disabled={design.length === 0} onClick={() => { moves.answer(design); }}>{TEXTS.check}</button>
+      <button class="btn" disabled={design.length === 0} onClick={() => { moves.answer(design); }}>
+        {TEXTS.check}
+      </button>
       <button class="btn second" onClick={() => { setChoosing(true); }}>{TEXTS.choose}</button>
       {isChoosing && (
         <Popup label={TEXTS.chooseDesign} onClose={() => { setChoosing(false); }}>

@@ -45,7 +45,9 @@ function Loop({ embedded, text, data }: { embedded: Embedded; text: string; data
         <time>{clockText(t)}</time>
         <p>{line < 0 ? says : data.story[line].sentence}</p>
         <span>{TEXTS.liveHint}</span>
-        <button class="quiet" onClick={() => { setPlaying(!isPlaying); }}>{isPlaying ? TEXTS.pause : TEXTS.play}</button>
+        <button class="quiet" onClick={() => { setPlaying(!isPlaying); }}>
+          {isPlaying ? TEXTS.pause : TEXTS.play}
+        </button>
       </div>
       <div class="live-picture">
         <Cluster data={data} moment={moment} picked={menu?.target}

@@ -16,7 +16,9 @@ export function SituationSheet({ progress, onClose }: { progress: Progress; onCl
         <p>{lesson.story}</p>
         {isChanged && <><h3>{TEXTS.change}</h3><p>{lesson.switch_ask}</p></>}
         <h3>{TEXTS.terms}</h3>
-        <dl>{uses.map(({ term }) => <Fragment key={term.name}><dt>{term.name}</dt><dd>{term.meaning}</dd></Fragment>)}</dl>
+        <dl>
+          {uses.map(({ term }) => <Fragment key={term.name}><dt>{term.name}</dt><dd>{term.meaning}</dd></Fragment>)}
+        </dl>
       </div>
     </Sheet>
   );

@@ -40,11 +40,12 @@ function Ask({ progress, moves, problem, step: { question } }: StepProps & { ste
   const questions = questionsOf(progress.lesson);
   const tag = TEXTS.predict(questions.indexOf(question) + 1, questions.length);
   if (question.kind === 'design') return <DesignPanel {...{ tag, question, progress, moves, problem }} />;
-  const hasRoomForHint = question.kind === 'one_of' && question.options.length === 2 && question.options.join().length < 12;
+  const hasRoomForHint = question.kind === 'one_of' && question.options.join().length < 8;
+  const hint = progress.steps[progress.at + 1].kind === 'ask' ? TEXTS.moreFirst : TEXTS.liftsCurtain;
   const actions = (
     <>
       <AnswerControls question={question} onAnswer={moves.answer} />
-      {hasRoomForHint && <span>{progress.steps[progress.at + 1].kind === 'ask' ? TEXTS.moreFirst : TEXTS.liftsCurtain}</span>}
+      {hasRoomForHint && <span>{hint}</span>}
     </>
   );
   return (

@@ -14,9 +14,9 @@ export type Step = QuestionStep | { kind: 'intro'; part: number; round: Round } 
 export function stepsOf(lesson: Lesson): Step[] {
   const steps = lesson.parts.flatMap(({ rounds }, part): Step[] => [
     { kind: 'intro', part, round: rounds[0] },
-    ...rounds.flatMap((round) =>
-      (['ask', 'reveal'] as const).flatMap((kind) => round.questions.map((question) => ({ kind, part, round, question }))),
-    ),
+    ...rounds.flatMap((round) => (['ask', 'reveal'] as const).flatMap((kind) =>
+      round.questions.map((question) => ({ kind, part, round, question })),
+    )),
   ]);
   return [...steps, { kind: 'end', part: lesson.parts.length - 1 }];
 }
@@ -25,18 +25,23 @@ export function questionsOf(lesson: Lesson): Question[] {
   return lesson.parts.flatMap(({ rounds }) => rounds.flatMap(({ questions }) => questions));
 }
 
-/** The last moment that shows nothing after a point. */
-export function momentUpTo(data: RunData, point: RunPoint): number {
-  return Math.max(0, countWhile(data.moments, ({ t, row }) => t <= point.t && row <= point.row) - 1);
-}
-
-/** The first moment that shows a point. If that step has story lines, the moment is the stop of the last line. */
-export function momentShowing(data: RunData, point: RunPoint): number {
-  const { moments } = data;
-  const first = Math.min(moments.length - 1, countWhile(moments, ({ t, row }) => t < point.t || row < point.row));
-  let shown = first;
-  for (let at = first; moments[at]?.t === moments[first].t && moments[at].row === moments[first].row; at++) {
-    if (moments[at].line >= 0) shown = at;
+/** Several moments can show the same step. Returns the last stop among them, because a stop has a story line. */
+function stopLike({ moments }: RunData, moment: number): number {
+  const { t, row } = moments[moment];
+  let shown = moment;
+  for (let at = countWhile(moments, (one) => one.row < row); moments[at]?.row === row; at++) {
+    if (moments[at].t === t && moments[at].line >= 0) shown = at;
   }
   return shown;
+}
+
+/** The last moment that shows nothing after a point. */
+export function momentUpTo(data: RunData, point: RunPoint): number {
+  return stopLike(data, Math.max(0, countWhile(data.moments, ({ t, row }) => t <= point.t && row <= point.row) - 1));
+}
+
+/** The first moment that shows a point. */
+export function momentShowing(data: RunData, point: RunPoint): number {
+  const before = countWhile(data.moments, ({ t, row }) => t < point.t || row < point.row);
+  return stopLike(data, Math.min(data.moments.length - 1, before));
 }

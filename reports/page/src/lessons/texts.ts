@@ -15,7 +15,7 @@ export const TEXTS = {
   longerLead: 'These runs have more records and harder questions. At the end you can save a sheet for your teacher.',
   playground: 'The playground',
   openPlayground: 'Open the playground',
-  playgroundLead: 'Crash, pause or cut off anything, change a setting or the Kafka version, and share the run as a link.',
+  playgroundLead: 'Crash, pause or cut off anything, change a setting or the version, and share the run as a link.',
   minutes: (count: number) => `${String(count)} min`,
 
   topic: (number: number) => `Topic ${String(number)}`,

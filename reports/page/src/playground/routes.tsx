@@ -40,7 +40,8 @@ function viewOf(hash: string, { engine, embedded }: RoutesProps): JSX.Element {
   }
   if (hash === '' && embedded.opening) return open(embedded.opening);
   const lesson = address.get('lesson');
-  if (lesson !== null) return <LessonView {...{ engine, embedded }} name={lesson} atQuestion={address.has('question')} />;
+  const atQuestion = address.has('question');
+  if (lesson !== null) return <LessonView {...{ engine, embedded, atQuestion }} name={lesson} />;
   return address.has('new') ? open(STARTER) : <Home engine={engine} embedded={embedded} />;
 }
 
