@@ -140,6 +140,17 @@ test('a fault is moved by mouse and keyboard, and removed, with undo and redo', 
   expect(await savedFaults(page)).toEqual([{ at: '9.9s', crash: 'b1' }]);
 });
 
+test('a fault that the loader refuses is explained, and changes nothing', async ({ page }) => {
+  await open(page, '#new');
+  await node(page, 'b3').click();
+  await item(page, 'More…').click();
+  await item(page, 'Crash').click();
+  await page.getByRole('checkbox', { name: 'b3' }).uncheck();
+  await button(page, 'Add').click();
+  await expect(page.getByRole('alert')).toContainText('The change was not made');
+  await expect(button(page, 'Undo')).toBeDisabled();
+});
+
 test('the keyboard alone adds a fault', async ({ page }) => {
   await open(page, '#new');
   const isOnLeader = () => node(page, 'b2').evaluate((element) => element === document.activeElement);

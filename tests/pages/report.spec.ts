@@ -80,12 +80,12 @@ test('the curtain leaves nothing about the future in the document, and one click
   const now = momentOf(data, 'pause b2');
   const later = data.moments.slice(now + 1).flatMap(({ line }) => data.story[line] ?? []);
   const secrets = [
-    data.title, data.about.slice(0, 60), 'zombie', 'PASS', '1,102', data.fingerprint, 'held back', 'exercised',
+    data.title, data.about.slice(0, 60), data.file, 'PASS', '1,102', data.fingerprint, 'held back', 'exercised',
     ...later.flatMap((line) => [line.sentence, line.label, line.what]),
   ];
   const expectNoSecret = async () => {
     const text = await documentText(page);
-    expect(secrets.filter((secret) => text.replace(/zombie-[a-z-]+<|\.zombie/g, '').includes(secret))).toEqual([]);
+    expect(secrets.filter((secret) => text.includes(secret))).toEqual([]);
   };
   await page.goto(url);
   await button(page, 'Next').click();
@@ -97,7 +97,7 @@ test('the curtain leaves nothing about the future in the document, and one click
     await page.getByRole('tab', { name }).click();
     await expectNoSecret();
   }
-  await page.getByRole('searchbox').fill('truncates');
+  await page.getByRole('searchbox').fill('zk_session_closed');
   await press(page, 'Enter');
   await expect(page.getByRole('tab', { name: 'Events (0)' })).toBeVisible();
   await expect(page.locator('.details')).toContainText('10.000 s');
@@ -151,10 +151,10 @@ test('a story of three thousand lines has as few stops on the bar as a short one
   await page.goto(`${url}#key`);
   const few = await page.locator('.rail li').count();
   expect(few).toBeLessThan(data.story.length);
-  const faults = Array.from({ length: 1000 }, (_, i) => ({ at: `${i + 1}s`, crash: `b${(i % 3) + 1}`, for: '0.5s' }));
-  const long = writeReport({ cluster: { mode: 'zookeeper', brokers: 3 }, faults, until: '1010s' });
+  const faults = Array.from({ length: 1000 }, (_, i) => ({ at: `${2 * i}s`, expire_session: `b${(i % 3) + 1}` }));
+  const long = writeReport({ cluster: { mode: 'zookeeper', brokers: 3 }, faults, until: '2000s' });
   expect(long.data.story.length).toBeGreaterThan(3000);
-  await page.goto(`${long.url}#f1500`);
+  await page.goto(`${long.url}#f500`);
   await expect(page.locator('.rail li')).toHaveCount(few);
   await press(page, 'End s');
   await expect(page.locator('.steps li')).toHaveCount(long.data.story.length);

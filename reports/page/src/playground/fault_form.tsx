@@ -7,6 +7,11 @@ import type { FaultMembers } from './scenario_text.ts';
 const DURATION: FaultField = { key: 'for', label: 'Lasts', required: false, values: ['20s', '2s', '5s', '10s', '60s'] };
 const RATES = ['10MB/s', '1MB/s', 'none'];
 
+/** The nodes that a scenario can name. The data of a run lists ZooKeeper in KRaft mode too. */
+export function nodesOf(data: RunData): NodeInfo[] {
+  return data.nodes.filter((node) => node.kind !== 'zookeeper' || data.mode === 'zookeeper');
+}
+
 function valueText(value: Json): string {
   if (typeof value !== 'object') return value === true ? 'yes' : String(value);
   return Object.entries(value).map(([key, member]) => `${key}=${String(member)}`).join(', ');
@@ -76,7 +81,7 @@ interface FaultFormProps {
 }
 
 export function FaultForm({ kind, data, sides, onFault, onBack }: FaultFormProps): JSX.Element {
-  const nodes = data.nodes.filter((node) => kind.nodes.includes(node.kind));
+  const nodes = nodesOf(data).filter((node) => kind.nodes.includes(node.kind));
   const brokers = data.nodes.filter((node) => node.kind === 'broker');
   const subject = subjectField(kind, data);
   const fields = [...(subject ? [subject] : []), ...kind.fields, ...(kind.can_last ? [DURATION] : [])];

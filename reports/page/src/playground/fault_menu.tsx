@@ -5,7 +5,7 @@ import type { RunData, Target } from '../data.ts';
 import type { FaultKind } from '../engine/requests.ts';
 import { Item, Popup } from '../stage/popup.tsx';
 import { runOf } from '../stage/stage.tsx';
-import { FaultForm } from './fault_form.tsx';
+import { FaultForm, nodesOf } from './fault_form.tsx';
 import type { FaultMembers } from './scenario_text.ts';
 
 interface Offer {
@@ -23,7 +23,7 @@ function nameOf(target: Target): string {
 function sidesOf(data: RunData, target: Target): [string[], string[]] {
   if (target.kind === 'link') return [[target.from], [target.to]];
   const chosen = target.kind === 'rack' ? target.nodes : [target.name];
-  return [chosen, data.nodes.map((node) => node.name).filter((name) => !chosen.includes(name))];
+  return [chosen, nodesOf(data).map((node) => node.name).filter((name) => !chosen.includes(name))];
 }
 
 function linkOffers(sides: string[][]): Offer[] {

@@ -40,6 +40,6 @@ export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted }: T
     </button>
   );
   if (isRevealed) return <OutcomePanel data={data} actions={<>{crash}{curtain}</>} />;
-  const title = 'Click a broker, link or rack to break it.';
+  const title = 'Break something. Choose a broker, a link or a rack.';
   return <Panel tag="Your turn" title={title} actions={<>{crash}{curtain}</>} />;
 }

@@ -23,6 +23,12 @@ function placeNear(box: HTMLElement, near: DOMRect): void {
   box.style.top = `${Math.max(MARGIN, Math.min(top, innerHeight - height - MARGIN))}px`;
 }
 
+/** The backdrop and the scroll bar both count as the dialog itself, so only the position tells them apart. */
+function isOutside({ target, clientX: x, clientY: y }: PointerEvent, box: HTMLElement): boolean {
+  const { left, right, top, bottom } = box.getBoundingClientRect();
+  return target === box && (x < left || x > right || y < top || y > bottom);
+}
+
 function moveFocus(event: KeyboardEvent, box: HTMLElement): void {
   const by = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0;
   const items = [...box.querySelectorAll<HTMLElement>('.item')];
@@ -48,7 +54,7 @@ export function Popup({ label, near, onClose, children }: PopupProps): JSX.Eleme
   });
   return (
     <dialog ref={box} class="popup" aria-label={label} onCancel={onClose}
-      onPointerDown={(event) => event.target === box.current && onClose()}
+      onPointerDown={(event) => isOutside(event, event.currentTarget) && onClose()}
       onKeyDown={(event) => moveFocus(event, event.currentTarget)}>
       <div class="popup-content">{children}</div>
     </dialog>
