@@ -57,8 +57,7 @@ void Narrator::note_processes(const sim::AppliedFault& applied) {
       known.is_paused = kind == FaultKind::pause && !applied.undo && !known.is_down;
     }
     const bool is_new_process = kind == FaultKind::start || (sim::traits_of(kind).ends_process && applied.undo);
-    if (!is_new_process) continue;
-    known.is_down = false;
+    if (!is_new_process || !std::exchange(known.is_down, false)) continue;
     members_[static_cast<std::size_t>(node)] = {};
     if (config_.is_controller(node)) stopping_.erase(node);
   }
@@ -95,7 +94,8 @@ std::string Narrator::role_of(NodeId node) const {
   }
   constexpr std::size_t kLongestName = 24;
   if (has_one_partition(config_)) {
-    if (follows) roles.emplace_back(led.empty() ? "a follower" : "the leader");
+    if (!led.empty()) roles.emplace_back("the leader");
+    if (follows && roles.empty()) roles.emplace_back("a follower");
   } else if (led.size() == 1 && config_.name_of(led.front()).size() <= kLongestName) {
     roles.push_back("the leader of " + config_.name_of(led.front()));
   } else if (!led.empty()) {
@@ -134,6 +134,9 @@ Wording Narrator::plain_fault(const sim::RecordedFault& recorded) const {
       fault.kind == FaultKind::crash || fault.kind == FaultKind::stop || fault.kind == FaultKind::pause;
   if (resumes && all_are(&ProcessStory::is_paused, false)) {
     return {"nothing changes", "A pause is due to end, but <nodes> [n:is|are] not paused, so nothing changes."};
+  }
+  if (fault.kind == FaultKind::heal && !recorded.effect.acted) {
+    return {"nothing changes", "A cut is due to heal, but there is no such cut, so nothing changes."};
   }
   if (needs_process && !applied.undo && all_are(&ProcessStory::is_down, true)) {
     return {"nothing changes", fmt::format("<nodes> [n:is|are] already down, so the {} changes nothing.",
@@ -252,7 +255,7 @@ void Narrator::tell_first_controller(sim::Time at) {
   if (config_.is_kraft()) {
     const bool is_alone = config_.voters.size() == 1;
     draft.what = fmt::format("leads the metadata quorum, epoch {}{}", epoch_, following());
-    draft.why = is_alone ? "it is the only voter" : "stood at its election timeout: a new quorum has no leader";
+    draft.why = is_alone ? "it is the only voter" : "became a candidate because the new quorum had no leader";
     draft.plain = {"<who> is the active controller",
                    is_alone ? "<who> is the only voter, so it elects itself and *becomes the active controller*."
                             : "The new quorum has no leader, so <who> stands for election. It wins and *becomes the "
@@ -282,7 +285,7 @@ Wording Narrator::first_leaders_wording() const {
     return {name(last->leader) + " is the leader",
             fmt::format("*{} is the leader* of the partition.", name(last->leader)),
             last->isr.size() == 1 ? "It is the only in-sync replica (ISR)."
-                                  : fmt::format("The in-sync replicas (ISR) are {}.", isr)};
+                                  : fmt::format("The in-sync replicas (ISR) are on {}.", isr)};
   }
   constexpr std::size_t kLongestList = 70;
   const std::string sentence = led <= 3 && listed(pairs).size() <= kLongestList

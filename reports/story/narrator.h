@@ -71,8 +71,9 @@ struct PartitionStory {
   std::set<model::NodeId> zombies;  // a line has said that they still believe that they lead
   // The brokers that have led since they last truncated, each with the lost records that are still in its log.
   std::map<model::NodeId, std::int64_t> former_leaders;
-  // The broker whose truncation has just removed acknowledged records.
+  // The last truncation at which acknowledged records were found to be lost.
   model::NodeId cutter = model::kNoNode;
+  std::int64_t cut_records = 0;
   sim::Time cut_at;
 };
 

@@ -38,10 +38,10 @@ model::Duration usual_gap(const model::ProducerConfig& producer) {
 
 }  // namespace
 
-// A client that is slow for a while has one silence after the other. One line counts them.
+// A client that is slow for a while has one silence after the other. One line counts those of similar length.
 void Narrator::tell_silence(SilenceStory& silence, model::Duration length, std::string what, Wording plain) {
   const bool repeats = silence.line && *silence.line >= since_fault_ && now_->at - length - silence.ended <= kSilence &&
-                       length <= silence.length * 2;
+                       length * 2 <= silence.length * 3 && length * 3 >= silence.length * 2;
   if (!repeats) {
     silence = {say_for_now(what, std::move(plain)), std::move(what), length, now_->at, 1};
     return;
@@ -69,11 +69,11 @@ void Narrator::operator()(const model::RecordsAcknowledged& f) {
     const char* event = only_sends ? "can send records" : "gets acknowledgements";
     if (producer.acknowledged) {
       tell_silence(producer.silence, gap, fmt::format("acknowledged again after {} of silence", silence),
-                   {only_sends ? "<who> sends again" : "<who> is acknowledged again",
-                    fmt::format("The producer *<who> {} again*, after {} without any.", event, silence)});
+                   {only_sends ? "<who> sends again" : "<who> gets acks again",
+                    fmt::format("The producer *<who> {} again*, after a gap of {}.", event, silence)});
     } else {
       tell_silence(producer.silence, gap, fmt::format("acknowledged for the first time, after {}", silence),
-                   {only_sends ? "<who> sends" : "<who> is acknowledged",
+                   {only_sends ? "<who> sends" : "<who> gets its first ack",
                     fmt::format("The producer *<who> {} for the first time*, {} after its start.", event, silence)});
     }
   }
@@ -130,7 +130,7 @@ void Narrator::operator()(const model::FetchesFrom& f) {
       turns > 2 ? fmt::format("after {} at other brokers", counted(turns, "failed attempt")) : "";
   const std::optional<model::PartitionState>& state = partitions_[index(f.partition)].state;
   const bool is_follower = state && state->leader != model::kNoNode && state->leader != f.broker;
-  const std::string label = "<who> [turns|turn] to <nodes>";
+  const std::string label = "<who> [asks|ask] <nodes>";
   const std::string fetches = "The [consumer|consumers] *<who> [fetches|fetch] from <nodes>*";
   const Wording plain(label, fmt::format("{}, {}<of>, starting at offset {}.", fetches,
                                          is_follower                          ? "which is not the leader"
@@ -175,7 +175,7 @@ void Narrator::operator()(const model::RecordsConsumed& f) {
   if (f.count > 0 && has_waited(f, gap)) {
     tell_silence(story.silence, gap, fmt::format("receives records again after {} of silence", tenths(gap)),
                  {"<who> reads again",
-                  fmt::format("The consumer *<who> receives records again*, after {} without any.", tenths(gap))});
+                  fmt::format("The consumer *<who> receives records again*, after a gap of {}.", tenths(gap))});
   }
   if (!is_milestone_) return;
   const sim::Backlog& backlog = milestones_.backlog(now_->node, f.partition);
@@ -198,7 +198,7 @@ void Narrator::operator()(const model::PositionReset& f) {
                      fmt::format("The [consumer|consumers] *<who> [starts|start] to read* <partitions>{}.", offset));
     }
     return Wording("<who> [resets its|reset their] position",
-                   fmt::format("The [consumer|consumers] *<who> [moves its|move their] position*{}<for>, because {}.",
+                   fmt::format("The [consumer|consumers] *<who> [resets its|reset their] position*{}<for>, because {}.",
                                offset, reset_words(f.reason)));
   };
   tell({.subjects = {config_.name_of(f.partition)},
@@ -206,8 +206,9 @@ void Narrator::operator()(const model::PositionReset& f) {
                          : fmt::format("continues at offset {}, not {}", f.to, f.from),
         .why = reset_text(f.reason),
         .alike = is_first ? "begins to read" : "continues at another offset",
-        .plain =
-            wording(is_first ? fmt::format(" at offset {}", f.to) : fmt::format(" from offset {} to {}", f.from, f.to)),
+        .plain = wording(is_first         ? fmt::format(" at offset {}", f.to)
+                         : f.from == f.to ? ""
+                                          : fmt::format(" from offset {} to {}", f.from, f.to)),
         .plain_alike = wording("")});
 }
 

@@ -34,7 +34,8 @@ std::string Narrator::lag_text(const model::Replicas& lagging, NodeId leader) co
 // Why the controller does not count a broker as alive. A broker without a session may well be running.
 Departure Narrator::absence_of(NodeId broker) const {
   if (config_.is_kraft()) return {"is fenced", "is fenced", "are fenced"};
-  if (stopping_.contains(broker)) return {"has shut down", "has shut down", "have shut down"};
+  if (stopping_.contains(broker) && !process(broker).is_paused)
+    return {"has shut down", "has shut down", "have shut down"};
   if (process(broker).is_down) return {"is dead", "is down", "are down"};
   return {process(broker).is_paused ? "is paused and lost its session" : "lost its session",
           "has lost its ZooKeeper session", "have lost their ZooKeeper sessions"};
@@ -152,9 +153,10 @@ void Narrator::word_election(Draft& draft, PartitionId partition, const model::P
   }
   const std::string label = "<nodes> [n:is|are] elected";
   if (draft.why.starts_with("UNCLEAN")) {
-    draft.plain = {"unclean election of <nodes>",
-                   "The controller elects <nodes> to lead <partitions>, although [n:it is|they are] not in the ISR.",
-                   "This is an *unclean election*."};
+    draft.plain = {
+        "unclean election of <nodes>",
+        "The controller elects <nodes> as [n:leader|leaders]<of>, although <nodes> [n:is|are] not in the ISR.",
+        "This is an *unclean election*."};
     return;
   }
   const NodeId writer = writer_of(before, after);
@@ -193,15 +195,15 @@ Wording Narrator::isr_wording(PartitionId partition, const model::PartitionState
     const std::string leaves = with_verb(gone, "leave") + " the ISR";
     const std::string because =
         !is_common ? "" : ", because " + (gone.size() == 1 ? "it " + why.one : "they " + why.many);
-    return {leaves, fmt::format("*{}*<of>{}.", leaves, because),
+    return {gone.size() > 2 ? "the ISR shrinks" : leaves, fmt::format("*{}*<of>{}.", leaves, because),
             !come.empty()                     ? with_verb(come, "join") + " the ISR."
             : after.isr.size() == 1 && is_led ? "Only the leader is left."
                                               : ""};
   }
   if (!come.empty()) {
     const std::string joins = with_verb(come, "join") + " the ISR";
-    return {joins, fmt::format("*{}*<of>, because {} caught up with the leader.", joins,
-                               come.size() == 1 ? "it has" : "they have")};
+    return {come.size() > 2 ? "the ISR grows" : joins, fmt::format("*{}*<of>, because {} caught up with the leader.",
+                                                                   joins, come.size() == 1 ? "it has" : "they have")};
   }
   if (before.leader_epoch == after.leader_epoch) {
     return {"the state is stored again", "The state<of> is stored again, with *the same leader and ISR*."};
@@ -269,9 +271,7 @@ void Narrator::operator()(const model::PartitionStateChanged& f) {
     what += " · " + elr_text(*elr, config_);
   }
   const std::string why = before ? reason(f.partition, *before, f.state) : "";
-  if (elr != nullptr && elr->partition == f.partition) {
-    partitions_[model::index(f.partition)].eligible = elr->eligible_leader_replicas;
-  }
+
   const bool is_unclean = why.starts_with("UNCLEAN");
   const bool is_led = f.state.leader != model::kNoNode;
   Draft draft{.who = name(before ? writer_of(*before, f.state) : controller_),
@@ -285,6 +285,15 @@ void Narrator::operator()(const model::PartitionStateChanged& f) {
                                         "The controller *chooses <nodes> as the first [n:leader|leaders]*<of>.")
                               : Wording("there is no leader", "*<partitions> [p:starts|start] without a leader*.")};
   if (before) word_change(draft, f.partition, *before, f.state);
+  if (elr != nullptr && elr->partition == f.partition) {
+    model::Replicas& eligible = partitions_[model::index(f.partition)].eligible;
+    const model::Replicas added = model::without(elr->eligible_leader_replicas, eligible);
+    if (before && before->leader == f.state.leader && !added.empty()) {
+      draft.plain.detail = fmt::format("{} can still be elected, as {} (ELR).", group(added),
+                                       added.size() == 1 ? "an eligible leader replica" : "eligible leader replicas");
+    }
+    eligible = elr->eligible_leader_replicas;
+  }
   tell(std::move(draft));
 }
 
@@ -322,14 +331,13 @@ void Narrator::operator()(const model::ReassignmentRefused& f) {
 
 void Narrator::operator()(const model::ReplicaDeleted& f) {
   partitions_[model::index(f.partition)].former_leaders.erase(now_->node);
-  tell(
-      {.subjects = {config_.name_of(f.partition)},
-       .what = fmt::format("deletes its replica, {}", kRecords),
-       .alike = fmt::format("deletes its replicas, {}", kRecords),
-       .records = f.log_end_offset,
-       .plain = {"<who> [deletes its replica|delete replicas]",
-                 "<who> *[deletes its|delete their] copy*<of> on the controller's instruction.",
-                 f.log_end_offset == 0 ? "" : "That removes <count> [c:record|records] from [its disk|their disks]."}});
+  tell({.subjects = {config_.name_of(f.partition)},
+        .what = fmt::format("deletes its replica, {}", kRecords),
+        .alike = fmt::format("deletes its replicas, {}", kRecords),
+        .records = f.log_end_offset,
+        .plain = {"<who> [deletes its replica|delete replicas]",
+                  "<who> *[deletes its copy|delete their copies]* of <partitions> on the controller's instruction.",
+                  f.log_end_offset == 0 ? "" : "That removes <count> [c:record|records]."}});
 }
 
 // An election that finds nobody else is no failure of the partition while its leader lives.

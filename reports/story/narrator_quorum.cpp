@@ -194,10 +194,14 @@ void Narrator::operator()(const model::ElrChanged& f) {
 
 void Narrator::operator()(const model::MetadataTruncated& f) {
   if (f.from <= f.to) return;
+  // Only a planted defect lets the winner of an election truncate its log.
+  const std::optional<model::QuorumRoleChanged>& role = members_[static_cast<std::size_t>(now_->node)].role;
+  const bool takes_office = role && role->role == model::QuorumRole::candidate;
   say(teller(), fmt::format("truncates {} of the metadata log to offset {}", counted(f.from - f.to, "record"), f.to),
       {"<who> [truncates|truncate] metadata",
        fmt::format("<who> *[drops|drop] {}* from the end of [its metadata log|their metadata logs].",
-                   spelled(f.from - f.to, "record"))});
+                   spelled(f.from - f.to, "record")),
+       takes_office ? "" : "The new leader does not have that part of the log."});
 }
 
 // All nodes make a snapshot within moments. Only the leader's has a line.

@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <cctype>
 
 #include "model/rules/rules.h"
 #include "reports/story/lost_disks.h"
@@ -16,17 +18,16 @@ using model::PartitionId;
 namespace {
 
 // Why acknowledged records can be missing, as a sentence.
-std::string loss_sentence(model::LossReason reason, bool is_disk_lost) {
+std::string loss_sentence(model::LossReason reason) {
   switch (reason) {
     case model::LossReason::none:
       return "Kafka promises that this cannot happen.";
     case model::LossReason::acks:
       return "With acks=1, only the old leader had to have [c:it|them].";
     case model::LossReason::unclean_election:
-      return "The unclean election chose a replica that was behind.";
+      return "The unclean election has caused this.";
     case model::LossReason::power_loss:
-      return fmt::format("After the {}, no replica that can lead has [c:it|them].",
-                         is_disk_lost ? "loss of a disk" : "loss of unflushed data");
+      return "No replica that can lead has kept [c:it|them] on disk.";
     case model::LossReason::lost_isr_write:
       return "By a Kafka bug, the old leader missed its own ISR change.";
     case model::LossReason::reassignment:
@@ -45,7 +46,11 @@ std::string loss_sentence(model::LossReason reason, bool is_disk_lost) {
 Wording refusal_wording(const model::RequestFenced& f, const std::string& request, std::string_view epoch) {
   const std::string label = "<who> [refuses|refuse] <nodes>";
   const std::string refuses = fmt::format("*<who> [refuses|refuse] {}* from <nodes><for>", request);
-  if (epoch == "broker epoch" && f.local < 0) return {label, refuses + ", because the sender's registration is gone."};
+  if (epoch == "broker epoch" && f.local < 0) {
+    // A controller's request names the registration of its receiver.
+    const char* broker = request == "a controller request" ? "<who> [is|are]" : "<nodes> [n:is|are]";
+    return {label, fmt::format("{}, because {} no longer registered.", refuses, broker)};
+  }
   if (f.requested == f.local) return {label, fmt::format("{}, because {}.", refuses, error_words(f.error))};
   if (epoch == "broker epoch" && f.requested < f.local) {
     return {label, refuses + ", because the request belongs to an earlier registration."};
@@ -78,7 +83,7 @@ std::string error_words(model::ErrorCode error) {
       {ErrorCode::unknown_producer_id, "the leader does not know the producer"},
       {ErrorCode::fenced_leader_epoch, "the leader epoch is out of date"},
       {ErrorCode::unknown_leader_epoch, "the receiver does not know the leader epoch yet"},
-      {ErrorCode::stale_broker_epoch, "the broker's registration is out of date"},
+      {ErrorCode::stale_broker_epoch, "the registration in the request is no longer valid"},
       {ErrorCode::invalid_update_version, "the stored state has changed in the meantime"},
       {ErrorCode::duplicate_broker_registration, "the session of the previous process has not ended yet"},
       {ErrorCode::broker_id_not_registered, "the broker is not registered"},
@@ -140,6 +145,7 @@ std::int64_t Narrator::acknowledged_among(const model::Truncated& f) {
   if (noticed_now + former.mapped() > f.from - f.to) return 0;  // the lost records were in another log
   if (noticed_now > 0) {
     known.cutter = now_->node;
+    known.cut_records = f.from - f.to;
     known.cut_at = now_->at;
   }
   return noticed_now + former.mapped();
@@ -152,26 +158,29 @@ void Narrator::operator()(const model::Truncated& f) {
   const std::int64_t lost = acknowledged_among(f);
   const bool follows = known.state && known.state->leader != model::kNoNode && known.state->leader != now_->node &&
                        known.state->leader_epoch == f.leader_epoch;
-  const std::string truncates = follows ? fmt::format("[follows|follow] {} and [truncates its log|truncate their logs]",
-                                                      name(known.state->leader))
-                                        : "[truncates its log|truncate their logs]";
+  const std::string truncates = follows
+                                    ? fmt::format("[follows|follow] {} and [truncates its|truncate their] [l:log|logs]",
+                                                  name(known.state->leader))
+                                    : "[truncates its|truncate their] [l:log|logs]";
   const std::string label = "<who> [truncates its log|truncate]";
   const std::string drops = fmt::format("[It drops|They drop] *<count> {}[c:record|records]*[| in all].",
                                         is_uncommitted ? "uncommitted " : "");
-  Draft draft{
-      .subjects = {config_.name_of(f.partition)},
-      .what = fmt::format("truncates {} to offset {}", kRecords, f.to),
-      .alike = fmt::format("truncates {}", kRecords),
-      .records = f.from - f.to,
-      .noun = is_uncommitted ? "uncommitted record" : "record",
-      .plain = {label, fmt::format("<who> {}<of> to offset {}. {}", truncates, f.to, drops)},
-      .plain_alike = Wording(
-          label,
-          "<who> [truncates its log|truncate their logs]<of> and [drops|drop] *<count> [c:record|records]* in all.")};
+  Draft draft{.subjects = {config_.name_of(f.partition)},
+              .what = fmt::format("truncates {} to offset {}", kRecords, f.to),
+              .alike = fmt::format("truncates {}", kRecords),
+              .records = f.from - f.to,
+              .noun = is_uncommitted ? "uncommitted record" : "record",
+              .plain = {label, fmt::format("<who> {}<of> to offset {}. {}", truncates, f.to, drops)},
+              .plain_alike = Wording(label,
+                                     "<who> [truncates its|truncate their] [l:log|logs]<of> and [drops|drop] *<count> "
+                                     "[c:record|records]* in all.")};
   if (lost == draft.records) {
     draft.why = lost == 1 ? "it was acknowledged and is lost" : "all of them were acknowledged and are lost";
+    const bool is_news = known.cutter == now_->node && known.cut_at == now_->at;
     draft.plain.sentence =
-        fmt::format("<who> {}<of>. *<count> acknowledged [c:record is|records are] lost.*", truncates);
+        fmt::format("<who> {}<of>. {}", truncates,
+                    is_news ? "*<count> acknowledged [c:record is|records are] lost.*"
+                            : "That erases *the <count> acknowledged [c:record|records]* that the new leader lacks.");
   } else if (lost > 0) {
     const char* verbs = lost == 1 ? "was acknowledged and is lost" : "were acknowledged and are lost";
     draft.why = fmt::format("{} of them {}", grouped(static_cast<std::uint64_t>(lost)), verbs);
@@ -205,13 +214,16 @@ void Narrator::operator()(const model::BecameFollower& f) {
     return facts_[place].at - now_->at <= kSilence && facts_[place].node == now_->node && cut.to < cut.from;
   });
   if (is_cut) return;
+  const std::string catches_up = "<who> [starts|start] to catch up",
+                    follows = "<who> [follows|follow] <nodes><for> and";
   tell_again({.subjects = {config_.name_of(f.partition)},
               .nodes = {name(f.leader)},
               .what = fmt::format("fetches from {} from offset {} on", kNodes, f.log_end_offset),
               .alike = fmt::format("fetches what it lacks from {}", kNodes),
-              .plain = {"<who> [starts|start] to catch up",
-                        "<who> [lacks|lack] committed records<of> and *[starts|start] to fetch them* from <nodes>.",
-                        fmt::format("[Its log ends|Their logs end] at offset {}.", f.log_end_offset)}});
+              .plain = {catches_up,
+                        fmt::format("{} *[fetches|fetch] from offset {}*, where [its own log ends|their own logs end].",
+                                    follows, f.log_end_offset)},
+              .plain_alike = Wording(catches_up, follows + " *[fetches what it lacks|fetch what they lack]*.")});
 }
 
 void Narrator::operator()(const model::HighWatermarkMoved& f) {
@@ -364,11 +376,13 @@ void Narrator::operator()(const model::RecordLost& f) {
   const bool leads = known.state && known.state->leader == now_->node;
   const std::string label = "<count> [c:record is|records are] lost";
   const std::string lost = "*<count> acknowledged [c:record|records] from <nodes> [c:is|are] lost*";
-  const std::string detail = loss_sentence(f.reason, why.find("lost disk") != std::string::npos);
+  const std::string detail = loss_sentence(f.reason);
   const std::string sentence =
-      is_cut  ? "The [leader|leaders] <who> [does|do] not have *the <count> lost [c:record|records]* from <nodes>."
-      : leads ? lost + ": the [leader|leaders] <who> [lacks|lack] [c:it|them]."
-              : lost + ".";
+      is_cut && f.count == known.cut_records
+          ? "The [leader|leaders] <who> *[does|do] not have [c:this record|these records]* from <nodes>."
+      : is_cut ? "The [leader|leaders] <who> *[lacks|lack] <count> of these records*, which came from <nodes>."
+      : leads  ? lost + ": the [leader|leaders] <who> [lacks|lack] [c:it|them]."
+               : lost + ".";
   tell({.subjects = {config_.name_of(f.partition)},
         .nodes = {name(f.producer)},
         .what = fmt::format("lacks {} of {}{}", kRecords, kNodes, why),
@@ -419,11 +433,13 @@ void Narrator::operator()(const model::LogLost& f) {
 }
 
 void Narrator::operator()(const model::InvariantViolated& f) {
+  std::string statement(model::row_of(f.invariant).statement);
+  statement.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(statement.front())));
   const std::string where = f.has_partition ? config_.name_of(f.partition) + " " : "";
   say(f.broker == model::kNoNode ? "" : name(f.broker),
       fmt::format("{}breaks {}", where, model::row_of(f.invariant).name),
       {"an invariant is broken", fmt::format("The run *breaks the invariant {}*.", model::row_of(f.invariant).name),
-       "It demands: " + verbatim(model::row_of(f.invariant).statement)},
+       "It demands that " + verbatim(statement)},
       Ink::red);
 }
 

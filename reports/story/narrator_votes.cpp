@@ -51,7 +51,7 @@ void Narrator::operator()(const model::QuorumRoleChanged& f) {
                     .why = why.terse,
                     .plain = {"<who> [asks|ask] for pre-votes",
                               fmt::format("*<who> [asks|ask] for pre-votes*, because {}.", why.plain),
-                              "A pre-vote does not raise the epoch."}});
+                              "The epoch stays the same."}});
       }
       return;
     case QuorumRole::candidate:
@@ -91,7 +91,7 @@ Grounds Narrator::why_standing(const MemberStory& before) const {
       }
       const std::string timeout = short_seconds(config_.quorum.controller_quorum_fetch_timeout);
       return {fmt::format("fetch timeout: no answer from {} for {}", leader, timeout),
-              fmt::format("[it has|they have] not been able to fetch from the leader {} for {}", leader, timeout)};
+              fmt::format("[it has|they have] had no answer from the leader {} for {}", leader, timeout)};
     }
     case QuorumRole::prospective:
       return {"a majority granted its pre-vote", "a majority has granted its pre-vote"};
@@ -154,9 +154,11 @@ void Narrator::follows(const MemberStory& member, const model::QuorumRoleChanged
       return;
     case QuorumRole::prospective:
       tell_again({.what = follower,
-                  .plain = {label, fmt::format(
-                                       "<who> [stops|stop] asking for pre-votes and *[follows|follow] {}* in epoch {}.",
-                                       name(f.leader), f.epoch)}});
+                  .plain = {label, fmt::format("<who> {} and *[follows|follow] {}* in epoch {}.",
+                                               member.role->leader == f.leader && member.role->epoch == f.epoch
+                                                   ? "[gets|get] no majority in the pre-vote"
+                                                   : "[hears|hear] of a leader",
+                                               name(f.leader), f.epoch)}});
       return;
     case QuorumRole::unattached:
       return joins_followers(f);
@@ -200,7 +202,8 @@ Grounds Narrator::why_refused(const model::VoteAnswered& f) const {
       break;
     case model::VoteRefusal::epoch_has_passed: {
       const std::string later = role ? fmt::format("epoch {}", role->epoch) : "a later epoch";
-      return {later + " has begun", later + " has already begun"};
+      return {later + " has begun",
+              fmt::format("the request is for epoch {} and {} has already begun", f.epoch, later)};
     }
     case model::VoteRefusal::voted_for_another: {
       const std::string whom = voted == now_->node ? "itself" : name(voted);

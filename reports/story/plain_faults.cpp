@@ -58,9 +58,11 @@ Wording cut_wording(const FaultParts& parts) {
             fmt::format("*The network drops all packets* from {} to {}.", parts.subject, parts.far_side()),
             "The cut affects only this direction."};
   }
-  return {"<nodes> [n:is|are] cut off",
+  const std::string label = "<nodes> [n:is|are] cut off", far_side = parts.far_side();
+  const bool has_room = group_text(parts.applied.from, parts.plan.config).size() + far_side.size() <= 14;
+  return {has_room ? label + " from " + far_side : label,
           fmt::format("*The network cuts* {} off from {}.", parts.subject, parts.far_side()),
-          "No packet gets through in either direction."};
+          "No packet gets through."};
 }
 
 Wording heal_wording(const FaultParts& parts) {
@@ -139,9 +141,8 @@ Wording onset_wording(const FaultParts& parts) {
     case FaultKind::start:
       return {"<nodes> [n:starts|start]", "An operator *starts <nodes>*."};
     case FaultKind::pause:
-      return {
-          "<nodes> [n:is|are] paused", parts.subject + " *[n:is|are] paused*.",
-          "[n:It keeps its memory but does|They keep their memory but do] nothing, as in a long garbage collection."};
+      return {"<nodes> [n:is|are] paused", parts.subject + " *[n:is|are] paused*.",
+              "[n:It freezes|They freeze], as in a long garbage collection."};
     case FaultKind::resume:
       return {"<nodes> [n:resumes|resume]", "*<nodes> [n:resumes|resume]* where the pause stopped [n:it|them]."};
     case FaultKind::cut:

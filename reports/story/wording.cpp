@@ -102,6 +102,7 @@ class WordingReader {
     if (with != 'w') choice.remove_prefix(2);
     const bool is_plural = with == 'n'   ? cast_.nodes.size() > 1
                            : with == 'p' ? cast_.subjects.size() > 1
+                           : with == 'l' ? cast_.tellers.size() > 1 || cast_.subjects.size() > 1
                            : with == 'c' ? cast_.records != 1
                                          : cast_.tellers.size() > 1;
     const std::size_t bar = choice.find('|');
@@ -170,11 +171,13 @@ std::string spelled(std::int64_t number, std::string_view noun) {
 }
 
 std::string group_text(const std::vector<model::NodeId>& nodes, const model::ClusterConfig& config) {
-  constexpr NameRoom kRoom{3, 20};
+  constexpr NameRoom kRoom{5, 20};
+  constexpr std::size_t kLongestList = 44;
   std::set<std::string> names;
   for (const model::NodeId node : nodes) names.insert(short_name(node, config));
-  if (names.size() > kRoom.listed) return counted(std::ssize(names), kind_of_nodes(names, config));
-  return verbatim(names_within(names, kRoom.length));
+  const std::string list = names.size() <= kRoom.listed ? names_within(names, kRoom.length) : "";
+  const bool fits = names.size() <= kRoom.listed && list.size() <= kLongestList;
+  return fits ? verbatim(list) : counted(std::ssize(names), kind_of_nodes(names, config));
 }
 
 bool has_one_partition(const model::ClusterConfig& config) {

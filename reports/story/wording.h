@@ -6,6 +6,7 @@
 //   <topic>          the subject of a line that is about a topic
 //   <count>          the number of records: "ten", "1,102"
 //   [is|are]         agrees with <who>; [n:is|are], [p:is|are] and [c:is|are] with <nodes>, <partitions> and <count>
+//   [l:log|logs]     is plural if there are several tellers or several partitions
 //   *text*           the stress
 #pragma once
 

@@ -183,5 +183,12 @@ def test_terminal():
         os.close(master)
 
 
+def test_not_started():
+    """A client that has not started yet is not shown as down"""
+    leader = os.path.join(LIBRARY, "zombie-leader.json")
+    has(step("goto 0s\nlook\n", file=leader).out, "up · p1 not started")
+    has(step("goto 2s\nlook\n", file=leader).out, "p1 up")
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))

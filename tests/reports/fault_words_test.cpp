@@ -142,7 +142,7 @@ TEST_CASE("an election that finds nobody is told by what is the case: the leader
         "b1: t-0 leader stays b3: the preferred leader b2 lost its session\n");
   const sim::RecordedFact alone{at_ms(9'000), kZooKeeper, PartitionStateChanged{80, kT0, {kB2, 1, {kB2}, 1}, 1}};
   CHECK(last_line(told_by_controller({alone, b2_is_gone, failed})) ==
-        "b1: t-0 stays without a leader: no member of isr b2 is available\n");
+        "b1: t-0 stays without a leader: no member of isr b2 is available [b3 b1 are passed over: not in the isr]\n");
   Applied stop(FaultKind::stop);
   stop.recorded.applied.who = nodes({kB2});
   sim::Outcome outcome;
@@ -167,9 +167,9 @@ TEST_CASE("what an operator did stands between two refusals") {
   outcome.faults = {elect.recorded};
   CHECK(story_of(elect.plan, outcome) ==
         "zk: /brokers/ids/2 is gone\n"
-        "b1: t-0 stays without a leader: no member of isr b2 b3 b1 is alive\n"
+        "b1: t-0 stays without a leader: no member of isr b2 b3 b1 is available\n"
         "ACT: elect the preferred leader of t-1 [b1 already leads]\n"
-        "b1: t-0 stays without a leader: no member of isr b2 b3 b1 is alive  (× 2, until 12.000)\n");
+        "b1: t-0 stays without a leader: no member of isr b2 b3 b1 is available  (× 2, until 12.000)\n");
 }
 
 TEST_CASE("a disk that is wiped takes what a loss of power would have left") {

@@ -76,8 +76,8 @@ void check(const Story& story, const Lines& expected, sim::Time from = at_ms(0))
 
 TEST_CASE("a cluster in KRaft mode boots in two lines, told by the leader of the quorum") {
   check(Story(),
-        Lines{"c1 leads the metadata quorum, epoch 1 · followers c2 c3 -- stood at its election timeout: a new quorum "
-              "has no leader",
+        Lines{"c1 leads the metadata quorum, epoch 1 · followers c2 c3 -- became a candidate because the new quorum "
+              "had no leader",
               "c1 t-0 leader b2, t-1 leader b1 · every isr full"},
         at_ms(-10'000));
 }
@@ -236,9 +236,9 @@ TEST_CASE("an election is told as unclean only if its leader was neither eligibl
     story.tell(ms, kZooKeeper, PartitionStateChanged{61, kT0, {kB1, 1, isr, 1}, 3});
     return story.lines().back();
   };
-  CHECK(last_line(20'000, {kB1}).ends_with("b1 was eligible"));
+  CHECK(last_line(20'000, {kB1}).ends_with("b1 was eligible, b3 is passed over: not in the isr"));
   CHECK(last_line(30'000, {kB1}).ends_with("UNCLEAN: b1 was not in isr b2"));
-  CHECK(last_line(30'000, {kB2, kB1}).ends_with("b1 caught up"));
+  CHECK(last_line(30'000, {kB2, kB1}).ends_with("b1 caught up, b3 is passed over: not in the isr"));
 }
 
 TEST_CASE("a replica leaves the ISR for another disk only if its own disk was wiped") {
