@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "model/facts/facts.h"
 #include "reports/story/narrate.h"
 #include "reports/text/words.h"
 

@@ -249,7 +249,9 @@ std::optional<Value> rows_of(const Question& question, const Value& answer, bool
 std::optional<sim::Plan> plan_of(const Lesson& lesson, const Question& question, const Value& answer, bool keeps_places,
                                  Problems& problems) {
   Problems inner(problems.source());
-  const Value taken = taken_as(question, answer);
+  // A lesson's own answer must write an ISR as a list, as a scenario does.
+  const bool is_literal = keeps_places && kind_of_answer(question) == AnswerKind::some_of;
+  const Value taken = is_literal ? answer : taken_as(question, answer);
   const bool has_form = keeps_places || check_form(question, taken, inner);
   sim::Plan plan = question.part() == 1 ? lesson.plan : lesson.switched;
   // An expectation may not name an empty ISR, or a broker as a KRaft controller, but a learner may believe in both.

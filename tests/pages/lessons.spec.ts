@@ -103,6 +103,7 @@ test('nothing gives the answer away before the learner has answered', async ({ p
   await page.getByRole('slider', { name: 'Time' }).click({ position: { x: 1200, y: 8 } });
   await expect(clock(page)).toHaveText('20.000 s');
   await expectNothingGivenAway();
+  await expect(page.locator('.cluster').getByText(/expires in/)).toBeHidden();
   await page.getByRole('button', { name: 'Whole story' }).click();
   await expectNothingGivenAway();
   await page.getByRole('button', { name: 'Lanes' }).click();

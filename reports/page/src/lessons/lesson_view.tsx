@@ -1,6 +1,6 @@
 // One lesson on the stage. The curtain asks, and the cursor cannot pass the curtain until the learner has answered.
 import type { JSX } from 'preact';
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import './lesson_view.css';
 import type { Target } from '../data.ts';
 import type { Engine } from '../engine/client.ts';
@@ -40,7 +40,12 @@ function LessonStage(props: Opened & { progress: Progress; moves: Moves; problem
   const [isSaving, setSaving] = useState(false);
   const [menu, setMenu] = useState<{ target: Target; place: DOMRect }>();
   // The button that was pressed is gone, so the new text takes the focus. A screen reader then reads that text.
-  useLayoutEffect(() => document.querySelector<HTMLElement>('.panel-text')?.focus({ preventScroll: true }), [at]);
+  const openedAt = useRef<number | undefined>(at);
+  useLayoutEffect(() => {
+    if (openedAt.current === at) return;
+    openedAt.current = undefined;
+    document.querySelector<HTMLElement>('.panel-text')?.focus({ preventScroll: true });
+  }, [at]);
   const leave = async () => {
     location.hash = await addressOf(text, data.moments[cursor.moment].t);
   };

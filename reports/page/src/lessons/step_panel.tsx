@@ -6,7 +6,7 @@ import { AnswerControls } from './answer_controls.tsx';
 import { type Entry, lessonAddress } from './contents.ts';
 import { DesignPanel } from './design_panel.tsx';
 import type { Moves, Progress } from './progress.ts';
-import { type QuestionStep, questionsOf } from './steps.ts';
+import { momentShowing, type QuestionStep, questionsOf } from './steps.ts';
 import { Explained, ExplainedTitle } from './terms.tsx';
 import { TEXTS } from './texts.ts';
 
@@ -61,6 +61,8 @@ function Reveal({ progress, moves, problem, step }: StepProps & { step: Question
   const verdict = verdicts[step.question.id];
   if (!verdict) return null;
   const { right, said, truth, because, finding } = verdict;
+  const { run } = progress.ran;
+  const isTold = run.story[run.moments[momentShowing(run, verdict.proof)].line]?.sentence === finding;
   const designTag = right ? TEXTS.designWorks : TEXTS.designFails;
   const tag = truth === undefined ? designTag : right ? TEXTS.right(said) : TEXTS.wrong(said, truth);
   const onward = {
@@ -79,7 +81,7 @@ function Reveal({ progress, moves, problem, step }: StepProps & { step: Question
     <Panel tag={tag} tone={right ? 'good' : 'bad'} actions={actions}>
       {step.round.questions.length > 1 && <p class="lesson-aside">{step.question.ask}</p>}
       <ExplainedTitle text={because || finding} />
-      {because && <p class="lesson-aside">{finding}</p>}
+      {because && !isTold && <p class="lesson-aside">{finding}</p>}
       {problem && <p role="alert">{problem}</p>}
     </Panel>
   );
