@@ -19,9 +19,12 @@ class FactScale {
   int operator()(const model::StartFailed&) const { return 85; }
   int operator()(const model::ConsumerFailed&) const { return 85; }
   int operator()(const model::PositionReset& f) const { return f.reason == model::ResetReason::no_position ? 5 : 80; }
-  int operator()(const model::ControllerMoved&) const { return 80; }
+  int operator()(const model::ControllerMoved&) const { return 94; }
   int operator()(const model::MetadataSnapshot& f) const { return f.loaded ? 78 : 5; }
-  int operator()(const model::VoteAnswered& f) const { return f.granted ? 15 : 48; }
+  int operator()(const model::VoteAnswered& f) const {
+    if (f.reason == model::VoteRefusal::shorter_log || f.reason == model::VoteRefusal::voted_for_another) return 54;
+    return f.granted ? 15 : 48;
+  }
   int operator()(const model::Truncated& f) const { return f.from > f.to ? 66 : 0; }
   int operator()(const model::MetadataTruncated&) const { return 68; }
   int operator()(const model::ElectionFailed&) const { return 66; }
@@ -38,7 +41,7 @@ class FactScale {
   int operator()(const model::ReadReplicaPreferred&) const { return 15; }
   int operator()(const model::QuorumRoleChanged& f) const { return f.role == model::QuorumRole::leader ? 50 : 25; }
   int operator()(const model::RequestFenced& f) const {
-    if (f.error == model::ErrorCode::stale_controller_epoch) return 80;
+    if (f.error == model::ErrorCode::stale_controller_epoch) return 94;
     return f.error == model::ErrorCode::stale_broker_epoch ? 64 : 28;
   }
   int operator()(const model::PartitionStateChanged& f) const {
@@ -72,7 +75,7 @@ int weight_of(Drama drama) {
     case Drama::none:
       return 0;
     case Drama::stuck:
-      return 84;
+      return 80;
     case Drama::zombie:
       return 92;
     case Drama::wrong_log:
@@ -84,11 +87,21 @@ int weight_of(Drama drama) {
 int weight_of(const sim::Plan& plan, const FactScale& scale, const sim::RecordedFact& told) {
   using namespace model;
   // Nearly every scenario expects these facts, so expecting them says less about its point.
-  constexpr FactSet kUsual = facts_of<PartitionStateChanged, BrokerChanged, ControllerElected, QuorumRoleChanged,
-                                      ZkSessionClosed, BrokerRegistered, Truncated, IsrShrinkProposed, FetchesFrom>();
+  constexpr FactSet kUsual =
+      facts_of<PartitionStateChanged, BrokerChanged, ControllerElected, QuorumRoleChanged, ZkSessionClosed,
+               TopicCreated, BrokerRegistered, Truncated, IsrShrinkProposed, FetchesFrom>();
   const int weight = std::visit(scale, told.fact);
   if (weight >= kWeightOfLoss || !is_named_by_expectation(plan, told)) return weight;
   return weight + (contains(kUsual, told.fact.index()) ? 15 : 35);
+}
+
+std::optional<std::size_t> moment_before_first_undo(const sim::Outcome& outcome, const std::vector<Moment>& moments) {
+  const auto undo = std::find_if(outcome.faults.begin(), outcome.faults.end(),
+                                 [](const sim::RecordedFault& one) { return one.applied.undo; });
+  if (undo == outcome.faults.end()) return std::nullopt;
+  const auto before = std::partition_point(moments.begin(), moments.end(),
+                                           [&](const Moment& moment) { return moment.at < undo->applied.at; });
+  return static_cast<std::size_t>(before - moments.begin());
 }
 
 // A run without a telling line is shown at work: at the last read from a follower, or else at the last write.
@@ -144,7 +157,8 @@ std::size_t key_moment(const sim::Plan& plan, const sim::Outcome& outcome, const
     best = weight;
     key = i;
   }
-  return key;
+  // If the story tells nothing but faults, their effect is greatest just before the first of them ends.
+  return best == 1 ? moment_before_first_undo(outcome, moments).value_or(key) : key;
 }
 
 }  // namespace reports::scene

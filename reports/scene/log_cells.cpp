@@ -46,8 +46,9 @@ std::string_view look_of(const DrawnLog& log, Stretch column) {
   if (!log.is_leader && log.copy->records().lost.overlaps(column)) return "lost";
   if (column.to <= log.start) return "snapshot";
   if (log.is_on_disk) return "disk";
+  if (column.to > log.high_watermark) return "open";
   if (log.copy->twice().overlaps(column)) return "twice";
-  return column.to <= log.high_watermark ? "committed" : "open";
+  return log.copy->failed().overlaps(column) ? "failed" : "committed";
 }
 
 void add_cell(std::vector<Span>& spans, std::size_t column, model::LeaderEpoch epoch, std::string_view look,

@@ -172,7 +172,10 @@ void PartitionBoard::on_client_fact(NodeId node, const model::Fact& fact) {
 }
 
 std::string PartitionBoard::membership(const Sight& sight, NodeId broker, const model::PartitionState& stored) const {
-  if (stored.isr.contains(broker)) return sight.is_awake(broker) ? "in sync (ISR)" : "still in the ISR";
+  if (stored.isr.contains(broker)) {
+    const bool is_at_work = sight.is_awake(broker) && replica_in(sight.world, broker, partition_) != nullptr;
+    return is_at_work ? "in sync (ISR)" : "still in the ISR";
+  }
   return eligible_.contains(broker) ? "not in ISR, but in ELR" : "not in the ISR";
 }
 
@@ -200,7 +203,7 @@ void PartitionBoard::add_role(const Sight& sight, const ServerView& server, cons
     row.look = "elected";
     row.role = fmt::format("elected, epoch {}", stored.leader_epoch);
     row.detail = "ISR " + model::text_of(stored.isr, config_);
-    row.asides.push_back(sight.name(row.node) + " is not told yet");
+    row.asides.push_back(sight.name(row.node) + " does not know yet");
   } else if (replica == nullptr) {
     row.role = server.state.empty() ? "no role yet" : server.state;
   } else if (replica->leader == model::kNoNode) {
@@ -270,9 +273,15 @@ void PartitionBoard::add_words(const Sight& sight, const model::PartitionState* 
     board.summary = fmt::format("{} is still the leader of {}, but does not run.", sight.name(stored->leader), name);
     board.is_stuck = !config_.is_kraft() && !sight.is_awake(model::kZooKeeper);
   } else {
-    const Offset end = log_of(stored->leader).records().end();
+    const LogCopy& log = log_of(stored->leader);
+    const Offset end = log.records().end();
     board.summary = fmt::format("{} leads {}. Its log has {}.", sight.name(stored->leader), name,
                                 end == 0 ? "no records" : counted(end, "record"));
+    if (log.twice().count() > 0)
+      board.summary += fmt::format(" Retries have added {}.", counted(log.twice().count(), "duplicate"));
+    if (log.failed().count() > 0) {
+      board.summary += fmt::format(" The producer was told that {} of them failed.", amount(log.failed().count()));
+    }
     const bool is_short = std::cmp_less(stored->isr.size(), min_insync_replicas_);
     if (is_short) board.alarm = fmt::format("ISR below minimum of {}", min_insync_replicas_);
   }

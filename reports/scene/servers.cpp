@@ -79,7 +79,9 @@ void add_zookeeper_mode(const Sight& sight, const ServerPast& past, std::vector<
     const NodeId id = model::node_id(i);
     ServerView& view = views[i];
     const bool believes = std::get<model::Broker>(sight.node(id)).memory.controller.active_id == id;
-    show_office(believes && sight.world.is_running(id), controller == id, view);
+    // A running broker is the controller from the moment at which ZooKeeper has stored that.
+    const bool has_won = controller == id && view.state.empty();
+    show_office(has_won || (believes && sight.world.is_running(id)), controller == id, view);
     view.session = "/brokers/ids/" + std::to_string(config.kafka_id(id));
     view.is_registered = sim::is_registered(sight.world.view(), id);
     if (!view.is_registered) view.session_note = past.of(id).session_ending;

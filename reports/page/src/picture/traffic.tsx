@@ -78,11 +78,11 @@ export function gapsOf({ messages, frame }: Sight, board: Board): JSX.Element[][
   const addMessage = (one: Message) =>
     add(gapOfMessage(board, one), one.text.length + (one.waits ? 26 : 15), <MessagePill message={one} />);
   messages.filter(({ waits }) => !waits).forEach(addMessage);
+  for (const link of frame.links) add(gapOfLink(board, link), link.text.length + 6, <LinkPill link={link} />);
   for (const text of board.losses ?? []) {
     add(gapOf(board, board.rows.findIndex(hasLoss), -1), text.length + 4, <p class="pill loss">{text}</p>);
   }
   messages.filter(({ waits }) => waits).forEach(addMessage);
-  for (const link of frame.links) add(gapOfLink(board, link), link.text.length + 6, <LinkPill link={link} />);
   return gaps;
 }
 
