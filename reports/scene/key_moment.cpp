@@ -29,7 +29,7 @@ class FactScale {
   int operator()(const model::MetadataTruncated&) const { return 68; }
   int operator()(const model::ElectionFailed&) const { return 66; }
   int operator()(const model::NotEnoughReplicas&) const { return 65; }
-  int operator()(const model::RecordsFailed&) const { return 62; }
+  int operator()(const model::RecordsFailed&) const { return 34; }
   int operator()(const model::LogLost&) const { return 61; }
   int operator()(const model::VotersChanged&) const { return 60; }
   int operator()(const model::ControllerRaceLost&) const { return 44; }
@@ -79,7 +79,7 @@ int weight_of(Drama drama) {
     case Drama::zombie:
       return 92;
     case Drama::wrong_log:
-      return kWeightOfLoss - 1;
+      return 70;
   }
   return 0;
 }

@@ -13,7 +13,7 @@ export function Card({ row, hasBadge }: { row: Row; hasBadge: boolean }): JSX.El
   const server = serverOf(sight, row.node);
   const name = nameOf(sight, row.node);
   return (
-    <Pick class={classes('card', row.look, epochClass(row.epoch))} target={nodeTarget(sight, row.node)}
+    <Pick class={classes('card', row.look, epochClass(sight, row.epoch))} target={nodeTarget(sight, row.node)}
       label={[name, row.role, row.detail, server.badge].filter(Boolean).join(', ')}>
       <span class="card-head">
         <b class="name">{name}</b>

@@ -7,7 +7,7 @@ import { useFit } from './fit.ts';
 import { Others, othersOf, Tiles } from './others.tsx';
 import { ReplicaRow } from './replica_row.tsx';
 import { boardAt, frameAt } from './scene.ts';
-import { classes, serverOf, type Sight, SightContext } from './sight.ts';
+import { classes, coloursOf, serverOf, type Sight, SightContext } from './sight.ts';
 import { Gap, gapsOf, gridLineOf, Lines } from './traffic.tsx';
 import './cluster.css';
 import './log.css';
@@ -37,7 +37,8 @@ export function Cluster({ data, moment, onPick, picked }: ClusterProps): JSX.Ele
   const arrived = index === frame.board ? frame.messages ?? [] : [];
   const pending = (board.messages ?? [])
     .filter((one) => !arrived.some(({ from, to }) => from === one.from && to === one.to));
-  const sight: Sight = { data, moment, frame, messages: [...arrived, ...pending], onPick, picked };
+  const messages = [...arrived, ...pending];
+  const sight: Sight = { data, moment, frame, messages, colours: coloursOf(board), onPick, picked };
   const columns = columnsOf(board.edges);
   const others = othersOf(sight, index, board);
   const gaps = gapsOf(sight, board);

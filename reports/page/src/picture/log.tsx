@@ -1,11 +1,13 @@
 import type { JSX } from 'preact';
 import { type Columns, exactCount, recordsIn, shortCount, spanStyle } from './columns.ts';
 import { type Label, Labels } from './labels.tsx';
-import type { Ghost, Note, Row, Span } from './scene.ts';
+import type { Ghost, Row, Span } from './scene.ts';
 import { classes, epochClass, nameOf, type Sight, troubleOf, useSight } from './sight.ts';
 
 /** An epoch's full name needs this much of the log's width, in percent. */
 const EPOCH_ROOM = 11;
+/** A name and a note both fit after this place. */
+const NOTE_PLACE_MAX = 45;
 
 function CellText({ label, records }: { label: string; records: number }): JSX.Element {
   if (records > 1) return <span class="count">{shortCount(records)}<small>records</small></span>;
@@ -14,12 +16,13 @@ function CellText({ label, records }: { label: string; records: number }): JSX.E
 }
 
 function Cells({ spans, columns, hasLetters }: { spans: Span[]; columns: Columns; hasLetters: boolean }): JSX.Element {
+  const sight = useSight();
   return (
     <>
       {spans.flatMap(([at, epoch, look, labels]) => labels.map((label, i) => {
         const records = recordsIn(columns, at + i);
         return (
-          <div key={columns.edges[at + i]} class={classes('cell', look, epochClass(epoch), records > 1 && 'fold')}
+          <div key={columns.edges[at + i]} class={classes('cell', look, epochClass(sight, epoch))}
             style={spanStyle(columns, at + i, at + i + 1)}>
             {hasLetters || records > 1 ? <CellText {...{ label, records }} /> : <span class="word">{label}</span>}
           </div>
@@ -29,17 +32,20 @@ function Cells({ spans, columns, hasLetters }: { spans: Span[]; columns: Columns
   );
 }
 
-/** A note stands after the names of the epochs, so that it never pushes one of them off its cells. */
-function noteLabel({ places }: Columns, row: Row, note: Note): Label {
-  const at = Math.max(note.at, ...row.epochs.map((epoch) => epoch.at));
-  return { place: places[at], text: note.text, class: classes('note', note.tone) };
+/** A note that would push the name of an epoch off its cells gets a line of its own. */
+function upperLines(sight: Sight, columns: Columns, row: Row): Label[][] {
+  const epochs = epochLabels(sight, columns, row);
+  if (!row.note) return [epochs];
+  const note = { place: columns.places[row.note.at], text: row.note.text, class: classes('note', row.note.tone) };
+  const pushes = epochs.some(({ place }) => place > Math.min(note.place, NOTE_PLACE_MAX));
+  return pushes ? [[note], epochs] : [[...epochs, note]];
 }
 
-function epochLabels({ places }: Columns, row: Row): Label[] {
+function epochLabels(sight: Sight, { places }: Columns, row: Row): Label[] {
   const starts = row.epochs.map(({ at }) => places[at]);
   return row.epochs.map(({ text, epoch }, i) => {
     const isTight = epoch !== undefined && i + 1 < starts.length && starts[i + 1] - starts[i] < EPOCH_ROOM;
-    const look = epoch === undefined ? 'epoch' : `epoch ${epochClass(epoch)}`;
+    const look = epoch === undefined ? 'epoch' : `epoch ${epochClass(sight, epoch)}`;
     return { place: starts[i], text: isTight ? `e${epoch}` : text, class: look };
   });
 }
@@ -90,10 +96,9 @@ export function Log({ row, columns, hasLetters }: { row: Row; columns: Columns; 
   const writer = clients.find((client) => !client.reads && !client.stopped);
   const isWaiting = sight.messages.some(({ from, waits }) => waits && from === writer?.node);
   const trouble = writer && troubleOf(sight, writer.node, row.node);
-  const note = row.note && noteLabel(columns, row, row.note);
   return (
     <div class="log">
-      <Labels labels={[...epochLabels(columns, row), ...(note ? [note] : [])]} />
+      {upperLines(sight, columns, row).map((labels, i) => <Labels key={i} labels={labels} />)}
       <div class="cells" role="img" aria-label={`Log of ${nameOf(sight, row.node)}: ${describe(columns, row.spans)}`}>
         <Cells spans={row.spans} {...{ columns, hasLetters }} />
         {row.spans.length === 0 && <span class="empty">empty log</span>}
@@ -108,7 +113,7 @@ export function Log({ row, columns, hasLetters }: { row: Row; columns: Columns; 
           at !== undefined && <i key={node} class="triangle" style={{ left: `${places[at]}%` }} />)}
       </div>
       <Labels labels={lowerLabels(sight, columns, row)} />
-      {note && <p class="narrow-note"><span class={note.class}>{note.text}</span></p>}
+      {row.note && <p class="narrow-note"><span class={classes('note', row.note.tone)}>{row.note.text}</span></p>}
       {row.ghosts.map((ghost, i) => <GhostStrip key={i} {...{ ghost, columns }} />)}
     </div>
   );

@@ -47,7 +47,7 @@ function SmallCard({ node, row, isVoter }: Other & { isVoter: boolean }): JSX.El
   const notes = [!isVoter && server.sessionNote, isCut && 'link cut', ...(server.marks ?? [])];
   const words = [role, ...notes].filter(Boolean).join(', ');
   return (
-    <Pick class={classes('card small', row?.look ?? server.look, epochClass(row?.epoch ?? 0))}
+    <Pick class={classes('card small', row?.look ?? server.look, epochClass(sight, row?.epoch ?? 0))}
       target={nodeTarget(sight, node)} label={[name, words, server.badge].filter(Boolean).join(', ')}>
       <b class="name">{name}</b>
       <span class="role">{words}</span>

@@ -2,7 +2,9 @@
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { RunData, Target } from '../data.ts';
-import { type Frame, type Link, type Message, type Server, serverAt } from './scene.ts';
+import { type Board, type Frame, type Link, type Message, type Server, serverAt } from './scene.ts';
+
+const COLOURS = 6;
 
 export interface Sight {
   data: RunData;
@@ -10,6 +12,8 @@ export interface Sight {
   frame: Frame;
   /** Those of the moment and those of the board that is shown. */
   messages: Message[];
+  /** By leader epoch. */
+  colours: Map<number, number>;
   onPick?: (target: Target, place: DOMRect) => void;
   picked?: Target;
 }
@@ -43,9 +47,19 @@ export function troubleOf({ frame }: Sight, a: number, b: number): 'cut' | 'slow
   return links.some((link) => link.cut) ? 'cut' : links.length > 0 ? 'slow' : undefined;
 }
 
-/** The class that colours a leader epoch. Neighbouring epochs differ in lightness too. */
-export function epochClass(epoch: number): string {
-  return `epoch-${epoch % 6}`;
+/** Colours repeat, so an epoch takes the next colour if the epoch before it on the board already has its own. */
+export function coloursOf({ rows }: Board): Map<number, number> {
+  const epochs = rows.flatMap((row) => row.epochs.flatMap(({ epoch }) => epoch ?? [])).sort((a, b) => a - b);
+  let before = -1;
+  return new Map([...new Set(epochs)].map((epoch) => {
+    before = (epoch + (epoch % COLOURS === before ? 1 : 0)) % COLOURS;
+    return [epoch, before];
+  }));
+}
+
+/** The class that colours a leader epoch. Neighbouring colours differ in lightness too. */
+export function epochClass({ colours }: Sight, epoch: number): string {
+  return `epoch-${colours.get(epoch) ?? epoch % COLOURS}`;
 }
 
 export function classes(...names: (string | false | undefined)[]): string {
