@@ -5,6 +5,8 @@ import { expect, ROOT, test, writePlayground } from './fixture.ts';
 import { button, curtain, sentence } from './stage.ts';
 
 const COLOURS = 128;
+/** The labels of the stops that the animation shows. */
+const SHOWN_STOPS = /paused|session|elected|takes writes|lost/;
 
 interface Frame {
   png: Buffer;
@@ -39,7 +41,7 @@ test('a paused leader loses records', async ({ page }) => {
   const loss = page.locator('.sentence [data-ink=bad]', { hasText: /lost/ });
   while (await loss.count() === 0) {
     await button(page, 'Next').click();
-    await record(2500);
+    if (SHOWN_STOPS.test(await page.locator('.rail [aria-current] button').innerText())) await record(2500);
   }
   frames[frames.length - 1].milliseconds = 5000;
   writePicture('playground-animation.png', frames);

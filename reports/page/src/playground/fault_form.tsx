@@ -62,9 +62,11 @@ function subjectField({ kind, subject }: FaultKind, { partitions }: RunData): Fa
 
 function membersOf(kind: FaultKind, fields: FaultField[], form: FormData): FaultMembers {
   const names = (key: string) => form.getAll(key).map(String);
+  const first = names('first');
   const members: FaultMembers = { [kind.kind]: true };
-  if (kind.subject === 'nodes') members[kind.kind] = names('first');
-  if (kind.subject === 'sides') members[kind.kind] = [names('first'), names('second')];
+  // Some kinds take one node, and no list.
+  if (kind.subject === 'nodes') members[kind.kind] = first.length === 1 ? first[0] : first;
+  if (kind.subject === 'sides') members[kind.kind] = [first, names('second')];
   for (const { key, values } of fields) {
     if (values.length === 0) members[key] = names(key);
     else if (form.get(key)) members[key] = JSON.parse(names(key)[0]) as Json;

@@ -9,7 +9,7 @@ export function clockText(us: number): string {
 
 /** A span of time with two or three digits, such as "+6.2 s" or "+5 ms". */
 export function gapText(us: number): string {
-  if (us === 0) return '+0';
+  if (us === 0) return '+0 ms';
   if (us < 950) return `+${Math.max(0.1, Math.round(us / 100) / 10)} ms`;
   if (us < 999_500) return `+${Math.round(us / 1000)} ms`;
   if (us < 100 * SECOND) return `+${Math.round(us / 100_000) / 10} s`;
