@@ -107,7 +107,8 @@ test('every partition can be chosen, and the partition of a step comes into sigh
 
   const failed = writeReport(scenario, '--defect', 'commits-alone');
   await openLanes(page, failed);
-  const { invariants } = failed.data as unknown as { invariants: { held: boolean; event: number; partition: string }[] };
+  type Invariant = { held: boolean; event: number; partition: string };
+  const { invariants } = failed.data as unknown as { invariants: Invariant[] };
   const [broken] = invariants.filter((one) => !one.held).sort((a, b) => a.event - b.event);
   await expectInSight(failed.data.partitions.indexOf(broken.partition));
 });

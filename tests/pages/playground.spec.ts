@@ -59,7 +59,7 @@ test('a clicked fault leaves the cursor where it was, and is the next stop', asy
   // The run is long enough to show what follows, and the library's expectations do not judge it.
   await press(page, 'End s');
   await expect(clock(page)).toHaveText('82.000 s');
-  await expect(curtain(page)).not.toContainText('FAIL');
+  await expect(curtain(page).locator('.verdict')).toHaveText(/PASS|LOST/);
   const [, fingerprint] = /fingerprint ([0-9a-f]{16})/.exec(await page.locator('.outcome').innerText()) ?? [];
   expect(fencepost('run', (await save(page)).path).stdout).toContain(`fingerprint ${fingerprint} `);
 });
