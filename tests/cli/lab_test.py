@@ -123,7 +123,8 @@ def sentences_in(value, key=""):
         return [each for name, inner in value.items() for each in sentences_in(inner, name)]
     if isinstance(value, list):
         return [each for inner in value for each in sentences_in(inner)]
-    is_text = isinstance(value, str) and key in ("story", "goal", "ask", "because", "teacher", "detail", "usually", "precisely")
+    keys = ("story", "goal", "ask", "because", "teacher", "detail", "usually", "precisely")
+    is_text = isinstance(value, str) and key in keys
     return re.split(r"(?<=[.!?])\s+", value) if is_text else []
 
 
@@ -449,8 +450,8 @@ def test_golden():
                  sheet.replace(program, "fencepost"))
     fill("golden/" + name, 2, wrong=["1c", "2b"])
     result = run("lab", "check", name, cwd=place)
-    check_golden("lab_check.txt", "What a learner is told by \"lab check\" whose answers 1c and 2b are wrong: the belief "
-                 "behind each,\nwhat the run shows instead, and commands that show more.\n\n" +
+    check_golden("lab_check.txt", "What a learner is told by \"lab check\" whose answers 1c and 2b are wrong: the "
+                 "belief behind each,\nwhat the run shows instead, and commands that show more.\n\n" +
                  result.out.replace(program, "fencepost"))
 
 

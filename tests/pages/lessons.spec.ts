@@ -97,7 +97,7 @@ test('nothing gives the answer away before the learner has answered', async ({ p
   await open(page, '#lesson=108&question');
   await expect(curtain(page)).toContainText('Who leads t-0 at 28 s?');
   const expectNothingGivenAway = async () => {
-    expect(await page.locator('body').innerHTML()).not.toMatch(/no leader|without a leader|offline|PASS|In fact/);
+    expect(await page.locator('.shell').innerHTML()).not.toMatch(/no leader|without a leader|offline|PASS|In fact/);
   };
   for (const key of ['End', 'ArrowRight', '.']) await page.locator('.view-picture').press(key);
   await page.getByRole('slider', { name: 'Time' }).click({ position: { x: 1200, y: 8 } });

@@ -34,10 +34,13 @@ function Typed({ question, onAnswer }: AnswerProps): JSX.Element {
     event.preventDefault();
     onAnswer(isNumber ? Number(typed) : typed);
   };
+  const field = {
+    required: true, 'aria-label': TEXTS.yourAnswer, placeholder: TEXTS.yourAnswer, value: typed,
+    onInput: (event: { currentTarget: HTMLInputElement }) => { setTyped(event.currentTarget.value); },
+  };
   return (
     <form class="lesson-typed" onSubmit={submit}>
-      <input {...(isNumber && { type: 'number', min: 0 })} required aria-label={TEXTS.yourAnswer} value={typed}
-        placeholder={TEXTS.yourAnswer} onInput={(event) => { setTyped(event.currentTarget.value); }} />
+      {isNumber ? <input type="number" min={0} {...field} /> : <input {...field} />}
       <button class="btn">{TEXTS.answer}</button>
     </form>
   );
