@@ -65,7 +65,7 @@ std::string flaw_of(const Line& line, const sim::Plan& plan) {
   // The statement of an invariant may have any character.
   const std::string own = sentence.substr(0, sentence.find(" It demands")) + " | " + label;
   for (const char* mark :
-       {"<", ">", "[", "]", "*", "{", "·", "×", "_", "  ", " ,", " .", "..", "until 1", " isr", "none "}) {
+       {"<", ">", "[", "]", "*", "{", "·", "×", "_", "  ", " ,", " .", "..", "until 1", " isr ", " isr.", "none "}) {
     if (has(own, mark)) return fmt::format("\"{}\"", mark);
   }
   for (const char* word : {"the ", "a ", "one ", "two ", "three ", "ten ", "it ", "they "}) {
