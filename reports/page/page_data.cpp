@@ -234,20 +234,6 @@ void write_promises(JsonWriter& json, const model::ClusterConfig& config) {
   json.end_array();
 }
 
-// '<' could end the element that the text stands in; JSON has it in strings only.
-std::string without_markup(std::string json) {
-  std::string out;
-  out.reserve(json.size());
-  for (const char c : json) {
-    if (c == '<') {
-      out += "\\u003c";
-    } else {
-      out += c;
-    }
-  }
-  return out;
-}
-
 }  // namespace
 
 std::string page_data(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
@@ -275,7 +261,7 @@ std::string page_data(const sim::Plan& plan, const sim::CausalRun& run, const st
   write_texts(json, "texts", trace.texts().texts());
   write_texts(json, "shapes", trace.shapes().texts());
   json.end_object();
-  return without_markup(std::move(out));
+  return out;
 }
 
 }  // namespace reports

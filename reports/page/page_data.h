@@ -1,4 +1,4 @@
-// What a page knows of a run, as JSON without any '<': it stands inside a script element.
+// What a page knows of a run, as JSON.
 //
 //   {"version":1,"title":…,"verdict":…,"nodes":[…],"partitions":[…],"texts":[…],"shapes":[…],
 //    "rows":{"t":[…],"kind":[…],…},"facts":{…},"fields":[…],"state":{…},"faults":[…],"story":[…],

@@ -184,12 +184,4 @@ void PageTrace::on_fault(const sim::AppliedFault& applied) {
   }
 }
 
-std::uint64_t watch(const sim::Plan& plan, PageTrace& trace) {
-  sim::World world(plan, &trace);
-  trace.begin(world);
-  world.run();
-  trace.finish();
-  return world.fingerprint();
-}
-
 }  // namespace reports

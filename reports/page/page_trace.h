@@ -92,7 +92,4 @@ class PageTrace final : public sim::Observer {
   bool is_cluster_due_ = false;
 };
 
-// Carries the plan out once more, watched. Returns the fingerprint, which is that of a run that nobody watches.
-std::uint64_t watch(const sim::Plan& plan, PageTrace& trace);
-
 }  // namespace reports

@@ -258,8 +258,11 @@ std::string record_name(const model::ClusterConfig& config, model::NodeId produc
   };
   constexpr std::array<Alphabet, 3> kAlphabets{
       {{"ABCDEFGHIJKLMNOPQRSTUVWXYZ", 1}, {"abcdefghijklmnopqrstuvwxyz", 1}, {"αβγδεζηθλμξπρστφχψω", 2}}};
-  const std::size_t rank = static_cast<std::size_t>(producer) - static_cast<std::size_t>(config.producer_id(0));
-  const Alphabet& alphabet = kAlphabets[rank % kAlphabets.size()];
+  const model::ProducerConfig& own = config.producer(producer);
+  const auto rank = static_cast<std::size_t>(std::count_if(
+      config.producers.data(), &own, [&](const model::ProducerConfig& other) { return other.topic == own.topic; }));
+  if (rank >= kAlphabets.size()) return fmt::format("{}.{}", rank + 1, value + 1);
+  const Alphabet& alphabet = kAlphabets[rank];
   const std::size_t letters = alphabet.letters.size() / alphabet.bytes;
   const auto number = static_cast<std::size_t>(value);
   std::string name(alphabet.letters.substr(number % letters * alphabet.bytes, alphabet.bytes));

@@ -7,6 +7,7 @@
 #include "model/invariants/invariant.h"
 #include "model/invariants/view.h"
 #include "reports/story/fault_words.h"
+#include "reports/story/plain_faults.h"
 
 namespace reports::scene {
 namespace {
@@ -81,7 +82,7 @@ class SubjectFinder {
     if (fault.kind == sim::FaultKind::elect || fault.kind == sim::FaultKind::reassign) {
       return show(boards_.of(fault.partition).value_or(board_));
     }
-    const std::vector<model::NodeId>& nodes = applied.who.empty() ? applied.from : applied.who;
+    const std::vector<model::NodeId>& nodes = targets_of(applied);
     if (nodes.empty()) return;
     if (plan_.config.is_controller(nodes.front())) return show(boards_.last());
     if (board_ != boards_.last() || !plan_.config.voters.contains(nodes.front())) show_broker(nodes.front());

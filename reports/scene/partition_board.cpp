@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/rules/rules.h"
 #include "model/text.h"
 #include "reports/scene/log_cells.h"
 #include "reports/scene/servers.h"
@@ -91,6 +92,14 @@ void add_waiting_writes(const Sight& sight, model::PartitionId partition, const 
     if (sent.count == 0) continue;
     if (!is_consecutive) sent.producer = model::kNoNode;
     board.messages.push_back({producer.id, link.broker, "Produce " + records_name(sight.plan.config, sent), true});
+  }
+}
+
+void add_client_states(const std::vector<ServerView>& processes, RowView& row) {
+  for (ClientView& client : row.clients) {
+    const std::string_view state = processes[static_cast<std::size_t>(client.node)].state;
+    if (state.empty()) continue;
+    client.status = state == "not started" ? std::string(state) : fmt::format("{}, {}", state, client.status);
   }
 }
 
@@ -225,7 +234,7 @@ void PartitionBoard::add_producers(const Sight& sight, NodeId leader, BoardView&
     ClientView client{.node = id, .is_stopped = !sight.is_awake(id)};
     client.setting = acks == model::Acks::all ? "acks=all" : fmt::format("acks={}", static_cast<int>(acks));
     client.status = amount(tally.done) + (acks == model::Acks::none ? " sent" : " acknowledged");
-    if (client.is_stopped && tally.done == 0) client.status = sight.world.is_paused(id) ? "paused" : "not started";
+
     std::vector<std::string> alarms;
     if (tally.lost > 0) alarms.push_back(amount(tally.lost) + " of them lost");
     if (tally.failed > 0) alarms.push_back(amount(tally.failed) + " failed");
@@ -248,7 +257,7 @@ std::vector<Offset> PartitionBoard::add_readers(const Sight& sight, NodeId leade
     if (row_of(board, {known.preferred, known.fetches_from, known.leader, leader}) != row) continue;
     ClientView client{.node = id, .reads = true, .setting = "reader", .is_stopped = !sight.is_awake(id)};
     client.status = known.position >= 0 ? "at offset " + amount(known.position) : "no position yet";
-    if (client.is_stopped && known.position < 0) client.status = "not started";
+
     if (memory.failed) client.alarm = "has failed";
     positions.push_back(known.position);
     board.rows[row].clients.push_back(std::move(client));
@@ -282,8 +291,10 @@ void PartitionBoard::add_words(const Sight& sight, const model::PartitionState* 
     if (log.failed().count() > 0) {
       board.summary += fmt::format(" The producer was told that {} of them failed.", amount(log.failed().count()));
     }
-    const bool is_short = std::cmp_less(stored->isr.size(), min_insync_replicas_);
-    if (is_short) board.alarm = fmt::format("ISR below minimum of {}", min_insync_replicas_);
+    auto needed = static_cast<std::size_t>(min_insync_replicas_);
+    if (sight.plan.rules->min_isr_capped_by_replicas)
+      needed = std::min(needed, sight.world.assignment(partition_).size());
+    if (stored->isr.size() < needed) board.alarm = fmt::format("ISR below minimum of {}", needed);
   }
   for (const auto& [reason, count] : losses_) {
     board.losses.push_back(
@@ -327,6 +338,7 @@ BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>
     }
   }
   if (!board.rows.empty()) add_producers(sight, stored.leader, board);
+  for (RowView& row : board.rows) add_client_states(servers, row);
   add_words(sight, state, board);
   return board;
 }

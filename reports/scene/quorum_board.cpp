@@ -127,6 +127,8 @@ class MemberPainter {
 
   void add_answers(const model::SmallVec<model::VoterAnswer, 5>& answers, bool is_pre_vote) {
     row_.look = "candidate";
+    const auto is_awake = [&](model::ReplicaKey voter) { return sight_.is_awake(voter.node); };
+    board_.is_stuck |= std::count_if(voters().begin(), voters().end(), is_awake) < majority();
     std::vector<std::string> granted, refused;
     for (const model::VoterAnswer& answer : answers) {
       const std::string name = answer.voter == row_.node ? "its own" : sight_.name(answer.voter);
@@ -203,11 +205,6 @@ BoardView QuorumBoard::view(const Sight& sight, const std::vector<ServerView>& s
     board.rows.push_back(std::move(row));
     logs.push_back(std::move(log));
   }
-  const auto awake =
-      std::count_if(config.voters.begin(), config.voters.end(), [&](NodeId voter) { return sight.is_awake(voter); });
-  const bool has_candidate =
-      std::any_of(board.rows.begin(), board.rows.end(), [](const RowView& row) { return row.look == "candidate"; });
-  board.is_stuck = has_candidate && 2 * static_cast<std::size_t>(awake) <= config.voters.size();
   draw_logs(config, logs, {}, board);
   return board;
 }

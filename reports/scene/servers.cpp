@@ -152,8 +152,7 @@ std::vector<ServerView> server_views(const Sight& sight, const ServerPast& past)
   const model::ClusterConfig& config = sight.plan.config;
   std::vector<ServerView> views(config.node_count());
   for (std::size_t i = config.is_kraft() ? 1 : 0; i < views.size(); ++i) {
-    const NodeId id = model::node_id(i);
-    if (!config.is_producer(id) && !config.is_consumer(id)) views[i] = process_view(sight, past, id);
+    views[i] = process_view(sight, past, model::node_id(i));
   }
   if (config.is_kraft()) {
     add_kraft_mode(sight, past, views);
@@ -181,8 +180,8 @@ BoardView brokers_board(const Sight& sight, const std::vector<ServerView>& serve
     if (!show_stopped(server, row)) {
       const NodeId known = std::get<model::Broker>(sight.node(row.node)).memory.controller.active_id;
       row.role = server.state.empty() ? "running" : server.state;
-      if (known == model::kNoNode) row.detail = "knows no controller";
-      if (known != model::kNoNode && known != row.node) row.detail = "obeys " + sight.name(known);
+      if (known == model::kNoNode && server.badge.empty()) row.detail = "knows no controller";
+      if (known != model::kNoNode && server.badge.empty()) row.detail = "obeys " + sight.name(known);
     }
     board.rows.push_back(std::move(row));
   }

@@ -27,7 +27,7 @@ struct ServerPast {
   void on_fact(model::NodeId node, const model::Fact& fact);
 };
 
-// By NodeId. The views of clients are empty.
+// By NodeId. The view of a client tells only the state of its process.
 std::vector<ServerView> server_views(const Sight& sight, const ServerPast& past);
 
 // Returns false if the server is awake. Otherwise the row gets the look and the role of a paused or dead process.

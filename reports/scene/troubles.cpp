@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "reports/story/fault_words.h"
 #include "reports/text/words.h"
 
 namespace reports::scene {
@@ -31,16 +32,11 @@ std::string side_name(const model::ClusterConfig& config, const Nodes& nodes, co
     return "all other nodes";
   }
   if (nodes.size() > kNamedMax) {
-    return fmt::format("{} and {} more", node_name(config, nodes.front()), nodes.size() - 1);
+    return fmt::format("{} + {} more", node_name(config, nodes.front()), nodes.size() - 1);
   }
   std::vector<std::string> names;
   for (const model::NodeId node : nodes) names.push_back(node_name(config, node));
   return joined(names, " + ");
-}
-
-std::string percent_text(std::int32_t per_mille) {
-  return per_mille % 10 == 0 ? fmt::format("{}%", per_mille / 10)
-                             : fmt::format("{}.{}%", per_mille / 10, per_mille % 10);
 }
 
 }  // namespace

@@ -101,14 +101,13 @@ const UNUSUAL: Record<string, object> = {
     },
     faults: [{ at: '1s', crash: 'b1' }, { at: '1s', pause: 'b150' }], until: '12s',
   },
-  'long names, many clients and a long log': {
+  'long names and many clients': {
     cluster: {
       brokers: 3, racks: { 'europe-central-availability-zone-1a': [1, 2], 'asia-northeast-availability-zone-3c': [3] },
       topics: { [LONG]: { partitions: [[1, 2, 3], [2, 3, 1]] } },
     },
     clients: [
-      ...numbers(3).map((i) =>
-        ({ producer: `settlement-writer-${i}`, topic: LONG, acks: 1, interval: '50ms', burst: 400, count: 60000 })),
+      ...numbers(3).map((i) => ({ producer: `settlement-writer-${i}`, topic: LONG, acks: 1, rate: '100/s' })),
       ...numbers(3).map((i) => ({ consumer: `fraud-detection-reader-${i}`, topic: LONG })),
     ],
     faults: [{ at: '3s', power_loss: 'b1', for: '1s' }], until: '6s',

@@ -46,6 +46,15 @@ std::vector<std::int64_t> summed(const Json& steps) {
   return values;
 }
 
+// Returns the fingerprint of a run that the trace has observed.
+std::uint64_t watch(const sim::Plan& plan, reports::PageTrace& trace) {
+  sim::World world(plan, &trace);
+  trace.begin(world);
+  world.run();
+  trace.finish();
+  return world.fingerprint();
+}
+
 }  // namespace
 
 TEST_CASE("the page of a run carries its data as JSON, every event of it") {
@@ -184,7 +193,7 @@ TEST_CASE("a page is the same bytes each time, and looking does not change the r
     const reports::Page page = reports::page_of(plan, "again");
     CHECK(page.html == reports::page_of(plan, "again").html);
     reports::PageTrace trace(plan);
-    CHECK(reports::watch(plan, trace) == sim::run(plan, {}).fingerprint);
+    CHECK(watch(plan, trace) == sim::run(plan, {}).fingerprint);
     CHECK(page.outcome.fingerprint == sim::run(plan, {}).fingerprint);
   }
 }
@@ -257,7 +266,7 @@ TEST_CASE("what a page holds, and what is looked up for it, grows with the event
   const auto per_event = [](int partitions) -> Cost {
     const sim::Plan plan = tests::quiet_plan(partitions, 20);
     reports::PageTrace trace(plan);
-    reports::watch(plan, trace);
+    watch(plan, trace);
     const std::size_t events = trace.rows().at_us.size();
     return {trace.row_details().numbers().size() / events, trace.texts().looked_up() / events};
   };

@@ -208,6 +208,13 @@ TEST_CASE("a heal of one link leaves the other links of a cut in the picture") {
   CHECK(shown.frame(shown.at(7'000))["links"].empty());
 }
 
+TEST_CASE("a client that has crashed is down, and one that has never run is not started") {
+  const Shown shown = shown_text(slow_zombie(R"(, {"at": "4s", "crash": "p1"})"));
+  const Json clients = shown.row(0, shown.at(5'000))["clients"];
+  CHECK(clients[1]["status"] == "down, 2 acknowledged");
+  CHECK(clients[2]["status"] == "not started");
+}
+
 TEST_CASE("the key moment of a run without a loss shows its zombie or its duplicates") {
   const Shown zombie = library("zombie-controller");
   CHECK(zombie.server(1, zombie.key())["badge"] == "zombie controller");

@@ -43,12 +43,11 @@ export function Cluster({ data, moment, onPick, picked }: ClusterProps): JSX.Ele
   const others = othersOf(sight, index, board);
   const gaps = gapsOf(sight, board);
   const drawing = useFit([data.fingerprint, isQuorum, board.rows.length]);
-  const isCrowded = board.rows.flatMap(({ clients = [] }) => clients).length > 3;
   const isRegistryStopped = !isQuorum && frame.registry >= 0 && serverOf(sight, frame.registry).look !== 'plain';
   return (
     <SightContext.Provider value={sight}>
       <div class="cluster">
-        <div class={classes('drawing', isCrowded && 'crowded')} ref={drawing}>
+        <div class="drawing" ref={drawing}>
           {frame.alarms?.map((text) => <p key={text} class="pill loss">{text}</p>)}
           <div class="board" role="group" aria-label={board.summary}>
             <i class={classes('lead-panel', isRegistryStopped && 'stopped')}

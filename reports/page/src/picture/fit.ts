@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
  * Tells the style sheet how many ems the drawing needs, from which it chooses a font size that fits the window. The
  * need only grows until one of `subject` changes, so that the picture keeps its size while messages come and go.
  */
-export function useFit(subject: unknown[]): RefObject<HTMLDivElement> {
+export function useFit(subject: unknown[]): RefObject<HTMLDivElement | null> {
   const ref = useRef<HTMLDivElement>(null);
   const needed = useRef(0);
   const setNeed = (ems: number) => ref.current?.style.setProperty('--ems', `${(needed.current = ems)}`);

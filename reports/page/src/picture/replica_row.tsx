@@ -8,6 +8,8 @@ import { Session, SessionWire } from './session.tsx';
 import { classes, nameOf, nodeTarget, serverOf, troubleOf, useSight } from './sight.ts';
 import { Timer } from './timer.tsx';
 
+const CLIENTS_BESIDE_MAX = 3;
+
 function ClientPill({ client, broker }: { client: Client; broker: number }): JSX.Element {
   const sight = useSight();
   const { racks } = sight.data.scene;
@@ -41,6 +43,7 @@ export function ReplicaRow({ row, columns, isQuorum, line }: ReplicaRowProps): J
   const sight = useSight();
   const rack = sight.data.scene.racks[row.node];
   const asides = [...(row.asides ?? []), ...(serverOf(sight, row.node).marks ?? [])];
+  const clients = (row.clients ?? []).map((one) => <ClientPill key={one.node} client={one} broker={row.node} />);
   return (
     <div class="replica" style={{ gridRow: line }}>
       <div class="lead">{isQuorum ? row.ring && <Timer ring={row.ring} /> : <Session node={row.node} />}</div>
@@ -53,9 +56,10 @@ export function ReplicaRow({ row, columns, isQuorum, line }: ReplicaRowProps): J
           <div class="asides">
             {asides.map((text) => <span key={text} class="aside">{text}</span>)}
             {!isQuorum && row.ring && <Timer ring={row.ring} />}
-            {row.clients?.map((client) => <ClientPill key={client.node} client={client} broker={row.node} />)}
+            {clients.length <= CLIENTS_BESIDE_MAX && clients}
           </div>
         </div>
+        {clients.length > CLIENTS_BESIDE_MAX && <div class="clients-below">{clients}</div>}
       </div>
     </div>
   );

@@ -106,7 +106,7 @@ export function frameAt(scene: Scene, moment: number): Frame {
   return { ...frame, links: scene.parts[frame.links] as Link[] };
 }
 
-/** Undefined for a client, and for ZooKeeper in KRaft mode. */
+/** Undefined for ZooKeeper in KRaft mode. */
 export function serverAt(scene: Scene, node: number, moment: number): Server | undefined {
   return partAt<Server>(scene, scene.servers[node], moment);
 }

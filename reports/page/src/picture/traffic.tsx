@@ -4,7 +4,6 @@ import { Bolt, Pick } from './pick.tsx';
 import type { Board, Link, Message, Row } from './scene.ts';
 import { classes, joins, linkTarget, nameOf, type Sight, useSight } from './sight.ts';
 
-const LINES_MAX = 9;
 const LANES = 3;
 /** About this many letters fit on one line of a gap. */
 const GAP_LETTERS = 118;
@@ -102,6 +101,8 @@ interface Line {
   points?: 'up' | 'down';
 }
 
+const isStraight = ({ upper, lower }: Line) => lower === upper + 1;
+
 function linesOf({ messages, frame }: Sight, board: Board): Line[] {
   const lines: Line[] = [];
   board.rows.forEach(({ node: a }, upper) => board.rows.forEach(({ node: b }, lower) => {
@@ -116,13 +117,14 @@ function linesOf({ messages, frame }: Sight, board: Board): Line[] {
       lines.push({ upper, lower, look: waits ? 'silent' : '', points: from === a ? 'down' : 'up' });
     }
   }));
-  return lines.slice(0, LINES_MAX);
+  // The room beside the frames holds only a few brackets. The words in the gaps name every link.
+  const brackets = lines.filter((line) => !isStraight(line)).sort((a, b) => Number(!a.points) - Number(!b.points));
+  return [...lines.filter(isStraight), ...brackets.slice(0, LANES)];
 }
 
 /** Neighbouring rows are joined straight across their gap. Other rows are joined by a bracket beside the frames. */
 export function Lines({ board }: { board: Board }): JSX.Element {
   const lines = linesOf(useSight(), board);
-  const isStraight = ({ upper, lower }: Line) => lower === upper + 1;
   const sharesWay = (a: Line, b: Line) => (isStraight(a) ? isStraight(b) && a.upper === b.upper : !isStraight(b));
   return (
     <>
