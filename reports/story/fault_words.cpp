@@ -86,7 +86,7 @@ std::string beginning(const sim::Plan& plan, const sim::AppliedFault& applied, c
     case FaultKind::delay:
       return "delay packets " + ways(fault, applied, config, note) + added_time(fault);
     case FaultKind::lose:
-      return fmt::format("lose {} of the packets {}", percent_text(fault.per_mille),
+      return fmt::format("lose {} of the packets {}", per_mille_text(fault.per_mille),
                          ways(fault, applied, config, note));
     case FaultKind::reset:
       return "reset the connections " + ways(fault, applied, config, note);
@@ -98,7 +98,7 @@ std::string beginning(const sim::Plan& plan, const sim::AppliedFault& applied, c
       }
       return fmt::format("slow down the disk of {}{} per write", who, added_time(fault));
     case FaultKind::clock_rate:
-      return fmt::format("run the clock of {} at {}", who, percent_text(fault.per_mille));
+      return fmt::format("run the clock of {} at {}", who, per_mille_text(fault.per_mille));
     case FaultKind::expire_session:
       return "expire the session of " + who;
     case FaultKind::elect:
@@ -210,7 +210,7 @@ bool is_the_same(const std::vector<model::NodeId>& a, const std::vector<model::N
 
 }  // namespace
 
-std::string percent_text(std::int32_t per_mille) {
+std::string per_mille_text(std::int32_t per_mille) {
   return per_mille % 10 == 0 ? fmt::format("{}%", per_mille / 10)
                              : fmt::format("{}.{}%", per_mille / 10, per_mille % 10);
 }

@@ -12,7 +12,7 @@ namespace reports {
 inline constexpr std::string_view kFault = "FAULT", kClear = "CLEAR", kAct = "ACT";
 std::string_view actor_of(const sim::Plan& plan, const sim::AppliedFault& applied);
 
-std::string percent_text(std::int32_t per_mille);  // "10%", "0.5%"
+std::string per_mille_text(std::int32_t per_mille);  // "10%", "0.5%"
 
 // One line for people: what happens to whom, roles resolved. "pause b1 (controller, leader of t-0) for 25 s",
 // "cut b1 (controller) from zookeeper for 5 s", "heal b1 from zookeeper".

@@ -87,7 +87,7 @@ Wording clock_wording(std::int32_t per_mille) {
   const char* pace = per_mille < 1'000 ? "slow" : "fast";
   return {fmt::format("{} clock on <nodes>", pace),
           fmt::format("The [n:clock|clocks] of <nodes> *[n:runs|run] {}*, at {} of normal speed.", pace,
-                      percent_text(per_mille)),
+                      per_mille_text(per_mille)),
           fmt::format("[n:Its|Their] timers fire {}.", per_mille < 1'000 ? "late" : "early")};
 }
 
@@ -154,7 +154,7 @@ Wording onset_wording(const FaultParts& parts) {
                                                  fault.jitter.us == 0 ? "" : "about ", short_seconds(fault.by))};
     case FaultKind::lose:
       return {"packets are dropped",
-              fmt::format("The network *drops {} of the packets* {}.", percent_text(fault.per_mille), parts.way()),
+              fmt::format("The network *drops {} of the packets* {}.", per_mille_text(fault.per_mille), parts.way()),
               "TCP has to send them again."};
     case FaultKind::reset:
       return {"connections are reset",
