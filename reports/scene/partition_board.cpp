@@ -204,6 +204,9 @@ void PartitionBoard::add_role(const Sight& sight, const ServerView& server, cons
     if (replica->pending != model::PendingIsr::none && !model::same_set(replica->proposed, stored.isr)) {
       row.asides.push_back("asks for ISR " + model::text_of(replica->proposed, config_));
     }
+  } else if (believes && server.state == "stopping") {
+    row.role = server.state;
+    row.detail = "no longer the leader";
   } else if (believes) {
     row.look = "zombie";
     row.role = "believes it leads";

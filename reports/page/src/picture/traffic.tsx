@@ -32,9 +32,10 @@ function gapOfLink(board: Board, link: Link): number {
 
 function MessagePill({ message }: { message: Message }): JSX.Element {
   const sight = useSight();
+  const receiver = message.to === message.from ? 'itself' : nameOf(sight, message.to);
   return (
     <p class={classes('pill', message.waits && 'waits')}>
-      <b>{nameOf(sight, message.from)} <i class="to" role="img" aria-label="to" /> {nameOf(sight, message.to)}</b>{' '}
+      <b>{nameOf(sight, message.from)} <i class="to" role="img" aria-label="to" /> {receiver}</b>{' '}
       {message.text}{message.waits && ': no answer'}
     </p>
   );
