@@ -21,12 +21,12 @@ function paintedAt(selector: string): Promise<number> {
   });
 }
 
-async function openingTimes(page: Page, url: string): Promise<number[]> {
+async function openingTimes(page: Page, url: string, selector = '[data-node]'): Promise<number[]> {
   const times = [];
   for (let round = 0; round < ROUNDS; round++) {
     await page.goto('about:blank');
     await page.goto(url, { waitUntil: 'commit' });
-    times.push(await page.evaluate(paintedAt, '[data-node], .cluster svg'));
+    times.push(await page.evaluate(paintedAt, selector));
   }
   return times;
 }
@@ -34,6 +34,7 @@ async function openingTimes(page: Page, url: string): Promise<number[]> {
 test('the playground', async ({ page }) => {
   const { path, url } = writePlayground();
   console.log(`size of the file: ${statSync(path).size.toLocaleString('en')} bytes`);
+  print('first screen', await openingTimes(page, url, 'a[href="#new"]'));
   print('first picture', await openingTimes(page, `${url}#new`));
   for (const address of ['#new', '#library=zombie-leader']) {
     const times = [];

@@ -54,7 +54,7 @@ test('a clicked fault leaves the cursor where it was, and is the next stop', asy
   await expect(sentence(page)).toHaveText(before);
   await button(page, 'Next').click();
   await expect(clock(page)).toHaveText('16.206 s');
-  await expect(sentence(page)).toContainText('b3');
+  await expect(sentence(page)).toContainText(/^b3.* is paused/);
 
   // The run is long enough to show what follows, and the library's expectations do not judge it.
   await press(page, 'End s');
@@ -66,11 +66,12 @@ test('a clicked fault leaves the cursor where it was, and is the next stop', asy
 
 test("a fault that is added just before the scenario's own fault comes first", async ({ page }) => {
   await open(page, '#library=zombie-leader');
+  expect(await page.title() + await page.locator('#page').innerHTML()).not.toMatch(/wakes up|1,102|PASS|is elected/);
   await node(page, 'b3').click();
   await item(page, 'Crash').click();
   await expect(band(page)).toContainText('crash b3');
   await button(page, 'Next').click();
-  await expect(sentence(page)).toContainText('b3');
+  await expect(sentence(page)).toContainText(/^b3.* crashes/);
 });
 
 test('racks and links have their own menus, and a node that is down can be started', async ({ page }) => {
@@ -151,6 +152,20 @@ test('a fault that the loader refuses is explained, and changes nothing', async 
   await expect(button(page, 'Undo')).toBeDisabled();
 });
 
+test('removing faults keeps the comments between them, and quick undos all count', async ({ page }) => {
+  const faults = '[\n// one\n{"at": "5s", "crash": "b1"},\n// two\n{"at": "6s", "crash": "b3"}\n]';
+  const text = `{"cluster": ${JSON.stringify(CLUSTER)}, "faults": ${faults}}`;
+  await open(page, `${linkOf(text)}&t=6000000`);
+  for (const name of ['b1', 'b3']) {
+    await button(page, new RegExp(`^Remove: crash ${name}`)).click();
+    await expect(page.locator('.band-text', { hasText: name })).toHaveCount(0);
+  }
+  expect((await save(page)).text).toMatch(/"faults": \[\s*\/\/ one\s*\/\/ two\s*\]/);
+  await press(page, 'Control+z Control+z');
+  await expect(button(page, 'Undo')).toBeDisabled();
+  expect((await save(page)).text).toBe(text);
+});
+
 test('the keyboard alone adds a fault', async ({ page }) => {
   await open(page, '#new');
   const isOnLeader = () => node(page, 'b2').evaluate((element) => element === document.activeElement);
@@ -169,6 +184,7 @@ test('the menus restart the run, say so, and keep the comments of the text', asy
   await expect(curtain(page)).toContainText(/The run restarted.*Kafka 4\.0/);
   await button(page, 'Settings').click();
   await page.getByRole('dialog').getByLabel('acks', { exact: true }).selectOption('all');
+  await press(page, 'Escape');
   await expect(curtain(page)).toContainText(/The run restarted.*acks=all/);
   const { path, text } = await save(page);
   expect(text).toMatch(/^\/\/ my note\n/);
@@ -194,7 +210,11 @@ test("the editor marks the loader's error in place, and runs the repaired text",
   await editor.fill(text.replace('"faults": []', '"note": "🙂", "faults": [{"at": "1s", "crash": "b9"}]'));
   await expect(page.locator('.editor mark')).toHaveText('"b9"');
   await expect(page.locator('.problems')).toContainText(/Error in line 16: .*b9/);
-  await button(page, 'Next').click();
+  await press(page, 'Escape');
+  expect((await save(page)).text).toContain('"b9"');
+  await button(page, 'Text').click();
+  await expect(editor).toHaveValue(/b9/);
+  await button(page, 'Back').click();
   await editor.fill(text.replace('"faults": []', '"expect": [{"at": "5s", "leader(t-0)": "b1"}]'));
   await expect(curtain(page)).toContainText('The run restarted');
   await expect(page.locator('.editor mark')).toHaveCount(0);

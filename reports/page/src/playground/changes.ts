@@ -2,42 +2,65 @@
 import type { Edit } from '../engine/requests.ts';
 import { clockText } from '../stage/words.ts';
 import type { Change, Shown } from './experiment.ts';
-import { type FaultMembers, type Timing, timeAfter, withEdits, withFault, withTiming } from './scenario_text.ts';
+import {
+  type FaultMembers, type Timing, timeAfter, valueAt, withEdits, withFault, withTiming,
+} from './scenario_text.ts';
 
 const RESTARTED = 'The run restarted';
 const FAULT_IS_NEXT = 'What will happen now? Press Next to find out.';
 
 const timeOf = ({ answer, cursor }: Shown) => answer.run.moments[cursor.moment].t;
 
+/** A notice that also says what `withEdits` removes from the text. */
+function noticeOf({ text }: Shown, tag: string, title: string, note = ''): Change['notice'] {
+  const hasStory = ['expect', 'exposes', 'lesson', 'story'].some((key) => valueAt(text, [key]) !== undefined);
+  return { tag, title, note: hasStory ? `${note} The old story and expectations were removed.` : note };
+}
+
 /** `restarts` is true for the kinds of fault that change the boot of the cluster. */
 export function addingFault(shown: Shown, members: FaultMembers, restarts = false): Change {
   const { run, faults } = shown.answer;
   const at = timeAfter(run, shown.cursor.moment);
   const notice = restarts
-    ? { tag: RESTARTED, title: 'This action also changes how the cluster starts, so earlier events can differ.' }
-    : { tag: `Fault added at ${clockText(at)}`, title: FAULT_IS_NEXT };
-  const fresh = faults.filter((fault) => fault.index >= 0).length;
-  return { text: withFault(shown.text, members, at, run.until), t: Math.min(timeOf(shown), at - 1), notice, fresh };
+    ? noticeOf(shown, RESTARTED, 'This action also changes how the cluster starts, so earlier events can differ.')
+    : noticeOf(shown, `Fault added at ${clockText(at)}`, FAULT_IS_NEXT);
+  return {
+    text: withFault(shown.text, members, at, run.until),
+    shorter: at <= run.until ? withFault(shown.text, members, at, Infinity) : undefined,
+    t: Math.min(timeOf(shown), at - 1),
+    notice,
+    fresh: faults.filter((fault) => fault.index >= 0).length,
+  };
 }
 
-export function movingFault({ text, answer }: Shown, index: number, timing: Timing): Change {
-  const notice = { tag: `Fault moved to ${clockText(timing.at)}`, title: FAULT_IS_NEXT };
-  return { text: withTiming(text, index, timing, answer.run.until), t: timing.at - 1, notice, fresh: index };
+export function movingFault(shown: Shown, index: number, timing: Timing): Change {
+  const { until } = shown.answer.run;
+  return {
+    text: withTiming(shown.text, index, timing, until),
+    shorter: timing.at <= until ? withTiming(shown.text, index, timing, Infinity) : undefined,
+    t: timing.at - 1,
+    notice: noticeOf(shown, `Fault moved to ${clockText(timing.at)}`, FAULT_IS_NEXT),
+    fresh: index,
+    series: `move ${index}`,
+  };
 }
 
 export function removingFault(shown: Shown, index: number): Change {
-  const notice = { tag: 'Fault removed', title: 'The run now goes on without the fault.' };
-  return { text: withEdits(shown.text, [{ path: ['faults', index] }]), t: timeOf(shown), notice };
+  const notice = noticeOf(shown, 'Fault removed', 'The run now goes on without the fault.');
+  const text = withEdits(shown.text, [{ path: ['faults', index] }]);
+  return { text, t: timeOf(shown), row: shown.cursor.row, notice };
 }
 
 /** `what` names the new mode, version or setting. */
-export function restarting({ text }: Shown, edits: Edit[], what: string): Change {
-  const notice = { tag: RESTARTED, title: `This is a new run with ${what} from the very beginning.` };
-  return { text: withEdits(text, edits), notice };
+export function restarting(shown: Shown, edits: Edit[], what: string): Change {
+  const removes = edits.some(({ path, value }) => value === undefined && valueAt(shown.text, path) !== undefined);
+  const note = removes ? `Faults or settings that ${what} does not have were removed.` : '';
+  const notice = noticeOf(shown, RESTARTED, `This is a new run with ${what} from the very beginning.`, note);
+  return { text: withEdits(shown.text, edits), notice, series: edits[0]?.path.join('/') };
 }
 
 export function typing(shown: Shown | undefined, text: string): Change {
-  if (!shown) return { text };
+  if (!shown) return { text, series: 'typing' };
   const notice = { tag: RESTARTED, title: 'This is a new run of the edited text. The cursor kept its time.' };
-  return { text, t: timeOf(shown), notice: text === shown.text ? undefined : notice };
+  return { text, t: timeOf(shown), row: shown.cursor.row, notice, series: 'typing' };
 }

@@ -44,12 +44,12 @@ export function Dialogs({ dialog, embedded, shown, onChange, onDialog }: Dialogs
   return (
     <Popup key={dialog.name} label={dialog.name} near={place} onClose={close}>
       {dialog.name === 'Library' && <Library library={library} onLeave={close} />}
-      {dialog.name === 'Share' && <Share text={shown.text} t={answer.run.moments[cursor.moment].t} />}
+      {dialog.name === 'Share' && <Share text={shown.text} t={answer.run.moments[cursor.moment].t} row={cursor.row} />}
       {dialog.name === 'Faults' && (
         <FaultList faults={answer.faults} onChoose={(of) => onDialog({ name: 'Fault', of, place })} />
       )}
       {dialog.name === 'Settings' && (
-        <Settings {...{ catalogue, answer }} onRestart={(edits, what) => finish(restarting(shown, edits, what))} />
+        <Settings {...{ catalogue, answer }} onRestart={(edits, what) => onChange(restarting(shown, edits, what))} />
       )}
       {fault && (
         <TimingForm fault={fault} canLast={catalogue.faults.some((kind) => kind.kind === fault.kind && kind.can_last)}

@@ -30,17 +30,13 @@ function Backdrop({ lines, problems }: { lines: string[]; problems: Problem[] })
   );
 }
 
-interface EditorProps {
-  /** The text of the run that is shown, or of the scenario that could not run. */
-  text: string;
-  warnings: Problem[];
-  refused: Experiment['refused'];
-  onText: (text: string) => void;
+export interface Draft {
+  draft: string;
+  setDraft: (draft: string) => void;
 }
 
-/** Edits the scenario as text. The text runs when the user stops typing. */
-export function Editor({ text, warnings, refused, onText }: EditorProps): JSX.Element {
-  const area = useRef<HTMLTextAreaElement>(null);
+/** The text as the user has typed it. `onText` gets the draft when the user stops typing. */
+export function useDraft(text: string, onText: (text: string) => void): Draft {
   const sent = useRef(text);
   const [draft, setDraft] = useState(text);
   useLayoutEffect(() => {
@@ -52,8 +48,19 @@ export function Editor({ text, warnings, refused, onText }: EditorProps): JSX.El
     const timer = setTimeout(() => onText((sent.current = draft)), TYPING_PAUSE_MS);
     return () => clearTimeout(timer);
   }, [draft]);
+  return { draft, setDraft };
+}
+
+interface EditorProps extends Draft {
+  /** The warnings about the draft, if the draft has run. */
+  warnings: Problem[];
+  refused: Experiment['refused'];
+}
+
+export function Editor({ draft, setDraft, warnings, refused }: EditorProps): JSX.Element {
+  const area = useRef<HTMLTextAreaElement>(null);
   const errors = refused?.text === draft ? refused.problems : [];
-  const problems = errors.length === 0 && draft === text ? warnings : errors;
+  const problems = errors.length === 0 ? warnings : errors;
   const lines = draft.split(/\r?\n/);
   const select = (problem: Problem) => {
     const [before, wrong] = partsOf(lines[problem.line - 1] ?? '', problem);

@@ -11,7 +11,7 @@ import { isRevealed, Stage } from '../stage/stage.tsx';
 import { addressOf } from './address.ts';
 import { movingFault, removingFault, restarting, typing } from './changes.ts';
 import { type Dialog, Dialogs } from './dialogs.tsx';
-import { Editor } from './editor.tsx';
+import { type Draft, Editor, useDraft } from './editor.tsx';
 import { type Change, type Experiment, type Shown, useExperiment } from './experiment.ts';
 import { explainWith } from './explain.ts';
 import { Chips } from './menus.tsx';
@@ -28,7 +28,7 @@ interface PlaygroundProps {
   first: Change;
 }
 
-interface RunningProps extends PlaygroundProps {
+interface RunningProps extends PlaygroundProps, Draft {
   experiment: Experiment;
   shown: Shown;
 }
@@ -45,9 +45,9 @@ function faultEditorOf(shown: Shown, apply: Experiment['apply'], open: (dialog: 
 }
 
 /** Keeps a changed scenario in the address, so that reloading the page loses nothing. */
-function useAddress({ text, past, future }: Shown): void {
+function useAddress({ text, past, future }: Shown, first: Change): void {
   useEffect(() => {
-    let isCurrent = past.length + future.length > 0;
+    let isCurrent = text !== first.text || past.length + future.length > 0;
     void addressOf(text).then((address) => isCurrent && history.replaceState(null, '', address));
     return () => {
       isCurrent = false;
@@ -55,7 +55,7 @@ function useAddress({ text, past, future }: Shown): void {
   }, [text]);
 }
 
-function Running({ engine, embedded, name, first, experiment, shown }: RunningProps): JSX.Element {
+function Running({ engine, embedded, name, first, experiment, shown, draft, setDraft }: RunningProps): JSX.Element {
   const { text, answer, cursor } = shown;
   const { apply, refused } = experiment;
   const data = answer.run;
@@ -67,7 +67,8 @@ function Running({ engine, embedded, name, first, experiment, shown }: RunningPr
   const revealed = isRevealed({ data, cursor, lifted });
   const title = revealed && data.title ? data.title : 'Playground';
   useDocumentTitle(`${title} · Fencepost`);
-  useAddress(shown);
+  useAddress(shown, first);
+  useEffect(() => setDialog((now) => (now?.name === 'Fault' ? undefined : now)), [answer]);
   const opener = (popup: 'Library' | 'Settings' | 'Faults' | 'Share') => ({
     'aria-haspopup': 'dialog' as const,
     onClick: (event: { currentTarget: Element }) =>
@@ -84,13 +85,13 @@ function Running({ engine, embedded, name, first, experiment, shown }: RunningPr
     <>
       <button class="quiet" aria-pressed={isEditing} onClick={() => setIsEditing(!isEditing)}>Text</button>
       <History experiment={experiment} />
-      <button class="quiet" onClick={() => saveFile(`${revealed ? name : 'playground'}.json`, text)}>Save</button>
+      <button class="quiet" onClick={() => saveFile(`${revealed ? name : 'playground'}.json`, draft)}>Save</button>
       <button class="quiet" {...opener('Share')}>Share</button>
     </>
   );
   const side = isEditing && (
     <Sheet title="Scenario" onClose={() => setIsEditing(false)}>
-      <Editor {...{ text, refused }} warnings={answer.warnings} onText={(typed) => apply(typing(shown, typed))} />
+      <Editor {...{ draft, setDraft, refused }} warnings={draft === text ? answer.warnings : []} />
     </Sheet>
   );
   return (
@@ -102,7 +103,7 @@ function Running({ engine, embedded, name, first, experiment, shown }: RunningPr
         onPick={(target, place) => setDialog({ name: 'Break', target, place })}
         onCursor={experiment.setCursor} onLift={() => setLifted(true)} onLanes={setLanes} />
       {dialog && <Dialogs {...{ dialog, embedded, shown }} onChange={apply} onDialog={setDialog} />}
-      <Toast experiment={experiment} showsProblems={!isEditing} showsNotice={lanes} />
+      <Toast experiment={experiment} showsProblems={!isEditing || refused?.text !== draft} showsNotice={lanes} />
     </>
   );
 }
@@ -110,14 +111,15 @@ function Running({ engine, embedded, name, first, experiment, shown }: RunningPr
 export function Playground(props: PlaygroundProps): JSX.Element {
   const experiment = useExperiment(props.engine, props.name, props.first);
   const { shown, refused, apply } = experiment;
-  if (shown) return <Running {...props} experiment={experiment} shown={shown} />;
+  const typed = useDraft(shown?.text ?? props.first.text, (text) => apply(typing(shown, text)));
+  if (shown) return <Running {...props} {...typed} experiment={experiment} shown={shown} />;
   if (!refused) return <Unrunnable title="Running the scenario…" />;
   return (
     <Unrunnable title="This scenario cannot run here.">
-      <Editor text={props.first.text} warnings={[]} refused={refused} onText={(text) => apply({ text })} />
+      <Editor {...typed} warnings={[]} refused={refused} />
       <div class="popup-actions">
         <FreshStart />
-        <button class="btn" onClick={() => saveFile(`${props.name}.json`, refused.text)}>Save</button>
+        <button class="btn" onClick={() => saveFile(`${props.name}.json`, typed.draft)}>Save</button>
       </div>
     </Unrunnable>
   );

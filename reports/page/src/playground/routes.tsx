@@ -1,7 +1,7 @@
 // Chooses the view by the address: #s=SCENARIO&t=TIME, #library=NAME and #new open the playground, #lesson=NAME opens
 // a lesson, and any other address opens the first screen.
-import { Fragment, type JSX } from 'preact';
-import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import type { JSX } from 'preact';
+import { useEffect, useErrorBoundary, useLayoutEffect, useState } from 'preact/hooks';
 import type { Engine } from '../engine/client.ts';
 import type { Embedded, EmbeddedScenario } from '../engine/requests.ts';
 import { Home } from '../lessons/home.tsx';
@@ -20,12 +20,18 @@ function BadLink({ problem }: { problem: string }): JSX.Element {
   return <Unrunnable title={problem}><div class="popup-actions"><FreshStart /></div></Unrunnable>;
 }
 
-function Link({ engine, embedded, code, t }: RoutesProps & { code: string; t?: number }): JSX.Element {
+interface LinkProps extends RoutesProps {
+  code: string;
+  t?: number;
+  row: number;
+}
+
+function Link({ engine, embedded, code, t, row }: LinkProps): JSX.Element {
   const [decoded, setDecoded] = useState<{ text: string } | { problem: string }>();
   useEffect(() => void decodeScenario(code, embedded.catalogue.limits.text_bytes).then(setDecoded), [code]);
   if (!decoded) return <Unrunnable title="Running the scenario…" />;
   if ('problem' in decoded) return <BadLink problem={decoded.problem} />;
-  return <Playground engine={engine} embedded={embedded} name="playground" first={{ text: decoded.text, t }} />;
+  return <Playground engine={engine} embedded={embedded} name="playground" first={{ text: decoded.text, t, row }} />;
 }
 
 function viewOf(hash: string, { engine, embedded }: RoutesProps): JSX.Element {
@@ -33,7 +39,7 @@ function viewOf(hash: string, { engine, embedded }: RoutesProps): JSX.Element {
   const t = /^-?\d{1,12}$/.test(address.get('t') ?? '') ? Number(address.get('t')) : undefined;
   const open = ({ name, text }: EmbeddedScenario) => <Playground {...{ engine, embedded, name }} first={{ text, t }} />;
   const code = address.get('s');
-  if (code !== null) return <Link {...{ engine, embedded, code, t }} />;
+  if (code !== null) return <Link {...{ engine, embedded, code, t }} row={Number(address.get('row') ?? Infinity)} />;
   if (address.has('library')) {
     const scenario = embedded.library.find(({ name }) => name === address.get('library'));
     return scenario ? open(scenario) : <BadLink problem="The library of this page has no scenario with that name." />;
@@ -45,6 +51,11 @@ function viewOf(hash: string, { engine, embedded }: RoutesProps): JSX.Element {
   return address.has('new') ? open(STARTER) : <Home engine={engine} embedded={embedded} />;
 }
 
+function Guarded({ children }: { children: JSX.Element }): JSX.Element {
+  const [error] = useErrorBoundary((cause) => console.error(cause));
+  return error ? <BadLink problem="The page failed to show this run. This is a bug in Fencepost." /> : children;
+}
+
 export function Routes(props: RoutesProps): JSX.Element {
   // The playground rewrites the address without an event, so the same address can be visited twice in a row.
   const [{ hash, visit }, setAddress] = useState({ hash: location.hash, visit: 0 });
@@ -53,5 +64,5 @@ export function Routes(props: RoutesProps): JSX.Element {
     addEventListener('hashchange', follow);
     return () => removeEventListener('hashchange', follow);
   }, []);
-  return <Fragment key={visit}>{viewOf(hash, props)}</Fragment>;
+  return <Guarded key={visit}>{viewOf(hash, props)}</Guarded>;
 }

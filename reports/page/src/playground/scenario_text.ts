@@ -1,7 +1,10 @@
 // Changes to the text of a scenario. They keep its comments and its layout. The text must be one that the engine ran.
-import { applyEdits, findNodeAtLocation, getNodeValue, modify, type Node, parseTree } from 'jsonc-parser';
+import {
+  applyEdits, createScanner, findNodeAtLocation, getNodeValue, modify, type Node, parseTree,
+} from 'jsonc-parser';
 import type { RunData } from '../data.ts';
 import type { Edit, Json, Path } from '../engine/requests.ts';
+import { runOf } from '../stage/stage.tsx';
 import { SECOND } from '../stage/words.ts';
 
 /** The members of a fault, without its time. Its "for" is in seconds, such as "20s". */
@@ -45,8 +48,18 @@ function spaceIn(text: string, parent: Node | undefined): string {
 function withoutItem(text: string, list: Node, index: number): string {
   const [before, item, after] = [-1, 0, 1].map((by) => list.children?.[index + by]);
   if (!item) return text;
-  if (after) return splice(text, item.offset, after.offset, '');
-  return before ? splice(text, endOf(before), endOf(item), '') : splice(text, list.offset, endOf(list), '[]');
+  // Only the item and one comma go, so that the comments around them stay.
+  const withoutComma = (now: string, from: number) => {
+    const scanner = createScanner(now, true);
+    scanner.setPosition(from);
+    scanner.scan();
+    return splice(now, scanner.getTokenOffset(), scanner.getPosition(), '');
+  };
+  const start = text.slice(0, item.offset).replace(/\r?\n[ \t]*$/, (space, at: number) => {
+    return text.slice(text.lastIndexOf('\n', at - 1) + 1, at).includes('//') ? space : '';
+  }).length;
+  const rest = splice(text, start, endOf(item), '');
+  return after ? withoutComma(rest, start) : before ? withoutComma(rest, endOf(before)) : rest;
 }
 
 function withEdit(text: string, { path, value }: Edit): string {
@@ -89,7 +102,7 @@ export function withFault(text: string, members: FaultMembers, at: number, until
   ]);
   const list = nodeAt(listed, ['faults']);
   if (!list || list.children?.length) return withEdit(listed, { path: ['faults', -1], value: fault });
-  return splice(listed, list.offset, endOf(list), `[\n    ${oneLine(fault)}\n  ]`);
+  return splice(listed, list.offset + 1, list.offset + 1, `\n    ${oneLine(fault)}\n  `);
 }
 
 export interface Timing {
@@ -102,7 +115,7 @@ export function withTiming(text: string, index: number, { at, lasts }: Timing, u
   return withEdits(text, [
     { path: ['faults', index, 'at'], value: timeText(at) },
     { path: ['faults', index, 'for'], value: lasts === undefined ? undefined : timeText(lasts) },
-    ...['when', 'after', 'times'].map((key) => ({ path: ['faults', index, key] })),
+    ...['when', 'since', 'after', 'times'].map((key) => ({ path: ['faults', index, key] })),
     ...longerRun(at + (lasts ?? 0), until),
   ]);
 }
@@ -115,6 +128,6 @@ export function timeAfter(data: RunData, moment: number): number {
   if (!nextStop || nextStop.t > nextMillisecond) return nextMillisecond;
   // The cursor can stand just before a fault and have that fault's time. The new fault must then come first.
   const isBeforeFault = nextStop.t === t && data.faults.some((fault) => fault.row === row + 1);
-  const hasRoom = data.moments.every((one, at) => at > moment || one.line < 0 || one.t < t - MILLISECOND);
-  return isBeforeFault && hasRoom ? t - MILLISECOND : t + 1;
+  const earlier = [t - MILLISECOND, t - 1].find((time) => time > runOf(data).t[row]);
+  return (isBeforeFault ? earlier : undefined) ?? t + 1;
 }

@@ -10,13 +10,13 @@ export function saveFile(name: string, text: string): void {
   URL.revokeObjectURL(link.href);
 }
 
-/** A link to a scenario at the time `t`. */
-export function Share({ text, t }: { text: string; t: number }): JSX.Element {
+/** A link to a scenario at the time `t`, after a row. */
+export function Share({ text, t, row }: { text: string; t: number; row: number }): JSX.Element {
   const [link, setLink] = useState('');
   const [result, setResult] = useState('');
   useEffect(() => {
-    void addressOf(text, t).then((address) => setLink(new URL(address, location.href).href));
-  }, [text, t]);
+    void addressOf(text, t).then((address) => setLink(new URL(`${address}&row=${row}`, location.href).href));
+  }, [text, t, row]);
   const copy = async () => {
     try {
       await navigator.clipboard.writeText(link);

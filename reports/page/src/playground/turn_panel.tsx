@@ -22,7 +22,8 @@ export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted }: T
   );
   if (shown.notice) {
     const undo = <button class="btn second" onClick={experiment.undo}>Take it back</button>;
-    return <Panel {...shown.notice} actions={<>{undo}{curtain}</>} />;
+    const { tag, title, note } = shown.notice;
+    return <Panel tag={tag} title={title} actions={<>{undo}{curtain}</>}>{note && <p>{note}</p>}</Panel>;
   }
   const isBroken = runOf(data).marks.some((mark: { fails: boolean }) => mark.fails);
   const unjudged = isRevealed && data.verdict === 'FAIL' && !isBroken ? withoutExpectations(shown.text) : shown.text;

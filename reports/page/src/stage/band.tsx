@@ -42,12 +42,18 @@ function EditableBand({ band, editor }: { band: PlacedBand; editor: FaultEditor 
     if (press.current?.isDrag) editor.move(of, timeAfterDrag(band.t, event.clientX - press.current.x));
     setPixels(undefined);
   };
+  const remove = () => {
+    // The band is about to go, so the focus moves to the control next to it.
+    document.querySelector<HTMLElement>('.scrubber')?.focus();
+    editor.remove(of);
+  };
   const keyPressed = (event: KeyboardEvent) => {
     const by = event.key === 'ArrowRight' ? 1 : event.key === 'ArrowLeft' ? -1 : 0;
     press.current = null;
+    if (event.altKey || event.ctrlKey || event.metaKey) return;
     if (by === 0 && event.key !== 'Delete' && event.key !== 'Backspace') return;
     event.preventDefault();
-    if (by === 0) return editor.remove(of);
+    if (by === 0) return remove();
     wanted.t = Math.max(0, wanted.t + by * (event.shiftKey ? TENTH : SECOND));
     editor.move(of, wanted.t);
   };
@@ -63,7 +69,7 @@ function EditableBand({ band, editor }: { band: PlacedBand; editor: FaultEditor 
         onClick={(event) => press.current?.isDrag || editor.open(of, event.currentTarget.getBoundingClientRect())}>
         {pixels === undefined ? band.text : `move to ${(timeAfterDrag(band.t, pixels) / SECOND).toFixed(1)} s`}
       </button>
-      <button class="band-remove" aria-label={`Remove: ${band.text}`} onClick={() => editor.remove(of)}>×</button>
+      <button class="band-remove" aria-label={`Remove: ${band.text}`} onClick={remove}>×</button>
     </div>
   );
 }

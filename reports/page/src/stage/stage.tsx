@@ -86,6 +86,9 @@ export function Stage(props: StageProps): JSX.Element {
   useLayoutEffect(() => {
     if (side) close();
   }, [Boolean(side)]);
+  useLayoutEffect(() => {
+    if (props.picked) player.setPlaying(false);
+  }, [props.picked]);
   const beside = sheet === 'story' ? (
     <StorySheet {...{ data, stops, moment, horizon, isOpen, onMoment, onLift }} onClose={close} />
   ) : sheet?.run === run && sheet.asked <= lastRow ? (
@@ -110,7 +113,8 @@ export function Stage(props: StageProps): JSX.Element {
               {beside}
             </main>
             <Footer {...{ run, stops, moment, last, horizon, player, onMoment }} isOpen={lifted || isOpen}
-              editor={props.editor} panel={props.panel} isStoryShown={sheet === 'story'} onStory={toggleStory} />
+              editor={props.editor} panel={props.panel} isStoryShown={sheet === 'story'} onStory={toggleStory}
+              onKeys={() => setHelp(true)} />
           </>
         )}
         {help && <KeysHelp onClose={() => setHelp(false)} />}
