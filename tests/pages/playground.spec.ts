@@ -155,7 +155,7 @@ test('a fault that the loader refuses is explained, and changes nothing', async 
 test('removing faults keeps the comments between them, and quick undos all count', async ({ page }) => {
   const faults = '[\n// one\n{"at": "5s", "crash": "b1"},\n// two\n{"at": "6s", "crash": "b3"}\n]';
   const text = `{"cluster": ${JSON.stringify(CLUSTER)}, "faults": ${faults}}`;
-  await open(page, `${linkOf(text)}&t=6000000`);
+  await open(page, `${linkOf(text)}&t=6500000`);
   for (const name of ['b1', 'b3']) {
     await button(page, new RegExp(`^Remove: crash ${name}`)).click();
     await expect(page.locator('.band-text', { hasText: name })).toHaveCount(0);
@@ -300,6 +300,8 @@ test.describe('on a phone', () => {
     for (const [type, by] of [['touchStart', 0], ['touchMove', -30], ['touchMove', -60]] as const) {
       await screen.send('Input.dispatchTouchEvent', { type, touchPoints: [{ x: x + by, y }] });
     }
+    // The finger rests before it lifts. Otherwise Chromium sees a fling, and the next tap only stops the fling.
+    await page.waitForTimeout(300);
     await screen.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
     await expect(curtain(page)).toContainText('Fault moved to 7.000 s');
     await button(page, /^Remove: cut/).tap();
