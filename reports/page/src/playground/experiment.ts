@@ -1,5 +1,5 @@
 // The state of the playground: the text of a scenario, its run, the cursor, and the history for undo.
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { RunData } from '../data.ts';
 import type { Engine } from '../engine/client.ts';
 import type { Problem, RunAnswer } from '../engine/requests.ts';
@@ -114,7 +114,8 @@ export function useExperiment(engine: Engine, name: string, first: Change): Expe
     });
   };
   useEffect(() => apply(first), []);
-  useEffect(() => {
+  // A deferred effect could run after the next answer, and would then start from an old version.
+  useLayoutEffect(() => {
     if (running.current || !shown || travels.length === 0) return;
     setTravels((now) => now.slice(1));
     const neighbour = neighbourOf(shown, travels[0]);
