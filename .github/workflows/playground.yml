@@ -22,7 +22,8 @@ jobs:
       - uses: actions/checkout@v4
       - name: Write the playground
         run: |
-          apt-get update && apt-get install -y --no-install-recommends nodejs
+          apt-get update && apt-get install -y --no-install-recommends nodejs python3
+          playground/renew --check
           node playground/wasm/check_module.mjs
           mkdir site
           ./fencepost playground -o site/index.html
