@@ -13,10 +13,10 @@ namespace reports {
 namespace {
 
 // The page shows this before the script runs, and without a script: the story as text.
-std::string story(const sim::Plan& plan, const sim::Outcome& outcome) {
+std::string story(const sim::Plan& plan, const sim::Outcome& outcome, const std::vector<Line>& lines) {
   std::string text = fmt::format("<h1>{}</h1>\n<p>{}</p>\n<p>{}: {}</p>\n<ol>\n", xml_text(plan.title),
                                  xml_text(plan.story), word_of(outcome), joined(findings_of(outcome), " · "));
-  for (const Line& line : narrate(plan, outcome)) {
+  for (const Line& line : lines) {
     text += fmt::format("<li>{} s {}: {}{}</li>\n", seconds_text(line.at.us), xml_text(line.who), xml_text(line.what),
                         line.why.empty() ? "" : " (" + xml_text(line.why) + ")");
   }
@@ -60,7 +60,7 @@ Page page_of(const sim::Plan& plan, const std::string& repeat) {
   sim::Outcome& outcome = watched.run.outcome;
   std::string html = html_of(
       {.title = fmt::format("{} · seed {} · Fencepost", plan.title.empty() ? plan.file : plan.title, outcome.seed),
-       .fallback = story(plan, outcome),
+       .fallback = story(plan, outcome, watched.lines),
        .data_id = "run",
        .data = std::move(watched.data)});
   return {std::move(html), std::move(outcome)};

@@ -75,7 +75,7 @@ std::vector<Cause> targets_of_step(const sim::CausalRun& run, Cause step) {
 
 }  // namespace
 
-void write_causes(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus) {
+std::string causes_json(const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus) {
   const StepWords words(plan, run);
   std::vector<std::uint64_t> events;
   std::vector<std::vector<Cause>> questions;
@@ -85,7 +85,8 @@ void write_causes(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun&
     questions.push_back(targets);
   }
   const std::vector<sim::Slice> slices = sim::slices_of(plan, run, questions);
-  json.key("causes");
+  std::string out;
+  JsonWriter json(out);
   json.begin_array();
   for (std::size_t i = 0; i < slices.size(); ++i) {
     const sim::Slice& slice = slices[i];
@@ -97,6 +98,7 @@ void write_causes(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun&
     json.end_object();
   }
   json.end_array();
+  return out;
 }
 
 bool write_causes_of_row(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus,

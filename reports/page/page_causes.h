@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "reports/page/page_focus.h"
 #include "reports/text/json_writer.h"
@@ -10,9 +11,10 @@
 
 namespace reports {
 
-// The member "causes": for each step that something led to {"row":…,"left":…,"steps":[{"row":…,"what":…,"why":…},…]},
-// with rows of the timeline, oldest first, the step itself last; `left`: how many more are left out.
-void write_causes(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus);
+// Returns a JSON array. For each step that something led to, the array has
+// {"row":…,"left":…,"steps":[{"row":…,"what":…,"why":…},…]}. The steps are rows of the timeline, oldest first, and the
+// step itself is last. `left` counts the steps that are left out.
+std::string causes_json(const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus);
 
 // Writes the members "left" and "steps" for any one row. Returns false and writes nothing if the run has no such row.
 bool write_causes_of_row(JsonWriter& json, const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus,

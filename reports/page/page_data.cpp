@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "reports/page/page_causes.h"
 #include "reports/run/closing.h"
 #include "reports/run/invariants.h"
 #include "reports/run/text_run.h"
@@ -237,23 +236,21 @@ void write_promises(JsonWriter& json, const model::ClusterConfig& config) {
 }  // namespace
 
 std::string page_data(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
-                      const PageTrace& trace, const scene::Scene& scene, const DataOptions& options) {
+                      const PageTrace& trace, const scene::Scene& scene, std::string_view causes,
+                      const std::string& repeat) {
   const sim::Outcome& outcome = run.outcome;
   std::string out;
   JsonWriter json(out);
   json.begin_object();
-  write_head(json, plan, outcome, options.repeat);
+  write_head(json, plan, outcome, repeat);
   write_cluster(json, plan.config, trace);
   write_rows(json, trace);
   write_state(json, trace.state());
   write_faults(json, plan, outcome, trace);
   write_story(json, run, lines, trace.focus());
   write_scene(json, scene, trace.focus());
-  if (options.with_causes) {
-    write_causes(json, plan, run, trace.focus());
-  } else {
-    write_column(json, "causes", {});
-  }
+  json.key("causes");
+  json.raw(causes);
   write_invariants(json, plan, outcome);
   write_promises(json, plan.config);
   write_meanings(json);

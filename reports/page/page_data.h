@@ -8,16 +8,18 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "reports/page/page_trace.h"
-#include "reports/page/watched_run.h"
 #include "reports/scene/scene.h"
 #include "sim/why/causes.h"
 
 namespace reports {
 
-// `lines` is the story of the run. The trace and the scene have watched the run to its end.
+// `lines` is the story of the run. The trace and the scene have watched the run to its end. `causes` is a JSON array,
+// as page_causes.h describes it, and `repeat` is the command that repeats the run.
 std::string page_data(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
-                      const PageTrace& trace, const scene::Scene& scene, const DataOptions& options);
+                      const PageTrace& trace, const scene::Scene& scene, std::string_view causes,
+                      const std::string& repeat);
 
 }  // namespace reports

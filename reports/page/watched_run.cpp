@@ -1,6 +1,12 @@
 #include "reports/page/watched_run.h"
 
+#include <functional>
+#ifndef __wasi__
+#include <future>
+#endif
+
 #include "model/base/ensure.h"
+#include "reports/page/page_causes.h"
 #include "reports/page/page_data.h"
 
 namespace reports {
@@ -33,15 +39,26 @@ class BothWatchers final : public sim::Observer {
   scene::Scene& scene_;
 };
 
+// Returns a function that gives the causes. In a large run they take a third as long as the second run, so another
+// thread works on them meanwhile. The arguments must outlive the function.
+std::function<std::string()> begin_causes(const sim::Plan& plan, const WatchedRun& watched) {
+  const auto compute = [&] { return causes_json(plan, watched.run, watched.focus); };
+#ifndef __wasi__
+  if (!watched.focus.is_whole()) return [result = std::async(compute).share()] { return result.get(); };
+#endif
+  return compute;
+}
+
 }  // namespace
 
 WatchedRun watched_run(const sim::Plan& plan, const DataOptions& options) {
   WatchedRun watched;
   watched.run = sim::run_with_causes(plan);
   watched.focus = PageFocus(plan, watched.run);
-  const std::vector<Line> lines = narrate(plan, watched.run.outcome);
+  const std::function<std::string()> causes = options.with_causes ? begin_causes(plan, watched) : nullptr;
+  watched.lines = narrate(plan, watched.run.outcome);
   PageTrace trace(plan, watched.focus);
-  scene::Scene scene(plan, watched.run, lines, watched.focus.partitions(), options.times);
+  scene::Scene scene(plan, watched.run, watched.lines, watched.focus.partitions(), options.times);
   BothWatchers watchers(trace, scene);
   sim::World world(plan, &watchers);
   trace.begin(world);
@@ -49,7 +66,7 @@ WatchedRun watched_run(const sim::Plan& plan, const DataOptions& options) {
   trace.finish();
   // The observers must not change the run, or the page would show another run.
   ENSURE(world.fingerprint() == watched.run.outcome.fingerprint);
-  watched.data = page_data(plan, watched.run, lines, trace, scene, options);
+  watched.data = page_data(plan, watched.run, watched.lines, trace, scene, causes ? causes() : "[]", options.repeat);
   return watched;
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "reports/page/page_focus.h"
+#include "reports/story/narrate.h"
 #include "sim/kernel/plan.h"
 #include "sim/why/causes.h"
 
@@ -19,6 +20,7 @@ struct DataOptions {
 struct WatchedRun {
   sim::CausalRun run;
   PageFocus focus;
+  std::vector<Line> lines;
   std::string data;  // as page_data.h describes it
 };
 

@@ -36,7 +36,7 @@ class JsonWriter {
     }
   }
   void null();
-  // A value that is JSON already: a decimal integer, true or false.
+  // A value that is JSON already. It is copied as it is, without being laid out.
   void raw(std::string_view json);
 
   template <typename T>
