@@ -71,13 +71,22 @@ export function limitOf({ steps, at, verdicts, ran: { run } }: Progress): number
   return Math.max(momentUpTo(run, step.round.curtain), ...proofs.map((proof) => momentShowing(run, proof)));
 }
 
-async function shown(engine: Engine, wanted: Wanted): Promise<Progress> {
+type Asker = Pick<Engine, 'ask'>;
+
+/** Stops asking when the view is gone, because a late request would supersede the request of the next view. */
+function useAsker(engine: Engine): Asker {
+  const isGone = useRef(false);
+  useEffect(() => () => { isGone.current = true; }, []);
+  return { ask: (...request) => (isGone.current ? Promise.resolve({ kind: 'superseded' }) : engine.ask(...request)) };
+}
+
+async function shown(engine: Asker, wanted: Wanted): Promise<Progress> {
   const { text, times } = scenarioOf(wanted);
   const ran = wanted.ran && wanted.text === text ? wanted.ran : answerOf(await engine.ask('run', { text, times }));
   return { ...wanted, text, ran, cursor: firstCursor(wanted, ran.run) };
 }
 
-async function answered(engine: Engine, file: EmbeddedScenario, now: Progress, answer: Json): Promise<Progress> {
+async function answered(engine: Asker, file: EmbeddedScenario, now: Progress, answer: Json): Promise<Progress> {
   const step = now.steps[now.at];
   if (step.kind !== 'ask') return now;
   const { id } = step.question;
@@ -92,13 +101,14 @@ async function answered(engine: Engine, file: EmbeddedScenario, now: Progress, a
   });
 }
 
-async function redesigned(engine: Engine, now: Progress, design: Json[]): Promise<Progress> {
+async function redesigned(engine: Asker, now: Progress, design: Json[]): Promise<Progress> {
   const next = await shown(engine, { ...now, design });
   const added = design.length > now.design.length ? next.ran.faults.at(-1)?.at : undefined;
   return { ...next, cursor: cursorAtTime(next.ran.run, added ?? now.ran.run.moments[now.cursor.moment].t) };
 }
 
-export function useProgress(engine: Engine, file: EmbeddedScenario, firstStep: number) {
+export function useProgress(shared: Engine, file: EmbeddedScenario, firstStep: number) {
+  const engine = useAsker(shared);
   const [progress, setProgress] = useState<Progress>();
   const [problem, setProblem] = useState('');
   // A second click must not answer again while the engine judges the first one.
