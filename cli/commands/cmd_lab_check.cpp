@@ -90,14 +90,17 @@ bool show(const LabArguments& arguments, const LoadedSheet& loaded, const std::v
   lesson.title = loaded.lesson.plan.title;
   lesson.sheet = loaded.path;
   lesson.switch_ask = loaded.lesson.switch_ask;
+  const auto is_unanswered = [](const JudgedAnswer& judged) {
+    return judged.mark == Mark::open || judged.mark == Mark::unreadable;
+  };
   bool is_part_1_open = false;
   for (const JudgedAnswer& judged : now.answers) {
     if (judged.question->part() == 1) ++lesson.switched;
-    is_part_1_open = is_part_1_open || (judged.question->part() == 1 && judged.mark == Mark::open);
+    is_part_1_open = is_part_1_open || (judged.question->part() == 1 && is_unanswered(judged));
     lesson.answers.push_back(answer_of(arguments, loaded, judged, names));
   }
   if (!is_part_1_open) lesson.switch_detail = loaded.lesson.switch_detail;
-  if (std::ranges::none_of(now.answers, [](const JudgedAnswer& judged) { return judged.mark == Mark::open; })) {
+  if (std::ranges::none_of(now.answers, is_unanswered)) {
     lesson.usually = loaded.lesson.usually;
     lesson.precisely = loaded.lesson.precisely;
   }

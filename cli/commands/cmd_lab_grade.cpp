@@ -62,6 +62,9 @@ reports::GradedSheet graded_of(const LoadedSheet& loaded) {
     graded.first.push_back(
         {judged.question->id, is_judged(judged) ? scenarios::json_of(judged.answer) : "", judged.mark == Mark::right});
   }
+  for (const scenarios::JudgedAnswer& judged : loaded.now->answers) {
+    if (judged.mark == Mark::unreadable) ++graded.unreadable;
+  }
   prove(loaded, graded);
   return graded;
 }

@@ -118,6 +118,7 @@ std::string json_of_class(const std::vector<GradedSheet>& sheets, std::size_t br
     json.member("run", sheet.run);
     json.member("proved", sheet.is_proved);
     json.member("sentence", sheet.sentence);
+    json.member("unreadable", sheet.unreadable);
     json.end_object();
   }
   json.end_array();

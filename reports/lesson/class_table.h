@@ -18,11 +18,13 @@ struct GradedSheet {
   bool is_proved = false;           // they are this program's
   std::vector<GradedAnswer> first;  // by question of the lesson
   std::size_t now = 0;              // right as it stands
+  std::size_t unreadable = 0;       // answers that cannot be read
 };
 
 // Sheets in their order; totals by lesson and question, in the order of their names.
 std::string text_of_class(const std::vector<GradedSheet>& sheets, std::size_t broken);
-// {"version": 1, "sheets": [{"file", "name", "lesson", "first", "now", "of", "run", "proved", "sentence"}],
+// {"version": 1, "sheets": [{"file", "name", "lesson", "first", "now", "of", "run", "proved", "sentence",
+//  "unreadable"}],
 //  "questions": [{"lesson", "id", "right", "of", "wrong": [{"answer", "times"}]}], "broken"}
 std::string json_of_class(const std::vector<GradedSheet>& sheets, std::size_t broken);
 

@@ -33,7 +33,7 @@ constexpr auto kGlossary = std::to_array<Term>({
     {"quorum", "The KRaft controllers, which decide by majority."},
     {"rack", "A place, such as a data centre, whose machines are close together."},
     {"replica", "One broker's copy of a partition. One replica leads, and the others follow."},
-    {"replica.lag.time.max.ms", "The setting for how far a follower may lag."},
+    {"replica.lag.time.max.ms", "The setting that limits a follower's lag."},
     {"session", "A broker's registration, which heartbeats keep alive."},
     {"t-0", "Partition 0 of the topic t. Brokers are named b1, b2, producers p1, and KRaft controllers c1."},
     {"truncate", "To delete the records at the end of a log.", "truncate|truncated|truncation"},

@@ -252,7 +252,8 @@ def test_unreadable_answer():
     has(result.out, "Part 1: 3 of 4 right, 1 not answered. Part 2: 3 of 3 right.")
     same("1c" in member(name, "checked")["first"], False)
     result = run("lab", "grade", name, "--format", "json")
-    same((result.returncode, json.loads(result.out)["sheets"][0]["now"]), (65, 6))
+    graded = json.loads(result.out)["sheets"][0]
+    same((result.returncode, graded["now"], graded["unreadable"]), (65, 6, 1))
 
 
 def test_what_a_sheet_explains():
