@@ -148,7 +148,9 @@ Wording onset_wording(const FaultParts& parts) {
     case FaultKind::cut:
       return cut_wording(parts);
     case FaultKind::heal:
-      return heal_wording(parts);
+      if (parts.applied.from.empty()) return heal_wording(parts);
+      // A heal also ends delays and packet loss, so there may have been no cut.
+      return {"the network heals", fmt::format("*The network works normally again* for packets {}.", parts.way())};
     case FaultKind::delay:
       return {"packets are delayed", fmt::format("The packets {} now *take {}{} longer*.", parts.way(),
                                                  fault.jitter.us == 0 ? "" : "about ", short_seconds(fault.by))};
