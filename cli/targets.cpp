@@ -13,8 +13,6 @@
 namespace cli {
 namespace {
 
-using scenarios::FileKind;
-
 std::optional<scenarios::Value> tree_of(const std::string& path, const std::string& text) {
   const scenarios::Source source(path, text);
   scenarios::Problems problems(source);
@@ -30,9 +28,9 @@ std::string_view what_stands_at(const std::string& path) {
   const auto text = scenarios::read_file(path, scenarios::kTextBytesMax).value;
   if (!text) return "";
   const auto root = tree_of(path, *text);
-  if (!root) return is_draft(path, *text) ? scenarios::name_of(FileKind::scenario) : "";
-  const FileKind kind = scenarios::kind_of(*root);
-  return kind == FileKind::other ? "" : scenarios::name_of(kind);
+  if (!root) return is_draft(path, *text) ? scenarios::name_of(scenarios::FileKind::scenario) : "";
+  const scenarios::FileKind kind = scenarios::kind_of(*root);
+  return kind == scenarios::FileKind::other ? "" : scenarios::name_of(kind);
 }
 
 // A text for people does not begin like that. Quotes may be of any kind: that is one of the mistakes.
@@ -50,7 +48,7 @@ bool holds_own_kind(const std::string& path) {
   // A file that cannot be read is reported later, by the function that loads it.
   const auto text = scenarios::read_file(path, scenarios::kTextBytesMax, scenarios::Unmarked::latin1).value;
   if (!text || !begins_as_object(*text)) return false;
-  if (const auto root = tree_of(path, *text)) return scenarios::kind_of(*root) != FileKind::other;
+  if (const auto root = tree_of(path, *text)) return scenarios::kind_of(*root) != scenarios::FileKind::other;
   return text->find("cluster") != std::string::npos || text->find("lesson") != std::string::npos;
 }
 
@@ -70,10 +68,10 @@ std::string obstacle_to(const std::string& path) {
              : "cannot be written: " + shown + " may not be written to";
 }
 
-FileKind kind_of_file(const std::string& path) {
+scenarios::FileKind kind_of_file(const std::string& path) {
   const auto text = scenarios::read_file(path, scenarios::kTextBytesMax).value;
   const auto root = text ? tree_of(path, *text) : std::nullopt;
-  return root ? scenarios::kind_of(*root) : FileKind::other;
+  return root ? scenarios::kind_of(*root) : scenarios::FileKind::other;
 }
 
 bool may_write(std::string_view command, const std::string& path, const std::vector<std::string>& inputs) {

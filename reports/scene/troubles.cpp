@@ -108,7 +108,7 @@ std::vector<LinkView> Troubles::links() const {
     } else if (fault.kind == sim::FaultKind::delay) {
       link.text = fmt::format("{} delay {}", short_seconds(fault.by), where);
     } else {
-      link.text = fmt::format("{} packet loss {}", percent_text(fault.per_mille), where);
+      link.text = fmt::format("{} packet loss {}", per_mille_text(fault.per_mille), where);
     }
     const auto is_same = [&](const LinkView& other) { return other.text == link.text; };
     if (std::none_of(links.begin(), links.end(), is_same)) links.push_back(std::move(link));
@@ -120,7 +120,7 @@ std::vector<std::string> Troubles::marks_of(model::NodeId node) const {
   std::vector<std::string> marks;
   const auto is_here = [&](const sim::AppliedFault& disk) { return has_node(disk.who, node); };
   if (std::any_of(slow_disks_.begin(), slow_disks_.end(), is_here)) marks.emplace_back("slow disk");
-  if (!clock_of(node).is_as_usual()) marks.push_back("clock at " + percent_text(clock_of(node).per_mille()));
+  if (!clock_of(node).is_as_usual()) marks.push_back("clock at " + per_mille_text(clock_of(node).per_mille()));
   return marks;
 }
 
