@@ -128,11 +128,11 @@ std::string text_of_assumptions(const scenarios::DescribedCluster& cluster) {
   const scenarios::KafkaRelease& release = cluster.release;
   std::string text;
   if (!cluster.release_doubt.empty()) {
-    const auto differs = [&](const scenarios::KafkaRelease& other) {
+    const auto adds_elr = [&](const scenarios::KafkaRelease& other) {
       return other.version == release.version && other.has_eligible_leader_replicas;
     };
     const bool leaves_out_elr =
-        !release.has_eligible_leader_replicas && std::ranges::any_of(cluster.plausible, differs);
+        !release.has_eligible_leader_replicas && std::ranges::any_of(cluster.plausible, adds_elr);
     text += "assumed: Kafka " + release.version + " in " + (release.mode == "kraft" ? "KRaft" : "ZooKeeper") + " mode" +
             (leaves_out_elr ? ", without eligible leader replicas" : "") + " (" + cluster.release_doubt + ")\n";
   }

@@ -19,9 +19,10 @@ std::optional<scenarios::Value> tree_of(const std::string& path, const std::stri
   return scenarios::parse_json(problems);
 }
 
-// One that is being written has mistakes, and is as dear to its author.
+// One that is being written has mistakes, and is as dear to its author. A page of `report` has the same word.
 bool is_draft(const std::string& path, const std::string& text) {
-  return path.ends_with(".json") && text.find("\"cluster\"") != std::string::npos;
+  return path.ends_with(".json") && !text.starts_with("<!doctype html>") &&
+         text.find("\"cluster\"") != std::string::npos;
 }
 
 std::string_view what_stands_at(const std::string& path) {

@@ -143,6 +143,13 @@ def test_slow_producer():
     same(with_topics({"good": TOPICS["good"]}, "--set", "acks=1", *strict)["exit"], 10)
 
 
+def test_stalled_start():
+    """A topic that acknowledges nothing before the failures begin cannot lose a record, and is not called safe"""
+    slow = ["--set", "replica.fetch.min.bytes=1000000", "--set", "replica.fetch.wait.max.ms=5500"]
+    result = with_topics({"good": TOPICS["good"]}, *slow, "--pairs", "1", "--tolerate", "1")
+    same((result["exit"], harms(result, 0)), (10, {("no_writes", 0, "good")}))
+
+
 def test_trade_off():
     """A fix that lowers min.insync.replicas says that it costs durability"""
     topics = write_topics(PLACE, "other.txt", {"t": (TWO, ["1,2"])})
