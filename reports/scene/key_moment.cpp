@@ -74,6 +74,8 @@ int weight_of(Drama drama) {
   switch (drama) {
     case Drama::none:
       return 0;
+    case Drama::retried:
+      return 20;
     case Drama::stuck:
       return 80;
     case Drama::zombie:
@@ -83,6 +85,9 @@ int weight_of(Drama drama) {
   }
   return 0;
 }
+
+// Such a state lasts, so the end of the run shows it best.
+bool is_lasting(Drama drama) { return drama == Drama::wrong_log || drama == Drama::retried; }
 
 int weight_of(const sim::Plan& plan, const FactScale& scale, const sim::RecordedFact& told) {
   using namespace model;
@@ -145,10 +150,10 @@ std::size_t key_moment(const sim::Plan& plan, const sim::Outcome& outcome, const
         weight = std::max(weight, weight_of(plan, scale, outcome.facts[facts[k]]));
       }
       // A line without facts counts a little.
-      const int drama = moment.drama == Drama::wrong_log ? 0 : weight_of(moment.drama);
+      const int drama = is_lasting(moment.drama) ? 0 : weight_of(moment.drama);
       weight = std::max({weight, 1, drama});
     } else if (i + 1 == moments.size()) {
-      weight = moment.drama == Drama::wrong_log ? weight_of(moment.drama) : 0;
+      weight = is_lasting(moment.drama) ? weight_of(moment.drama) : 0;
     } else if (moment.fact && std::holds_alternative<model::BecameFollower>(outcome.facts[*moment.fact].fact)) {
       // The story has no line for a follower that begins to catch up.
       weight = is_named_by_expectation(plan, outcome.facts[*moment.fact]) ? kWeightOfCatchingUp : 0;

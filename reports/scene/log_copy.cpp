@@ -178,6 +178,12 @@ void LogCopy::keep(Ghost ghost) {
   ghosts_.erase(harmless == ghosts_.end() ? ghosts_.begin() : harmless);
 }
 
+std::int64_t LogCopy::count_held(const Batch& batch) const {
+  Stretches found;
+  held_.find(batch, found);
+  return found.count();
+}
+
 void LogCopy::review(const RecordFates& fates) {
   const std::vector<Batch>& batches = records_.batches;
   if (std::exchange(losses_seen_, fates.losses) != fates.losses) {

@@ -83,6 +83,8 @@ class LogCopy {
   const std::vector<Ghost>& ghosts() const { return ghosts_; }
   const Stretches& twice() const { return twice_; }  // records that an earlier offset has too
   const Stretches& failed() const { return failed_; }
+  // How many records of a producer's batch the log has, at any offset.
+  std::int64_t count_held(const model::Batch& batch) const;
 
  private:
   void append(const model::Batch& batch);

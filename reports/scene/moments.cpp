@@ -46,20 +46,33 @@ std::optional<std::size_t> fault_of_line(const sim::Plan& plan, const sim::Outco
   return std::nullopt;
 }
 
-// The partition that gets the first record, so that the picture does not begin with a log that stays empty.
-std::size_t first_board_of(const sim::Outcome& outcome, const Boards& boards) {
+struct FirstRecord {
+  std::size_t board = 0;
+  sim::Time at;
+};
+
+// Returns an entry for each board whose log gets records, in the order of time.
+std::vector<FirstRecord> first_records(const sim::Outcome& outcome, const Boards& boards) {
+  std::vector<FirstRecord> written;
+  std::vector<bool> is_listed(boards.last());
   for (const sim::RecordedFact& told : outcome.facts) {
     const auto* appended = std::get_if<model::RecordsAppended>(&told.fact);
-    if (const auto board = appended == nullptr ? std::nullopt : boards.of(appended->partition)) return *board;
+    const auto board = appended == nullptr ? std::nullopt : boards.of(appended->partition);
+    if (!board || is_listed[*board]) continue;
+    is_listed[*board] = true;
+    written.push_back({*board, told.at});
   }
-  return 0;
+  return written;
 }
+
+// The picture does not begin with a log that stays empty.
+std::size_t first_of(const std::vector<FirstRecord>& written) { return written.empty() ? 0 : written.front().board; }
 
 // Follows the story from board to board. It stays on a board as long as the lines can be seen there.
 class SubjectFinder {
  public:
-  SubjectFinder(const sim::Plan& plan, const Boards& boards, std::size_t first_board)
-      : plan_(plan), boards_(boards), board_(first_board), partition_(first_board) {}
+  SubjectFinder(const sim::Plan& plan, const Boards& boards, const std::vector<FirstRecord>& written)
+      : plan_(plan), boards_(boards), written_(written), board_(first_of(written)), partition_(board_) {}
 
   std::size_t board() const { return board_; }
 
@@ -73,8 +86,8 @@ class SubjectFinder {
     if (first) return show(*first);
     if (line.facts.empty()) return;
     const model::Fact& fact = outcome.facts[line.facts.front()].fact;
-    if (const auto* changed = std::get_if<model::BrokerChanged>(&fact)) show_broker(changed->broker);
-    if (const auto* closed = std::get_if<model::ZkSessionClosed>(&fact)) show_broker(closed->owner);
+    if (const auto* changed = std::get_if<model::BrokerChanged>(&fact)) show_broker(changed->broker, line.at);
+    if (const auto* closed = std::get_if<model::ZkSessionClosed>(&fact)) show_broker(closed->owner, line.at);
   }
 
   void follow(const sim::AppliedFault& applied) {
@@ -85,7 +98,8 @@ class SubjectFinder {
     const std::vector<model::NodeId>& nodes = targets_of(applied);
     if (nodes.empty()) return;
     if (plan_.config.is_controller(nodes.front())) return show(boards_.last());
-    if (board_ != boards_.last() || !plan_.config.voters.contains(nodes.front())) show_broker(nodes.front());
+    if (board_ != boards_.last() || !plan_.config.voters.contains(nodes.front()))
+      show_broker(nodes.front(), applied.at);
   }
 
  private:
@@ -100,8 +114,15 @@ class SubjectFinder {
     return plan_.config.topic_of(partition).assignment[number].contains(broker);
   }
 
-  void show_broker(model::NodeId broker) {
+  // Prefers the partition that was shown last, unless its log is still empty and another log of the broker is not.
+  void show_broker(model::NodeId broker, sim::Time now) {
     if (!plan_.config.is_broker(broker) || boards_.partitions().empty()) return;
+    const auto shown = std::ranges::find(written_, partition_, &FirstRecord::board);
+    if (shown == written_.end() || shown->at > now) {
+      for (const FirstRecord& first : written_) {
+        if (first.at <= now && hosts(broker, first.board)) return show(first.board);
+      }
+    }
     if (hosts(broker, partition_)) return show(partition_);
     for (std::size_t board = 0; board < boards_.last(); ++board) {
       if (hosts(broker, board)) return show(board);
@@ -110,6 +131,7 @@ class SubjectFinder {
 
   const sim::Plan& plan_;
   const Boards& boards_;
+  const std::vector<FirstRecord>& written_;
   std::size_t board_ = 0, partition_ = 0;  // the subject, and the last subject that was a partition
 };
 
@@ -122,10 +144,10 @@ void show_summed_up_steps(const sim::CausalRun& run, const Line& line, std::size
 }
 
 std::vector<Moment> stops_of(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
-                             const Boards& boards, std::size_t first_board) {
+                             const Boards& boards, const std::vector<FirstRecord>& written) {
   std::vector<Moment> stops;
   std::vector<bool> has_own_step;
-  SubjectFinder subject(plan, boards, first_board);
+  SubjectFinder subject(plan, boards, written);
   const auto created = std::find_if(run.outcome.facts.begin(), run.outcome.facts.end(), [](const auto& told) {
     return std::holds_alternative<model::TopicCreated>(told.fact);
   });
@@ -265,8 +287,9 @@ std::optional<std::size_t> Boards::of(const model::Fact& fact) const {
 
 std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
                                    const Boards& boards, const std::vector<sim::Time>& times) {
-  const std::size_t first_board = first_board_of(run.outcome, boards);
-  std::vector<Moment> moments = stops_of(plan, run, lines, boards, first_board);
+  const std::vector<FirstRecord> written = first_records(run.outcome, boards);
+  const std::size_t first_board = first_of(written);
+  std::vector<Moment> moments = stops_of(plan, run, lines, boards, written);
   add_moves(plan, run, boards, first_board, moments);
   add_moments_before_faults(run, moments);
   for (const sim::Time at : ticks_of(plan, times)) {

@@ -37,6 +37,7 @@ class Boards {
 // What is remarkable about a picture, whatever its line says.
 enum class Drama : std::uint8_t {
   none,
+  retried,    // a producer has repeated records, and the log has each of them once
   stuck,      // no leader can be elected now
   zombie,     // a running node acts in a role that its successor has taken over
   wrong_log,  // a log has duplicates or failed records, or differs from the leader's

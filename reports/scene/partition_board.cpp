@@ -161,6 +161,12 @@ void PartitionBoard::on_fact(const sim::World& world, NodeId node, const model::
   }
 }
 
+void PartitionBoard::on_produce(NodeId broker, const model::Batch& batch) {
+  for (const Replica& replica : replicas_) {
+    if (replica.node == broker) repeated_ += replica.log.count_held(batch);
+  }
+}
+
 void PartitionBoard::on_client_fact(NodeId node, const model::Fact& fact) {
   if (const auto* done = std::get_if<model::RecordsAcknowledged>(&fact)) {
     tallies_[node].done += done->count;
@@ -289,8 +295,12 @@ void PartitionBoard::add_words(const Sight& sight, const model::PartitionState* 
     const Offset end = log.records().end();
     board.summary = fmt::format("{} leads {}. Its log has {}.", sight.name(stored->leader), name,
                                 end == 0 ? "no records" : counted(end, "record"));
-    if (log.twice().count() > 0)
+    if (log.twice().count() > 0) {
       board.summary += fmt::format(" Retries have added {}.", counted(log.twice().count(), "duplicate"));
+    } else if (repeated_ > 0) {
+      board.summary += fmt::format(" Retries have repeated {}, but added no duplicate.", counted(repeated_, "record"));
+      board.has_harmless_retries = true;
+    }
     if (log.failed().count() > 0) {
       board.summary += fmt::format(" The producer was told that {} of them failed.", amount(log.failed().count()));
     }
@@ -368,7 +378,8 @@ std::string PartitionBoard::says(const Sight& sight, NodeId node, const model::F
   }
   if (const auto* read = std::get_if<RecordsConsumed>(&fact)) {
     const Batch batch{.count = read->count, .first_value = read->first_value, .producer = read->producer};
-    return fmt::format("{} reads {} from {}.", who, records_name(config_, batch), sight.name(read->broker));
+    return fmt::format("The consumer {} reads {} from {}.", who, records_name(config_, batch),
+                       sight.name(read->broker));
   }
   if (const auto* leads = std::get_if<BecameLeader>(&fact)) {
     return fmt::format("{} learns that it leads {} in epoch {}.", who, config_.name_of(partition_),

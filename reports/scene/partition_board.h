@@ -16,6 +16,8 @@ class PartitionBoard {
 
   // Takes a fact about this partition, or about its topic, right after the step that told it.
   void on_fact(const sim::World& world, model::NodeId node, const model::Fact& fact);
+  // Takes a batch that has reached the broker, before the facts of that step.
+  void on_produce(model::NodeId broker, const model::Batch& batch);
   // `told` is shown instead of the partition's stored state, unless it is null.
   BoardView view(const Sight& sight, const std::vector<ServerView>& servers, const model::PartitionState* told);
   // A sentence about a fact that moves a record or changes a role.
@@ -45,6 +47,7 @@ class PartitionBoard {
   std::map<model::NodeId, Tally> tallies_;
   std::map<model::LossReason, std::int64_t> losses_;
   RecordFates fates_;
+  std::int64_t repeated_ = 0;  // records that reached a broker whose log had them already
   model::Replicas adding_, removing_, eligible_;
   std::int32_t min_insync_replicas_ = 1;
 };

@@ -34,7 +34,8 @@ Drama drama_of(const std::vector<ServerView>& servers, const BoardView& board) {
   if (has_row([](const RowView& row) { return row.note && row.note->tone == "bad"; })) return Drama::wrong_log;
   if ((has_look("zombie") && has_look("leader")) || (has_controller(true) && has_controller(false)))
     return Drama::zombie;
-  return board.is_stuck ? Drama::stuck : Drama::none;
+  if (board.is_stuck) return Drama::stuck;
+  return board.has_harmless_retries ? Drama::retried : Drama::none;
 }
 
 // The timer that runs out first, of those that nothing resets now.
@@ -85,6 +86,11 @@ void Scene::record(sim::World& world) {
 
 void Scene::on_event(const sim::EventView& event) {
   ++steps_;
+  if (const auto* request = std::get_if<model::ProduceRequest>(event.body)) {
+    for (const model::ProduceData& item : request->partitions) {
+      if (const auto board = boards_.of(item.partition)) partitions_[*board].on_produce(event.node, item.batch);
+    }
+  }
   for (; next_cause_ < moments_.size() && moments_[next_cause_].steps <= steps_; ++next_cause_) {
     const Moment& moment = moments_[next_cause_];
     if (moment.steps < steps_ || !moment.fact) continue;
@@ -148,6 +154,20 @@ const model::PartitionState* Scene::state_told_by(const Moment& moment) const {
   return state;
 }
 
+// The same step can fence a broker and unfence it again.
+void Scene::show_fencing_told_by(const Moment& moment, std::vector<ServerView>& servers) const {
+  if (!moment.line) return;
+  for (const std::size_t fact : lines_[*moment.line].facts) {
+    const sim::RecordedFact& told = run_.outcome.facts[fact];
+    const auto* changed = std::get_if<model::BrokerChanged>(&told.fact);
+    if (changed == nullptr || !changed->fenced || told.at != world_->now()) continue;
+    ServerView& server = servers[static_cast<std::size_t>(changed->broker)];
+    server.is_registered = false;
+    server.session_note = "fenced";
+    server.ring.reset();
+  }
+}
+
 // Returns the view of the moment's own board.
 BoardView Scene::take_boards(const Sight& sight, std::size_t moment) {
   const std::size_t subject = moments_[moment].board;
@@ -184,6 +204,7 @@ void Scene::take_picture(std::size_t index) {
   const Sight sight{plan_, *world_, troubles_, std::max(moment.at, world_->now())};
   take_findings(moment);
   std::vector<ServerView> servers = server_views(sight, past_);
+  show_fencing_told_by(moment, servers);
   for (std::size_t i = 0; i < servers.size(); ++i) {
     if (servers[i] == servers_[i]) continue;
     film_.put(index, i, servers[i]);

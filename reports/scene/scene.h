@@ -35,6 +35,7 @@ class Scene final : public sim::Observer {
  private:
   void take_findings(const Moment& moment);
   const model::PartitionState* state_told_by(const Moment& moment) const;
+  void show_fencing_told_by(const Moment& moment, std::vector<ServerView>& servers) const;
   BoardView take_boards(const Sight& sight, std::size_t moment);
   void take_picture(std::size_t index);
   std::string says(const Sight& sight, const Moment& moment, const BoardView& subject);

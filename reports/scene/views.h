@@ -99,6 +99,7 @@ struct BoardView {
   std::vector<MessageView> messages = {};
   // A running replica could lead but may not, or too few controllers run to elect anybody.
   bool is_stuck = false;
+  bool has_harmless_retries = false;
 };
 
 // A fault of the network that is at work.

@@ -73,7 +73,6 @@ struct PartitionStory {
   std::map<model::NodeId, std::int64_t> former_leaders;
   // The last truncation at which acknowledged records were found to be lost.
   model::NodeId cutter = model::kNoNode;
-  std::int64_t cut_records = 0;
   sim::Time cut_at;
 };
 

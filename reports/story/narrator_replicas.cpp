@@ -145,7 +145,6 @@ std::int64_t Narrator::acknowledged_among(const model::Truncated& f) {
   if (noticed_now + former.mapped() > f.from - f.to) return 0;  // the lost records were in another log
   if (noticed_now > 0) {
     known.cutter = now_->node;
-    known.cut_records = f.from - f.to;
     known.cut_at = now_->at;
   }
   return noticed_now + former.mapped();
@@ -377,12 +376,7 @@ void Narrator::operator()(const model::RecordLost& f) {
   const std::string label = "<count> [c:record is|records are] lost";
   const std::string lost = "*<count> acknowledged [c:record|records] from <nodes> [c:is|are] lost*";
   const std::string detail = loss_sentence(f.reason);
-  const std::string sentence =
-      is_cut && f.count == known.cut_records
-          ? "The [leader|leaders] <who> *[does|do] not have [c:this record|these records]* from <nodes>."
-      : is_cut ? "The [leader|leaders] <who> *[lacks|lack] <count> of these records*, which came from <nodes>."
-      : leads  ? lost + ": the [leader|leaders] <who> [lacks|lack] [c:it|them]."
-               : lost + ".";
+  const std::string sentence = lost + (leads ? ": the [leader|leaders] <who> [lacks|lack] [c:it|them]." : ".");
   tell({.subjects = {config_.name_of(f.partition)},
         .nodes = {name(f.producer)},
         .what = fmt::format("lacks {} of {}{}", kRecords, kNodes, why),

@@ -123,7 +123,7 @@ Wording reassignment_wording(const FaultParts& parts) {
 Wording election_wording(bool unclean) {
   if (!unclean)
     return {"an election is requested", "An operator asks the controller to *elect the preferred leader*<of>."};
-  return {"an unclean election is requested",
+  return {"unclean election requested",
           "An operator asks the controller to elect a leader<of>, *even from outside the ISR*."};
 }
 

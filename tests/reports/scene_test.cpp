@@ -156,10 +156,10 @@ TEST_CASE("a slow run has a moment for each step of a record, and one at each ti
     if (says != nullptr && says->text().find("record C") != std::string::npos) said.push_back(says->text());
   }
   std::sort(said.begin(), said.end());
-  CHECK(said == std::vector<std::string>{"b1 copies record C from b2.", "b2 appends record C to its log.",
+  CHECK(said == std::vector<std::string>{"The consumer reader reads record C from b2.", "b1 copies record C from b2.",
+                                         "b2 appends record C to its log.",
                                          "b2 commits record C: its high watermark moves to 3.",
-                                         "b3 copies record C from b2.", "p1 gets the acknowledgement of record C.",
-                                         "reader reads record C from b2."});
+                                         "b3 copies record C from b2.", "p1 gets the acknowledgement of record C."});
   CHECK(shown.moments()[shown.at(12'346)]["t"] == 12'345'678);
 }
 
@@ -221,6 +221,24 @@ TEST_CASE("the key moment of a run without a loss shows its zombie or its duplic
   CHECK(zombie.server(1, zombie.key())["look"] == "plain");
   const Shown twice = library("request-timeout-duplicates");
   CHECK(twice.row(0, twice.key())["note"]["text"] == "3 duplicates");
+}
+
+TEST_CASE("the key moment of an idempotent producer's retries says that they added no duplicate") {
+  const Shown shown = library("idempotence");
+  CHECK(shown.moments()[shown.key()]["says"].text().ends_with("but added no duplicate."));
+  const Shown undisturbed = library("short-pause");
+  CHECK(undisturbed.moments()[undisturbed.at(1'000'000)]["says"].text().find("Retries") == std::string::npos);
+}
+
+TEST_CASE("a line about a broker is shown with a log that has records") {
+  const Shown shown = library("zombie-controller");
+  CHECK(shown.data()["scene"]["partitions"][shown.frame(shown.key())["board"].index()] == "t-1");
+}
+
+TEST_CASE("a broker that one step fences and unfences is fenced in the picture of the first line") {
+  const Shown shown = library("only-controller-sleeps");
+  CHECK(shown.server(1, shown.key())["sessionNote"] == "fenced");
+  CHECK_FALSE(shown.server(1, shown.at(29'000)).contains("sessionNote"));
 }
 
 TEST_CASE("a short log has a column for each record, and a long one keeps its edges in few columns") {

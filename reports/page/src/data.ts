@@ -19,7 +19,7 @@ export interface StoryLine {
   row?: number;
 }
 
-/** A position of the cursor. Each line of the story has one moment, and other moments show what happens between lines. */
+/** A position of the cursor. Each line of the story has one moment. Other moments show what happens between lines. */
 export interface Moment {
   t: number;
   /** The last row that has happened. */

@@ -14,5 +14,5 @@ export function OutcomePanel({ data, actions }: { data: RunData; actions: Compon
   const tag = <span class="verdict">{text}{tone === 'bad' && data.found.length > 0 && `: ${data.found[0]}`}</span>;
   // A name such as t-0 or log-matching keeps its small letter.
   const capitalised = title.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
-  return <Panel tag={tag} tone={tone} title={capitalised} actions={actions} />;
+  return <Panel tag={tag} tone={tone} title={capitalised.replace(/ full isr$/, ' full ISR')} actions={actions} />;
 }

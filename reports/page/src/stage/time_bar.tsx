@@ -83,6 +83,8 @@ export function TimeBar(props: TimeBarProps): JSX.Element {
   const rem = (at: number) => `${(at - first) * slot}rem`;
   const indexes = Array.from({ length: count }, (_, i) => first + i).filter((i) => stops[i] <= horizon);
   const timeOf = (i: number) => data.moments[stops[i]].t;
+  // Between two stops, the cursor would cover the text of the gap.
+  const isCursorAfter = (i: number) => i < place && place < i + 1;
   const isEnd = moment === data.moments.length - 1;
   return (
     <div class={`time-bar ${size}`} ref={box}>
@@ -98,7 +100,7 @@ export function TimeBar(props: TimeBarProps): JSX.Element {
                 {labelOf(data, stops[i])}
               </span>
             </button>
-            {indexes.includes(i + 1) && <i>{gapText(timeOf(i + 1) - timeOf(i))}</i>}
+            {indexes.includes(i + 1) && !isCursorAfter(i) && <i>{gapText(timeOf(i + 1) - timeOf(i))}</i>}
           </li>
         ))}
       </ol>
