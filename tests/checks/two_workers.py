@@ -6,6 +6,7 @@ PROGRAM must be built with ThreadSanitizer, which ends it at the first data race
 
 from __future__ import annotations
 
+import json
 import os
 import subprocess
 import sys
@@ -24,14 +25,22 @@ CALLS: list[tuple[list[str], int]] = [
     (["twice", "leader-crash", "--seeds", "1:4"], 0),
     (["compare", "leader-crash", "--seeds", "1:4"], 0),
     (["conform", "z03-leader-crash", "--seeds", "8"], 0),
+    (["report", "large.json", "-o", "large.html"], 0),
 ]
+# `report` has no option for workers. It starts a second thread for a run that is too large to be shown whole.
+LARGE = {
+    "cluster": {"brokers": 5, "topics": {"t": {"partitions": 900, "replicas": 3}}},
+    "faults": [{"at": "1s", "crash": "b2"}],
+    "until": "25s",
+}
 
 
 def passes(program: Path, arguments: list[str], exit_code: int) -> bool:
     # With its default history, ThreadSanitizer forgets an access within one run and misses a race between two runs.
     environment = {**os.environ, "TSAN_OPTIONS": "halt_on_error=1:exitcode=66:history_size=4096"}
     with tempfile.TemporaryDirectory() as folder:
-        command = [str(program), *arguments, "--jobs", "2"]
+        Path(folder, "large.json").write_text(json.dumps(LARGE))
+        command = [str(program), *arguments, *([] if arguments[0] == "report" else ["--jobs", "2"])]
         result = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
     is_good = result.returncode == exit_code
     print("ok    " if is_good else f"FAILED with {result.returncode}:", *arguments, flush=True)
