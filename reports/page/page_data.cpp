@@ -1,6 +1,7 @@
 #include "reports/page/page_data.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "reports/run/closing.h"
 #include "reports/run/invariants.h"
@@ -14,22 +15,24 @@
 namespace reports {
 namespace {
 
-void write_column(JsonWriter& json, std::string_view name, const std::vector<std::int64_t>& values) {
+constexpr std::size_t kValuesOfArrayMax = 20'000;
+
+void write_array(JsonWriter& json, std::string_view name, const std::vector<std::int64_t>& values) {
   json.key(name);
   json.begin_array();
   for (const std::int64_t value : values) json.value(value);
   json.end_array();
 }
 
-void write_steps(JsonWriter& json, std::string_view name, const std::vector<std::int64_t>& values) {
-  json.key(name);
-  json.begin_array();
-  std::int64_t before = 0;
-  for (const std::int64_t value : values) {
-    json.value(value - before);
-    before = value;
-  }
-  json.end_array();
+// A long run opens faster with strings, which are half as long as arrays and are decoded only when they are needed.
+void write_column(JsonWriter& json, std::string_view name, const std::vector<std::int64_t>& values) {
+  if (values.size() <= kValuesOfArrayMax) return write_array(json, name, values);
+  json.member(name, base64_vlq(values));
+}
+
+void write_steps(JsonWriter& json, std::string_view name, std::vector<std::int64_t> values) {
+  std::adjacent_difference(values.begin(), values.end(), values.begin());
+  write_column(json, name, values);
 }
 
 void write_texts(JsonWriter& json, std::string_view name, const std::vector<std::string>& texts) {
@@ -87,7 +90,7 @@ void write_cluster(JsonWriter& json, const model::ClusterConfig& config, const P
   for (const model::PartitionId p : trace.state().partitions()) json.value(config.name_of(p));
   json.end_array();
   if (trace.focus().is_whole()) return;
-  write_column(json, "alike", trace.focus().alike());
+  write_array(json, "alike", trace.focus().alike());
   json.member("focus", trace.focus().note());
 }
 
@@ -151,9 +154,9 @@ void write_faults(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& o
     json.member("act", sim::traits_of(fault.kind).is_act);
     json.member("kind", sim::name_of(fault.kind));
     if (fault.lasts && !applied.undo) json.member("lasts", fault.lasts->us);
-    write_column(json, "who", numbers_of(applied.who));
-    write_column(json, "from", numbers_of(applied.from));
-    write_column(json, "to", numbers_of(applied.to));
+    write_array(json, "who", numbers_of(applied.who));
+    write_array(json, "from", numbers_of(applied.from));
+    write_array(json, "to", numbers_of(applied.to));
     json.member("effect", effect_text(plan, outcome.faults[applied.number - 1]));
     json.end_object();
   }

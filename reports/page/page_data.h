@@ -4,7 +4,8 @@
 //    "rows":{"t":[…],"kind":[…],…},"facts":{…},"fields":[…],"state":{…},"faults":[…],"story":[…],
 //    "moments":[…],"key":…,"scene":{…},"invariants":[…],…}
 //
-// Columns that only grow (times, rows) hold differences to the value before.
+// Columns that only grow (times, rows) hold differences to the value before. A long column of "rows", "facts" or
+// "state" is a string instead of an array (see base64_vlq).
 #pragma once
 
 #include <string>

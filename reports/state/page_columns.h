@@ -3,9 +3,10 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
+#include <functional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 namespace reports {
@@ -24,7 +25,11 @@ class TextTable {
   std::size_t looked_up() const { return looked_up_; }  // how many times a number was asked for
 
  private:
-  std::map<std::string, std::int64_t, std::less<>> numbers_;
+  struct Hash : std::hash<std::string_view> {
+    using is_transparent = void;
+  };
+
+  std::unordered_map<std::string, std::int64_t, Hash, std::equal_to<>> numbers_;
   std::vector<std::string> texts_;
   std::size_t looked_up_ = 0;
 };
@@ -55,5 +60,9 @@ class ShapeColumn {
   std::string shape_;
   std::vector<std::int64_t> found_;
 };
+
+// Returns the values in Base64 VLQ, the encoding of source maps (ECMA-426). Each digit holds five bits, lowest first,
+// and its sixth bit says that another digit follows. The lowest bit of a value is its sign.
+std::string base64_vlq(const std::vector<std::int64_t>& values);
 
 }  // namespace reports

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "reports/text/escape.h"
 
 namespace reports {
@@ -19,8 +21,11 @@ void append_escaped(std::string& out, char c) {
 }  // namespace
 
 void append_json_string(std::string& out, std::string_view text) {
+  const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+  const auto plain = static_cast<std::size_t>(std::find_if_not(text.begin(), text.end(), is_plain) - text.begin());
   out += '"';
-  for_each_character(text, [&](std::string_view character) {
+  out += text.substr(0, plain);
+  for_each_character(text.substr(plain), [&](std::string_view character) {
     if (character.size() == 1) {
       append_escaped(out, character.front());
     } else {

@@ -220,6 +220,26 @@ test('a hundred thousand events open, and can be shown all at once', async ({ pa
   await page.screenshot({ path: picturePath('lanes-long') });
 });
 
+test('the packed columns of a long run give the same events as the arrays of a short run', async ({ page }) => {
+  const cluster = { brokers: 3, topics: { t: { partitions: [[1, 2, 3]] } } };
+  const clients = [{ producer: 'p1', topic: 't', acks: 'all', rate: '500/s' }];
+  const shown = [];
+  for (const [until, isPacked] of [['2s', false], ['20s', true]] as const) {
+    const report = writeReport({ cluster, clients, until });
+    expect(readFileSync(report.path, 'utf8').includes('"rows":{"t":"')).toBe(isPacked);
+    await openLanes(page, report, '#e1500');
+    const details = [];
+    for (let event = 1500; event < 1506; event++) {
+      await page.goto(`${report.url}#e${event}`);
+      await expect.poll(() => eventNumber(page)).toBe(event);
+      details.push((await page.locator('.details').innerText()).replace(report.words[0], 'FILE'));
+    }
+    shown.push(details);
+  }
+  expect(shown[0].join()).toMatch(/records_appended/);
+  expect(shown[1]).toEqual(shown[0]);
+});
+
 test('the page of thirty brokers with ten thousand partitions is small, and tells what changed', async ({ page }) => {
   const report = writeReport({
     cluster: { mode: 'kraft', brokers: 30, topics: { t: { partitions: 10_000, replicas: 3 } } },

@@ -233,6 +233,11 @@ TEST_CASE("who reads without scripts reads the story") {
   CHECK(text.find("<li>10.000 s FAULT: pause b1 (controller, leader of t-1) for 25 s</li>") != std::string::npos);
 }
 
+TEST_CASE("a long column is written in the Base64 VLQ of source maps") {
+  CHECK(reports::base64_vlq({0, 1, -1, 15, 16, -16, 123}) == "ACDegBhB2H");
+  CHECK(reports::base64_vlq({INT64_MIN}) == "hgggggggggggQ");
+}
+
 TEST_CASE("texts with the same shape share it") {
   reports::TextTable shapes;
   reports::ShapeColumn column(shapes);

@@ -4,7 +4,30 @@ export const MESSAGE = 0;
 const TIMER = 1, CONNECTED = 2, DISCONNECTED = 3, FAULT = 6;
 const ENDED_BY_START = ['crash', 'power_loss', 'stop', 'wipe'];
 
-function summed(steps, Column) {
+const DIGIT_VALUES = new Uint8Array(128);
+[...'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'].forEach((digit, value) => {
+  DIGIT_VALUES[digit.charCodeAt(0)] = value;
+});
+
+// A long column is a string in Base64 VLQ (reports/state/page_columns.h). Its values can exceed 32 bits.
+function valuesOf(column) {
+  if (typeof column !== 'string') return column;
+  const values = new Float64Array(column.length);
+  let count = 0;
+  for (let at = 0; at < column.length;) {
+    const first = DIGIT_VALUES[column.charCodeAt(at++)];
+    let size = (first & 31) >> 1;
+    for (let digit = first, weight = 16; digit >= 32; weight *= 32) {
+      digit = DIGIT_VALUES[column.charCodeAt(at++)];
+      size += (digit & 31) * weight;
+    }
+    values[count++] = first & 1 ? -size : size;
+  }
+  return values.subarray(0, count);
+}
+
+function summed(column, Column) {
+  const steps = valuesOf(column);
   const out = new Column(steps.length);
   let value = 0;
   for (let i = 0; i < steps.length; i++) out[i] = value += steps[i];
@@ -47,10 +70,12 @@ const FEW = 8;
 
 class Details {
   constructor(shapes, counts, columns) {
-    Object.assign(this, { shapes, shape: columns.shape, begins: new Int32Array(columns.shape.length) });
+    this.shapes = shapes;
+    this.shape = valuesOf(columns.shape);
+    this.begins = new Int32Array(this.shape.length);
     let end = 0;
     this.shape.forEach((shape, i) => { this.begins[i] = end; end += counts[shape]; });
-    const numbers = this.numbers = new Float64Array(end), given = columns.numbers, last = [];
+    const numbers = this.numbers = new Float64Array(end), given = valuesOf(columns.numbers), last = [];
     let from = 0;
     this.shape.forEach((shape, i) => {
       const count = counts[shape], begin = this.begins[i];
@@ -75,9 +100,9 @@ class Fields {
   constructor(data) {
     this.list = data.fields.map(([node, partition, name, isText], id) => ({ id, node, partition, name, isText }));
     this.texts = data.texts;
-    const { field, value } = data.state;
+    const field = Int32Array.from(valuesOf(data.state.field)), value = valuesOf(data.state.value);
     this.row = summed(data.state.row, Int32Array);
-    this.field = Int32Array.from(field);
+    this.field = field;
     const count = new Int32Array(this.list.length + 1);
     for (const f of field) count[f + 1]++;
     for (let f = 0; f < this.list.length; f++) count[f + 1] += count[f];
@@ -119,31 +144,38 @@ class Fields {
   }
 }
 
+// Decodes a member at its first use. The picture needs none of the large ones, so a long run opens without them.
+function lazily(object, name, decode) {
+  const keep = (owner, value) => Object.defineProperty(owner, name, { value, writable: true })[name];
+  Object.defineProperty(object, name, {
+    configurable: true,
+    get: () => keep(object, decode()),
+    set(value) { keep(this, value); },
+  });
+}
+
 export class Run {
   constructor(data) {
     this.data = data;
     this.nodes = data.nodes;
     this.partitions = data.partitions;
     const rows = data.rows;
-    this.count = rows.t.length;
     this.t = summed(rows.t, Float64Array);
-    this.kind = Uint8Array.from(rows.kind);
-    this.node = Int16Array.from(rows.node);
-    this.peer = Int16Array.from(rows.peer);
-    this.what = Int32Array.from(rows.what);
-    this.via = Int32Array.from(rows.via);
-    // How many rows back lies what a row began with: what sent the message or armed the timer; 0: it came from the plan.
-    this.back = Int32Array.from(rows.back);
+    this.count = this.t.length;
+    // `back`: how many rows back lies what sent the message or armed the timer; 0: it came from the plan.
+    for (const name of ['kind', 'node', 'peer', 'what', 'via', 'back']) lazily(this, name, () => valuesOf(rows[name]));
     const counts = data.shapes.map(holes);
-    this.details = new Details(data.shapes, counts, rows);
-    this.factRow = summed(data.facts.row, Int32Array);
-    this.factDetails = new Details(data.shapes, counts, data.facts);
-    this.fields = new Fields(data);
+    lazily(this, 'details', () => new Details(data.shapes, counts, rows));
+    lazily(this, 'factRow', () => summed(data.facts.row, Int32Array));
+    lazily(this, 'factWhat', () => valuesOf(data.facts.what));
+    lazily(this, 'factDetails', () => new Details(data.shapes, counts, data.facts));
+    lazily(this, 'fields', () => new Fields(data));
     this.number = new Int32Array(this.count);  // of events, from 1, as the program counts them
+    const events = valuesOf(rows.event);
     let number = 0;
-    for (let i = 0; i < this.count; i++) this.number[i] = rows.event?.[i] ?? (this.isFault(i) ? 0 : ++number);
+    for (let i = 0; i < this.count; i++) this.number[i] = events?.[i] ?? (this.isFault(i) ? 0 : ++number);
     // 0: a change; 1: a message or a connection beyond routine; 2: everything else.
-    this.level = Uint8Array.from(rows.level);
+    lazily(this, 'level', () => Uint8Array.from(rows.level));
     this.firstRow = Math.max(0, after(this.t, -1));
     this.marks = this.findMarks();
     const stops = new Map(data.moments.map((moment) => [moment.line, Math.max(0, moment.row)]));
@@ -213,7 +245,7 @@ export class Run {
   factsOf(i) {
     const out = [];
     for (let f = after(this.factRow, i - 1); f < this.factRow.length && this.factRow[f] === i; f++) {
-      out.push({ name: this.text(this.data.facts.what[f]), isNotable: this.data.facts.notable[f] === '1', fields: this.factDetails.of(f) });
+      out.push({ name: this.text(this.factWhat[f]), isNotable: this.data.facts.notable[f] === '1', fields: this.factDetails.of(f) });
     }
     return out.sort((a, b) => b.isNotable - a.isNotable);
   }
@@ -221,7 +253,7 @@ export class Run {
   news(i, wanted = []) {
     const names = [];
     for (let f = after(this.factRow, i - 1); f < this.factRow.length && this.factRow[f] === i; f++) {
-      const name = this.text(this.data.facts.what[f]);
+      const name = this.text(this.factWhat[f]);
       if (this.data.facts.notable[f] === '1' || wanted.some((word) => name.includes(word))) names.push(name);
     }
     return [...new Set(names)].join(', ');
