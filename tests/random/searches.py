@@ -53,11 +53,12 @@ Each row is the result of one search, which also needs a clone:
 first allows two failures and 3,000 runs. If that search finds nothing, it allows six failures and 200,000 runs. A
 finding counts only if the invariant holds when the same scenario runs without the defect.
 
-For most defects, the row uses a scenario and an invariant with which unguided random faults had already revealed the
-defect. For five defects, the script specifies the scenario and the invariant. A defect that is missing from the table
-has not broken an invariant in any search.
+Each search needs a scenario and an invariant. For most defects, both come from an earlier run in which purely random
+faults revealed the defect. For five defects, the script itself names the scenario and the invariant. A defect that is
+missing from the table has not broken an invariant in any search.
 
-The scenario `reassign` has faults of its own, and the column "faults before shrinking" includes them.
+The scenario `reassign` already contains faults before the search adds any. The column "faults before shrinking" counts
+those faults too.
 
 | defect | scenario | invariant | failures allowed | runs needed | faults before shrinking | faults after shrinking |
 |---|---|---|---:|---:|---:|---:|"""
