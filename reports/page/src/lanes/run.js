@@ -149,12 +149,19 @@ function lazily(object, name, decode) {
   const keep = (owner, value) => Object.defineProperty(owner, name, { value, writable: true })[name];
   Object.defineProperty(object, name, {
     configurable: true,
+    enumerable: false,
     get: () => keep(object, decode()),
     set(value) { keep(this, value); },
   });
 }
 
 export class Run {
+  // The type checker cannot see the members that `lazily` defines, so those that TypeScript files use are declared.
+  /** @type {ArrayLike<number>} */ node;
+  /** @type {ArrayLike<number>} */ peer;
+  /** @type {Uint8Array} */ level;
+  /** @type {Fields} */ fields;
+
   constructor(data) {
     this.data = data;
     this.nodes = data.nodes;
