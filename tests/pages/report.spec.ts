@@ -192,3 +192,17 @@ for (const size of WIDTHS) {
     });
   });
 }
+
+test('the help explains every look of a cell that a loss shows', async ({ page }) => {
+  const { url, data } = writeReport('zombie-leader');
+  await page.goto(`${url}#m${data.key}`);
+  const looksIn = (selector: string) => page.locator(selector).evaluateAll((cells) =>
+    [...new Set(cells.flatMap((cell) => [...cell.classList]))].filter((name) => !name.startsWith('epoch-')));
+  const drawn = await looksIn('.log .cell');
+  expect(drawn).toContain('lost');
+  await button(page, 'Help').click();
+  await expect(page.getByRole('dialog', { name: 'Help' })).toContainText('The high watermark');
+  expect(await looksIn('.legend .cell')).toEqual(expect.arrayContaining(drawn));
+  await expectAccessible(page);
+  await page.screenshot({ path: picturePath('report-help') });
+});

@@ -23,7 +23,7 @@ interface FooterProps {
   panel: ComponentChildren;
   isStoryShown: boolean;
   onStory: () => void;
-  onKeys: () => void;
+  onHelp: () => void;
   onMoment: (moment: number) => void;
 }
 
@@ -70,7 +70,7 @@ export function Footer(props: FooterProps): JSX.Element {
         </select>
         <button class="quiet" aria-pressed={isStoryShown} onClick={onStory}>Whole story</button>
         <WhyButton quiet />
-        <button class="quiet keys" aria-haspopup="dialog" onClick={props.onKeys}>Keys</button>
+        <button class="quiet help" aria-haspopup="dialog" onClick={props.onHelp}>Help</button>
       </Transport>
       <section class={isOpen ? 'curtain open' : 'curtain'} aria-label="Curtain">{panel}</section>
     </footer>

@@ -11,8 +11,8 @@ import type { FaultEditor } from './band.tsx';
 import { type Cursor, cursorAt, cursorAtRow, stopsOf } from './cursor.ts';
 import { Footer } from './footer.tsx';
 import { Header } from './header.tsx';
+import { Help } from './help.tsx';
 import { useKeys } from './hooks.ts';
-import { KeysHelp } from './keys_help.tsx';
 import { usePlayer } from './player.ts';
 import { Sentence } from './sentence.tsx';
 import { StorySheet } from './story_sheet.tsx';
@@ -114,10 +114,10 @@ export function Stage(props: StageProps): JSX.Element {
             </main>
             <Footer {...{ run, stops, moment, last, horizon, player, onMoment }} isOpen={lifted || isOpen}
               editor={props.editor} panel={props.panel} isStoryShown={sheet === 'story'} onStory={toggleStory}
-              onKeys={() => setHelp(true)} />
+              onHelp={() => setHelp(true)} />
           </>
         )}
-        {help && <KeysHelp onClose={() => setHelp(false)} />}
+        {help && <Help onClose={() => setHelp(false)} />}
       </div>
     </AskWhy.Provider>
   );

@@ -1,15 +1,18 @@
 import { Fragment, type JSX } from 'preact';
+import { Legend } from '../picture/legend.tsx';
 import { Popup } from './popup.tsx';
 
 const KEYS = [
   ['→ ←', 'next and previous stop'], ['. ,', 'next and previous moment between the stops'], ['space', 'play or stop'],
   ['Home End', 'start and end of the run'], ['w', 'why did this happen?'], ['s', 'the whole story'],
-  ['l', 'the lanes, or back to the picture'], ['?', 'these keys'],
+  ['l', 'the lanes, or back to the picture'], ['?', 'this help'],
 ];
 
-export function KeysHelp({ onClose }: { onClose: () => void }): JSX.Element {
+export function Help({ onClose }: { onClose: () => void }): JSX.Element {
   return (
-    <Popup label="Keys" onClose={onClose}>
+    <Popup label="Help" onClose={onClose}>
+      <h2>The picture</h2>
+      <Legend />
       <h2>Keys</h2>
       <dl>
         {KEYS.map(([keys, meaning]) => (
