@@ -201,7 +201,7 @@ test('the help explains every look of a cell that a loss shows', async ({ page }
   const drawn = await looksIn('.log .cell');
   expect(drawn).toContain('lost');
   await button(page, 'Help').click();
-  await expect(page.getByRole('dialog', { name: 'Help' })).toContainText('The high watermark');
+  await expect(page.getByRole('heading', { name: 'The picture' })).toBeInViewport();
   expect(await looksIn('.legend .cell')).toEqual(expect.arrayContaining(drawn));
   await expectAccessible(page);
   await page.screenshot({ path: picturePath('report-help') });

@@ -11,7 +11,8 @@ const KEYS = [
 export function Help({ onClose }: { onClose: () => void }): JSX.Element {
   return (
     <Popup label="Help" onClose={onClose}>
-      <h2>The picture</h2>
+      {/* Otherwise the focus would go to the button, and scroll the top out of a small window. */}
+      <h2 tabIndex={-1} autofocus>The picture</h2>
       <Legend />
       <h2>Keys</h2>
       <dl>
