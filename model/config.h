@@ -238,7 +238,8 @@ struct ClusterConfig {
   // The cluster runs in KRaft mode if it has voters. They are controllers, whose ids follow the producers', or brokers
   // with both roles. A controller that is not a voter at the start can be added later (KIP-853).
   Replicas voters{};
-  std::int32_t controllers = 0;  // processes with the controller's role alone
+  Replicas quorum_bootstrap_servers{};  // controller.quorum.bootstrap.servers; empty: `voters`
+  std::int32_t controllers = 0;         // processes with the controller's role alone
   QuorumSettings quorum{};
   OtherPartitions other_partitions{};
   std::vector<ConsumerConfig> consumers{};  // node ids follow the controllers'
@@ -249,11 +250,15 @@ struct ClusterConfig {
   // A fetcher of so many partitions opens a fetch session (broker/fetch_session.cpp). No run depends on the number.
   std::int32_t fetch_session_partitions = 4;
   FIELDS(brokers, topics, partitions, producers, zookeeper_tick, startup, record_bytes, racks, topic_configs_change,
-         voters, controllers, quorum, other_partitions, consumers, broker_ids, controller_ids, data_takes_time,
-         fetch_session_partitions);
+         voters, quorum_bootstrap_servers, controllers, quorum, other_partitions, consumers, broker_ids, controller_ids,
+         data_takes_time, fetch_session_partitions);
   bool operator==(const ClusterConfig&) const = default;
 
   bool is_kraft() const { return !voters.empty(); }
+  // The controllers that a broker or controller asks when it knows no leader of the quorum.
+  const Replicas& bootstrap_servers() const {
+    return quorum_bootstrap_servers.empty() ? voters : quorum_bootstrap_servers;
+  }
   std::size_t node_count() const {
     return 1 + brokers.size() + producers.size() + static_cast<std::size_t>(controllers) + consumers.size();
   }

@@ -62,7 +62,9 @@ constexpr std::array<BodyRow, kBodyKinds> kBodies{{{"Fetch", false},
                                                    {"OffsetCommit", false},
                                                    {"OffsetCommit answer", true},
                                                    {"AssignReplicasToDirs", false},
-                                                   {"AssignReplicasToDirs answer", true}}};
+                                                   {"AssignReplicasToDirs answer", true},
+                                                   {"ApiVersions", false},
+                                                   {"ApiVersions answer", true}}};
 
 }  // namespace
 

@@ -114,7 +114,9 @@ void write_mode_switch(reports::JsonWriter& json, const sim::Plan& plan, const V
   set_cluster_text(edits, cluster, "mode", edits.to_kraft ? "kraft" : "zookeeper");
   const std::string version = nearest_version(plan.version, edits.to_kraft);
   if (version != plan.version) set_cluster_text(edits, cluster, "version", version);
-  for (const std::string_view key : {"controllers", "voters"}) remove_key(edits, cluster, R"("cluster")", key);
+  for (const std::string_view key : {"controllers", "voters", "bootstrap_servers"}) {
+    remove_key(edits, cluster, R"("cluster")", key);
+  }
 
   scenarios::Problems problems(source);
   scenarios::read_plan(tree, plan.file, problems);

@@ -103,13 +103,11 @@ SmallVec<BrokerEpoch, 1> epochs_of(const Context& context, Broker& broker, Parti
 void send_waiting(const Context& context, Broker& broker) {
   AlterPartitionChannel& channel = broker.memory.alter_partition;
   if (channel.in_flight || channel.waiting.empty() || channel.backing_off) return;
-  if (channel.state == AlterPartitionChannel::State::connecting) return;
-  if (channel.state == AlterPartitionChannel::State::closed) {
-    if (!connect_to_controller(context, broker, ChannelKind::alter_partition)) {
-      retry_later(context, broker, kControllerUnknown, kControllerUnknown);
-    }
-    return;
+  if (channel.state == AlterPartitionChannel::State::closed &&
+      !connect_to_controller(context, broker, ChannelKind::alter_partition)) {
+    retry_later(context, broker, kControllerUnknown, kControllerUnknown);
   }
+  if (channel.state != AlterPartitionChannel::State::open) return;
   AlterPartitionRequest request{broker.id, broker.memory.broker_epoch, {}};
   for (const AlterPartitionItem& item : channel.waiting) request.partitions.push_back(item);
   channel.sent = std::exchange(channel.waiting, {});
@@ -171,9 +169,14 @@ void on_alter_partition_answer(const Context& context, Broker& broker, const Alt
 }
 
 bool on_alter_partition_connected(const Context& context, Broker& broker, const ConnectionId& via) {
-  if (!on_controller_connected(context, broker, via)) return false;
+  const Duration timeout = context.config.broker(broker.id).controller_socket_timeout;
+  if (!on_controller_connected(context, broker, via, timeout)) return false;
   send_waiting(context, broker);
   return true;
+}
+
+void on_alter_partition_ready(const Context& context, Broker& broker, const ConnectionId& via) {
+  if (on_controller_ready(context, broker, via)) send_waiting(context, broker);
 }
 
 bool on_alter_partition_disconnected(const Context& context, Broker& broker, const ConnectionId& via) {

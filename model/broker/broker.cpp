@@ -49,6 +49,7 @@ void on_answer(const Context& context, Broker& broker, const ConnectionId& via, 
                    if (via.number == broker.memory.alter_partition.connection)
                      on_alter_partition_answer(context, broker, r);
                  },
+                 [&](const ApiVersionsResponse&) { on_alter_partition_ready(context, broker, via); },
                  [&](const ControlledShutdownResponse& r) {
                    if (via.number == broker.memory.shutdown.connection) on_shutdown_answer(context, broker, r);
                  },

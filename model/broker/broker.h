@@ -359,6 +359,7 @@ void on_isr_propagation_due(const Context& context, Broker& broker);
 void submit_alter_partition(const Context& context, Broker& broker, PartitionId p);
 void on_alter_partition_answer(const Context& context, Broker& broker, const AlterPartitionResponse& response);
 bool on_alter_partition_connected(const Context& context, Broker& broker, const ConnectionId& via);
+void on_alter_partition_ready(const Context& context, Broker& broker, const ConnectionId& via);  // after ApiVersions
 bool on_alter_partition_disconnected(const Context& context, Broker& broker, const ConnectionId& via);
 bool on_alter_partition_timer(const Context& context, Broker& broker, TimerKey key);
 
@@ -418,6 +419,7 @@ void start_lifecycle(const Context& context, Broker& broker);  // registers as s
 void finish_startup(const Context& context, Broker& broker);
 void set_ready_to_unfence(const Context& context, Broker& broker);
 bool on_lifecycle_connected(const Context& context, Broker& broker, const ConnectionId& via);
+void on_lifecycle_ready(const Context& context, Broker& broker, const ConnectionId& via);  // after ApiVersions
 bool on_lifecycle_disconnected(const Context& context, Broker& broker, const ConnectionId& via);
 bool on_lifecycle_timer(const Context& context, Broker& broker, TimerKey key);
 void on_registration_answer(const Context& context, Broker& broker, const BrokerRegistrationResponse& response);

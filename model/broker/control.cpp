@@ -16,7 +16,8 @@ namespace {
 ErrorCode check_control_request(const Context& context, Broker& broker, const ConnectionId& via,
                                 BrokerEpoch broker_epoch, ControllerEpoch controller_epoch) {
   BrokerMemory& memory = broker.memory;
-  if (context.rules.broker_epochs && !context.rules.accepts_broker_epoch(broker_epoch, memory.broker_epoch)) {
+  if (context.rules.requests_name_broker_epoch &&
+      !context.rules.accepts_broker_epoch(broker_epoch, memory.broker_epoch)) {
     context.tell(
         RequestFenced{via.client, ErrorCode::stale_broker_epoch, false, {}, broker_epoch, memory.broker_epoch});
     return ErrorCode::stale_broker_epoch;

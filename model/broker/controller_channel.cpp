@@ -1,6 +1,7 @@
 #include "model/broker/controller_channel.h"
 
 #include "model/broker/broker.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {
@@ -41,11 +42,23 @@ bool connect_to_controller(const Context& context, Broker& broker, ChannelKind w
   return true;
 }
 
-bool on_controller_connected(const Context& context, Broker& broker, const ConnectionId& via) {
+bool on_controller_connected(const Context& context, Broker& broker, const ConnectionId& via,
+                             Duration request_timeout) {
   ControllerChannel& channel = channel_of(broker, via.kind);
   if (via.number != channel.connection || channel.state != ControllerChannel::State::connecting) return false;
-  channel.state = ControllerChannel::State::open;
+  channel.state = ControllerChannel::State::checking_api_versions;
   channel.failed_connects.forget(channel.controller);
+  if (!context.rules.controller_channel_checks_api_versions) return on_controller_ready(context, broker, via);
+  context.send(via, ApiVersionsRequest{});
+  context.arm(timeout_of(via.kind), request_timeout);
+  return true;
+}
+
+bool on_controller_ready(const Context& context, Broker& broker, const ConnectionId& via) {
+  ControllerChannel& channel = channel_of(broker, via.kind);
+  if (via.number != channel.connection || channel.state != ControllerChannel::State::checking_api_versions)
+    return false;
+  channel.state = ControllerChannel::State::open;
   context.disarm(timeout_of(via.kind));
   return true;
 }

@@ -20,7 +20,7 @@ struct Broker;
 struct Context;
 
 struct ControllerChannel {
-  enum class State : std::uint8_t { closed, connecting, open };
+  enum class State : std::uint8_t { closed, connecting, checking_api_versions, open };
   State state = State::closed;
   NodeId controller = kNoNode;  // kNoNode: to be looked up
   std::uint32_t connection = 0;
@@ -44,8 +44,10 @@ ConnectionId connection_of(Broker& broker, ChannelKind which);
 // A closed channel begins to connect. False: no controller is known. `late`: how much later than the connection setup
 // timeout the broker may notice that the attempt took too long.
 bool connect_to_controller(const Context& context, Broker& broker, ChannelKind which, Duration late = {});
-// False: not the connection that the channel waits for.
-bool on_controller_connected(const Context& context, Broker& broker, const ConnectionId& via);
+// Sends ApiVersions, which may take `request_timeout`. False: not the connection that the channel waits for.
+bool on_controller_connected(const Context& context, Broker& broker, const ConnectionId& via, Duration request_timeout);
+// ApiVersions is answered, so the channel is open. False: not the answer that the channel waits for.
+bool on_controller_ready(const Context& context, Broker& broker, const ConnectionId& via);
 // The connection is gone. The controller is forgotten, and the next one is looked up.
 void lose_controller(const Context& context, Broker& broker, ChannelKind which);
 // Closes the connection first.

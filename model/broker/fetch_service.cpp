@@ -84,6 +84,9 @@ void read_partition(const Context& context, Broker& broker, const FetchRequest& 
   data.partition = asked.partition;
   data.error = check_fetch(context, broker, request.replica, is_consumer ? request.client : request.replica, asked,
                            context.rules.check_fetch_epoch);
+  if (request.only_leader && data.error == ErrorCode::none && broker.partition(asked.partition).role != Role::leader) {
+    data.error = ErrorCode::not_leader_or_follower;  // FetchParams.fetchOnlyLeader
+  }
   if (data.error != ErrorCode::none) {
     read.at_once = true;
     return;

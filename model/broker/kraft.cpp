@@ -31,7 +31,9 @@ void come_up(const Context& context, Broker& broker) {
 
 void on_lifecycle_answer(const Context& context, Broker& broker, const ConnectionId& via, const Body& body) {
   if (via.number != broker.memory.kraft->lifecycle.channel.connection) return;
-  if (const auto* registered = std::get_if<BrokerRegistrationResponse>(&body)) {
+  if (std::holds_alternative<ApiVersionsResponse>(body)) {
+    on_lifecycle_ready(context, broker, via);
+  } else if (const auto* registered = std::get_if<BrokerRegistrationResponse>(&body)) {
     on_registration_answer(context, broker, *registered);
   } else if (const auto* heard = std::get_if<BrokerHeartbeatResponse>(&body)) {
     on_heartbeat_answer(context, broker, *heard);
@@ -58,6 +60,10 @@ void on_kraft_received(const Context& context, Broker& broker, const ConnectionI
   if (broker.memory.phase == BrokerPhase::connecting) {
     context.out.closes.push_back(via);  // the process does not listen yet
     return;
+  }
+  const bool is_on_controller_listener = via.kind == ChannelKind::quorum || is_for_controller(via.kind);
+  if (is_on_controller_listener && std::holds_alternative<ApiVersionsRequest>(body)) {
+    return context.send(via, ApiVersionsResponse{});
   }
   if (via.kind == ChannelKind::quorum) {
     if (is_answer(body)) return on_raft_answer(context, raft_of(broker), via, body);

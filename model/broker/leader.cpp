@@ -41,7 +41,11 @@ Admission admit(const Rules& rules, const Log& log, const Batch& batch) {
     }
     ++seen;
   }
-  if (latest == nullptr || !rules.checks_sequence_order) return {};  // no state is known: any sequence may begin
+  if (!rules.checks_sequence_order) return {};
+  if (latest == nullptr) {  // ProducerAppendInfo.checkSequence
+    const bool may_begin = batch.first_sequence == 0 || rules.unknown_producers_begin_anywhere;
+    return {may_begin ? ErrorCode::none : ErrorCode::unknown_producer_id};
+  }
   if (batch.producer_epoch < latest->producer_epoch) return {ErrorCode::invalid_producer_epoch};
   if (batch.producer_epoch > latest->producer_epoch) {
     return {batch.first_sequence == 0 ? ErrorCode::none : ErrorCode::out_of_order_sequence_number};

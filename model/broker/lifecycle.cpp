@@ -1,7 +1,7 @@
 // A broker's life in KRaft mode, as the active controller sees it: registration, heartbeats, controlled shutdown
 // (server/BrokerLifecycleManager). One request is outstanding at a time. The broker looks up the leader of the quorum
-// only when it connects. It learns that another node leads from an answer, a disconnect or a time-out. So a request is
-// given up after half a session (KAFKA-14392).
+// only when it connects. It learns that another node leads from an answer, a disconnect or a time-out. So a request has
+// to time out well within a session (KAFKA-14392, KAFKA-19294).
 #include <algorithm>
 
 #include "model/broker/broker.h"
@@ -19,7 +19,20 @@ constexpr Duration kControlledShutdownMax = seconds(300);
 
 BrokerLifecycle& lifecycle_of(Broker& broker) { return broker.memory.kraft->lifecycle; }
 
-Duration request_limit(const Context& context) { return context.config.quorum.broker_session_timeout / 2; }
+// For how long a request is sent again, to one controller after the other (retryTimeoutMs).
+Duration retry_timeout(const Context& context) {
+  const QuorumSettings& settings = context.config.quorum;
+  const HeartbeatTimeout rule = context.rules.kraft.heartbeat_timeout;
+  if (rule == HeartbeatTimeout::heartbeat_interval) return settings.broker_heartbeat_interval;
+  return rule == HeartbeatTimeout::half_session ? settings.broker_session_timeout / 2 : settings.broker_session_timeout;
+}
+
+// For how long the broker waits for one answer.
+Duration request_timeout(const Context& context, const Broker& broker) {
+  const Duration socket_timeout = context.config.broker(broker.id).controller_socket_timeout;
+  if (context.rules.kraft.heartbeat_timeout == HeartbeatTimeout::socket_timeout) return socket_timeout;
+  return std::min(socket_timeout, retry_timeout(context));
+}
 
 void communicate(const Context& context, Broker& broker);
 
@@ -31,6 +44,10 @@ void schedule(const Context& context, Broker& broker, Duration min, Duration max
 
 void after_failure(const Context& context, Broker& broker) {
   BrokerLifecycle& lifecycle = lifecycle_of(broker);
+  if (context.rules.kraft.heartbeat_timeout == HeartbeatTimeout::heartbeat_interval) {
+    lifecycle.next_at_once = false;
+    return context.arm({TimerKind::lifecycle_send}, context.config.quorum.broker_heartbeat_interval);
+  }
   const Duration session = context.config.quorum.broker_session_timeout;
   Duration delay = kResendMin;
   for (std::int32_t i = 0; i < lifecycle.failed_attempts && delay < session; ++i) delay = delay * 2;
@@ -59,22 +76,22 @@ void send_request(const Context& context, Broker& broker) {
                                              lifecycle.wants_shutdown});
   }
   lifecycle_of(broker).channel.sent = true;
-  context.arm({TimerKind::lifecycle_timeout}, request_limit(context));
+  context.arm({TimerKind::lifecycle_timeout}, request_timeout(context, broker));
 }
 
 // Sends the outstanding request, connects first if the channel is closed, or gives the request up.
 void send_outstanding(const Context& context, Broker& broker) {
   LifecycleChannel& channel = lifecycle_of(broker).channel;
   if (!channel.in_flight || channel.sent) return;
-  const Duration limit = request_limit(context);
+  const Duration limit = retry_timeout(context);
   if (context.clock.has_elapsed(channel.asked, limit - milliseconds(1))) {
     channel.in_flight = false;
     return after_failure(context, broker);
   }
   if (channel.state == LifecycleChannel::State::open) return send_request(context, broker);
-  // The thread that sends may sleep for `limit` before it looks for what has timed out.
+  // The thread that sends may sleep for a request time-out before it looks for what has timed out.
   if (channel.state == LifecycleChannel::State::closed &&
-      !connect_to_controller(context, broker, ChannelKind::broker_lifecycle, limit)) {
+      !connect_to_controller(context, broker, ChannelKind::broker_lifecycle, request_timeout(context, broker))) {
     return context.arm({TimerKind::lifecycle_send}, kControllerUnknown);
   }
   context.arm({TimerKind::lifecycle_send}, limit);  // until then it may be connected
@@ -151,10 +168,17 @@ void set_ready_to_unfence(const Context& context, Broker& broker) {
 }
 
 bool on_lifecycle_connected(const Context& context, Broker& broker, const ConnectionId& via) {
-  if (!on_controller_connected(context, broker, via)) return false;
+  if (!on_controller_connected(context, broker, via, request_timeout(context, broker))) return false;
+  if (lifecycle_of(broker).channel.in_flight) context.disarm({TimerKind::lifecycle_send});
+  // Only a scenario that runs "without" the handshake has an open channel by now.
+  if (lifecycle_of(broker).channel.state == LifecycleChannel::State::open) send_outstanding(context, broker);
+  return true;
+}
+
+void on_lifecycle_ready(const Context& context, Broker& broker, const ConnectionId& via) {
+  if (!on_controller_ready(context, broker, via)) return;
   if (lifecycle_of(broker).channel.in_flight) context.disarm({TimerKind::lifecycle_send});
   send_outstanding(context, broker);
-  return true;
 }
 
 bool on_lifecycle_disconnected(const Context& context, Broker& broker, const ConnectionId& via) {

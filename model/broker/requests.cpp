@@ -41,6 +41,7 @@ void forget(const Context& context, Broker& broker, Served& served) {
           [&](const OffsetCommitRequest& r) {
             return answer(context, broker, via, OffsetCommitResponse{check_coordinator(broker, r.offsets)}), true;
           },
+          [&](const ApiVersionsRequest&) { return answer(context, broker, via, ApiVersionsResponse{}), true; },
           [&](const InitProducerIdRequest&) { return answer(context, broker, via, InitProducerIdResponse{}), true; },
           [&](const AlterPartitionRequest& r) {
             find_served(broker, via)->parked = ParkedEvent{};

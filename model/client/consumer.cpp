@@ -16,7 +16,11 @@ constexpr TimerKey kGroupJoined{TimerKind::group_join, 1};
 constexpr TimerKey kCoordinatorRetry{TimerKind::group_join, 2};
 
 Network network_of(Reader& reader) {
-  return {reader.context, reader.id, reader.config.reconnect_backoff, reader.config.reconnect_backoff_max,
+  return {reader.context,
+          reader.id,
+          reader.config.reconnect_backoff,
+          reader.config.reconnect_backoff_max,
+          reader.config.request_timeout,
           reader.memory.connections};
 }
 
@@ -48,7 +52,8 @@ Body body_of(Reader& reader, const ConsumerRequest& request) {
   body.min_bytes = reader.config.fetch_min_bytes;
   body.partition_max_bytes = reader.config.max_partition_fetch_bytes;
   body.client = reader.id;
-  body.rack = reader.context.config.rack_id(reader.config.client_rack);
+  body.only_leader = !reader.context.rules.consumers_accept_followers;
+  if (!body.only_leader) body.rack = reader.context.config.rack_id(reader.config.client_rack);
   for (const FetchPartition& partition : request.partitions) body.partitions.push_back(partition);
   return body;
 }
@@ -314,26 +319,29 @@ bool answers(const Body& body, ConsumerRequest::Kind kind) {
 }
 
 void receive(Reader& reader, const Received& received) {
-  ConsumerLink* link = find_link(reader.memory.links, reader.id, received.via, LinkState::open);
-  if (link == nullptr || link->in_flight.empty()) return;
-  if (!answers(*received.body, link->in_flight.front().kind)) return;
+  ConsumerLink* link = find_link(reader.memory.links, reader.id, received.via);
+  if (link == nullptr) return;
+  if (link->state == LinkState::checking_api_versions) {
+    note_ready(network_of(reader), *link);
+    for (ConsumerRequest& request : link->in_flight) send(reader, *link, request);
+    return;
+  }
+  if (link->in_flight.empty() || !answers(*received.body, link->in_flight.front().kind)) return;
   const ConsumerRequest request = std::move(link->in_flight.front());
   link->in_flight.erase(link->in_flight.begin());
-  note_answered(*link);
   take_answer(reader, link->broker, request, *received.body);
+  if (link->is_bootstrap && !reader.memory.brokers.empty()) {
+    leave_bootstrap_servers(network_of(reader), reader.memory.links);
+  }
 }
 
 void connected(Reader& reader, const Connected& input) {
-  ConsumerLink* link = find_link(reader.memory.links, reader.id, input.via, LinkState::connecting);
-  if (link == nullptr) return;
-  note_opened(network_of(reader), *link);
-  for (ConsumerRequest& request : link->in_flight) send(reader, *link, request);
+  ConsumerLink* link = find_link(reader.memory.links, reader.id, input.via);
+  if (link != nullptr) check_api_versions(network_of(reader), *link);
 }
 
 void disconnected(Reader& reader, const Disconnected& input) {
-  auto& links = reader.memory.links;
-  ConsumerLink* link = find_link(links, reader.id, input.via, LinkState::open);
-  if (link == nullptr) link = find_link(links, reader.id, input.via, LinkState::connecting);
+  ConsumerLink* link = find_link(reader.memory.links, reader.id, input.via);
   if (link != nullptr) fail_link(reader, *link);
 }
 
@@ -372,15 +380,13 @@ void fire(Reader& reader, const TimerKey& key) {
   ConsumerLink* link = find_link(memory.links, key.about);
   if (link == nullptr) return;
   if (key.kind == TimerKind::client_backoff && link->state == LinkState::backing_off) link->state = LinkState::closed;
-  if (key.kind == TimerKind::client_connect_timeout && link->state == LinkState::connecting) close_link(reader, *link);
+  if (key.kind == TimerKind::client_connect_timeout && is_preparing(*link)) close_link(reader, *link);
 }
 
 // The application has ended. Its client closes all connections.
 void leave(Reader& reader) {
   for (ConsumerLink& link : reader.memory.links) {
-    if (link.state == LinkState::open || link.state == LinkState::connecting) {
-      reader.context.out.closes.push_back(connection_of(reader.id, link));
-    }
+    if (has_connection(link)) reader.context.out.closes.push_back(connection_of(reader.id, link));
     link = {};
   }
 }

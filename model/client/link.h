@@ -16,7 +16,7 @@
 
 namespace model {
 
-enum class LinkState : std::uint8_t { closed, backing_off, connecting, open };
+enum class LinkState : std::uint8_t { closed, backing_off, connecting, checking_api_versions, open };
 
 template <typename Request>
 struct ClientLink {
@@ -25,15 +25,16 @@ struct ClientLink {
   std::uint32_t connection = 0;      // ConnectionId::number while connecting or open
   std::int32_t failures = 0;         // in a row; raises the reconnect back-off
   std::int32_t failed_connects = 0;  // in a row; raises the connect time-out
+  bool is_bootstrap = false;         // the client connected when it knew only its bootstrap list
   SmallVec<Request, 1> in_flight;    // in order
-  FIELDS(broker, state, connection, failures, failed_connects, in_flight);
+  FIELDS(broker, state, connection, failures, failed_connects, is_bootstrap, in_flight);
 };
 
 // What all links of one client share, for the length of one step.
 struct Network {
   const Context& context;
   NodeId self;
-  Duration reconnect_backoff, reconnect_backoff_max;
+  Duration reconnect_backoff, reconnect_backoff_max, request_timeout;
   std::uint32_t& connections;  // counts the connections to all brokers, so that no number is used twice
 };
 
@@ -49,11 +50,20 @@ template <typename Links>
 auto* find_link(Links& links, std::uint32_t broker) {
   return broker == 0 || broker > links.size() ? nullptr : &links[broker - 1U];
 }
-// The link whose present connection is `via`; null: there is none, or it is in another state.
+// The link is connecting, or waits for the answer to ApiVersions (ClusterConnectionStates.isPreparingConnection).
+template <typename Link>
+bool is_preparing(const Link& link) {
+  return link.state == LinkState::connecting || link.state == LinkState::checking_api_versions;
+}
+template <typename Link>
+bool has_connection(const Link& link) {
+  return link.state == LinkState::open || is_preparing(link);
+}
+// The link whose present connection is `via`; null: there is none.
 template <typename Links>
-auto* find_link(Links& links, NodeId self, const ConnectionId& via, LinkState state) {
+auto* find_link(Links& links, NodeId self, const ConnectionId& via) {
   auto* link = find_link(links, static_cast<std::uint32_t>(via.server));
-  return link == nullptr || via != connection_of(self, *link) || link->state != state ? nullptr : link;
+  return link == nullptr || via != connection_of(self, *link) || !has_connection(*link) ? nullptr : link;
 }
 
 template <typename Links>
@@ -72,18 +82,37 @@ void connect(const Network& network, Link& link) {
   network.context.arm(of_broker(TimerKind::client_connect_timeout, link.broker), timeout.shortest, timeout.longest);
 }
 
+// From now on the timer of the attempt limits the wait for the answer to ApiVersions.
 template <typename Link>
-void note_opened(const Network& network, Link& link) {
-  link.state = LinkState::open;
+void check_api_versions(const Network& network, Link& link) {
+  if (link.state != LinkState::connecting) return;
+  link.state = LinkState::checking_api_versions;
   link.failed_connects = 0;
-  network.context.disarm(of_broker(TimerKind::client_connect_timeout, link.broker));
+  network.context.send(connection_of(network.self, link), ApiVersionsRequest{});
+  network.context.arm(of_broker(TimerKind::client_connect_timeout, link.broker), network.request_timeout);
 }
 
 // The kernel of a paused machine still opens connections. So the reconnect back-off begins anew only when the broker
-// has answered, as Kafka's does with the answer to ApiVersions (ClusterConnectionStates.ready).
+// has answered ApiVersions (ClusterConnectionStates.ready).
 template <typename Link>
-void note_answered(Link& link) {
+void note_ready(const Network& network, Link& link) {
+  link.state = LinkState::open;
   link.failures = 0;
+  network.context.disarm(of_broker(TimerKind::client_connect_timeout, link.broker));
+}
+
+// Kafka's clients know their bootstrap servers as nodes -1, -2 and so on, and stop using those nodes when metadata
+// names the brokers (Cluster.bootstrap). A bootstrap connection therefore never serves as the connection to a broker.
+// Kafka leaves it open and idle; the model closes it as soon as its requests are answered.
+template <typename Links>
+void leave_bootstrap_servers(const Network& network, Links& links) {
+  for (auto& link : links) {
+    if (!link.is_bootstrap || !link.in_flight.empty()) continue;
+    if (has_connection(link)) network.context.out.closes.push_back(connection_of(network.self, link));
+    network.context.disarm(of_broker(TimerKind::client_connect_timeout, link.broker));
+    network.context.disarm(of_broker(TimerKind::client_backoff, link.broker));
+    link = {.broker = link.broker, .in_flight = {}};
+  }
 }
 
 // The connection is gone, whichever side closed it. The caller has to give up the requests in flight.
@@ -115,7 +144,7 @@ auto least_loaded(const Network& network, Links& links, const Brokers& alive, Ha
   bool connecting = false;
   for (Link& link : links) {
     if (!alive.empty() && !alive.contains(link.broker)) continue;
-    connecting |= link.state == LinkState::connecting;
+    connecting |= is_preparing(link);
     if (link.state == LinkState::closed) closed.push_back(&link);
     if (link.state != LinkState::open || !has_room(link)) continue;
     if (!best.empty() && link.in_flight.size() < best.front()->in_flight.size()) best.clear();
@@ -124,7 +153,9 @@ auto least_loaded(const Network& network, Links& links, const Brokers& alive, Ha
   const Choices& choices = network.context.choices;
   if (!best.empty()) return best[choices.below(static_cast<std::uint32_t>(best.size()))];
   if (!connecting && !closed.empty()) {
-    connect(network, *closed[choices.below(static_cast<std::uint32_t>(closed.size()))]);
+    Link& chosen = *closed[choices.below(static_cast<std::uint32_t>(closed.size()))];
+    chosen.is_bootstrap = alive.empty();
+    connect(network, chosen);
   }
   return nullptr;
 }

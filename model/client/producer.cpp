@@ -22,7 +22,11 @@ constexpr TimerKey kSenderPoll{TimerKind::client_timeout, 0};
 constexpr TimerKey kProducerIdRetry{TimerKind::producer_id_retry, 0};
 
 Network network_of(Client& client) {
-  return {client.context, client.id, client.config.reconnect_backoff, client.config.reconnect_backoff_max,
+  return {client.context,
+          client.id,
+          client.config.reconnect_backoff,
+          client.config.reconnect_backoff_max,
+          client.config.request_timeout,
           client.memory.connections};
 }
 
@@ -250,8 +254,10 @@ void take_producer_id(Client& client, const InitProducerIdResponse& answer) {
 }
 
 void receive(Client& client, const Received& received) {
-  ProducerLink* link = find_link(client.memory.links, client.id, received.via, LinkState::open);
-  if (link == nullptr || link->in_flight.empty()) return;
+  ProducerLink* link = find_link(client.memory.links, client.id, received.via);
+  if (link == nullptr) return;
+  if (link->state == LinkState::checking_api_versions) return note_ready(network_of(client), *link);
+  if (link->in_flight.empty()) return;
   const ProducerRequest& front = link->in_flight.front();
   const auto* produced = std::get_if<ProduceResponse>(received.body);
   const auto* metadata = std::get_if<MetadataResponse>(received.body);
@@ -262,21 +268,21 @@ void receive(Client& client, const Received& received) {
   if (!awaited) return;
   const ProducerRequest request = std::move(link->in_flight.front());
   link->in_flight.erase(link->in_flight.begin());
-  note_answered(*link);
   if (metadata != nullptr) take_metadata(client, *metadata);
   if (producer_id != nullptr) take_producer_id(client, *producer_id);
   if (produced != nullptr) take_produce_answer(client, request, *produced);
+  if (link->is_bootstrap && !client.memory.brokers.empty()) {
+    leave_bootstrap_servers(network_of(client), client.memory.links);
+  }
 }
 
 void connected(Client& client, const Connected& input) {
-  ProducerLink* link = find_link(client.memory.links, client.id, input.via, LinkState::connecting);
-  if (link != nullptr) note_opened(network_of(client), *link);
+  ProducerLink* link = find_link(client.memory.links, client.id, input.via);
+  if (link != nullptr) check_api_versions(network_of(client), *link);
 }
 
 void disconnected(Client& client, const Disconnected& input) {
-  auto& links = client.memory.links;
-  ProducerLink* link = find_link(links, client.id, input.via, LinkState::open);
-  if (link == nullptr) link = find_link(links, client.id, input.via, LinkState::connecting);
+  ProducerLink* link = find_link(client.memory.links, client.id, input.via);
   if (link != nullptr) fail_link(client, *link, ErrorCode::network_exception);
 }
 
@@ -320,7 +326,7 @@ void fire_of_broker(Client& client, const TimerKey& key) {
   if (key.kind == TimerKind::client_backoff && state == LinkState::backing_off) {
     link->state = LinkState::closed;
   }
-  if (key.kind == TimerKind::client_connect_timeout && state == LinkState::connecting) {
+  if (key.kind == TimerKind::client_connect_timeout && is_preparing(*link)) {
     close_link(client, *link, ErrorCode::network_exception);
   }
 }

@@ -170,6 +170,13 @@ Recovery recovery_of(Client& client, const ProducerBatch& batch, ErrorCode error
   const bool waits_for_another = !partition.unresolved && (batch.sequence_was_reset || !is_next);
   if (takes_new_ids(client)) {
     if (is_retriable(error)) return is_of_present_epoch(client, batch) ? Recovery::retry : Recovery::fail_with_gap;
+    if (error == ErrorCode::unknown_producer_id && is_of_present_epoch(client, batch)) {
+      // Kafka tests whether the log starts after the last acknowledged offset. Here a log always starts at 0.
+      if (batch.sequence_was_reset) return Recovery::retry;
+      if (partition.last_acked_sequence >= 0) return Recovery::fail;
+      start_at_beginning(client, batch.partition);
+      return Recovery::retry;
+    }
     const bool comes_too_early = error == ErrorCode::out_of_order_sequence_number && waits_for_another;
     return comes_too_early && is_of_present_epoch(client, batch) ? Recovery::retry : Recovery::fail;
   }

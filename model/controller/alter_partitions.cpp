@@ -60,7 +60,8 @@ Progress finish(const Context& context, Broker& broker, WriteAlterPartitions& st
 Progress enter(const Context& context, Broker& broker, WriteAlterPartitions& step) {
   Controller& controller = broker.memory.controller;
   if (live_epoch(controller, step.request.broker) == -1 ||
-      (context.rules.broker_epochs && step.request.broker_epoch != live_epoch(controller, step.request.broker))) {
+      (context.rules.requests_name_broker_epoch &&
+       step.request.broker_epoch != live_epoch(controller, step.request.broker))) {
     context.tell(RequestFenced{step.request.broker,
                                ErrorCode::stale_broker_epoch,
                                false,

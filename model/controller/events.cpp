@@ -80,6 +80,8 @@ void begin_rebalance(const Context& context, Broker& broker) {
   if (!is_active(controller, broker.id)) return;
   const BrokerSettings& settings = context.config.broker(broker.id);
   context.arm({TimerKind::rebalance_check}, settings.leader_imbalance_check_interval);
+  const auto is_reassigned = [](const PartitionInfo& info) { return is_being_reassigned(info.assignment); };
+  if (!context.rules.rebalances_while_reassigning && has_any(controller.partitions, is_reassigned)) return;
   ElectLeaders elect;
   elect.strategy = Strategy::preferred;
   for (const NodeId preferred : controller.live) {

@@ -23,11 +23,7 @@ Backoff connect_timeout(std::int32_t failed_connects);
 
 // What ClusterConnectionStates does with the two counts that a NetworkClient keeps for each node. `Connection` has
 // them: `failures` raises the reconnect back-off, `failed_connects` the time-out above.
-template <typename Connection>
-void forget_failures(Connection& connection) {  // it is open
-  connection.failures = 0;
-  connection.failed_connects = 0;
-}
+//
 // The connection is gone. Returns how long to wait before the next attempt.
 template <typename Connection>
 Backoff count_failure(Connection& connection, bool was_connecting, Duration base, Duration max) {

@@ -92,6 +92,8 @@ std::string_view name_of(VoterChangeRefusal reason) {
       return "is_only_voter";
     case VoterChangeRefusal::is_lagging:
       return "is_lagging";
+    case VoterChangeRefusal::is_unreachable:
+      return "is_unreachable";
   }
   return "";
 }

@@ -38,7 +38,8 @@ enum class VoterChangeRefusal : std::uint8_t {
   is_voter,           // the node is a voter already
   is_not_voter,
   is_only_voter,
-  is_lagging,  // the node has not caught up with the leader's log
+  is_lagging,      // the node has not caught up with the leader's log
+  is_unreachable,  // the node has not answered the leader's ApiVersions request
 };
 std::string_view name_of(VoterChangeRefusal reason);
 

@@ -9,7 +9,7 @@ namespace {
 
 bool has_epoch_of_dead_candidate(const View& view, LeaderEpoch epoch) {
   bool is_known = false;
-  for (const NodeId voter : view.config.voters) {
+  for (const NodeId voter : view.history.quorum.voters) {
     const RaftMemory* raft = raft_at(view, voter);
     if (raft != nullptr && raft->epoch >= epoch) return false;
     // A voter with a new disk has forgotten its epochs.
@@ -30,7 +30,7 @@ bool has_registered_twice(const View& view, const Broker& broker) {
 bool asks_only_others(const View& view, const RaftMemory& raft) {
   const auto* follower = std::get_if<Follower>(&raft.state);
   return !view.rules.quorum.observers_return_to_leader && follower != nullptr && follower->fetch_timed_out &&
-         !view.config.voters.contains(follower->leader);
+         !view.config.bootstrap_servers().contains(follower->leader);
 }
 
 bool is_seen_as_it_is(const View& view, NodeId id) {

@@ -103,6 +103,7 @@ void note_high_watermark(QuorumHistory& history, const View& view, NodeId teller
 
 QuorumHistory make_quorum_history(const ClusterConfig& config) {
   QuorumHistory history;
+  history.voters = config.voters;
   if (!config.is_kraft()) return history;
   history.members.resize(config.node_count());
   history.image = empty_image(config);
@@ -119,6 +120,8 @@ void observe_quorum(QuorumHistory& history, const View& view, const Told& told) 
     note_appended(history, view, told.teller, *appended);
   } else if (const auto* moved = std::get_if<MetadataHighWatermarkMoved>(&told.fact)) {
     note_high_watermark(history, view, told.teller, *moved);
+  } else if (const auto* changed = std::get_if<VotersChanged>(&told.fact)) {
+    history.voters = changed->voters;
   } else if (const auto* claimed = std::get_if<BelievesController>(&told.fact)) {
     history.claimed.push_back(claimed->epoch);
   } else if (std::holds_alternative<LogLost>(told.fact)) {

@@ -130,7 +130,8 @@ bool committed_in_order(const View& view, const Told& told, Breach& breach) {
   return each_newly_committed(view, told, [&](const Batch& batch) {
     if (!view.config.producer(batch.producer).enable_idempotence) return true;
     if (batch.first_value >= committed_end(view, past, batch.producer)) return true;
-    if (earlier_copy(past, batch) != nullptr || began_in_the_middle(past, batch.producer)) return true;
+    if (earlier_copy(past, batch) != nullptr) return true;
+    if (view.rules.unknown_producers_begin_anywhere && began_in_the_middle(past, batch.producer)) return true;
     breach = {told.teller, true, *partition_of(told.fact), {}};
     breach.what = values_text(batch) + " of " + name_of(view, batch.producer) + " are committed at offset " +
                   std::to_string(batch.base_offset) + ", after later records";

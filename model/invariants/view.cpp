@@ -36,13 +36,13 @@ bool majority_of_voters_runs(const View& view) {
     return running > voters.size() / 2;
   };
   // Voters may have changed, and one with a new disk is none (KIP-853). Each process goes by those of its own log.
-  Voters configured;
-  for (const NodeId voter : view.config.voters) {
-    configured.push_back({voter, 0});
+  Voters committed;
+  for (const NodeId voter : view.history.quorum.voters) {
+    committed.push_back({voter, 0});
     const RaftMemory* raft = view.config.quorum.kraft_version > 0 ? raft_at(view, voter) : nullptr;
     if (raft != nullptr && !raft->voters.empty() && !has_majority(raft->voters, voter)) return false;
   }
-  return has_majority(configured, kNoNode);
+  return has_majority(committed, kNoNode);
 }
 
 const MetadataImage* published_at(const View& view, NodeId id) {

@@ -36,6 +36,7 @@ void on_received(const Context& context, ControllerServer& server, const Connect
     server.memory.early.push_back({via, body});
     return;
   }
+  if (std::holds_alternative<ApiVersionsRequest>(body)) return context.send(via, ApiVersionsResponse{});
   if (via.kind == ChannelKind::quorum) {
     if (via.client == server.id && is_answer(body)) return on_raft_answer(context, raft_of(server), via, body);
     return on_raft_request(context, raft_of(server), via, body);

@@ -47,6 +47,7 @@ std::int32_t count(const SmallVec<VoterAnswer, 5>& answers, Vote vote);
 
 bool is_ready(const RaftMemory& memory, NodeId node);  // may be asked
 bool is_backing_off(const RaftMemory& memory, NodeId node);
+bool is_awaited(const RaftMemory& memory, NodeId node);  // a request to the node may still be answered in time
 bool is_overdue(const RaftMemory& memory, NodeId node);
 void ask(const Context& context, Raft raft, NodeId node, Body body);
 void forget_requests(const Context& context, Raft raft);  // RequestManager.resetAll
@@ -127,7 +128,10 @@ void append_batch(const Context& context, Raft raft, MetadataBatch batch);
 
 void find_voters(const Context& context, Raft raft);  // reads them from the log after it was cut or replaced
 void take_voters(const Context& context, Raft raft, const Voters& voters, Offset at);
-void finish_voter_change(const Context& context, Raft raft);  // if it is committed
-Voters first_voters(const ClusterConfig& config);             // with the directories that they were formatted with
+// AddVoterHandler.handleApiVersionsResponse: adds the node that the leader has asked, if the node has caught up.
+void on_new_voter_answer(const Context& context, Raft raft, NodeId from);
+void give_up_silent_voter(const Context& context, Raft raft);  // if the leader's request to a new voter has failed
+void finish_voter_change(const Context& context, Raft raft);   // if it is committed
+Voters first_voters(const ClusterConfig& config);              // with the directories that they were formatted with
 
 }  // namespace model

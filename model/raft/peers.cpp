@@ -117,6 +117,7 @@ bool take_answer(const Context& context, Raft raft, NodeId from, const Body& bod
           [&](const EndQuorumEpochResponse& answer) { return on_end_epoch_answer(context, raft, from, answer); },
           [&](const QuorumFetchResponse& answer) { return on_fetch_answer(context, raft, from, answer); },
           [&](const FetchSnapshotResponse& answer) { return on_snapshot_answer(context, raft, answer); },
+          [&](const ApiVersionsResponse&) { return on_new_voter_answer(context, raft, from), true; },
           [](const auto&) { return true; },
       },
       body);
@@ -133,6 +134,11 @@ bool is_ready(const RaftMemory& memory, NodeId node) {
 bool is_backing_off(const RaftMemory& memory, NodeId node) {
   const Peer* peer = find_peer(memory, node);
   return peer != nullptr && (peer->retry_backoff || peer->link == Peer::Link::backing_off);
+}
+
+bool is_awaited(const RaftMemory& memory, NodeId node) {
+  const Peer* peer = find_peer(memory, node);
+  return peer != nullptr && in_flight(*peer);
 }
 
 bool is_overdue(const RaftMemory& memory, NodeId node) {
@@ -173,7 +179,7 @@ void forget_requests(const Context& context, Raft raft) {
 NodeId find_bootstrap_voter(const Context& context, Raft raft) {
   const RaftMemory& memory = raft.memory;
   if (std::any_of(memory.peers.begin(), memory.peers.end(), in_flight)) return kNoNode;
-  Replicas others = context.config.voters;
+  Replicas others = context.config.bootstrap_servers();
   others.remove(raft.id);
   const auto ready = [&](NodeId node) { return is_ready(memory, node); };
   if (std::none_of(others.begin(), others.end(), ready)) return kNoNode;
@@ -185,6 +191,12 @@ NodeId find_bootstrap_voter(const Context& context, Raft raft) {
 void on_raft_answer(const Context& context, Raft raft, const ConnectionId& via, const Body& body) {
   if (!raft.memory.running) return;
   Peer* peer = find_peer(raft, via);
+  if (peer != nullptr && peer->link == Peer::Link::checking_api_versions) {
+    peer->link = Peer::Link::open;
+    peer->failures = 0;
+    disarm(context, about(TimerKind::quorum_reconnect, peer->node));
+    return send_waiting(context, raft, *peer);
+  }
   if (peer == nullptr || peer->on_wire == 0) return;
   const std::uint32_t request = std::exchange(peer->on_wire, 0U);
   disarm(context, since_sent(via.server));
@@ -202,16 +214,17 @@ void on_raft_answer(const Context& context, Raft raft, const ConnectionId& via, 
 void on_raft_connected(const Context& context, Raft raft, const ConnectionId& via) {
   Peer* peer = find_peer(raft, via);
   if (peer == nullptr || peer->link != Peer::Link::connecting) return;
-  peer->link = Peer::Link::open;
-  forget_failures(*peer);
-  disarm(context, about(TimerKind::quorum_reconnect, peer->node));
-  send_waiting(context, raft, *peer);
+  peer->link = Peer::Link::checking_api_versions;
+  peer->failed_connects = 0;
+  context.send(via, ApiVersionsRequest{});
+  const Duration limit = context.config.quorum.controller_quorum_request_timeout;
+  arm_reconnect(context, *peer, {limit, limit + longest_sleep(context)});
 }
 
 void on_raft_disconnected(const Context& context, Raft raft, const ConnectionId& via) {
   if (via.server == raft.id) return forget_parked(context, raft, via);
   if (Peer* peer = find_peer(raft, via)) {
-    if (peer->link == Peer::Link::connecting || peer->link == Peer::Link::open) lose(context, *peer);
+    if (peer->link != Peer::Link::closed && peer->link != Peer::Link::backing_off) lose(context, *peer);
   }
 }
 
@@ -223,7 +236,7 @@ void on_peer_timer(const Context& context, Raft raft, TimerKey key) {
   } else if (key.kind == TimerKind::quorum_reconnect) {
     if (peer->link == Peer::Link::backing_off) {
       peer->link = Peer::Link::closed;
-    } else {  // connecting
+    } else {  // connecting, or waiting for the answer to ApiVersions
       context.out.closes.push_back(id_of(raft, *peer));
       lose(context, *peer);
     }

@@ -72,8 +72,9 @@ void send_begin_epoch(const Context& context, Raft raft) {
     const ReplicaKey voter = progress.voter;
     if (voter.node == raft.id || !is_ready(memory, voter.node)) continue;
     if (!repeated && progress.acknowledged) continue;
-    // With pre-votes (4.0) a voter that has fetched lately is left out: it knows its leader.
-    if (context.rules.quorum.pre_vote && !context.clock.has_elapsed(progress.last_fetch, period)) continue;
+    if (context.rules.quorum.begin_quorum_epoch_spares_fetchers &&
+        !context.clock.has_elapsed(progress.last_fetch, period))
+      continue;
     ask(context, raft, voter.node, BeginQuorumEpochRequest{raft.id, memory.epoch, voter});
   }
   if (!repeated) return;

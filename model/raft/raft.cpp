@@ -125,6 +125,7 @@ bool poll_leader(const Context& context, Raft raft, const Leader& leader) {
     become_resigned(context, raft, successors_of(leader, raft.id));
     return true;
   }
+  give_up_silent_voter(context, raft);
   drain(context, raft);
   while (raft.memory.parked_may_complete) {
     raft.memory.parked_may_complete = false;

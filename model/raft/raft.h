@@ -102,9 +102,11 @@ struct Leader {
   Accumulator accumulator;
   bool begin_due = true;  // BeginQuorumEpoch is to be sent
   bool resign_requested = false;
+  std::optional<ReplicaKey> probed;  // it is added to the voters when it has answered ApiVersions
   std::optional<ReplicaKey> adding;  // the change of the voters that is under way (KIP-853)
   std::optional<ReplicaKey> removing;
-  FIELDS(epoch_start, granting, voters, observers, fetched, accumulator, begin_due, resign_requested, adding, removing);
+  FIELDS(epoch_start, granting, voters, observers, fetched, accumulator, begin_due, resign_requested, probed, adding,
+         removing);
 };
 struct Follower {
   NodeId leader = kNoNode;
@@ -126,7 +128,7 @@ using QuorumState = std::variant<Unattached, Prospective, Candidate, Leader, Fol
 
 // To one node. NetworkClient has one request on the wire; RequestManager knows which one it still wants.
 struct Peer {
-  enum class Link : std::uint8_t { closed, connecting, open, backing_off };
+  enum class Link : std::uint8_t { closed, connecting, checking_api_versions, open, backing_off };
   NodeId node = kNoNode;
   Link link = Link::closed;
   std::uint32_t connection = 0;
@@ -230,6 +232,7 @@ void resign(const Context& context, Raft raft, LeaderEpoch epoch);
 // Adds or removes one voter (KIP-853). Returns `none` if the record is on its way; the change is over when it is
 // committed. Otherwise the change is refused: request_timed_out (not possible now), unsupported_version (kraft.version
 // is 0), duplicate_voter, or voter_not_found, also for the only voter. A fact tells the reason.
+// A new voter has to answer ApiVersions first, so a fact may still refuse it after add_voter has returned `none`.
 ErrorCode add_voter(const Context& context, Raft raft, ReplicaKey voter);
 ErrorCode remove_voter(const Context& context, Raft raft, ReplicaKey voter);
 // Makes a snapshot of everything below image.offset, which must not be above the high watermark. Retention may then

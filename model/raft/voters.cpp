@@ -2,6 +2,7 @@
 // the last VotersRecord in the log, committed or not. Without one they are those of the configuration.
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "model/base/ensure.h"
 #include "model/raft/member.h"
@@ -72,6 +73,7 @@ ErrorCode error_of(VoterChangeRefusal reason) {
     case VoterChangeRefusal::change_under_way:
     case VoterChangeRefusal::nothing_committed:
     case VoterChangeRefusal::is_lagging:
+    case VoterChangeRefusal::is_unreachable:
       return ErrorCode::request_timed_out;
     case VoterChangeRefusal::kraft_version:
       return ErrorCode::unsupported_version;
@@ -88,7 +90,7 @@ ErrorCode error_of(VoterChangeRefusal reason) {
 std::optional<VoterChangeRefusal> reason_against_change(const Context& context, const RaftMemory& memory) {
   const auto* leader = std::get_if<Leader>(&memory.state);
   if (leader == nullptr) return VoterChangeRefusal::not_leader;
-  if (leader->adding || leader->removing) return VoterChangeRefusal::change_under_way;
+  if (leader->probed || leader->adding || leader->removing) return VoterChangeRefusal::change_under_way;
   if (memory.high_watermark == kUnknownOffset) return VoterChangeRefusal::nothing_committed;
   if (context.config.quorum.kraft_version == 0) return VoterChangeRefusal::kraft_version;
   if (memory.voters_at >= memory.high_watermark) return VoterChangeRefusal::change_under_way;
@@ -105,7 +107,7 @@ bool has_caught_up(const Context& context, Leader& leader, ReplicaKey key) {
 std::optional<VoterChangeRefusal> reason_against_adding(const Context& context, RaftMemory& memory, ReplicaKey voter) {
   if (const auto reason = reason_against_change(context, memory)) return reason;
   if (contains(memory.voters, voter.node)) return VoterChangeRefusal::is_voter;
-  if (!has_caught_up(context, std::get<Leader>(memory.state), voter)) return VoterChangeRefusal::is_lagging;
+  if (!is_ready(memory, voter.node)) return VoterChangeRefusal::is_unreachable;
   return std::nullopt;
 }
 
@@ -161,11 +163,29 @@ ErrorCode add_voter(const Context& context, Raft raft, ReplicaKey voter) {
   if (const auto reason = reason_against_adding(context, raft.memory, voter)) {
     return refuse(context, voter, true, *reason);
   }
+  std::get<Leader>(raft.memory.state).probed = voter;
+  ask(context, raft, voter.node, ApiVersionsRequest{});
+  return ErrorCode::none;
+}
+
+void on_new_voter_answer(const Context& context, Raft raft, NodeId from) {
+  auto* leader = std::get_if<Leader>(&raft.memory.state);
+  if (leader == nullptr || !leader->probed || leader->probed->node != from) return;
+  const ReplicaKey voter = *std::exchange(leader->probed, std::nullopt);
+  if (!has_caught_up(context, *leader, voter)) {
+    refuse(context, voter, true, VoterChangeRefusal::is_lagging);
+    return;
+  }
   Voters voters = raft.memory.voters;
   voters.push_back(voter);
-  std::get<Leader>(raft.memory.state).adding = voter;
+  leader->adding = voter;
   append_control(context, raft, VotersRecord{voters});
-  return ErrorCode::none;
+}
+
+void give_up_silent_voter(const Context& context, Raft raft) {
+  std::optional<ReplicaKey>& probed = std::get<Leader>(raft.memory.state).probed;
+  if (!probed || is_awaited(raft.memory, probed->node)) return;
+  refuse(context, *std::exchange(probed, std::nullopt), true, VoterChangeRefusal::is_unreachable);
 }
 
 ErrorCode remove_voter(const Context& context, Raft raft, ReplicaKey voter) {

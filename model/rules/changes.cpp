@@ -78,6 +78,18 @@ constexpr auto kSince3 = std::to_array<Change>({
      .id = "KAFKA-14372",
      .what = "A consumer is referred only to replicas in the ISR.",
      .undo = [](Profile& p) { p.rules.preferred_replica_is_in_isr = false; }},
+    {.since = {"3.3.2", "3.4.0"},
+     .id = "KAFKA-14392",
+     .what = "A broker gives up a heartbeat after half a session and turns to the new controller. Before, it waited "
+             "for 30 s, so the new controller fenced every broker when the old controller's machine vanished.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.kraft.heartbeat_timeout = HeartbeatTimeout::socket_timeout; }},
+    {.since = {"3.4.0"},
+     .id = "KAFKA-10149",
+     .what = "The controller elects preferred leaders while partitions are being reassigned. Before, one reassignment "
+             "stopped these elections in the whole cluster.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.rebalances_while_reassigning = false; }},
     {.since = {"3.4.0"},
      .id = "KAFKA-14307",
      .what = "A controller or broker makes a snapshot of the metadata when its last snapshot is an hour old.",
@@ -141,7 +153,9 @@ constexpr auto kSince3 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.quorum.check_quorum = false; }},
     {.since = {"3.7.0"},
      .id = "KAFKA-15583",
-     .what = "Nothing becomes visible while the ISR is smaller than min.insync.replicas.",
+     .what =
+         "Nothing becomes visible while the ISR is smaller than min.insync.replicas. That setting also counts as at "
+         "most the number of replicas, so a topic with one replica accepts writes with min.insync.replicas=2.",
      .undo =
          [](Profile& p) {
            before_kafka_15583(p.rules);
@@ -224,6 +238,12 @@ constexpr auto kSince3 = std::to_array<Change>({
 });
 
 constexpr auto kSince4 = std::to_array<Change>({
+    {.since = {"3.9.2", "4.0.1", "4.1.0"},
+     .id = "KAFKA-19294",
+     .what = "A broker gives up a heartbeat after broker.heartbeat.interval.ms instead of half a session, and waits "
+             "for that interval after a failure.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.kraft.heartbeat_timeout = HeartbeatTimeout::half_session; }},
     {.since = {"4.0.0"},
      .id = "KAFKA-17793",
      .what = "The controller looks for silent brokers eight times per session, and for better leaders every "
@@ -290,11 +310,7 @@ constexpr auto kSince4 = std::to_array<Change>({
      .id = "KAFKA-19522",
      .what = "The last known leader of a partition is elected only if it is alive.",
      .modes = Modes::kraft,
-     .undo =
-         [](Profile& p) {
-           p.rules.kraft.last_known_leader_must_be_active = false;
-           p.rules.kraft.last_leader_is_noted_at_once = false;
-         }},
+     .undo = [](Profile& p) { p.rules.kraft.last_known_leader_must_be_active = false; }},
     {.since = {"4.1.0"},
      .id = "KIP-966-default",
      .what = "New clusters have eligible leader replicas.",
@@ -306,6 +322,19 @@ constexpr auto kSince4 = std::to_array<Change>({
      .what = "Controllers and brokers learn at once how much of the metadata is committed.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.quorum.new_high_watermark_wakes_fetches = false; }},
+    {.since = {"4.1.1", "4.2.0"},
+     .id = "PR-20629",
+     .what = "The controller notes a partition's last known leader when the partition loses its leader. Before, it "
+             "did so when the ISR became empty.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.kraft.last_leader_is_noted_at_once = false; },
+     .has_scenario = false},
+    {.since = {"4.2.0"},
+     .id = "KAFKA-16926",
+     .what = "The leader of the quorum announces its leadership only to voters that have not fetched lately.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.quorum.begin_quorum_epoch_spares_fetchers = false; },
+     .has_scenario = false},
     {.since = {"4.2.0"},
      .id = "KAFKA-19354",
      .what = "A broker that has lost the leader of the quorum for a while asks it again, not only the first voters.",

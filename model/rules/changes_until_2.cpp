@@ -13,6 +13,7 @@ constexpr auto kForkedLogs = std::to_array<std::string_view>(
      "zombie-harmless", "acked-record-not-lost", "positions-kept"});
 constexpr auto kLeaderComplete = std::to_array<std::string_view>({"leader-complete"});
 constexpr auto kLatestOffset = std::to_array<std::string_view>({"latest-offset-kept"});
+constexpr auto kOlderIncarnations = std::to_array<std::string_view>({"older-incarnations-fenced"});
 constexpr auto kUnseenBounce =
     std::to_array<std::string_view>({"older-incarnations-fenced", "partition-led", "isr-recovers"});
 constexpr auto kIsrComplete = std::to_array<std::string_view>({"isr-complete", "believed-isr-complete", "isr-entry"});
@@ -39,6 +40,7 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .what =
          "A follower asks the leader where their logs diverge. Before, it truncated its log to its own high watermark.",
      .modes = Modes::zookeeper,
+     .gate = Gate::feature,
      .undo = [](Profile& p) { before_kip_101(p.rules); },
      .mends = kLeaderComplete},
     {.since = {"0.11.0.0"},
@@ -73,6 +75,7 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .id = "KIP-279",
      .what = "Logs that diverged more than once are truncated at the right offset after fast leader changes.",
      .modes = Modes::zookeeper,
+     .gate = Gate::feature,
      .undo = [](Profile& p) { before_kip_279(p.rules); },
      .mends = kForkedLogs},
     {.since = {"2.0.1", "2.1.0"},
@@ -119,6 +122,7 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .id = "KIP-320",
      .what = "Fetches name the leader epoch, and a broker refuses fetches with a different epoch.",
      .modes = Modes::zookeeper,
+     .gate = Gate::feature,
      .undo = [](Profile& p) { before_kip_320(p.rules); },
      .mends = kForkedLogs},
     {.since = {"2.2.0"},
@@ -134,6 +138,14 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .modes = Modes::zookeeper,
      .undo = [](Profile& p) { before_kip_380(p.rules); },
      .mends = kUnseenBounce},
+    {.since = {"2.2.0"},
+     .id = "KIP-380-requests",
+     .what = "A broker refuses a control request that was meant for its previous process.",
+     .modes = Modes::zookeeper,
+     .gate = Gate::feature,
+     .undo = [](Profile& p) { p.rules.requests_name_broker_epoch = false; },
+     .mends = kOlderIncarnations,
+     .has_scenario = false},
     {.since = {"2.3.0"},
      .id = "KAFKA-7747",
      .what = "A consumer checks after a change of leader whether its position still exists.",
@@ -147,6 +159,12 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .gate = Gate::client,
      .undo = [](Profile& p) { p.rules.leaderless_partitions_renew_metadata = false; },
      .has_scenario = false},
+    {.since = {"2.3.0"},
+     .id = "KAFKA-8365",
+     .what = "A consumer can be served by a follower. A broker that no longer leads refuses the fetch of an older "
+             "consumer, which then looks up the new leader.",
+     .gate = Gate::client,
+     .undo = [](Profile& p) { p.rules.consumers_accept_followers = false; }},
     {.since = {"2.4.0"},
      .id = "KIP-392",
      .what = "A consumer can read from a replica in its own rack.",
@@ -157,6 +175,12 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .what = "Records without a key share a partition until a batch is full. Before, each went to the next partition.",
      .gate = Gate::client,
      .undo = [](Profile& p) { p.rules.partitioner = Partitioner::in_turn; }},
+    {.since = {"2.5.0"},
+     .id = "KAFKA-8710",
+     .what = "A leader accepts any first sequence from a producer that has no batch in its log. Before, it accepted "
+             "only sequence 0, so a producer's second batch could not overtake the first.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.unknown_producers_begin_anywhere = false; }},
     {.since = {"2.5.0"},
      .id = "KIP-360",
      .what =
@@ -179,12 +203,6 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .gate = Gate::feature,
      .undo = [](Profile& p) { p.rules.isr_channel = IsrChannel::zookeeper; }},
     {.since = {"2.7.0"},
-     .id = "KIP-595",
-     .what = "A follower learns from the answer to its fetch where to truncate its log, without asking first.",
-     .modes = Modes::zookeeper,
-     .gate = Gate::feature,
-     .undo = [](Profile& p) { p.rules.truncation = TruncationProtocol::offsets_for_leader_epoch; }},
-    {.since = {"2.7.0"},
      .id = "KIP-601",
      .what = "An attempt to connect ends after socket.connection.setup.timeout.ms.",
      .gate = Gate::client,
@@ -197,6 +215,20 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .gate = Gate::client,
      .undo = [](Profile& p) { p.rules.sequence_recovery = SequenceRecovery::new_epoch; },
      .has_scenario = false},
+    {.since = {"2.8.0"},
+     .id = "KAFKA-10674",
+     .what = "A broker waits for the answer to ApiVersions before it sends a request on a new connection to the "
+             "controller.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.controller_channel_checks_api_versions = false; },
+     .has_scenario = false},
+    {.since = {"2.8.0"},
+     .id = "KIP-595",
+     .what = "A follower learns from the answer to its fetch where to truncate its log, without asking first.",
+     .modes = Modes::zookeeper,
+     .gate = Gate::feature,
+     .undo = [](Profile& p) { p.rules.truncation = TruncationProtocol::offsets_for_leader_epoch; },
+     .level = "2.7.0"},
     {.since = {"2.8.0"},
      .id = "PR-10306",
      .what = "socket.connection.setup.timeout.max.ms is 30 s instead of 127 s.",

@@ -65,7 +65,10 @@ void before_kip_320(Rules& rules) {
   rules.consumers_validate_positions = false;
 }
 
-void before_kip_380(Rules& rules) { rules.broker_epochs = false; }
+void before_kip_380(Rules& rules) {
+  rules.broker_epochs = false;
+  rules.requests_name_broker_epoch = false;
+}
 
 void before_kip_841(Rules& rules) {
   rules.may_join_isr = may_join_isr_dead_or_alive;

@@ -19,8 +19,11 @@ Profile newest() {
 }
 
 bool is_undone(const ReleaseChoice& choice, const Change& change) {
-  const bool by_level = change.gate == Gate::feature && choice.feature_level;
-  if (!has(by_level ? std::min(*choice.feature_level, choice.release) : choice.release, change)) return true;
+  if (!has(choice.release, change)) return true;
+  if (change.gate == Gate::feature && choice.feature_level) {
+    const Release level = *choice.feature_level;
+    if (change.level.empty() ? !has(level, change) : level < release_of(change.level).value()) return true;
+  }
   return std::find(choice.without.begin(), choice.without.end(), change.id) != choice.without.end();
 }
 

@@ -20,6 +20,7 @@ constexpr auto kLines = std::to_array<ReleaseLine>({
 std::span<const ReleaseLine> release_lines() { return kLines; }
 
 std::optional<Release> release_of(std::string_view number) {
+  if (number == "0.11") number = "0.11.0";  // the only line of 0.11, and everybody calls it so
   for (std::size_t i = 0; i < kLines.size(); ++i) {
     const ReleaseLine& line = kLines[i];
     const auto index = static_cast<std::int32_t>(i);

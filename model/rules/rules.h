@@ -123,7 +123,9 @@ struct Rules {
   bool (*accepts_controller_epoch)(ControllerEpoch requested, ControllerEpoch seen);
   // requested -1: the request names none
   bool (*accepts_broker_epoch)(BrokerEpoch requested, BrokerEpoch own);
-  bool broker_epochs = true;  // KIP-380
+  bool broker_epochs = true;                           // KIP-380: the controller notices a restart by the broker epoch
+  bool requests_name_broker_epoch = true;              // KIP-380
+  bool controller_channel_checks_api_versions = true;  // KAFKA-10674
   // Must a broker act on this LeaderAndIsr? (ReplicaManager.becomeLeaderOrFollower)
   bool (*is_new_leader_epoch)(LeaderEpoch requested, LeaderEpoch local);
   bool skips_older_partition_epoch = true;  // KAFKA-13790: LeaderAndIsr with a smaller partition epoch than ours
@@ -136,8 +138,9 @@ struct Rules {
   bool min_isr_capped_by_replicas = true;     // min(min.insync.replicas, replication factor)
   bool min_isr_checked_before_append = true;  // a write that fails the check is not appended
   bool acks_all_waits_for_high_watermark = true;
-  bool recognises_duplicates = true;  // by a sequence that the log has already
-  bool checks_sequence_order = true;  // each sequence must follow the producer's last one
+  bool recognises_duplicates = true;             // by a sequence that the log has already
+  bool checks_sequence_order = true;             // each sequence must follow the producer's last one
+  bool unknown_producers_begin_anywhere = true;  // KIP-360; false: a producer without a batch in the log begins at 0
 
   // --- controller ---
   // A new controller's epoch, from the last one (KafkaZkClient.registerControllerAndIncrementControllerEpoch)
@@ -158,6 +161,7 @@ struct Rules {
   bool failover_removes_dead_replicas_first = true;  // before it elects (KafkaController.onControllerFailover)
   bool broker_failure_elects = true;                 // KafkaController.onBrokerFailure
   bool rebalance_elects_preferred = true;            // KafkaController.checkAndTriggerAutoLeaderRebalance
+  bool rebalances_while_reassigning = true;          // KAFKA-10149
   bool isr_notifications_are_deleted = true;
   // Can a reassignment be completed? (KafkaController.isReassignmentComplete)
   bool (*is_reassignment_complete)(const Replicas& target, const Replicas& isr);
@@ -182,6 +186,7 @@ struct Rules {
   bool expired_batches_are_done = true;       // KAFKA-14831: a late answer is no second failure
   // --- consumers ---
   bool consumers_read_from_followers = true;     // KIP-392
+  bool consumers_accept_followers = true;        // KAFKA-8365, the consumer's half of KIP-392
   bool preferred_replica_is_in_isr = true;       // KAFKA-14372
   bool followers_wake_fetches = true;            // KAFKA-14334: when their high watermark moves
   bool refers_consumers_at_once = true;          // KAFKA-13767: to their preferred read replica

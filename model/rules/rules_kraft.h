@@ -39,10 +39,11 @@ struct QuorumRules {
   std::int32_t (*majority)(std::int32_t voters);
 
   // --- leaders ---
-  bool check_quorum = true;                      // KAFKA-15489
-  bool begin_quorum_epoch_is_repeated = true;    // KAFKA-16536; false: only until it is acknowledged
-  bool resignation_fails_parked_fetches = true;  // KAFKA-10677
-  bool new_leader_keeps_its_log = true;          // even the records that it does not know to be committed
+  bool check_quorum = true;                        // KAFKA-15489
+  bool begin_quorum_epoch_is_repeated = true;      // KAFKA-16536; false: only until it is acknowledged
+  bool begin_quorum_epoch_spares_fetchers = true;  // a voter that has fetched lately knows its leader
+  bool resignation_fails_parked_fetches = true;    // KAFKA-10677
+  bool new_leader_keeps_its_log = true;            // even the records that it does not know to be committed
   bool resigning_leader_names_successors = true;
   // May a leader's high watermark move to `candidate`? (KAFKA-12619)
   bool (*high_watermark_may_be)(Offset candidate, Offset epoch_start);
@@ -60,6 +61,13 @@ struct QuorumRules {
 enum class FenceCheck : std::uint8_t {
   at_expiry,     // when a session is due to expire
   every_eighth,  // eight times in the length of a session
+};
+
+// When a broker gives up a heartbeat or a registration that the controller does not answer.
+enum class HeartbeatTimeout : std::uint8_t {
+  socket_timeout,      // after controller.socket.timeout.ms, which is longer than a session
+  half_session,        // KAFKA-14392
+  heartbeat_interval,  // KAFKA-19294; the broker also waits that long before it tries again
 };
 
 // What a process gets that repeats its registration.
@@ -100,6 +108,7 @@ struct KraftRules {
 
   // --- brokers ---
   bool session_outlives_connection = true;
+  HeartbeatTimeout heartbeat_timeout = HeartbeatTimeout::heartbeat_interval;
   FenceCheck fence_check = FenceCheck::every_eighth;
   // May the controller unfence a broker that has read the metadata up to `reported`? (KAFKA-13955)
   bool (*has_caught_up)(Offset reported, Offset registered_at, Offset log_end);

@@ -31,9 +31,9 @@ constexpr std::array<FaultRow, sim::kFaultKinds> kFaults{{
      "through a reset when they send something after it is back. The log is truncated to what had reached the disk, "
      "and log_lost reports the loss. The disk has what a clean shutdown had flushed, and what was 30 s old at the "
      "operating system's last writeback. Writeback runs every 5 s, whether the process is running, paused or dead. The "
-     "checkpointed high watermark is truncated with the log.",
-     "restores power and starts the process", "no process was running",
-     R"j({"at": "60s", "power_loss": "b1", "for": "10s"})j"},
+     "checkpointed high watermark is truncated with the log. A machine whose process has ended loses records too.",
+     "restores power, and starts the process if the power loss ended it",
+     "no process was running and no record was lost", R"j({"at": "60s", "power_loss": "b1", "for": "10s"})j"},
     {FaultKind::stop,
      "SIGTERM: a broker hands its leaderships over (controlled shutdown, with retries), flushes its logs, closes its "
      "session and exits in its own time. A paused broker begins when it resumes.",

@@ -139,8 +139,8 @@ void add_lasting_gaps(std::vector<TableRow>& rows) {
                   "The broker is fenced and gets no metadata until the quorum elects again."});
   rows.push_back({"gap-leader-not-asked",
                   "KRaft mode: as in Kafka before KAFKA-19354 (4.2), a broker whose fetch of metadata has timed out "
-                  "asks only its bootstrap servers. In the model these are the first voters.",
-                  "While a voter that was added leads the quorum, that broker gets no metadata."});
+                  "asks only its bootstrap servers. By default these are the first voters.",
+                  "While a voter that is not a bootstrap server leads the quorum, that broker gets no metadata."});
   rows.push_back(
       {"gap-late-registration",
        "KRaft mode: as in Kafka, a late registration from a broker's earlier incarnation gives the broker a new broker "
@@ -327,10 +327,11 @@ void add_kraft(std::vector<TableRow>& rows) {
                               "time-out is noticed up to {} late, because the sending thread may be sleeping.",
                               short_seconds(config.quorum.controller_quorum_request_timeout)),
                   "With Kafka it depends on what else wakes that thread."});
-  rows.push_back({"kraft-api-versions",
-                  "KRaft mode: nobody negotiates versions (ApiVersions); all processes of a cluster run the same "
-                  "version, and metadata.version never changes.",
-                  "Rolling upgrades, downgrades and migration from ZooKeeper cannot be studied."});
+  rows.push_back(
+      {"kraft-api-versions",
+       "A new connection waits for the answer to ApiVersions as in Kafka, but the answer names no versions. All "
+       "servers of a cluster run the same version, and metadata.version never changes.",
+       "Rolling upgrades, downgrades and migration from ZooKeeper cannot be studied."});
   rows.push_back({"kraft-observers",
                   "KRaft mode: brokers, and controllers that are not voters, fetch the metadata log from the leader as "
                   "voters do, though nobody waits for them.",
@@ -393,10 +394,11 @@ void add_gaps(std::vector<TableRow>& rows) {
                   "ISR never learns "
                   "what it has written, and commits without a member of the stored ISR.",
                   "If that member leads next, acknowledged records are lost (reason: lost_isr_write)."});
-  rows.push_back({"gap-second-batch",
-                  "As in Kafka (KAFKA-15591), a leader that has just taken over may refuse a producer's first batch "
-                  "and accept its second.",
-                  "The first may come later, out of order, though the producer is idempotent."});
+  rows.push_back(
+      {"gap-second-batch",
+       "As in Kafka since 2.5 (KAFKA-15591), a leader that has just taken over may refuse a producer's first batch "
+       "and accept its second.",
+       "The first may come later, out of order, though the producer is idempotent."});
   rows.push_back(
       {"gap-reassignment",
        "ZooKeeper mode: as in Kafka, phase B of a reassignment sends the target replicas to the leader before the "

@@ -34,7 +34,7 @@ std::string rule_text(const model::Rules& rules) {
       "min.insync.replicas may exceed the number of replicas");
   add(rules.controller_writes_are_guarded, "a controller's writes check /controller_epoch (KAFKA-6082)",
       "a controller's writes are not guarded");
-  add(rules.broker_epochs, "requests carry broker epochs (KIP-380)", "no broker epochs");
+  add(rules.requests_name_broker_epoch, "requests carry broker epochs (KIP-380)", "no broker epochs");
   if (!rules.consumers_read_from_followers) return text + "; consumers read from leaders only";
   add(rules.preferred_replica_is_in_isr,
       "consumers read from nearby replicas (KIP-392) that are in the ISR (KAFKA-14372)",

@@ -245,6 +245,8 @@ struct Members {
   void operator()(const model::OffsetCommitRequest& body) const { line.member("offsets", body.offsets); }
   void operator()(const model::OffsetCommitResponse& body) const { line.member("error", body.error); }
   void operator()(const model::InitProducerIdRequest&) const {}
+  void operator()(const model::ApiVersionsRequest&) const {}
+  void operator()(const model::ApiVersionsResponse&) const {}
   void operator()(const model::InitProducerIdResponse& body) const { line.member("error", body.error); }
 
   // The answers of the quorum name the leader and the epoch that their sender knows.

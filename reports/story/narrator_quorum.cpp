@@ -71,6 +71,8 @@ std::string_view refusal_text(model::VoterChangeRefusal reason) {
       return "it is the only voter";
     case model::VoterChangeRefusal::is_lagging:
       return "its log has not caught up";
+    case model::VoterChangeRefusal::is_unreachable:
+      return "it does not answer";
   }
   return "";
 }

@@ -166,7 +166,7 @@ void forget_deciders(Value& cluster) {
     std::erase_if(part.value.members, [](const Member& rack) { return rack.value.items.empty(); });
   }
   std::erase_if(cluster.members, [](const Member& part) {
-    return part.key == "voters" || part.key == "zookeeper_tick_ms" ||
+    return part.key == "voters" || part.key == "bootstrap_servers" || part.key == "zookeeper_tick_ms" ||
            (part.key == "ephemeral" && part.value.items.empty());
   });
 }

@@ -198,7 +198,12 @@ Complaint apply(const Setting<Owner>& row, std::string_view text, Owner& owner) 
 }
 
 Complaint not_modelled(std::string_view key) {
-  if (key == "process.roles" || key == "controller.quorum.voters" || key == "controller.quorum.bootstrap.servers") {
+  if (key == "controller.quorum.bootstrap.servers") {
+    return {true, true, "not-modelled",
+            R"("controller.quorum.bootstrap.servers" is ignored, because "bootstrap_servers" of the cluster sets it)",
+            R"(write "bootstrap_servers": ["c1", "c2", "c3"] in the cluster, or leave it out to use the first voters)"};
+  }
+  if (key == "process.roles" || key == "controller.quorum.voters") {
     return {true, true, "not-modelled",
             "\"" + std::string(key) + "\" is ignored, because \"controllers\" of the cluster says which nodes vote",
             R"(write "controllers": ["b1", "b2"] for brokers with both roles, or "controllers": 3 for separate ones)"};

@@ -138,7 +138,7 @@ void read_per_broker(const ClusterParts& parts, std::string_view version, Cluste
 void read_controllers(const ClusterParts& parts, bool kraft, ClusterConfig& config, Problems& problems) {
   constexpr std::int32_t kByDefault = 3;
   if (!kraft) {
-    for (const Value* part : {parts.controllers, parts.voters}) {
+    for (const Value* part : {parts.controllers, parts.voters, parts.bootstrap_servers}) {
       // A file that is run in a mode other than its own says more than that mode needs.
       if (part == nullptr || !parts.asked_mode.empty()) continue;
       problems.error("wrong-mode", *part, "with ZooKeeper a broker is the controller; only KRaft mode has controllers",
@@ -197,22 +197,18 @@ void read_controllers(const ClusterParts& parts, bool kraft, ClusterConfig& conf
   if (config.voters.empty()) config.voters.push_back(model::NodeId{1});
 }
 
-// Once all ids are known.
-void read_voters(const ClusterParts& parts, ClusterConfig& config, Problems& problems) {
-  if (!config.is_kraft()) return;
-  if (config.controllers > 0) {
-    config.voters.clear();
-    for (std::int32_t i = 1; i <= config.controllers; ++i) config.voters.push_back(config.controller(i));
-  }
-  if (parts.voters == nullptr) return;
-  if (!parts.voters->is_array() || parts.voters->items.empty()) {
-    problems.error("wrong-type", *parts.voters, "\"voters\" is a list of controllers, not " + describe(*parts.voters),
-                   "write [\"c1\", \"c2\", \"c3\"]");
-    return;
+// Empty if `list` is null.
+model::Replicas read_controller_list(const Value* list, const std::string& key, const ClusterConfig& config,
+                                     Problems& problems) {
+  model::Replicas chosen;
+  if (list == nullptr) return chosen;
+  if (!list->is_array() || list->items.empty()) {
+    problems.error("wrong-type", *list, "\"" + key + "\" is a list of controllers, not " + describe(*list),
+                   R"(write ["c1", "c2", "c3"])");
+    return chosen;
   }
   const Names names(config);
-  model::Replicas chosen;
-  for (const Value& item : parts.voters->items) {
+  for (const Value& item : list->items) {
     const auto name = read_text(item, "a controller", problems);
     const auto node = name ? names.find_controller(*name, item, problems) : std::nullopt;
     if (node && chosen.contains(*node)) {
@@ -221,6 +217,19 @@ void read_voters(const ClusterParts& parts, ClusterConfig& config, Problems& pro
       chosen.push_back(*node);
     }
   }
+  return chosen;
+}
+
+// Once all ids are known.
+void read_voters(const ClusterParts& parts, ClusterConfig& config, Problems& problems) {
+  if (!config.is_kraft()) return;
+  if (config.controllers > 0) {
+    config.voters.clear();
+    for (std::int32_t i = 1; i <= config.controllers; ++i) config.voters.push_back(config.controller(i));
+  }
+  config.quorum_bootstrap_servers =
+      read_controller_list(parts.bootstrap_servers, "bootstrap_servers", config, problems);
+  const model::Replicas chosen = read_controller_list(parts.voters, "voters", config, problems);
   const bool is_part = !chosen.empty() && chosen.size() < config.voters.size();
   if (is_part && config.quorum.kraft_version == 0) {
     problems.error("conflict", *parts.voters, "voters can be added later only with kraft.version 1",

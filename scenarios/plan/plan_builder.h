@@ -70,6 +70,7 @@ struct ClusterParts {
   const Value* controllers = nullptr;       // KRaft mode: how many there are, or which brokers have that role as well
   std::optional<std::int32_t> controller_count;  // in their place, where they are not written so
   const Value* voters = nullptr;                 // which of the controllers vote at the start; null: all
+  const Value* bootstrap_servers = nullptr;      // controller.quorum.bootstrap.servers; null: the voters
   const Value* tick_ms = nullptr;
   const Value* other_partitions = nullptr;
   const Value* config = nullptr;

@@ -36,10 +36,27 @@ constexpr auto kScenarioKeys = std::to_array<std::string_view>({
     "until",
 });
 constexpr auto kClusterKeys = std::to_array<std::string_view>({
-    "boot",    "boots_first", "brokers",          "config",     "controllers",
-    "disk",    "down",        "ephemeral",        "latency",    "mode",
-    "network", "note",        "other_partitions", "per_broker", "racks",
-    "topics",  "version",     "voters",           "without",    "zookeeper_tick_ms",
+    "boot",
+    "boots_first",
+    "bootstrap_servers",
+    "brokers",
+    "config",
+    "controllers",
+    "disk",
+    "down",
+    "ephemeral",
+    "latency",
+    "mode",
+    "network",
+    "note",
+    "other_partitions",
+    "per_broker",
+    "racks",
+    "topics",
+    "version",
+    "voters",
+    "without",
+    "zookeeper_tick_ms",
 });
 constexpr auto kProducerKeys = std::to_array<std::string_view>({
     "acks",
@@ -177,6 +194,7 @@ void read_cluster_parts(const Value& cluster, ClusterParts& parts, bool& togethe
   parts.brokers = cluster.find("brokers");
   parts.controllers = cluster.find("controllers");
   parts.voters = cluster.find("voters");
+  parts.bootstrap_servers = cluster.find("bootstrap_servers");
   parts.tick_ms = cluster.find("zookeeper_tick_ms");
   parts.other_partitions = cluster.find("other_partitions");
   parts.config = cluster.find("config");

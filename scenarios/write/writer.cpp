@@ -169,6 +169,7 @@ void write_release(const sim::Plan& plan, Value& cluster) {
   if (plan.config.is_kraft()) return erase_member(cluster, "zookeeper_tick_ms");
   erase_member(cluster, "controllers");
   erase_member(cluster, "voters");
+  erase_member(cluster, "bootstrap_servers");
   for (Member& part : cluster.members) {
     if (part.key == "down" || part.key == "ephemeral") std::erase_if(part.value.items, is_other_server);
   }

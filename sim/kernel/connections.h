@@ -59,6 +59,7 @@ class Connections {
   // The machine disappears without a word to its peers. They find out by their own time-outs, or by the reset that
   // answers their next packet after the machine is back.
   void lose_power(model::NodeId node, std::int32_t row);
+  bool has_power(model::NodeId node) const { return hosts_[static_cast<std::size_t>(node)] != Host::dark; }
 
   // --- effects of a process ---
   // One round trip later the client is told Connected, or Disconnected{refused}. While a direction is cut

@@ -34,7 +34,8 @@ constexpr Work work_of() {
                        std::is_same_v<T, MetadataResponse> || std::is_same_v<T, InitProducerIdResponse> ||
                        std::is_same_v<T, BrokerRegistrationResponse> || std::is_same_v<T, BrokerHeartbeatResponse> ||
                        std::is_same_v<T, FindCoordinatorResponse> || std::is_same_v<T, JoinGroupResponse> ||
-                       std::is_same_v<T, OffsetCommitResponse> || std::is_same_v<T, AssignReplicasToDirsResponse>) {
+                       std::is_same_v<T, OffsetCommitResponse> || std::is_same_v<T, AssignReplicasToDirsResponse> ||
+                       std::is_same_v<T, ApiVersionsResponse>) {
     return Work::none;
   } else {
     return Work::request;

@@ -46,13 +46,14 @@ struct Process {
   void note_timers() { has_plain_timers = clock.is_as_usual() && !pins.any(); }
 };
 
-// A fault, or the end of one, or a planned start, or an operator's next attempt, that waits for its time.
+// A fault, or the end of one, or a planned start, or an operator's next attempt, that waits for its time. power_on is
+// the end of a power loss for a machine that had no process, and gets none.
 struct Control {
-  enum class What : std::uint8_t { start, fault, undo, retry };
+  enum class What : std::uint8_t { start, fault, undo, retry, power_on };
   What what = What::fault;
   std::size_t row = 0;            // of Plan::starts or Plan::faults
   std::uint32_t application = 0;  // undo: which one
-  AppliedFault applied;           // undo: whom it had hit; retry: when it was tried first
+  AppliedFault applied;           // undo, power_on: whom it had hit; retry: when it was tried first
 };
 
 struct WaitingAct {

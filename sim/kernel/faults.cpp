@@ -68,13 +68,29 @@ bool wipe(Engine& engine, model::NodeId node, std::int32_t row) {
   return ended;
 }
 
+// A machine keeps the page cache of a process that has ended, so a power loss hurts it too. Returns whether a process
+// ended: only that one is started again when the power returns.
+bool lose_power(Engine& engine, const Fault& fault, model::NodeId node, std::int32_t row) {
+  if (engine.process(node).running) return engine.end_process(node, row, true);
+  if (!engine.connections.has_power(node)) return false;
+  engine.connections.lose_power(node, row);
+  engine.fault_effects[static_cast<std::size_t>(row)].wiped += engine.cut_to_flushed(node);
+  judge_states(engine);
+  if (fault.lasts) {
+    Control power_on{Control::What::power_on, static_cast<std::size_t>(row), 0, {}};
+    power_on.applied.who = {node};
+    schedule(engine, engine.now_us + fault.lasts->us, std::move(power_on));
+  }
+  return false;
+}
+
 // Whether a process changed.
 bool hit(Engine& engine, const Fault& fault, model::NodeId node, std::int32_t row) {
   switch (fault.kind) {
     case FaultKind::crash:
       return engine.end_process(node, row, false);
     case FaultKind::power_loss:
-      return engine.end_process(node, row, true);
+      return lose_power(engine, fault, node, row);
     case FaultKind::wipe:
       return wipe(engine, node, row);
     case FaultKind::stop:
@@ -424,6 +440,13 @@ void schedule_plan(Engine& engine) {
     case Control::What::retry:
       engine.origins.now = Cause::fault(control.applied.number);
       attempt(engine, control.row, control.applied);
+      return;
+    case Control::What::power_on:
+      if (const model::NodeId node = control.applied.who.front(); !engine.connections.has_power(node)) {
+        engine.origins.now = control.applied.cause;
+        engine.connections.start(engine.now_us, node);
+        engine.connections.stop_listening(node);
+      }
       return;
   }
 }
