@@ -56,7 +56,8 @@ bool settle(const Context& context, Broker& broker, const AlterPartitionItem& it
     context.tell(IsrCommitted{item.partition, partition.isr, partition.partition_epoch});
     // Not advance_high_watermark: here fetches come before produces, as in Kafka's
     // DelayedOperations.checkAndCompleteAll.
-    if (maybe_advance_high_watermark(context, broker, item.partition)) {
+    if (context.rules.isr_answer_moves_high_watermark &&
+        maybe_advance_high_watermark(context, broker, item.partition)) {
       complete_parked_fetches(context, broker, item.partition);
       complete_parked_produces(context, broker, item.partition);
     }
@@ -125,6 +126,8 @@ void submit_alter_partition(const Context& context, Broker& broker, PartitionId 
   // A partition has one item at a time. Otherwise an answer to an item of an older epoch could be taken for the answer
   // to this one.
   if (!channel.queued.insert(p)) {
+    const auto is_older = [p](const AlterPartitionItem& item) { return item.partition == p; };
+    if (!context.rules.isr_change_waits_for_older && has_any(channel.sent, is_older)) return;  // it stays pending
     partition.pending = PendingIsr::none;
     partition.proposed.clear();
     context.tell(IsrChangeRefused{p, ErrorCode::operation_not_attempted});

@@ -163,7 +163,7 @@ void delete_replica(const Context& context, Broker& broker, PartitionId p) {
   wake_followers(broker, p);
   partition = {};
   disk = {};
-  complete_parked_requests(context, broker, p);
+  if (context.rules.deleted_replica_answers_requests) complete_parked_requests(context, broker, p);
 }
 
 void start_checkpoints(const Context& context, Broker& broker) {

@@ -246,7 +246,8 @@ bool serve_partitions(const Context& context, Broker& broker, Served& served, co
   Read read = read_all(context, broker, request);
   for (std::size_t i = 0; i < request.partitions.size(); ++i) {
     FetchData& data = read.response.partitions[i];
-    if (data.error != ErrorCode::none || data.diverging.epoch != kNoEpoch) continue;
+    if (data.error != ErrorCode::none) continue;
+    if (data.diverging.epoch != kNoEpoch && context.rules.diverged_fetches_are_ignored) continue;
     if (is_older) {
       refuse_older_incarnation(context, broker, request, read, data);
     } else {

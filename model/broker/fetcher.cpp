@@ -432,7 +432,11 @@ void on_epochs_answer(const Context& context, Broker& broker, const ConnectionId
     const FetchPartition* asked = find_asked(*fetcher, entry.partition);
     if (asked == nullptr || !is_fetched_by(context, broker, *fetcher, entry.partition)) continue;
     Partition& partition = broker.partition(entry.partition);
-    if (partition.leader_epoch != asked->current_leader_epoch) continue;  // asked in another epoch: ask again
+    if (partition.leader_epoch != asked->current_leader_epoch) {  // asked in another epoch: ask again
+      const bool stops = !context.rules.late_epoch_answers_are_ignored && entry.error == ErrorCode::fenced_leader_epoch;
+      if (stops) partition.fetch_state = FetchState::failed;
+      continue;
+    }
     if (entry.error != ErrorCode::none) {
       on_fetch_error(context, broker, *asked, entry.error);
     } else if (truncate_by_epoch_end(context, broker, entry.partition, entry.end)) {

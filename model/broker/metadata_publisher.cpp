@@ -158,6 +158,7 @@ LeaderAndIsrPartition item_of(const Context& context, PartitionId p, const Parti
 // `is_new`: the partition was created while this process was reading the log.
 void follow(const Context& context, Broker& broker, PartitionId p, const PartitionRegistration& partition,
             bool is_new) {
+  if (!context.rules.kraft.stopping_broker_steps_down && is_in_controlled_shutdown(broker)) return;
   // A broker that shuts down does not fetch for replicas outside the ISR, since they would only join it again.
   const bool stays_away =
       is_in_controlled_shutdown(broker) && (partition.leader == kNoNode || !partition.isr.contains(broker.id));

@@ -64,7 +64,7 @@ void on_topic_config_reply(const Context& context, Broker& broker, std::uint32_t
   const TopicId topic = topic_id(tag);
   context.tell(TopicConfigApplied{topic, known.min_insync_replicas, known.unclean_leader_election_enable});
   // The controller among the brokers elects where a partition has no leader (enableTopicUncleanLeaderElection).
-  if (may_elect) put_event(context, broker, UncleanElectionEnabled{topic});
+  if (may_elect && context.rules.unclean_setting_elects) put_event(context, broker, UncleanElectionEnabled{topic});
 }
 
 }  // namespace model

@@ -110,7 +110,7 @@ Progress enter(const Context& context, Broker& broker, StartReplicas&) {
   }
   controller.batch.other_partitions = context.config.other_partitions.count;
   send_batch(context, broker);
-  then(broker, std::move(offline));
+  if (context.rules.failover_takes_replicas_offline) then(broker, std::move(offline));
   if (!context.rules.failover_removes_dead_replicas_first) then(broker, StartPartitions{});
   return Progress::done;
 }

@@ -210,7 +210,8 @@ struct ElectLeaders {
   bool allow_unclean = false;
   std::vector<PartitionId> todo;
   StateRound round;
-  FIELDS(strategy, allow_unclean, todo, round);
+  bool tells_stopping_brokers = true;
+  FIELDS(strategy, allow_unclean, todo, round, tells_stopping_brokers);
 };
 struct WriteAlterPartitions {
   ConnectionId via;

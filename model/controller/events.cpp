@@ -41,6 +41,7 @@ void begin_controlled_shutdown(const Context& context, Broker& broker, const Con
   if (!controller.shutting_down.contains(stopping)) controller.shutting_down.push_back(stopping);
   ElectLeaders elect;
   elect.strategy = Strategy::controlled_shutdown;
+  elect.tells_stopping_brokers = context.rules.stopping_leader_is_told;
   TakeReplicasOffline offline;
   for (const ReplicaOfPartition& replica : replicas_on(controller, {stopping})) {
     const PartitionInfo& info = controller.partitions[index(replica.partition)];

@@ -303,8 +303,8 @@ ElectionChoice choose(const Context& context, const Controller& controller, cons
 Replicas recipients(const Controller& controller, const ElectLeaders& step, PartitionId p) {
   Replicas to;
   for (const NodeId replica : controller.partitions[index(p)].assignment.replicas) {
-    const bool told =
-        step.strategy == Strategy::offline ? is_online(controller, replica) : is_live(controller, replica);
+    const bool only_online = step.strategy == Strategy::offline || !step.tells_stopping_brokers;
+    const bool told = only_online ? is_online(controller, replica) : is_live(controller, replica);
     if (told) to.push_back(replica);
   }
   return to;

@@ -23,11 +23,31 @@ constexpr auto kVoterKeys = std::to_array<std::string_view>({"kraft.version"});
 
 // Oldest first; those of one release by id.
 constexpr auto kSince3 = std::to_array<Change>({
+    {.since = {"2.7.2", "2.8.1", "3.0.0"},
+     .id = "KAFKA-13141",
+     .what = "A leader does not count a fetch from a log that has diverged. Kafka 2.8.0 counted it, and could lose "
+             "records written with acks=all.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.diverged_fetches_are_ignored = false; },
+     .broken_since = "2.8.0"},
+    {.since = {"3.0.0"},
+     .id = "KAFKA-12686",
+     .what = "A leader proposes an ISR again if an older proposal is still in flight. From 2.7 on the new proposal was "
+             "discarded, and the ISR stayed as it was until the next leader epoch.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.isr_change_waits_for_older = false; },
+     .broken_since = "2.7.0"},
     {.since = {"3.0.0"},
      .id = "KIP-679",
      .what = "Producers use acks=all by default.",
      .gate = Gate::client,
      .undo = [](Profile& p) { p.producer.acks = Acks::leader; }},
+    {.since = {"3.1.0"},
+     .id = "KAFKA-13091",
+     .what = "The high watermark moves as soon as the ISR has shrunk. From 2.7 on it waited for the next write.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.isr_answer_moves_high_watermark = false; },
+     .broken_since = "2.7.0"},
     {.since = {"3.0.1", "3.1.1", "3.2.0"},
      .id = "KAFKA-13598",
      .what = "Producers are idempotent by default.",
@@ -70,6 +90,12 @@ constexpr auto kSince3 = std::to_array<Change>({
      .what = "A controlled shutdown does not wait for metadata that was written after the shutdown was requested.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.kraft.shutdown_offset_is_kept = false; }},
+    {.since = {"3.3.2", "3.4.0"},
+     .id = "KAFKA-14296",
+     .what = "A broker in a controlled shutdown stops leading when it reads that another broker leads. Before, it kept "
+             "acknowledging writes with acks=1 that were then lost.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.kraft.stopping_broker_steps_down = false; }},
     {.since = {"3.3.2", "3.4.0"},
      .id = "KAFKA-14334",
      .what = "A follower answers a waiting consumer as soon as its high watermark has moved.",
@@ -223,11 +249,6 @@ constexpr auto kSince3 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.kraft.repeated_registration = RepeatedRegistration::new_epoch; },
      .has_scenario = false},
     {.since = {"3.9.0"},
-     .id = "KAFKA-17030",
-     .what = "A controller that knows no leader of the quorum asks the others.",
-     .modes = Modes::kraft,
-     .undo = [](Profile& p) { p.rules.quorum.unattached_voter_fetches = false; }},
-    {.since = {"3.9.0"},
      .id = "KIP-853",
      .what = "Controllers can be added to the quorum and removed from it.",
      .modes = Modes::kraft,
@@ -238,6 +259,11 @@ constexpr auto kSince3 = std::to_array<Change>({
 });
 
 constexpr auto kSince4 = std::to_array<Change>({
+    {.since = {"3.9.1", "4.0.0"},
+     .id = "KAFKA-17030",
+     .what = "A controller that knows no leader of the quorum asks the others.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.quorum.unattached_voter_fetches = false; }},
     {.since = {"3.9.2", "4.0.1", "4.1.0"},
      .id = "KAFKA-19294",
      .what = "A broker gives up a heartbeat after broker.heartbeat.interval.ms instead of half a session, and waits "

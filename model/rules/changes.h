@@ -32,8 +32,9 @@ struct Change {
   std::span<const std::string_view> mends = {};  // invariants that Kafka could break before
   std::span<const std::string_view> keys = {};   // settings that came with it: "producer.delivery.timeout.ms"
   std::string_view level = {};  // Gate::feature: the feature level that turns it on, if that is older than `since`
-  bool has_scenario = true;     // scenarios/history/ID.json, which fails without the change
-  bool is_check = false;        // it decides which settings a process starts with, and nothing in a run
+  std::string_view broken_since = {};  // the release that brought the bug; older ones behave as with the fix
+  bool has_scenario = true;            // scenarios/history/ID.json, which fails without the change
+  bool is_check = false;               // it decides which settings a process starts with, and nothing in a run
 };
 // Oldest first. The profile of an older release undoes them in the opposite order.
 std::span<const Change> changes();

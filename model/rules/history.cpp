@@ -32,6 +32,8 @@ bool may_always_move(const Partition&, std::int32_t) { return true; }
 
 ErrorCode check_no_epoch(LeaderEpoch, LeaderEpoch) { return ErrorCode::none; }
 
+bool accepts_only_own_epoch(BrokerEpoch requested, BrokerEpoch own) { return requested == -1 || requested == own; }
+
 ErrorCode whatever_it_is(const Partition&) { return ErrorCode::none; }
 
 // Where the next epoch begins that the leader knows, without its number.
@@ -88,6 +90,8 @@ void before_kafka_7152(Rules& rules) { rules.must_leave_isr = must_leave_isr_by_
 void before_kafka_7164(Rules& rules) { rules.truncates_for_same_leader = false; }
 
 void before_kafka_7415(Rules& rules) { rules.new_leader_notes_its_epoch = false; }
+
+void before_kafka_9839(Rules& rules) { rules.accepts_broker_epoch = accepts_only_own_epoch; }
 
 void before_kafka_15021(Rules& rules) { rules.holds_back_high_watermark = holds_back_dead_or_alive; }
 

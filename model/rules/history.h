@@ -20,6 +20,7 @@ void before_kafka_7128(Rules& rules);
 void before_kafka_7152(Rules& rules);
 void before_kafka_7164(Rules& rules);
 void before_kafka_7415(Rules& rules);
+void before_kafka_9839(Rules& rules);
 void before_kafka_15021(Rules& rules);  // the high watermark
 void before_kafka_15583(Rules& rules);
 

@@ -19,6 +19,7 @@ Profile newest() {
 }
 
 bool is_undone(const ReleaseChoice& choice, const Change& change) {
+  if (!change.broken_since.empty() && choice.release < release_of(change.broken_since).value()) return false;
   if (!has(choice.release, change)) return true;
   if (change.gate == Gate::feature && choice.feature_level) {
     const Release level = *choice.feature_level;

@@ -100,7 +100,10 @@ struct Rules {
   bool isr_admits_only_live = true;       // KIP-841, in the controller
   LostAnswer lost_alter_partition = LostAnswer::asked_again;
   bool asked_isr_change_is_pending = true;  // the high watermark waits for the larger ISR until there is an answer
-  bool known_replica_end_may_fall = true;   // a replica that lost records fetches at a lower offset than before
+  bool isr_change_waits_for_older = true;   // KAFKA-12686; false: the answer to an older change discards a newer one
+  bool isr_answer_moves_high_watermark = true;  // KAFKA-13091
+  bool diverged_fetches_are_ignored = true;     // KAFKA-13141: their offset is not the follower's log end
+  bool known_replica_end_may_fall = true;       // a replica that lost records fetches at a lower offset than before
 
   // --- leader epochs and truncation ---
   // none, fenced_leader_epoch or unknown_leader_epoch for a request that names a leader epoch (KIP-320): the first is
@@ -114,8 +117,9 @@ struct Rules {
   TruncationProtocol truncation = TruncationProtocol::fetch_answer;
   // The answer to OffsetsForLeaderEpoch (LeaderEpochFileCache.endOffsetFor)
   EpochEnd (*answer_epoch_end)(const Log&, LeaderEpoch);
-  bool truncates_for_same_leader = true;   // KAFKA-7164: in every new epoch, even if the leader is the same
-  bool new_leader_notes_its_epoch = true;  // KAFKA-7415: when it becomes leader, not with its first record
+  bool truncates_for_same_leader = true;       // KAFKA-7164: in every new epoch, even if the leader is the same
+  bool new_leader_notes_its_epoch = true;      // KAFKA-7415: when it becomes leader, not with its first record
+  bool late_epoch_answers_are_ignored = true;  // KAFKA-7786: answers to OffsetsForLeaderEpoch of an earlier epoch
   // The epoch with which a leader stamps what it appends
   LeaderEpoch (*stamped_epoch)(const Log&, LeaderEpoch own);
 
@@ -128,7 +132,8 @@ struct Rules {
   bool controller_channel_checks_api_versions = true;  // KAFKA-10674
   // Must a broker act on this LeaderAndIsr? (ReplicaManager.becomeLeaderOrFollower)
   bool (*is_new_leader_epoch)(LeaderEpoch requested, LeaderEpoch local);
-  bool skips_older_partition_epoch = true;  // KAFKA-13790: LeaderAndIsr with a smaller partition epoch than ours
+  bool skips_older_partition_epoch = true;       // KAFKA-13790: LeaderAndIsr with a smaller partition epoch than ours
+  bool deleted_replica_answers_requests = true;  // KAFKA-9198; false: waiting requests time out
   bool follower_fetches_from_new_leader = true;
   bool brokers_run_for_vacancy = true;  // when /controller is deleted
 
@@ -159,9 +164,12 @@ struct Rules {
   Replicas (*first_isr)(const Replicas& assignment, const Brokers& online);
   bool last_isr_member_stays = true;                 // an empty ISR would not say which replica has the data
   bool failover_removes_dead_replicas_first = true;  // before it elects (KafkaController.onControllerFailover)
-  bool broker_failure_elects = true;                 // KafkaController.onBrokerFailure
-  bool rebalance_elects_preferred = true;            // KafkaController.checkAndTriggerAutoLeaderRebalance
-  bool rebalances_while_reassigning = true;          // KAFKA-10149
+  bool failover_takes_replicas_offline = true;       // KAFKA-3143: the replicas on dead brokers leave their ISRs
+  bool stopping_leader_is_told = true;               // KAFKA-7482: of its successor, in a controlled shutdown
+  bool unclean_setting_elects = true;        // KAFKA-6835: when a topic's unclean.leader.election.enable is turned on
+  bool broker_failure_elects = true;         // KafkaController.onBrokerFailure
+  bool rebalance_elects_preferred = true;    // KafkaController.checkAndTriggerAutoLeaderRebalance
+  bool rebalances_while_reassigning = true;  // KAFKA-10149
   bool isr_notifications_are_deleted = true;
   // Can a reassignment be completed? (KafkaController.isReassignmentComplete)
   bool (*is_reassignment_complete)(const Replicas& target, const Replicas& isr);
@@ -193,6 +201,7 @@ struct Rules {
   bool consumers_validate_positions = true;      // KIP-320, the consumer's half
   bool consumers_check_fetch_offset = true;      // they ignore an answer if their position has moved since the fetch
   bool consumers_doubt_lagging_replicas = true;  // if a follower says out of range, they ask the leader
+  bool fetch_errors_renew_metadata = true;       // a consumer looks up the leader after a broker has refused its fetch
   bool members_rejoin_for_racks = true;          // KIP-881
   // The offset after the last record that a consumer may read from this replica
   Offset (*consumer_bound)(const Partition&, const Log&);

@@ -152,6 +152,7 @@ struct KraftRules {
   // A broker opens its logs as soon as it has read the metadata. False: only when it is registered and the controller
   // finds it caught up, so that one that is back within its old session waits for the end of it.
   bool publishes_before_registration = true;
+  bool stopping_broker_steps_down = true;  // KAFKA-14296: as soon as it reads that another broker leads
   DirectoryReports directory_reports = DirectoryReports::at_once;
   bool publishes_after_catch_up = true;       // MetadataLoader: the first publication waits for the high watermark
   bool loader_survives_leader_change = true;  // it keeps reading when another node leads the quorum
