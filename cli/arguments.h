@@ -46,12 +46,13 @@ struct StepArguments {
 
 // At most one of them is given.
 struct GoalArguments {
-  bool lost = false, unmet = false;
+  bool lost = false, duplicated = false, reordered = false, unmet = false;
   std::optional<model::Duration> silent, offline;
   std::string breaks;  // an invariant, or "any"
   std::string expect;  // an expectation in JSON, or the name of a fact
   int count() const {
-    return lost + unmet + silent.has_value() + offline.has_value() + !breaks.empty() + !expect.empty();
+    return lost + duplicated + reordered + unmet + silent.has_value() + offline.has_value() + !breaks.empty() +
+           !expect.empty();
   }
 };
 

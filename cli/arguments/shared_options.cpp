@@ -90,6 +90,8 @@ void add_one_run(Options& options, RunArguments& run) {
 void add_goal(Options& options, GoalArguments& goal) {
   Texts& texts = options.texts;
   options.add({"--lost", &goal.lost, "", "goal: acknowledged records are lost"});
+  options.add({"--duplicated", &goal.duplicated, "", "goal: a record is in the log twice"});
+  options.add({"--reordered", &goal.reordered, "", "goal: a producer's records are out of order in the log"});
   options.add({"--silent", &texts.silent, "TIME", "goal: a producer is still waiting TIME after the last fault"});
   options.add({"--offline", &texts.offline, "TIME", "goal: a partition has no leader for TIME"});
   options.add({"--breaks", &texts.breaks, "INVARIANT", "goal: this invariant is broken; without a name, any invariant"})

@@ -174,7 +174,9 @@ Wrong read_search_with(const std::vector<std::string>& known_formats, const Text
   if (auto wrong = read_length("--silent", texts.silent, search.goal.silent)) return wrong;
   if (auto wrong = read_length("--offline", texts.offline, search.goal.offline)) return wrong;
   if (texts.breaks) search.goal.breaks = texts.breaks->empty() ? "any" : *texts.breaks;
-  if (search.goal.count() > 1) return "one goal at a time: --lost, --silent, --offline, --breaks, --expect or --unmet";
+  if (search.goal.count() > 1) {
+    return "one goal at a time: --lost, --duplicated, --reordered, --silent, --offline, --breaks, --expect or --unmet";
+  }
   const std::vector<std::string> names = goal_invariants();
   const std::string& name = search.goal.breaks;
   if (!name.empty() && std::find(names.begin(), names.end(), name) == names.end()) {

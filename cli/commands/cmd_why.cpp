@@ -32,11 +32,13 @@ int refuse_question(const std::string& sentence) {
   return kUsage;
 }
 
-// What went wrong: a broken invariant, or records that were lost by design.
+// What went wrong: a broken invariant, or records that were lost, duplicated or reordered.
 std::string default_event(const sim::CausalRun& run) {
   const auto& invariants = run.outcome.invariants;
   const bool is_broken = std::any_of(invariants.begin(), invariants.end(), [](const auto& row) { return row.broken; });
-  return is_broken ? "violation" : run.outcome.losses.empty() ? "" : "record_lost";
+  if (is_broken) return "violation";
+  if (!run.outcome.losses.empty()) return "record_lost";
+  return run.outcome.misplaced.empty() ? "" : std::string(model::name_of(run.outcome.misplaced.front().fact));
 }
 
 int why_command(const WhyArguments& arguments) {

@@ -123,6 +123,10 @@ std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Pla
                   "--lost needs a producer that waits for acknowledgements; \"fencepost audit\" brings its own",
                   {.kind = Wanted::lost, .acks = acks});
   }
+  if (arguments.duplicated)
+    return unless(producers.empty(), "--duplicated needs a scenario with a producer", {.kind = Wanted::duplicated});
+  if (arguments.reordered)
+    return unless(producers.empty(), "--reordered needs a scenario with a producer", {.kind = Wanted::reordered});
   if (arguments.silent)
     return unless(producers.empty(), "--silent needs a scenario with a producer",
                   {.kind = Wanted::silent, .least = *arguments.silent});

@@ -46,7 +46,7 @@ void hand_over(Reader& reader, ConsumerPartition& partition, NodeId from, const 
 
 // FetchUtils.requestMetadataUpdate.
 void look_for_leader(Reader& reader, ConsumerPartition& partition, PartitionId id) {
-  reader.memory.metadata_needed = true;
+  if (reader.context.rules.fetch_errors_renew_metadata) reader.memory.metadata_needed = true;
   forget_preferred(reader, partition, id);
 }
 

@@ -192,6 +192,8 @@ constexpr std::array<FactRow, kFactKinds> kRows{{
     {"controller_race_lost", "A broker tried to become controller, but another broker created /controller first."},
     {"voters_changed", "The set of voters of the metadata quorum was committed."},
     {"voter_change_refused", "The leader of the metadata quorum refused to add or remove a voter."},
+    {"record_duplicated", "A leader committed records that were already in the committed log."},
+    {"record_reordered", "A leader committed records behind a record that their producer sent later."},
 }};
 
 }  // namespace

@@ -420,6 +420,27 @@ struct RecordLost {
   LossReason reason{};
   FIELDS(partition, producer, first_value, count, acks, reason);
 };
+// The leader has committed records that the partition has committed before. The observer names the leader as the
+// teller.
+struct RecordDuplicated {
+  PartitionId partition{};
+  NodeId producer = kNoNode;
+  std::int32_t first_value = 0;
+  std::int32_t count = 0;
+  Offset offset = 0;        // of this copy of the first record
+  Offset first_offset = 0;  // of its earlier copy
+  FIELDS(partition, producer, first_value, count, offset, first_offset);
+};
+// The leader has committed records for the first time, but behind a record that their producer sent later.
+struct RecordReordered {
+  PartitionId partition{};
+  NodeId producer = kNoNode;
+  std::int32_t first_value = 0;
+  std::int32_t count = 0;
+  Offset offset = 0;             // of the first record
+  std::int32_t after_value = 0;  // the producer's latest record that stands before it
+  FIELDS(partition, producer, first_value, count, offset, after_value);
+};
 // An invariant of the protocol is broken. Told once for each invariant, at the first place where it shows.
 struct InvariantViolated {
   InvariantId invariant{};
@@ -440,7 +461,8 @@ using Fact = OneOf<std::variant<
     AssignmentChanged, ReassignmentRefused, ReplicaDeleted, LeaderChange, BrokerChanged, ElrChanged, QuorumRoleChanged,
     VoteAnswered, MetadataAppended, MetadataTruncated, MetadataHighWatermarkMoved, MetadataSnapshot, MetadataLogLost,
     QuorumFailed, RegistrationRefused, ConsumerStarted, FetchesFrom, ReadReplicaPreferred, RecordsConsumed,
-    PositionReset, ConsumerFailed, LatestOffsetAnswered, ControllerRaceLost, VotersChanged, VoterChangeRefused>>;
+    PositionReset, ConsumerFailed, LatestOffsetAnswered, ControllerRaceLost, VotersChanged, VoterChangeRefused,
+    RecordDuplicated, RecordReordered>>;
 extern template class OneOf<Fact::Alternatives>;
 
 // The same as visit_some, for the facts that come with each write.

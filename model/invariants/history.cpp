@@ -448,7 +448,9 @@ struct Fold {
 [[gnu::noinline]] void observe(History& history, const View& view, const Told& told, std::vector<RecordLost>& lost) {
   history.excuse_ended = false;
   if (!history.quorum.members.empty()) observe_quorum(history.quorum, view, told);
-  if (!history.readers.progress.empty()) observe(history.readers, view.config, told.teller, told.fact);
+  if (!history.readers.progress.empty()) {
+    observe(history.readers, view.config, history.writes.moment.now, told.teller, told.fact);
+  }
   Fold fold{history, view, told.teller, lost};
   if (!visit_write_fact(fold, told.fact)) std::visit(fold, told.fact);
   observe(history.writes, view, told);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <limits>
+#include <variant>
 #include <vector>
 
 #include "model/base/small_vec.h"
@@ -101,6 +102,12 @@ struct AnsweredBlindly {
   LossReason why{};
 };
 
+// Records that a leader has committed twice or out of order.
+struct Misplaced {
+  NodeId leader{};
+  std::variant<RecordDuplicated, RecordReordered> fact;
+};
+
 struct PartitionHistory {
   // As ZooKeeper or the metadata log has it.
   bool created = false;
@@ -158,6 +165,9 @@ struct PartitionHistory {
   std::vector<AcknowledgedRange> refused;
   // By producer: the end of the highest values that are committed.
   std::vector<std::int32_t> committed_values;
+  // The offsets of the committed batches that began below that end, ascending.
+  std::vector<Offset> late_batches;
+  std::vector<Misplaced> misplaced;             // until the judge takes them
   std::vector<AcknowledgedRange> acknowledged;  // in the order of acknowledgement, without those of acks=0
 
   SparseVec<ReplicaHistory, 8> replicas;  // by NodeId

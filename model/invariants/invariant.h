@@ -32,6 +32,9 @@ constexpr FactSet facts_of() {
   return ((FactSet{1} << kFactIndex<F>) | ... | FactSet{0});
 }
 
+// The facts that no node tells: the judge finds them.
+inline constexpr FactSet kFindings = facts_of<RecordLost, RecordDuplicated, RecordReordered, InvariantViolated>();
+
 // Where an invariant is broken, and by what. `what` is a sentence for people that leaves out the place: "b2 leads in
 // epoch 3, and so does b1".
 struct Breach {

@@ -143,6 +143,13 @@ void Judge::judge_partition(RowSet rows, PartitionId p) {
 }
 
 [[gnu::flatten]] void Judge::on_step_over() {
+  for (const PartitionId p : due_partitions_) {
+    std::vector<Misplaced>& found = history_.partitions[index(p)].misplaced;
+    if (found.empty()) [[likely]]
+      continue;
+    misplaced_.insert(misplaced_.end(), found.begin(), found.end());
+    found.clear();
+  }
   const RowSet rows = std::exchange(due_, 0) & unbroken_;
   if (rows != 0) {
     for (const PartitionId p : due_partitions_) judge_partition(rows, p);
@@ -195,5 +202,6 @@ void Judge::conclude(Duration quiet) {
 
 std::vector<InvariantId> Judge::take_broken() { return std::exchange(broken_, {}); }
 std::vector<RecordLost> Judge::take_lost() { return std::exchange(lost_, {}); }
+std::vector<Misplaced> Judge::take_misplaced() { return std::exchange(misplaced_, {}); }
 
 }  // namespace model

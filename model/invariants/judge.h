@@ -52,7 +52,9 @@ class Judge {
   std::vector<InvariantId> take_broken();
   // Acknowledged records found missing since the last call.
   std::vector<RecordLost> take_lost();
-  bool has_news() const { return !broken_.empty() || !lost_.empty(); }
+  // Records committed twice or out of order since the last call.
+  std::vector<Misplaced> take_misplaced();
+  bool has_news() const { return !broken_.empty() || !lost_.empty() || !misplaced_.empty(); }
 
   const std::vector<RowVerdict>& verdicts() const { return verdicts_; }  // by InvariantId
   const History& history() const { return history_; }
@@ -73,6 +75,7 @@ class Judge {
   std::vector<RowVerdict> verdicts_;
   std::vector<InvariantId> broken_;
   std::vector<RecordLost> lost_;
+  std::vector<Misplaced> misplaced_;
   Breach breach_;  // the predicate that is asked fills it in; its text counts only if that returns false
   bool counting_ = false;
   RowSet unbroken_;                          // invariants that still hold: the others are judged no more

@@ -42,6 +42,21 @@ bool is_seen_as_it_is(const View& view, NodeId id) {
 
 }  // namespace
 
+Duration standstill_of(const View& view, std::size_t consumer, PartitionId p) {
+  const NodeId id = node_id(view.config.first_consumer() + consumer);
+  const ConsumerMemory& memory = std::get<Consumer>(view.nodes[static_cast<std::size_t>(id)]).memory;
+  const PartitionConfig& partition = view.config.partitions[index(p)];
+  const NodeId leader = current_leader(view, p);
+  if (partition.topic != view.config.consumers[consumer].topic || !memory.joined || memory.failed ||
+      leader == kNoNode) {
+    return {};
+  }
+  const auto number = static_cast<std::size_t>(partition.number);
+  const Offset position = number < memory.partitions.size() ? memory.partitions[number].position : kUnknownOffset;
+  if (std::max<Offset>(position, 0) >= leader_at(view, p, leader)->high_watermark) return {};
+  return {view.history.writes.moment.now.us - progress_of(view.history.readers, view.config, id, p).waiting_since.us};
+}
+
 bool is_at_work(const View& view) {
   for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
     if (!is_seen_as_it_is(view, node_id(id))) return false;
@@ -51,6 +66,11 @@ bool is_at_work(const View& view) {
     const Duration usual = view.config.producers[i].linger + seconds(1);
     const auto is_young = [&](const ProducerBatch& batch) { return !clock.has_elapsed(batch.created, usual); };
     if (!all_open_batches(view, i, is_young)) return false;
+  }
+  for (std::size_t i = 0; i < view.config.consumers.size(); ++i) {
+    for (std::size_t p = 0; p < view.config.partitions.size(); ++p) {
+      if (standstill_of(view, i, partition_id(p)) > view.config.consumers[i].fetch_max_wait + seconds(1)) return false;
+    }
   }
   return can_be_controlled(view);
 }

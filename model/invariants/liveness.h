@@ -63,8 +63,13 @@ bool all_open_batches(const View& view, std::size_t producer, const Visit& visit
   return true;
 }
 
+// For how long the consumer with that index has been behind the leader's high watermark without moving. It is 0 for a
+// consumer that does not read the partition now, and for a partition without a leader.
+Duration standstill_of(const View& view, std::size_t consumer, PartitionId p);
+
 // Liveness invariants ask nothing of a broker that is starting, and little of a write that is slow. This does: there is
-// a controller, each broker runs and is registered or is down and known to be, and no record has waited for a second.
+// a controller, each broker runs and is registered or is down and known to be, and no record has waited for a second
+// to be acknowledged or read.
 bool is_at_work(const View& view);
 
 // The longest value that a broker has for the setting.

@@ -88,9 +88,17 @@ Offset first_difference(std::span<const Batch> known, const Batch& given) {
   return given.end();
 }
 
-void observe(ReaderHistory& history, const ClusterConfig& config, NodeId teller, const Fact& fact) {
+void observe(ReaderHistory& history, const ClusterConfig& config, Instant now, NodeId teller, const Fact& fact) {
+  if (const auto* moved = std::get_if<HighWatermarkMoved>(&fact); moved != nullptr && moved->as_leader) {
+    for (std::size_t i = index(moved->partition); i < history.progress.size(); i += history.partitions) {
+      if (history.progress[i].next >= moved->from) history.progress[i].waiting_since = now;
+    }
+  }
+  for (std::size_t p = 0; std::holds_alternative<ConsumerStarted>(fact) && p < history.partitions; ++p) {
+    progress_of(history, config, teller, partition_id(p)).waiting_since = now;
+  }
   if (const auto* reset = std::get_if<PositionReset>(&fact)) {
-    progress_of(history, config, teller, reset->partition).next = reset->to;
+    progress_of(history, config, teller, reset->partition) = {reset->to, now};
   }
   if (const auto* answered = std::get_if<LatestOffsetAnswered>(&fact)) {
     Offset& end = history.shown_end[index(answered->partition)];
@@ -99,7 +107,7 @@ void observe(ReaderHistory& history, const ClusterConfig& config, NodeId teller,
   const auto* consumed = std::get_if<RecordsConsumed>(&fact);
   if (consumed == nullptr) return;
   const Batch batch = batch_of(*consumed);
-  progress_of(history, config, teller, consumed->partition).next = batch.end();
+  progress_of(history, config, teller, consumed->partition) = {batch.end(), now};
   Offset& end = history.shown_end[index(consumed->partition)];
   end = std::max(end, batch.end());
   note_shown(history.shown[index(consumed->partition)], batch);

@@ -9,6 +9,7 @@
 #include "model/data/log.h"
 #include "model/facts/facts.h"
 #include "model/ids.h"
+#include "model/time.h"
 
 namespace model {
 
@@ -17,6 +18,8 @@ struct Told;
 // One consumer's way through one partition.
 struct ReaderProgress {
   Offset next = kUnknownOffset;  // the offset that must come next; kUnknownOffset: the consumer has no position yet
+  // When the consumer started, last moved, or was last level with the leader's high watermark.
+  Instant waiting_since;
 };
 
 struct ReaderHistory {
@@ -28,7 +31,7 @@ struct ReaderHistory {
 
 ReaderHistory make_reader_history(const ClusterConfig& config);
 // The cluster must have a consumer.
-void observe(ReaderHistory& history, const ClusterConfig& config, NodeId teller, const Fact& fact);
+void observe(ReaderHistory& history, const ClusterConfig& config, Instant now, NodeId teller, const Fact& fact);
 
 ReaderProgress& progress_of(ReaderHistory& history, const ClusterConfig& config, NodeId consumer, PartitionId p);
 const ReaderProgress& progress_of(const ReaderHistory& history, const ClusterConfig& config, NodeId consumer,

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "model/invariants/liveness.h"
 #include "model/invariants/rows.h"
 
 namespace model {
@@ -192,6 +193,52 @@ bool epoch_is_young(const View& view, const Told& told) {
   return history_of(view, answered.partition).stored.leader_epoch > 0;
 }
 
+// A fetch waits for fetch.max.wait.ms, and a follower that serves it learns the high watermark one fetch late. After an
+// election the consumer asks for metadata and validates its position, each after a back-off. The rest is for networks
+// and disks that are slow but work.
+Duration read_time(const ClusterConfig& config, const ConsumerConfig& consumer) {
+  return consumer.group_join + consumer.fetch_max_wait * 2 + consumer.retry_backoff_max * 2 +
+         longest(config, &BrokerSettings::replica_fetch_wait_max) + seconds(3);
+}
+Duration longest_read_time(const ClusterConfig& config) {
+  Duration most;
+  for (const ConsumerConfig& consumer : config.consumers) most = std::max(most, read_time(config, consumer));
+  return most;
+}
+// A fetch that a fault has left without an answer ends after the consumer's request.timeout.ms.
+Duration read_time_after_faults(const ClusterConfig& config) {
+  Duration most;
+  for (const ConsumerConfig& consumer : config.consumers) most = std::max(most, consumer.request_timeout);
+  return std::max(isr_time(config), most) + longest_read_time(config);
+}
+
+bool consumers_make_progress(const View& view, PartitionId p, Breach& breach) {
+  for (std::size_t i = 0; i < view.config.consumers.size(); ++i) {
+    const ConsumerConfig& consumer = view.config.consumers[i];
+    const NodeId id = node_id(view.config.first_consumer() + i);
+    const Duration stands = standstill_of(view, i, p);
+    // A member of a group also needs its coordinator, which is no matter of this partition.
+    if (stands <= read_time(view.config, consumer) || consumer.group_offsets) continue;
+    if (is_kept_back(view, p) || knows_only_the_dead(view, id)) continue;
+    const NodeId leader = current_leader(view, p);
+    breach.broker = id;
+    breach.what = name_of(view, id) + " has read nothing for " + std::to_string(stands.us / 1'000'000) +
+                  " s, although " + name_of(view, leader) + " has committed up to offset " +
+                  offset_text(leader_at(view, p, leader)->high_watermark);
+    return false;
+  }
+  return true;
+}
+
+bool has_something_to_read(const View& view) {
+  if (!copies_at_once(view)) return false;
+  for (std::size_t p = 0; p < view.config.partitions.size(); ++p) {
+    const auto reads_it = [&](const ConsumerConfig& one) { return one.topic == view.config.partitions[p].topic; };
+    if (view.history.partitions[p].committed.end() > 0 && has_any(view.config.consumers, reads_it)) return true;
+  }
+  return false;
+}
+
 const std::array kConsumersRows{
     Invariant{
         .name = "committed-reads",
@@ -241,6 +288,17 @@ const std::array kConsumersRows{
         .occurs = epoch_is_young,
         .allows = latest_offset_is_kept,
         .broken_by = "latest-offset-of-new-leader",
+    },
+    Invariant{
+        .name = "reads-progress",
+        .statement = "A consumer that is behind the leader's high watermark reads more within seconds.",
+        .precondition = "a consumer's topic has committed records, and the faults have been over for long enough",
+        .kind = InvariantKind::liveness,
+        .holds = consumers_make_progress,
+        .settles = read_time_after_faults,
+        .settles_without_fault = longest_read_time,
+        .was_tested = has_something_to_read,
+        .broken_by = "consumer-keeps-old-leader",
     },
 };
 

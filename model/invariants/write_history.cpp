@@ -120,8 +120,10 @@ bool is_kept_back(const View& view, PartitionId p) {
   return is_stuck(view, p) || waits_for_the_dead(view, p) || has_forgotten_leader(view, p);
 }
 
-bool knows_only_the_dead(const View& view, NodeId producer) {
-  const Brokers& known = std::get<Producer>(view.nodes[static_cast<std::size_t>(producer)]).memory.brokers;
+bool knows_only_the_dead(const View& view, NodeId client) {
+  const Node& node = view.nodes[static_cast<std::size_t>(client)];
+  const Brokers& known = view.config.is_producer(client) ? std::get<Producer>(node).memory.brokers
+                                                         : std::get<Consumer>(node).memory.brokers;
   return !view.rules.clients_bootstrap_anew && !known.empty() &&
          std::none_of(known.begin(), known.end(), [&](NodeId broker) { return is_alive(view, broker); });
 }

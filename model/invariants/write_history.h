@@ -60,9 +60,9 @@ void observe(WriteHistory& history, const View& view, const Told& told);
 Duration answer_time(const ClusterConfig& config, const ProducerConfig& producer);
 // Whether a known gap of Kafka may delay the partition's records without end.
 bool is_kept_back(const View& view, PartitionId p);
-// Every broker in the producer's metadata is down, and before KIP-899 it asks no others. It writes again when one of
-// them comes back.
-bool knows_only_the_dead(const View& view, NodeId producer);
+// Every broker in the client's metadata is down, and before KIP-899 it asks no others. It continues when one of them
+// comes back.
+bool knows_only_the_dead(const View& view, NodeId client);
 // Whether no fault since then can have delayed a record of the partition.
 bool is_undisturbed(const WriteHistory& history, PartitionId p, Instant since);
 std::size_t index_of_producer(const ClusterConfig& config, NodeId producer);

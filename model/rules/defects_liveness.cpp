@@ -28,6 +28,9 @@ constexpr std::array kLivenessDefects{
              rules.requests_time_out = false;
              rules.deliveries_time_out = false;
            }},
+    Defect{"consumer-keeps-old-leader", Modes::both,
+           "A consumer does not look up the new leader when the old leader refuses its fetch.",
+           [](Rules& rules) { rules.fetch_errors_renew_metadata = false; }},
     Defect{"no-preferred-election", Modes::zookeeper, "The rebalance finds which leaders should move, and moves none.",
            [](Rules& rules) { rules.rebalance_elects_preferred = false; }},
     Defect{"reassignment-not-resumed", Modes::zookeeper,

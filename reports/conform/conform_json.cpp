@@ -223,6 +223,8 @@ struct FactWriter {
   void operator()(const model::RecordsAcknowledged&) const {}
   void operator()(const model::RecordsFailed&) const {}
   void operator()(const model::RecordLost&) const {}
+  void operator()(const model::RecordDuplicated&) const {}
+  void operator()(const model::RecordReordered&) const {}
   void operator()(const model::ControlRequestApplied&) const {}
   void operator()(const model::AcksAllAnswered&) const {}
   void operator()(const model::LogLost&) const {}

@@ -70,6 +70,8 @@ std::string text_of_producer(const sim::Plan& plan, const sim::Outcome& outcome,
   const sim::ProducerFigures& figures = outcome.producers[i];
   std::string text = producer.name + ": ";
   text += producer.acks == model::Acks::none ? unanswered_text(figures) : answered_text(producer, figures);
+  if (figures.duplicated > 0) text += fmt::format(", {} duplicated", number(figures.duplicated));
+  if (figures.reordered > 0) text += fmt::format(", {} out of order", number(figures.reordered));
   if (figures.blocked > 0) text += fmt::format(", {} held up by a full buffer.memory", number(figures.blocked));
   // These records were not due yet when the run ended.
   const std::int64_t rest = producer.count - figures.sent - figures.blocked;
@@ -211,6 +213,8 @@ void write_clients(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
     json.member("open", figures.open);
     json.member("in_log", figures.in_log);
     json.member("lost", figures.lost);
+    json.member("duplicated", figures.duplicated);
+    json.member("reordered", figures.reordered);
     write_way(json, figures, figures.acknowledged > 0, plan.place_of(producer_node(plan.config, i)));
     write_silence(json, plan, outcome, figures.silence);
     json.member("blocked", figures.blocked);

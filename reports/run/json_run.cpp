@@ -102,8 +102,8 @@ void write_facts(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& ou
   json.begin_array();
   for (const sim::RecordedFact& told : outcome.facts) {
     const model::PartitionId* partition = is_large ? model::partition_of(told.fact) : nullptr;
-    const bool is_loss = std::holds_alternative<model::RecordLost>(told.fact);
-    if (partition == nullptr || is_loss || is_told[model::index(*partition)]) write_fact(json, told, plan.config);
+    const bool is_finding = model::contains(model::kFindings, told.fact.index());
+    if (partition == nullptr || is_finding || is_told[model::index(*partition)]) write_fact(json, told, plan.config);
   }
   json.end_array();
 }

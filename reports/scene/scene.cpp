@@ -67,9 +67,8 @@ Scene::Scene(const sim::Plan& plan, const sim::CausalRun& run, const std::vector
       film_(plan.config.node_count(), boards_.last() + 1) {
   partitions_.reserve(boards_.last());
   for (const model::PartitionId partition : boards_.partitions()) partitions_.emplace_back(plan.config, partition);
-  constexpr model::FactSet kFindings = model::facts_of<model::RecordLost, model::InvariantViolated>();
   for (std::size_t i = 0; i < run.outcome.facts.size(); ++i) {
-    if (model::contains(kFindings, run.outcome.facts[i].fact.index())) findings_.push_back(i);
+    if (model::contains(model::kFindings, run.outcome.facts[i].fact.index())) findings_.push_back(i);
   }
 }
 

@@ -47,6 +47,13 @@ void write_discovery(JsonWriter& json, const sim::Discovery& found, const std::s
   json.end_object();
 }
 
+// What `why` can be asked about the finding. Empty: nothing.
+std::string event_to_explain(const sim::Discovery& found) {
+  if (found.cause == "record_duplicated" || found.cause == "record_reordered") return found.cause;
+  if (!found.is_unsafe) return "";
+  return found.broken.empty() ? "record_lost" : found.cause;
+}
+
 }  // namespace
 
 std::string goal_words(const sim::Goal& goal) {
@@ -60,6 +67,10 @@ std::string goal_words(const sim::Goal& goal) {
       return "leaves a producer without an acknowledgement for " + short_seconds(goal.least) + " after the last fault";
     case sim::Goal::Kind::offline:
       return "leaves a partition without a leader for " + short_seconds(goal.least);
+    case sim::Goal::Kind::duplicated:
+      return "commits a record twice";
+    case sim::Goal::Kind::reordered:
+      return "commits records out of order";
     case sim::Goal::Kind::met:
       return "meets the expectation";
     case sim::Goal::Kind::unmet:
@@ -84,9 +95,9 @@ std::string text_of_search(const sim::SearchRecord& record,
                         counted(found.faults_before, "fault"));
     text += found.times > 1 ? "; " + counted(found.times, "run") + " have this cause.\n" : ".\n";
     text += "again: " + call("run", found.file) + "\n";
-    if (found.is_unsafe)
-      text += "why: " + call("why", found.file) + " " + (found.broken.empty() ? "record_lost" : one_line(found.cause)) +
-              "\n";
+    if (const std::string event = event_to_explain(found); !event.empty()) {
+      text += "why: " + call("why", found.file) + " " + one_line(event) + "\n";
+    }
     text += "\n";
   }
   const std::string tried =

@@ -33,6 +33,12 @@ struct SilenceStory {
   std::int64_t times = 0;
 };
 
+// A line that counts records, while more may be added to it.
+struct GrowingLine {
+  std::optional<std::size_t> line;
+  sim::Time last;
+  std::int64_t records = 0;
+};
 struct ProducerStory {
   std::optional<sim::Time> started;
   std::optional<sim::Time> heard;  // started, or last acknowledged
@@ -41,9 +47,10 @@ struct ProducerStory {
   // The line about failures that is still growing.
   std::optional<std::size_t> failure_line;
   model::ErrorCode error = model::ErrorCode::none;
-  bool outcome_unknown = false;
   sim::Time failure_last;
   std::int64_t failures = 0;
+  std::int64_t maybe_appended = 0;  // of those failures
+  GrowingLine duplicated, reordered;
 };
 
 struct ReadingStory {                     // of one partition
@@ -175,6 +182,8 @@ class Narrator {
   void operator()(const model::RecordsAcknowledged&);
   void operator()(const model::RecordsFailed&);
   void operator()(const model::RecordLost&);
+  void operator()(const model::RecordDuplicated&);
+  void operator()(const model::RecordReordered&);
   void operator()(const model::LogLost&);
   void operator()(const model::LeaderUnavailable&);
   void operator()(const model::InvariantViolated&);
@@ -250,6 +259,9 @@ class Narrator {
     story_.tell(
         {.at = now_->at, .who = std::move(who), .what = std::move(what), .ink = ink, .plain = std::move(plain)});
   }
+  // Adds records of the producer to a line such as "commits 3 records of p1 out of order", or begins that line.
+  void count_misplaced(GrowingLine& growing, model::NodeId producer, std::int32_t count, std::string_view how,
+                       const Wording& plain);
   // A line whose terse form is changed later; its place in the story.
   std::size_t say_for_now(std::string what, Wording plain, Ink ink = Ink::plain) {
     tell({.what = std::move(what), .ink = ink, .is_alone = true, .plain = std::move(plain)});

@@ -83,8 +83,8 @@ void Narrator::operator()(const model::RecordsAcknowledged& f) {
 
 void Narrator::operator()(const model::RecordsFailed& f) {
   ProducerStory& producer = producers_[producer_index(config_, now_->node)];
-  const bool continues = producer.failure_line && producer.error == f.error &&
-                         producer.outcome_unknown == f.outcome_unknown && now_->at - producer.failure_last <= kSilence;
+  const bool continues =
+      producer.failure_line && producer.error == f.error && now_->at - producer.failure_last <= kSilence;
   if (!continues) {
     producer.failure_line =
         say_for_now("",
@@ -92,16 +92,53 @@ void Narrator::operator()(const model::RecordsFailed& f) {
                      fmt::format("The producer *<who> gives up on records*, because {}.", error_words(f.error)),
                      f.outcome_unknown ? "They may be in the log all the same." : ""},
                     Ink::red);
-    producer.failures = 0;
+    producer.failures = producer.maybe_appended = 0;
   }
   producer.failures += f.count;
   producer.error = f.error;
-  producer.outcome_unknown = f.outcome_unknown;
+  if (f.outcome_unknown) producer.maybe_appended += f.count;
   producer.failure_last = now_->at;
   Draft& line = story_.at(*producer.failure_line);
   line.what = fmt::format("gives up on {}: {}", counted(producer.failures, "record"), model::name_of(f.error));
   if (now_->at > line.at) line.what += ", until " + seconds_text(now_->at.us);
-  if (f.outcome_unknown) line.what += " (may have been appended)";
+  if (producer.maybe_appended == 0) return;
+  const bool are_all = producer.maybe_appended == producer.failures;
+  line.what += fmt::format(" ({}may have been appended)",
+                           are_all ? "" : grouped(static_cast<std::uint64_t>(producer.maybe_appended)) + " of them ");
+}
+
+void Narrator::count_misplaced(GrowingLine& growing, model::NodeId producer, std::int32_t count, std::string_view how,
+                               const Wording& plain) {
+  constexpr model::Duration kSameEpisode = model::seconds(10);
+  if (!growing.line || now_->at - growing.last > kSameEpisode || story_.at(*growing.line).who != name(now_->node)) {
+    growing = {say_for_now("", plain, Ink::yellow), {}, 0};
+  }
+  growing.records += count;
+  growing.last = now_->at;
+  Draft& line = story_.at(*growing.line);
+  line.what = fmt::format("commits {} of {} {}", counted(growing.records, "record"), name(producer), how);
+  if (now_->at > line.at) line.what += ", until " + seconds_text(now_->at.us);
+  if (!config_.producer(producer).enable_idempotence) line.why = name(producer) + " is not idempotent";
+}
+
+void Narrator::operator()(const model::RecordDuplicated& f) {
+  const std::string sentence =
+      fmt::format("*A record from {} is now in the log twice*, at offsets {} and {}.", name(f.producer),
+                  grouped(static_cast<std::uint64_t>(f.first_offset)), grouped(static_cast<std::uint64_t>(f.offset)));
+  const bool is_idempotent = config_.producer(f.producer).enable_idempotence;
+  count_misplaced(producers_[producer_index(config_, f.producer)].duplicated, f.producer, f.count, "a second time",
+                  {"a record is duplicated", sentence,
+                   is_idempotent ? "" : "Without idempotence, the leader cannot recognise a retry."});
+}
+
+void Narrator::operator()(const model::RecordReordered& f) {
+  const std::string sentence =
+      fmt::format("*A record from {} is out of order*: at offset {} it follows a record that was sent later.",
+                  name(f.producer), grouped(static_cast<std::uint64_t>(f.offset)));
+  const bool is_idempotent = config_.producer(f.producer).enable_idempotence;
+  count_misplaced(producers_[producer_index(config_, f.producer)].reordered, f.producer, f.count, "out of order",
+                  {"a record is out of order", sentence,
+                   is_idempotent ? "" : "Without idempotence, a later batch can overtake a retry."});
 }
 
 // --- consumers -----------------------------------------------------------------------------------

@@ -134,8 +134,10 @@ std::size_t Story::place(Draft draft) {
     told.differs = side;
     add_to_plain(told, draft, cast_of(draft));
     if (side == Side::who) told.others.push_back(draft.who);
-    if (side == Side::subject)
+    if (side == Side::subject) {
       told.draft.subjects.insert(told.draft.subjects.end(), draft.subjects.begin(), draft.subjects.end());
+      ++told.subject_groups;
+    }
     if (side == Side::node) add_new(told.draft.nodes, draft.nodes);
     told.last = draft.at;
     told.facts.insert(told.facts.end(), facts_.begin(), facts_.end());
@@ -150,7 +152,7 @@ std::size_t Story::place(Draft draft) {
   if (draft.who == kAct) since_act_ = line + 1;  // what it was repeated for may be what an operator did
   const sim::Time at = draft.at;
   Cast cast = cast_of(draft);
-  told_.push_back({std::move(draft), {}, Side::none, 1, at, facts_, false, std::move(cast)});
+  told_.push_back({std::move(draft), {}, Side::none, 1, at, facts_, 1, false, std::move(cast)});
   return line;
 }
 
@@ -182,7 +184,7 @@ void Story::add(Told& to, const Told& more) {
   std::erase(tellers, to.draft.who);
   add_new(to.others, tellers);
   if (to.draft.why != more.draft.why) to.draft.why.clear();
-  to.draft.records += more.draft.records;
+  to.draft.records += more.draft.records * more.subject_groups;
   to.times = std::max(to.times, more.times);
   to.last = std::max(to.last, more.last);
   to.facts.insert(to.facts.end(), more.facts.begin(), more.facts.end());
@@ -210,6 +212,7 @@ std::vector<Story::Told> Story::gathered() const {
     if (group.size() == 1 || (group.size() <= kLinesAlike && partitions <= kNamesShown)) continue;
     Told& all = lines[group.front()];
     all.draft.what = all.draft.alike;
+    all.draft.records *= all.subject_groups;
     all.is_sum = true;
     for (std::size_t i = 1; i < group.size(); ++i) {
       add(all, told_[group[i]]);

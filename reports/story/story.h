@@ -68,8 +68,9 @@ class Story {
     std::int64_t times = 1;
     sim::Time last;
     std::vector<std::size_t> facts;
-    bool is_sum = false;  // of lines that differ in details
-    Cast cast;            // of the plain form
+    std::int64_t subject_groups = 1;  // how many drafts with other partitions, each with `draft.records`, it tells
+    bool is_sum = false;              // of lines that differ in details
+    Cast cast;                        // of the plain form
   };
   struct Repeated {
     std::size_t line = 0;

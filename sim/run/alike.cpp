@@ -27,8 +27,7 @@ std::vector<Course> courses_of(const Plan& plan, const Outcome& outcome) {
       if (!course.alone.changed) course.alone.changed = told.at;
       course.changes.add(course.leader == model::kNoNode ? 0 : course.leader == before ? 1 : 2);
       course.changes.add(changed->state.isr.size());
-    } else if (std::holds_alternative<model::RecordLost>(told.fact) ||
-               std::holds_alternative<model::InvariantViolated>(told.fact)) {
+    } else if (model::contains(model::kFindings, told.fact.index())) {
       if (const model::PartitionId* p = model::partition_of(told.fact))
         courses[model::index(*p)].alone.is_harmed = true;
     }

@@ -32,6 +32,8 @@ struct ProducerFigures {
   Silence silence;                      // the longest time without an acknowledgement, while it lived and had records
   std::int64_t blocked = 0;             // were due when the run ended, and send() had not taken them
   std::vector<PartitionWrites> partitions{};  // ascending; only of a producer with keys
+  std::int64_t duplicated = 0;                // committed copies of records that were committed before
+  std::int64_t reordered = 0;                 // records committed behind a later record of the same partition
   bool operator==(const ProducerFigures&) const = default;
 };
 

@@ -75,6 +75,12 @@ void ClientTallier::on_fact(Time at, model::NodeId node, const model::Fact& fact
   if (const auto* lost = std::get_if<model::RecordLost>(&fact)) {
     sending(lost->producer).figures.lost += lost->count;
   }
+  if (const auto* twice = std::get_if<model::RecordDuplicated>(&fact)) {
+    sending(twice->producer).figures.duplicated += twice->count;
+  }
+  if (const auto* late = std::get_if<model::RecordReordered>(&fact)) {
+    sending(late->producer).figures.reordered += late->count;
+  }
 }
 
 void ClientTallier::told(Time at, model::NodeId node, const model::RecordsAcknowledged& fact) {

@@ -18,7 +18,7 @@ constexpr model::FactSet kOfTheCluster =
 constexpr model::FactSet kOfClients =
     model::facts_of<model::RecordsConsumed, model::RecordsAcknowledged, model::HighWatermarkMoved, model::BecameLeader,
                     model::PositionReset, model::RecordsFailed, model::ConsumerStarted, model::ProducerStarted,
-                    model::ConsumerFailed, model::RecordLost>();
+                    model::ConsumerFailed, model::RecordLost, model::RecordDuplicated, model::RecordReordered>();
 
 }  // namespace
 

@@ -206,6 +206,11 @@ void Recorder::take_news(Time at) {
     outcome_.losses.push_back({at, leader, lost});
     take(at, leader, lost);
   }
+  for (const model::Misplaced& found : judge_->take_misplaced()) {
+    const model::Fact fact = std::visit([](const auto& held) { return model::Fact(held); }, found.fact);
+    outcome_.misplaced.push_back({at, found.leader, fact});
+    take(at, found.leader, fact);
+  }
   for (const model::InvariantId id : judge_->take_broken()) {
     const model::Breach& breach = judge_->verdicts()[static_cast<std::size_t>(id)].breach;
     InvariantResult& result = outcome_.invariants[static_cast<std::size_t>(id)];

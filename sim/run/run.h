@@ -56,8 +56,9 @@ struct Outcome {
   std::vector<RecordedFault> faults;
   std::vector<ExpectationResult> expectations;  // by Plan::expectations
   std::vector<InvariantResult> invariants;
-  std::vector<RecordedFact> losses;  // record_lost facts, by design or not
-  // Each of them is one that an expectation {"fact": "record_lost", ...} names.
+  std::vector<RecordedFact> losses;     // record_lost facts, by design or not
+  std::vector<RecordedFact> misplaced;  // record_duplicated and record_reordered facts
+  // Each loss is one that an expectation {"fact": "record_lost", ...} names.
   bool losses_are_expected = false;
   // If facts or figures were asked for, has_figures:
   bool has_figures = false;

@@ -46,6 +46,19 @@ std::optional<Reached> first_loss(const Goal& goal, const Plan& plan, const Outc
   return std::nullopt;
 }
 
+template <typename Misplaced>
+std::optional<Reached> first_misplaced(const Plan& plan, const Outcome& outcome, const std::string& how) {
+  for (const RecordedFact& told : outcome.misplaced) {
+    const auto* found = std::get_if<Misplaced>(&told.fact);
+    if (found == nullptr) continue;
+    const model::ClusterConfig& config = plan.config;
+    return Reached{std::string(model::name_of(told.fact)),
+                   config.name_of(found->partition) + " has a record of " + config.name_of(found->producer) + how,
+                   told.at};
+  }
+  return std::nullopt;
+}
+
 // When the last of the faults ended that began before `end`. A fault that nothing undoes counts as its moment.
 Time end_of_faults(const Plan& plan, const Outcome& outcome, Time end) {
   Time last;
@@ -111,6 +124,9 @@ RunOptions options_for(const Goal& goal) {
 std::optional<Reached> reached_by(const Goal& goal, const Plan& plan, const Outcome& outcome) {
   if (goal.kind == Goal::Kind::breaks) return first_breach(goal, outcome);
   if (goal.kind == Goal::Kind::lost) return first_loss(goal, plan, outcome);
+  if (goal.kind == Goal::Kind::duplicated) return first_misplaced<model::RecordDuplicated>(plan, outcome, " twice");
+  if (goal.kind == Goal::Kind::reordered)
+    return first_misplaced<model::RecordReordered>(plan, outcome, " out of order");
   return goal.is_about_expectations() ? decided_expectation(goal, plan, outcome) : long_stretch(goal, plan, outcome);
 }
 
@@ -134,6 +150,8 @@ std::optional<Goal> goal_shown_by(const Plan& plan, const Outcome& outcome) {
   }
   goals.push_back({.kind = Goal::Kind::lost});
   goals.push_back({.kind = Goal::Kind::lost, .acks = model::Acks::leader});
+  goals.push_back({.kind = Goal::Kind::duplicated});
+  goals.push_back({.kind = Goal::Kind::reordered});
   for (const Goal& goal : goals) {
     if (reached_by(goal, plan, outcome)) return goal;
   }

@@ -12,12 +12,14 @@ namespace sim {
 
 struct Goal {
   enum class Kind : std::uint8_t {
-    breaks,   // `invariant` is broken; without one, any that this version of Kafka keeps
-    lost,     // a later leader lacks records that were acknowledged with `acks`
-    silent,   // a producer has no acknowledgement for `least`, counted from the end of the faults
-    offline,  // a partition has no leader for `least`
-    met,      // every expectation of the plan is met
-    unmet,    // one of them is not
+    breaks,      // `invariant` is broken; without one, any that this version of Kafka keeps
+    lost,        // a later leader lacks records that were acknowledged with `acks`
+    silent,      // a producer has no acknowledgement for `least`, counted from the end of the faults
+    offline,     // a partition has no leader for `least`
+    met,         // every expectation of the plan is met
+    unmet,       // one of them is not
+    duplicated,  // a record is committed twice
+    reordered,   // a record is committed behind one that its producer sent later
   };
   Kind kind = Kind::breaks;
   std::optional<model::InvariantId> invariant{};
@@ -42,7 +44,8 @@ RunOptions options_for(const Goal& goal);
 std::optional<Reached> reached_by(const Goal& goal, const Plan& plan, const Outcome& outcome);
 // From 0 to 100.
 std::int64_t nearness(const Goal& goal, const Plan& plan, const Outcome& outcome);
-// The worst thing that this run shows: a broken invariant, an unmet expectation, lost records. nullopt: none of them.
+// The worst thing that this run shows: a broken invariant, an unmet expectation, or records that are lost,
+// duplicated or out of order. nullopt: none of them.
 std::optional<Goal> goal_shown_by(const Plan& plan, const Outcome& outcome);
 
 std::int64_t records_lost(const Plan& plan, const Outcome& outcome, model::Acks acks);

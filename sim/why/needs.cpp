@@ -25,10 +25,11 @@ constexpr model::Duration kMoment = model::milliseconds(100);
 // Facts about what the cluster has committed or lost. In another run another node may tell them.
 bool is_of_cluster(const model::Fact& fact) {
   using namespace model;
-  constexpr FactSet kOfCluster = facts_of<ZkSessionOpened, ZkSessionClosed, BrokerRegistered, BrokerUnregistered,
-                                          ControllerElected, ControllerVacated, ControllerEpochChanged, TopicCreated,
-                                          PartitionStateChanged, TopicConfigChanged, AssignmentChanged, LeaderChange,
-                                          BrokerChanged, ElrChanged, VotersChanged, RecordLost, InvariantViolated>();
+  constexpr FactSet kOfCluster =
+      facts_of<ZkSessionOpened, ZkSessionClosed, BrokerRegistered, BrokerUnregistered, ControllerElected,
+               ControllerVacated, ControllerEpochChanged, TopicCreated, PartitionStateChanged, TopicConfigChanged,
+               AssignmentChanged, LeaderChange, BrokerChanged, ElrChanged, VotersChanged>() |
+      kFindings;
   return contains(kOfCluster, fact.index());
 }
 
