@@ -189,7 +189,8 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .what = "A consumer can be served by a follower. A broker that no longer leads refuses the fetch of an older "
              "consumer, which then looks up the new leader.",
      .gate = Gate::client,
-     .undo = [](Profile& p) { p.rules.consumers_accept_followers = false; }},
+     .undo = [](Profile& p) { p.rules.consumers_accept_followers = false; },
+     .has_scenario = false},
     {.since = {"2.4.0"},
      .id = "KAFKA-9198",
      .what = "A leader whose replica is deleted answers its waiting requests at once. Before, they timed out.",

@@ -38,6 +38,11 @@ NOT_SHOWN = {
     "KAFKA-16536": "the same release brought KAFKA-17030, by which a controller finds the leader itself",
     "KAFKA-16952": NO_UPGRADE,
     "KIP-853": SETTING,
+    "KAFKA-8365": "a consumer that has it names the leader epoch, so a follower that it did not choose refuses it anyway",
+    "KIP-380-requests": "it takes a control request that outlives a process, which kip-380.json does not time",
+    "KAFKA-10674": "one sees it only by the copies of a request that a paused controller finds, and no fact tells them",
+    "PR-20629": "it changes only when the last known leader is written",
+    "KAFKA-16926": "one sees it only by the number of BeginQuorumEpoch requests, and no fact tells them",
 }
 
 

@@ -52,7 +52,7 @@ model::ConnectionId alter_channel(KraftBroker& broker) {
 }
 
 AlterPartitionRequest connect_alter(KraftBroker& broker) {
-  broker.give(model::Connected{alter_channel(broker)});
+  broker.open(alter_channel(broker));
   return broker.only<AlterPartitionRequest>();
 }
 
@@ -78,7 +78,7 @@ TEST_CASE("a follower names its broker epoch in every fetch, and before KIP-903 
     broker.run();
     broker.commit({model::TopicRecord{}, model::PartitionRecord{kP0, {kOne, kBroker}, {kOne, kBroker}, kOne}});
     REQUIRE(broker.connects(ChannelKind::fetch).size() == 1);
-    broker.give(model::Connected{broker.connects(ChannelKind::fetch).front()});
+    broker.open(broker.connects(ChannelKind::fetch).front());
     CHECK(broker.only<model::FetchRequest>().replica_epoch == (named ? kEpoch : -1));
   }
 }

@@ -39,7 +39,7 @@ TEST_CASE("a broker reads the metadata log from the quorum before it registers")
   broker.fire(TimerKind::quorum_start);
   CHECK(broker.armed_ms(TimerKind::register_broker, 700, 1'100));
   REQUIRE_FALSE(broker.connects(ChannelKind::quorum).empty());
-  broker.give(model::Connected{broker.connects(ChannelKind::quorum)[0]});
+  broker.open(broker.connects(ChannelKind::quorum)[0]);
   CHECK(broker.sent<model::QuorumFetchRequest>().size() == 1);
 }
 
@@ -192,7 +192,7 @@ TEST_CASE("a controller that does not lead any more, or is gone, is given up and
     broker.fire(TimerKind::lifecycle_send);
     REQUIRE(broker.connects(ChannelKind::broker_lifecycle).size() == 1);
     CHECK(broker.connects(ChannelKind::broker_lifecycle).front().server == kC2);
-    broker.give(model::Connected{old});  // too late
+    broker.open(old);  // too late
     CHECK(broker.effects().sends.empty());
     broker.connect_lifecycle();
     CHECK(broker.sent<BrokerHeartbeatRequest>().size() == 1);

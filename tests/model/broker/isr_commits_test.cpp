@@ -26,7 +26,7 @@ struct Leader : LeadingBroker {
     const model::AlterPartitionChannel& alter = (*this)->memory.alter_partition;
     return {kBroker, alter.controller, ChannelKind::alter_partition, 0, alter.connection};
   }
-  void connect() { give(model::Connected{channel()}); }
+  void connect() { open(channel()); }
   void settle(ErrorCode error, const Replicas& isr = {}) {
     model::AlterPartitionResponse response;
     response.partitions.push_back({kPartition0, error, kBroker, partition().leader_epoch, 1, isr});
@@ -128,7 +128,7 @@ TEST_CASE("a connection to the controller that opens after it was given up carri
   leader.shrink();
   const model::ConnectionId late = leader.channel();
   leader.fire(TimerKind::alter_partition_timeout);
-  leader.give(model::Connected{late});
+  leader.open(late);
   leader.fire(TimerKind::alter_partition_retry);
   CHECK(leader.connects(ChannelKind::alter_partition).size() == 1);
   CHECK(leader.sent<AlterPartitionRequest>().empty());

@@ -286,7 +286,7 @@ TEST_CASE("an AlterPartition request names a partition once") {
   };
   const auto connect = [&] {
     REQUIRE(leader.effects().connects.size() == 1);
-    leader.give(model::Connected{leader.effects().connects.front()});
+    leader.open(leader.effects().connects.front());
     return leader.sent<model::AlterPartitionRequest>();
   };
   begin_epoch(4);

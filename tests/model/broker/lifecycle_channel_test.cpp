@@ -115,7 +115,7 @@ TEST_CASE("a broker connects again to the quorum when the connection that it rea
   broker.give(model::Started{});
   broker.fire(TimerKind::quorum_start);
   const model::ConnectionId via = broker.connects(ChannelKind::quorum).at(0);
-  broker.give(model::Connected{via});
+  broker.open(via);
   broker.give(model::Disconnected{via, model::DisconnectReason::reset});
   CHECK(broker.is_running(TimerKind::quorum_reconnect));
 }

@@ -105,6 +105,8 @@ struct Moody {
         driven.give(Disconnected{via, DisconnectReason::refused});
       } else {
         driven.give(Connected{via});
+        const Body versions = ApiVersionsResponse{};
+        if (driven.take<ApiVersionsRequest>(via.server)) driven.give(Received{via, &versions});
       }
     }
     for (std::uint32_t n = below(4); n != 0 && !driven.sends.empty(); --n) {

@@ -97,7 +97,12 @@ TEST_CASE("a controller connects to nobody before it is ready to") {
   CHECK(process.out.connects.empty());
   process.fire(kAsks);
   REQUIRE(process.out.connects.size() == 2);
-  process.give(model::Connected{process.out.connects[0]});
+  const model::ConnectionId via = process.out.connects[0];
+  process.give(model::Connected{via});
+  REQUIRE(process.out.sends.size() == 1);
+  CHECK(std::holds_alternative<model::ApiVersionsRequest>(process.out.sends[0].body));
+  const model::Body versions = model::ApiVersionsResponse{};
+  process.give(model::Received{via, &versions});
   REQUIRE(process.out.sends.size() == 1);
   CHECK(std::holds_alternative<model::VoteRequest>(process.out.sends[0].body));
 }

@@ -286,7 +286,7 @@ TEST_CASE("a follower cuts its log where it diverges, and not below its high wat
     quorum[2].start();
     quorum[2].memory().high_watermark = high_watermark;
     const ConnectionId via = quorum[2].effects().connects.front();
-    quorum[2].give(Connected{via});
+    quorum[2].open(via);
     CHECK(quorum[2].sent<QuorumFetchRequest>().fetch_offset == 5);
     QuorumFetchResponse answer;
     answer.leader = quorum.id(1);
@@ -311,7 +311,7 @@ TEST_CASE("a follower's high watermark is the leader's as far as its log goes, a
   quorum[2].disk().election = {2, quorum.id(1), {}};
   quorum[2].start();
   const ConnectionId via = quorum[2].effects().connects.front();
-  quorum[2].give(Connected{via});
+  quorum[2].open(via);
   QuorumFetchResponse answer;
   answer.leader = quorum.id(1);
   answer.epoch = 2;
@@ -338,7 +338,7 @@ TEST_CASE("the rest of an answer with records of a later epoch is not taken") {
     quorum[2].disk().election = {2, quorum.id(1), {}};
     quorum[2].start();
     const ConnectionId via = quorum[2].effects().connects.front();
-    quorum[2].give(Connected{via});
+    quorum[2].open(via);
     QuorumFetchResponse answer;
     answer.leader = quorum.id(1);
     answer.epoch = 2;
@@ -353,7 +353,7 @@ TEST_CASE("an answer to a request of an earlier role is dropped, and the next re
   quorum[2].disk().election = {2, quorum.id(1), {}};
   quorum[2].start();
   const ConnectionId via = quorum[2].effects().connects.front();
-  quorum[2].give(Connected{via});
+  quorum[2].open(via);
   REQUIRE(quorum[2].all_sent<QuorumFetchRequest>().size() == 1);
   quorum[2].fire(TimerKind::quorum_fetch);
   REQUIRE(quorum[2].role<Candidate>() != nullptr);
@@ -383,7 +383,7 @@ TEST_CASE("a request that is not answered in time closes the connection, and the
   quorum[2].disk().election = {2, quorum.id(1), {}};
   quorum[2].start();
   const ConnectionId via = quorum[2].effects().connects.front();
-  quorum[2].give(Connected{via});
+  quorum[2].open(via);
   const auto node = static_cast<std::uint16_t>(quorum.id(1));
   const auto since_sent = static_cast<std::uint16_t>(256 + node);
   CHECK(quorum[2].timer(TimerKind::quorum_request, since_sent).min == milliseconds(2'000));
@@ -417,7 +417,7 @@ TEST_CASE("a node that says it is not available is asked again after the retry b
   quorum[2].disk().election = {2, quorum.id(1), {}};
   quorum[2].start();
   const ConnectionId via = quorum[2].effects().connects.front();
-  quorum[2].give(Connected{via});
+  quorum[2].open(via);
   QuorumFetchResponse answer;
   answer.leader = quorum.id(1);
   answer.epoch = 2;
@@ -435,7 +435,7 @@ TEST_CASE("an answer that says the request was invalid ends the process") {
   quorum[2].disk().election = {2, quorum.id(1), {}};
   quorum[2].start();
   const ConnectionId via = quorum[2].effects().connects.front();
-  quorum[2].give(Connected{via});
+  quorum[2].open(via);
   QuorumFetchResponse answer;
   answer.epoch = 2;
   answer.error = ErrorCode::invalid_request;

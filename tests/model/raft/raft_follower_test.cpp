@@ -26,7 +26,7 @@ struct Following {
     member.disk().election = {2, quorum.id(1), {}};
     member.start();
     via = member.effects().connects.front();
-    member.give(Connected{via});
+    member.open(via);
     REQUIRE(member.all_sent<QuorumFetchRequest>().size() == 1);
   }
   QuorumFetchResponse answer(LeaderEpoch epoch = 2) const {
@@ -158,7 +158,7 @@ TEST_CASE("what another voter was asked in an earlier epoch does not count again
   member.start();
   const ConnectionId first = member.effects().connects.front();
   REQUIRE(first.server == quorum.id(1));
-  member.give(Connected{first});
+  member.open(first);
   QuorumFetchResponse elsewhere;
   elsewhere.error = ErrorCode::fenced_leader_epoch;
   elsewhere.leader = quorum.id(3);
@@ -166,7 +166,7 @@ TEST_CASE("what another voter was asked in an earlier epoch does not count again
   member.receive(first, elsewhere);
   const ConnectionId via = member.effects().connects.front();
   REQUIRE(via.server == quorum.id(3));
-  member.give(Connected{via});
+  member.open(via);
   QuorumFetchResponse answer;
   answer.leader = quorum.id(3);
   answer.epoch = 2;
@@ -183,7 +183,7 @@ TEST_CASE("who is told the leader by a voter that does not lead leaves that vote
   SteppedMember& member = quorum[2];
   member.start();
   const ConnectionId via = member.effects().connects.front();
-  member.give(Connected{via});
+  member.open(via);
   QuorumFetchResponse answer;
   answer.error = ErrorCode::not_leader_or_follower;
   const auto backs_off = [&] {
@@ -349,7 +349,7 @@ TEST_CASE("a voter that is a broker too has on disk what it has fetched") {
   member.disk().election = {2, NodeId{1}, {}};
   member.start();
   const ConnectionId via = member.effects().connects.front();
-  member.give(Connected{via});
+  member.open(via);
   QuorumFetchResponse answer;
   answer.leader = NodeId{1};
   answer.epoch = 2;

@@ -201,7 +201,7 @@ TEST_CASE("a broker, which can never vote, leaves the metadata that it has fetch
   broker.disk().election = {1, led.quorum.id(1), {}};
   broker.start();
   const ConnectionId via = broker.effects().connects.front();
-  broker.give(Connected{via});
+  broker.open(via);
   QuorumFetchResponse answer;
   answer.leader = led.quorum.id(1);
   answer.epoch = 1;
@@ -217,7 +217,7 @@ TEST_CASE("who asks a voter that turns out to lead follows it, and takes its rec
   member.disk().election = {2, kNoNode, {}};
   member.start();
   const ConnectionId via = member.effects().connects.front();
-  member.give(Connected{via});
+  member.open(via);
   QuorumFetchResponse answer;
   answer.leader = via.server;
   answer.epoch = 2;
@@ -234,7 +234,7 @@ TEST_CASE("records beyond the end of the log end the process, and tell it nothin
   member.disk().election = {2, quorum.id(1), {}};
   member.start();
   const ConnectionId via = member.effects().connects.front();
-  member.give(Connected{via});
+  member.open(via);
   QuorumFetchResponse answer;
   answer.leader = quorum.id(1);
   answer.epoch = 2;
@@ -331,7 +331,7 @@ TEST_CASE("an answer that names another leader is no failure of who gave it") {
   member.disk().election = {2, quorum.id(1), {}};
   member.start();
   const ConnectionId via = member.effects().connects.front();
-  member.give(Connected{via});
+  member.open(via);
   QuorumFetchResponse answer;
   answer.leader = quorum.id(3);
   answer.epoch = 3;
@@ -347,7 +347,7 @@ TEST_CASE("an answer about a snapshot is a sign of the leader's life") {
   member.disk().election = {2, quorum.id(1), {}};
   member.start();
   const ConnectionId via = member.effects().connects.front();
-  member.give(Connected{via});
+  member.open(via);
   QuorumFetchResponse fetched;
   fetched.leader = quorum.id(1);
   fetched.epoch = 2;
@@ -382,7 +382,7 @@ TEST_CASE("a voter that was asked for another disk's vote is asked again after t
   member.start();
   const ConnectionId via = member.effects().connects.front();
   member.fire(TimerKind::quorum_election);
-  member.give(Connected{via});
+  member.open(via);
   REQUIRE(member.all_sent<VoteRequest>().size() == 1);
   member.receive(via, VoteResponse{ErrorCode::invalid_voter_key, kNoNode, 1, false});
   CHECK(member.is_armed(TimerKind::quorum_retry, static_cast<std::uint16_t>(via.server)));

@@ -91,7 +91,7 @@ TEST_CASE("a snapshot that the leader has no more sends its fetcher back to fetc
   quorum[2].disk().election = {2, quorum.id(1), {}};
   quorum[2].start();
   const ConnectionId via = quorum[2].effects().connects.front();
-  quorum[2].give(Connected{via});
+  quorum[2].open(via);
   QuorumFetchResponse fetched;
   fetched.leader = quorum.id(1);
   fetched.epoch = 2;

@@ -137,7 +137,7 @@ TEST_CASE("an answer on a connection that is gone counts for nothing") {
   member.fire(TimerKind::quorum_reconnect, static_cast<std::uint16_t>(led.quorum.id(1)));
   const ConnectionId next = led.connection(2, 1);
   REQUIRE(next.number > old.number);
-  member.give(Connected{next});
+  member.open(next);
   REQUIRE(member.all_sent<QuorumFetchRequest>().size() == 1);
   QuorumFetchResponse answer;
   answer.leader = led.quorum.id(1);
@@ -160,7 +160,7 @@ TEST_CASE("a candidate that is stopped does not stand again") {
   CHECK_FALSE(member.memory().shutdown_over);  // it waits until somebody leads
   for (const std::int32_t voter : {1, 3}) {
     const ConnectionId via = led.connection(2, voter);
-    member.give(Connected{via});
+    member.open(via);
     // c1 still owed an answer to a fetch, which the first one passes for.
     for (int i = 0; i < 2; ++i) member.receive(via, VoteResponse{ErrorCode::none, kNoNode, epoch, false});
   }
@@ -187,7 +187,7 @@ TEST_CASE("a member that is stopped looks for no leader") {
   SteppedMember& member = quorum[1];
   member.start();
   const ConnectionId first = member.effects().connects.front();
-  member.give(Connected{first});
+  member.open(first);
   REQUIRE(member.all_sent<QuorumFetchRequest>().size() == 1);
   member.stop();
   REQUIRE_FALSE(member.memory().shutdown_over);
@@ -218,7 +218,7 @@ TEST_CASE("a request that had to wait for its connection has no time-out any mor
   member.start();
   const auto leader = static_cast<std::uint16_t>(quorum.id(1));
   const ConnectionId via = member.effects().connects.front();
-  member.give(Connected{via});
+  member.open(via);
   REQUIRE(member.is_armed(TimerKind::quorum_request, leader));
   QuorumFetchResponse answer;
   answer.leader = quorum.id(1);
@@ -321,7 +321,7 @@ TEST_CASE(
   CHECK(member.timer(TimerKind::quorum_request, leader).min == milliseconds(2'000));
   member.fire(TimerKind::quorum_request, leader);
   CHECK(member.timer(TimerKind::quorum_retry, leader).min == milliseconds(20));
-  member.give(Connected{led.connection(2, 1)});
+  member.open(led.connection(2, 1));
   CHECK(member.all_sent<QuorumFetchRequest>().empty());
   member.fire(TimerKind::quorum_retry, leader);
   CHECK(member.all_sent<QuorumFetchRequest>().size() == 1);
@@ -333,7 +333,7 @@ TEST_CASE("a connection that is gone takes the time-out of its request along") {
   member.disk().election = {2, quorum.id(1), {}};
   member.start();
   const ConnectionId via = member.effects().connects.front();
-  member.give(Connected{via});
+  member.open(via);
   const auto since_sent = static_cast<std::uint16_t>(256 + number(quorum.id(1)));
   REQUIRE(member.is_armed(TimerKind::quorum_request, since_sent));
   member.give(Disconnected{via, DisconnectReason::reset});
@@ -355,7 +355,7 @@ TEST_CASE("an observer that misses its leader asks the voters, one at a time") {
     CHECK(observer.effects().connects[0].server == quorum.id(1));
   };
   SUBCASE("its answer is overdue") {
-    observer.give(Connected{via});
+    observer.open(via);
     observer.fire(TimerKind::quorum_request, leader);
     asks_another();
   }
@@ -411,7 +411,7 @@ TEST_CASE("an answer that finds another role changes nothing, even where a rule 
     former.disk().election = {2, quorum.id(1), {}};
     former.start();
     const ConnectionId via = former.effects().connects.front();
-    former.give(Connected{via});
+    former.open(via);
     QuorumFetchResponse fetched;
     fetched.leader = quorum.id(1);
     fetched.epoch = 2;
@@ -488,7 +488,7 @@ TEST_CASE("a connection that does not come about in time is given up, and one th
   CHECK(member.effects().closes[0] == first);
   member.fire(TimerKind::quorum_reconnect, leader);
   const ConnectionId second = member.effects().connects.front();
-  member.give(Connected{second});
+  member.open(second);
   member.give(Disconnected{second, DisconnectReason::reset});
   CHECK(member.timer(TimerKind::quorum_reconnect, leader).min == milliseconds(40));
 }

@@ -322,7 +322,7 @@ TEST_CASE("a member that is stopped begins no election, and one whose shutdown i
   follower.disk().election = {2, quorum.id(1), {}};
   follower.start();
   const ConnectionId via = follower.effects().connects.front();
-  follower.give(Connected{via});
+  follower.open(via);
   follower.receive(via, QuorumFetchResponse{ErrorCode::broker_not_available, quorum.id(1), 2, {}, {}, {}, {}, {}});
   follower.stop();
   REQUIRE(follower.memory().shutdown_over);

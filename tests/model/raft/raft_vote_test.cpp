@@ -302,7 +302,7 @@ TEST_CASE("a voter that takes its answer back ends the process, and one that rep
     quorum[1].start();
     quorum[1].fire(TimerKind::quorum_election);
     const ConnectionId via = quorum[1].effects().connects.front();
-    quorum[1].give(Connected{via});
+    quorum[1].open(via);
     REQUIRE(quorum[1].sent<VoteRequest>().epoch == 1);
     VoteResponse granted;
     granted.epoch = 1;

@@ -28,9 +28,7 @@ struct Dynamic {
     }
   }
   ErrorCode add(std::int32_t number, std::uint32_t directory = 1) {
-    const ErrorCode error = quorum[1].with([&](const Context& context, Raft raft) {
-      return add_voter(context, raft, {quorum.id(number), directory});
-    });
+    const ErrorCode error = quorum[1].add_answering_voter({quorum.id(number), directory});
     quorum.carry(quorum[1]);
     return error;
   }
@@ -90,6 +88,25 @@ TEST_CASE("a voter is not added when it has fetched last more than an hour ago")
     dynamic.quorum[1].now = {fetched.us + (seconds(3'600) + milliseconds(is_late ? 1 : -1)).us};
     CHECK(dynamic.add(4) == (is_late ? ErrorCode::request_timed_out : ErrorCode::none));
   }
+}
+
+// AddVoterHandler.
+TEST_CASE("a voter is not added before it has answered ApiVersions, and not at all if the request fails") {
+  Dynamic dynamic(3, 4);
+  SteppedMember& leader = dynamic.quorum[1];
+  const ReplicaKey voter{dynamic.quorum.id(4), 1};
+  REQUIRE(leader.with([&](const Context& context, Raft raft) { return add_voter(context, raft, voter); }) ==
+          ErrorCode::none);
+  const ConnectionId via = leader.effects().connects.front();
+  CHECK(leader.memory().voters.size() == 3);
+  CHECK(dynamic.remove(3) == ErrorCode::request_timed_out);  // one change at a time
+  leader.give(Disconnected{via, DisconnectReason::refused});
+  const auto refused = leader.told<VoterChangeRefused>();
+  CHECK(refused.reason == VoterChangeRefusal::is_unreachable);
+  CHECK(refused.error == ErrorCode::request_timed_out);
+  CHECK(leader.memory().voters.size() == 3);
+  CHECK(dynamic.add(4) == ErrorCode::request_timed_out);  // the connection backs off
+  CHECK(dynamic.remove(3) == ErrorCode::none);
 }
 
 TEST_CASE("voters of the configuration cannot be changed") {
@@ -207,7 +224,7 @@ TEST_CASE("a follower that cuts other voters off its log goes by those before") 
   member.start();
   REQUIRE(member.memory().voters == four);
   const ConnectionId via = member.effects().connects.front();
-  member.give(Connected{via});
+  member.open(via);
   QuorumFetchResponse answer;
   answer.leader = quorum.id(1);
   answer.epoch = 2;

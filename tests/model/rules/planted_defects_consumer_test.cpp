@@ -92,6 +92,7 @@ std::string position_after(const Rules& rules, model::NodeId preferred, model::O
   model::step(model::Context{rules, plan.config, clock, choices, out}, consumer,
               model::Received{connection_of(kReader, consumer.memory.links[2]), &body});
   const bool looks_up = consumer.memory.partitions[0].state == model::PositionState::awaits_reset;
+  if (consumer.memory.metadata_needed) return "looks the leader up";
   return looks_up ? "looks its position up" : "goes on from " + std::to_string(consumer.memory.partitions[0].position);
 }
 
@@ -109,7 +110,15 @@ std::string out_of_range_at_a_follower(const Rules& rules) {
   return position_after(rules, kB3, 5, 5, data);
 }
 
+std::string refusal_of_an_old_leader(const Rules& rules) {
+  model::FetchData data;
+  data.partition = kT0;
+  data.error = model::ErrorCode::fenced_leader_epoch;
+  return position_after(rules, model::kNoNode, 5, 5, data);
+}
+
 constexpr std::array kCases{
+    PlantedCase{"consumer-keeps-old-leader", "3.9", refusal_of_an_old_leader, "looks the leader up", "goes on from 5"},
     PlantedCase{"consumers-see-uncommitted", "3.9", fetch_of_what_nobody_has_copied, "it waits", "1 batch"},
     PlantedCase{"latest-offset-of-new-leader", "3.9", latest_offset_of_a_new_leader, "offset_not_available, 0",
                 "none, 0"},

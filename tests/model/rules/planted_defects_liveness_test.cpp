@@ -56,7 +56,7 @@ std::string change_whose_answer_is_lost(const Rules& rules) {
   const auto connect = [&] {
     REQUIRE(leader.effects().connects.size() == 1);
     const model::ConnectionId via = leader.effects().connects[0];
-    leader.give(model::Connected{via});
+    leader.open(via);
     REQUIRE(leader.count_sent<model::AlterPartitionRequest>() == 1);
     return via;
   };

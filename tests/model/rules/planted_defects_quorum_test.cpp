@@ -156,7 +156,7 @@ model::ConnectionId follow(SteppedQuorum& quorum) {
   quorum[2].disk().election = {2, quorum.id(1), {}};
   quorum[2].start();
   const model::ConnectionId via = quorum[2].effects().connects.front();
-  quorum[2].give(model::Connected{via});
+  quorum[2].open(via);
   REQUIRE(quorum[2].all_sent<model::QuorumFetchRequest>().size() == 1);
   return via;
 }

@@ -21,6 +21,11 @@ std::vector<F> facts_in(const model::Effects& effects) {
   return found;
 }
 
+template <typename B>
+bool has_sent(const model::Effects& effects) {
+  return model::has_any(effects.sends, [](const model::Send& send) { return std::holds_alternative<B>(send.body); });
+}
+
 // Removes and returns the timer that is due first, if it is due by `until_us`.
 template <typename Armed>
 std::optional<Armed> take_due(std::vector<Armed>& timers, std::int64_t until_us) {

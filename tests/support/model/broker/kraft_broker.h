@@ -71,6 +71,11 @@ class KraftBroker {
     for (const model::Send& send : out_.sends) CHECK_FALSE(is_of_zookeeper_mode(send.via.kind));
   }
   void receive(const model::ConnectionId& via, const model::Body& body) { give(model::Received{via, &body}); }
+  // The connection opens, and the server answers ApiVersions if it is asked.
+  void open(const model::ConnectionId& via) {
+    give(model::Connected{via});
+    if (tests::has_sent<model::ApiVersionsRequest>(out_)) receive(via, model::ApiVersionsResponse{});
+  }
   void fire(model::TimerKind kind) { give(model::TimerFired{{kind}}); }
   // A step in which nothing happens but that it looks at what was committed.
   void look() { give(model::Connected{{broker_.id, model::kNoNode, model::ChannelKind::client, 0, 0}}); }
@@ -117,7 +122,7 @@ class KraftBroker {
     fire(model::TimerKind::quorum_start);
     know_leader(kC1);
   }
-  void connect_lifecycle() { give(model::Connected{lifecycle_channel()}); }
+  void connect_lifecycle() { open(lifecycle_channel()); }
   void begin_registration() {
     come_up();
     fire(model::TimerKind::register_broker);

@@ -35,6 +35,11 @@ class SteppedBroker {
     model::step(model::Context{rules_, plan_.config, clock, choices, out_}, broker_, input);
   }
   void receive(const model::ConnectionId& via, const model::Body& body) { give(model::Received{via, &body}); }
+  // The connection opens, and the server answers ApiVersions if it is asked.
+  void open(const model::ConnectionId& via) {
+    give(model::Connected{via});
+    if (tests::has_sent<model::ApiVersionsRequest>(out_)) receive(via, model::ApiVersionsResponse{});
+  }
 
   // Of the last step.
   const model::Effects& effects() const { return out_; }
@@ -78,7 +83,7 @@ inline bool exchange(SteppedBroker& client, SteppedBroker& server) {
   const model::Effects wanted = client.effects();
   for (const model::ConnectionId& id : wanted.connects) {
     if (id.server != server->id) continue;
-    client.give(model::Connected{id});
+    client.open(id);
     return true;
   }
   for (const model::Send& send : wanted.sends) {

@@ -86,7 +86,11 @@ class DrivenConsumer {
     FAIL("never connected");
     return {};
   }
-  void open(NodeId broker) { give(Connected{connection_to(broker)}); }
+  // The connection opens, and the broker answers ApiVersions.
+  void open(NodeId broker) {
+    give(Connected{connection_to(broker)});
+    if (take<ApiVersionsRequest>(broker)) reply(broker, ApiVersionsResponse{});
+  }
   void lose(NodeId broker) { give(Disconnected{connection_to(broker), DisconnectReason::reset}); }
   void reply(NodeId broker, const Body& body) { give(Received{connection_to(broker), &body}); }
 
@@ -142,6 +146,7 @@ class DrivenConsumer {
     open(kB1);
     taken<MetadataRequest>(kB1);
     reply_metadata(kB1, kB1);
+    open(kB1);  // the first connection went to a bootstrap server
     for (std::size_t i = 0; i != config.partitions.size(); ++i) {
       const auto asked = taken<ListOffsetsRequest>(kB1);
       reply(kB1, ListOffsetsResponse{asked.partition, ErrorCode::none, 2, 10});

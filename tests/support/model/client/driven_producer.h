@@ -103,7 +103,11 @@ struct Driven {
     return static_cast<std::size_t>(std::count_if(connects.begin(), connects.end(),
                                                   [&](const ConnectionId& each) { return each.server == broker; }));
   }
-  void open(NodeId broker) { give(Connected{connection_to(broker)}); }
+  // The connection opens, and the broker answers ApiVersions.
+  void open(NodeId broker) {
+    give(Connected{connection_to(broker)});
+    if (take<ApiVersionsRequest>(broker)) reply(broker, ApiVersionsResponse{});
+  }
   void lose(NodeId broker, DisconnectReason reason = DisconnectReason::reset) {
     give(Disconnected{connection_to(broker), reason});
   }
@@ -151,6 +155,7 @@ struct Driven {
       REQUIRE(take<InitProducerIdRequest>(kB1));
       reply(kB1, InitProducerIdResponse{});
     }
+    open(kB1);  // the first connection went to a bootstrap server
   }
 };
 

@@ -45,6 +45,24 @@ class SteppedMember {
     with([&](const model::Context& context, model::Raft raft) { return take(context, raft, input), 0; });
   }
   void receive(const model::ConnectionId& via, const model::Body& body) { give(model::Received{via, &body}); }
+  // The connection opens, and the server answers ApiVersions if it is asked.
+  void open(const model::ConnectionId& via) {
+    give(model::Connected{via});
+    if (tests::has_sent<model::ApiVersionsRequest>(out_)) receive(via, model::ApiVersionsResponse{});
+  }
+  // A leader adds the voter, which answers its request for ApiVersions at once. Returns the error of a refusal.
+  model::ErrorCode add_answering_voter(model::ReplicaKey voter) {
+    const model::ErrorCode error =
+        with([&](const model::Context& context, model::Raft raft) { return add_voter(context, raft, voter); });
+    if (error != model::ErrorCode::none) return error;
+    const model::Peer* peer = std::find_if(memory_.peers.begin(), memory_.peers.end(),
+                                           [&](const model::Peer& each) { return each.node == voter.node; });
+    const model::ConnectionId via{id_, voter.node, model::ChannelKind::quorum, 0, peer->connection};
+    if (peer->link == model::Peer::Link::connecting) open(via);
+    receive(via, model::ApiVersionsResponse{});
+    const auto refused = all_told<model::VoterChangeRefused>();
+    return refused.empty() ? model::ErrorCode::none : refused.front().error;
+  }
   // As a client that nobody has heard of, on a connection of its own. Returns the answer.
   template <typename Answer, typename Request>
   Answer answer_to(model::NodeId client, const Request& request) {
@@ -108,6 +126,9 @@ class SteppedMember {
     std::visit(model::overloaded{
                    [&](const model::Started&) { start_raft(context, raft); },
                    [&](const model::Received& received) {
+                     if (std::holds_alternative<model::ApiVersionsRequest>(*received.body)) {
+                       return context.send(received.via, model::ApiVersionsResponse{});  // as its server does
+                     }
                      const bool ours = received.via.client == raft.id && is_answer(*received.body);
                      ours ? on_raft_answer(context, raft, received.via, *received.body)
                           : on_raft_request(context, raft, received.via, *received.body);
@@ -195,7 +216,7 @@ class SteppedQuorum {
       if (packet.body) {
         member.receive(packet.via, *packet.body);
       } else {
-        member.give(model::Connected{packet.via});
+        member.open(packet.via);
       }
       carry(member);
     }
