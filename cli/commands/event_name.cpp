@@ -63,11 +63,7 @@ NamedEvent by_invariant(const sim::CausalRun& run, std::size_t row) {
   const model::Invariant& invariant = model::invariants()[row];
   const sim::InvariantResult& result = run.outcome.invariants[row];
   if (!result.broken) return {{}, "", fmt::format("{} held in this run", invariant.name)};
-  sim::Question asked = sim::question_of_breach(run, row);
-  if (asked.targets.empty()) {
-    return {{}, "", fmt::format("{} was broken at the end of the run, and no single event led there", invariant.name)};
-  }
-  return {std::move(asked), fmt::format("{} was broken: {}", invariant.name, result.breach.what), ""};
+  return {sim::question_of_breach(run, row), fmt::format("{} was broken: {}", invariant.name, result.breach.what), ""};
 }
 
 NamedEvent first_violation(const sim::CausalRun& run) {

@@ -59,6 +59,17 @@ LossReason excuse_for(const PartitionHistory& past, NodeId producer, std::int32_
   return LossReason::none;
 }
 
+// Consecutive records that are lost for the same reason are one loss.
+void add_loss(std::vector<RecordLost>& lost, const RecordLost& next) {
+  RecordLost* last = lost.empty() ? nullptr : &lost.back();
+  if (last != nullptr && last->partition == next.partition && last->producer == next.producer &&
+      last->reason == next.reason && last->first_value + last->count == next.first_value) {
+    last->count += next.count;
+  } else {
+    lost.push_back(next);
+  }
+}
+
 // Of the acknowledged records, those that none of `holders` has.
 void find_missing(PartitionHistory& past, const View& view, PartitionId p, std::span<const NodeId> holders,
                   LossReason reason, std::vector<RecordLost>& lost) {
@@ -80,7 +91,7 @@ void find_missing(PartitionHistory& past, const View& view, PartitionId p, std::
         // A leader kept using an epoch after losing its records. A replica with the old ones took them for the new
         // ones.
         if (why == LossReason::none && past.reused_epoch != kNoEpoch) why = LossReason::power_loss;
-        lost.push_back({p, range.producer, value, end - value, static_cast<std::int32_t>(acks), why});
+        add_loss(lost, {p, range.producer, value, end - value, static_cast<std::int32_t>(acks), why});
       }
       value = end;
     }

@@ -143,7 +143,8 @@ constexpr std::array<FaultRow, sim::kFaultKinds> kFaults{{
 Table faults_table() {
   Table table{"faults",
               "The faults that a scenario can inject. A fault happens \"at\" a time, or \"when\" a fact is emitted or "
-              "a state becomes true. A fault without any effect makes the run vacuous.",
+              "a state becomes true. \"when\" also sees the boot, before 0 s, unless \"since\" names a later time. A "
+              "fault without any effect makes the run vacuous.",
               {}};
   for (const FaultRow& row : kFaults) {
     const std::string undone = row.undone.empty() ? "Takes no \"for\"." : fmt::format("\"for\" {}.", row.undone);

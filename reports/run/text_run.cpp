@@ -59,8 +59,9 @@ void append_parts(std::string& text, const std::vector<std::string>& parts, std:
 }
 
 // "east b1 b2, west b3"; empty without racks.
-std::string racks_text(const model::ClusterConfig& config) {
-  std::vector<std::string> names;  // in the order of the brokers
+std::string racks_text(const sim::Plan& plan) {
+  const model::ClusterConfig& config = plan.config;
+  std::vector<std::string> names;  // in the order of the brokers, and then of the other servers
   std::map<std::string, std::vector<std::string>> brokers;
   for (std::size_t i = 0; i < config.racks.size(); ++i) {
     if (config.racks[i].empty()) continue;
@@ -68,9 +69,19 @@ std::string racks_text(const model::ClusterConfig& config) {
     if (there.empty()) names.push_back(config.racks[i]);
     there.push_back(config.name_of(model::node_id(i + 1)));
   }
+  std::map<std::string, std::string> others;
+  for (std::size_t i = 0; i < config.first_consumer(); ++i) {
+    const model::NodeId node = model::node_id(i);
+    const std::string rack(plan.place_of(node));
+    if (rack.empty() || config.is_broker(node) || config.is_producer(node)) continue;
+    if (!brokers.contains(rack) && !others.contains(rack)) names.push_back(rack);
+    others[rack] += " " + config.name_of(node);
+  }
   for (std::string& name : names) {
     const std::vector<std::string>& there = brokers[name];
-    name += there.size() <= kNodesNamed ? " " + joined(there, " ") : fmt::format(" {} brokers", there.size());
+    const std::string listed_brokers =
+        there.size() <= kNodesNamed ? joined(there, " ") : fmt::format("{} brokers", there.size());
+    name += (there.empty() ? "" : " " + listed_brokers) + others[name];
   }
   return joined(names, ", ");
 }
@@ -98,7 +109,7 @@ std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const Tex
     append_wrapped(text, value, kRowIndent, options.columns);
   };
   row("about", plan.title);
-  row("racks", racks_text(config));
+  row("racks", racks_text(plan));
   std::vector<std::string> clients;
   for (const model::ProducerConfig& producer : config.producers) clients.push_back(producer_text(plan, producer));
   for (const model::ConsumerConfig& consumer : config.consumers) clients.push_back(consumer_text(plan, consumer));

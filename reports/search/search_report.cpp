@@ -50,8 +50,8 @@ void write_discovery(JsonWriter& json, const sim::Discovery& found, const std::s
 // What `why` can be asked about the finding. Empty: nothing.
 std::string event_to_explain(const sim::Discovery& found) {
   if (found.cause == "record_duplicated" || found.cause == "record_reordered") return found.cause;
-  if (!found.is_unsafe) return "";
-  return found.broken.empty() ? "record_lost" : found.cause;
+  if (!found.broken.empty()) return found.cause;
+  return found.is_unsafe ? "record_lost" : "";
 }
 
 }  // namespace

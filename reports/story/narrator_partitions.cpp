@@ -101,7 +101,8 @@ std::string Narrator::reason(PartitionId partition, const model::PartitionState&
   }
   if (!lagging.empty() && before.leader != model::kNoNode) parts.push_back(lag_text(lagging, before.leader));
   for (const NodeId node : model::without(after.isr, before.isr)) {
-    parts.push_back(name(node) + (were_dead_.contains(node) ? " is back" : " caught up"));
+    const bool is_new = partitions_[model::index(partition)].assignment.adding.contains(node);
+    parts.push_back(name(node) + (were_dead_.contains(node) && !is_new ? " is back" : " caught up"));
   }
   const bool has_new_leader = after.leader != before.leader && after.leader != model::kNoNode;
   const bool gives_way =

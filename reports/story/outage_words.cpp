@@ -156,7 +156,11 @@ std::string ending_line(const sim::Plan& plan, const sim::Outcome& outcome) {
   const sim::Ending& ending = outcome.ending;
   std::vector<std::string> parts;
   if (!ending.down.empty()) parts.push_back(absences_text(ending.down, config, false));
-  if (ending.controller == model::kNoNode) parts.emplace_back("there is no controller");
+  if (ending.lacks_majority) {
+    parts.emplace_back("the metadata quorum has no majority, so no leader or ISR can change");
+  } else if (ending.controller == model::kNoNode) {
+    parts.emplace_back("there is no controller");
+  }
   for (const std::int32_t fault : ending.at_work) {
     parts.push_back(cause_text(plan, outcome.faults[static_cast<std::size_t>(fault)].applied) + " is still active");
   }
@@ -165,6 +169,8 @@ std::string ending_line(const sim::Plan& plan, const sim::Outcome& outcome) {
     parts.push_back(partitions_text(partitions, config) + (partitions.size() == 1 ? one : several));
   };
   add(ending.leaderless, " has no leader", " have no leader");
+  add(ending.frozen, " commits no writes, because its ISR cannot shrink",
+      " commit no writes, because their ISRs cannot shrink");
   const std::vector<model::PartitionId> below = without(ending.below_min_isr, ending.leaderless);
   add(below, " is below min.insync.replicas", " are below min.insync.replicas");
   add(without(without(ending.under_replicated, ending.leaderless), below), " is under-replicated",

@@ -11,6 +11,7 @@
 #include "reports/text/colour.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "reports/why/standstill.h"
 
 namespace reports {
 namespace {
@@ -197,7 +198,7 @@ class Tried {
 };
 
 std::string place_text(const sim::CausalRun& run, const sim::Slice& story, bool is_state) {
-  if (story.targets.empty()) return "since the beginning";
+  if (story.targets.empty()) return is_state ? "since the beginning" : "at the end of the run";
   const Cause last = story.targets.back();
   return fmt::format("{}{} at {} s", is_state ? "since " : "", last.is_event() ? event_text(last) : "a fault",
                      seconds_text(run.at(last).us));
@@ -223,7 +224,12 @@ std::string text_of_why(const sim::Plan& plan, const sim::CausalRun& run, const 
       if (one.step == story.steps[i]) text += fmt::format("{:>9}… {} more like this\n", "", grouped(one.times));
     }
   }
-  text += "\n";
+  const std::vector<std::string> standstill = standstill_sentences(plan, run, explanation.finding);
+  if (!story.steps.empty()) text += "\n";
+  for (const std::string& sentence : standstill) append_wrapped(text, sentence, 0, options.columns);
+  // A fault that killed the leader did not change who leads, but "no fault led here" would mislead.
+  if (options.is_state && !standstill.empty() && explanation.needs.enough.empty()) return text;
+  if (!standstill.empty()) text += "\n";
   append_wrapped(text, Tried(run, explanation).text(options.is_state), 0, options.columns);
   return text;
 }
@@ -240,7 +246,12 @@ std::string short_why(const sim::Plan& plan, const sim::CausalRun& run, std::siz
                       const std::string& command) {
   constexpr std::size_t kBriefLines = 8;
   const sim::Question question = sim::question_of_breach(run, invariant);
-  if (question.targets.empty()) return "";
+  if (question.targets.empty()) {
+    std::string text = fmt::format("why: {}\n", command);
+    for (const std::string& sentence : standstill_sentences(plan, run, question.finding))
+      text += "  " + sentence + "\n";
+    return run.outcome.invariants[invariant].broken ? text : "";
+  }
   const sim::Explanation explanation = sim::explain(plan, run, question);
   const sim::Slice& story = explanation.story;
   const std::vector<Cause> steps = sim::essence_of(story, kBriefLines - 2);

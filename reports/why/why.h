@@ -44,8 +44,8 @@ std::string dot_of_why(const sim::Plan& plan, const sim::CausalRun& run, const s
 std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation,
                         const std::string& question);
 
-// The most important steps that led to a broken invariant, at most eight lines without indentation. Empty: it held, or
-// no step is known to have led there. `command` shows the rest.
+// The most important steps that led to a broken invariant, at most eight lines without indentation. For a liveness
+// invariant, the sentences of standstill.h instead. Empty: it held. `command` shows the rest.
 std::string short_why(const sim::Plan& plan, const sim::CausalRun& run, std::size_t invariant,
                       const std::string& command);
 

@@ -9,6 +9,7 @@
 #include "reports/story/step_words.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
+#include "reports/why/standstill.h"
 #include "reports/why/why.h"
 
 namespace reports {
@@ -103,6 +104,7 @@ std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const 
   json.member("seed", run.outcome.seed);
   json.member("fingerprint", hex16(run.outcome.fingerprint));
   json.member("question", question);
+  json.list("standstill", standstill_sentences(plan, run, explanation.finding));
   json.key("targets");
   json.begin_array();
   for (const Cause target : slice.targets) json.value(id_of(target));

@@ -89,6 +89,27 @@ constexpr auto kFaultKeys = std::to_array<std::string_view>({
 });
 constexpr DurationRange kLater{{0}, model::seconds(86'400)};
 
+// People look for some failures that the model does not have. A list of all keys would not tell them so.
+std::string hint_for_unknown_fault(const std::string& key) {
+  struct Unmodelled {
+    std::string_view key, hint;
+  };
+  constexpr std::string_view kOfDisks =
+      R"(a full or failing disk is not modelled; the nearest is "crash", because such a broker stops, or "wipe")";
+  constexpr std::string_view kOfVersions =
+      R"(mixed versions are not modelled; the nearest is a "stop" of each broker, run once with each --kafka-version)";
+  constexpr auto kUnmodelled = std::to_array<Unmodelled>({
+      {"disk_full", kOfDisks},
+      {"disk_failure", kOfDisks},
+      {"disk_error", kOfDisks},
+      {"upgrade", kOfVersions},
+      {"downgrade", kOfVersions},
+      {"migrate", "the migration to KRaft is not modelled; the nearest is the same scenario run once in each --mode"},
+  });
+  const auto* const row = std::ranges::find(kUnmodelled, key, &Unmodelled::key);
+  return row == kUnmodelled.end() ? did_you_mean_or_list(key, kFaultKeys, "known") : std::string(row->hint);
+}
+
 // Which of the members says what happens; null after a report.
 const Member* find_verb(const Value& object, const FaultVerb*& verb, Problems& problems) {
   const Member* found = nullptr;
@@ -100,7 +121,7 @@ const Member* find_verb(const Value& object, const FaultVerb*& verb, Problems& p
     if (row == kVerbs.end()) {
       if (std::find(kFaultKeys.begin(), kFaultKeys.end(), member.key) == kFaultKeys.end()) {
         problems.error_at_key("unknown-key", member, "\"" + member.key + "\" is not a fault or a member of one",
-                              did_you_mean_or_list(member.key, kFaultKeys, "known"));
+                              hint_for_unknown_fault(member.key));
         has_guess = true;
       }
     } else if (found != nullptr) {

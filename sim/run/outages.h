@@ -99,6 +99,9 @@ struct Ending {
   std::vector<model::PartitionId> under_replicated;  // the ISR lacks a replica
   std::vector<MovingPartition> moving;
   std::vector<BrokerBehind> behind{};  // by NodeId; only where data takes time
+  bool lacks_majority = false;         // KRaft mode: at most half of the voters act
+  // They have a leader, but their ISR has an absent member that nobody can remove. By PartitionId.
+  std::vector<model::PartitionId> frozen{};
   bool operator==(const Ending&) const = default;
 };
 

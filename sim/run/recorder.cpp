@@ -41,6 +41,20 @@ std::vector<BrokerBehind> brokers_behind(const model::ClusterConfig& config, con
   return behind;
 }
 
+// Without ZooKeeper or a majority of the voters, no leader and no ISR can change.
+void note_frozen_metadata(const model::ClusterConfig& config, const World& world, const model::Replicas& voters,
+                          Ending& ending) {
+  const auto acts = [&](model::NodeId node) { return world.is_running(node) && !world.is_paused(node); };
+  const auto acting = static_cast<std::size_t>(std::count_if(voters.begin(), voters.end(), acts));
+  ending.lacks_majority = config.is_kraft() && acting <= voters.size() / 2;
+  if (config.is_kraft() ? !ending.lacks_majority : acts(model::kZooKeeper)) return;
+  for (std::size_t i = 0; i < config.partitions.size(); ++i) {
+    const model::PartitionState* state = world.partition_state(model::partition_id(i));
+    if (state == nullptr || state->leader == model::kNoNode || !acts(state->leader)) continue;
+    if (!std::all_of(state->isr.begin(), state->isr.end(), acts)) ending.frozen.push_back(model::partition_id(i));
+  }
+}
+
 // The broker whose machine lost the longest log of the partition, the stored leader if none did. It stands for the
 // leader where records were destroyed and no leader came again.
 model::NodeId last_holder(const model::PartitionHistory& past) {
@@ -176,6 +190,7 @@ void Recorder::sum_up() {
     figures_->on_end(plan_.until, std::get<model::Producer>(world_->nodes()[static_cast<std::size_t>(id)]));
   }
   figures_->conclude(plan_.until, outcome_);
+  note_frozen_metadata(plan_.config, *world_, judge_->history().quorum.voters, outcome_.ending);
   if (plan_.config.data_takes_time) outcome_.ending.behind = brokers_behind(plan_.config, *world_);
 }
 

@@ -302,6 +302,7 @@ Explanation explain(const Plan& plan, const CausalRun& run, const Question& ques
   teller.tell_elections();
   explanation.story = teller.story();
   explanation.partition = question.finding.partition;
+  explanation.finding = question.finding;
   condense(explanation, run);
   return explanation;
 }

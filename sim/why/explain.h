@@ -25,6 +25,7 @@ struct Explanation {
   Slice story;  // its links name events in `through` and `last` that the story leaves out
   std::vector<Repeated> repeated;
   Needs needs;
+  Finding finding;                              // of the question
   std::optional<model::PartitionId> partition;  // that it is about
 };
 Explanation explain(const Plan& plan, const CausalRun& run, const Question& question);

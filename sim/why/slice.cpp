@@ -337,7 +337,10 @@ class Slicer {
   void trace_lag(std::uint64_t number) {
     const std::size_t begin = run_.event(number).facts_begin;
     each_own_fact(number, [&](const model::Fact& fact) {
-      if (const auto* lost = std::get_if<model::RecordLost>(&fact)) lag_of_leader(number, lost->partition);
+      // The step may be the old leader's truncation. The teller of the loss is the leader that lacks the records.
+      if (const auto* lost = std::get_if<model::RecordLost>(&fact)) {
+        lag_of_leader(number, teller_of(number, fact), lost->partition);
+      }
       if (const auto* cut = std::get_if<model::Truncated>(&fact); cut != nullptr && !cuts_nothing(fact)) {
         see_leader(number, begin, cut->partition);
       }
@@ -352,22 +355,28 @@ class Slicer {
     if (led == 0 || run_.event(led).at < Time{0}) return;
     want(Cause::event(led));
     link(Cause::event(led), Cause::event(number), LinkKind::state);
-    lag_of_leader(led, partition);
+    lag_of_leader(led, run_.event(led).node, partition);
   }
 
-  void lag_of_leader(std::uint64_t number, model::PartitionId partition) {
+  NodeId teller_of(std::uint64_t number, const model::Fact& fact) const {
+    const CausalEvent& event = run_.event(number);
+    for (std::size_t i = event.facts_begin; i < event.facts_end; ++i) {
+      if (&run_.outcome.facts[i].fact == &fact) return run_.outcome.facts[i].node;
+    }
+    return event.node;
+  }
+
+  void lag_of_leader(std::uint64_t number, NodeId leader, model::PartitionId partition) {
     const CausalEvent& event = run_.event(number);
     const auto by_old_leader = [&](NodeId node, const model::RecordsAppended& f) {
-      return f.as_leader && node != event.node;
+      return f.as_leader && node != leader;
     };
-    const auto as_copy = [&](NodeId node, const model::RecordsAppended& f) {
-      return !f.as_leader && node == event.node;
-    };
+    const auto as_copy = [&](NodeId node, const model::RecordsAppended& f) { return !f.as_leader && node == leader; };
     const std::uint64_t written = last_told<model::RecordsAppended>(event.facts_begin, partition, by_old_leader);
     const std::uint64_t copied = last_told<model::RecordsAppended>(event.facts_begin, partition, as_copy);
     if (written == 0 || written <= copied) return;
     const Time since = copied == 0 ? plan_.begins : run_.event(copied).at;
-    for (const Hindrance& fault : hindrances_.between(run_.event(written).node, event.node, since, event.at)) {
+    for (const Hindrance& fault : hindrances_.between(run_.event(written).node, leader, since, event.at)) {
       want(Cause::fault(fault.number));
       link(Cause::fault(fault.number), Cause::event(number), LinkKind::not_copied, {}, copied);
     }

@@ -1,0 +1,226 @@
+#include "reports/why/standstill.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <tuple>
+
+#include "model/invariants/invariant.h"
+#include "reports/text/words.h"
+#include "reports/why/election_obstacle.h"
+#include "sim/kernel/world.h"
+
+namespace reports {
+namespace {
+
+constexpr model::Duration kWatched = model::seconds(60);  // longer than the default time-outs of requests
+constexpr std::size_t kSuspectsMax = 3;
+
+// The answer's own error, or else the first error of one of its partitions.
+model::ErrorCode error_in(const model::Body& body) {
+  const auto find = [](const auto& answer) {
+    model::ErrorCode error = model::ErrorCode::none;
+    if constexpr (requires { answer.error; }) error = answer.error;
+    if constexpr (requires { answer.partitions.front().error; }) {
+      for (const auto& partition : answer.partitions) {
+        if (error == model::ErrorCode::none) error = partition.error;
+      }
+    }
+    return error;
+  };
+  return std::visit(find, body);
+}
+
+// Counts the requests and the broken connections of all nodes from a given time on.
+class RequestCounter final : public sim::Observer {
+ public:
+  struct Requests {
+    std::int64_t arrived = 0, answered = 0, refused = 0;
+    model::ErrorCode last_error = model::ErrorCode::none;
+  };
+  using Way = std::tuple<model::NodeId, model::NodeId, std::string_view>;  // client, server, name of the request
+
+  explicit RequestCounter(sim::Time from) : from_(from) {}
+  bool wants_events() const override { return true; }
+  void on_event(const sim::EventView& event) override {
+    if (event.at < from_) return;
+    const model::ConnectionId& via = event.via;
+    if (event.kind == sim::EventKind::disconnected && event.node == via.client) ++broken_[{via.client, via.server}];
+    if (event.kind != sim::EventKind::message) return;
+    if (!model::is_answer(*event.body)) {
+      last_request_[via] = model::name_of(*event.body);
+      ++requests_[{via.client, via.server, model::name_of(*event.body)}].arrived;
+    } else if (const auto asked = last_request_.find(via); asked != last_request_.end()) {
+      Requests& requests = requests_[{via.client, via.server, asked->second}];
+      ++requests.answered;
+      const model::ErrorCode error = error_in(*event.body);
+      if (error == model::ErrorCode::none) return;
+      ++requests.refused;
+      requests.last_error = error;
+    }
+  }
+
+  const std::map<Way, Requests>& requests() const { return requests_; }
+  const std::map<std::pair<model::NodeId, model::NodeId>, std::int64_t>& broken() const { return broken_; }
+
+ private:
+  sim::Time from_;
+  std::map<model::ConnectionId, std::string_view> last_request_;
+  std::map<Way, Requests> requests_;
+  std::map<std::pair<model::NodeId, model::NodeId>, std::int64_t> broken_;
+};
+
+std::string repetitions(const sim::Plan& plan, const RequestCounter& counter, model::NodeId node,
+                        model::Duration watched) {
+  std::vector<std::string> failing, working;
+  for (const auto& [way, requests] : counter.requests()) {
+    const auto& [client, server, name] = way;
+    if (client != node || requests.arrived < 2) continue;
+    const std::string what = fmt::format("{} to {}", name, plan.config.name_of(server));
+    if (requests.refused > 1) {
+      failing.push_back(fmt::format("{} ({}, {} refused with {})", what, counted(requests.arrived, "time"),
+                                    grouped(static_cast<std::uint64_t>(requests.refused)),
+                                    model::name_of(requests.last_error)));
+    } else if (requests.answered == 0 && name != "Produce") {  // with acks=0 no answer is due
+      failing.push_back(fmt::format("{} ({}, never answered)", what, counted(requests.arrived, "time")));
+    } else {
+      working.push_back(what);
+    }
+  }
+  for (const auto& [ends, times] : counter.broken()) {
+    if (ends.first != node || times < 2) continue;
+    failing.push_back(
+        fmt::format("connecting to {} ({} in vain)", plan.config.name_of(ends.second), counted(times, "time")));
+  }
+  const std::string start = fmt::format("In the last {}, {}", short_seconds(watched), plan.config.name_of(node));
+  if (!failing.empty()) return fmt::format("{} repeats {}.", start, listed(failing));
+  if (working.empty()) return start + " repeats no request.";
+  return fmt::format("{} repeats only requests that succeed: {}.", start, listed(working));
+}
+
+// --- what a node waits for: each function returns the end of a sentence, or nothing ---------------
+
+std::string wait_of_leader(const sim::Plan& plan, const model::Partition& leader, model::Offset log_end) {
+  if (leader.pending != model::PendingIsr::none) {
+    return "waits for the answer to its proposal of the ISR " +
+           names_of({leader.proposed.begin(), leader.proposed.end()}, plan.config);
+  }
+  for (const model::Remote& remote : leader.remotes) {
+    if (!model::in_maximal_isr(leader, remote.replica) || remote.log_end >= log_end) continue;
+    return fmt::format("waits for {} to fetch up to offset {}", plan.config.name_of(remote.replica), log_end);
+  }
+  return "";
+}
+
+std::string wait_of_replica(const sim::Plan& plan, const sim::World& world, const model::Broker& broker,
+                            model::PartitionId p) {
+  const model::PartitionState* stored = world.partition_state(p);
+  if (stored == nullptr || stored->leader == model::kNoNode || !world.assignment(p).contains(broker.id)) return "";
+  const model::Partition& replica = broker.memory.partitions[model::index(p)];
+  const std::string leader = plan.config.name_of(stored->leader);
+  if (replica.leader_epoch < stored->leader_epoch) {
+    return fmt::format("waits to be told that {} leads in leader epoch {}", leader, stored->leader_epoch);
+  }
+  if (replica.role == model::Role::leader) return wait_of_leader(plan, replica, broker.log(p).end());
+  if (replica.fetch_state == model::FetchState::none || replica.fetch_state == model::FetchState::failed) {
+    return "does not fetch from " + leader + ", and waits for the next leader epoch";
+  }
+  const auto& leading = std::get<model::Broker>(world.nodes()[static_cast<std::size_t>(stored->leader)]);
+  const model::Offset behind = leading.log(p).end() - broker.log(p).end();
+  if (behind > 0) return fmt::format("waits for {} from {}", counted(behind, "record"), leader);
+  return stored->isr.contains(broker.id) ? ""
+                                         : "has all records, and waits for " + leader + " to propose it for the ISR";
+}
+
+std::string wait_of_member(const sim::Plan& plan, const sim::World& world, const model::RaftMemory& raft) {
+  const model::NodeId known = model::leader_of(raft), actual = world.controller();
+  if (known == model::kNoNode) return fmt::format("knows no leader of the quorum in epoch {}", raft.epoch);
+  if (known == actual) return "";
+  return fmt::format("waits for metadata from {}, which no longer leads the quorum", plan.config.name_of(known));
+}
+
+std::string wait_of_consumer(const sim::Plan& plan, const model::Consumer& consumer, model::PartitionId p) {
+  const auto number = static_cast<std::size_t>(plan.config.partitions[model::index(p)].number);
+  if (number >= consumer.memory.partitions.size()) return "waits for its first metadata";
+  const model::ConsumerPartition& partition = consumer.memory.partitions[number];
+  if (partition.leader == model::kNoNode) return "waits for metadata that names a leader";
+  const std::string leader =
+      fmt::format("{} leads in leader epoch {}", plan.config.name_of(partition.leader), partition.leader_epoch);
+  if (partition.state != model::PositionState::fetching)
+    return "waits for a valid position, and believes that " + leader;
+  return fmt::format("waits for offset {}, and believes that {}", partition.position, leader);
+}
+
+std::string wait_of(const sim::Plan& plan, const sim::World& world, model::NodeId id,
+                    std::optional<model::PartitionId> partition) {
+  const model::Node& node = world.nodes()[static_cast<std::size_t>(id)];
+  const auto* consumer = std::get_if<model::Consumer>(&node);
+  if (consumer != nullptr && partition) return wait_of_consumer(plan, *consumer, *partition);
+  std::string wait;
+  if (const model::RaftMemory* raft = model::member_of(node).memory) wait = wait_of_member(plan, world, *raft);
+  const auto* broker = std::get_if<model::Broker>(&node);
+  if (!wait.empty() || broker == nullptr) return wait;
+  if (!sim::is_registered(world.view(), id)) {
+    return plan.config.is_kraft() ? "waits to be unfenced" : "waits to register in ZooKeeper";
+  }
+  return partition ? wait_of_replica(plan, world, *broker, *partition) : "";
+}
+
+// The node that the breach names, and the partition's leader and lagging replicas. Without these, the controller.
+std::vector<model::NodeId> suspects_of(const sim::World& world, const model::Breach& breach) {
+  std::vector<model::NodeId> suspects;
+  const auto add = [&](model::NodeId node) {
+    const bool is_new = std::find(suspects.begin(), suspects.end(), node) == suspects.end();
+    if (node != model::kNoNode && is_new && world.is_running(node) && suspects.size() < kSuspectsMax) {
+      suspects.push_back(node);
+    }
+  };
+  add(breach.broker);
+  if (const model::PartitionState* state = breach.has_partition ? world.partition_state(breach.partition) : nullptr) {
+    add(state->leader);
+    for (const model::NodeId replica : model::without(world.assignment(breach.partition), state->isr)) add(replica);
+  }
+  if (suspects.empty()) add(world.controller());
+  for (const model::NodeId voter : world.view().config.voters) {
+    if (world.controller() == model::kNoNode) add(voter);
+  }
+  return suspects;
+}
+
+std::vector<std::string> sentences_of_breach(const sim::Plan& plan, const sim::CausalRun& run,
+                                             const model::Breach& breach) {
+  const model::Duration watched = std::min(kWatched, plan.until - sim::Time{0});
+  RequestCounter counter(sim::Time{plan.until.us - watched.us});
+  sim::World world(plan, &counter);
+  world.run();
+  const auto partition = breach.has_partition ? std::optional(breach.partition) : std::nullopt;
+  std::vector<std::string> sentences;
+  if (partition) sentences.push_back(election_obstacle(plan, world, run.outcome, *partition));
+  for (const model::NodeId node : suspects_of(world, breach)) {
+    const std::string wait = wait_of(plan, world, node, partition);
+    const std::string first = wait.empty() ? "" : fmt::format("{} {}. ", plan.config.name_of(node), wait);
+    sentences.push_back(first + repetitions(plan, counter, node, watched));
+  }
+  return sentences;
+}
+
+}  // namespace
+
+std::vector<std::string> standstill_sentences(const sim::Plan& plan, const sim::CausalRun& run,
+                                              const sim::Finding& finding) {
+  std::vector<std::string> sentences;
+  if (finding.kind == sim::Finding::Kind::breach &&
+      model::invariants()[finding.invariant].kind == model::InvariantKind::liveness) {
+    sentences = sentences_of_breach(plan, run, run.outcome.invariants[finding.invariant].breach);
+  } else if (finding.kind == sim::Finding::Kind::state && finding.condition.word == sim::Condition::Word::leader) {
+    sim::World world(plan);
+    world.run_until(finding.at);
+    sentences.push_back(election_obstacle(plan, world, run.outcome, finding.condition.partition));
+  }
+  std::erase(sentences, "");
+  return sentences;
+}
+
+}  // namespace reports
