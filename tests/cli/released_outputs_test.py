@@ -80,6 +80,11 @@ def test_blank_sheets():
         same((blank, PLACE.run("lab", "check", PLACE.write("filled.json", text)).returncode), (blank, 0))
 
 
+def test_recording():
+    """A stored recording that lacks the quorum's leader is still reproduced"""
+    same(PLACE.run("conform", "recording-without-quorum-leader.json").returncode, 0)
+
+
 def test_campaign_is_merged():
     """A stored campaign is merged to the result that it had"""
     old, new = json.loads(PLACE.read("json/merge.json")), output_of("merge", "campaign", "--out", "merged")
