@@ -6,6 +6,7 @@
 // A notification makes a broker read the configuration of every topic. In Kafka it only reads that of the topic that
 // the notification names.
 #include "model/broker/broker.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

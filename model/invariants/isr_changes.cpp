@@ -89,7 +89,7 @@ void note_isr_stored(PartitionHistory& past, const View& view, const PartitionSt
 
 void note_isr_learnt(PartitionHistory& past, const View& view, NodeId id, const IsrCommitted& told) {
   ReplicaHistory& leader = replica_of(past, id);
-  leader.must_look_again = false;
+  leader.must_look_again = !view.rules.isr_answer_moves_high_watermark;  // KAFKA-13091
   const bool is_void = view.config.is_kraft() && told.partition_epoch == leader.proposed.changes;
   if (is_void && !(told.isr == leader.proposed.isr)) {
     leader.forgotten = std::exchange(leader.proposed, {});

@@ -113,6 +113,11 @@ bool is_stuck(const View& view, PartitionId p) {
     return true;
   }
   if (leader.pending == PendingIsr::none) return false;
+  // Before KAFKA-12686 the answer to an older change could discard this one unsent.
+  const AlterPartitionChannel& channel = broker_at(view, id).memory.alter_partition;
+  const auto is_of_p = [p](const AlterPartitionItem& item) { return item.partition == p; };
+  const bool is_queued = has_any(channel.sent, is_of_p) || has_any(channel.waiting, is_of_p);
+  if (!view.rules.isr_change_waits_for_older && !is_queued) return true;
   return is_stranded(view, id) ||
          (leader.partition_epoch < past.stored_epoch && past.replicas[static_cast<std::size_t>(id)].stuck_pending);
 }

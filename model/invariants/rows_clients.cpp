@@ -3,6 +3,7 @@
 #include <array>
 
 #include "model/invariants/rows.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {

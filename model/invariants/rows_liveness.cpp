@@ -214,6 +214,10 @@ bool reassignment_has_ended(const View& view, PartitionId p, Breach& breach) {
 // The controller counts the partitions that a broker should lead and does not. It acts when their share is above
 // leader.imbalance.per.broker.percentage.
 bool preferred_leaders_lead(const View& view, Breach& breach) {
+  // Before KAFKA-10149 the controller elects no preferred leader while any partition is being reassigned.
+  const auto is_reassigned = [](const PartitionHistory& past) { return is_being_reassigned(past.assignment); };
+  const bool waits = !view.config.is_kraft() && !view.rules.rebalances_while_reassigning;
+  if (waits && has_any(view.history.partitions, is_reassigned)) return true;
   return all_live_brokers(view, [&](NodeId id) {
     const BrokerSettings& settings = view.config.broker(id);
     std::int64_t preferred = 0, missing = 0;
