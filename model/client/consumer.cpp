@@ -341,6 +341,7 @@ void connected(Reader& reader, const Connected& input) {
 }
 
 void disconnected(Reader& reader, const Disconnected& input) {
+  if (lose_idle_connection(reader.memory.links, input.via)) reader.memory.metadata_needed = true;
   ConsumerLink* link = find_link(reader.memory.links, reader.id, input.via);
   if (link != nullptr) fail_link(reader, *link);
 }
@@ -387,6 +388,7 @@ void fire(Reader& reader, const TimerKey& key) {
 void leave(Reader& reader) {
   for (ConsumerLink& link : reader.memory.links) {
     if (has_connection(link)) reader.context.out.closes.push_back(connection_of(reader.id, link));
+    close_idle_connection(network_of(reader), link);
     link = {};
   }
 }

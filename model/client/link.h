@@ -22,12 +22,13 @@ template <typename Request>
 struct ClientLink {
   NodeId broker = kNoNode;
   LinkState state = LinkState::closed;
-  std::uint32_t connection = 0;      // ConnectionId::number while connecting or open
-  std::int32_t failures = 0;         // in a row; raises the reconnect back-off
-  std::int32_t failed_connects = 0;  // in a row; raises the connect time-out
-  bool is_bootstrap = false;         // the client connected when it knew only its bootstrap list
-  SmallVec<Request, 1> in_flight;    // in order
-  FIELDS(broker, state, connection, failures, failed_connects, is_bootstrap, in_flight);
+  std::uint32_t connection = 0;       // ConnectionId::number while connecting or open
+  std::int32_t failures = 0;          // in a row; raises the reconnect back-off
+  std::int32_t failed_connects = 0;   // in a row; raises the connect time-out
+  bool is_bootstrap = false;          // the client connected when it knew only its bootstrap list
+  std::uint32_t idle_connection = 0;  // the number of a bootstrap connection that is no longer used; 0: none
+  SmallVec<Request, 1> in_flight;     // in order
+  FIELDS(broker, state, connection, failures, failed_connects, is_bootstrap, idle_connection, in_flight);
 };
 
 // What all links of one client share, for the length of one step.
@@ -101,18 +102,35 @@ void note_ready(const Network& network, Link& link) {
   network.context.disarm(of_broker(TimerKind::client_connect_timeout, link.broker));
 }
 
+template <typename Link>
+void close_idle_connection(const Network& network, Link& link) {
+  if (link.idle_connection == 0) return;
+  network.context.out.closes.push_back({network.self, link.broker, ChannelKind::client, 0, link.idle_connection});
+  link.idle_connection = 0;
+}
+
 // Kafka's clients know their bootstrap servers as nodes -1, -2 and so on, and stop using those nodes when metadata
 // names the brokers (Cluster.bootstrap). A bootstrap connection therefore never serves as the connection to a broker.
-// Kafka leaves it open and idle; the model closes it as soon as its requests are answered.
+// It stays open and idle once its requests are answered.
 template <typename Links>
 void leave_bootstrap_servers(const Network& network, Links& links) {
   for (auto& link : links) {
     if (!link.is_bootstrap || !link.in_flight.empty()) continue;
-    if (has_connection(link)) network.context.out.closes.push_back(connection_of(network.self, link));
+    close_idle_connection(network, link);
     network.context.disarm(of_broker(TimerKind::client_connect_timeout, link.broker));
     network.context.disarm(of_broker(TimerKind::client_backoff, link.broker));
-    link = {.broker = link.broker, .in_flight = {}};
+    link = {.broker = link.broker, .idle_connection = has_connection(link) ? link.connection : 0, .in_flight = {}};
   }
+}
+
+// Returns whether the connection that is gone was an idle one. Its end still makes the client ask for metadata
+// (DefaultMetadataUpdater.handleServerDisconnect). In the recording q07, a producer forgets a dead broker this way.
+template <typename Links>
+bool lose_idle_connection(Links& links, const ConnectionId& via) {
+  auto* link = find_link(links, static_cast<std::uint32_t>(via.server));
+  if (link == nullptr || link->idle_connection != via.number) return false;
+  link->idle_connection = 0;
+  return true;
 }
 
 // The connection is gone, whichever side closed it. The caller has to give up the requests in flight.

@@ -282,6 +282,7 @@ void connected(Client& client, const Connected& input) {
 }
 
 void disconnected(Client& client, const Disconnected& input) {
+  if (lose_idle_connection(client.memory.links, input.via)) client.memory.metadata_needed = true;
   ProducerLink* link = find_link(client.memory.links, client.id, input.via);
   if (link != nullptr) fail_link(client, *link, ErrorCode::network_exception);
 }

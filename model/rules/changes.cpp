@@ -13,6 +13,9 @@ namespace {
 
 // Invariants that Kafka could break.
 constexpr auto kMinIsr = std::to_array<std::string_view>({"high-watermark-min-isr"});
+constexpr auto kCountedWithoutRecords =
+    std::to_array<std::string_view>({"isr-complete", "believed-isr-complete", "leader-complete", "no-committed-rewrite",
+                                     "zombie-harmless", "acked-record-not-lost"});
 
 // Settings that came with a change.
 constexpr auto kRetryKeys =
@@ -29,6 +32,7 @@ constexpr auto kSince3 = std::to_array<Change>({
              "records written with acks=all.",
      .modes = Modes::zookeeper,
      .undo = [](Profile& p) { p.rules.diverged_fetches_are_ignored = false; },
+     .mends = kCountedWithoutRecords,
      .broken_since = "2.8.0"},
     {.since = {"3.0.0"},
      .id = "KAFKA-12686",

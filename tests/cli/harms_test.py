@@ -117,8 +117,8 @@ def test_liveness():
     cluster = {"mode": "kraft", "version": "4.3", "controllers": 2, "voters": ["c1"], "config": {"kraft.version": 1}}
     path = write(cluster, [{"at": "5s", "add_voter": "c2"}, {"at": "10s", "remove_voter": "c1"}], "300s")
     sentences = json.loads(run("why", path, "quorum-led", "--format", "json").out)["standstill"]
-    has(sentences[0], "b1 repeats BrokerHeartbeat to c1")
-    has(sentences[0], "refused with not_controller")
+    has(sentences[0], "b1 repeats Fetch of metadata to c1")
+    has(sentences[0], "refused with not_leader_or_follower")
 
 
 def test_sum_of_partitions():
