@@ -268,12 +268,6 @@ constexpr auto kSince4 = std::to_array<Change>({
      .what = "A controller that knows no leader of the quorum asks the others.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.quorum.unattached_voter_fetches = false; }},
-    {.since = {"3.9.2", "4.0.1", "4.1.0"},
-     .id = "KAFKA-19294",
-     .what = "A broker gives up a heartbeat after broker.heartbeat.interval.ms instead of half a session, and waits "
-             "for that interval after a failure.",
-     .modes = Modes::kraft,
-     .undo = [](Profile& p) { p.rules.kraft.heartbeat_timeout = HeartbeatTimeout::half_session; }},
     {.since = {"4.0.0"},
      .id = "KAFKA-17793",
      .what = "The controller looks for silent brokers eight times per session, and for better leaders every "
@@ -336,6 +330,12 @@ constexpr auto kSince4 = std::to_array<Change>({
      .what = "A new controller begins no sessions for brokers that are fenced.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.kraft.fenced_contacts_are_seeded = true; }},
+    {.since = {"3.9.2", "4.0.1", "4.1.0"},
+     .id = "KAFKA-19294",
+     .what = "A broker gives up a heartbeat after broker.heartbeat.interval.ms instead of half a session, and waits "
+             "for that interval after a failure.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.kraft.heartbeat_timeout = HeartbeatTimeout::half_session; }},
     {.since = {"4.1.0"},
      .id = "KAFKA-19522",
      .what = "The last known leader of a partition is elected only if it is alive.",

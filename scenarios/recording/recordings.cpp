@@ -115,12 +115,25 @@ std::optional<std::int32_t> controllers_of(const Value& recording, RecordingRead
   return static_cast<std::int32_t>(count);
 }
 
+// "version" names a minor release, which stands for its last patch. "recorded_from" says which patch really ran, as in
+// "Apache Kafka 3.9.1, ZooKeeper 3.8". Empty: it names no patch of that minor release.
+std::string recorded_patch(const Value& recording, const std::string& version) {
+  constexpr std::string_view kProduct = "Apache Kafka ";
+  const Value* from = recording.find("recorded_from");
+  if (from == nullptr || !from->text.starts_with(std::string(kProduct) + version + ".")) return "";
+  const std::string patch = from->text.substr(kProduct.size(), from->text.find(',') - kProduct.size());
+  return model::find_profile(patch) != nullptr ? patch : "";
+}
+
 // A wrong mode or version is left out: refusal_of reports it.
 ClusterParts parts_of(const Value& recording, RecordingReader::Unknown& unknown, RecordingReader& reader) {
   ClusterParts parts;
   parts.whole = &recording;
   const Value* version = recording.find("version");
-  if (version != nullptr && version->is_string()) parts.version = version;
+  if (version != nullptr && version->is_string()) {
+    parts.version = version;
+    parts.asked_version = recorded_patch(recording, version->text);
+  }
   if (is_kraft(recording)) {
     parts.mode = recording.find("mode");
     parts.controller_count = controllers_of(recording, reader);

@@ -265,7 +265,8 @@ TEST_CASE("a Compose file and Strimzi resources become clusters with their own n
                             "      KAFKA_MIN_INSYNC_REPLICA: swordfish\n"};
   const auto single = load_cluster(given({compose}));
   CHECK(single.plan.config.broker_ids == Ids{5});
-  CHECK(single.described.plausible == std::vector<scenarios::KafkaRelease>{{"kraft", "4.1"}, {"kraft", "4.1", true}});
+  CHECK(single.described.plausible ==
+        std::vector<scenarios::KafkaRelease>{{"kraft", "4.1.0"}, {"kraft", "4.1.0", true}});
   const ClusterFile kafka{"kafka",
                           "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: k}\nspec:\n  kafka:\n"
                           "    version: 3.8.1\n    replicas: 2\n    storage: {type: ephemeral}\n"

@@ -56,13 +56,13 @@ TEST_CASE("a broker asks every 100 ms who leads the quorum, and registers with i
   broker.fire(TimerKind::lifecycle_send);
   REQUIRE(broker.connects(ChannelKind::broker_lifecycle).size() == 1);
   CHECK(broker.connects(ChannelKind::broker_lifecycle).front().server == kC2);
-  CHECK(broker.armed_ms(TimerKind::lifecycle_timeout, 8'000, 16'500));
+  CHECK(broker.armed_ms(TimerKind::lifecycle_timeout, 8'000, 14'000));
   broker.connect_lifecycle();
   const auto request = broker.only<BrokerRegistrationRequest>();
   CHECK(request.broker == kBroker);
   CHECK(request.previous_broker_epoch == -1);
   CHECK(request.incarnation != 0);
-  CHECK(broker.armed_ms(TimerKind::lifecycle_timeout, 4'500));
+  CHECK(broker.armed_ms(TimerKind::lifecycle_timeout, 2'000));
   CHECK_FALSE(broker.is_running(TimerKind::lifecycle_send));
 }
 
@@ -139,8 +139,25 @@ TEST_CASE("a broker that becomes ready while a heartbeat is outstanding says so 
   CHECK(broker.armed_ms(TimerKind::lifecycle_send, 2'000));
 }
 
-TEST_CASE("a broker that is refused asks again after 100 ms, twice as long each time, up to a session") {
+TEST_CASE("the time-out of a heartbeat was 30 s, then half a session, and is the heartbeat interval") {
+  for (const auto& [version, timeout_ms] : {std::pair{"3.3.1", 30'000}, {"3.9.1", 4'500}, {"4.1", 2'000}}) {
+    KraftBroker broker(nothing_to_serve());
+    broker.rules = model::find_profile(version)->rules;
+    broker.begin_registration();
+    CHECK(broker.armed_ms(TimerKind::lifecycle_timeout, timeout_ms));
+  }
+}
+
+TEST_CASE("a broker that is refused asks again after the heartbeat interval") {
   KraftBroker broker(nothing_to_serve());
+  broker.begin_registration();
+  broker.answer(BrokerRegistrationResponse{ErrorCode::duplicate_broker_registration, -1});
+  CHECK(broker.armed_ms(TimerKind::lifecycle_send, 2'000));
+}
+
+TEST_CASE("before KAFKA-19294 a refused broker asks again after 100 ms, twice as long each time, up to a session") {
+  KraftBroker broker(nothing_to_serve());
+  broker.rules = model::find_profile("3.9.1")->rules;
   broker.begin_registration();
   std::int64_t expected = 100;
   for (int attempt = 0; attempt < 9; ++attempt) {

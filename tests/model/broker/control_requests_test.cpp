@@ -97,7 +97,7 @@ TEST_CASE("an order for an older incarnation of the broker is refused") {
   const Settled settled;
   for (const bool checked : {true, false}) {
     model::Rules rules = settled.cluster.plan().rules;
-    rules.broker_epochs = checked;
+    rules.requests_name_broker_epoch = checked;
     SteppedBroker broker(settled.cluster, kB2, rules);
     const model::BrokerEpoch own = broker->memory.broker_epoch;
     CHECK(obeyed(broker, StopReplicaRequest{kB1, 1, own, {}}) == ErrorCode::none);

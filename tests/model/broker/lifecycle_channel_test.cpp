@@ -39,6 +39,7 @@ TEST_CASE("a broker sends no second heartbeat while the first one has no answer"
 
 TEST_CASE("a heartbeat that cannot be sent is given up after half a session, and the next one keeps its time") {
   KraftBroker broker(nothing_to_serve());
+  broker.rules = model::find_profile("3.9.1")->rules;
   broker.run();
   broker.give(model::Disconnected{broker.lifecycle_channel(), model::DisconnectReason::reset});
   broker.fire(TimerKind::lifecycle_send);

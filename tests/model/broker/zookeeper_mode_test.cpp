@@ -51,7 +51,7 @@ bool disarms(const SteppedBroker& broker, TimerKind kind) {
 model::ConnectionId connected(SteppedBroker& broker) {
   REQUIRE(broker.effects().connects.size() == 1);
   const model::ConnectionId via = broker.effects().connects.front();
-  broker.give(model::Connected{via});
+  broker.open(via);
   return via;
 }
 

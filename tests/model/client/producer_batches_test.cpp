@@ -264,16 +264,16 @@ TEST_CASE("a producer that loses a connection asks for metadata, also if nothing
   CHECK(driven.connects_to(kB2) == 1);
 }
 
-TEST_CASE("a broker that has answered is tried again soon when its connection is gone") {
+TEST_CASE("a broker that has answered ApiVersions is tried again soon when its connection is gone") {
   const TimerKey reconnects{TimerKind::client_backoff, 1};
   Driven driven(two_brokers(1));
   driven.boot();
+  driven.lose(kB1);
   for (const bool answers : {true, false, true}) {
-    if (answers) driven.reply_produce(kB1, ErrorCode::none, 0);
+    driven.advance(milliseconds(150));
+    answers ? driven.open(kB1) : driven.give(Connected{driven.connection_to(kB1)});
     driven.lose(kB1);
     CHECK(wait_for(driven, reconnects) == (answers ? 40 : 80));
-    driven.advance(milliseconds(150));
-    driven.open(kB1);
   }
 }
 

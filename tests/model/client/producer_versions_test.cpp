@@ -206,9 +206,40 @@ TEST_CASE("a broker that accepts connections and never answers is tried ever mor
     const std::int64_t lost = driven.now.us;
     while (driven.connects_to(kB1) == before) driven.advance(milliseconds(1));
     waits.push_back((driven.now.us - lost) / 1'000);
-    driven.open(kB1);
+    driven.give(Connected{driven.connection_to(kB1)});
   }
   CHECK(waits == std::vector<std::int64_t>{50, 80, 160, 320});
+}
+
+TEST_CASE("a new connection carries only ApiVersions, and is closed if that has no answer within request.timeout.ms") {
+  Driven driven(two_brokers(1));
+  driven.give(Started{});
+  const ConnectionId via = driven.connection_to(kB1);
+  driven.give(Connected{via});
+  CHECK(driven.take<ApiVersionsRequest>(kB1));
+  driven.advance(driven.settings().request_timeout - milliseconds(1));
+  CHECK(driven.sends.empty());
+  CHECK(driven.closes.empty());
+  driven.advance(milliseconds(1));
+  CHECK(driven.closes == std::vector{via});
+}
+
+TEST_CASE("a bootstrap connection stays idle after the first metadata, and its end renews the metadata") {
+  Driven driven(two_brokers(1));
+  driven.give(Started{});
+  const ConnectionId bootstrap = driven.connection_to(kB1);
+  driven.open_as_it_is(kB1);
+  REQUIRE(driven.take<MetadataRequest>(kB1));
+  driven.reply_metadata(kB1, kB1);
+  CHECK(driven.connects_to(kB1) == 2);
+  CHECK_FALSE(driven.take<ProduceRequest>(kB1));
+  driven.open_as_it_is(kB1);
+  driven.advance(milliseconds(150));
+  CHECK(driven.take<ProduceRequest>(kB1));
+  CHECK(driven.closes.empty());
+  CHECK_FALSE(driven.producer.memory.metadata_needed);
+  driven.give(Disconnected{bootstrap, DisconnectReason::reset});
+  CHECK(driven.producer.memory.metadata_needed);
 }
 
 // TransactionManager.adjustSequencesDueToFailedBatch

@@ -102,7 +102,7 @@ TEST_CASE("before KIP-841 a dead broker may join the ISR, and where no epochs ar
   }
   SUBCASE("epochs") { controller.rules.isr_writes_compare_epochs = false; }
   SUBCASE("KIP-380") {
-    controller.rules.broker_epochs = false;
+    controller.rules.requests_name_broker_epoch = false;
     request.broker_epoch = -1;
     request.partitions[0].partition_epoch = 1;
   }

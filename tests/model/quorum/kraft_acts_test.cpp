@@ -348,7 +348,7 @@ TEST_CASE("the voter that an operator adds is the observer on the disk that the 
   observer.last_fetch = observer.last_caught_up = driven.now;
   driven.act(ChangeVoter{kC2, true});
   CHECK(driven.told<VoterChangeRefused>().empty());
-  CHECK(driven.leader().adding == ReplicaKey{kC2, 5});
+  CHECK(driven.leader().probed == ReplicaKey{kC2, 5});
 }
 
 }  // namespace kraft_acts_test

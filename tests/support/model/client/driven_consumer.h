@@ -86,8 +86,13 @@ class DrivenConsumer {
     FAIL("never connected");
     return {};
   }
-  // The connection opens, and the broker answers ApiVersions.
+  // The connection opens, and the broker answers ApiVersions. The client keeps using the connection even if it went to
+  // a bootstrap server, because most tests are not about that.
   void open(NodeId broker) {
+    consumer.memory.links[static_cast<std::size_t>(broker) - 1].is_bootstrap = false;
+    open_as_it_is(broker);
+  }
+  void open_as_it_is(NodeId broker) {
     give(Connected{connection_to(broker)});
     if (take<ApiVersionsRequest>(broker)) reply(broker, ApiVersionsResponse{});
   }
@@ -146,7 +151,6 @@ class DrivenConsumer {
     open(kB1);
     taken<MetadataRequest>(kB1);
     reply_metadata(kB1, kB1);
-    open(kB1);  // the first connection went to a bootstrap server
     for (std::size_t i = 0; i != config.partitions.size(); ++i) {
       const auto asked = taken<ListOffsetsRequest>(kB1);
       reply(kB1, ListOffsetsResponse{asked.partition, ErrorCode::none, 2, 10});

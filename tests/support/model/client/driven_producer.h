@@ -103,8 +103,13 @@ struct Driven {
     return static_cast<std::size_t>(std::count_if(connects.begin(), connects.end(),
                                                   [&](const ConnectionId& each) { return each.server == broker; }));
   }
-  // The connection opens, and the broker answers ApiVersions.
+  // The connection opens, and the broker answers ApiVersions. The client keeps using the connection even if it went to
+  // a bootstrap server, because most tests are not about that.
   void open(NodeId broker) {
+    producer.memory.links[static_cast<std::size_t>(broker) - 1].is_bootstrap = false;
+    open_as_it_is(broker);
+  }
+  void open_as_it_is(NodeId broker) {
     give(Connected{connection_to(broker)});
     if (take<ApiVersionsRequest>(broker)) reply(broker, ApiVersionsResponse{});
   }
@@ -155,7 +160,6 @@ struct Driven {
       REQUIRE(take<InitProducerIdRequest>(kB1));
       reply(kB1, InitProducerIdResponse{});
     }
-    open(kB1);  // the first connection went to a bootstrap server
   }
 };
 

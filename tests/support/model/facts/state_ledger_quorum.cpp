@@ -102,14 +102,15 @@ void QuorumLedger::apply(const model::VoteAnswered& fact, const model::MetadataL
   if (own.offset == log_end_ && own != model::OffsetAndEpoch{fact.last_epoch, fact.log_end_offset}) {
     say(wrong, "a vote of a log that ends elsewhere");
   }
-  granted_[fact.candidate] = fact.granted;
+  granted_[fact.candidate].push_back(fact.granted);
 }
 
 void QuorumLedger::check_vote(model::NodeId candidate, const model::VoteResponse& answer, Wrongs& wrong) {
   if (answer.error != model::ErrorCode::none) return;
-  const auto told = granted_.find(candidate);
-  if (told == granted_.end() || told->second != answer.granted) say(wrong, "a vote that was not told so");
-  if (told != granted_.end()) granted_.erase(told);
+  std::vector<bool>& told = granted_[candidate];
+  const auto same = std::find(told.begin(), told.end(), answer.granted);
+  if (same == told.end()) return say(wrong, "a vote that was not told so");
+  told.erase(told.begin(), same + 1);  // older answers were lost with their connections
 }
 
 void QuorumLedger::cut(model::Offset from, model::Offset to, Wrongs& wrong) {

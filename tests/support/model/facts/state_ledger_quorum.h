@@ -43,8 +43,8 @@ class QuorumLedger {
   std::optional<model::QuorumRoleChanged> role_;  // none: the process has told none
   model::Offset log_end_ = 0;
   model::Offset high_watermark_ = model::kUnknownOffset;
-  model::OffsetAndEpoch snapshot_;         // the latest
-  std::map<model::NodeId, bool> granted_;  // by candidate: its last answer, until that arrives
+  model::OffsetAndEpoch snapshot_;                      // the latest
+  std::map<model::NodeId, std::vector<bool>> granted_;  // by candidate: the answers that have not arrived
 };
 
 // What the quorum has committed: records of KRaft's own are told once each, in the order of offsets.

@@ -73,6 +73,8 @@ const std::vector<Unshown>& unshown() {
       {kKind<model::NotEnoughReplicas>, "", "what is refused changes nothing"},
       {kKind<model::LatestOffsetAnswered>, "", "an answer changes nothing at who gives it"},
       {kKind<model::RecordLost>, "", "told by an observer, not by a node"},
+      {kKind<model::RecordDuplicated>, "", "told by an observer, not by a node"},
+      {kKind<model::RecordReordered>, "", "told by an observer, not by a node"},
       {kKind<model::InvariantViolated>, "", "told by an observer, not by a node"},
       {kKind<model::ControlRequestApplied>, "controller", "of the request; the broker keeps its epoch only"},
       {kKind<model::ControlRequestApplied>, "broker_epoch", "of the request; the broker keeps its epoch only"},

@@ -95,7 +95,7 @@ struct ToldByHand {
   void notice(NodeId id) { tell(kB1, ControllerSeesBrokers{{}, {id}, {}, {}}); }
   // Its process is another one.
   void register_again(NodeId id) { tell(kZooKeeper, BrokerRegistered{40, id, 40}); }
-  void use_kraft() { config.voters = {kB1}; }
+  void use_kraft() { history.quorum.voters = config.voters = {kB1}; }
   void lose_log(NodeId id, Offset to) {
     const Offset from = log(id).end();
     broker(id).memory.partitions.front() = {};

@@ -166,6 +166,7 @@ inline model::Rules rules_with(bool pre_vote) {
   model::Rules rules = model::find_profile("3.9")->rules;
   if (!pre_vote) return rules;
   rules.quorum.pre_vote = true;
+  rules.quorum.begin_quorum_epoch_spares_fetchers = true;
   rules.quorum.election_retry = model::ElectionRetry::rest_of_timeout;
   return rules;
 }
