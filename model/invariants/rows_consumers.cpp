@@ -298,7 +298,7 @@ const std::array kConsumersRows{
         .settles = read_time_after_faults,
         .settles_without_fault = longest_read_time,
         .was_tested = has_something_to_read,
-        .broken_by = "consumer-keeps-old-leader",
+        .broken_by = "high-watermark-one-short",
     },
 };
 

@@ -17,8 +17,7 @@ constexpr auto kOlderIncarnations = std::to_array<std::string_view>({"older-inca
 constexpr auto kUnseenBounce =
     std::to_array<std::string_view>({"older-incarnations-fenced", "partition-led", "isr-recovers"});
 constexpr auto kIsrComplete = std::to_array<std::string_view>({"isr-complete", "believed-isr-complete", "isr-entry"});
-constexpr auto kZombieController =
-    std::to_array<std::string_view>({"zombie-controller-writes-nothing", "isr-assigned"});
+constexpr auto kZombieController = std::to_array<std::string_view>({"zombie-controller-writes-nothing"});
 
 // Settings that came with a change.
 constexpr auto kReconnectKeys =

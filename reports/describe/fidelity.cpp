@@ -396,8 +396,7 @@ void add_gaps(std::vector<TableRow>& rows) {
                   "If that member leads next, acknowledged records are lost (reason: lost_isr_write)."});
   rows.push_back(
       {"gap-second-batch",
-       "As in Kafka since 2.5 (KAFKA-15591), a leader that has just taken over may refuse a producer's first batch "
-       "and accept its second.",
+       "As in Kafka since 2.5 (KAFKA-15591), a new leader may refuse a producer's first batch and accept its second.",
        "The first may come later, out of order, though the producer is idempotent."});
   rows.push_back(
       {"gap-reassignment",

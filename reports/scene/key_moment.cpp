@@ -15,7 +15,7 @@ class FactScale {
  public:
   int operator()(const model::RecordLost&) const { return kWeightOfLoss; }
   int operator()(const model::InvariantViolated&) const { return kWeightOfLoss + 1; }
-  int operator()(const model::RecordDuplicated&) const { return 95; }
+  int operator()(const model::RecordDuplicated&) const { return 96; }
   int operator()(const model::RecordReordered&) const { return 95; }
   int operator()(const model::QuorumFailed&) const { return 90; }
   int operator()(const model::StartFailed&) const { return 85; }

@@ -78,12 +78,12 @@ std::string lack_of_candidate(const sim::Plan& plan, const sim::World& world, mo
 
 }  // namespace
 
-std::string election_obstacle(const sim::Plan& plan, const sim::World& world, const sim::Outcome& outcome,
+std::string election_obstacle(const sim::Plan& plan, const sim::World& world, const sim::CausalRun& run,
                               model::PartitionId partition) {
   const model::PartitionState* state = world.partition_state(partition);
   if (state == nullptr || (state->leader != model::kNoNode && is_awake(world, state->leader))) return "";
   const bool names_leader = state->leader != model::kNoNode;
-  const CommittedRoles roles = committed_roles(plan, outcome, partition, world.now());
+  const CommittedRoles roles = committed_roles(plan, run.outcome, partition, world.now());
   std::string reason = lack_of_controller(plan, world, roles.voters);
   if (reason.empty() && names_leader && sim::is_registered(world.view(), state->leader)) {
     reason = fmt::format("the session of {} has not ended yet", plan.config.name_of(state->leader));

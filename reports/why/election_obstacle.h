@@ -5,14 +5,14 @@
 
 #include "sim/kernel/plan.h"
 #include "sim/kernel/world.h"
-#include "sim/run/run.h"
+#include "sim/why/causes.h"
 
 namespace reports {
 
 // One sentence that names the first missing step of an election: a majority of the quorum or ZooKeeper, a controller,
 // the end of the old leader's session, or a candidate. It is empty if the partition has no state yet, or if its leader
-// runs. `world` has reached the time in question, and `outcome` has the facts of the same run.
-std::string election_obstacle(const sim::Plan& plan, const sim::World& world, const sim::Outcome& outcome,
+// runs. `world` has reached the time in question, and `run` is the same run.
+std::string election_obstacle(const sim::Plan& plan, const sim::World& world, const sim::CausalRun& run,
                               model::PartitionId partition);
 
 }  // namespace reports

@@ -197,7 +197,7 @@ std::vector<std::string> sentences_of_breach(const sim::Plan& plan, const sim::C
   world.run();
   const auto partition = breach.has_partition ? std::optional(breach.partition) : std::nullopt;
   std::vector<std::string> sentences;
-  if (partition) sentences.push_back(election_obstacle(plan, world, run.outcome, *partition));
+  if (partition) sentences.push_back(election_obstacle(plan, world, run, *partition));
   for (const model::NodeId node : suspects_of(world, breach)) {
     const std::string wait = wait_of(plan, world, node, partition);
     const std::string first = wait.empty() ? "" : fmt::format("{} {}. ", plan.config.name_of(node), wait);
@@ -217,7 +217,7 @@ std::vector<std::string> standstill_sentences(const sim::Plan& plan, const sim::
   } else if (finding.kind == sim::Finding::Kind::state && finding.condition.word == sim::Condition::Word::leader) {
     sim::World world(plan);
     world.run_until(finding.at);
-    sentences.push_back(election_obstacle(plan, world, run.outcome, finding.condition.partition));
+    sentences.push_back(election_obstacle(plan, world, run, finding.condition.partition));
   }
   std::erase(sentences, "");
   return sentences;

@@ -63,7 +63,7 @@ def test_story_and_why():
     text = text_of("run", "request-timeout-duplicates")
     has(text, "a second time")
     has(text, " duplicated")
-    has(text_of("why", "request-timeout-duplicates"), "why record_duplicated")
+    has(text_of("why", "request-timeout-duplicates", "record_duplicated"), "FAULT pause b1")
 
 
 def test_goals():

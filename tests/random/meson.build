@@ -15,4 +15,10 @@ test(
   suite: 'unit',
 )
 test('known gaps break no invariant', fencepost, args: ['test', 'tests/random/gaps'], workdir: source_root, suite: 'library')
-test('scenarios of Kafka\'s behaviour pass', fencepost, args: ['test', 'tests/behaviour', '--seeds', '1:10'], workdir: source_root, suite: 'library')
+test(
+  'known behaviour of Kafka',
+  fencepost,
+  args: ['test', 'tests/behaviour', '--seeds', '1:10'],
+  workdir: source_root,
+  suite: 'library',
+)

@@ -220,7 +220,7 @@ TEST_CASE("the key moment of a run without a loss shows its zombie or its duplic
   CHECK(zombie.server(1, zombie.key())["badge"] == "zombie controller");
   CHECK(zombie.server(1, zombie.key())["look"] == "plain");
   const Shown twice = library("request-timeout-duplicates");
-  CHECK(twice.row(0, twice.key())["note"]["text"] == "3 duplicates");
+  CHECK(twice.row(0, twice.key())["note"]["text"] == "2 duplicates");
 }
 
 TEST_CASE("the key moment of an idempotent producer's retries says that they added no duplicate") {

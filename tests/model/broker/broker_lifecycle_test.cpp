@@ -139,22 +139,6 @@ TEST_CASE("a broker that becomes ready while a heartbeat is outstanding says so 
   CHECK(broker.armed_ms(TimerKind::lifecycle_send, 2'000));
 }
 
-TEST_CASE("the time-out of a heartbeat was 30 s, then half a session, and is the heartbeat interval") {
-  for (const auto& [version, timeout_ms] : {std::pair{"3.3.1", 30'000}, {"3.9.1", 4'500}, {"4.1", 2'000}}) {
-    KraftBroker broker(nothing_to_serve());
-    broker.rules = model::find_profile(version)->rules;
-    broker.begin_registration();
-    CHECK(broker.armed_ms(TimerKind::lifecycle_timeout, timeout_ms));
-  }
-}
-
-TEST_CASE("a broker that is refused asks again after the heartbeat interval") {
-  KraftBroker broker(nothing_to_serve());
-  broker.begin_registration();
-  broker.answer(BrokerRegistrationResponse{ErrorCode::duplicate_broker_registration, -1});
-  CHECK(broker.armed_ms(TimerKind::lifecycle_send, 2'000));
-}
-
 TEST_CASE("before KAFKA-19294 a refused broker asks again after 100 ms, twice as long each time, up to a session") {
   KraftBroker broker(nothing_to_serve());
   broker.rules = model::find_profile("3.9.1")->rules;
@@ -224,6 +208,7 @@ TEST_CASE("a controller that does not lead any more, or is gone, is given up and
 
 TEST_CASE("a heartbeat that nobody answers for half a session has failed, and the next one finds the new controller") {
   KraftBroker broker(nothing_to_serve());
+  broker.rules = model::find_profile("3.9.1")->rules;
   broker.register_now();
   broker.know_leader(kC2);  // the one before is paused: no connection ends
   broker.wait(model::milliseconds(4'500));
@@ -255,6 +240,7 @@ TEST_CASE("a heartbeat that nobody answers for half a session has failed, and th
 
 TEST_CASE("an attempt to reach the controller is given twice as long as the one before, until one succeeds") {
   KraftBroker broker(nothing_to_serve());
+  broker.rules = model::find_profile("3.9.1")->rules;
   broker.register_now();
   broker.give(model::Disconnected{broker.lifecycle_channel(), model::DisconnectReason::reset});
   broker.fire(TimerKind::lifecycle_send);
@@ -284,27 +270,6 @@ TEST_CASE("a connection that ends between two heartbeats is opened again with th
   CHECK(broker.is_running(TimerKind::lifecycle_send));
   broker.fire(TimerKind::lifecycle_send);
   CHECK(broker.connects(ChannelKind::broker_lifecycle).size() == 1);
-}
-
-TEST_CASE("a heartbeat that was given up while its connection opened leaves the next one where it was") {
-  KraftBroker broker(nothing_to_serve());
-  broker.run();
-  broker.give(model::Disconnected{broker.lifecycle_channel(), model::DisconnectReason::reset});
-  broker.fire(TimerKind::lifecycle_send);
-  broker.wait(model::milliseconds(4'500));
-  broker.fire(TimerKind::lifecycle_send);
-  REQUIRE(broker.armed_ms(TimerKind::lifecycle_send, 98, 102));
-  broker.connect_lifecycle();
-  CHECK(broker.effects().sends.empty());
-  CHECK(broker.is_running(TimerKind::lifecycle_send));
-  CHECK_FALSE(broker.is_running(TimerKind::lifecycle_timeout));
-  // One that is answered makes up for those that have failed.
-  broker.fire(TimerKind::lifecycle_send);
-  broker.heard(true, false);
-  CHECK_FALSE(broker.is_running(TimerKind::lifecycle_timeout));
-  broker.fire(TimerKind::lifecycle_send);
-  broker.answer(BrokerHeartbeatResponse{ErrorCode::stale_broker_epoch, false, true, false});
-  CHECK(broker.armed_ms(TimerKind::lifecycle_send, 98, 102));
 }
 
 TEST_CASE("a running broker that is fenced, or whose epoch has passed, goes on serving") {

@@ -9,9 +9,12 @@ namespace lifecycle_channel_test {
 using namespace sim::test;
 using model::AssignReplicasToDirsRequest;
 using model::BrokerHeartbeatRequest;
+using model::BrokerHeartbeatResponse;
+using model::BrokerRegistrationResponse;
 using model::BrokerState;
 using model::ChannelKind;
 using model::DirectoryReports;
+using model::ErrorCode;
 using model::TimerKind;
 
 namespace {
@@ -203,6 +206,44 @@ TEST_CASE("a process with both roles goes on after its broker has stopped, while
     CHECK(broker.effects().exits != both);
     CHECK(broker.is_running(TimerKind::quorum_shutdown) == both);
   }
+}
+
+TEST_CASE("the time-out of a heartbeat was 30 s, then half a session, and is the heartbeat interval") {
+  for (const auto& [version, timeout_ms] : {std::pair{"3.3.1", 30'000}, {"3.9.1", 4'500}, {"4.1", 2'000}}) {
+    KraftBroker broker(nothing_to_serve());
+    broker.rules = model::find_profile(version)->rules;
+    broker.begin_registration();
+    CHECK(broker.armed_ms(TimerKind::lifecycle_timeout, timeout_ms));
+  }
+}
+
+TEST_CASE("a broker that is refused asks again after the heartbeat interval") {
+  KraftBroker broker(nothing_to_serve());
+  broker.begin_registration();
+  broker.answer(BrokerRegistrationResponse{ErrorCode::duplicate_broker_registration, -1});
+  CHECK(broker.armed_ms(TimerKind::lifecycle_send, 2'000));
+}
+
+TEST_CASE("a heartbeat that was given up while its connection opened leaves the next one where it was") {
+  KraftBroker broker(nothing_to_serve());
+  broker.rules = model::find_profile("3.9.1")->rules;
+  broker.run();
+  broker.give(model::Disconnected{broker.lifecycle_channel(), model::DisconnectReason::reset});
+  broker.fire(TimerKind::lifecycle_send);
+  broker.wait(model::milliseconds(4'500));
+  broker.fire(TimerKind::lifecycle_send);
+  REQUIRE(broker.armed_ms(TimerKind::lifecycle_send, 98, 102));
+  broker.connect_lifecycle();
+  CHECK(broker.effects().sends.empty());
+  CHECK(broker.is_running(TimerKind::lifecycle_send));
+  CHECK_FALSE(broker.is_running(TimerKind::lifecycle_timeout));
+  // One that is answered makes up for those that have failed.
+  broker.fire(TimerKind::lifecycle_send);
+  broker.heard(true, false);
+  CHECK_FALSE(broker.is_running(TimerKind::lifecycle_timeout));
+  broker.fire(TimerKind::lifecycle_send);
+  broker.answer(BrokerHeartbeatResponse{ErrorCode::stale_broker_epoch, false, true, false});
+  CHECK(broker.armed_ms(TimerKind::lifecycle_send, 98, 102));
 }
 
 }  // namespace lifecycle_channel_test

@@ -450,12 +450,12 @@ TEST_CASE("a connection that does not open in time is given up, and an old one s
 TEST_CASE("a broker that refuses the connection, or never answers, is tried ever more rarely") {
   const TimerKey reconnects{TimerKind::client_backoff, 1};
   DrivenConsumer reader = after_reading();
+  reader.lose(kB1);
   for (const bool answers : {true, false, true}) {
-    if (answers) reader.reply_fetch(kB1, nothing_new());
+    reader.fire(reconnects);
+    answers ? reader.open(kB1) : reader.give(Connected{reader.connection_to(kB1)});
     reader.lose(kB1);
     CHECK(reader.is_armed(reconnects, answers ? 40 : 80, answers ? 60 : 120));
-    reader.fire(reconnects);
-    reader.open(kB1);
   }
   DrivenConsumer refused;
   refused.give(Started{});

@@ -319,14 +319,14 @@ TEST_CASE("what a producer cannot expect changes nothing") {
   driven.boot();
   const std::uint64_t before = hash_of(driven.producer);
   const ConnectionId connection = driven.connection_to(kB1);
-  ConnectionId older = connection;
-  --older.number;
+  ConnectionId other = connection;
+  ++other.number;
   const Body answer = ProduceResponse{{ProduceResult{kP0, ErrorCode::none, 0}}};
   const Body metadata = MetadataResponse{};
   const Body fetch = FetchRequest{};
   for (const Input& input : std::initializer_list<Input>{
-           Received{older, &answer}, Received{connection, &metadata}, Received{connection, &fetch},
-           Connected{connection}, Disconnected{older, DisconnectReason::reset}, Act{Stop{}}, Started{},
+           Received{other, &answer}, Received{connection, &metadata}, Received{connection, &fetch},
+           Connected{connection}, Disconnected{other, DisconnectReason::reset}, Act{Stop{}}, Started{},
            TimerFired{{TimerKind::isr_check, 0}}, TimerFired{{TimerKind::client_backoff, 77}}}) {
     driven.give(input);
     CHECK(hash_of(driven.producer) == before);

@@ -167,7 +167,6 @@ void QuorumLedger::check(const model::RaftDisk& disk, const model::RaftMemory* m
   } else {
     role_.reset();
     high_watermark_ = model::kUnknownOffset;
-    granted_.clear();
   }
   running_ = running;
 }
