@@ -106,7 +106,7 @@ std::string hint_for_unknown_fault(const std::string& key) {
       {"downgrade", kOfVersions},
       {"migrate", "the migration to KRaft is not modelled; the nearest is the same scenario run once in each --mode"},
   });
-  const auto* const row = std::ranges::find(kUnmodelled, key, &Unmodelled::key);
+  const auto row = std::ranges::find(kUnmodelled, key, &Unmodelled::key);
   return row == kUnmodelled.end() ? did_you_mean_or_list(key, kFaultKeys, "known") : std::string(row->hint);
 }
 

@@ -377,9 +377,10 @@ TEST_CASE("leaders that serve all readers themselves bring the recording of read
 TEST_CASE("a file stripped of its observations gives the same run for each seed") {
   for (const std::string& name : kNames) {
     auto json = tests::Json::parse(read(name));
-    for (const char* key : {"metadata_facts", "node_facts", "clients", "readers", "final_logs", "recorded_from"}) {
-      json.erase(key);
-    }
+    for (const char* key : {"metadata_facts", "node_facts", "clients", "readers", "final_logs"}) json.erase(key);
+    // The patch release that ran is an input of the replay. Nothing else in this text is.
+    const std::string source = json["recorded_from"].text();
+    json.set("recorded_from", source.substr(0, source.find(',')));
     const std::string text = json.dump();
     const auto stripped = scenarios::load_recording(name, text);
     REQUIRE(stripped.ok());
