@@ -1,4 +1,4 @@
-import { useEffect, useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 
 const KEYS = [
   ['j ↓ →', 'next step'], ['k ↑ ←', 'previous step'], ['J K', 'ten steps'], ['g G', 'first, last'],
@@ -10,7 +10,8 @@ const KEYS = [
 
 export function Help({ close }) {
   const dialog = useRef(null);
-  useEffect(() => { dialog.current.showModal(); }, []);
+  // An ordinary effect runs a frame later, and a key pressed in between would reach the lanes.
+  useLayoutEffect(() => { dialog.current.showModal(); }, []);
   // Closed before it is taken away, it gives the focus back to where that was.
   const leave = () => dialog.current.close();
   return (
