@@ -56,7 +56,8 @@ bool settle(const Context& context, Broker& broker, const AlterPartitionItem& it
     context.tell(IsrCommitted{item.partition, partition.isr, partition.partition_epoch});
     // Not advance_high_watermark: here fetches come before produces, as in Kafka's
     // DelayedOperations.checkAndCompleteAll.
-    if (maybe_advance_high_watermark(context, broker, item.partition)) {
+    if (context.rules.isr_answer_moves_high_watermark &&
+        maybe_advance_high_watermark(context, broker, item.partition)) {
       complete_parked_fetches(context, broker, item.partition);
       complete_parked_produces(context, broker, item.partition);
     }
@@ -103,13 +104,11 @@ SmallVec<BrokerEpoch, 1> epochs_of(const Context& context, Broker& broker, Parti
 void send_waiting(const Context& context, Broker& broker) {
   AlterPartitionChannel& channel = broker.memory.alter_partition;
   if (channel.in_flight || channel.waiting.empty() || channel.backing_off) return;
-  if (channel.state == AlterPartitionChannel::State::connecting) return;
-  if (channel.state == AlterPartitionChannel::State::closed) {
-    if (!connect_to_controller(context, broker, ChannelKind::alter_partition)) {
-      retry_later(context, broker, kControllerUnknown, kControllerUnknown);
-    }
-    return;
+  if (channel.state == AlterPartitionChannel::State::closed &&
+      !connect_to_controller(context, broker, ChannelKind::alter_partition)) {
+    retry_later(context, broker, kControllerUnknown, kControllerUnknown);
   }
+  if (channel.state != AlterPartitionChannel::State::open) return;
   AlterPartitionRequest request{broker.id, broker.memory.broker_epoch, {}};
   for (const AlterPartitionItem& item : channel.waiting) request.partitions.push_back(item);
   channel.sent = std::exchange(channel.waiting, {});
@@ -127,6 +126,8 @@ void submit_alter_partition(const Context& context, Broker& broker, PartitionId 
   // A partition has one item at a time. Otherwise an answer to an item of an older epoch could be taken for the answer
   // to this one.
   if (!channel.queued.insert(p)) {
+    const auto is_older = [p](const AlterPartitionItem& item) { return item.partition == p; };
+    if (!context.rules.isr_change_waits_for_older && has_any(channel.sent, is_older)) return;  // it stays pending
     partition.pending = PendingIsr::none;
     partition.proposed.clear();
     context.tell(IsrChangeRefused{p, ErrorCode::operation_not_attempted});
@@ -171,9 +172,14 @@ void on_alter_partition_answer(const Context& context, Broker& broker, const Alt
 }
 
 bool on_alter_partition_connected(const Context& context, Broker& broker, const ConnectionId& via) {
-  if (!on_controller_connected(context, broker, via)) return false;
+  const Duration timeout = context.config.broker(broker.id).controller_socket_timeout;
+  if (!on_controller_connected(context, broker, via, timeout)) return false;
   send_waiting(context, broker);
   return true;
+}
+
+void on_alter_partition_ready(const Context& context, Broker& broker, const ConnectionId& via) {
+  if (on_controller_ready(context, broker, via)) send_waiting(context, broker);
 }
 
 bool on_alter_partition_disconnected(const Context& context, Broker& broker, const ConnectionId& via) {

@@ -16,7 +16,8 @@ namespace {
 ErrorCode check_control_request(const Context& context, Broker& broker, const ConnectionId& via,
                                 BrokerEpoch broker_epoch, ControllerEpoch controller_epoch) {
   BrokerMemory& memory = broker.memory;
-  if (context.rules.broker_epochs && !context.rules.accepts_broker_epoch(broker_epoch, memory.broker_epoch)) {
+  if (context.rules.requests_name_broker_epoch &&
+      !context.rules.accepts_broker_epoch(broker_epoch, memory.broker_epoch)) {
     context.tell(
         RequestFenced{via.client, ErrorCode::stale_broker_epoch, false, {}, broker_epoch, memory.broker_epoch});
     return ErrorCode::stale_broker_epoch;
@@ -162,7 +163,7 @@ void delete_replica(const Context& context, Broker& broker, PartitionId p) {
   wake_followers(broker, p);
   partition = {};
   disk = {};
-  complete_parked_requests(context, broker, p);
+  if (context.rules.deleted_replica_answers_requests) complete_parked_requests(context, broker, p);
 }
 
 void start_checkpoints(const Context& context, Broker& broker) {

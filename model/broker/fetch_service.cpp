@@ -84,6 +84,9 @@ void read_partition(const Context& context, Broker& broker, const FetchRequest& 
   data.partition = asked.partition;
   data.error = check_fetch(context, broker, request.replica, is_consumer ? request.client : request.replica, asked,
                            context.rules.check_fetch_epoch);
+  if (request.only_leader && data.error == ErrorCode::none && broker.partition(asked.partition).role != Role::leader) {
+    data.error = ErrorCode::not_leader_or_follower;  // FetchParams.fetchOnlyLeader
+  }
   if (data.error != ErrorCode::none) {
     read.at_once = true;
     return;
@@ -243,7 +246,8 @@ bool serve_partitions(const Context& context, Broker& broker, Served& served, co
   Read read = read_all(context, broker, request);
   for (std::size_t i = 0; i < request.partitions.size(); ++i) {
     FetchData& data = read.response.partitions[i];
-    if (data.error != ErrorCode::none || data.diverging.epoch != kNoEpoch) continue;
+    if (data.error != ErrorCode::none) continue;
+    if (data.diverging.epoch != kNoEpoch && context.rules.diverged_fetches_are_ignored) continue;
     if (is_older) {
       refuse_older_incarnation(context, broker, request, read, data);
     } else {

@@ -41,6 +41,7 @@ void begin_controlled_shutdown(const Context& context, Broker& broker, const Con
   if (!controller.shutting_down.contains(stopping)) controller.shutting_down.push_back(stopping);
   ElectLeaders elect;
   elect.strategy = Strategy::controlled_shutdown;
+  elect.tells_stopping_brokers = context.rules.stopping_leader_is_told;
   TakeReplicasOffline offline;
   for (const ReplicaOfPartition& replica : replicas_on(controller, {stopping})) {
     const PartitionInfo& info = controller.partitions[index(replica.partition)];
@@ -80,6 +81,8 @@ void begin_rebalance(const Context& context, Broker& broker) {
   if (!is_active(controller, broker.id)) return;
   const BrokerSettings& settings = context.config.broker(broker.id);
   context.arm({TimerKind::rebalance_check}, settings.leader_imbalance_check_interval);
+  const auto is_reassigned = [](const PartitionInfo& info) { return is_being_reassigned(info.assignment); };
+  if (!context.rules.rebalances_while_reassigning && has_any(controller.partitions, is_reassigned)) return;
   ElectLeaders elect;
   elect.strategy = Strategy::preferred;
   for (const NodeId preferred : controller.live) {

@@ -92,6 +92,8 @@ std::string_view name_of(VoterChangeRefusal reason) {
       return "is_only_voter";
     case VoterChangeRefusal::is_lagging:
       return "is_lagging";
+    case VoterChangeRefusal::is_unreachable:
+      return "is_unreachable";
   }
   return "";
 }
@@ -190,6 +192,8 @@ constexpr std::array<FactRow, kFactKinds> kRows{{
     {"controller_race_lost", "A broker tried to become controller, but another broker created /controller first."},
     {"voters_changed", "The set of voters of the metadata quorum was committed."},
     {"voter_change_refused", "The leader of the metadata quorum refused to add or remove a voter."},
+    {"record_duplicated", "A leader committed records that were already in the committed log."},
+    {"record_reordered", "A leader committed records behind a record that their producer sent later."},
 }};
 
 }  // namespace

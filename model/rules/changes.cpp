@@ -13,6 +13,9 @@ namespace {
 
 // Invariants that Kafka could break.
 constexpr auto kMinIsr = std::to_array<std::string_view>({"high-watermark-min-isr"});
+constexpr auto kCountedWithoutRecords =
+    std::to_array<std::string_view>({"isr-complete", "believed-isr-complete", "leader-complete", "no-committed-rewrite",
+                                     "zombie-harmless", "acked-record-not-lost"});
 
 // Settings that came with a change.
 constexpr auto kRetryKeys =
@@ -23,11 +26,32 @@ constexpr auto kVoterKeys = std::to_array<std::string_view>({"kraft.version"});
 
 // Oldest first; those of one release by id.
 constexpr auto kSince3 = std::to_array<Change>({
+    {.since = {"2.7.2", "2.8.1", "3.0.0"},
+     .id = "KAFKA-13141",
+     .what = "A leader does not count a fetch from a log that has diverged. Kafka 2.8.0 counted it, and could lose "
+             "records written with acks=all.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.diverged_fetches_are_ignored = false; },
+     .mends = kCountedWithoutRecords,
+     .broken_since = "2.8.0"},
+    {.since = {"3.0.0"},
+     .id = "KAFKA-12686",
+     .what = "A leader proposes an ISR again if an older proposal is still in flight. From 2.7 on the new proposal was "
+             "discarded, and the ISR stayed as it was until the next leader epoch.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.isr_change_waits_for_older = false; },
+     .broken_since = "2.7.0"},
     {.since = {"3.0.0"},
      .id = "KIP-679",
      .what = "Producers use acks=all by default.",
      .gate = Gate::client,
      .undo = [](Profile& p) { p.producer.acks = Acks::leader; }},
+    {.since = {"3.1.0"},
+     .id = "KAFKA-13091",
+     .what = "The high watermark moves as soon as the ISR has shrunk. From 2.7 on it waited for the next write.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.isr_answer_moves_high_watermark = false; },
+     .broken_since = "2.7.0"},
     {.since = {"3.0.1", "3.1.1", "3.2.0"},
      .id = "KAFKA-13598",
      .what = "Producers are idempotent by default.",
@@ -71,6 +95,12 @@ constexpr auto kSince3 = std::to_array<Change>({
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.kraft.shutdown_offset_is_kept = false; }},
     {.since = {"3.3.2", "3.4.0"},
+     .id = "KAFKA-14296",
+     .what = "A broker in a controlled shutdown stops leading when it reads that another broker leads. Before, it kept "
+             "acknowledging writes with acks=1 that were then lost.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.kraft.stopping_broker_steps_down = false; }},
+    {.since = {"3.3.2", "3.4.0"},
      .id = "KAFKA-14334",
      .what = "A follower answers a waiting consumer as soon as its high watermark has moved.",
      .undo = [](Profile& p) { p.rules.followers_wake_fetches = false; }},
@@ -78,6 +108,18 @@ constexpr auto kSince3 = std::to_array<Change>({
      .id = "KAFKA-14372",
      .what = "A consumer is referred only to replicas in the ISR.",
      .undo = [](Profile& p) { p.rules.preferred_replica_is_in_isr = false; }},
+    {.since = {"3.3.2", "3.4.0"},
+     .id = "KAFKA-14392",
+     .what = "A broker gives up a heartbeat after half a session and turns to the new controller. Before, it waited "
+             "for 30 s, so the new controller fenced every broker when the old controller's machine vanished.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.kraft.heartbeat_timeout = HeartbeatTimeout::socket_timeout; }},
+    {.since = {"3.4.0"},
+     .id = "KAFKA-10149",
+     .what = "The controller elects preferred leaders while partitions are being reassigned. Before, one reassignment "
+             "stopped these elections in the whole cluster.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.rebalances_while_reassigning = false; }},
     {.since = {"3.4.0"},
      .id = "KAFKA-14307",
      .what = "A controller or broker makes a snapshot of the metadata when its last snapshot is an hour old.",
@@ -141,7 +183,9 @@ constexpr auto kSince3 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.quorum.check_quorum = false; }},
     {.since = {"3.7.0"},
      .id = "KAFKA-15583",
-     .what = "Nothing becomes visible while the ISR is smaller than min.insync.replicas.",
+     .what =
+         "Nothing becomes visible while the ISR is smaller than min.insync.replicas. That setting also counts as at "
+         "most the number of replicas, so a topic with one replica accepts writes with min.insync.replicas=2.",
      .undo =
          [](Profile& p) {
            before_kafka_15583(p.rules);
@@ -209,11 +253,6 @@ constexpr auto kSince3 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.kraft.repeated_registration = RepeatedRegistration::new_epoch; },
      .has_scenario = false},
     {.since = {"3.9.0"},
-     .id = "KAFKA-17030",
-     .what = "A controller that knows no leader of the quorum asks the others.",
-     .modes = Modes::kraft,
-     .undo = [](Profile& p) { p.rules.quorum.unattached_voter_fetches = false; }},
-    {.since = {"3.9.0"},
      .id = "KIP-853",
      .what = "Controllers can be added to the quorum and removed from it.",
      .modes = Modes::kraft,
@@ -224,6 +263,11 @@ constexpr auto kSince3 = std::to_array<Change>({
 });
 
 constexpr auto kSince4 = std::to_array<Change>({
+    {.since = {"3.9.1", "4.0.0"},
+     .id = "KAFKA-17030",
+     .what = "A controller that knows no leader of the quorum asks the others.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.quorum.unattached_voter_fetches = false; }},
     {.since = {"4.0.0"},
      .id = "KAFKA-17793",
      .what = "The controller looks for silent brokers eight times per session, and for better leaders every "
@@ -286,15 +330,17 @@ constexpr auto kSince4 = std::to_array<Change>({
      .what = "A new controller begins no sessions for brokers that are fenced.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.kraft.fenced_contacts_are_seeded = true; }},
+    {.since = {"3.9.2", "4.0.1", "4.1.0"},
+     .id = "KAFKA-19294",
+     .what = "A broker gives up a heartbeat after broker.heartbeat.interval.ms instead of half a session, and waits "
+             "for that interval after a failure.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.kraft.heartbeat_timeout = HeartbeatTimeout::half_session; }},
     {.since = {"4.1.0"},
      .id = "KAFKA-19522",
      .what = "The last known leader of a partition is elected only if it is alive.",
      .modes = Modes::kraft,
-     .undo =
-         [](Profile& p) {
-           p.rules.kraft.last_known_leader_must_be_active = false;
-           p.rules.kraft.last_leader_is_noted_at_once = false;
-         }},
+     .undo = [](Profile& p) { p.rules.kraft.last_known_leader_must_be_active = false; }},
     {.since = {"4.1.0"},
      .id = "KIP-966-default",
      .what = "New clusters have eligible leader replicas.",
@@ -306,6 +352,19 @@ constexpr auto kSince4 = std::to_array<Change>({
      .what = "Controllers and brokers learn at once how much of the metadata is committed.",
      .modes = Modes::kraft,
      .undo = [](Profile& p) { p.rules.quorum.new_high_watermark_wakes_fetches = false; }},
+    {.since = {"4.1.1", "4.2.0"},
+     .id = "PR-20629",
+     .what = "The controller notes a partition's last known leader when the partition loses its leader. Before, it "
+             "did so when the ISR became empty.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.kraft.last_leader_is_noted_at_once = false; },
+     .has_scenario = false},
+    {.since = {"4.2.0"},
+     .id = "KAFKA-16926",
+     .what = "The leader of the quorum announces its leadership only to voters that have not fetched lately.",
+     .modes = Modes::kraft,
+     .undo = [](Profile& p) { p.rules.quorum.begin_quorum_epoch_spares_fetchers = false; },
+     .has_scenario = false},
     {.since = {"4.2.0"},
      .id = "KAFKA-19354",
      .what = "A broker that has lost the leader of the quorum for a while asks it again, not only the first voters.",

@@ -13,11 +13,11 @@ constexpr auto kForkedLogs = std::to_array<std::string_view>(
      "zombie-harmless", "acked-record-not-lost", "positions-kept"});
 constexpr auto kLeaderComplete = std::to_array<std::string_view>({"leader-complete"});
 constexpr auto kLatestOffset = std::to_array<std::string_view>({"latest-offset-kept"});
+constexpr auto kOlderIncarnations = std::to_array<std::string_view>({"older-incarnations-fenced"});
 constexpr auto kUnseenBounce =
     std::to_array<std::string_view>({"older-incarnations-fenced", "partition-led", "isr-recovers"});
 constexpr auto kIsrComplete = std::to_array<std::string_view>({"isr-complete", "believed-isr-complete", "isr-entry"});
-constexpr auto kZombieController =
-    std::to_array<std::string_view>({"zombie-controller-writes-nothing", "isr-assigned"});
+constexpr auto kZombieController = std::to_array<std::string_view>({"zombie-controller-writes-nothing"});
 
 // Settings that came with a change.
 constexpr auto kReconnectKeys =
@@ -39,6 +39,7 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .what =
          "A follower asks the leader where their logs diverge. Before, it truncated its log to its own high watermark.",
      .modes = Modes::zookeeper,
+     .gate = Gate::feature,
      .undo = [](Profile& p) { before_kip_101(p.rules); },
      .mends = kLeaderComplete},
     {.since = {"0.11.0.0"},
@@ -73,6 +74,7 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .id = "KIP-279",
      .what = "Logs that diverged more than once are truncated at the right offset after fast leader changes.",
      .modes = Modes::zookeeper,
+     .gate = Gate::feature,
      .undo = [](Profile& p) { before_kip_279(p.rules); },
      .mends = kForkedLogs},
     {.since = {"2.0.1", "2.1.0"},
@@ -99,10 +101,23 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .undo = [](Profile& p) { before_kafka_6082(p.rules); },
      .mends = kZombieController},
     {.since = {"2.1.0"},
+     .id = "KAFKA-6835",
+     .what = "Turning on unclean.leader.election.enable for a topic starts an election. Before, the partition waited "
+             "for the next election.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.unclean_setting_elects = false; }},
+    {.since = {"2.1.0"},
      .id = "KAFKA-7152",
      .what = "A replica with the whole log stays in the ISR, however long ago it last fetched.",
      .modes = Modes::zookeeper,
      .undo = [](Profile& p) { before_kafka_7152(p.rules); }},
+    {.since = {"2.1.0"},
+     .id = "KAFKA-7482",
+     .what = "A leader in a controlled shutdown is told of its successor. From 1.1 on it was not told, so it kept "
+             "acknowledging writes with acks=1 that were then lost.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.stopping_leader_is_told = false; },
+     .broken_since = "1.1.0"},
     {.since = {"2.1.0"},
      .id = "KIP-91",
      .what =
@@ -119,8 +134,16 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .id = "KIP-320",
      .what = "Fetches name the leader epoch, and a broker refuses fetches with a different epoch.",
      .modes = Modes::zookeeper,
+     .gate = Gate::feature,
      .undo = [](Profile& p) { before_kip_320(p.rules); },
      .mends = kForkedLogs},
+    {.since = {"2.1.1", "2.2.0"},
+     .id = "KAFKA-7786",
+     .what = "A follower ignores a late refusal from an earlier leader epoch. In 2.1.0 such a refusal stopped the "
+             "follower.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.late_epoch_answers_are_ignored = false; },
+     .broken_since = "2.1.0"},
     {.since = {"2.2.0"},
      .id = "KIP-207",
      .what = "A new leader never reports a latest offset below one that a consumer has seen.",
@@ -134,6 +157,19 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .modes = Modes::zookeeper,
      .undo = [](Profile& p) { before_kip_380(p.rules); },
      .mends = kUnseenBounce},
+    {.since = {"2.2.0"},
+     .id = "KIP-380-requests",
+     .what = "A broker refuses a control request that was meant for its previous process.",
+     .modes = Modes::zookeeper,
+     .gate = Gate::feature,
+     .undo = [](Profile& p) { p.rules.requests_name_broker_epoch = false; },
+     .mends = kOlderIncarnations,
+     .has_scenario = false},
+    {.since = {"2.3.0"},
+     .id = "KAFKA-3143",
+     .what = "A new controller removes dead brokers from the ISRs. Before, they stayed until each leader removed them.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.failover_takes_replicas_offline = false; }},
     {.since = {"2.3.0"},
      .id = "KAFKA-7747",
      .what = "A consumer checks after a change of leader whether its position still exists.",
@@ -147,6 +183,18 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .gate = Gate::client,
      .undo = [](Profile& p) { p.rules.leaderless_partitions_renew_metadata = false; },
      .has_scenario = false},
+    {.since = {"2.3.0"},
+     .id = "KAFKA-8365",
+     .what = "A consumer can be served by a follower. A broker that no longer leads refuses the fetch of an older "
+             "consumer, which then looks up the new leader.",
+     .gate = Gate::client,
+     .undo = [](Profile& p) { p.rules.consumers_accept_followers = false; },
+     .has_scenario = false},
+    {.since = {"2.4.0"},
+     .id = "KAFKA-9198",
+     .what = "A leader whose replica is deleted answers its waiting requests at once. Before, they timed out.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.deleted_replica_answers_requests = false; }},
     {.since = {"2.4.0"},
      .id = "KIP-392",
      .what = "A consumer can read from a replica in its own rack.",
@@ -157,6 +205,12 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .what = "Records without a key share a partition until a batch is full. Before, each went to the next partition.",
      .gate = Gate::client,
      .undo = [](Profile& p) { p.rules.partitioner = Partitioner::in_turn; }},
+    {.since = {"2.5.0"},
+     .id = "KAFKA-8710",
+     .what = "A leader accepts any first sequence from a producer that has no batch in its log. Before, it accepted "
+             "only sequence 0, so a producer's second batch could not overtake the first.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.unknown_producers_begin_anywhere = false; }},
     {.since = {"2.5.0"},
      .id = "KIP-360",
      .what =
@@ -172,18 +226,19 @@ constexpr auto kUntil2 = std::to_array<Change>({
            p.broker.zookeeper_session_timeout = milliseconds(6'000);
            p.broker.replica_lag_time_max = milliseconds(10'000);
          }},
+    {.since = {"2.5.1", "2.6.0"},
+     .id = "KAFKA-9839",
+     .what = "A broker obeys a control request that names a newer broker epoch than it knows. From 2.2 on it refused "
+             "the request, and did not learn its roles.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { before_kafka_9839(p.rules); },
+     .broken_since = "2.2.0"},
     {.since = {"2.7.0"},
      .id = "KIP-497",
      .what = "A leader asks the controller to change an ISR instead of writing it to ZooKeeper.",
      .modes = Modes::zookeeper,
      .gate = Gate::feature,
      .undo = [](Profile& p) { p.rules.isr_channel = IsrChannel::zookeeper; }},
-    {.since = {"2.7.0"},
-     .id = "KIP-595",
-     .what = "A follower learns from the answer to its fetch where to truncate its log, without asking first.",
-     .modes = Modes::zookeeper,
-     .gate = Gate::feature,
-     .undo = [](Profile& p) { p.rules.truncation = TruncationProtocol::offsets_for_leader_epoch; }},
     {.since = {"2.7.0"},
      .id = "KIP-601",
      .what = "An attempt to connect ends after socket.connection.setup.timeout.ms.",
@@ -197,6 +252,20 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .gate = Gate::client,
      .undo = [](Profile& p) { p.rules.sequence_recovery = SequenceRecovery::new_epoch; },
      .has_scenario = false},
+    {.since = {"2.8.0"},
+     .id = "KAFKA-10674",
+     .what = "A broker waits for the answer to ApiVersions before it sends a request on a new connection to the "
+             "controller.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.controller_channel_checks_api_versions = false; },
+     .has_scenario = false},
+    {.since = {"2.8.0"},
+     .id = "KIP-595",
+     .what = "A follower learns from the answer to its fetch where to truncate its log, without asking first.",
+     .modes = Modes::zookeeper,
+     .gate = Gate::feature,
+     .undo = [](Profile& p) { p.rules.truncation = TruncationProtocol::offsets_for_leader_epoch; },
+     .level = "2.7.0"},
     {.since = {"2.8.0"},
      .id = "PR-10306",
      .what = "socket.connection.setup.timeout.max.ms is 30 s instead of 127 s.",

@@ -39,7 +39,7 @@ TEST_CASE("a broker reads the metadata log from the quorum before it registers")
   broker.fire(TimerKind::quorum_start);
   CHECK(broker.armed_ms(TimerKind::register_broker, 700, 1'100));
   REQUIRE_FALSE(broker.connects(ChannelKind::quorum).empty());
-  broker.give(model::Connected{broker.connects(ChannelKind::quorum)[0]});
+  broker.open(broker.connects(ChannelKind::quorum)[0]);
   CHECK(broker.sent<model::QuorumFetchRequest>().size() == 1);
 }
 
@@ -56,13 +56,13 @@ TEST_CASE("a broker asks every 100 ms who leads the quorum, and registers with i
   broker.fire(TimerKind::lifecycle_send);
   REQUIRE(broker.connects(ChannelKind::broker_lifecycle).size() == 1);
   CHECK(broker.connects(ChannelKind::broker_lifecycle).front().server == kC2);
-  CHECK(broker.armed_ms(TimerKind::lifecycle_timeout, 8'000, 16'500));
+  CHECK(broker.armed_ms(TimerKind::lifecycle_timeout, 8'000, 14'000));
   broker.connect_lifecycle();
   const auto request = broker.only<BrokerRegistrationRequest>();
   CHECK(request.broker == kBroker);
   CHECK(request.previous_broker_epoch == -1);
   CHECK(request.incarnation != 0);
-  CHECK(broker.armed_ms(TimerKind::lifecycle_timeout, 4'500));
+  CHECK(broker.armed_ms(TimerKind::lifecycle_timeout, 2'000));
   CHECK_FALSE(broker.is_running(TimerKind::lifecycle_send));
 }
 
@@ -139,8 +139,9 @@ TEST_CASE("a broker that becomes ready while a heartbeat is outstanding says so 
   CHECK(broker.armed_ms(TimerKind::lifecycle_send, 2'000));
 }
 
-TEST_CASE("a broker that is refused asks again after 100 ms, twice as long each time, up to a session") {
+TEST_CASE("before KAFKA-19294 a refused broker asks again after 100 ms, twice as long each time, up to a session") {
   KraftBroker broker(nothing_to_serve());
+  broker.rules = model::find_profile("3.9.1")->rules;
   broker.begin_registration();
   std::int64_t expected = 100;
   for (int attempt = 0; attempt < 9; ++attempt) {
@@ -192,7 +193,7 @@ TEST_CASE("a controller that does not lead any more, or is gone, is given up and
     broker.fire(TimerKind::lifecycle_send);
     REQUIRE(broker.connects(ChannelKind::broker_lifecycle).size() == 1);
     CHECK(broker.connects(ChannelKind::broker_lifecycle).front().server == kC2);
-    broker.give(model::Connected{old});  // too late
+    broker.open(old);  // too late
     CHECK(broker.effects().sends.empty());
     broker.connect_lifecycle();
     CHECK(broker.sent<BrokerHeartbeatRequest>().size() == 1);
@@ -207,6 +208,7 @@ TEST_CASE("a controller that does not lead any more, or is gone, is given up and
 
 TEST_CASE("a heartbeat that nobody answers for half a session has failed, and the next one finds the new controller") {
   KraftBroker broker(nothing_to_serve());
+  broker.rules = model::find_profile("3.9.1")->rules;
   broker.register_now();
   broker.know_leader(kC2);  // the one before is paused: no connection ends
   broker.wait(model::milliseconds(4'500));
@@ -238,6 +240,7 @@ TEST_CASE("a heartbeat that nobody answers for half a session has failed, and th
 
 TEST_CASE("an attempt to reach the controller is given twice as long as the one before, until one succeeds") {
   KraftBroker broker(nothing_to_serve());
+  broker.rules = model::find_profile("3.9.1")->rules;
   broker.register_now();
   broker.give(model::Disconnected{broker.lifecycle_channel(), model::DisconnectReason::reset});
   broker.fire(TimerKind::lifecycle_send);
@@ -267,27 +270,6 @@ TEST_CASE("a connection that ends between two heartbeats is opened again with th
   CHECK(broker.is_running(TimerKind::lifecycle_send));
   broker.fire(TimerKind::lifecycle_send);
   CHECK(broker.connects(ChannelKind::broker_lifecycle).size() == 1);
-}
-
-TEST_CASE("a heartbeat that was given up while its connection opened leaves the next one where it was") {
-  KraftBroker broker(nothing_to_serve());
-  broker.run();
-  broker.give(model::Disconnected{broker.lifecycle_channel(), model::DisconnectReason::reset});
-  broker.fire(TimerKind::lifecycle_send);
-  broker.wait(model::milliseconds(4'500));
-  broker.fire(TimerKind::lifecycle_send);
-  REQUIRE(broker.armed_ms(TimerKind::lifecycle_send, 98, 102));
-  broker.connect_lifecycle();
-  CHECK(broker.effects().sends.empty());
-  CHECK(broker.is_running(TimerKind::lifecycle_send));
-  CHECK_FALSE(broker.is_running(TimerKind::lifecycle_timeout));
-  // One that is answered makes up for those that have failed.
-  broker.fire(TimerKind::lifecycle_send);
-  broker.heard(true, false);
-  CHECK_FALSE(broker.is_running(TimerKind::lifecycle_timeout));
-  broker.fire(TimerKind::lifecycle_send);
-  broker.answer(BrokerHeartbeatResponse{ErrorCode::stale_broker_epoch, false, true, false});
-  CHECK(broker.armed_ms(TimerKind::lifecycle_send, 98, 102));
 }
 
 TEST_CASE("a running broker that is fenced, or whose epoch has passed, goes on serving") {

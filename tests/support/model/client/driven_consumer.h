@@ -86,7 +86,16 @@ class DrivenConsumer {
     FAIL("never connected");
     return {};
   }
-  void open(NodeId broker) { give(Connected{connection_to(broker)}); }
+  // The connection opens, and the broker answers ApiVersions. The client keeps using the connection even if it went to
+  // a bootstrap server, because most tests are not about that.
+  void open(NodeId broker) {
+    consumer.memory.links[static_cast<std::size_t>(broker) - 1].is_bootstrap = false;
+    open_as_it_is(broker);
+  }
+  void open_as_it_is(NodeId broker) {
+    give(Connected{connection_to(broker)});
+    if (take<ApiVersionsRequest>(broker)) reply(broker, ApiVersionsResponse{});
+  }
   void lose(NodeId broker) { give(Disconnected{connection_to(broker), DisconnectReason::reset}); }
   void reply(NodeId broker, const Body& body) { give(Received{connection_to(broker), &body}); }
 

@@ -103,7 +103,16 @@ struct Driven {
     return static_cast<std::size_t>(std::count_if(connects.begin(), connects.end(),
                                                   [&](const ConnectionId& each) { return each.server == broker; }));
   }
-  void open(NodeId broker) { give(Connected{connection_to(broker)}); }
+  // The connection opens, and the broker answers ApiVersions. The client keeps using the connection even if it went to
+  // a bootstrap server, because most tests are not about that.
+  void open(NodeId broker) {
+    producer.memory.links[static_cast<std::size_t>(broker) - 1].is_bootstrap = false;
+    open_as_it_is(broker);
+  }
+  void open_as_it_is(NodeId broker) {
+    give(Connected{connection_to(broker)});
+    if (take<ApiVersionsRequest>(broker)) reply(broker, ApiVersionsResponse{});
+  }
   void lose(NodeId broker, DisconnectReason reason = DisconnectReason::reset) {
     give(Disconnected{connection_to(broker), reason});
   }
