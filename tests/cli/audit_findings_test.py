@@ -145,9 +145,11 @@ def test_slow_producer():
 
 def test_stalled_start():
     """A topic that acknowledges nothing before the failures begin cannot lose a record, and is not called safe"""
-    slow = ["--set", "replica.fetch.min.bytes=1000000", "--set", "replica.fetch.wait.max.ms=5500"]
-    result = with_topics({"good": TOPICS["good"]}, *slow, "--pairs", "1", "--tolerate", "1")
-    same((result["exit"], harms(result, 0)), (10, {("no_writes", 0, "good")}))
+    # The shorter stall ends by itself, so only its length can show that it is an outage.
+    for wait_ms in (4800, 5500):
+        slow = ["--set", "replica.fetch.min.bytes=1000000", "--set", f"replica.fetch.wait.max.ms={wait_ms}"]
+        result = with_topics({"good": TOPICS["good"]}, *slow, "--pairs", "1", "--tolerate", "1")
+        same((result["exit"], harms(result, 0)), (10, {("no_writes", 0, "good")}))
 
 
 def test_trade_off():
