@@ -220,6 +220,14 @@ std::vector<model::PartitionId> used_partitions(const model::ClusterConfig& conf
   return used;
 }
 
+std::vector<model::NodeId> servers_of(const model::ClusterConfig& config) {
+  std::vector<model::NodeId> servers;
+  for (std::size_t id = config.is_kraft() ? 1 : 0; id < config.first_consumer(); ++id) {
+    if (!config.is_producer(model::node_id(id))) servers.push_back(model::node_id(id));
+  }
+  return servers;
+}
+
 std::vector<Failure> single_failures(const Plan& plan) { return Catalogue(plan).singles(); }
 std::vector<Failure> other_failures(const Plan& plan) { return Catalogue(plan).others(); }
 

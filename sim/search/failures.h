@@ -35,10 +35,14 @@ std::vector<Failure> single_failures(const Plan& plan);
 // What else can be done to a cluster: elections, changed settings and voters, and the failures of a whole ZooKeeper.
 std::vector<Failure> other_failures(const Plan& plan);
 
-// It takes the disk of a node that is a voter of the metadata quorum, or can become one.
+// Returns ZooKeeper or the controllers, and the brokers, in the order of their ids.
+std::vector<model::NodeId> servers_of(const model::ClusterConfig& config);
+// Whether the node is a voter of the metadata quorum, or can become one.
+inline bool may_vote(const model::ClusterConfig& config, model::NodeId node) {
+  return config.is_controller(node) || config.voters.contains(node);
+}
 inline bool wipes_voter(const Failure& failure, const model::ClusterConfig& config) {
-  return failure.fault.kind == FaultKind::wipe &&
-         (config.is_controller(failure.hits.front()) || config.voters.contains(failure.hits.front()));
+  return failure.fault.kind == FaultKind::wipe && may_vote(config, failure.hits.front());
 }
 
 // Faults in addition to those of a plan.

@@ -70,22 +70,29 @@ class Futures::Trunk {
   }
   std::uint64_t bytes() const { return bytes_; }
 
-  // It takes new snapshots while bytes() is below `bytes_most`.
-  Future run(const Plan& plan, std::optional<Time> may_end, std::uint64_t bytes_most) {
+  // It takes new snapshots while bytes() is below `bytes_most`. `live` may be null.
+  Future run(const Plan& plan, std::optional<Time> may_end, const LiveFaults* live, std::uint64_t bytes_most) {
     const Past* best = &pasts_.front();
     for (const Past& past : pasts_) {
-      if (past.events > best->events && lies_before(past, plan)) best = &past;
+      const bool is_too_late = live != nullptr && past.at > live->from;
+      if (past.events > best->events && !is_too_late && lies_before(past, plan)) best = &past;
     }
     rewind(*best, plan);
     std::uint64_t saved = best->events;
+    const auto advance = [&](Time until) {
+      world_.run_until(until);
+      if (world_.events() < saved + kEventsWorthSaving || bytes_ >= bytes_most) return;
+      saved = world_.events();
+      save();
+    };
     for (const Fault& fault : std::span(plan.faults).subspan(plan_.faults.size())) {
-      world_.run_until(fault.at - model::microseconds(1));
-      if (world_.events() >= saved + kEventsWorthSaving && bytes_ < bytes_most) {
-        saved = world_.events();
-        save();
-      }
-      plan_.faults.push_back(fault);
-      world_.take_added_fault();
+      advance(fault.at - model::microseconds(1));
+      add(fault);
+    }
+    if (live != nullptr) {
+      advance(live->from);
+      while (const std::optional<Fault> fault = live->next(world_, now_.scout)) add(*fault);
+      may_end = live->set_end(plan_);
     }
     if (may_end) run_until_recovered(plan_, world_, *recorder_, *may_end);
     finish_run(plan_, world_, *recorder_, now_.outcome);
@@ -135,6 +142,11 @@ class Futures::Trunk {
     return true;
   }
 
+  void add(const Fault& fault) {
+    plan_.faults.push_back(fault);
+    world_.take_added_fault();
+  }
+
   void save() {
     pasts_.emplace_back(*this);
     bytes_ += bytes_of_world(plan_.config, world_.events());
@@ -170,12 +182,21 @@ Future Futures::run(const Plan& plan, std::optional<Time> may_end) {
   if (!has_room || !plan.expectations.empty() || !std::all_of(added.begin(), added.end(), can_be_added)) {
     return run_from_boot(plan, options_, may_end);
   }
+  return trunk_for(plan).run(plan, may_end, nullptr, bytes_most_);
+}
+
+Future Futures::run(const Plan& plan, const LiveFaults& live) {
+  ENSURE(plan.expectations.empty() && !options_.keep_figures);
+  return trunk_for(plan).run(plan, {}, &live, bytes_most_);
+}
+
+Futures::Trunk& Futures::trunk_for(const Plan& plan) {
   std::uint64_t bytes = 0;
   for (const Trunk& trunk : trunks_) bytes += trunk.bytes();
   if (bytes >= bytes_most_) trunks_.clear();
   auto trunk = std::find_if(trunks_.begin(), trunks_.end(), [&](const Trunk& one) { return one.has_boot_of(plan); });
   if (trunk == trunks_.end()) trunk = trunks_.emplace(trunks_.end(), plan, base_.faults.size(), options_);
-  return trunk->run(plan, may_end, bytes_most_);
+  return *trunk;
 }
 
 }  // namespace sim

@@ -7,28 +7,13 @@
 
 #include "sim/run/threads.h"
 #include "sim/search/aim.h"
-#include "sim/search/futures.h"
 
 namespace sim {
 namespace {
 
-// Most runs end when the cluster has recovered. What only shows long after that needs some that go on.
-constexpr std::uint64_t kPatientEvery = 25;
-
-void add_hit(Block& block, Hit hit) {
-  for (Hit& known : block.hits) {
-    if (known.reached.cause != hit.reached.cause) continue;
-    hit.times = ++known.times;
-    if (hit.faults < known.faults) known = std::move(hit);
-    return;
-  }
-  block.hits.push_back(std::move(hit));
-}
-
-Block search_block(const Space& space, const SearchOptions& options, std::uint64_t first, std::uint64_t end,
-                   const std::atomic<bool>& is_over) {
+Block search_block(const Space& space, const SearchOptions& options, const BlockRuns& runs) {
   Block block;
-  const std::uint64_t listed = count_enumerated(space), number = first / kBlockRuns;
+  const std::uint64_t listed = count_enumerated(space), number = runs.first / kBlockRuns;
   // Two failures come before three. Then every other block may take all that are allowed.
   const auto drawn = static_cast<std::int64_t>(number - std::min(number, listed / kBlockRuns));
   const bool is_full = drawn >= options.failures && drawn % 2 == 1;
@@ -36,19 +21,13 @@ Block search_block(const Space& space, const SearchOptions& options, std::uint64
       is_full ? options.failures : 2 + static_cast<std::int32_t>(drawn / 2 % std::max(options.failures - 1, 1));
   Aim aim(space, stream_key(space.plan.seed, StreamKind::faults, number), failures);
   Futures futures(space.plan, options_for(space.goal));
-  for (std::uint64_t i = first; i < end && !is_over && (options.finds_all || block.hits.empty()); ++i) {
+  for (std::uint64_t i = runs.first; runs.wants(i, block); ++i) {
     Schedule schedule = i < listed ? enumerated(space, i) : aim.next();
     const bool is_patient = i <= space.failures.size() || i % kPatientEvery == 0;  // also each failure once
     Plan plan = plan_in(space, schedule, is_patient);
-    const std::optional<Time> may_end = early_end(space, schedule, is_patient);
-    Future future = futures.run(plan, may_end);
-    // A finding is a plan, so it is what the whole of that plan shows.
-    if (may_end && reached_by(space.goal, plan, future.outcome)) future = futures.run(plan);
+    Future future = run_schedule(space, plan, early_end(space, schedule, is_patient), futures);
+    count_run(block, future);
     auto& [outcome, scout, events_shared] = future;
-    ++block.runs;
-    block.events += outcome.events;
-    block.events_shared += events_shared;
-    block.simulated = block.simulated + outcome.simulated;
     if (std::optional<Reached> reached = reached_by(space.goal, plan, outcome)) {
       add_hit(block, {std::move(plan), std::move(*reached), i + 1, static_cast<std::int64_t>(schedule.faults.size())});
       continue;
@@ -68,8 +47,37 @@ bool is_exhaustive(const Space& space, const SearchOptions& options) {
   return options.failures == 1 && count_enumerated(space) <= options.runs;
 }
 
-void search(const Space& space, const SearchOptions& options, const std::function<bool(const Block&)>& take) {
-  const std::uint64_t runs = is_exhaustive(space, options) ? count_enumerated(space) : options.runs;
+void search(const Space& space, const SearchOptions& options, const TakeBlock& take) {
+  const auto run_block = [&](const BlockRuns& runs) { return search_block(space, options, runs); };
+  run_blocks(is_exhaustive(space, options) ? count_enumerated(space) : options.runs, options, run_block, take);
+}
+
+Future run_schedule(const Space& space, const Plan& plan, std::optional<Time> may_end, Futures& futures) {
+  Future future = futures.run(plan, may_end);
+  // A finding is a plan, so it is what the whole of that plan shows.
+  if (may_end && reached_by(space.goal, plan, future.outcome)) future = futures.run(plan);
+  return future;
+}
+
+void count_run(Block& block, const Future& future) {
+  ++block.runs;
+  block.events += future.outcome.events;
+  block.events_shared += future.events_shared;
+  block.simulated = block.simulated + future.outcome.simulated;
+}
+
+void add_hit(Block& block, Hit hit) {
+  for (Hit& known : block.hits) {
+    if (known.reached.cause != hit.reached.cause) continue;
+    hit.times = ++known.times;
+    if (hit.faults < known.faults) known = std::move(hit);
+    return;
+  }
+  block.hits.push_back(std::move(hit));
+}
+
+void run_blocks(std::uint64_t runs, const SearchOptions& options,
+                const std::function<Block(const BlockRuns&)>& run_block, const TakeBlock& take) {
   std::atomic<std::uint64_t> next{options.blocks_done};
   std::atomic<bool> is_over{false};
   std::mutex turn;
@@ -79,7 +87,7 @@ void search(const Space& space, const SearchOptions& options, const std::functio
     while (!is_over) {
       const std::uint64_t own = next++, first = (own * options.shards + options.shard - 1) * kBlockRuns;
       if (first >= runs) return;
-      Block block = search_block(space, options, first, std::min(first + kBlockRuns, runs), is_over);
+      Block block = run_block({first, std::min(first + kBlockRuns, runs), options.finds_all, &is_over});
       const std::lock_guard lock(turn);
       early.emplace(own, std::move(block));
       for (; !is_over && early.contains(taken); early.erase(taken++)) {

@@ -3,15 +3,19 @@
 // number, and workers, shards and interruptions change no result.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <vector>
 
+#include "sim/search/futures.h"
 #include "sim/search/space.h"
 
 namespace sim {
 
 inline constexpr std::uint64_t kBlockRuns = 100;
+// Most runs end when the cluster has recovered. One run in this many goes on, to show what appears long after that.
+inline constexpr std::uint64_t kPatientEvery = 25;
 
 struct SearchOptions {
   std::int32_t failures = 2;    // in one schedule, at most
@@ -33,15 +37,40 @@ struct Hit {
 struct Block {
   std::uint64_t runs = 0, events = 0;
   std::uint64_t events_shared = 0;  // those that were not run again (futures.h)
+  std::uint64_t unrelated = 0;      // runs that reach the goal without the planted defects too, and are no hits
   model::Duration simulated;
   std::int64_t nearest = 0;  // from 0 to 100
   std::vector<Hit> hits;     // for each cause the first of those with the fewest faults
 };
 
-// Hands each block of the shard to `take`, in their order and one at a time, until it returns false.
-void search(const Space& space, const SearchOptions& options, const std::function<bool(const Block&)>& take);
+// Gets the blocks of a shard in their order, one at a time. Returns false to stop the search.
+using TakeBlock = std::function<bool(const Block&)>;
+
+void search(const Space& space, const SearchOptions& options, const TakeBlock& take);
 
 // Whether the budget is enough for all that there is to try. Only single failures have an end.
 bool is_exhaustive(const Space& space, const SearchOptions& options);
+
+// --- for the other kinds of search (exhaustive.h, cluster_search.h) ---
+
+// The runs of one block, numbered from 0.
+struct BlockRuns {
+  std::uint64_t first = 0, end = 0;
+  bool finds_all = false;
+  const std::atomic<bool>* is_over = nullptr;  // another worker has ended the search
+
+  // Whether run `number` must be made, if `block` has the results of the earlier runs.
+  bool wants(std::uint64_t number, const Block& block) const {
+    return number < end && !*is_over && (finds_all || block.hits.empty());
+  }
+};
+// Splits `runs` runs into blocks, and calls `run_block` for the blocks of the shard on `options.jobs` threads.
+void run_blocks(std::uint64_t runs, const SearchOptions& options,
+                const std::function<Block(const BlockRuns&)>& run_block, const TakeBlock& take);
+
+// Runs a plan of plan_in(). The run ends early only if it does not reach the goal.
+Future run_schedule(const Space& space, const Plan& plan, std::optional<Time> may_end, Futures& futures);
+void count_run(Block& block, const Future& future);
+void add_hit(Block& block, Hit hit);
 
 }  // namespace sim

@@ -79,7 +79,7 @@ Plan plan_in(const Space& space, const Schedule& schedule, bool is_patient) {
   if (space.goal.is_about_expectations()) return with_schedule(space.plan, schedule, space.plan.until);
   const model::Duration tail =
       std::max(space.pace.notice + space.goal.least, is_patient ? space.settles : space.recovers);
-  const Time quiet = schedule.faults.empty() ? space.plan.until : end_of(schedule);
+  const Time quiet = schedule.faults.empty() ? space.plan.until : std::max(space.own_faults_end, end_of(schedule));
   const Time until = std::max(space.earliest_end, quiet + tail);
   return with_schedule(space.plan, schedule, std::min(Time{(until.us + 999'999) / 1'000'000 * 1'000'000}, kLatestEnd));
 }

@@ -18,6 +18,7 @@ struct Space {
   Time first, busy_until, last;  // faults begin from `first` to `last`; clients have work until `busy_until`
   model::Duration longest;       // that a fault lasts
   Time earliest_end;             // of a run
+  Time own_faults_end;           // the time to recover counts from here, unless an added fault ends later
   model::Duration settles;       // after the last fault, until the goal's liveness invariants can be judged...
   model::Duration recovers;      // ...and those of them that are not periodic
 };
