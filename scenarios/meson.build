@@ -95,6 +95,7 @@ scenarios_sources = with_rules + files(
   'recording/recording_reader.cpp',
   'schema.cpp',
   'write/cuts.cpp',
+  'write/random_cluster.cpp',
   'write/record_file.cpp',
   'write/replay_writer.cpp',
   'write/shrink.cpp',

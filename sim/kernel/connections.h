@@ -90,6 +90,9 @@ class Connections {
   // The packet's latency is over, but its records, or those of a packet before it, still take time. Then its event
   // comes up again.
   bool is_in_transfer(std::int64_t now_us, std::uint32_t packet, Transfers& transfers);
+  const model::ConnectionId& connection_of(std::uint32_t packet) const {
+    return connections_[packets_[packet].connection].id;
+  }
   // The process that the packet is for; kNoNode if none will notice it.
   model::NodeId receiver(std::uint32_t packet) const;
   // The receiver is paused: the packet waits, and so does what arrives behind it until it is delivered.

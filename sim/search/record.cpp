@@ -47,6 +47,7 @@ void merge_records(SearchRecord& record, const SearchRecord& other) {
   unite(record.shards_done, other.shards_done);
   record.blocks += other.blocks;
   record.runs += other.runs;
+  record.unrelated_runs += other.unrelated_runs;
   record.events += other.events;
   record.simulated_us += std::min(other.simulated_us, INT64_MAX - record.simulated_us);
   for (const Discovery& found : other.discoveries) add_discovery(record, found);

@@ -14,6 +14,7 @@ struct Discovery {
   std::vector<std::string> broken;  // invariants, before shrinking
   std::vector<std::string> faults;  // after shrinking, in words
   std::string file, scenario;       // the name and the text of the scenario that shows it
+  std::string cluster;              // a random cluster after shrinking, in words; empty if the user gave the cluster
   std::int64_t run = 0, times = 0;  // the number of the run; how many runs had this cause
   std::int64_t faults_before = 0;   // shrinking
   bool is_unsafe = false;
@@ -25,6 +26,10 @@ struct SearchRecord {
   std::int64_t failures = 0, budget = 0, shards = 1;
   std::vector<std::int64_t> shards_seen, shards_done;  // ascending
   bool is_exhaustive = false;                          // once all shards are done, everything was tried
+  bool has_random_clusters = false;                    // the search had no scenario (cluster_search.h)
+  std::int64_t schedules = 0;                          // --exhaustive: how many schedules there are; otherwise 0
+  std::vector<std::string> bounds;                     // --exhaustive: sentences that say what these schedules cover
+  std::int64_t unrelated_runs = 0;                     // as Block::unrelated
   std::int64_t blocks = 0, runs = 0, events = 0, simulated_us = 0;
   std::vector<Discovery> discoveries;  // one for each cause: the fewest faults, then the first run. In that order
 };

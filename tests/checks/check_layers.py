@@ -28,7 +28,7 @@ ROOMS = {
     "scenarios": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios/lab"],
     "scenarios/cluster": ["model", "scenarios", "scenarios/json", "scenarios/yaml", "scenarios/plan"],
     "scenarios/recording": ["model", "sim/replay", "scenarios/json", "scenarios/plan"],
-    "scenarios/write": ["sim/kernel", "sim/search", "scenarios/json", "scenarios/plan", "scenarios"],
+    "scenarios/write": ["model", "sim/kernel", "sim/search", "scenarios/json", "scenarios/plan", "scenarios"],
     "scenarios/audit": ["model", "sim/kernel", "sim/run", "sim/search", "sim/audit", "scenarios/json", "scenarios/plan",
                         "scenarios/write"],
     "scenarios/precompiled": ["sim/run"],

@@ -1,0 +1,23 @@
+// Generates the scenarios that `find` searches when it gets no file.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "model/rules/modes.h"
+
+namespace scenarios {
+
+struct ClusterLimits {
+  model::Modes modes = model::Modes::both;
+  std::string version;  // a known release that runs in `modes`; empty: any
+};
+
+// Returns the text of a scenario with a small cluster and its clients. Most of these clusters have short time-outs and
+// little traffic, so that a run covers many failures with few events. The same arguments give the same text.
+std::string random_cluster(std::uint64_t seed, const ClusterLimits& limits);
+
+// Returns the modes in which a known release runs.
+model::Modes modes_of(const std::string& version);
+
+}  // namespace scenarios
