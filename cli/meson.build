@@ -42,6 +42,7 @@ cli_sources = with_rules + files(
   'commands/cmd_why.cpp',
   'commands/event_name.cpp',
   'commands/line_reader.cpp',
+  'commands/random_clusters.cpp',
   'commands/searching.cpp',
   'commands/step_session.cpp',
   'commands/step_session_forks.cpp',

@@ -74,6 +74,7 @@ void declare(CLI::App& app, const Option& option) {
                        return app.add_option(option.names, *list, option.about)->allow_extra_args(takes_many(option));
                      }},
                  option.into);
+  if (!option.names.starts_with('-') && !takes_many(option)) added->expected(1);
   // CLI11 replaces an empty text with the name of a type.
   added->option_text(option.value.empty() ? " " : option.value)->required(option.is_required);
   if (!option.excludes.empty()) added->excludes(option.excludes);

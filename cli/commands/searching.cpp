@@ -77,12 +77,14 @@ std::optional<Searched> searched_of_text(const std::string& path, const std::str
   return std::move(searched.value);
 }
 
-std::optional<Searched> searched_quietly(const std::string& text, const RunArguments& run) {
-  std::optional<sim::Plan> plan = scenarios::load_scenario("", text, load_options(run)).value;
-  if (!plan) return std::nullopt;
+std::optional<Searched> searched_quietly(const std::string& text, const RunArguments& run, Warnings warnings) {
+  const bool is_strict = warnings == Warnings::refused;
+  scenarios::Result<sim::Plan> loaded = scenarios::load_scenario("", text, load_options(run));
+  std::optional<sim::Plan>& plan = loaded.value;
+  if (!plan || (is_strict && !loaded.warnings.empty())) return std::nullopt;
   for (const std::string& setting : run.settings) {
     for (const scenarios::Problem& problem : scenarios::apply_setting(*plan, setting)) {
-      if (problem.severity == scenarios::Problem::Severity::error) return std::nullopt;
+      if (is_strict || problem.severity == scenarios::Problem::Severity::error) return std::nullopt;
     }
   }
   RunArguments defects;

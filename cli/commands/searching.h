@@ -24,7 +24,9 @@ std::optional<Searched> load_searched(const SearchArguments& arguments, int& exi
 std::optional<Searched> searched_of_text(const std::string& path, const std::string& text, const RunArguments& run,
                                          int& exit);
 // The same without any message, for a variant of a scenario whose problems have been told.
-std::optional<Searched> searched_quietly(const std::string& text, const RunArguments& run);
+enum class Warnings : std::uint8_t { ignored, refused };
+std::optional<Searched> searched_quietly(const std::string& text, const RunArguments& run,
+                                         Warnings warnings = Warnings::ignored);
 // nullopt: no run of the plan can reach it, which is said.
 std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Plan& plan);
 

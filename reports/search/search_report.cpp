@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "reports/text/escape.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "sim/run/exit_codes.h"
+#include "sim/search/cluster_search.h"
 
 namespace reports {
 namespace {
@@ -30,6 +32,7 @@ void write_discovery(JsonWriter& json, const sim::Discovery& found, const std::s
   json.begin_object();
   json.member("cause", found.cause);
   json.member("sentence", found.sentence);
+  if (!found.cluster.empty()) json.member("cluster", found.cluster);
   json.member("unsafe", found.is_unsafe);
   json.list("broken", found.broken);
   json.member("run", found.run);
@@ -54,7 +57,111 @@ std::string event_to_explain(const sim::Discovery& found) {
   return found.is_unsafe ? "record_lost" : "";
 }
 
+std::string tried_words(const sim::SearchRecord& record) {
+  const auto runs_each = static_cast<std::int64_t>(sim::kClusterRuns);
+  const std::int64_t clusters = (record.runs + runs_each - 1) / runs_each;
+  return counted(record.runs, "schedule") +
+         (record.failures == 1 ? " with one failure" : fmt::format(" with up to {} failures", record.failures)) +
+         (record.has_random_clusters ? " on " + counted(clusters, "random cluster") : "");
+}
+
+std::string random_ending(const sim::SearchRecord& record) {
+  return "NOT FOUND  None of " + tried_words(record) + " " + one_line(record.goal) + ".\n" +
+         (sim::exit_code(record) == sim::kGood
+              ? "Each failure was tried with three durations at two moments. Not tried: other moments, and more "
+                "failures (--failures).\n"
+              : "This is not a proof, because the budget ran out. --runs tries more schedules, and --failures tries "
+                "more failures per schedule.\n");
+}
+
+std::string exhaustive_ending(const sim::SearchRecord& record) {
+  const std::string all = counted(record.schedules, "schedule"), goal = one_line(record.goal);
+  if (sim::exit_code(record) != sim::kGood) {
+    return fmt::format("UNFINISHED  The search tried only {} of {}, and none of those {}.\n{}",
+                       grouped(static_cast<std::uint64_t>(record.runs)), all, goal,
+                       record.is_exhaustive ? "" : "Leave out --runs to try all of them.\n");
+  }
+  std::string text =
+      fmt::format("NOT FOUND  All {} were tried, and none {}.\nThe result holds within these bounds:\n", all, goal);
+  for (const std::string& bound : record.bounds) text += "  " + one_line(bound) + "\n";
+  return text;
+}
+
+std::string window_bound(const sim::ElectionWindow& window, const model::ClusterConfig& config) {
+  constexpr std::size_t kPartitionsNamed = 4;
+  std::vector<std::string> elected, partitions;
+  if (window.elects_controller) elected.emplace_back(config.is_kraft() ? "the quorum's leader" : "the controller");
+  for (const model::PartitionId partition : window.partitions) partitions.push_back(config.name_of(partition));
+  if (partitions.size() > kPartitionsNamed) partitions = {counted(std::ssize(partitions), "partition")};
+  if (!partitions.empty())
+    elected.push_back((window.partitions.size() == 1 ? "the leader of " : "the leaders of ") + listed(partitions));
+  return fmt::format("The faults began between {} s and {} s, during the election of {}.", seconds_text(window.from.us),
+                     seconds_text(window.to.us), listed(elected));
+}
+
+// Returns one sentence for each group of kinds that hit the same servers.
+std::vector<std::string> server_bounds(const sim::ExhaustiveSpace& all) {
+  using enum sim::FaultKind;
+  std::vector<std::pair<std::string, std::vector<std::string>>> groups;  // servers, kinds
+  for (const auto& [kind, words] : {std::pair{crash, "a crash with a restart"}, std::pair{pause, "a pause"},
+                                    std::pair{power_loss, "a power loss"}, std::pair{wipe, "a new disk"}}) {
+    std::vector<std::string> names;
+    for (const sim::Fault& fault : all.faults) {
+      if (fault.kind == kind) names.push_back(fault.who.front().text);
+    }
+    if (names.empty()) continue;
+    if (groups.empty() || groups.back().first != listed(names)) groups.push_back({listed(names), {}});
+    groups.back().second.emplace_back(words);
+  }
+  std::vector<std::string> bounds;
+  for (const auto& [servers, kinds] : groups)
+    bounds.push_back("The search tried " + listed(kinds) + " on " + servers + ".");
+  return bounds;
+}
+
 }  // namespace
+
+std::string cluster_words(const sim::Plan& plan) {
+  const model::ClusterConfig& config = plan.config;
+  const std::string controllers = config.controllers > 0 ? " and " + counted(config.controllers, "controller") : "";
+  return fmt::format("Kafka {} in {} mode with {}{}", plan.version, config.is_kraft() ? "KRaft" : "ZooKeeper",
+                     counted(std::ssize(config.brokers), "broker"), controllers);
+}
+
+std::string text_of_schedule_count(const sim::ExhaustiveSpace& all) {
+  std::vector<std::string> parts{"the scenario itself"};
+  for (std::size_t added = 1; added <= all.children_until.size(); ++added)
+    parts.push_back(grouped(all.count(added)) + " with " + counted(static_cast<std::int64_t>(added), "added fault"));
+  return "There are " + grouped(all.count()) + " schedules: " + listed(parts) + ".\n";
+}
+
+std::vector<std::string> bounds_of(const sim::ExhaustiveSpace& all) {
+  const sim::Plan& plan = all.space.plan;
+  std::vector<std::string> bounds = server_bounds(all);
+  bounds.insert(bounds.begin(),
+                {fmt::format("Each schedule added at most {}, and each added fault lasted {}.",
+                             counted(std::ssize(all.children_until), "fault"), short_seconds(all.lasts)),
+                 window_bound(all.window.value(), plan.config)});
+  if (all.servers.size() > 1) bounds.emplace_back("The search cut each link between two servers, in each direction.");
+  const auto wipes_voter = [&](const sim::Fault& fault) {
+    return fault.kind == sim::FaultKind::wipe && sim::may_vote(plan.config, fault.who.front().node);
+  };
+  if (all.space.goal.kind == sim::Goal::Kind::breaks && plan.config.is_kraft()) {
+    if (std::ranges::none_of(all.faults, wipes_voter)) {
+      bounds.emplace_back("No voter got a new disk, because Raft makes no guarantees then.");
+    } else if (all.children_until.size() > 1) {
+      bounds.emplace_back("At most one voter got a new disk, because Raft makes no guarantees otherwise.");
+    }
+  }
+  std::vector<std::string> periodic;
+  for (const model::Invariant& row : model::invariants()) {
+    if (row.is_periodic && model::applies_to(row, plan.config)) periodic.emplace_back(row.name);
+  }
+  if (all.space.goal.kind == sim::Goal::Kind::breaks && !all.space.goal.invariant && !periodic.empty())
+    bounds.push_back("Runs with added faults ended too early to check " + listed(periodic) + ".");
+  bounds.push_back(fmt::format("Latencies and timers came from seed {}.", plan.seed));
+  return bounds;
+}
 
 std::string goal_words(const sim::Goal& goal) {
   switch (goal.kind) {
@@ -86,6 +193,7 @@ std::string text_of_search(const sim::SearchRecord& record,
   const std::vector<sim::Discovery> findings = sim::findings_in(record);
   for (const sim::Discovery& found : findings) {
     text += "FOUND  " + one_line(found.sentence) + "\n";
+    if (!found.cluster.empty()) text += "  in " + one_line(found.cluster) + "\n";
     for (const std::string& fault : found.faults) text += "  " + one_line(fault) + "\n";
     if (found.faults.empty()) text += "  without any fault\n";
     std::vector<std::string> others = found.broken;
@@ -100,17 +208,14 @@ std::string text_of_search(const sim::SearchRecord& record,
     }
     text += "\n";
   }
-  const std::string tried =
-      counted(record.runs, "schedule") +
-      (record.failures == 1 ? " with one failure" : fmt::format(" with up to {} failures", record.failures));
-  if (!findings.empty()) {
-    text += counted(static_cast<std::int64_t>(findings.size()), "finding") + " in " + tried + ".\n";
+  if (findings.empty()) {
+    text += record.schedules > 0 ? exhaustive_ending(record) : random_ending(record);
   } else {
-    text += "NOT FOUND  None of " + tried + " " + one_line(record.goal) + ".\n";
-    text += sim::exit_code(record) == sim::kGood ? "Each failure was tried with three durations at two moments. Not "
-                                                   "tried: other moments, and more failures (--failures).\n"
-                                                 : "This is not a proof, because the budget ran out. --runs tries more "
-                                                   "schedules, and --failures tries more failures per schedule.\n";
+    text += counted(std::ssize(findings), "finding") + " in " + tried_words(record) + ".\n";
+  }
+  if (record.unrelated_runs > 0) {
+    text += "Not counted: " + counted(record.unrelated_runs, "run") +
+            " that broke the same invariant without the planted defect. To see such runs, search without --defect.\n";
   }
   return with_broken_lines(text + unfinished_shards(record), columns);
 }
@@ -125,11 +230,15 @@ std::string json_of_search(const sim::SearchRecord& record, const std::string& f
   json.member("failures", record.failures);
   json.member("budget", record.budget);
   json.member("exhaustive", record.is_exhaustive);
+  json.member("random_clusters", record.has_random_clusters);
+  json.member("schedules", record.schedules);
+  json.list("bounds", record.bounds);
   json.member("shards", record.shards);
   json.list("shards_seen", record.shards_seen);
   json.list("shards_done", record.shards_done);
   json.member("blocks", record.blocks);
   json.member("runs", record.runs);
+  json.member("unrelated_runs", record.unrelated_runs);
   json.member("events", record.events);
   json.member("simulated_us", record.simulated_us);
   json.key("findings");

@@ -22,6 +22,7 @@ struct RecordFields {
     }
     return none;
   }
+  bool has(const std::string& key) const { return object.find(key) != nullptr; }
   std::string text(const std::string& key) const { return get(key, Value::Kind::string).text; }
   bool flag(const std::string& key) const { return get(key, Value::Kind::boolean).boolean; }
   std::int64_t number(const std::string& key, std::int64_t least = 0, std::int64_t most = INT64_MAX / 16'384) const {
@@ -51,6 +52,7 @@ sim::Discovery read_discovery(const RecordFields& fields) {
   found.sentence = fields.text("sentence");
   found.broken = fields.texts("broken");
   found.faults = fields.texts("faults");
+  if (fields.has("cluster")) found.cluster = fields.text("cluster");
   found.run = fields.number("run");
   found.times = fields.number("times");
   found.faults_before = fields.number("faults_before");
@@ -77,6 +79,11 @@ Result<sim::SearchRecord> read_search_record(std::string_view file_name, std::st
     record.shards_seen = fields.shards("shards_seen", record.shards);
     record.shards_done = fields.shards("shards_done", record.shards);
     record.is_exhaustive = fields.flag("exhaustive");
+    // Release 0.2.0 did not write these members.
+    if (fields.has("random_clusters")) record.has_random_clusters = fields.flag("random_clusters");
+    if (fields.has("schedules")) record.schedules = fields.number("schedules");
+    if (fields.has("bounds")) record.bounds = fields.texts("bounds");
+    if (fields.has("unrelated_runs")) record.unrelated_runs = fields.number("unrelated_runs");
     record.blocks = fields.number("blocks");
     record.runs = fields.number("runs");
     record.events = fields.number("events");

@@ -221,7 +221,8 @@ def documents_of(section):
         "audit": lambda: each(*(["audit", *more, "--pairs", "2", "--repair", "40s"] for more in [
             ["single.json"], ["single.json", "--accept", "*"], ["one-rack.json"]])),
         "find": lambda: each(["find", "s/good.json", "--defect", "controller-epoch-reused", "--shard", "1/1"],
-                             ["merge", "good-found"]),
+                             ["merge", "good-found"], ["find", "--defect", "controller-epoch-skips"],
+                             ["find", "election-of-controller", "--exhaustive"]),
         "twice": lambda: each(["twice", "s/good.json"]),
         "conform": conformed,
         "lab list": lambda: each(["lab", "list"]),

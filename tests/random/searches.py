@@ -4,7 +4,7 @@
   tests/random/searches.py PROGRAM defects    prints docs/defects-found.md: where each planted defect is found
   tests/random/searches.py PROGRAM sound      a short search without a defect, which has to find nothing
   tests/random/searches.py PROGRAM millions   the same with a million runs of each mode
-  tests/random/searches.py PROGRAM clusters   the same in drawn clusters of all versions, 3,000 runs each
+  tests/random/searches.py PROGRAM clusters   the same in random clusters, with 3,000 runs for each seed
 
 Each ends with 1 if a search does not end as it should.
 """
@@ -14,11 +14,11 @@ from __future__ import annotations
 import argparse
 import json
 import os
-import random
 import re
 import subprocess
 import sys
 import tempfile
+from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -37,10 +37,6 @@ CHOSEN = {
     "truncation-unfenced": ("log-matching", "small/unclean"),
 }
 MILLIONS = {"kraft": ["3.3", "3.7", "3.9", "4.0", "4.4"], "zookeeper": ["2.1", "2.6", "2.8", "3.6", "3.9"]}
-VERSIONS = {
-    "zookeeper": ["0.10.2", "0.11.0", "1.1", "2.1", "2.3", "2.6", "2.8", "3.3", "3.6", "3.9"],
-    "kraft": ["3.3", "3.5", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.4"],
-}
 
 HEAD = """# How quickly `find` detects each planted defect
 
@@ -77,9 +73,11 @@ def read(name: str) -> Json:
     return scenario
 
 
-def find(program: str, scenario: Json, *options: object) -> Any:
+def find(program: str, scenario: Json | None, *options: object) -> Any:
+    """Without a scenario, the program generates random clusters."""
+    files = [] if scenario is None else ["-"]
     with tempfile.TemporaryDirectory() as folder:
-        return printed(program, "find", "-", "--jobs", 1, "--out", folder, *options, text=json.dumps(scenario))
+        return printed(program, "find", *files, "--jobs", 1, "--out", folder, *options, text=json.dumps(scenario))
 
 
 def holds_without_defect(program: str, lines: list[str], invariant: str) -> bool:
@@ -113,7 +111,7 @@ def defects(program: str) -> bool:
     return is_good
 
 
-def finds_nothing(program: str, searches: dict[str, tuple[Json, list[object]]], jobs: int | None) -> bool:
+def finds_nothing(program: str, searches: Mapping[str, tuple[Json | None, list[object]]], jobs: int | None) -> bool:
     """Prints the runs of each search, and the scenarios that it finds."""
     is_good = True
     with ThreadPoolExecutor(jobs) as pool:
@@ -150,53 +148,10 @@ def millions(program: str, seed: int) -> bool:
     return finds_nothing(program, searches, os.cpu_count())
 
 
-def drawn_scenario(seed: int) -> Json:
-    """A small cluster whose time-outs are short, so that much happens in a run."""
-    dice = random.Random(seed)
-    mode = ("zookeeper", "kraft")[seed % 2]
-    version = dice.choice(VERSIONS[mode])
-    brokers = list(range(1, dice.choice([2, 3, 3, 4, 4]) + 1))
-    config: Json = {
-        "replica.lag.time.max.ms": dice.choice([4_000, 6_000]),
-        "replica.socket.timeout.ms": 5_000,
-        "request.timeout.ms": 5_000,
-        "leader.imbalance.check.interval.seconds": dice.choice([5, 10]),
-    }
-    cluster: Json = {"mode": mode, "version": version, "brokers": brokers, "config": config}
-    if mode == "kraft":
-        cluster["controllers"] = dice.choice([1, 3, 3, ["b1", "b2", "b3"] if len(brokers) > 2 else 1])
-        config["broker.session.timeout.ms"] = dice.choice([4_000, 6_000])
-        config |= {"broker.heartbeat.interval.ms": 1_000, "metadata.max.idle.interval.ms": 2_000}
-        if dice.random() < 0.5:
-            config |= {"metadata.log.max.record.bytes.between.snapshots": 2_000, "metadata.max.retention.bytes": 5_000}
-        if version >= "3.9":
-            config["kraft.version"] = dice.choice([0, 1])
-        if version >= "4.0":
-            config["eligible.leader.replicas.version"] = dice.choice([0, 1, 1])
-    else:
-        config["zookeeper.session.timeout.ms"] = dice.choice([3_000, 4_000, 6_000])
-        config["controller.socket.timeout.ms"] = 5_000
-        cluster["zookeeper_tick_ms"] = 1_000
-    if dice.random() < 0.4:
-        cluster["racks"] = {"a": brokers[::2], "b": brokers[1::2]}
-    replicas = min(dice.choice([1, 2, 2, 3, 3, 3]), len(brokers))
-    partitions = [dice.sample(brokers, replicas) for _ in range(dice.choice([1, 1, 2]))]
-    least, is_unclean = min(dice.choice([1, 2, 2]), replicas), dice.random() < 0.3
-    settings = {"min.insync.replicas": least, "unclean.leader.election.enable": is_unclean}
-    cluster["topics"] = {"t": {"partitions": partitions, "config": settings}}
-    props = {"request.timeout.ms": 4_000} | ({"delivery.timeout.ms": 15_000} if version >= "2.1" else {})
-    clients: list[Json] = [
-        {"producer": "p1", "acks": "all", "rate": "3/s", "start": "1s", "count": 90, "props": props},
-        {"producer": "p2", "acks": 1, "rate": "1/s", "start": "1s", "count": 30, "props": props},
-        {"consumer": "r1", "start": "1s"},
-    ]
-    return {"cluster": cluster, "clients": [clients[0], *(one for one in clients[1:] if dice.random() < 0.5)]}
-
-
 def clusters(program: str, first: int, last: int) -> bool:
-    options: list[object] = ["--failures", 4, "--runs", 3_000]
-    searches = {
-        f"cluster {seed}": (drawn_scenario(seed), [*options, "--seed", seed]) for seed in range(first, last + 1)
+    """Each seed gets 3,000 runs in clusters that `find` generates."""
+    searches: dict[str, tuple[Json | None, list[object]]] = {
+        f"seed {seed}": (None, ["--runs", 3_000, "--seed", seed]) for seed in range(first, last + 1)
     }
     return finds_nothing(program, searches, os.cpu_count())
 
@@ -205,8 +160,10 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program")
     parser.add_argument("what", choices=["defects", "sound", "millions", "clusters"])
-    parser.add_argument("--first", type=int, default=1, help="the seed of the millions, or of the first cluster")
-    parser.add_argument("--last", type=int, default=100, help="that of the last cluster")
+    parser.add_argument(
+        "--first", type=int, default=1, help="the seed of the millions, or the first seed of the clusters"
+    )
+    parser.add_argument("--last", type=int, default=100, help="the last seed of the clusters")
     options = parser.parse_args()
     if options.what == "millions":
         is_good = millions(options.program, options.first)
