@@ -2,7 +2,7 @@
 """Checks the documentation against the program: `check_readme.py PROGRAM`.
 
 - Every line of the excerpt in README.md is a line of the program's output, in the same order.
-- The transcripts in docs/reading-a-run.md and docs/scenarios.md are the whole output. ACCEPT=1 rewrites them.
+- The transcripts in the pages of TRANSCRIPT_PAGES are the whole output. ACCEPT=1 rewrites them.
 - Every complete scenario in README.md or docs/ passes with twenty seeds.
 """
 import os
@@ -14,7 +14,7 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 EXCERPT_PAGE = 'README.md'
-TRANSCRIPT_PAGES = ['docs/reading-a-run.md', 'docs/scenarios.md']
+TRANSCRIPT_PAGES = ['docs/reading-a-run.md', 'docs/scenarios.md', 'docs/search.md']
 # A code block whose first line is a prompt with a command. The other lines are the command's output.
 SESSION = re.compile(r'^```\n\$ (?P<name>(?:\./)?fencepost) (?P<arguments>[^\n]*)\n(?P<output>.*?)^```$', re.M | re.S)
 SEEDS = '1:20'
