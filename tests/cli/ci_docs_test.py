@@ -136,6 +136,14 @@ def test_upgrade():
     has(compared.stdout, "A uses the rules of 3.9 and B the rules of 4.0")
 
 
+def test_elections():
+    """The exhaustive searches of the three elections are green, and red with a defect that needs one more fault"""
+    place = Place(PROGRAM)
+    searches = commands("--exhaustive")
+    same([run(place, command).returncode for command in searches], [0, 0, 0])
+    same(run(place, searches[0] + " --defect takes-older-controller-epoch").returncode, 10)
+
+
 def test_own_build():
     """A recording of a real cluster is reproduced, and refuted once a leader comes four seconds later than it did"""
     place = Place(PROGRAM)
