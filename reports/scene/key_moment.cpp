@@ -8,15 +8,15 @@
 namespace reports::scene {
 namespace {
 
-constexpr int kWeightOfLoss = 1'000, kWeightOfCatchingUp = 62, kWeightOfRoutine = 50;
+constexpr int kWeightOfLoss = 1'000, kWeightOfRefusedWrite = 75, kWeightOfCatchingUp = 62, kWeightOfRoutine = 50;
 
 // A rare outcome weighs more than the steps that every failover has.
 class FactScale {
  public:
   int operator()(const model::RecordLost&) const { return kWeightOfLoss; }
   int operator()(const model::InvariantViolated&) const { return kWeightOfLoss + 1; }
-  int operator()(const model::RecordDuplicated&) const { return 96; }
-  int operator()(const model::RecordReordered&) const { return 95; }
+  int operator()(const model::RecordDuplicated&) const { return 72; }
+  int operator()(const model::RecordReordered&) const { return 71; }
   int operator()(const model::QuorumFailed&) const { return 90; }
   int operator()(const model::StartFailed&) const { return 85; }
   int operator()(const model::ConsumerFailed&) const { return 85; }
@@ -91,41 +91,55 @@ int weight_of(Drama drama) {
 // Such a state lasts, so the end of the run shows it best.
 bool is_lasting(Drama drama) { return drama == Drama::wrong_log || drama == Drama::retried; }
 
-int weight_of(const sim::Plan& plan, const FactScale& scale, const sim::RecordedFact& told) {
+// A fact that a fault waits for only sets the stage.
+bool triggers_fault(const sim::Plan& plan, const sim::Outcome& outcome, const sim::RecordedFact& told) {
+  return std::any_of(outcome.faults.begin(), outcome.faults.end(), [&](const sim::RecordedFault& one) {
+    return one.applied.at == told.at && !one.applied.undo && plan.faults[one.applied.row].when;
+  });
+}
+
+int weight_of(const sim::Plan& plan, const sim::Outcome& outcome, const FactScale& scale,
+              const sim::RecordedFact& told) {
   using namespace model;
   // Nearly every scenario expects these facts, so expecting them says less about its point.
   constexpr FactSet kUsual =
       facts_of<PartitionStateChanged, BrokerChanged, ControllerElected, QuorumRoleChanged, ZkSessionClosed,
                TopicCreated, BrokerRegistered, Truncated, IsrShrinkProposed, FetchesFrom>();
   const int weight = std::visit(scale, told.fact);
-  if (weight >= kWeightOfLoss || !is_named_by_expectation(plan, told)) return weight;
+  if (weight >= kWeightOfLoss || !is_named_by_expectation(plan, told) || triggers_fault(plan, outcome, told))
+    return weight;
   return weight + (contains(kUsual, told.fact.index()) ? 15 : 35);
 }
 
-std::optional<std::size_t> moment_before_first_undo(const sim::Outcome& outcome, const std::vector<Moment>& moments) {
-  const auto undo = std::find_if(outcome.faults.begin(), outcome.faults.end(),
-                                 [](const sim::RecordedFault& one) { return one.applied.undo; });
-  if (undo == outcome.faults.end()) return std::nullopt;
-  const auto before = std::partition_point(moments.begin(), moments.end(),
-                                           [&](const Moment& moment) { return moment.at < undo->applied.at; });
-  return static_cast<std::size_t>(before - moments.begin());
+// How well a move shows a cluster at work. A read tells more than a write, and most if it depends on the racks.
+int rank_of_move(const sim::Plan& plan, const sim::RecordedFact& told, model::NodeId leader) {
+  if (const auto* read = std::get_if<model::RecordsConsumed>(&told.fact)) {
+    if (leader != model::kNoNode && read->broker != leader) return 5;
+    return plan.place_of(told.node) != plan.place_of(read->broker) ? 4 : 3;
+  }
+  if (std::holds_alternative<model::HighWatermarkMoved>(told.fact)) return 2;
+  return std::holds_alternative<model::RecordsAppended>(told.fact) ? 1 : 0;
 }
 
-// A run without a telling line is shown at work: at the last read from a follower, or else at the last write.
-std::size_t busy_moment(const sim::Outcome& outcome, const std::vector<Moment>& moments) {
-  std::optional<std::size_t> read, written;
+// The last of the best moves from `from` until before `to`, or else the last moment before `to`.
+std::size_t busy_moment(const sim::Plan& plan, const sim::Outcome& outcome, const std::vector<Moment>& moments,
+                        sim::Time from, sim::Time to) {
+  std::size_t busy = 0;
+  int best = 0;
   model::NodeId leader = model::kNoNode;
-  for (std::size_t i = 0; i < moments.size(); ++i) {
-    if (!moments[i].fact) continue;
-    const sim::RecordedFact& told = outcome.facts[*moments[i].fact];
-    if (const auto* appended = std::get_if<model::RecordsAppended>(&told.fact)) {
-      written = i;
-      if (appended->as_leader) leader = told.node;
+  for (std::size_t i = 0; i < moments.size() && moments[i].at < to; ++i) {
+    int rank = 0;
+    if (moments[i].fact) {
+      const sim::RecordedFact& told = outcome.facts[*moments[i].fact];
+      const auto* appended = std::get_if<model::RecordsAppended>(&told.fact);
+      if (appended != nullptr && appended->as_leader) leader = told.node;
+      if (told.at >= from) rank = rank_of_move(plan, told, leader);
     }
-    const auto* consumed = std::get_if<model::RecordsConsumed>(&told.fact);
-    if (consumed != nullptr && leader != model::kNoNode && consumed->broker != leader) read = i;
+    if (rank < best) continue;
+    best = rank;
+    busy = i;
   }
-  return read.value_or(written.value_or(moments.size() - 1));
+  return busy;
 }
 
 }  // namespace
@@ -138,7 +152,8 @@ std::size_t key_moment(const sim::Plan& plan, const sim::Outcome& outcome, const
   const bool has_fault = fault != outcome.faults.end();
   const sim::Time from = has_fault ? fault->applied.at : sim::Time{0};
   FactScale scale;
-  std::size_t noted = 0, key = busy_moment(outcome, moments);
+  // A run without a telling line is shown at work.
+  std::size_t noted = 0, key = busy_moment(plan, outcome, moments, plan.begins, {plan.until.us + 1});
   int best = has_fault ? 0 : kWeightOfRoutine;
   for (std::size_t i = 0; i < moments.size(); ++i) {
     const Moment& moment = moments[i];
@@ -149,11 +164,13 @@ std::size_t key_moment(const sim::Plan& plan, const sim::Outcome& outcome, const
     if (moment.line) {
       const std::vector<std::size_t>& facts = lines[*moment.line].facts;
       for (std::size_t k = 0; k < std::min(facts.size(), kFactsWeighed); ++k) {
-        weight = std::max(weight, weight_of(plan, scale, outcome.facts[facts[k]]));
+        weight = std::max(weight, weight_of(plan, outcome, scale, outcome.facts[facts[k]]));
       }
       // A line without facts counts a little.
       const int drama = is_lasting(moment.drama) ? 0 : weight_of(moment.drama);
       weight = std::max({weight, 1, drama});
+    } else if (moment.refused_write != 0) {
+      weight = kWeightOfRefusedWrite;
     } else if (i + 1 == moments.size()) {
       weight = is_lasting(moment.drama) ? weight_of(moment.drama) : 0;
     } else if (moment.fact && std::holds_alternative<model::BecameFollower>(outcome.facts[*moment.fact].fact)) {
@@ -164,8 +181,10 @@ std::size_t key_moment(const sim::Plan& plan, const sim::Outcome& outcome, const
     best = weight;
     key = i;
   }
-  // If the story tells nothing but faults, their effect is greatest just before the first of them ends.
-  return best == 1 ? moment_before_first_undo(outcome, moments).value_or(key) : key;
+  // If the story tells nothing but faults, the point is that the cluster works on while the first of them lasts.
+  const auto undo = std::find_if(outcome.faults.begin(), outcome.faults.end(),
+                                 [](const sim::RecordedFault& one) { return one.applied.undo; });
+  return best == 1 && undo != outcome.faults.end() ? busy_moment(plan, outcome, moments, from, undo->applied.at) : key;
 }
 
 }  // namespace reports::scene

@@ -234,6 +234,22 @@ void add_moments_before_faults(const sim::CausalRun& run, std::vector<Moment>& m
   }
 }
 
+// A broker refuses a write with acks=0 by closing the connection. No fact reports that, so the story has no line for
+// it.
+void add_refused_writes(const sim::Plan& plan, const sim::CausalRun& run, std::vector<Moment>& moments) {
+  const std::size_t produce = model::Body(model::ProduceRequest{}).index();
+  sim::Time next{0};
+  for (const sim::CausalEvent& closed : run.events) {
+    if (closed.kind != sim::EventKind::disconnected || closed.at < next || !closed.cause.is_event()) continue;
+    const sim::CausalEvent& write = run.event(closed.cause.event());
+    if (write.kind != sim::EventKind::message || write.body != produce) continue;
+    if (write.peer != closed.node || plan.config.producer(closed.node).acks != model::Acks::none) continue;
+    const std::size_t steps = closed.order + 1;
+    moments.push_back({.at = closed.at, .steps = steps, .shown_steps = steps, .refused_write = closed.cause.event()});
+    next = {closed.at.us + plan.until.us / kTicksMax};
+  }
+}
+
 std::vector<sim::Time> ticks_of(const sim::Plan& plan, std::vector<sim::Time> times) {
   const std::int64_t second = model::seconds(1).us;
   const std::int64_t apart = second * std::max<std::int64_t>((plan.until.us / second + kTicksMax - 1) / kTicksMax, 1);
@@ -292,6 +308,7 @@ std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& 
   std::vector<Moment> moments = stops_of(plan, run, lines, boards, written);
   add_moves(plan, run, boards, first_board, moments);
   add_moments_before_faults(run, moments);
+  add_refused_writes(plan, run, moments);
   for (const sim::Time at : ticks_of(plan, times)) {
     const std::size_t steps = steps_until(run, at);
     moments.push_back({.at = at, .steps = steps, .shown_steps = steps});

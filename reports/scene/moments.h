@@ -52,14 +52,17 @@ struct Moment {
   std::optional<std::size_t> line = {};
   std::optional<std::size_t> fact = {};  // index into Outcome::facts of what happens; empty if only time passes
   std::size_t board = 0;
+  // If a producer with acks=0 sees its connection close, the number of the event in which the broker refused its write.
+  std::uint64_t refused_write = 0;
   // The scene fills these in when it takes the picture.
   std::string says = {};  // only between lines
   Drama drama = Drama::none;
 };
 
 // Returns the moments in the order of time: one for each line, one before each fault, the start, the end, each of
-// `times`, up to 120 whole seconds, and about 300 at which a record or a vote moves. The choice depends only on the run
-// before the moment and on the run's length, so a later fault leaves it alone.
+// `times`, up to 120 whole seconds, about 300 at which a record or a vote moves, and up to 120 at which a write with
+// acks=0 is refused. The choice depends only on the run before the moment and on the run's length, so a later fault
+// leaves it alone.
 std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
                                    const Boards& boards, const std::vector<sim::Time>& times);
 

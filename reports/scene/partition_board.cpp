@@ -234,8 +234,20 @@ void PartitionBoard::add_role(const Sight& sight, const ServerView& server, cons
   if (removing_.contains(row.node)) row.asides.emplace_back("being removed");
 }
 
-void PartitionBoard::add_producers(const Sight& sight, NodeId leader, BoardView& board) {
+NodeId PartitionBoard::leader_known_to(const Sight& sight, NodeId producer) const {
   const auto number = static_cast<std::size_t>(config_.partitions[model::index(partition_)].number);
+  const auto& known = std::get<model::Producer>(sight.node(producer)).memory.partitions;
+  return number < known.size() ? known[number].leader : model::kNoNode;
+}
+
+// Such a broker keeps its row without a replica, so that the picture shows where the records go.
+bool PartitionBoard::gets_unanswered_writes(const Sight& sight, NodeId broker) const {
+  return std::any_of(producers_.begin(), producers_.end(), [&](NodeId id) {
+    return config_.producer(id).acks == model::Acks::none && leader_known_to(sight, id) == broker;
+  });
+}
+
+void PartitionBoard::add_producers(const Sight& sight, NodeId leader, BoardView& board) {
   for (const NodeId id : producers_) {
     const auto& producer = std::get<model::Producer>(sight.node(id));
     const Tally& tally = tallies_[id];
@@ -249,9 +261,7 @@ void PartitionBoard::add_producers(const Sight& sight, NodeId leader, BoardView&
     if (tally.failed > 0) alarms.push_back(amount(tally.failed) + " failed");
     client.alarm = joined(alarms, ", ");
     if (!client.is_stopped) add_waiting_writes(sight, partition_, producer, board);
-    const auto& known = producer.memory.partitions;
-    const NodeId believed = number < known.size() ? known[number].leader : model::kNoNode;
-    board.rows[row_of(board, {believed, leader})].clients.push_back(std::move(client));
+    board.rows[row_of(board, {leader_known_to(sight, id), leader})].clients.push_back(std::move(client));
   }
 }
 
@@ -328,10 +338,13 @@ BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>
     replica.log.follow(broker_in(sight.world, replica.node).log(partition_));
     replica.log.review(fates_);
     const bool is_assigned = assigned.contains(replica.node);
-    if (!is_assigned && replica.log.records().end() == 0 && replica.log.ghosts().empty()) continue;
+    const bool is_gone = !is_assigned && replica.log.records().end() == 0 && replica.log.ghosts().empty();
+    if (is_gone && !gets_unanswered_writes(sight, replica.node)) continue;
     RowView row{.node = replica.node};
     add_role(sight, servers[static_cast<std::size_t>(replica.node)], stored, row);
     if (!is_assigned || state == nullptr) row.detail = is_assigned ? "no replica yet" : "no longer a replica";
+    if (is_gone && row.look == "plain") row.role = "does not lead";
+    board.has_deposed_leader |= row.look == "zombie" && is_assigned && !removing_.contains(replica.node);
     if (stored.isr.contains(replica.node)) row.ring = lag_ring(sight, partition_, stored.leader, replica.node);
     add_waiting_fetch(sight, partition_, replica.node, board);
 
@@ -356,6 +369,43 @@ BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>
   return board;
 }
 
+// The copies are counted in the logs, because a defect can commit a record that the ISR does not have.
+std::string PartitionBoard::commit_words(const Sight& sight, NodeId leader, const model::HighWatermarkMoved& moved) {
+  const Records& records = log_of(leader).records();
+  const model::Replicas assigned = sight.world.assignment(partition_);
+  const auto copies =
+      static_cast<std::size_t>(std::count_if(replicas_.begin(), replicas_.end(), [&](const Replica& one) {
+        return assigned.contains(one.node) && agree_at(records, one.log.records(), moved.to - 1);
+      }));
+  std::string holders = fmt::format("{} of {} replicas have", copies, assigned.size());
+  if (copies == assigned.size())
+    holders = copies == 2 ? "both replicas have" : fmt::format("all {} replicas have", copies);
+  if (copies <= 1) holders = "no other replica has";
+  std::string words =
+      fmt::format("{} commits {}, which {}: its high watermark moves to {}.", sight.name(leader),
+                  records_at(config_, records, moved.from, moved.to - moved.from), holders, amount(moved.to));
+  const model::Batch* last = records.batch_at(moved.to - 1);
+  if (last != nullptr && last->producer != model::kNoNode &&
+      config_.producer(last->producer).acks == model::Acks::all) {
+    words += " A write with acks=all waits for this.";
+  }
+  return words;
+}
+
+std::string PartitionBoard::read_words(const Sight& sight, NodeId reader, const model::RecordsConsumed& read) const {
+  const model::Batch batch{.count = read.count, .first_value = read.first_value, .producer = read.producer};
+  const std::string_view here = sight.plan.place_of(reader), there = sight.plan.place_of(read.broker);
+  std::string remark;
+  if (!here.empty() && !there.empty()) remark = here == there ? ", in its own rack" : ", in another rack";
+  bool is_any_stopped = false;
+  for (std::size_t i = 1; i <= config_.brokers.size(); ++i) is_any_stopped |= !sight.is_awake(model::node_id(i));
+  if (is_any_stopped && sight.world.assignment(partition_).size() == 1) {
+    remark = ", which has the only replica and waits for no other broker";
+  }
+  return fmt::format("The consumer {} reads {} from {}{}.", sight.name(reader), records_name(config_, batch),
+                     sight.name(read.broker), remark);
+}
+
 std::string PartitionBoard::says(const Sight& sight, NodeId node, const model::Fact& fact) {
   using namespace model;
   const std::string who = sight.name(node);
@@ -366,9 +416,7 @@ std::string PartitionBoard::says(const Sight& sight, NodeId node, const model::F
     return fmt::format("{} copies {} from {}.", who, what, replica ? sight.name(replica->leader) : "its leader");
   }
   if (const auto* moved = std::get_if<HighWatermarkMoved>(&fact); moved != nullptr && moved->to > moved->from) {
-    return fmt::format("{} commits {}: its high watermark moves to {}.", who,
-                       records_at(config_, log_of(node).records(), moved->from, moved->to - moved->from),
-                       amount(moved->to));
+    return commit_words(sight, node, *moved);
   }
   if (const auto* done = std::get_if<RecordsAcknowledged>(&fact)) {
     const std::string what =
@@ -376,11 +424,7 @@ std::string PartitionBoard::says(const Sight& sight, NodeId node, const model::F
     return config_.producer(node).acks == Acks::none ? fmt::format("{} sends {} and expects no answer.", who, what)
                                                      : fmt::format("{} gets the acknowledgement of {}.", who, what);
   }
-  if (const auto* read = std::get_if<RecordsConsumed>(&fact)) {
-    const Batch batch{.count = read->count, .first_value = read->first_value, .producer = read->producer};
-    return fmt::format("The consumer {} reads {} from {}.", who, records_name(config_, batch),
-                       sight.name(read->broker));
-  }
+  if (const auto* read = std::get_if<RecordsConsumed>(&fact)) return read_words(sight, node, *read);
   if (const auto* leads = std::get_if<BecameLeader>(&fact)) {
     return fmt::format("{} learns that it leads {} in epoch {}.", who, config_.name_of(partition_),
                        leads->leader_epoch);

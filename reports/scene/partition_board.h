@@ -36,9 +36,13 @@ class PartitionBoard {
   void on_client_fact(model::NodeId node, const model::Fact& fact);
   std::string membership(const Sight& sight, model::NodeId broker, const model::PartitionState& stored) const;
   void add_role(const Sight& sight, const ServerView& server, const model::PartitionState& stored, RowView& row) const;
+  model::NodeId leader_known_to(const Sight& sight, model::NodeId producer) const;
+  bool gets_unanswered_writes(const Sight& sight, model::NodeId broker) const;
   void add_producers(const Sight& sight, model::NodeId leader, BoardView& board);
   std::vector<model::Offset> add_readers(const Sight& sight, model::NodeId leader, BoardView& board, std::size_t row);
   void add_words(const Sight& sight, const model::PartitionState* stored, BoardView& board);
+  std::string commit_words(const Sight& sight, model::NodeId leader, const model::HighWatermarkMoved& moved);
+  std::string read_words(const Sight& sight, model::NodeId reader, const model::RecordsConsumed& read) const;
 
   const model::ClusterConfig& config_;
   model::PartitionId partition_;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "model/invariants/view.h"
+#include "reports/scene/log_cells.h"
 #include "reports/scene/message_words.h"
 
 namespace reports::scene {
@@ -23,17 +24,14 @@ bool is_restless(const BoardView& board) {
 
 Drama drama_of(const std::vector<ServerView>& servers, const BoardView& board) {
   const auto has_row = [&](const auto& is_such) { return std::any_of(board.rows.begin(), board.rows.end(), is_such); };
-  const auto has_look = [&](std::string_view look) {
-    return has_row([look](const RowView& row) { return row.look == look; });
-  };
+  const bool has_leader = has_row([](const RowView& row) { return row.look == "leader"; });
   const auto has_controller = [&](bool is_zombie) {
     return std::any_of(servers.begin(), servers.end(), [is_zombie](const ServerView& server) {
       return !server.badge.empty() && server.is_zombie == is_zombie && server.look == "plain";
     });
   };
   if (has_row([](const RowView& row) { return row.note && row.note->tone == "bad"; })) return Drama::wrong_log;
-  if ((has_look("zombie") && has_look("leader")) || (has_controller(true) && has_controller(false)))
-    return Drama::zombie;
+  if ((board.has_deposed_leader && has_leader) || (has_controller(true) && has_controller(false))) return Drama::zombie;
   if (board.is_stuck) return Drama::stuck;
   return board.has_harmless_retries ? Drama::retried : Drama::none;
 }
@@ -70,6 +68,9 @@ Scene::Scene(const sim::Plan& plan, const sim::CausalRun& run, const std::vector
   for (std::size_t i = 0; i < run.outcome.facts.size(); ++i) {
     if (model::contains(model::kFindings, run.outcome.facts[i].fact.index())) findings_.push_back(i);
   }
+  for (const Moment& moment : moments_) {
+    if (moment.refused_write != 0) refused_writes_[moment.refused_write] = {};
+  }
 }
 
 void Scene::record(sim::World& world) {
@@ -88,6 +89,12 @@ void Scene::on_event(const sim::EventView& event) {
   if (const auto* request = std::get_if<model::ProduceRequest>(event.body)) {
     for (const model::ProduceData& item : request->partitions) {
       if (const auto board = boards_.of(item.partition)) partitions_[*board].on_produce(event.node, item.batch);
+    }
+    if (const auto refused = refused_writes_.find(event.number); refused != refused_writes_.end()) {
+      // The broker may have appended the other batches of the request.
+      const bool has_one_batch = request->partitions.size() == 1;
+      refused->second = {event.peer, event.node,
+                         has_one_batch ? records_name(plan_.config, request->partitions[0].batch) : "a batch"};
     }
   }
   for (; next_cause_ < moments_.size() && moments_[next_cause_].steps <= steps_; ++next_cause_) {
@@ -193,6 +200,12 @@ std::string Scene::says(const Sight& sight, const Moment& moment, const BoardVie
                                                           : partitions_[moment.board].says(sight, told.node, told.fact);
     if (!sentence.empty()) return sentence;
   }
+  if (moment.refused_write != 0) {
+    const RefusedWrite& write = refused_writes_.at(moment.refused_write);
+    return fmt::format(
+        "{} cannot append {}, so it closes the connection. With acks=0, {} gets no other sign of the loss.",
+        sight.name(write.broker), write.records, sight.name(write.producer));
+  }
   if (&moment == &moments_.back()) return "The run ends. " + subject.summary;
   const Ring* urgent = most_urgent(servers_, subject);
   return urgent != nullptr ? urgent->says : subject.summary;
@@ -222,6 +235,11 @@ void Scene::take_picture(std::size_t index) {
     const sim::RecordedFact& told = run_.outcome.facts[*moment.fact];
     const model::NodeId sender = frame_.messages.empty() ? model::kNoNode : frame_.messages.front().from;
     if (const auto answer = answer_of(told.node, told.fact, sender)) frame_.messages.push_back(*answer);
+  }
+  if (moment.refused_write != 0) {
+    const RefusedWrite& write = refused_writes_.at(moment.refused_write);
+    frame_.messages = {{write.producer, write.broker, "Produce " + write.records},
+                       {write.broker, write.producer, "Connection closed"}};
   }
   film_.put(index, frame_);
 

@@ -2,6 +2,7 @@
 // moment and describes what there is to see. Between two moments it only keeps its copies of the logs up to date.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -33,6 +34,11 @@ class Scene final : public sim::Observer {
   void write(JsonWriter& json) const;
 
  private:
+  struct RefusedWrite {
+    model::NodeId producer{}, broker{};
+    std::string records = {};  // "record C"
+  };
+
   void take_findings(const Moment& moment);
   const model::PartitionState* state_told_by(const Moment& moment) const;
   void show_fencing_told_by(const Moment& moment, std::vector<ServerView>& servers) const;
@@ -45,8 +51,9 @@ class Scene final : public sim::Observer {
   const std::vector<Line>& lines_;
   Boards boards_;
   std::vector<Moment> moments_;
-  std::vector<std::optional<MessageView>> causes_;  // by moment: the message that brought it about
-  std::vector<std::size_t> findings_;               // the facts of the first run that its judge added
+  std::vector<std::optional<MessageView>> causes_;        // by moment: the message that brought it about
+  std::vector<std::size_t> findings_;                     // the facts of the first run that its judge added
+  std::map<std::uint64_t, RefusedWrite> refused_writes_;  // by Moment::refused_write
   const sim::World* world_ = nullptr;
   std::size_t steps_ = 0, next_cause_ = 0, next_finding_ = 0;
   Troubles troubles_;

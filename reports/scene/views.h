@@ -100,6 +100,8 @@ struct BoardView {
   // A running replica could lead but may not, or too few controllers run to elect anybody.
   bool is_stuck = false;
   bool has_harmless_retries = false;
+  // A replica still believes that it leads, and no reassignment is about to remove it.
+  bool has_deposed_leader = false;
 };
 
 // A fault of the network that is at work.

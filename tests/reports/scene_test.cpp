@@ -156,10 +156,11 @@ TEST_CASE("a slow run has a moment for each step of a record, and one at each ti
     if (says != nullptr && says->text().find("record C") != std::string::npos) said.push_back(says->text());
   }
   std::sort(said.begin(), said.end());
-  CHECK(said == std::vector<std::string>{"The consumer reader reads record C from b2.", "b1 copies record C from b2.",
-                                         "b2 appends record C to its log.",
-                                         "b2 commits record C: its high watermark moves to 3.",
-                                         "b3 copies record C from b2.", "p1 gets the acknowledgement of record C."});
+  CHECK(said ==
+        std::vector<std::string>{"The consumer reader reads record C from b2.", "b1 copies record C from b2.",
+                                 "b2 appends record C to its log.",
+                                 "b2 commits record C, which all 3 replicas have: its high watermark moves to 3.",
+                                 "b3 copies record C from b2.", "p1 gets the acknowledgement of record C."});
   CHECK(shown.moments()[shown.at(12'346)]["t"] == 12'345'678);
 }
 
@@ -228,6 +229,48 @@ TEST_CASE("the key moment of an idempotent producer's retries says that they add
   CHECK(shown.moments()[shown.key()]["says"].text().ends_with("but added no duplicate."));
   const Shown undisturbed = library("short-pause");
   CHECK(undisturbed.moments()[undisturbed.at(1'000'000)]["says"].text().find("Retries") == std::string::npos);
+}
+
+TEST_CASE("the key moment of a refused write with acks=0 shows the write, the closed connection and the old leader") {
+  const Shown shown = library("acks-0-learns-of-leader");
+  CHECK(shown.moments()[shown.key()]["says"].text().starts_with("b2 cannot append record N4, so it closes"));
+  const Json messages = shown.frame(shown.key())["messages"];
+  CHECK(messages[0]["text"] == "Produce record N4");
+  CHECK(messages[1]["text"] == "Connection closed");
+  CHECK(shown.row(0, shown.key())["role"] == "does not lead");
+  CHECK(shown.row(0, shown.key())["clients"][0]["setting"] == "acks=0");
+  CHECK(shown.board(shown.at(11'000))["rows"].size() == 1);
+}
+
+TEST_CASE("a run in which nothing goes wrong is shown at a read, or else at a commit") {
+  const auto key_sentence = [](const std::string& path) {
+    const Shown shown(scenarios::load_scenario_file("scenarios/" + path + ".json"));
+    return shown.moments()[shown.key()]["says"].text();
+  };
+  CHECK(key_sentence("lessons/01-a-log-and-its-leader").ends_with("only replica and waits for no other broker."));
+  CHECK(key_sentence("library/tokyo-without-client-rack").ends_with("from b1, in another rack."));
+  CHECK(key_sentence("lessons/02-the-fetch-loop") ==
+        "b1 commits record A, which all 3 replicas have: its high watermark moves to 1. "
+        "A write with acks=all waits for this.");
+}
+
+TEST_CASE("a commit counts only the replicas that have the record") {
+  const Shown shown = shown_text(slow_zombie());
+  const auto is_said = [&](const std::string& words) {
+    return std::any_of(shown.moments().begin(), shown.moments().end(), [&](const Json& moment) {
+      return moment.contains("says") && moment["says"].text().starts_with(words);
+    });
+  };
+  CHECK(is_said("b3 commits record b, which 2 of 3 replicas have"));
+}
+
+TEST_CASE("the key moment is neither the trigger of a fault, nor a planned handover, nor an unexpected side effect") {
+  const auto key_sentence = [](const std::string& name) {
+    const Shown shown = library(name);
+    return shown.data()["story"][shown.moments()[shown.key()]["line"].index()]["sentence"].text();
+  };
+  CHECK(key_sentence("reassign-controller-dies").starts_with("The partition is now assigned"));
+  CHECK(key_sentence("two-writers-of-an-isr").starts_with("b2 cannot change the ISR"));
 }
 
 TEST_CASE("a line about a broker is shown with a log that has records") {
