@@ -76,8 +76,11 @@ ProblemList answer_run(const scenarios::Value& request, Session& session, report
   if (!loaded.value) return loaded.errors;
   sim::Plan& plan = *loaded.value;
   session.last.reset();  // the module's memory need not hold two runs
-  reports::WatchedRun watched = reports::watched_run(
-      plan, {.repeat = "fencepost run " + plan.file, .with_causes = false, .times = extra_times_in(request, plan)});
+  const scenarios::Value* lanes = request.find("lanes");
+  reports::WatchedRun watched = reports::watched_run(plan, {.repeat = "fencepost run " + plan.file,
+                                                            .with_causes = false,
+                                                            .times = extra_times_in(request, plan),
+                                                            .with_lanes = lanes == nullptr || lanes->boolean});
   json.key("run");
   json.raw(watched.data);
 

@@ -5,7 +5,8 @@
 
 namespace playground {
 
-// Answers with the data that `report` embeds, and with what the page needs to edit the scenario's text.
+// Answers with the data that `report` embeds, and with what the page needs to edit the scenario's text. With
+// "lanes": false, the data lacks what only the lanes show, and the answer comes sooner.
 ProblemList answer_run(const scenarios::Value& request, Session& session, reports::JsonWriter& json);
 
 // Answers with the steps that led to one row. The scenario runs again only if the session holds another one.

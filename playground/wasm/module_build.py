@@ -34,6 +34,8 @@ COMPILE = [
     # clang-22 rejects the compile-time checks of fmt 9. The native build checks the same format strings.
     "-DFMT_HEADER_ONLY", "-DFMT_CONSTEVAL=",
 ]  # fmt: skip
+# A run spends most of its time in these groups, so they are optimised for speed and the others for size.
+HOT_GROUPS = ("model-broker", "model-client", "model-data", "sim-kernel", "sim-run", "reports-scene", "reports-text")
 STACK_BYTES = 8 << 20  # as much as the native program has
 MEMORY_BYTES = 512 << 20
 LINK = [
@@ -84,7 +86,8 @@ def write_groups() -> list[Path]:
 
 def compile_group(group: Path) -> bool:
     cache = ["ccache"] if shutil.which("ccache") else []
-    command = [*cache, *COMPILER, *COMPILE, "-c", str(group), "-o", str(group.with_suffix(".o"))]
+    level = ["-O2"] if group.stem in HOT_GROUPS else []
+    command = [*cache, *COMPILER, *COMPILE, *level, "-c", str(group), "-o", str(group.with_suffix(".o"))]
     return subprocess.run(command, cwd=ROOT, check=False).returncode == 0
 
 

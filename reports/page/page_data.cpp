@@ -1,6 +1,7 @@
 #include "reports/page/page_data.h"
 
 #include <algorithm>
+#include <charconv>
 #include <numeric>
 
 #include "reports/run/closing.h"
@@ -17,11 +18,18 @@ namespace {
 
 constexpr std::size_t kValuesOfArrayMax = 20'000;
 
+// Writes the digits in place. In WebAssembly, appending each number to a string costs several times as much.
 void write_array(JsonWriter& json, std::string_view name, const std::vector<std::int64_t>& values) {
+  constexpr std::size_t kNumberBytesMax = 20;
+  std::string text(values.size() * (kNumberBytesMax + 1) + 2, '[');
+  char* end = text.data() + 1;
+  for (const std::int64_t& value : values) {
+    if (&value != values.data()) *end++ = ',';
+    end = std::to_chars(end, end + kNumberBytesMax, value).ptr;
+  }
+  *end++ = ']';
   json.key(name);
-  json.begin_array();
-  for (const std::int64_t value : values) json.value(value);
-  json.end_array();
+  json.raw({text.data(), end});
 }
 
 // A long run opens faster with strings, which are half as long as arrays and are decoded only when they are needed.
@@ -95,6 +103,7 @@ void write_cluster(JsonWriter& json, const model::ClusterConfig& config, const P
 }
 
 void write_rows(JsonWriter& json, const PageTrace& trace) {
+  if (!trace.has_lanes()) json.member("withoutLanes", true);
   json.key("rows");
   json.begin_object();
   const PageTrace::Rows& rows = trace.rows();

@@ -5,7 +5,8 @@
 //    "moments":[…],"key":…,"scene":{…},"invariants":[…],…}
 //
 // Columns that only grow (times, rows) hold differences to the value before. A long column of "rows", "facts" or
-// "state" is a string instead of an array (see base64_vlq).
+// "state" is a string instead of an array (see base64_vlq). The member "withoutLanes" marks data whose trace left
+// out what only the lanes show (see PageTrace).
 #pragma once
 
 #include <string>

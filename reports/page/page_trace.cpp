@@ -39,9 +39,10 @@ char level_of(const sim::EventView& event) {
 
 }  // namespace
 
-PageTrace::PageTrace(const sim::Plan& plan, PageFocus focus)
+PageTrace::PageTrace(const sim::Plan& plan, PageFocus focus, bool has_lanes)
     : plan_(plan),
       focus_(std::move(focus)),
+      has_lanes_(has_lanes),
       line_(written_, plan.config),
       row_details_(shapes_),
       fact_details_(shapes_),
@@ -64,10 +65,15 @@ void PageTrace::finish() {
 // A row is told before its step: what it has changed shows when the next one is.
 void PageTrace::look() {
   for (const model::NodeId node : touched_) {
-    if (focus_.shows(node)) state_.sample_node(*world_, node, last_row());
+    if (!focus_.shows(node)) continue;
+    if (has_lanes_) {
+      state_.sample_node(*world_, node, last_row());
+    } else {
+      state_.sample_process(*world_, node, last_row());
+    }
   }
   touched_.clear();
-  if (is_cluster_due_) state_.sample_cluster(*world_, last_row());
+  if (is_cluster_due_ && has_lanes_) state_.sample_cluster(*world_, last_row());
   is_cluster_due_ = false;
 }
 
@@ -142,19 +148,21 @@ void PageTrace::on_event(const sim::EventView& event) {
   }
   add_row(event.at, static_cast<std::int64_t>(event.kind), event.node, event.peer, what);
   add_cause(event.cause);
-  rows_.level += level_of(event);
   event_rows_.resize(event.number, -1);
   event_rows_.push_back(last_row());
+  touched_.push_back(event.node);
+  if (!has_lanes_) return;
+  rows_.level += level_of(event);
   rows_.via.push_back(event.peer == model::kNoNode ? -1 : via_of(event.via));
   add_details(row_details_, [&] {
     // A message of a large run may name thousands of partitions.
     if (event.body != nullptr && focus_.is_whole()) line_.body(*event.body);
     if (event.kind == sim::EventKind::timer) line_.member("about", event.timer.about);
   });
-  touched_.push_back(event.node);
 }
 
 void PageTrace::on_fact(sim::Time, model::NodeId node, const model::Fact& fact) {
+  if (!has_lanes_) return;
   state_.on_fact(node, fact);
   if (!has_row_ || !focus_.shows(fact)) return;
   const bool is_notable = !sim::is_routine(fact) && !sim::cuts_nothing(fact);
@@ -175,13 +183,14 @@ void PageTrace::on_fault(const sim::AppliedFault& applied) {
           subject.empty() || !focus_.shows(subject.front()) ? model::kNoNode : subject.front(), model::kNoNode,
           fault_text(plan_, applied));
   add_cause(applied.cause);
-  rows_.level += kChange;
-  rows_.via.push_back(-1);
-  add_details(row_details_, [] {});
   faults_.push_back({last_row(), applied});
   for (const std::vector<model::NodeId>* nodes : {&applied.who, &applied.from, &applied.to}) {
     touched_.insert(touched_.end(), nodes->begin(), nodes->end());
   }
+  if (!has_lanes_) return;
+  rows_.level += kChange;
+  rows_.via.push_back(-1);
+  add_details(row_details_, [] {});
 }
 
 }  // namespace reports

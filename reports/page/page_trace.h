@@ -39,7 +39,9 @@ class PageTrace final : public sim::Observer {
     sim::AppliedFault applied;
   };
 
-  explicit PageTrace(const sim::Plan& plan, PageFocus focus = {});  // the plan outlives it
+  // The plan outlives the trace. Without lanes, the trace keeps only what the picture and "Why?" need: the rows without
+  // `via` and `level`, the faults, and the field "process" of each node. The rest takes as long as the whole picture.
+  explicit PageTrace(const sim::Plan& plan, PageFocus focus = {}, bool has_lanes = true);
 
   // Between the two the world, which this observes, runs. Both look at every node.
   void begin(const sim::World& world);
@@ -52,6 +54,7 @@ class PageTrace final : public sim::Observer {
   void on_step_over(sim::Time) override { is_cluster_due_ |= has_row_; }
   void on_fault(const sim::AppliedFault& applied) override;
 
+  bool has_lanes() const { return has_lanes_; }
   const PageFocus& focus() const { return focus_; }
   const TextTable& texts() const { return texts_; }
   const TextTable& shapes() const { return shapes_; }
@@ -74,6 +77,7 @@ class PageTrace final : public sim::Observer {
 
   const sim::Plan& plan_;
   PageFocus focus_;
+  bool has_lanes_;
   std::size_t steps_ = 0;  // events and faults so far
   bool has_row_ = true;    // the last of them
   const sim::World* world_ = nullptr;

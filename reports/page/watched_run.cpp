@@ -57,7 +57,7 @@ WatchedRun watched_run(const sim::Plan& plan, const DataOptions& options) {
   watched.focus = PageFocus(plan, watched.run);
   const std::function<std::string()> causes = options.with_causes ? begin_causes(plan, watched) : nullptr;
   watched.lines = narrate(plan, watched.run.outcome);
-  PageTrace trace(plan, watched.focus);
+  PageTrace trace(plan, watched.focus, options.with_lanes);
   scene::Scene scene(plan, watched.run, watched.lines, watched.focus.partitions(), options.times);
   BothWatchers watchers(trace, scene);
   sim::World world(plan, &watchers);

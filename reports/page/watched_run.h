@@ -15,6 +15,7 @@ struct DataOptions {
   std::string repeat;            // the command that repeats the run
   bool with_causes = true;       // the playground leaves the causes out, and asks for them one at a time
   std::vector<sim::Time> times;  // the run gets an additional moment at each of these times
+  bool with_lanes = true;        // the playground asks for the data of the lanes only when it shows them
 };
 
 struct WatchedRun {

@@ -175,6 +175,12 @@ void PageState::sample_node(const sim::World& world, model::NodeId node, std::in
   end();
 }
 
+void PageState::sample_process(const sim::World& world, model::NodeId node, std::int64_t row) {
+  begin(static_cast<std::size_t>(node), row);
+  text("process", process_of(world, node));
+  end();
+}
+
 void PageState::sample_cluster(const sim::World& world, std::int64_t row) {
   begin(config_.node_count(), row);
   node("controller", world.controller());

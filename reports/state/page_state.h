@@ -30,6 +30,8 @@ class PageState {
   // the first one).
   void sample_node(const sim::World& world, model::NodeId node, std::int64_t row);
   void sample_cluster(const sim::World& world, std::int64_t row);
+  // Looks only at whether the node's process runs. A caller uses either this function or sample_node, never both.
+  void sample_process(const sim::World& world, model::NodeId node, std::int64_t row);
   // Counts a producer's records, and notes whose committed state has changed.
   void on_fact(model::NodeId node, const model::Fact& fact);
 

@@ -25,6 +25,7 @@ void append_json_string(std::string& out, std::string_view text) {
   const auto plain = static_cast<std::size_t>(std::find_if_not(text.begin(), text.end(), is_plain) - text.begin());
   out += '"';
   out += text.substr(0, plain);
+  if (plain == text.size()) return out.push_back('"');
   for_each_character(text.substr(plain), [&](std::string_view character) {
     if (character.size() == 1) {
       append_escaped(out, character.front());
@@ -44,7 +45,8 @@ void JsonWriter::next_element() {
     out_ += first ? "\n" : ",\n";
     out_.append(static_cast<std::size_t>(depth) * 2, ' ');
   } else if (!first) {
-    out_ += laid_out_ > 0 ? ", " : ",";
+    out_ += ',';
+    if (laid_out_ > 0) out_ += ' ';
   }
 }
 
@@ -59,7 +61,8 @@ void JsonWriter::before_value() {
 void JsonWriter::key(std::string_view name) {
   next_element();
   append_json_string(out_, name);
-  out_ += laid_out_ > 0 ? ": " : ":";
+  out_ += ':';
+  if (laid_out_ > 0) out_ += ' ';
   after_key_ = true;
 }
 

@@ -202,6 +202,21 @@ test('"Why?" explains an event that is no line of the story, in the lanes', asyn
   await expect(page.getByRole('region', { name: 'Why?' })).toContainText(/pause b2.*session of b2 expired/);
 });
 
+test('the lanes get their events when they open, and keep the cursor and the open causes', async ({ page }) => {
+  await open(page, '#new');
+  await node(page, 'b2').click();
+  await item(page, 'Crash').click();
+  await expect(band(page)).toContainText('crash b2');
+  await press(page, 'j j w');
+  const time = await clock(page).innerText();
+  await button(page, 'Lanes').click();
+  await page.getByRole('searchbox').fill('records_appended');
+  await expect(page.getByRole('option', { name: /records_appended/ }).first()).toBeVisible();
+  await expect(page.getByRole('region', { name: 'Why?' })).toContainText('crash b2');
+  await button(page, 'Lanes').click();
+  await expect(clock(page)).toHaveText(time);
+});
+
 test("the editor marks the loader's error in place, and runs the repaired text", async ({ page }) => {
   await open(page, '#new');
   await button(page, 'Text').click();

@@ -62,6 +62,21 @@ Json in_other_mode(Json scenario) {
   return scenario;
 }
 
+// The name of each row, and then each change of a process with its row and node.
+std::vector<std::string> names_and_processes(const Json& run) {
+  std::vector<std::string> found;
+  for (const Json& what : run["rows"]["what"]) found.push_back(run["texts"][what.index()].text());
+  const Json& state = run["state"];
+  std::int64_t row = 0;
+  for (std::size_t i = 0; i < state["row"].size(); ++i) {
+    row += state["row"][i].integer();
+    const Json& field = run["fields"][state["field"][i].index()];
+    if (field[2] != "process") continue;
+    found.push_back(std::to_string(row) + " " + field[0].dump() + run["texts"][state["value"][i].index()].text());
+  }
+  return found;
+}
+
 const Json kCrash = {{"at", "2s"}, {"crash", "leader(t-0)"}, {"for", "5s"}};
 
 }  // namespace
@@ -89,6 +104,24 @@ TEST_CASE("run and why give the data and the causes that a report embeds") {
     ask_engine(other, run_request(R"({"cluster": {"brokers": 1}, "until": "1s"})"));
     CHECK(ask_engine(other, request) == expected);
   }
+}
+
+TEST_CASE("a run without lanes has the same picture, rows and processes, but no facts or contents of messages") {
+  const std::string text = tests::with_fault(small("kraft"), kCrash).dump();
+  Json whole = ask_engine(run_request(text))["run"];
+  Json brief = ask_engine({{"ask", "run"}, {"text", text}, {"lanes", false}})["run"];
+  CHECK(brief["withoutLanes"] == Json(true));
+  CHECK(brief["facts"]["row"].empty());
+  CHECK(brief["shapes"].empty());
+  for (const char* column : {"t", "kind", "node", "peer", "back"})
+    CHECK(brief["rows"][column] == whole["rows"][column]);
+  CHECK(names_and_processes(brief) == names_and_processes(whole));
+  brief.erase("withoutLanes");
+  for (const char* member : {"rows", "facts", "fields", "state", "texts", "shapes"}) {
+    brief.erase(member);
+    whole.erase(member);
+  }
+  CHECK(brief == whole);
 }
 
 TEST_CASE("why explains every row, and refuses a row that the run does not have") {

@@ -71,6 +71,8 @@ export interface RunData {
   /** The index of the moment that shows the point of the run best. */
   key: number;
   scene: Scene;
+  /** The data lacks what only the lanes show: the facts, the contents of messages, and all fields but "process". */
+  withoutLanes?: true;
 }
 
 /** What a click on the picture chooses. Nodes have the names that a scenario uses. */

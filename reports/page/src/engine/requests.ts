@@ -115,8 +115,11 @@ export interface Catalogue {
 
 /** Each request by its "ask". Other modules add their requests with `declare module`. */
 export interface Requests {
-  /** `name` is the scenario's file name. The run gets an additional moment at each of `times`. */
-  run: { request: { text: string; name?: string; times?: number[] }; answer: RunAnswer };
+  /**
+   * `name` is the scenario's file name. The run gets an additional moment at each of `times`. With `lanes: false`, the
+   * answer comes sooner, but the run is `withoutLanes`.
+   */
+  run: { request: { text: string; name?: string; times?: number[]; lanes?: boolean }; answer: RunAnswer };
   /** This request is quick if `text` is the text of the last run. */
   why: { request: { text: string; row: number }; answer: WhyAnswer };
   catalogue: { request: Record<string, never>; answer: Catalogue };

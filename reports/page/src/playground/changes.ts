@@ -26,7 +26,7 @@ export function addingFault(shown: Shown, members: FaultMembers, restarts = fals
     : noticeOf(shown, `Fault added at ${clockText(at)}`, FAULT_IS_NEXT);
   return {
     text: withFault(shown.text, members, at, run.until),
-    shorter: at <= run.until ? withFault(shown.text, members, at, Infinity) : undefined,
+    shorter: at <= run.until ? () => withFault(shown.text, members, at, Infinity) : undefined,
     t: Math.min(timeOf(shown), at - 1),
     notice,
     fresh: faults.filter((fault) => fault.index >= 0).length,
@@ -37,7 +37,7 @@ export function movingFault(shown: Shown, index: number, timing: Timing): Change
   const { until } = shown.answer.run;
   return {
     text: withTiming(shown.text, index, timing, until),
-    shorter: timing.at <= until ? withTiming(shown.text, index, timing, Infinity) : undefined,
+    shorter: timing.at <= until ? () => withTiming(shown.text, index, timing, Infinity) : undefined,
     t: timing.at - 1,
     notice: noticeOf(shown, `Fault moved to ${clockText(timing.at)}`, FAULT_IS_NEXT),
     fresh: index,

@@ -15,8 +15,8 @@ export interface Change {
   row?: number;
   /** A change replaces a running change of the same series, such as the keys that move one fault. */
   series?: string;
-  /** The text to run if `text` exceeds a limit because the change made the run longer. */
-  shorter?: string;
+  /** Gives the text to run if `text` exceeds a limit because the change made the run longer. */
+  shorter?: () => string;
   /** What the page says about the change until the cursor moves. */
   notice?: { tag: string; title: string; note?: string };
   /** The index in the text of the fault that the user has just placed. */
@@ -40,6 +40,9 @@ export interface Experiment {
   isRunning: boolean;
   /** The last text that could not run. The run that was shown before stays. */
   refused?: { text: string; problems: Problem[] };
+  /** Whether the lanes are shown. A run gets their data only then, so that a change is drawn sooner. */
+  lanes: boolean;
+  setLanes: (shown: boolean) => void;
   dismiss: () => void;
   apply: (change: Change) => void;
   setCursor: (cursor: Cursor) => void;
@@ -76,22 +79,24 @@ function neighbourOf(shown: Shown, direction: 'undo' | 'redo'): [Version, Histor
   return to && [to, () => ({ past: past.slice(0, -1), future: [here, ...future] })];
 }
 
+const requestFor = ({ text, t }: Change, name: string, lanes: boolean) =>
+  ({ text, name: `${name}.json`, times: [t ?? QUIET_OPENING], lanes });
+
 export function useExperiment(engine: Engine, name: string, first: Change): Experiment {
   const [shown, setShown] = useState<Shown>();
   const [isRunning, setIsRunning] = useState(true);
   const [refused, setRefused] = useState<Experiment['refused']>();
   const [travels, setTravels] = useState<('undo' | 'redo')[]>([]);
+  const [lanes, setLanes] = useState(false);
   const running = useRef<{ series?: string; hasIgnored?: boolean }>(null);
   const run = async (change: Change | Version, history: History): Promise<void> => {
     const job = (running.current = { ...running.current, series: change.series });
     setIsRunning(true);
-    const times = [change.t ?? QUIET_OPENING];
     // The playground has its own lane, so that a late request of a lesson cannot supersede this one.
-    const reply = await engine.ask('run', { text: change.text, name: `${name}.json`, times }, 'playground');
+    const reply = await engine.ask('run', requestFor(change, name, lanes), 'playground');
     if (reply.kind === 'superseded') return;
-    if (reply.kind === 'problems' && reply.problems[0].line === 0 && change.shorter && change.shorter !== change.text) {
-      return run({ ...change, text: change.shorter }, history);
-    }
+    const shorter = reply.kind === 'problems' && reply.problems[0].line === 0 && change.shorter?.();
+    if (shorter && shorter !== change.text) return run({ ...change, text: shorter }, history);
     running.current = null;
     setIsRunning(false);
     if (reply.kind === 'problems') return setRefused({ text: change.text, problems: reply.problems });
@@ -121,8 +126,19 @@ export function useExperiment(engine: Engine, name: string, first: Change): Expe
     const neighbour = neighbourOf(shown, travels[0]);
     if (neighbour) void run(...neighbour);
   }, [travels, isRunning]);
+  useLayoutEffect(() => {
+    if (!lanes || !shown?.answer.run.withoutLanes) return;
+    void engine.ask('run', requestFor(shown, name, true), 'details').then((reply) => {
+      if (reply.kind === 'answer') {
+        setShown((now) => (now?.answer === shown.answer ? { ...now, answer: reply.answer } : now));
+      } else if (reply.kind === 'problems') {
+        setLanes(false);
+        setRefused({ text: '', problems: reply.problems });
+      }
+    });
+  }, [lanes, shown?.answer]);
   return {
-    shown, isRunning, refused, apply,
+    shown, isRunning, refused, apply, lanes, setLanes,
     dismiss: () => setRefused(undefined),
     setCursor: (cursor) => setShown((now) => now && { ...now, cursor, notice: undefined }),
     undo: () => setTravels((now) => [...now, 'undo']),

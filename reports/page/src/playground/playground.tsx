@@ -57,10 +57,9 @@ function useAddress({ text, past, future }: Shown, first: Change): void {
 
 function Running({ engine, embedded, name, first, experiment, shown, draft, setDraft }: RunningProps): JSX.Element {
   const { text, answer, cursor } = shown;
-  const { apply, refused } = experiment;
+  const { apply, refused, lanes, setLanes } = experiment;
   const data = answer.run;
   const [lifted, setLifted] = useState(false);
-  const [lanes, setLanes] = useState(false);
   // If the first text could not run, the user has just repaired it in the editor.
   const [isEditing, setIsEditing] = useState(text !== first.text);
   const [dialog, setDialog] = useState<Dialog>();

@@ -18,9 +18,12 @@ export function timeText(us: number): string {
   return `${us / SECOND}s`;
 }
 
+/** An edit looks at the same text several times, and the user waits for the edit before the run can start. */
+let parsed: { text: string; root: Node | undefined } | undefined;
+
 function nodeAt(text: string, path: Path): Node | undefined {
-  const root = parseTree(text);
-  return root && findNodeAtLocation(root, path);
+  if (parsed?.text !== text) parsed = { text, root: parseTree(text) };
+  return parsed.root && findNodeAtLocation(parsed.root, path);
 }
 
 export function valueAt(text: string, path: Path): Json | undefined {

@@ -66,7 +66,7 @@ export function Stage(props: StageProps): JSX.Element {
   const stops = useMemo(() => stopsOf(data), [data]);
   const [ownLanes, setOwnLanes] = useState(false);
   const { lanes = ownLanes, onLanes = setOwnLanes } = props;
-  const [sheet, setSheet] = useState<'story' | { run: Run; asked: number }>();
+  const [sheet, setSheet] = useState<'story' | { of: string; asked: number }>();
   const [help, setHelp] = useState(false);
   const { moment, row } = cursor;
   const last = Math.min(limit ?? Infinity, data.moments.length - 1);
@@ -80,7 +80,7 @@ export function Stage(props: StageProps): JSX.Element {
   };
   const player = usePlayer(data, moment, lanes ? moment : last, onMoment);
   const close = () => setSheet(undefined);
-  const askWhy = () => setSheet({ run, asked: row });
+  const askWhy = () => setSheet({ of: data.fingerprint, asked: row });
   const toggleStory = () => setSheet(sheet === 'story' ? undefined : 'story');
   useKeys({ l: () => onLanes(!lanes), w: askWhy, s: toggleStory, ...(!lanes && { '?': () => setHelp(true) }) });
   useLayoutEffect(() => {
@@ -91,7 +91,7 @@ export function Stage(props: StageProps): JSX.Element {
   }, [props.picked]);
   const beside = sheet === 'story' ? (
     <StorySheet {...{ data, stops, moment, horizon, isOpen, onMoment, onLift }} onClose={close} />
-  ) : sheet?.run === run && sheet.asked <= lastRow ? (
+  ) : sheet?.of === data.fingerprint && sheet.asked <= lastRow ? (
     <WhySheet {...{ run, row, onRow }} asked={sheet.asked} explain={props.explain} onClose={close} />
   ) : side;
   const lanesButton = <button class="quiet" aria-pressed={lanes} onClick={() => onLanes(!lanes)}>Lanes</button>;
@@ -100,7 +100,9 @@ export function Stage(props: StageProps): JSX.Element {
       <div class="shell">
         <Header home={props.home} heading={props.heading} menus={props.menus} tools={props.tools}
           pinned={lanesButton} />
-        {lanes ? (
+        {lanes && data.withoutLanes ? (
+          <main class="lanes-frame"><p class="lanes-awaited" role="status">Collecting the events…</p></main>
+        ) : lanes ? (
           <Lanes {...{ run, row, lastRow, onRow, onLift, beside }}
             horizon={isOpen ? Infinity : lifted ? lastRow : row} />
         ) : (
