@@ -150,6 +150,14 @@ void write_state(JsonWriter& json, const PageState& state) {
   json.end_object();
 }
 
+// Wordings for a band of the time bar that has no room for the fault's whole text, from the longest to the shortest.
+std::vector<std::string> shorter_texts(const sim::Plan& plan, sim::AppliedFault applied) {
+  applied.note.clear();
+  std::string kind(sim::name_of(plan.faults[applied.row].kind));
+  std::replace(kind.begin(), kind.end(), '_', ' ');
+  return {fault_text(plan, applied), cause_text(plan, applied).substr(std::string_view("the ").size()), kind};
+}
+
 void write_faults(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome, const PageTrace& trace) {
   json.key("faults");
   json.begin_array();
@@ -163,6 +171,7 @@ void write_faults(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& o
     json.member("act", sim::traits_of(fault.kind).is_act);
     json.member("kind", sim::name_of(fault.kind));
     if (fault.lasts && !applied.undo) json.member("lasts", fault.lasts->us);
+    if (!applied.undo && !fault.is_old_topic) write_texts(json, "shorter", shorter_texts(plan, applied));
     write_array(json, "who", numbers_of(applied.who));
     write_array(json, "from", numbers_of(applied.from));
     write_array(json, "to", numbers_of(applied.to));

@@ -135,6 +135,27 @@ test('the detector finds labels that overlap, leave their box or are clipped', a
   expect(faults).toContain('"high watermark 450" leaves watermark ends');
 });
 
+test('the detector finds labels of the time bar that end in an ellipsis', async ({ page }) => {
+  await open(page, writeReport('lost-packets'));
+  await page.evaluate(() => {
+    const style = (selector: string) => document.querySelector<HTMLElement>(selector)!.style;
+    style('.band-text').cssText = 'flex: none; width: 5em; overflow: hidden; text-overflow: ellipsis';
+    style('.rail li:last-child span').width = '2em';
+  });
+  const faults = await labelFaults(page);
+  expect(faults).toContain('"lose 10% of the packets between b2 and b3 for 20 s" ends in an ellipsis');
+  expect(faults).toContain('"end of the run" ends in an ellipsis');
+});
+
+test('a band with too little room has a shorter label, and its tooltip has the whole text', async ({ page }) => {
+  await open(page, writeReport('lost-packets'));
+  const band = page.locator('.band-text');
+  await expect(band).toHaveText('lose 10% of the packets between b2 and b3 for 20 s');
+  await page.setViewportSize(PHONE);
+  await expect(band).toHaveText('loss between b2 and b3');
+  await expect(band).toHaveAttribute('title', 'lose 10% of the packets between b2 (leader of t-0) and b3 for 20 s');
+});
+
 test('the picture says who leads, what is lost and why, and lost records stay to the end', async ({ page }) => {
   const report = writeReport('zombie-leader');
   await open(page, report);

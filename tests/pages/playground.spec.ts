@@ -40,7 +40,7 @@ test('a first visitor crashes the leader within three clicks', async ({ page }) 
   await expect(node(page, 'b2')).toHaveAccessibleName(/leads/);
   await node(page, 'b2').click();
   await item(page, 'Crash').click();
-  await expect(band(page)).toContainText('crash b2 (leader of t-0)');
+  await expect(band(page)).toHaveAttribute('title', /^crash b2 \(leader of t-0\)/);
 });
 
 test('a clicked fault leaves the cursor where it was, and is the next stop', async ({ page }) => {

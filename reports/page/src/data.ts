@@ -38,6 +38,8 @@ export interface AppliedFault {
   act: boolean;
   kind: string;
   lasts?: number;
+  /** Wordings for a band that has no room for the text of the fault's row, from the longest to the shortest. */
+  shorter?: string[];
   who: number[];
   from: number[];
   to: number[];

@@ -67,7 +67,7 @@ function EditableBand({ band, editor }: { band: PlacedBand; editor: FaultEditor 
         onPointerMove={dragged} onPointerUp={released} onPointerCancel={() => setPixels(undefined)}
         onKeyDown={keyPressed}
         onClick={(event) => press.current?.isDrag || editor.open(of, event.currentTarget.getBoundingClientRect())}>
-        {pixels === undefined ? band.text : `move to ${(timeAfterDrag(band.t, pixels) / SECOND).toFixed(1)} s`}
+        {pixels === undefined ? band.label : `move to ${(timeAfterDrag(band.t, pixels) / SECOND).toFixed(1)} s`}
       </button>
       <button class="band-remove" aria-label={`Remove: ${band.text}`} onClick={remove}>×</button>
     </div>
@@ -83,7 +83,7 @@ export function FaultBand({ band, editor, onVisit }: BandProps): JSX.Element {
   return (
     <div class="band" style={style}>
       {editor && editor.canEdit(band.fault.of) ? <EditableBand band={band} editor={editor} /> : (
-        <div class="band-body"><button class="band-text" title={band.text} onClick={onVisit}>{band.text}</button></div>
+        <div class="band-body"><button class="band-text" title={band.text} onClick={onVisit}>{band.label}</button></div>
       )}
     </div>
   );

@@ -1,13 +1,15 @@
 import type { RefObject } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 
+export const remInPixels = (): number => parseFloat(getComputedStyle(document.documentElement).fontSize);
+
 /** The width of an element in units of the page's font size. */
 export function useWidthInRem(element: RefObject<HTMLElement | null>): number {
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
     const box = element.current;
     if (!box) return undefined;
-    const measure = () => setWidth(box.clientWidth / parseFloat(getComputedStyle(document.documentElement).fontSize));
+    const measure = () => setWidth(box.clientWidth / remInPixels());
     measure();
     const observer = new ResizeObserver(measure);
     observer.observe(box);

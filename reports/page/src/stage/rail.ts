@@ -21,6 +21,7 @@ export function firstShown(place: number, lastVisible: number, count: number): n
 
 export interface Band {
   fault: AppliedFault;
+  /** The whole text of the fault. */
   text: string;
   /** The time and the moment at which the fault begins. */
   t: number;
@@ -52,6 +53,8 @@ export function bandsOf(run: Run): Band[] {
 }
 
 export interface PlacedBand extends Band {
+  /** The text, or a shorter wording of it. */
+  label: string;
   /** In rem from the left end of the bar. */
   left: number;
   width: number;
@@ -61,14 +64,24 @@ export interface PlacedBand extends Band {
   level: number;
 }
 
-/** Stacks bands so that none covers another, and returns those that found room. Earlier bands are served first. */
-export function stack(bands: Omit<PlacedBand, 'level'>[], levels: number): PlacedBand[] {
+/** One way to draw a band. */
+export type Shape = Omit<PlacedBand, 'level'>;
+
+/**
+ * Stacks bands so that none covers another, and returns those that found room. Earlier bands are served first, and each
+ * takes the first of its shapes that has room.
+ */
+export function stack(bands: Shape[][], levels: number): PlacedBand[] {
   const placed: PlacedBand[] = [];
-  for (const band of bands) {
+  const lowest = (band: Shape) => {
     const taken = placed.filter((one) => one.left < band.left + band.width && band.left < one.left + one.width);
     let level = 0;
     while (taken.some((one) => one.level === level)) level++;
-    if (level < levels) placed.push({ ...band, level });
+    return { ...band, level };
+  };
+  for (const shapes of bands) {
+    const fitting = shapes.map(lowest).find(({ level }) => level < levels);
+    if (fitting) placed.push(fitting);
   }
   return placed;
 }

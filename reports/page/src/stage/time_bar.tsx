@@ -1,19 +1,23 @@
 import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
 import type { RunData, StoryLine } from '../data.ts';
+import { widthOf } from '../lanes/layout.js';
 import type { Run } from '../lanes/run.js';
 import { FaultBand, type FaultEditor } from './band.tsx';
-import { useWidthInRem } from './hooks.ts';
-import { type Band, bandsOf, firstShown, placeOf, stack } from './rail.ts';
+import { remInPixels, useWidthInRem } from './hooks.ts';
+import { type Band, bandsOf, firstShown, placeOf, type Shape, stack } from './rail.ts';
 import { gapText } from './words.ts';
 
 // All lengths are in rem.
 const NARROW_BAR = 30;
 const SLOT = { wide: 8.4, narrow: 2.4 };
 const LAST_SLOT = { wide: 8.6, narrow: 11 };
-const LETTER = 0.5;
-const SHORTEST_TEXT = 9;
-const WIDEST_TEXT = 19;
+const BAND_FONT = 0.95;
+const MARGINS = 1.4;
+const EDITABLE_MARGINS = 3;
+const WIDEST_WHOLE_TEXT = 22;
+/** A stop's label with more letters needs a smaller font. */
+const LONG_LABEL = { wide: 23, narrow: 20 };
 
 interface TimeBarProps {
   run: Run;
@@ -36,25 +40,33 @@ function labelOf(data: RunData, stop: number): string {
   return line ? line.label || `${line.who} ${line.what}` : 'end of the run';
 }
 
+/** A shape for each wording that fits on the bar, the most detailed one first. */
+function shapesOf(band: Band & Pick<Shape, 'from' | 'length'>, barWidth: number, margins: number): Shape[] {
+  const rem = remInPixels();
+  return [band.text, ...(band.fault.shorter ?? [])].flatMap((label, i) => {
+    const needed = widthOf(label, BAND_FONT * rem, true) / rem + margins;
+    // The whole text names the roles of the nodes, which are not worth a much longer band.
+    const room = i > 0 ? barWidth : Math.max(band.length, Math.min(WIDEST_WHOLE_TEXT, barWidth - band.from));
+    const width = Math.max(band.length, needed);
+    // A band begins at its fault, unless that would leave too little room for its label.
+    return needed > room ? [] : [{ ...band, label, width, left: Math.min(band.from, barWidth - width) }];
+  });
+}
+
 function Bands({ run, stops, horizon, editor, onMoment, scale }: TimeBarProps & { scale: Scale }): JSX.Element {
   const all = useMemo(() => bandsOf(run), [run]);
   const x = (at: number) => (placeOf(stops, at) - scale.first) * scale.slot;
   const isFresh = (band: Band) => editor?.fresh === band.fault.of;
-  const measured = all.flatMap((band) => {
+  // The newest faults matter most, so they get room first.
+  const ranked = [...all].sort((a, b) => Number(isFresh(b)) - Number(isFresh(a)) || b.moment - a.moment);
+  const measured = ranked.flatMap((band) => {
     const from = Math.min(x(band.moment), isFresh(band) ? scale.width - 1 : Infinity);
     const lasts = band.fault.lasts !== undefined;
     const to = !lasts ? from : band.ends > horizon ? scale.width : x(band.ends);
     if ((band.moment > horizon && !isFresh(band)) || to < 0 || from > scale.width) return [];
     const length = Math.max(0, Math.min(to, scale.width) - Math.max(0, from));
-    const text = Math.min(WIDEST_TEXT, band.text.length * LETTER) + (editor ? 3 : 1.2);
-    // A band begins at its fault, unless that would leave too little room for its text.
-    const room = Math.max(scale.width - Math.max(0, from), Math.min(SHORTEST_TEXT, scale.width));
-    const width = Math.min(room, Math.max(length, text));
-    const left = Math.max(0, Math.min(from, scale.width - width));
-    return [{ ...band, left, from: Math.max(0, from), width, length }];
+    return [shapesOf({ ...band, from: Math.max(0, from), length }, scale.width, editor ? EDITABLE_MARGINS : MARGINS)];
   });
-  // The newest faults matter most, so they get room first.
-  measured.sort((a, b) => Number(isFresh(b)) - Number(isFresh(a)) || b.moment - a.moment);
   const placed = stack(measured, scale.width < NARROW_BAR ? 1 : 2).sort((a, b) => a.fault.of - b.fault.of);
   const hidden = measured.length - placed.length;
   const repeats = (at: number) => placed.slice(0, at).filter((one) => one.fault.of === placed[at].fault.of).length;
@@ -96,7 +108,8 @@ export function TimeBar(props: TimeBarProps): JSX.Element {
           <li key={i} style={{ left: rem(i), width: `${i === first + count - 1 ? LAST_SLOT[size] : slot}rem` }}
             class={stops[i] > moment ? 'later' : undefined} aria-current={stops[i] === moment ? 'step' : undefined}>
             <button aria-label={labelOf(data, stops[i])} onClick={() => onMoment(stops[i])}>
-              <span data-ink={data.story[data.moments[stops[i]].line]?.ink === 'bad' ? 'bad' : undefined}>
+              <span data-ink={data.story[data.moments[stops[i]].line]?.ink === 'bad' ? 'bad' : undefined}
+                class={labelOf(data, stops[i]).length > LONG_LABEL[size] ? 'long' : undefined}>
                 {labelOf(data, stops[i])}
               </span>
             </button>
