@@ -65,6 +65,7 @@ with_rules = files(
   'rules/defects_kraft.cpp',
   'rules/defects_liveness.cpp',
   'rules/defects_quorum.cpp',
+  'rules/defects_recovery.cpp',
   'rules/defects_replication.cpp',
   'rules/held_rules.cpp',
   'rules/history.cpp',

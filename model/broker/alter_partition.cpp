@@ -27,6 +27,9 @@ void requeue_sent(AlterPartitionChannel& channel) {
 // The controller is lost. Changes that it has not answered are sent again, to the next one.
 void ask_next_controller(const Context& context, Broker& broker) {
   AlterPartitionChannel& channel = broker.memory.alter_partition;
+  if (!context.rules.recovery.retried_isr_change_keeps_members && broker.memory.kraft) {
+    for (AlterPartitionItem& item : channel.sent) item.new_isr.clear();
+  }
   requeue_sent(channel);
   if (!channel.waiting.empty()) retry_later(context, broker, kRetryAfterError, kControllerUnknown);
 }

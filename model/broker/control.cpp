@@ -16,8 +16,9 @@ namespace {
 ErrorCode check_control_request(const Context& context, Broker& broker, const ConnectionId& via,
                                 BrokerEpoch broker_epoch, ControllerEpoch controller_epoch) {
   BrokerMemory& memory = broker.memory;
+  const bool is_early = !context.rules.recovery.newer_broker_epoch_is_accepted && broker_epoch > memory.broker_epoch;
   if (context.rules.requests_name_broker_epoch &&
-      !context.rules.accepts_broker_epoch(broker_epoch, memory.broker_epoch)) {
+      (is_early || !context.rules.accepts_broker_epoch(broker_epoch, memory.broker_epoch))) {
     context.tell(
         RequestFenced{via.client, ErrorCode::stale_broker_epoch, false, {}, broker_epoch, memory.broker_epoch});
     return ErrorCode::stale_broker_epoch;
@@ -40,7 +41,9 @@ void open_log(const Context& context, Broker& broker, PartitionId p) {
   if (partition.hosted) return;
   partition.hosted = true;
   PartitionDisk& disk = broker.disk.partitions[index(p)];
-  partition.high_watermark = std::min(disk.checkpoint, disk.log.end());
+  const RecoveryRules& rules = context.rules.recovery;
+  const Offset stored = rules.high_watermark_starts_at_checkpoint ? disk.checkpoint : disk.log.end();
+  partition.high_watermark = rules.checkpoint_is_capped_by_log ? std::min(stored, disk.log.end()) : stored;
   if (disk.created) return;
   disk.created = true;
   if (broker.memory.kraft) return;
@@ -230,6 +233,9 @@ void on_update_metadata(const Context& context, Broker& broker, const Connection
     memory.cached_controller = request.controller;
     memory.cached_live = request.live_brokers;
     for (const UpdateMetadataPartition& item : request.partitions) {
+      const CachedLeader& cached = memory.cached[index(item.partition)];
+      if (!context.rules.recovery.metadata_cache_takes_every_epoch && cached.known && cached.leader == item.leader)
+        continue;
       memory.cached[index(item.partition)] = {true, item.leader, item.leader_epoch};
     }
   }

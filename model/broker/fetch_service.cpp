@@ -108,7 +108,9 @@ void read_partition(const Context& context, Broker& broker, const FetchRequest& 
       return;
     }
   }
-  if (asked.fetch_offset < log.start || asked.fetch_offset > log.end()) {
+  const bool is_too_high =
+      is_consumer && !context.rules.recovery.range_ends_at_log_end && asked.fetch_offset > partition.high_watermark;
+  if (asked.fetch_offset < log.start || asked.fetch_offset > log.end() || is_too_high) {
     data.error = ErrorCode::offset_out_of_range;
     read.at_once = true;
     return;

@@ -255,6 +255,11 @@ void on_fetched(const Context& context, Broker& broker, const FetchPartition& as
   const PartitionId p = asked.partition;
   if (data.error != ErrorCode::none) return on_fetch_error(context, broker, asked, data.error);
   if (data.diverging.epoch != kNoEpoch) {
+    if (!context.rules.recovery.truncation_drops_empty_epochs) {
+      const Log& log = broker.log(p);
+      const Offset agreed = std::min(data.diverging.end, end_of_epoch(log, data.diverging.epoch).end);
+      if (agreed >= log.end()) return delay(context, broker, p);
+    }
     truncate_by_epoch_end(context, broker, p, data.diverging);
     return;
   }

@@ -239,7 +239,7 @@ void assign_directories(const Context& context, Broker& broker) {
         connection_of(broker, ChannelKind::broker_lifecycle),
         AssignReplicasToDirsRequest{broker.id, registration->broker_epoch, broker.disk.raft->directory, partitions});
   }
-  context.arm({TimerKind::assign_directories}, kAssignAgain);
+  if (context.rules.recovery.directory_report_is_repeated) context.arm({TimerKind::assign_directories}, kAssignAgain);
 }
 
 void on_heartbeat_answer(const Context& context, Broker& broker, const BrokerHeartbeatResponse& response) {

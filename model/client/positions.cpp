@@ -39,7 +39,9 @@ void hand_over(Reader& reader, ConsumerPartition& partition, NodeId from, const 
     reader.context.tell(RecordsConsumed{data.partition, from, batch.base_offset, batch.count, batch.epoch,
                                         batch.producer, batch.first_value});
     partition.position = batch.end();
-    partition.position_epoch = batch.epoch;
+    if (reader.context.rules.recovery.position_epoch_follows_records || partition.position_epoch == kNoEpoch) {
+      partition.position_epoch = batch.epoch;
+    }
     reader.memory.group.commits = reader.config.group_offsets.has_value();
   }
 }
@@ -75,10 +77,13 @@ void follow_leader(Reader& reader, ConsumerPartition& partition, PartitionId id)
   const bool is_same =
       partition.leader == partition.position_leader && partition.leader_epoch == partition.position_leader_epoch;
   if (is_same) return;
+  const bool trusts_leader =
+      !reader.context.rules.recovery.validates_for_same_leader && partition.leader == partition.position_leader;
   partition.position_leader = partition.leader;
   partition.position_leader_epoch = partition.leader_epoch;
   partition.waits = false;
   forget_preferred(reader, partition, id);
+  if (trusts_leader) return;
   partition.state = can_be_validated(reader, partition) ? PositionState::awaits_validation : PositionState::fetching;
 }
 

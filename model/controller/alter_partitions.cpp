@@ -73,7 +73,7 @@ Progress enter(const Context& context, Broker& broker, WriteAlterPartitions& ste
   }
   for (std::size_t i = 0; i < step.request.partitions.size(); ++i) {
     const AlterPartitionItem& item = step.request.partitions[i];
-    if (stands_already(controller, item)) {
+    if (context.rules.recovery.repeated_isr_change_succeeds && stands_already(controller, item)) {
       step.response.partitions.push_back(as_it_stands(controller, item.partition));
       continue;
     }

@@ -132,11 +132,15 @@ Progress enter(const Context&, Broker& broker, StartPartitions&) {
 // The controller handles new brokers first, then those that restarted (as a failure and a start), then those that
 // failed. The list of live brokers changes with each group, not before. So a broker that restarted cannot be elected
 // while it counts as failed, and of two brokers that failed together neither is elected in place of the other.
-Progress enter(const Context&, Broker& broker, BrokersCameOrWent& step) {
+Progress enter(const Context& context, Broker& broker, BrokersCameOrWent& step) {
   if (!step.deleted.empty()) then(broker, FailBrokers{step.deleted});
   if (!step.bounced.empty()) {
     then(broker, StartBrokers{step.bounced, step.bounced_epochs});
-    then(broker, FailBrokers{step.bounced});
+    if (context.rules.recovery.bounced_broker_fails_first) {
+      then(broker, FailBrokers{step.bounced});
+    } else {
+      for (const NodeId bounced : step.bounced) remove_live(broker.memory.controller, bounced);
+    }
   }
   if (!step.added.empty()) then(broker, StartBrokers{step.added, step.added_epochs});
   return Progress::done;

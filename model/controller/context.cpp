@@ -201,7 +201,9 @@ Progress resume(const Context& context, Broker& broker, ReadTopics& step, std::u
     controller.topics_known[index(topic)] = 1;
     const TopicInfo& info = std::get<TopicInfo>(response.results.front().data);
     for (std::size_t number = 0; number < info.assignment.size(); ++number) {
-      controller.partitions[index(partition_of(context, topic, number))].assignment = info.assignment[number];
+      ReplicaAssignment& assignment = controller.partitions[index(partition_of(context, topic, number))].assignment;
+      assignment = info.assignment[number];
+      if (!context.rules.recovery.failover_reads_removing_replicas) assignment.removing.clear();
     }
   }
   if (++step.answers < step.topics.size()) return Progress::waiting;

@@ -29,7 +29,7 @@ void begin_failover(const Context& context, Broker& broker, ControllerEpoch epoc
   const bool is_slow = !std::exchange(broker.memory.has_been_controller, true) && times.first_office_max > Duration{};
   then(broker, StartReplicas{});
   if (is_slow) then(broker, TakeTime{times.first_office_min, times.first_office_max});
-  then(broker, AnnounceBrokers{});
+  if (context.rules.recovery.failover_announces_brokers_first) then(broker, AnnounceBrokers{});
   // The requests are pipelined: the controller does not wait for an answer before it sends the next one (KAFKA-5642).
   if (others.count > 0) then(broker, TakeTime{others.read * others.count, others.read * others.count});
   then(broker, ListTopics{true});

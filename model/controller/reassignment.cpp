@@ -68,7 +68,8 @@ void begin_reassignment(const Context& context, Broker& broker, const ApiPartiti
   if (error != ErrorCode::none) return context.tell(ReassignmentRefused{p, error});
   then(broker, CheckReassignment{p, false, without(wanted.adding, now.replicas)});
   if (wanted == now) return;
-  remove_replicas(context, broker, p, without(now.replicas, wanted.replicas));
+  const bool keeps_origin = context.rules.recovery.new_target_keeps_original_replicas || !is_being_reassigned(now);
+  remove_replicas(context, broker, p, without(now.replicas, keeps_origin ? wanted.replicas : target_of(wanted)));
   then(broker, WriteAssignment{p, wanted});
 }
 

@@ -16,5 +16,6 @@ std::span<const Defect> client_defects();
 std::span<const Defect> liveness_defects();
 std::span<const Defect> quorum_defects();
 std::span<const Defect> kraft_defects();
+std::span<const Defect> recovery_defects();
 
 }  // namespace model

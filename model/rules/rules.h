@@ -16,6 +16,7 @@
 #include "model/rules/defect.h"
 #include "model/rules/modes.h"
 #include "model/rules/rules_kraft.h"
+#include "model/rules/rules_recovery.h"
 #include "model/time.h"
 
 namespace model {
@@ -214,6 +215,7 @@ struct Rules {
 
   QuorumRules quorum;
   KraftRules kraft;
+  RecoveryRules recovery;
   bool operator==(const Rules&) const = default;
 };
 

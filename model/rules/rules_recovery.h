@@ -1,0 +1,40 @@
+// The decision points of recovery, a part of Rules (rules.h). All releases have these values; planted defects change
+// them (defects_recovery.cpp).
+#pragma once
+
+namespace model {
+
+struct RecoveryRules {
+  // --- after a failover or a lost message ---
+  bool metadata_cache_takes_every_epoch = true;  // KAFKA-9212: also if the leader stays the same
+  bool truncation_drops_empty_epochs = true;     // KAFKA-10706: also if there is no record to remove
+  bool repeated_isr_change_succeeds = true;      // KAFKA-14144: if the ISR is the requested one already
+  bool retried_isr_change_keeps_members = true;  // KAFKA-15353
+  bool newer_broker_epoch_is_accepted = true;    // KAFKA-9839: the controller may see a registration first
+  bool failover_announces_brokers_first = true;  // KAFKA-4443: before any LeaderAndIsr
+
+  // --- after a power loss or a lost disk ---
+  bool checkpoint_is_capped_by_log = true;          // a power loss may leave the log shorter than the checkpoint
+  bool high_watermark_starts_at_checkpoint = true;  // false: at the end of the recovered log
+  bool directory_report_is_repeated = true;         // until the metadata name the new disk
+  bool bounced_broker_fails_first = true;           // it may have lost records, so it leaves its ISRs
+
+  // --- during a reassignment ---
+  bool cancellation_needs_old_isr_member = true;   // unless unclean election is on
+  bool completion_awaits_every_added = true;       // false: one added replica in the ISR is enough
+  bool new_target_keeps_original_replicas = true;  // until the new target is reached
+  bool failover_reads_removing_replicas = true;    // from the topic's znode
+
+  // --- eligible leader replicas ---
+  bool min_isr_change_clears_elr = true;        // the high watermark may move without them afterwards
+  bool last_known_leader_waits_for_elr = true;  // it is elected only when the ELR is empty
+  bool elr_outlives_empty_isr = true;           // its members stay when the last one of the ISR joins them
+
+  // --- consumers ---
+  bool position_epoch_follows_records = true;  // false: it stays that of the first record
+  bool validates_for_same_leader = true;       // it may have lost records between its two epochs
+  bool range_ends_at_log_end = true;           // a new leader's high watermark may be behind a consumer
+  bool operator==(const RecoveryRules&) const = default;
+};
+
+}  // namespace model
