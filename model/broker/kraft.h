@@ -41,6 +41,8 @@ struct LifecycleChannel : ControllerChannel {
 struct BrokerLifecycle {
   BrokerState state = BrokerState::not_running;
   Incarnation incarnation = 0;
+  // From the clean-shutdown file, which the process reads once, before it opens its logs (BrokerServer.startup).
+  BrokerEpoch previous_broker_epoch = -1;
   bool registered = false;
   bool ready_to_unfence = false;
   bool wants_shutdown = false;
@@ -48,8 +50,8 @@ struct BrokerLifecycle {
   bool next_at_once = false;         // the next request follows the outstanding one without a delay
   std::int32_t failed_attempts = 0;  // in a row, for the back-off
   LifecycleChannel channel;
-  FIELDS(state, incarnation, registered, ready_to_unfence, wants_shutdown, had_shutdown_answer, next_at_once,
-         failed_attempts, channel);
+  FIELDS(state, incarnation, previous_broker_epoch, registered, ready_to_unfence, wants_shutdown, had_shutdown_answer,
+         next_at_once, failed_attempts, channel);
 };
 
 struct KraftMemory {

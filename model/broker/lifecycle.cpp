@@ -68,7 +68,7 @@ void send_request(const Context& context, Broker& broker) {
   const BrokerLifecycle& lifecycle = kraft.lifecycle;
   const ConnectionId via = connection_of(broker, ChannelKind::broker_lifecycle);
   if (!lifecycle.registered) {
-    context.send(via, BrokerRegistrationRequest{broker.id, lifecycle.incarnation, broker.disk.clean_shutdown_epoch,
+    context.send(via, BrokerRegistrationRequest{broker.id, lifecycle.incarnation, lifecycle.previous_broker_epoch,
                                                 broker.disk.raft->directory});
   } else {
     const Offset read = kraft.caught_up ? kraft.image.offset - 1 : kUnknownOffset;
@@ -152,6 +152,7 @@ void on_shutdown_heartbeat(const Context& context, Broker& broker, const BrokerH
 
 void start_lifecycle(const Context& context, Broker& broker) {
   lifecycle_of(broker).state = BrokerState::starting;
+  lifecycle_of(broker).previous_broker_epoch = broker.disk.clean_shutdown_epoch;
   context.arm({TimerKind::lifecycle_give_up}, context.config.quorum.initial_broker_registration_timeout);
   communicate(context, broker);
 }
