@@ -205,6 +205,7 @@ struct Effects {
   SmallVec<ConnectionId, 1> connects;  // by the client end
   SmallVec<ConnectionId, 1> closes;    // by either end
   Facts facts;
+  SmallVec<GapOpened, 1> gaps;   // only for the judge; they are not part of the fingerprint (enters_gap)
   bool stops_listening = false;  // from now on connection attempts are refused
   bool exits = false;            // the process ends by its own will
   void clear() {
@@ -214,6 +215,7 @@ struct Effects {
     connects.clear();
     closes.clear();
     facts.clear();
+    gaps.clear();
     stops_listening = false;
     exits = false;
   }

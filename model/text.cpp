@@ -6,6 +6,7 @@
 #include <type_traits>
 
 #include "model/invariants/invariant.h"
+#include "model/invariants/view.h"
 #include "model/step.h"
 
 namespace model {
@@ -52,6 +53,7 @@ struct Writer {
   void operator()(std::string_view name, VoterChangeRefusal value) { text(name, std::string(name_of(value))); }
   void operator()(std::string_view name, ZkCode value) { text(name, std::string(name_of(value))); }
   void operator()(std::string_view name, InvariantId value) { text(name, std::string(row_of(value).name)); }
+  void operator()(std::string_view name, GapId value) { text(name, std::string(name_of(value))); }
   void operator()(std::string_view name, Duration value) { number(name, milliseconds_text(value)); }
   void operator()(std::string_view name, bool value) { number(name, value ? "true" : "false"); }
   template <typename T>
@@ -74,9 +76,7 @@ struct Writer {
 std::vector<FieldText> fields_of(const Fact& fact, const ClusterConfig& config) {
   Writer writer{config, {}};
   std::visit([&](const auto& held) { for_each_field(held, writer); }, fact);
-  const auto* fenced = std::get_if<RequestFenced>(&fact);
-  const auto* violated = std::get_if<InvariantViolated>(&fact);
-  if ((fenced != nullptr && !fenced->has_partition) || (violated != nullptr && !violated->has_partition)) {
+  if (partition_of(fact) == nullptr) {
     for (FieldText& field : writer.fields) {
       if (field.name == "partition") field.text = "none";
     }

@@ -1,5 +1,6 @@
 # These include model/rules/rules.h. They share their unity groups, so that a new rule recompiles few others.
 with_rules = files(
+  'describe/gap_row.cpp',
   'describe/history.cpp',
   'describe/tables.cpp',
   'run/settings.cpp',
@@ -41,6 +42,7 @@ reports_sources = with_rules + files(
   'run/client_summary.cpp',
   'run/closing.cpp',
   'run/compare.cpp',
+  'run/gaps.cpp',
   'run/invariants.cpp',
   'run/json_run.cpp',
   'run/plan_differences.cpp',

@@ -101,7 +101,12 @@ std::string best_so_far(const sim::SearchRecord& record, const sim::Goal& goal, 
   return text + "nothing so far";
 }
 
-void print_speed(const sim::Block& all) {
+void print_statistics(const sim::Block& all) {
+  for (const auto& [gap, runs] : all.gaps) {
+    print_error(fmt::format("{} opened in {} of {} runs, and suspended an invariant in {}\n", model::name_of(gap),
+                            reports::grouped(runs.opened), reports::grouped(all.runs),
+                            reports::grouped(runs.suspended)));
+  }
   const double seconds = std::max(static_cast<double>(std::clock()) / CLOCKS_PER_SEC, 1e-3);
   print_error(
       fmt::format("{:.0f} runs per second of CPU time, {} events per run, {} % of them shared with an earlier run\n",
@@ -230,12 +235,16 @@ bool continue_search(const SearchArguments& arguments, const Campaign& campaign,
     all.runs += block.runs;
     all.events += block.events;
     all.events_shared += block.events_shared;
+    for (const auto& [gap, runs] : block.gaps) {
+      all.gaps[gap].opened += runs.opened;
+      all.gaps[gap].suspended += runs.suspended;
+    }
     all.nearest = std::max(all.nearest, block.nearest);
     progress.add(block.runs, best_so_far(record, campaign.goal, all.nearest));
     return is_written = is_written && replace_file(path, reports::json_of_search(record, folder));
   });
   progress.clear();
-  if (arguments.run.verbose && all.events > 0) print_speed(all);
+  if (arguments.run.verbose && all.events > 0) print_statistics(all);
   return is_written;
 }
 
@@ -320,7 +329,8 @@ void add_find_options(Options& options, FindArguments& arguments) {
   add_jobs(options, kSearchJobsAbout);
   options.add({"--out,-o", &find.out, "DIR", "write the results to this folder (default NAME-found)", FileKind::any});
   add_format(options);
-  options.add({"--verbose,-v", &find.run.verbose, "", "print the speed of the search on standard error"});
+  options.add(
+      {"--verbose,-v", &find.run.verbose, "", "print how often each gap opened, and the speed, on standard error"});
 }
 
 Wrong read_find(const Texts& texts, FindArguments& find) {

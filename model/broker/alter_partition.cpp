@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "model/broker/broker.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -64,12 +65,16 @@ bool settle(const Context& context, Broker& broker, const AlterPartitionItem& it
       complete_parked_fetches(context, broker, item.partition);
       complete_parked_produces(context, broker, item.partition);
     }
+    if (!context.rules.isr_answer_moves_high_watermark && can_advance_high_watermark(context, broker, item.partition))
+      enters_gap(context, gap_of(GapId::shrink_commits_nothing, item.partition));
     return true;
   }
   context.tell(IsrChangeRefused{item.partition, result.error});
   if (result.error == ErrorCode::operation_not_attempted || result.error == ErrorCode::ineligible_replica) {
     partition.pending = PendingIsr::none;  // back to the committed state
     partition.proposed.clear();
+    if (can_advance_high_watermark(context, broker, item.partition))
+      enters_gap(context, gap_of(GapId::high_watermark_rests, item.partition));
     return true;
   }
   return stays_pending(result.error);
@@ -130,7 +135,10 @@ void submit_alter_partition(const Context& context, Broker& broker, PartitionId 
   // to this one.
   if (!channel.queued.insert(p)) {
     const auto is_older = [p](const AlterPartitionItem& item) { return item.partition == p; };
-    if (!context.rules.isr_change_waits_for_older && has_any(channel.sent, is_older)) return;  // it stays pending
+    if (!context.rules.isr_change_waits_for_older && has_any(channel.sent, is_older)) {
+      enters_gap(context, gap_of(GapId::discarded_isr_change, p));
+      return;  // it stays pending
+    }
     partition.pending = PendingIsr::none;
     partition.proposed.clear();
     context.tell(IsrChangeRefused{p, ErrorCode::operation_not_attempted});

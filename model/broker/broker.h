@@ -289,6 +289,8 @@ bool serve_produce(const Context& context, Broker& broker, const ConnectionId& v
 void advance_high_watermark(const Context& context, Broker& broker, PartitionId p);
 // Only moves the high watermark. Returns true if it moved; then the caller has to complete the parked requests.
 bool maybe_advance_high_watermark(const Context& context, Broker& broker, PartitionId p);
+// Whether that call would move it.
+bool can_advance_high_watermark(const Context& context, Broker& broker, PartitionId p);
 // Answers the parked requests on a partition that can be answered now: first produces, then fetches, as Kafka does
 // after an append (ReplicaManager.appendRecords).
 void complete_parked_requests(const Context& context, Broker& broker, PartitionId p);

@@ -6,6 +6,7 @@
 
 #include "model/broker/broker.h"
 #include "model/data/first_isr.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -19,6 +20,7 @@ ErrorCode check_control_request(const Context& context, Broker& broker, const Co
   const bool is_early = !context.rules.recovery.newer_broker_epoch_is_accepted && broker_epoch > memory.broker_epoch;
   if (context.rules.requests_name_broker_epoch &&
       (is_early || !context.rules.accepts_broker_epoch(broker_epoch, memory.broker_epoch))) {
+    if (broker_epoch > memory.broker_epoch) enters_gap(context, gap_of(GapId::early_control_request, broker.id));
     context.tell(
         RequestFenced{via.client, ErrorCode::stale_broker_epoch, false, {}, broker_epoch, memory.broker_epoch});
     return ErrorCode::stale_broker_epoch;
@@ -41,9 +43,12 @@ void open_log(const Context& context, Broker& broker, PartitionId p) {
   if (partition.hosted) return;
   partition.hosted = true;
   PartitionDisk& disk = broker.disk.partitions[index(p)];
+  partition.high_watermark = std::min(disk.checkpoint, disk.log.end());
   const RecoveryRules& rules = context.rules.recovery;
   const Offset stored = rules.high_watermark_starts_at_checkpoint ? disk.checkpoint : disk.log.end();
-  partition.high_watermark = rules.checkpoint_is_capped_by_log ? std::min(stored, disk.log.end()) : stored;
+  const Offset recovered = rules.checkpoint_is_capped_by_log ? std::min(stored, disk.log.end()) : stored;
+  if (recovered != partition.high_watermark)  // only with a planted defect
+    context.tell(HighWatermarkMoved{p, std::exchange(partition.high_watermark, recovered), recovered, false});
   if (disk.created) return;
   disk.created = true;
   if (broker.memory.kraft) return;
@@ -88,6 +93,21 @@ void begin_leader_epoch(const Context& context, Broker& broker, const LeaderAndI
   reset_remotes(context, partition, was_leader);
 }
 
+// The leader has missed at least one epoch, and knows a member of the ISR to have records that are not committed.
+bool trusts_old_log_ends(const Partition& partition, const LeaderAndIsrPartition& item) {
+  return partition.role == Role::leader && item.leader_epoch > partition.leader_epoch + 1 &&
+         has_any(partition.remotes, [&](const Remote& remote) {
+           return remote.log_end > partition.high_watermark && item.isr.contains(remote.replica);
+         });
+}
+
+// The metadata repeats what the answer to an earlier AlterPartition has said, and the leader has asked for a larger ISR
+// since.
+bool repeats_known_state(const Broker& broker, const Partition& partition, const LeaderAndIsrPartition& item) {
+  return broker.memory.kraft && partition.pending == PendingIsr::expand &&
+         item.partition_epoch == partition.partition_epoch;
+}
+
 }  // namespace
 
 void read_log_settings(const Context& context, Broker& broker, TopicId topic) {
@@ -98,9 +118,13 @@ void make_leader(const Context& context, Broker& broker, const LeaderAndIsrParti
   const PartitionId p = item.partition;
   Partition& partition = broker.partition(p);
   if (context.rules.skips_older_partition_epoch && item.partition_epoch < partition.partition_epoch) return;
+  if (repeats_known_state(broker, partition, item) && !enters_gap(context, gap_of(GapId::forgotten_isr_change, p)))
+    return;
   wake_followers(broker, p);
   stop_fetching(context, broker, p);
   open_log(context, broker, p);
+  if (trusts_old_log_ends(partition, item) && !enters_gap(context, gap_of(GapId::skipped_epoch, p)))
+    partition.remotes.clear();
   const bool was_leader = partition.role == Role::leader;
   const bool is_new_epoch = begins_epoch(broker, item);
   const LeaderEpoch previous = partition.leader_epoch;
@@ -143,7 +167,7 @@ void make_follower(const Context& context, Broker& broker, const LeaderAndIsrPar
   partition.isr.clear();
   partition.pending = PendingIsr::none;
   partition.proposed.clear();
-  partition.remotes.clear();
+  if (context.rules.follower_forgets_log_ends) partition.remotes.clear();
   partition.role = Role::follower;
   if (!is_new_epoch && !is_new_role) return;  // its fetcher continues (KAFKA-13161)
   context.tell(BecameFollower{p, item.leader, item.leader_epoch, item.partition_epoch, broker.log(p).end(),
@@ -259,7 +283,10 @@ bool on_stop_replica(const Context& context, Broker& broker, const ConnectionId&
       // Without delete_partition only the fetcher stops. Role, epoch and log stay as they are, so a leader keeps
       // leading.
       stop_fetching(context, broker, item.partition);
-      if (item.delete_partition) delete_replica(context, broker, item.partition);
+      if (!item.delete_partition) continue;
+      const LeaderEpoch last_epoch = std::max(partition.leader_epoch, item.leader_epoch);
+      delete_replica(context, broker, item.partition);
+      if (is_repaired(context.rules, GapId::revived_replica)) partition.leader_epoch = last_epoch;
     }
     drop_idle_fetchers(context, broker);
   }

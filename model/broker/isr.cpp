@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "model/broker/broker.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -167,12 +168,16 @@ void on_isr_write_reply(const Context& context, Broker& broker, std::uint32_t ta
     // If the znode has the state that we wanted to write, our first attempt has succeeded and only its answer was lost.
     const PartitionState& found = std::get<PartitionState>(response.results.front().data);
     const PartitionState wanted{broker.id, partition.leader_epoch, partition.proposed, partition.controller_epoch};
+    if (found != wanted && partition.pending == PendingIsr::expand)
+      enters_gap(context, gap_of(GapId::lost_isr_write, p));
     return end_isr_write(context, broker, p, found == wanted, response.results.front().stat.version);
   }
-  if (response.code == ZkCode::bad_version) {
+  if (response.code == ZkCode::bad_version && context.rules.refused_isr_write_is_read_back) {
     return zk_request(context, broker, ZkOwner::isr_change, tag | kReadBack,
                       zk_single(zk_read(ZkOpType::get, state_path(context, p), false)));
   }
+  if (response.code == ZkCode::session_expired && partition.pending == PendingIsr::expand)
+    enters_gap(context, gap_of(GapId::lost_isr_write, p));
   end_isr_write(context, broker, p, false, 0);
 }
 

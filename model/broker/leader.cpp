@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "model/broker/broker.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -16,6 +17,7 @@ struct Admission {
   bool duplicate = false;
   Offset base_offset = kUnknownOffset;  // the original's, if the batch is a duplicate
   Offset end{};
+  bool skips_sequences = false;  // the log has no batch of the producer, and this batch is not its first
 };
 
 std::int32_t after(std::int32_t sequence, std::int32_t count) {
@@ -44,7 +46,8 @@ Admission admit(const Rules& rules, const Log& log, const Batch& batch) {
   if (!rules.checks_sequence_order) return {};
   if (latest == nullptr) {  // ProducerAppendInfo.checkSequence
     const bool may_begin = batch.first_sequence == 0 || rules.unknown_producers_begin_anywhere;
-    return {may_begin ? ErrorCode::none : ErrorCode::unknown_producer_id};
+    if (!may_begin) return {ErrorCode::unknown_producer_id};
+    return {.skips_sequences = batch.first_sequence > 0};
   }
   if (batch.producer_epoch < latest->producer_epoch) return {ErrorCode::invalid_producer_epoch};
   if (batch.producer_epoch > latest->producer_epoch) {
@@ -135,6 +138,7 @@ Appended append_as_leader(const Context& context, Broker& broker, const ProduceD
   const Admission admission = admit(context.rules, log, data.batch);
   wait.error = admission.error;
   if (wait.error != ErrorCode::none) return appended;
+  if (admission.skips_sequences) enters_gap(context, gap_of(GapId::second_batch, p));
   wait.base_offset = admission.base_offset;
   wait.required = admission.end;
   if (!admission.duplicate) {
@@ -163,6 +167,24 @@ Appended append_as_leader(const Context& context, Broker& broker, const ProduceD
   return appended;
 }
 
+Offset next_high_watermark(const Context& context, Broker& broker, PartitionId p) {
+  const Partition& partition = broker.partition(p);
+  if (partition.frozen) return partition.high_watermark;  // end_isr_write advances it when ZooKeeper has answered
+  if (!context.rules.high_watermark_may_move(partition, effective_min_isr(context, broker, p)))
+    return partition.high_watermark;
+  const Offset leader_end = broker.log(p).end();
+  const Duration lag_max = context.config.broker(broker.id).replica_lag_time_max;
+  Offset candidate = leader_end;
+  for (const Remote& remote : partition.remotes) {
+    if (remote.log_end >= candidate) continue;
+    const bool alive = is_isr_eligible(broker, remote);
+    if (context.rules.holds_back_high_watermark(partition, remote, leader_end, lag_max, alive, context.clock)) {
+      candidate = remote.log_end;
+    }
+  }
+  return context.rules.leader_high_watermark(partition.high_watermark, candidate);
+}
+
 }  // namespace
 
 std::int32_t effective_min_isr(const Context& context, const Broker& broker, PartitionId p) {
@@ -174,24 +196,16 @@ std::int32_t effective_min_isr(const Context& context, const Broker& broker, Par
 
 [[gnu::flatten]] bool maybe_advance_high_watermark(const Context& context, Broker& broker, PartitionId p) {
   Partition& partition = broker.partition(p);
-  if (partition.frozen) return false;  // end_isr_write advances it when ZooKeeper has answered
-  if (!context.rules.high_watermark_may_move(partition, effective_min_isr(context, broker, p))) return false;
-  const Offset leader_end = broker.log(p).end();
-  const Duration lag_max = context.config.broker(broker.id).replica_lag_time_max;
-  Offset candidate = leader_end;
-  for (const Remote& remote : partition.remotes) {
-    if (remote.log_end >= candidate) continue;
-    const bool alive = is_isr_eligible(broker, remote);
-    if (context.rules.holds_back_high_watermark(partition, remote, leader_end, lag_max, alive, context.clock)) {
-      candidate = remote.log_end;
-    }
-  }
-  const Offset next = context.rules.leader_high_watermark(partition.high_watermark, candidate);
+  const Offset next = next_high_watermark(context, broker, p);
   if (next == partition.high_watermark) return false;
   wake_followers(broker, p);
   context.tell(HighWatermarkMoved{p, partition.high_watermark, next, true});
   partition.high_watermark = next;
   return true;
+}
+
+bool can_advance_high_watermark(const Context& context, Broker& broker, PartitionId p) {
+  return next_high_watermark(context, broker, p) > broker.partition(p).high_watermark;
 }
 
 void advance_high_watermark(const Context& context, Broker& broker, PartitionId p) {

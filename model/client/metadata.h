@@ -9,6 +9,7 @@
 
 #include "model/client/link.h"
 #include "model/message.h"
+#include "model/rules/gaps.h"
 #include "model/step.h"
 
 namespace model {
@@ -28,7 +29,9 @@ void note_metadata_age(Client& client) {
 template <typename Client>
 void maybe_bootstrap_anew(Client& client) {
   auto& memory = client.memory;
-  if (client.context.rules.clients_bootstrap_anew && !can_use_any(memory.links, memory.brokers)) memory.brokers.clear();
+  if (can_use_any(memory.links, memory.brokers)) return;
+  if (client.context.rules.clients_bootstrap_anew) return memory.brokers.clear();
+  enters_gap(client.context, gap_of(GapId::no_rebootstrap));
 }
 
 // Arms the back-off before the next request for metadata. It grows with each answer that brings nothing new (KIP-580,

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "model/client/sequences.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -145,6 +146,9 @@ void complete(Client& client, ProducerBatch batch, ErrorCode error, Offset base_
   const bool has_retries = batch.attempts < client.config.retries;
   const Recovery recovery = may_try_again(client, batch) ? recovery_of(client, batch, error) : Recovery::fail;
   if (recovery == Recovery::retry) {
+    if (!client.context.rules.batches_have_delivery_timeout &&
+        client.context.clock.has_elapsed(batch.created, client.config.delivery_timeout))
+      enters_gap(client.context, gap_of(GapId::no_delivery_timeout));
     queue_again(client, batch);
     return;
   }

@@ -56,8 +56,10 @@ struct ProducerPartition {
   std::int32_t after_unresolved = 0;  // the sequence that follows them
   bool wants_producer_epoch = false;  // its sequences begin at 0 in the next producer epoch, which comes at once
   std::int32_t queued_batches = -1;   // when the sending thread last looked; -1: it never had one
+  // Sequences below this one may have been written by a batch that the producer gave up. Only the judge learns of it.
+  std::int32_t doubtful_end = 0;
   FIELDS(leader, leader_epoch, producer_epoch, next_sequence, last_acked_sequence, unresolved, after_unresolved,
-         wants_producer_epoch, queued_batches);
+         wants_producer_epoch, queued_batches, doubtful_end);
 };
 
 struct ProducerMemory {

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "model/client/outcomes.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -72,6 +73,7 @@ void give_up_producer_id(Client& client) {
     partition.producer_epoch = client.memory.producer_epoch;
     partition.next_sequence = 0;
     partition.last_acked_sequence = -1;
+    partition.doubtful_end = 0;
     partition.unresolved = false;
   }
 }
@@ -103,6 +105,10 @@ void begin_wanted_epoch(Client& client) {
 void close_up(Client& client, const ProducerBatch& refused) {
   ProducerPartition& partition = state_of(client, refused.partition);
   if (partition.next_sequence < refused.count) return;
+  if (refused.maybe_appended || !is_of_present_epoch(client, refused)) {
+    partition.doubtful_end = std::max(partition.doubtful_end, partition.next_sequence);
+    enters_gap(client.context, gap_of(GapId::reused_sequence, refused.partition));
+  }
   partition.next_sequence -= refused.count;
   for_each_batch(client.memory, [&](ProducerBatch& batch) {
     if (!is_outstanding(client, batch, refused.partition) || batch.first_sequence < refused.first_sequence) return;
@@ -146,6 +152,8 @@ void assign_sequence(Client& client, ProducerBatch& batch) {
   if (by_partition && partition.producer_epoch != client.memory.producer_epoch) {
     start_at_beginning(client, batch.partition);
   }
+  if (partition.next_sequence < partition.doubtful_end)
+    enters_gap(client.context, gap_of(GapId::reused_sequence, batch.partition));
   batch.first_sequence = partition.next_sequence;
   batch.producer_epoch = client.memory.producer_epoch;
   partition.next_sequence += batch.count;
@@ -203,7 +211,7 @@ void note_failed(Client& client, const ProducerBatch& batch, ErrorCode error, bo
   if (takes_new_ids(client)) {
     if (is_gap && is_present) {
       give_up_producer_id(client);
-    } else if (refused) {
+    } else if (refused && (is_present || !client.context.rules.ignores_failures_of_older_ids)) {
       close_up(client, batch);
     }
     return;

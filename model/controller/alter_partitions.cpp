@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "model/controller/steps.h"
+#include "model/rules/gaps.h"
 
 namespace model {
 namespace {
@@ -109,6 +110,8 @@ Progress resume(const Context& context, Broker& broker, WriteAlterPartitions& st
     info.partition_epoch = write_result(response).stat.version;
     step.response.partitions[item_index] = as_it_stands(controller, p);
   } else {
+    // The controller is the only writer, so the conflict is with its own first attempt.
+    enters_gap(context, gap_of(GapId::unknown_isr_change, p));
     step.response.partitions[item_index].error = ErrorCode::invalid_update_version;
   }
   return ++step.answers < step.written.size() ? Progress::waiting : finish(context, broker, step);

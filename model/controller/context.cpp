@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/controller/steps.h"
+#include "model/rules/gaps.h"
 
 namespace model {
 namespace {
@@ -118,6 +119,8 @@ void compare_brokers(const Context& context, Broker& broker, const ReadBrokers& 
     } else if (known < step.epochs[i] && context.rules.broker_epochs) {
       change.bounced.push_back(step.found[i]);
       change.bounced_epochs.push_back(step.epochs[i]);
+    } else if (known < step.epochs[i]) {
+      enters_gap(context, gap_of(GapId::unseen_restart, step.found[i]));
     }
   }
   for (const NodeId known : controller.live) {

@@ -26,8 +26,9 @@ struct ControllerStartup {  // set the watch on /controller, then try to become 
 struct Reelect {  // /controller is gone
   NO_FIELDS();
 };
-struct ControllerChange {  // /controller was created or changed
-  NO_FIELDS();
+struct ControllerChange {    // /controller was created or changed
+  bool was_deleted = false;  // only with a planted defect
+  FIELDS(was_deleted);
 };
 struct Expire {  // the session has expired, so the state in memory may be out of date
   NO_FIELDS();
@@ -84,7 +85,8 @@ extern template class OneOf<ControllerEvent::Alternatives>;
 // controller.
 struct ReadController {
   bool then_elect = false;
-  FIELDS(then_elect);
+  bool expects_holder = false;  // the broker has just heard that /controller exists
+  FIELDS(then_elect, expects_holder);
 };
 struct ReadControllerEpoch {
   NO_FIELDS();

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "model/controller/steps.h"
+#include "model/rules/gaps.h"
 
 namespace model {
 namespace {
@@ -54,7 +55,8 @@ Progress resume(const Context& context, Broker& broker, ReadController& step, st
   const bool was_active = is_active(controller, broker.id);
   controller.active_id = holder(response);
   if (was_active && !is_active(controller, broker.id)) resign(context, broker);
-  if (step.then_elect && controller.active_id == kNoNode) {
+  const bool is_vacant = controller.active_id == kNoNode;
+  if (is_vacant && (step.then_elect || (step.expects_holder && !enters_gap(context, gap_of(GapId::vacancy_missed))))) {
     then(broker, ReadControllerEpoch{});
   } else if (step.then_elect && !is_active(controller, broker.id)) {
     context.tell(ControllerRaceLost{controller.active_id, ZkCode::ok});
@@ -125,7 +127,7 @@ Progress resume(const Context& context, Broker& broker, ConfirmRegistration& ste
       then(broker, ConfirmRegistration{step.epoch, true, step.error});
     } else {
       context.tell(ControllerRaceLost{holder(response), step.error});
-      then(broker, ReadController{false});  // another broker has become controller
+      then(broker, ReadController{false, true});  // another broker has become controller
     }
     return Progress::done;
   }
@@ -133,7 +135,7 @@ Progress resume(const Context& context, Broker& broker, ConfirmRegistration& ste
   if (response.code == ZkCode::ok && std::get<ControllerEpochInfo>(result.data).epoch == step.epoch) {
     begin_failover(context, broker, step.epoch, result.stat.version);
   } else {
-    then(broker, ReadController{false});
+    then(broker, ReadController{false, true});
   }
   return Progress::done;
 }

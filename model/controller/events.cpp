@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/controller/steps.h"
+#include "model/rules/gaps.h"
 
 namespace model {
 namespace {
@@ -82,7 +83,10 @@ void begin_rebalance(const Context& context, Broker& broker) {
   const BrokerSettings& settings = context.config.broker(broker.id);
   context.arm({TimerKind::rebalance_check}, settings.leader_imbalance_check_interval);
   const auto is_reassigned = [](const PartitionInfo& info) { return is_being_reassigned(info.assignment); };
-  if (!context.rules.rebalances_while_reassigning && has_any(controller.partitions, is_reassigned)) return;
+  if (!context.rules.rebalances_while_reassigning && has_any(controller.partitions, is_reassigned)) {
+    enters_gap(context, gap_of(GapId::rebalance_waits));
+    return;
+  }
   ElectLeaders elect;
   elect.strategy = Strategy::preferred;
   for (const NodeId preferred : controller.live) {
@@ -111,7 +115,9 @@ void begin(const Context& context, Broker& broker, ControllerEvent& event) {
   std::visit(overloaded{
                  [&](const ControllerStartup&) { then(broker, ReadController{true}); },
                  [&](const Reelect&) { then(broker, ReadController{true}); },
-                 [&](const ControllerChange&) { then(broker, ReadController{false}); },
+                 [&](const ControllerChange& change) {
+                   then(broker, ReadController{false, !change.was_deleted});
+                 },
                  [&](const Expire&) {},
                  [&](const BrokerChange&) {
                    if (active) then(broker, ListBrokers{false});
@@ -187,7 +193,7 @@ void controller_moved(const Context& context, Broker& broker) {
   controller.program.clear();
   controller.batch = {};
   ++controller.generation;  // answers that still arrive are dropped
-  then(broker, ReadController{false});
+  then(broker, ReadController{false, true});
 }
 
 void put_event(const Context& context, Broker& broker, ControllerEvent event) {
@@ -220,7 +226,7 @@ void on_controller_watch(const Context& context, Broker& broker, const ZkEvent& 
   if (event.path == paths::controller()) {
     if (event.type == ZkEventType::node_deleted && context.rules.brokers_run_for_vacancy)
       return put_event(context, broker, Reelect{});
-    return put_event(context, broker, ControllerChange{});
+    return put_event(context, broker, ControllerChange{event.type == ZkEventType::node_deleted});
   }
   if (event.type == ZkEventType::node_data_changed && event.path.depth() == 6) {
     // Only the states of partitions that are being reassigned are watched.

@@ -13,6 +13,7 @@
 // If the target is the present assignment, only phase B runs. It gives the partition a new leader epoch and changes no
 // replica.
 #include "model/controller/steps.h"
+#include "model/rules/gaps.h"
 
 namespace model {
 namespace {
@@ -68,6 +69,8 @@ void begin_reassignment(const Context& context, Broker& broker, const ApiPartiti
   if (error != ErrorCode::none) return context.tell(ReassignmentRefused{p, error});
   then(broker, CheckReassignment{p, false, without(wanted.adding, now.replicas)});
   if (wanted == now) return;
+  if (without(now.adding, wanted.replicas).contains(info_of(broker, p).state.leader))
+    enters_gap(context, gap_of(GapId::given_up_leader, p));
   const bool keeps_origin = context.rules.recovery.new_target_keeps_original_replicas || !is_being_reassigned(now);
   remove_replicas(context, broker, p, without(now.replicas, keeps_origin ? wanted.replicas : target_of(wanted)));
   then(broker, WriteAssignment{p, wanted});

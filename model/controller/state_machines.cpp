@@ -17,6 +17,7 @@
 
 #include "model/controller/steps.h"
 #include "model/data/first_isr.h"
+#include "model/rules/gaps.h"
 
 namespace model {
 namespace {
@@ -314,6 +315,10 @@ std::optional<PartitionState> decide(const Context& context, Controller& control
                                      const ReplicaOfPartition& item, const PartitionState& read, PartitionEpoch) {
   const ElectionChoice choice = choose(context, controller, step, item.partition, read);
   if (choice.leader == kNoNode) {
+    const auto can_lead = [&](NodeId replica) { return read.isr.contains(replica) && is_online(controller, replica); };
+    const Replicas& target = controller.partitions[index(item.partition)].assignment.replicas;
+    if (step.strategy == Strategy::reassigned && !has_any(target, can_lead))
+      enters_gap(context, gap_of(GapId::given_up_leader, item.partition));
     context.tell(ElectionFailed{item.partition});
     return std::nullopt;
   }

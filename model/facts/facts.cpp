@@ -22,6 +22,8 @@ std::string_view name_of(LossReason reason) {
       return "raised_min_isr";
     case LossReason::skipped_leader_epoch:
       return "skipped_leader_epoch";
+    case LossReason::reused_sequence:
+      return "reused_sequence";
   }
   return "";
 }
@@ -194,6 +196,8 @@ constexpr std::array<FactRow, kFactKinds> kRows{{
     {"voter_change_refused", "The leader of the metadata quorum refused to add or remove a voter."},
     {"record_duplicated", "A leader committed records that were already in the committed log."},
     {"record_reordered", "A leader committed records behind a record that their producer sent later."},
+    {"gap_opened", "A situation began in which Kafka itself does not keep some invariants."},
+    {"invariant_suspended", "An invariant did not hold, and an open gap explains why."},
 }};
 
 }  // namespace

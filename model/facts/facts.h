@@ -18,6 +18,7 @@
 #include "model/data/znode.h"
 #include "model/errors.h"
 #include "model/facts/client_facts.h"
+#include "model/facts/gap_facts.h"
 #include "model/facts/quorum_facts.h"
 #include "model/ids.h"
 
@@ -34,11 +35,9 @@ enum class LossReason : std::uint8_t {
   forgotten_isr_change,  // KRaft mode: new metadata made the leader forget an ISR change that was carried out
   raised_min_isr,        // KIP-966: the controller knew of a higher min.insync.replicas before the leader did
   skipped_leader_epoch,  // a leader never heard that another had led, and trusted what its followers had before that
+  reused_sequence,       // an old producer gave a new batch the sequence of a batch that had been written
 };
 std::string_view name_of(LossReason reason);
-
-// The number of a row of model/invariants.
-enum class InvariantId : std::uint16_t {};
 
 // --- committed by ZooKeeper --------------------------------------------------------------------
 
@@ -418,7 +417,8 @@ struct RecordLost {
   std::int32_t count = 0;
   std::int32_t acks = 0;
   LossReason reason{};
-  FIELDS(partition, producer, first_value, count, acks, reason);
+  GapId gap = GapId::none;  // the gap that explains the loss; none for the reasons `none` and `acks`
+  FIELDS(partition, producer, first_value, count, acks, reason, gap);
 };
 // The leader has committed records that the partition has committed before. The observer names the leader as the
 // teller.
@@ -462,7 +462,7 @@ using Fact = OneOf<std::variant<
     VoteAnswered, MetadataAppended, MetadataTruncated, MetadataHighWatermarkMoved, MetadataSnapshot, MetadataLogLost,
     QuorumFailed, RegistrationRefused, ConsumerStarted, FetchesFrom, ReadReplicaPreferred, RecordsConsumed,
     PositionReset, ConsumerFailed, LatestOffsetAnswered, ControllerRaceLost, VotersChanged, VoterChangeRefused,
-    RecordDuplicated, RecordReordered>>;
+    RecordDuplicated, RecordReordered, GapOpened, InvariantSuspended>>;
 extern template class OneOf<Fact::Alternatives>;
 
 // The same as visit_some, for the facts that come with each write.

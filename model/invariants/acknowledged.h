@@ -10,17 +10,15 @@ namespace model {
 // Remembers that the records are acknowledged. Those of acks=0 are not: no broker has confirmed them.
 void acknowledge(PartitionHistory& past, const ClusterConfig& config, NodeId producer, const RecordsAcknowledged& told);
 
-// Appends to `lost` the acknowledged records that the leader's log lacks, and forgets them. `reason`: why records of
-// acks=all may be missing.
-void find_lost(PartitionHistory& past, const View& view, PartitionId p, NodeId leader, LossReason reason,
-               std::vector<RecordLost>& lost);
+// Appends to `lost` the acknowledged records that the leader's log lacks, and forgets them. Records of acks=1 that were
+// never committed have the reason `acks`. Other records have the reason of an open gap, or none.
+void find_lost(History& history, const View& view, PartitionId p, NodeId leader, std::vector<RecordLost>& lost);
+// The same for a leader that has just taken over. If its election opened a gap, that gap explains every loss.
+void find_lost_by_election(History& history, const View& view, PartitionId p, NodeId leader,
+                           std::vector<RecordLost>& lost);
 
 // The same for a partition without a leader: the acknowledged records that no replica has after a power loss or a lost
 // disk. No later leader can have them.
-void find_destroyed(PartitionHistory& past, const View& view, PartitionId p, std::vector<RecordLost>& lost);
-
-// A leader has answered acks=all. If an election that may lose records has deposed it, or if it does not know its ISR,
-// its records may be lost: they are remembered as excused.
-void note_answer(PartitionHistory& past, const View& view, NodeId broker, const AcksAllAnswered& told);
+void find_destroyed(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost);
 
 }  // namespace model

@@ -12,6 +12,7 @@
 #include "model/data/log.h"
 #include "model/facts/facts.h"
 #include "model/ids.h"
+#include "model/invariants/open_gap.h"
 #include "model/invariants/quorum_history.h"
 #include "model/invariants/reader_history.h"
 #include "model/invariants/write_history.h"
@@ -49,57 +50,27 @@ struct ReplicaHistory {
   Offset reign_high_watermark = kUnknownOffset;
   // How many of the committed records its log held when the observer last looked: those below this offset.
   Offset committed_held = 0;
-  // The change of the ISR that it last asked for was refused for good. Kafka leaves such a change pending until the
-  // leader is told of another epoch.
-  bool stuck_pending = false;
-  // The larger ISR that it had waited for was refused, and it has not looked at its high watermark since:
-  // Partition.handleAlterPartitionError returns to the ISR before and does not look. Neither does a lower
-  // min.insync.replicas make it look.
-  bool must_look_again = false;
   IsrChange proposed;       // the change of the ISR that it last asked for as leader
-  IsrChange forgotten;      // a change that it asked for, and that metadata made it forget (see note_isr_learnt)
-  IsrChange refused;        // KRaft mode: its last change that was refused; a late copy may still be carried out
+  IsrChange abandoned;      // KRaft mode: a change that it no longer waits for, although it may still be stored
   Replicas last_asked_isr;  // by any of its processes: the request may outlive the one that sent it
-  // Members of the ISR that it does not wait for, although its own change admitted them (see isr_changes.h).
-  Replicas unaware_of;
-  // Members of the ISR whose log ends it knows from before they truncated, or may truncate (see excuses.h).
-  Replicas overrated;
-  // It could not follow the leader of this epoch, because its metadata showed that leader dead.
-  LeaderEpoch missed_epoch = kNoEpoch;
-  // Where its log ended before its machine lost records; 0: it misses none. A leader learns of the loss only with the
-  // replica's next fetch.
+  // Where its log ended before its machine lost records; 0: it misses none (machine_losses.h).
   Offset lost_end = 0;
+  Offset survived = 0;                   // it still held the committed records below this offset after that loss
   LeaderEpoch lost_in_epoch = kNoEpoch;  // the stored leader epoch at that loss
   bool registered_since = false;         // its broker has registered again after that loss
-  bool fetched_since = false;            // it has got records from a leader after that loss
   ControllerEpoch noticed_under = 0;     // of the controller that saw its broker go after that loss; 0: none did
+  Offset reported_end = 0;               // where its log ended before it was lost or deleted; 0: it has fetched since
   std::int32_t min_insync_replicas = 1;  // as its broker knows the topic
   bool deleted = false;                  // by order of the controller, and not created again since
-  LeaderEpoch revived_in = kNoEpoch;     // a late order of this epoch made it leader again after it was deleted
 };
 
-// A replica for which a leader did not wait, although the replica may lead next. `why`: the reason that a loss has if
-// it does lead.
-struct Behind {
-  NodeId replica{};
-  LossReason why{};
-};
+using GapNumbers = SmallVec<std::uint32_t, 1>;  // indexes into GapHistory::all, ascending
 
-// Values of one producer, [first, end), that were acknowledged by a leader which had no way to know that it was
-// deposed, or that its ISR had changed.
-struct ExcusedRange {
-  NodeId producer{};
-  std::int32_t first = 0;
-  std::int32_t end = 0;
-  LossReason why{};
-};
-
-// Records of acks=all whose leader answered and deleted its replica in one step. Its log is gone, so only the producer
-// can still tell which values they have.
-struct AnsweredBlindly {
-  Offset base_offset = 0;
-  std::int32_t count = 0;
-  LossReason why{};
+struct GapHistory {
+  std::vector<OpenGap> all;                                       // open and closed, in the order of their opening
+  std::vector<std::uint32_t> open;                                // includes all that are open
+  GapNumbers without_partition;                                   // the openings of gaps of a node or of the cluster
+  std::vector<std::variant<GapOpened, InvariantSuspended>> news;  // until the judge takes them
 };
 
 // Records that a leader has committed twice or out of order.
@@ -115,16 +86,20 @@ struct PartitionHistory {
   PartitionEpoch stored_epoch = -1;
   PartitionState before;                              // the state before `stored`
   Replicas eligible_leader_replicas, last_known_elr;  // KIP-966
-  // Eligible until the last change, which only assigned a replica to its disk (assigned_directory_keeps_elr). The next
-  // change was made before that one was applied, and may elect them.
-  Replicas just_eligible;
+  // The replicas that KIP-966 should keep eligible. They have left the ISR since it last had min.insync.replicas
+  // members, and have not registered after an unclean shutdown.
+  Replicas entitled;
+  LeaderEpoch elected_in = 0;  // the epoch in which the stored leader took over from another broker, or from none
   std::vector<NodeId> leader_of_epoch;  // by leader epoch: the first leader that was stored with it
   ReplicaAssignment assignment;         // before the topic is created: the assignment that it will have
   // The brokers that are assigned now, and those that were and have not deleted their replica yet.
   SmallVec<NodeId, 4> hosts;
-  // Replicas that a reassignment had added before another reassignment took its place. The ISR in ZooKeeper may still
-  // name them.
+  // ZooKeeper mode: the replicas that a reassignment has been ready to remove, because its target was in the ISR.
+  Replicas removed;
+  // ZooKeeper mode: the replicas that a reassignment was adding when a second reassignment removed them. A replica
+  // leaves both lists when it joins the ISR as an assigned replica.
   Replicas given_up;
+  Replicas never_in_sync;  // the replicas that the last reassignment added, and that have not been in the ISR since
   std::int32_t min_insync_replicas = 1;  // of the topic
   std::int32_t configured_at_start = 1;  // the same before anybody changed it: a new process begins with it
   bool unclean_configured = false;       // of the topic
@@ -132,35 +107,13 @@ struct PartitionHistory {
   // unclean election, until `unclean_until`.
   std::int32_t unclean_requests = 0;
   Instant unclean_until;
-  // A change of min.insync.replicas has cleared the eligible leader replicas, and no full ISR has been stored since.
-  bool min_insync_changed = false;
 
   // Records that some current leader held below its high watermark, so that consumers may have read them. It is cut
   // where a legitimate loss took records away. LogPairs knows it as the log of kCommitted.
   Log committed;
 
-  // Why records may be missing after the last election. It is set when the election is stored, and none again when its
-  // leader acts.
-  LossReason loss = LossReason::none;
-  // The last election that may have lost records. These three stay when `loss` is none again.
-  LeaderEpoch loss_epoch = kNoEpoch;
-  LossReason loss_reason{};
-  NodeId loss_leader = kNoNode;
-  // Replicas that the last LeaderAndIsr to a leader no longer named. Phase B of a reassignment tells the leader of the
-  // target before the other replicas leave the ISR, and from then on the leader does not wait for them.
-  Replicas left_out;
-  SmallVec<Behind, 2> behind;  // each until it holds again what is committed, or is admitted to the ISR anew
-  // The last leader stepped down because a reassignment had removed its replica.
-  bool leader_moved_away = false;
-  // A change of the ISR is stored, and the controller believes that it failed. So the controller does not check whether
-  // a reassignment is complete.
-  bool change_unknown = false;
-  // Records acknowledged by leaders that an election of `loss_epoch` had deposed, or that did not know their ISR.
-  std::vector<ExcusedRange> excused;
-  std::vector<AnsweredBlindly> answered_blindly;  // each until its producer has the answer
-  // An epoch that a leader kept using after losing its records. Until all logs agree again, equal epochs do not imply
-  // equal records.
-  LeaderEpoch reused_epoch = kNoEpoch;
+  GapNumbers gaps;  // the openings of gaps of this partition and its replicas
+
   // Records that their producer gave up because it had been told that they were not written.
   std::vector<AcknowledgedRange> refused;
   // By producer: the end of the highest values that are committed.
@@ -179,16 +132,12 @@ struct BrokerHistory {
   bool is_registered = false;   // in KRaft mode: and not fenced
   std::int32_t registrations = 0;
   Incarnation incarnation = 0;  // KRaft mode: of its last registration
-  bool is_coming_back = false;  // KRaft mode: it has been neither fenced nor unfenced since its last registration
-  // A late heartbeat, sent before its shutdown began, has unfenced it. So it may be elected where there is no leader:
-  // ReplicationControlManager.handleBrokerUnfenced does not ask whether the broker is shutting down.
-  bool unfenced_while_stopping = false;
+  bool is_stopping = false;     // KRaft mode: the metadata log says that it is in controlled shutdown
+  // KRaft mode: a process has started after an unclean shutdown, and the broker has not been unfenced since.
+  bool started_uncleanly = false;
   ControllerEpoch highest_controller_epoch = 0;  // that this process acted on
   BrokerEpoch process_broker_epoch = -1;         // highest registration of this process
   ControllerEpoch elected = 0;                   // of its last election as controller
-  // Its list of live brokers is old: a late request of the controller has replaced a newer list. No epoch fences that
-  // (ReplicaManager.maybeUpdateMetadataCache).
-  bool metadata_is_late = false;
 };
 
 struct History {
@@ -198,13 +147,7 @@ struct History {
   ControllerEpoch controller_epoch = 0;      // stored
   NodeId controller = kNoNode;               // the broker that holds /controller
   std::vector<NodeId> controller_of_epoch;   // by epoch
-  Instant elected_at = kNever;               // of the last controller
-  // /controller was deleted while its holder was still taking over, or had just died in that. A broker that had heard
-  // of its creation, and had not looked again yet, missed the deletion: then no broker runs for controller
-  // (KafkaController.processControllerChange). Of that deletion; 0: there is no such vacancy.
-  Zxid missed_vacancy = 0;
-  // The last fact ended an excuse: from now on a replica counts that did not count before.
-  bool excuse_ended = false;
+  GapHistory gaps;
   QuorumHistory quorum;
   ReaderHistory readers;
   WriteHistory writes;
@@ -214,7 +157,7 @@ History make_history(const ClusterConfig& config);
 // Folds one fact in. Acknowledged records that the current leader lacks are appended to `lost`, each once.
 void observe(History& history, const View& view, const Told& told, std::vector<RecordLost>& lost);
 // A process of `node` began: the history forgets what only the process before knew.
-void observe_start(History& history, NodeId node);
+void observe_start(History& history, const View& view, NodeId node);
 // The operator asked for an election that may lose records.
 void observe_unclean_request(History& history, PartitionId p);
 // The run is over: looks for lost records in every partition once more.

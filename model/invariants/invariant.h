@@ -4,36 +4,41 @@
 // often it was judged.
 //
 // The invariants are those of Kafka's design and of its formal models (kafka-specification by J. Gustafson,
-// kafka-tlaplus by J. Vanlightly). What the protocol loses by design breaks none of them (LossReason).
+// kafka-tlaplus by J. Vanlightly). Where Kafka itself does not keep one, a gap suspends it
+// (model/rules/gaps.h).
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 
 #include "model/facts/facts.h"
-#include "model/invariants/view.h"
+
 #include "model/rules/modes.h"
 
 namespace model {
 
+struct Told;
+struct View;
+
 enum class InvariantKind : std::uint8_t { safety, liveness };
 
 using RowSet = Bits;  // bit i: InvariantId i
-static_assert(kFactKinds < kBits - 2);
+static_assert(kFactKinds < kBits - 1);
 // A follower's high watermark breaks fewer invariants when it moves than a leader's does. So it has a bit of its own in
 // `facts`, and HighWatermarkMoved stands for leaders alone there.
 inline constexpr std::size_t kFollowerHighWatermark = kBits - 1;
-// An excuse of a replica has ended (see History::excuse_ended): from now on the replica counts.
-inline constexpr std::size_t kExcuseEnded = kBits - 2;
 template <typename... F>
 constexpr FactSet facts_of() {
   return ((FactSet{1} << kFactIndex<F>) | ... | FactSet{0});
 }
 
-// The facts that no node tells: the judge finds them.
+// The harms that no node reports: the judge finds them.
 inline constexpr FactSet kFindings = facts_of<RecordLost, RecordDuplicated, RecordReordered, InvariantViolated>();
+// The judge reports these too.
+inline constexpr FactSet kGapFacts = facts_of<GapOpened, InvariantSuspended>();
 
 // Where an invariant is broken, and by what. `what` is a sentence for people that leaves out the place: "b2 leads in
 // epoch 3, and so does b1".
@@ -42,6 +47,9 @@ struct Breach {
   bool has_partition = false;
   PartitionId partition{};
   std::string what;
+  NodeId lacking = kNoNode;        // the replica that lacks records, if the breach is about one
+  std::optional<Instant> since{};  // liveness: since when a write has waited in vain
+  std::optional<GapId> cause{};    // a loss of records: the gap that explains it, or GapId::none
 };
 
 struct Invariant {

@@ -4,7 +4,10 @@
 #include <bit>
 #include <utility>
 
+#include "model/invariants/gap_causes.h"
+#include "model/invariants/gap_history.h"
 #include "model/invariants/liveness.h"
+#include "model/invariants/standstill_gaps.h"
 
 namespace model {
 
@@ -81,7 +84,20 @@ Judge::Judge(const ClusterConfig& config, const Rules& rules, const std::vector<
       unbroken_((RowSet{1} << rows_.size()) - 1),
       is_due_(config.partitions.size()) {}
 
+bool Judge::is_suspended(std::size_t row, const Breach& breach) {
+  const auto id = InvariantId(static_cast<std::uint16_t>(row));
+  if (suspend(history_, view_, id, breach)) return true;
+  if (rows_[row].kind == InvariantKind::safety) return false;
+  open_gaps_of_standstill(history_, view_, breach);
+  return suspend(history_, view_, id, breach);
+}
+
 [[gnu::noinline, gnu::cold]] void Judge::note(std::size_t row) {
+  if (is_suspended(row, breach_)) {
+    breach_ = {};
+    return;
+  }
+
   unbroken_ &= ~(RowSet{1} << row);
   verdicts_[row].broken = true;
   verdicts_[row].breach = std::exchange(breach_, {});
@@ -99,7 +115,8 @@ Breach& Judge::breach_at(const PartitionId* p) {
   const std::size_t kind = kind_of(told.fact);
   const Concerns::OfFact& concerned = concerns_.by_fact[kind];
   for (const std::uint8_t row : concerned.changes) {
-    if (!verdicts_[row].broken && !rows_[row].allows(view_, told, breach_at(nullptr))) note(row);
+    if (!verdicts_[row].broken && !rows_[row].allows(view_, told, breach_at(nullptr))) [[unlikely]]
+      forbidden_.emplace_back(row, std::exchange(breach_, {}));
   }
   if (counting_) {
     for (const std::uint8_t row : concerned.exposes) {
@@ -107,13 +124,17 @@ Breach& Judge::breach_at(const PartitionId* p) {
     }
   }
   observe(history_, view_, told, lost_);
-  RowSet states = concerned.states;
-  if (history_.excuse_ended) [[unlikely]]
-    states |= concerns_.by_fact[kExcuseEnded].states;
+  if (!forbidden_.empty()) [[unlikely]] {
+    for (auto& [row, breach] : std::exchange(forbidden_, {})) {
+      breach_ = std::move(breach);
+      note(row);
+    }
+  }
+  const RowSet states = concerned.states;
   if (states == 0) return;
   const bool is_of_records =
       std::holds_alternative<RecordsAppended>(told.fact) || std::holds_alternative<HighWatermarkMoved>(told.fact);
-  const bool is_alone = is_of_records && !history_.excuse_ended && (due_ == 0 || view_.changed == told.teller);
+  const bool is_alone = is_of_records && (due_ == 0 || view_.changed == told.teller);
   view_.changed = is_alone ? told.teller : kNoNode;
   due_ |= states;
   const PartitionId* partition = partition_of(told.fact);
@@ -142,7 +163,43 @@ void Judge::judge_partition(RowSet rows, PartitionId p) {
   });
 }
 
+void Judge::on_gap(NodeId teller, const GapOpened& gap) { note_reported_gap(history_, view_, teller, gap); }
+
+void Judge::look_at_gaps() {
+  gaps_looked_at_ = history_.writes.moment.now;
+  close_gaps(history_, view_, lost_);
+}
+
+// A scope is healthy only if its invariants hold, so a gap that closes needs no further check of them. The exception is
+// a replica, whose gap also closes when the replica lacks more records than its machine lost.
+[[gnu::noinline]] void Judge::close_due_gaps() {
+  for (const PartitionId p : due_partitions_) {
+    if (!close_gaps_of(history_, view_, p, lost_)) continue;
+    due_ |= concerns_.safety_states & ~concerns_.of_cluster;
+    view_.changed = kNoNode;
+  }
+  if (Clock(history_.writes.moment.now).has_elapsed(gaps_looked_at_, seconds(1))) look_at_gaps();
+}
+
+// A gap explains a late write only by the state of the cluster at that time, so the check cannot wait for the end.
+[[gnu::noinline, gnu::cold]] void Judge::check_late_write() {
+  const Invariant& row = *find_invariant("writes-answered");
+  Breach breach;
+  row.holds_everywhere(view_, breach);
+  is_late_write_checked_ = !is_suspended(static_cast<std::size_t>(id_of(row)), breach);
+  if (!is_late_write_checked_) history_.writes.late.reset();
+}
+
 [[gnu::flatten]] void Judge::on_step_over() {
+  if (history_.writes.late && !is_late_write_checked_) [[unlikely]]
+    check_late_write();
+  if (!history_.gaps.open.empty()) [[unlikely]]
+    close_due_gaps();
+
+  judge_due();
+}
+
+inline void Judge::judge_due() {
   for (const PartitionId p : due_partitions_) {
     std::vector<Misplaced>& found = history_.partitions[index(p)].misplaced;
     if (found.empty()) [[likely]]
@@ -165,7 +222,7 @@ void Judge::judge_all() {
   due_ = concerns_.safety_states;
   clear_due();
   for (std::size_t p = 0; p < history_.partitions.size(); ++p) add_due(partition_id(p));
-  on_step_over();
+  judge_due();
 }
 
 bool Judge::has_recovered() const {
@@ -183,6 +240,7 @@ bool Judge::has_recovered() const {
 }
 
 void Judge::conclude(Duration quiet) {
+  look_at_gaps();
   observe_end(history_, view_, lost_);
   RowSet settled = 0;
   for_each_row(concerns_.liveness, [&](std::size_t row) {
@@ -202,6 +260,9 @@ void Judge::conclude(Duration quiet) {
 
 std::vector<InvariantId> Judge::take_broken() { return std::exchange(broken_, {}); }
 std::vector<RecordLost> Judge::take_lost() { return std::exchange(lost_, {}); }
+std::vector<std::variant<GapOpened, InvariantSuspended>> Judge::take_gap_news() {
+  return std::exchange(history_.gaps.news, {});
+}
 std::vector<Misplaced> Judge::take_misplaced() { return std::exchange(misplaced_, {}); }
 
 }  // namespace model

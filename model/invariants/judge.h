@@ -3,11 +3,14 @@
 
 #include <cstdint>
 #include <span>
+#include <utility>
+#include <variant>
 #include <vector>
 
 #include "model/invariants/history.h"
 #include "model/invariants/invariant.h"
 #include "model/invariants/log_pairs.h"
+#include "model/invariants/view.h"
 
 namespace model {
 
@@ -16,6 +19,7 @@ struct Concerns;
 struct RowVerdict {
   std::int64_t exposures = 0;
   bool broken = false;
+
   Breach breach;  // the first one
 };
 
@@ -31,7 +35,11 @@ class Judge {
   void on_time(Instant now) { history_.writes.moment.now = now; }  // no fault has come or gone since the last call
   // From now on the producer's clock runs too fast or too slow.
   void on_other_clock(NodeId producer) { history_.writes.other_clock[index_of_producer(config_, producer)] = true; }
-  void on_start(NodeId node) { observe_start(history_, node); }
+  void on_start(NodeId node) { observe_start(history_, view_, node); }
+  // A node has reported a gap, before the facts of its step.
+  void on_gap(NodeId teller, const GapOpened& gap);
+  // Closes every gap whose scope is healthy. The judge does so by itself once per second; call it before a fault.
+  void look_at_gaps();
   void on_unclean_request(PartitionId p) { observe_unclean_request(history_, p); }
   // Off while the cluster boots: its facts would count as exposures in every run.
   void count_exposures(bool yes) { counting_ = yes; }
@@ -54,13 +62,21 @@ class Judge {
   std::vector<RecordLost> take_lost();
   // Records committed twice or out of order since the last call.
   std::vector<Misplaced> take_misplaced();
-  bool has_news() const { return !broken_.empty() || !lost_.empty() || !misplaced_.empty(); }
+  // Gaps opened and invariants suspended since the last call.
+  std::vector<std::variant<GapOpened, InvariantSuspended>> take_gap_news();
+  bool has_news() const {
+    return !broken_.empty() || !lost_.empty() || !misplaced_.empty() || !history_.gaps.news.empty();
+  }
 
   const std::vector<RowVerdict>& verdicts() const { return verdicts_; }  // by InvariantId
   const History& history() const { return history_; }
 
  private:
   void note(std::size_t row);
+  bool is_suspended(std::size_t row, const Breach& breach);
+  void close_due_gaps();
+  void judge_due();
+  void check_late_write();
   void judge_partition(RowSet rows, PartitionId p);
   Breach& breach_at(const PartitionId* p);
   void add_due(PartitionId p);
@@ -78,6 +94,10 @@ class Judge {
   std::vector<Misplaced> misplaced_;
   Breach breach_;  // the predicate that is asked fills it in; its text counts only if that returns false
   bool counting_ = false;
+  // Changes that an invariant forbids. They wait until the history knows their fact, because the fact can open a gap.
+  std::vector<std::pair<std::size_t, Breach>> forbidden_;
+  Instant gaps_looked_at_;
+  bool is_late_write_checked_ = false;
   RowSet unbroken_;                          // invariants that still hold: the others are judged no more
   RowSet due_ = 0;                           // invariants to be judged when the step is over...
   SmallVec<PartitionId, 4> due_partitions_;  // ...for these partitions

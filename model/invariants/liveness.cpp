@@ -2,35 +2,35 @@
 
 #include <algorithm>
 
-#include "model/rules/rules.h"
-
 namespace model {
 namespace {
 
-bool has_epoch_of_dead_candidate(const View& view, LeaderEpoch epoch) {
-  bool is_known = false;
+// A leader has written its own removal from the voters, and `other` lacks that record. It no longer stands for election
+// (QuorumState.transitionToCandidate), and votes for no shorter log. Raft lets it stand until the record is committed
+// (Ongaro, section 4.2.2).
+bool has_left_unheard(const View& view, const RaftMemory& former, NodeId other) {
+  return other != kNoNode && former.voters_at >= raft_disk_at(view, other)->log.end() &&
+         !nodes_of(former.voters).contains(former.self.node);
+}
+
+bool majority_of_voters_runs(const View& view, bool must_vote) {
+  const auto has_majority = [&](const Voters& voters, NodeId whose) {
+    std::size_t running = 0;
+    for (const ReplicaKey& voter : voters) {
+      const RaftMemory* raft = raft_at(view, voter.node);
+      if (raft == nullptr || (voter.directory != 0 && voter.directory != raft->self.directory)) continue;
+      if (!must_vote || !has_left_unheard(view, *raft, whose)) ++running;
+    }
+    return running > voters.size() / 2;
+  };
+  // Voters may have changed, and one with a new disk is none (KIP-853). Each process goes by those of its own log.
+  Voters committed;
   for (const NodeId voter : view.history.quorum.voters) {
-    const RaftMemory* raft = raft_at(view, voter);
-    if (raft != nullptr && raft->epoch >= epoch) return false;
-    // A voter with a new disk has forgotten its epochs.
-    const RaftDisk& disk = *raft_disk_at(view, voter);
-    is_known = is_known || disk.election.epoch >= epoch || disk.directory > 1;
+    committed.push_back({voter, 0});
+    const RaftMemory* raft = view.config.quorum.kraft_version > 0 ? raft_at(view, voter) : nullptr;
+    if (raft != nullptr && !raft->voters.empty() && !has_majority(raft->voters, voter)) return false;
   }
-  return is_known;
-}
-
-bool has_registered_twice(const View& view, const Broker& broker) {
-  const BrokerRegistration* known = find_broker(view.history.quorum.image, broker.id);
-  const auto& lifecycle = broker.memory.kraft->lifecycle;
-  if (known == nullptr || !lifecycle.registered || known->broker_epoch <= broker.memory.broker_epoch) return false;
-  return known->incarnation != lifecycle.incarnation ||
-         view.rules.kraft.repeated_registration != RepeatedRegistration::changes_nothing;
-}
-
-bool asks_only_others(const View& view, const RaftMemory& raft) {
-  const auto* follower = std::get_if<Follower>(&raft.state);
-  return !view.rules.quorum.observers_return_to_leader && follower != nullptr && follower->fetch_timed_out &&
-         !view.config.bootstrap_servers().contains(follower->leader);
+  return has_majority(committed, kNoNode);
 }
 
 bool is_seen_as_it_is(const View& view, NodeId id) {
@@ -72,111 +72,22 @@ bool is_at_work(const View& view) {
       if (standstill_of(view, i, partition_id(p)) > view.config.consumers[i].fetch_max_wait + seconds(1)) return false;
     }
   }
-  return can_be_controlled(view);
+  return can_have_controller(view);
 }
 
-bool can_be_controlled(const View& view) {
-  if (view.config.is_kraft()) return majority_of_voters_runs(view);
-  if (!std::get<ZooKeeper>(view.nodes.front()).memory.running) return false;
-  const Zxid vacated = view.history.missed_vacancy;
-  // A broker that has registered since runs for controller, unless it dies first (KafkaController.startup).
-  return vacated == 0 || has_any(view.history.brokers, [&](const BrokerHistory& broker) {
-           return broker.is_registered && broker.registered > vacated;
-         });
-}
-
-bool is_stranded(const View& view, NodeId broker) {
-  const RaftMemory* raft = view.config.is_broker(broker) ? raft_at(view, broker) : nullptr;
-  return raft != nullptr && (has_epoch_of_dead_candidate(view, raft->epoch) ||
-                             has_registered_twice(view, broker_at(view, broker)) || asks_only_others(view, *raft));
-}
-
-bool has_ineligible_member(const View& view, PartitionId p) {
-  return has_any(history_of(view, p).stored.isr, [&](NodeId member) {
-    return raft_at(view, member) != nullptr && has_registered_twice(view, broker_at(view, member));
-  });
-}
-
-bool is_alive(const View& view, NodeId broker) {
-  return can_be_controlled(view) && broker_at(view, broker).memory.phase == BrokerPhase::running &&
-         !is_stranded(view, broker);
-}
-
-bool is_stuck(const View& view, PartitionId p) {
-  const NodeId id = current_leader(view, p);
-  if (id == kNoNode) return false;
-  const Partition& leader = *leader_at(view, p, id);
-  const PartitionHistory& past = history_of(view, p);
-  // Before KAFKA-19522 the last known leader is elected even while it shuts down. No ISR with it is accepted.
-  if (view.config.is_kraft() && !view.rules.kraft.last_known_leader_must_be_active && past.before.isr.empty() &&
-      broker_at(view, id).memory.phase == BrokerPhase::stopping) {
-    return true;
-  }
-  if (leader.pending == PendingIsr::none) return false;
-  // Before KAFKA-12686 the answer to an older change could discard this one unsent.
-  const AlterPartitionChannel& channel = broker_at(view, id).memory.alter_partition;
-  const auto is_of_p = [p](const AlterPartitionItem& item) { return item.partition == p; };
-  const bool is_queued = has_any(channel.sent, is_of_p) || has_any(channel.waiting, is_of_p);
-  if (!view.rules.isr_change_waits_for_older && !is_queued) return true;
-  return is_stranded(view, id) ||
-         (leader.partition_epoch < past.stored_epoch && past.replicas[static_cast<std::size_t>(id)].stuck_pending);
-}
-
-bool has_missed_its_leader(const View& view, PartitionId p, NodeId replica) {
-  const PartitionHistory& past = history_of(view, p);
-  return past.replicas[static_cast<std::size_t>(replica)].missed_epoch == past.stored.leader_epoch;
-}
-
-bool is_held_back_from_outside(const View& view, PartitionId p) {
-  const NodeId id = current_leader(view, p);
-  if (id == kNoNode) return false;
-  const Partition& leader = *leader_at(view, p, id);
-  if (history_of(view, p).replicas[static_cast<std::size_t>(id)].must_look_again) return true;
-  const Duration lag = view.config.broker(id).replica_lag_time_max;
-  const Instant looked_at = view.history.writes.partitions[index(p)].looked_at;
-  return std::any_of(leader.remotes.begin(), leader.remotes.end(), [&](const Remote& remote) {
-    return !in_maximal_isr(leader, remote.replica) && remote.log_end <= leader.high_watermark &&
-           remote.last_caught_up.us + lag.us >= looked_at.us && !is_alive(view, remote.replica);
-  });
-}
-
-bool waits_for_the_dead(const View& view, PartitionId p) {
-  const PartitionState& stored = history_of(view, p).stored;
-  const auto runs = [&](NodeId broker) { return broker_at(view, broker).memory.phase == BrokerPhase::running; };
-  // A broker that came back and has not been told of its replicas follows no leader.
-  const auto takes_part = [&](NodeId broker) {
-    return runs(broker) && broker_at(view, broker).memory.partitions[index(p)].leader_epoch == stored.leader_epoch;
-  };
-  bool anybody = false;
-  for (std::size_t i = 1; i <= view.config.brokers.size(); ++i) anybody |= runs(node_id(i));
-  if (anybody && can_be_controlled(view)) return false;
-  const Partition* leader = stored.leader == kNoNode ? nullptr : leader_at(view, p, stored.leader);
-  const auto is_asked_for = [&](NodeId broker) { return in_maximal_isr(*leader, broker) && !takes_part(broker); };
-  return !std::all_of(stored.isr.begin(), stored.isr.end(), takes_part) ||
-         (leader != nullptr && has_any(leader->replicas, is_asked_for));
-}
-
-bool has_forgotten_leader(const View& view, PartitionId p) {
-  if (view.config.is_kraft()) return false;
-  for (std::size_t i = 1; i <= view.config.brokers.size(); ++i) {
-    const auto id = node_id(i);
-    if (!history_of(view, p).assignment.replicas.contains(id) && leader_at(view, p, id) != nullptr) return true;
+bool has_running_broker(const View& view) {
+  for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
+    if (is_alive(view, node_id(id))) return true;
   }
   return false;
 }
 
-bool is_being_copied(const View& view, PartitionId p) {
-  const NodeId leader = current_leader(view, p);
-  if (copies_at_once(view) || leader == kNoNode) return false;
-  const WriteHistory& writes = view.history.writes;
-  if (!Clock(writes.moment.now).has_elapsed(writes.partitions[index(p)].looked_at, writes.settles)) return true;
-  const Replicas& replicas = history_of(view, p).assignment.replicas;
-  return std::any_of(replicas.begin(), replicas.end(), [&](NodeId id) {
-    const Partition* follower = replica_at(view, p, id);
-    return follower != nullptr && follower->leader == leader && follower->fetch_state == FetchState::fetching &&
-           log_at(view, p, id).end() < log_at(view, p, leader).end();
-  });
+bool can_have_controller(const View& view) {
+  if (view.config.is_kraft()) return majority_of_voters_runs(view, false);
+  return std::get<ZooKeeper>(view.nodes.front()).memory.running;
 }
+
+bool can_elect_quorum_leader(const View& view) { return majority_of_voters_runs(view, true); }
 
 Duration longest(const ClusterConfig& config, Duration BrokerSettings::*setting) {
   Duration most;

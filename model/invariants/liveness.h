@@ -1,5 +1,4 @@
-// What liveness invariants have in common: how long recovery may take after a fault, and what Kafka itself may leave
-// undone for good.
+// What liveness invariants have in common: which nodes can work, and how long recovery may take after a fault.
 #pragma once
 
 #include <algorithm>
@@ -8,44 +7,15 @@
 
 namespace model {
 
-// Whether the cluster can have a controller. It cannot without ZooKeeper, or without a majority of the quorum. It has
-// none either after all brokers missed that /controller was deleted: a known gap of Kafka.
-bool can_be_controlled(const View& view);
-// KRaft mode: the broker runs, but no controller will deal with it. All ways there are known gaps of Kafka.
-// - It has learnt a quorum epoch from a candidate that then went down. The leader answers UNKNOWN_LEADER_EPOCH, which
-//   moves neither of them (KafkaRaftClient.validateLeaderOnlyRequest, maybeHandleCommonResponse).
-// - A late registration has given it a broker epoch of which it knows nothing (ClusterControlManager.registerBroker).
-//   That is one of the process before it, or a copy of its own before KAFKA-16952.
-// - Before KAFKA-19354 it asks only its bootstrap servers after a fetch time-out, and the leader is none of them
-//   (KafkaRaftClient.pollFollowerAsObserver).
-bool is_stranded(const View& view, NodeId broker);
-// A member of the ISR is fenced by such a late registration. The controller refuses every ISR that names it, so no
-// replica joins until it restarts.
-bool has_ineligible_member(const View& view, PartitionId p);
-// A broker that has come up, has not been asked to stop, and is not stranded.
-bool is_alive(const View& view, NodeId broker);
-
-// The controller refused the leader's change of the ISR for a reason that no retry mends. The change stays pending
-// until the next LeaderAndIsr: a known gap of Kafka (Partition.handleAlterPartitionError). Only a leader that does not
-// know the stored state can be refused like that. A leader that is stranded is refused for good as well.
-bool is_stuck(const View& view, PartitionId p);
-// The replica does not follow its leader, because its metadata shows that leader dead. A late UpdateMetadata may
-// replace a newer one, since no epoch fences it, and the replica tries again only in the next leader epoch. A known gap
-// of Kafka.
-bool has_missed_its_leader(const View& view, PartitionId p, NodeId replica);
-
-// The high watermark waits for a replica outside the ISR. It does so for a replica that has caught up, which could not
-// join otherwise. If that replica stops, or is refused, the leader looks at its high watermark again only when a record
-// is written, a member of the ISR fetches more or the ISR changes. Without writes that does not happen
-// (Partition.updateFollowerFetchState). A known gap of Kafka.
-bool is_held_back_from_outside(const View& view, PartitionId p);
-// A member of the ISR, or one that the leader has asked for, is down or does not know its leader, and no controller can
-// remove or tell it.
-bool waits_for_the_dead(const View& view, PartitionId p);
-// A broker still leads, although a reassignment removed its replica while it slept. The controller tells a broker that
-// comes back only of the replicas that it has (KafkaController.onBrokerStartup). So clients with old metadata still
-// write to it. In KRaft mode the broker learns of it from the metadata log.
-bool has_forgotten_leader(const View& view, PartitionId p);
+// A broker that has come up and has not been asked to stop.
+inline bool is_alive(const View& view, NodeId broker) {
+  return broker_at(view, broker).memory.phase == BrokerPhase::running;
+}
+bool has_running_broker(const View& view);
+// Whether ZooKeeper runs, or a majority of the voters.
+bool can_have_controller(const View& view);
+// KRaft mode: a majority of the voters runs, without a former leader that has removed itself and cannot vote.
+bool can_elect_quorum_leader(const View& view);
 
 // Calls visit(batch) for each batch without an answer of the producer with that index, until one returns false; returns
 // whether none did.
@@ -85,8 +55,5 @@ Duration isr_time(const ClusterConfig& config);
 
 // False: no setting says how long a write or a copy may take (ClusterConfig::data_takes_time).
 inline bool copies_at_once(const View& view) { return !view.config.data_takes_time; }
-// Data takes time, and the partition may be where it is for that reason alone: a follower is fetching records that it
-// lacks, or got its last ones so lately that the ISR need not show it yet.
-bool is_being_copied(const View& view, PartitionId p);
 
 }  // namespace model

@@ -95,10 +95,11 @@ void observe(ReaderHistory& history, const ClusterConfig& config, Instant now, N
     }
   }
   for (std::size_t p = 0; std::holds_alternative<ConsumerStarted>(fact) && p < history.partitions; ++p) {
-    progress_of(history, config, teller, partition_id(p)).waiting_since = now;
+    ReaderProgress& progress = progress_of(history, config, teller, partition_id(p));
+    progress = {config.consumer(teller).seek.value_or(progress.next), now, false};
   }
   if (const auto* reset = std::get_if<PositionReset>(&fact)) {
-    progress_of(history, config, teller, reset->partition) = {reset->to, now};
+    progress_of(history, config, teller, reset->partition) = {reset->to, now, true};
   }
   if (const auto* answered = std::get_if<LatestOffsetAnswered>(&fact)) {
     Offset& end = history.shown_end[index(answered->partition)];
@@ -107,7 +108,7 @@ void observe(ReaderHistory& history, const ClusterConfig& config, Instant now, N
   const auto* consumed = std::get_if<RecordsConsumed>(&fact);
   if (consumed == nullptr) return;
   const Batch batch = batch_of(*consumed);
-  progress_of(history, config, teller, consumed->partition) = {batch.end(), now};
+  progress_of(history, config, teller, consumed->partition) = {batch.end(), now, true};
   Offset& end = history.shown_end[index(consumed->partition)];
   end = std::max(end, batch.end());
   note_shown(history.shown[index(consumed->partition)], batch);

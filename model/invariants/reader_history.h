@@ -20,6 +20,7 @@ struct ReaderProgress {
   Offset next = kUnknownOffset;  // the offset that must come next; kUnknownOffset: the consumer has no position yet
   // When the consumer started, last moved, or was last level with the leader's high watermark.
   Instant waiting_since;
+  bool has_moved = false;  // the consumer's present process has read records or reset its position
 };
 
 struct ReaderHistory {

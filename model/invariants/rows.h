@@ -3,8 +3,8 @@
 
 #include <span>
 
-#include "model/invariants/excuses.h"
 #include "model/invariants/invariant.h"
+#include "model/invariants/view.h"
 
 namespace model {
 
@@ -50,16 +50,6 @@ template <typename Visit>
 }
 
 inline std::string offset_text(Offset offset) { return std::to_string(offset); }
-
-// A leader that was deposed by an election that may lose records does not count: its records may be lost by design.
-inline bool counts_as_leader(const View& view, PartitionId p, const Partition& leader) {
-  return leader.leader_epoch >= history_of(view, p).loss_epoch;
-}
-
-// A leader kept using an epoch after its machine had lost records of it. Followers cannot tell their old records of
-// that epoch from its new ones. The loss is told, and the partition's records are not judged until all logs agree
-// again.
-inline bool epochs_are_reused(const View& view, PartitionId p) { return history_of(view, p).reused_epoch != kNoEpoch; }
 
 // A broker other than the one before is stored as leader, in a new epoch. The fact is a partition's state.
 bool is_election(const View& view, const Told& told);

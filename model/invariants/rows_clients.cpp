@@ -2,16 +2,16 @@
 #include <algorithm>
 #include <array>
 
+#include "model/invariants/gap_history.h"
 #include "model/invariants/rows.h"
-#include "model/rules/rules.h"
 
 namespace model {
 namespace {
 
-bool loss_has_a_reason(const View& view, const Told& told, Breach& breach) {
+bool loss_was_not_promised(const View& view, const Told& told, Breach& breach) {
   const auto& lost = std::get<RecordLost>(told.fact);
-  if (lost.reason != LossReason::none) return true;
-  breach = {told.teller, true, lost.partition, {}};
+  if (lost.reason == LossReason::acks) return true;
+  breach = {told.teller, true, lost.partition, {}, kNoNode, {}, lost.gap};
   breach.what = (told.teller == kNoNode ? "nobody" : name_of(view, told.teller)) + " leads without " +
                 std::to_string(lost.count) + (lost.count == 1 ? " record" : " records") + " from value " +
                 std::to_string(lost.first_value) + " onward that " +
@@ -31,8 +31,7 @@ template <typename Visit>
 bool each_newly_committed(const View& view, const Told& told, Visit&& visit) {
   const auto& moved = std::get<HighWatermarkMoved>(told.fact);
   const PartitionHistory& past = history_of(view, moved.partition);
-  if (!moved.as_leader || past.loss != LossReason::none) return true;
-  if (current_leader(view, moved.partition) != told.teller) return true;
+  if (!moved.as_leader || !defines_committed(view, moved.partition, told.teller)) return true;
   const Log& log = log_at(view, moved.partition, told.teller);
   for (std::size_t i = first_batch_at(log, past.committed.end()); i < log.batches.size(); ++i) {
     Batch batch = log.batches[i];
@@ -117,22 +116,12 @@ bool committed_once(const View& view, const Told& told, Breach& breach) {
   });
 }
 
-// A leader whose log has no batch of a producer takes any first sequence. If two batches are in flight while it becomes
-// leader, it may refuse the first and take the second (KAFKA-15591, open in every version modelled).
-bool began_in_the_middle(const PartitionHistory& past, NodeId producer) {
-  for (const Batch& held : past.committed.batches) {
-    if (held.producer == producer) return held.first_sequence > 0;
-  }
-  return false;
-}
-
 bool committed_in_order(const View& view, const Told& told, Breach& breach) {
   const PartitionHistory& past = history_of(view, *partition_of(told.fact));
   return each_newly_committed(view, told, [&](const Batch& batch) {
     if (!view.config.producer(batch.producer).enable_idempotence) return true;
     if (batch.first_value >= committed_end(view, past, batch.producer)) return true;
     if (earlier_copy(past, batch) != nullptr) return true;
-    if (view.rules.unknown_producers_begin_anywhere && began_in_the_middle(past, batch.producer)) return true;
     breach = {told.teller, true, *partition_of(told.fact), {}};
     breach.what = values_text(batch) + " of " + name_of(view, batch.producer) + " are committed at offset " +
                   std::to_string(batch.base_offset) + ", after later records";
@@ -154,7 +143,7 @@ const std::array kClientsRows{
         .facts = facts_of<RecordLost>(),
         .exposed_by = facts_of<BecameLeader>(),
         .occurs = has_acknowledged,
-        .allows = loss_has_a_reason,
+        .allows = loss_was_not_promised,
         .broken_by = "election-outside-isr",
     },
     Invariant{
@@ -179,9 +168,7 @@ const std::array kClientsRows{
     },
     Invariant{
         .name = "committed-order",
-        .statement =
-            "Records of an idempotent producer are committed in the order in which it sent them, from the first one "
-            "that a leader knows (KAFKA-15591).",
+        .statement = "Records of an idempotent producer are committed in the order in which it sent them.",
         .precondition = "a leader's high watermark moves",
         .facts = facts_of<HighWatermarkMoved>(),
         .exposed_by = facts_of<HighWatermarkMoved>(),

@@ -10,7 +10,7 @@ namespace {
 bool leader_is_complete(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
   const NodeId id = current_leader(view, p);
-  if (id == kNoNode || past.loss != LossReason::none || epochs_are_reused(view, p)) return true;
+  if (id == kNoNode) return true;
   const Offset committed = past.committed.end();
   const Log& log = log_at(view, p, id);
   if (log.end() >= committed) return true;
@@ -25,7 +25,7 @@ bool committed_is_not_rewritten(const View& view, PartitionId p, Breach& breach)
   const PartitionHistory& past = history_of(view, p);
   if (!may_have_changed(view, past.stored.leader)) return true;
   const NodeId id = current_leader(view, p);
-  if (id == kNoNode || past.loss != LossReason::none || epochs_are_reused(view, p)) return true;
+  if (id == kNoNode) return true;
   const Log& log = log_at(view, p, id);
   const Offset end = std::min(past.committed.end(), log.end());
   const Offset held = view.logs.agree_until(p, kCommitted, past.committed, id, log, end);
@@ -40,9 +40,7 @@ bool truncation_is_bounded(const View& view, const Told& told, Breach& breach) {
   const auto& cut = std::get<Truncated>(told.fact);
   const PartitionHistory& past = history_of(view, cut.partition);
   const Offset held = past.replicas[static_cast<std::size_t>(told.teller)].committed_held;
-  if (cut.to >= std::min(held, cut.from) || past.loss != LossReason::none || epochs_are_reused(view, cut.partition)) {
-    return true;
-  }
+  if (cut.to >= std::min(held, cut.from)) return true;
   // The answer may be from before those records were committed. That does no harm to a replica that cannot be elected.
   const bool may_lead = past.stored.isr.contains(told.teller) || past.eligible_leader_replicas.contains(told.teller);
   if (cut.leader_epoch < past.stored.leader_epoch && !may_lead) return true;
@@ -63,24 +61,19 @@ bool truncation_is_bounded(const View& view, const Told& told, Breach& breach) {
 // A deposed leader may take writes as long as it commits no record that its successor lacks.
 bool zombies_commit_nothing(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
-  if (past.stored.leader == kNoNode || past.loss != LossReason::none || epochs_are_reused(view, p)) return true;
+  if (past.stored.leader == kNoNode) return true;
   return all_replicas(view, p, [&](NodeId id) {
     const Partition* zombie = leader_at(view, p, id);
     if (zombie == nullptr || zombie->leader_epoch >= past.stored.leader_epoch) [[likely]]
       return true;
-    if (misses_what_it_lost(view, p, past.stored.leader)) return true;
-    if (!counts_as_leader(view, p, *zombie) || id == past.stored.leader) return true;
-    const ReplicaHistory& knows = past.replicas[static_cast<std::size_t>(id)];
-    if (knows.unaware_of.contains(past.stored.leader) || knows.overrated.contains(past.stored.leader)) return true;
-    // It knows only the target of a reassignment, and does not wait for the present leader
-    // (PartitionHistory::left_out).
-    if (!view.config.is_kraft() && !zombie->replicas.contains(past.stored.leader)) return true;
+    if (id == past.stored.leader) return true;
     const Log& log = log_at(view, p, id);
     const Offset bound = std::min(zombie->high_watermark, log.end());
     const Offset held =
         view.logs.agree_until(p, id, log, past.stored.leader, log_at(view, p, past.stored.leader), bound);
     if (held >= bound) return true;
     breach.broker = id;
+    breach.lacking = past.stored.leader;
     breach.what = name_of(view, id) + " still acts as leader of epoch " + std::to_string(zombie->leader_epoch) +
                   " and has high watermark " + offset_text(bound) + "; " + name_of(view, past.stored.leader) +
                   ", which leads, has these records only below " + offset_text(held);
@@ -139,8 +132,7 @@ const std::array kCommittedRows{
             "Every record that a deposed leader counts as committed is in the log of the leader that ZooKeeper names.",
         .precondition = "another leader is elected while the old one still acts",
         .facts =
-            facts_of<HighWatermarkMoved, PartitionStateChanged, Truncated, LogLost, BecameLeader, ReplicaDeleted>() |
-            FactSet{1} << kExcuseEnded,
+            facts_of<HighWatermarkMoved, PartitionStateChanged, Truncated, LogLost, BecameLeader, ReplicaDeleted>(),
         .exposed_by = facts_of<PartitionStateChanged>(),
         .occurs = leaves_a_zombie,
         .holds = zombies_commit_nothing,

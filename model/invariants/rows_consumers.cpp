@@ -8,40 +8,6 @@
 namespace model {
 namespace {
 
-// After an election that may lose records, offsets get new records. Until its leader acts, it is open which offsets do.
-// After that the election excuses a reader only until the reader has heard of that leader (KIP-320): then its position
-// is validated, and a broker that has not heard of the leader refuses it (unknown_leader_epoch).
-bool is_being_lost(const PartitionHistory& past) { return past.loss != LossReason::none; }
-
-// Null: it has no metadata yet.
-const ConsumerPartition* reader_at(const View& view, NodeId consumer, PartitionId p) {
-  const auto& partitions = std::get<Consumer>(view.nodes[static_cast<std::size_t>(consumer)]).memory.partitions;
-  const auto number = static_cast<std::size_t>(view.config.partitions[index(p)].number);
-  return number < partitions.size() ? &partitions[number] : nullptr;
-}
-
-// Given by a leader that such an election has deposed, or by a replica that still follows it, to a reader that has not
-// heard of the election either, or had not when it asked: of an answer it checks only the offset
-// (FetchCollector.initialize). Or by any deposed leader, while its successor lacks what its machine lost.
-bool is_from_before_loss(const View& view, NodeId consumer, const RecordsConsumed& consumed) {
-  const PartitionId p = consumed.partition;
-  const Batch given = batch_of(consumed);
-  const PartitionHistory& past = history_of(view, p);
-  const PartitionState& stored = past.stored;
-  if (given.epoch < stored.leader_epoch && stored.leader != kNoNode && misses_what_it_lost(view, p, stored.leader))
-    return true;
-  if (given.epoch >= past.loss_epoch) return false;
-  const ConsumerPartition* reader = reader_at(view, consumer, p);
-  if (reader == nullptr || reader->position_leader_epoch < past.loss_epoch) return true;
-  return consumed.broker != reader->leader && consumed.broker != reader->preferred;
-}
-
-// The epoch of the committed record at `offset`; kNoEpoch: there is none.
-LeaderEpoch committed_epoch_at(const PartitionHistory& past, Offset offset) {
-  if (offset < past.committed.start || offset >= past.committed.end()) return kNoEpoch;
-  return past.committed.batches[first_batch_at(past.committed, offset)].epoch;
-}
-
 std::string by_whom(const View& view, const RecordsConsumed& consumed) {
   return " from " + name_of(view, consumed.broker);
 }
@@ -58,10 +24,9 @@ bool is_held_by_successor(const View& view, const PartitionHistory& past, Partit
 bool reads_are_committed(const View& view, const Told& told, Breach& breach) {
   const auto& consumed = std::get<RecordsConsumed>(told.fact);
   const PartitionHistory& past = history_of(view, consumed.partition);
-  if (is_being_lost(past) || epochs_are_reused(view, consumed.partition)) return true;
   const Batch given = batch_of(consumed);
-  if (is_from_before_loss(view, told.teller, consumed)) return true;
   breach = {consumed.broker, true, consumed.partition, {}};
+  if (given.epoch < past.stored.leader_epoch) breach.lacking = past.stored.leader;
   if (given.end() > past.committed.end() && !is_held_by_successor(view, past, consumed.partition, given)) {
     breach.what = name_of(view, told.teller) + " is given offset " + offset_text(given.end() - 1) +
                   by_whom(view, consumed) + "; only offsets below " + offset_text(past.committed.end()) +
@@ -75,31 +40,15 @@ bool reads_are_committed(const View& view, const Told& told, Breach& breach) {
   return false;
 }
 
-// The first offset of `given` at which others were given another record that has not been lost since.
-Offset first_not_repeated(const View& view, PartitionId p, const Batch& given) {
-  const std::vector<Batch>& shown = view.history.readers.shown[index(p)];
-  const PartitionHistory& past = history_of(view, p);
-  const Offset first = first_difference(shown, given);
-  if (first >= given.end() || past.loss_epoch == kNoEpoch) return first;
-  for (const Batch& batch : shown) {
-    const Offset other = first_difference({&batch, 1}, given);
-    if (other >= given.end() || committed_epoch_at(past, other) != batch.epoch) continue;
-    // The epoch does not tell: a leader that has lost its power may lead on in it.
-    const Batch& committed = past.committed.batches[first_batch_at(past.committed, other)];
-    if (first_difference({&committed, 1}, batch) > other) return other;
-  }
-  return given.end();
-}
-
 bool reads_repeat(const View& view, const Told& told, Breach& breach) {
   const auto& consumed = std::get<RecordsConsumed>(told.fact);
   const PartitionId p = consumed.partition;
-  if (is_being_lost(history_of(view, p)) || epochs_are_reused(view, p)) return true;
   const Batch given = batch_of(consumed);
-  if (is_from_before_loss(view, told.teller, consumed)) return true;
-  const Offset other = first_not_repeated(view, p, given);
+  const Offset other = first_difference(view.history.readers.shown[index(p)], given);
   if (other >= given.end()) return true;
   breach = {consumed.broker, true, consumed.partition, {}};
+  const PartitionState& stored = history_of(view, p).stored;
+  if (given.epoch < stored.leader_epoch) breach.lacking = stored.leader;
   breach.what = name_of(view, told.teller) + " is given a different record at offset " + offset_text(other) +
                 by_whom(view, consumed) + " than was given there before";
   return false;
@@ -115,58 +64,27 @@ bool nothing_is_left_out(const View& view, const Told& told, Breach& breach) {
   return false;
 }
 
-// The record before the reader's position is no longer the committed one. A leader that validates a position answers
-// with the last epoch of its log that the reader may have read. For a reader that has read the committed record, that
-// is the epoch of this record.
-bool has_lost_its_place(const View& view, const Told& told, PartitionId p) {
-  const PartitionHistory& past = history_of(view, p);
-  if (past.loss_epoch == kNoEpoch) return false;
-  const auto* reset = std::get_if<PositionReset>(&told.fact);
-  const Offset position = reset != nullptr ? reset->from : std::get<ConsumerFailed>(told.fact).position;
-  if (position > past.committed.end()) return true;
-  const LeaderEpoch committed = committed_epoch_at(past, position - 1);
-  // A position that was looked up has no epoch. The log was cut below it, and has grown again since.
-  // That is in a later epoch than the first, unless its leader lost records and led on.
-  const bool has_led_on = past.loss_epoch == 0 && past.loss_reason == LossReason::power_loss;
-  const bool is_beyond = reset != nullptr && reset->reason == ResetReason::out_of_range;
-  // Or a later leader has brought the old records back, before the reader could look its new position up.
-  if (is_beyond && (committed > 0 || has_led_on || past.stored.leader_epoch > past.loss_epoch)) return true;
-  const ConsumerPartition* reader = reader_at(view, told.teller, p);
-  if (reader == nullptr) return !is_beyond;
-  if (!is_beyond && reader->position_epoch < committed) return true;
-  // It has asked a later leader that lacked the record. Another unclean election has brought the record back since.
-  return std::max(reader->position_epoch, committed) < reader->position_leader_epoch &&
-         reader->position_leader_epoch < past.loss_epoch;
-}
-
-bool reads_from_revived_leader(const View& view, NodeId consumer, PartitionId p) {
-  const ConsumerPartition* reader = reader_at(view, consumer, p);
-  return reader != nullptr && reader->leader != kNoNode && leads_revived(view, p, reader->leader);
-}
-
 bool position_is_kept(const View& view, const Told& told, Breach& breach) {
   const auto* reset = std::get_if<PositionReset>(&told.fact);
   const auto* failed = std::get_if<ConsumerFailed>(&told.fact);
   const ResetReason reason = reset != nullptr ? reset->reason : failed->reason;
   const PartitionId p = *partition_of(told.fact);
-  const PartitionHistory& past = history_of(view, p);
-  if (reason == ResetReason::no_position || is_being_lost(past) || has_lost_its_place(view, told, p)) return true;
-  if (reads_from_revived_leader(view, told.teller, p)) return true;
+  const Offset position = reset != nullptr ? reset->from : failed->position;
+  // The application may seek to an offset that does not exist. The consumer has had no position then.
+  const bool is_sought = reason == ResetReason::out_of_range && position == view.config.consumer(told.teller).seek &&
+                         !progress_of(view.history.readers, view.config, told.teller, p).has_moved;
+  if (reason == ResetReason::no_position || is_sought) return true;
   breach = {kNoNode, true, p, {}};
-  breach.what = name_of(view, told.teller) + " loses its position " +
-                offset_text(reset != nullptr ? reset->from : failed->position) +
-                ", although no committed record was lost";
+  breach.what = name_of(view, told.teller) + " loses its position " + offset_text(position) +
+                ", although no election or failure was allowed to lose records";
   return false;
 }
 
 bool latest_offset_is_kept(const View& view, const Told& told, Breach& breach) {
   const auto& answered = std::get<LatestOffsetAnswered>(told.fact);
-  const PartitionHistory& past = history_of(view, answered.partition);
   // A deposed leader that has not heard of its successor answers with what it knows.
-  if (is_being_lost(past) || current_leader(view, answered.partition) != told.teller) return true;
-  Offset shown = view.history.readers.shown_end[index(answered.partition)];
-  if (past.loss_epoch != kNoEpoch)
-    shown = std::min(shown, past.committed.end());  // lost records are gone for consumers too
+  if (current_leader(view, answered.partition) != told.teller) return true;
+  const Offset shown = view.history.readers.shown_end[index(answered.partition)];
   if (answered.offset >= shown) return true;
   breach = {told.teller, true, answered.partition, {}};
   breach.what = name_of(view, told.teller) + " tells " + name_of(view, answered.consumer) + " that its log ends at " +
@@ -219,7 +137,6 @@ bool consumers_make_progress(const View& view, PartitionId p, Breach& breach) {
     const Duration stands = standstill_of(view, i, p);
     // A member of a group also needs its coordinator, which is no matter of this partition.
     if (stands <= read_time(view.config, consumer) || consumer.group_offsets) continue;
-    if (is_kept_back(view, p) || knows_only_the_dead(view, id)) continue;
     const NodeId leader = current_leader(view, p);
     breach.broker = id;
     breach.what = name_of(view, id) + " has read nothing for " + std::to_string(stands.us / 1'000'000) +
@@ -271,7 +188,7 @@ const std::array kConsumersRows{
     },
     Invariant{
         .name = "positions-kept",
-        .statement = "A consumer loses its position only where records were lost.",
+        .statement = "A consumer never loses its position.",
         .precondition = "a consumer with a position turns to another broker",
         .facts = facts_of<PositionReset, ConsumerFailed>(),
         .exposed_by = facts_of<FetchesFrom>(),

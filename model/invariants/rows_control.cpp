@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "model/invariants/elections.h"
 #include "model/invariants/rows.h"
 #include "model/rules/rules.h"
 
@@ -154,35 +155,17 @@ bool leader_epochs_are_fenced(const View& view, const Told& told, Breach& breach
   return false;
 }
 
-// KRaft mode: the record that admits the last new replica to the ISR may also elect it, since it completes the
-// reassignment (PartitionChangeBuilder.completeReassignmentIfNeeded). So may any admission under a leader whose new
-// disk the partition does not know (PartitionChangeBuilder.tryElection).
-bool is_elected_as_it_joins(const View& view, const PartitionStateChanged& changed) {
-  const PartitionHistory& past = history_of(view, changed.partition);
-  if (!view.config.is_kraft() || past.stored.leader == kNoNode) return false;
-  const bool needs_all = view.rules.kraft.reassignment_needs == ReassignmentNeeds::all_targets;
-  const bool has_new_disk = raft_disk_at(view, past.stored.leader)->directory > 1;
-  if (needs_all && !has_new_disk && !without(past.assignment.replicas, changed.state.isr).empty()) return false;
-  const ReplicaHistory& leader = past.replicas[static_cast<std::size_t>(past.stored.leader)];
-  const auto admits = [&](const IsrChange& change) {
-    return change.changes + 1 == changed.partition_epoch && change.joining.contains(changed.state.leader);
-  };
-  return admits(leader.proposed) || admits(leader.forgotten);
-}
-
 bool election_is_clean(const View& view, const Told& told, Breach& breach) {
   const auto& changed = std::get<PartitionStateChanged>(told.fact);
-  const PartitionHistory& past = history_of(view, changed.partition);
   const PartitionState& state = changed.state;
-  if (!past.created || state.leader == kNoNode || past.stored.isr.contains(state.leader)) return true;
-  // An eligible leader replica has all records: none could be committed after it left the ISR (KIP-966).
-  if (past.eligible_leader_replicas.contains(state.leader) || past.just_eligible.contains(state.leader)) return true;
-  if (is_elected_as_it_joins(view, changed)) return true;
-  if (past.stored.isr.empty() && past.last_known_elr.contains(state.leader)) return true;  // a known guess
+  if (state.leader == kNoNode) return true;
+  const ElectionGround ground = ground_of_election(view, told.teller, changed);
+  if (ground == ElectionGround::in_sync || ground == ElectionGround::eligible) return true;
   breach = {state.leader, true, changed.partition, {}};
-  if (!may_lose_records(past)) {
+  if (ground == ElectionGround::none || ground == ElectionGround::too_early) {
     breach.what = name_of(view, state.leader) + " is elected in epoch " + epoch_text(state.leader_epoch) +
-                  " from outside the ISR, and unclean election is off";
+                  (ground == ElectionGround::none ? " from outside the ISR, and unclean election is off"
+                                                  : " from outside the ISR, although another replica has all records");
     return false;
   }
   if (state.isr.size() == 1 && state.isr.front() == state.leader) return true;
@@ -196,7 +179,6 @@ bool election_is_clean(const View& view, const Told& told, Breach& breach) {
 bool leader_is_in_isr(const View& view, PartitionId p, Breach& breach) {
   const PartitionState& stored = history_of(view, p).stored;
   if (stored.leader == kNoNode || stored.isr.contains(stored.leader)) return true;
-  if (is_elected_off_disk(view, p)) return true;
   breach.broker = stored.leader;
   breach.what = name_of(view, stored.leader) + " leads in epoch " + epoch_text(stored.leader_epoch) +
                 ", and the stored ISR does not name it";
@@ -208,8 +190,6 @@ bool isr_is_not_empty(const View& view, PartitionId p, Breach& breach) {
   if (!past.created || !past.stored.isr.empty()) return true;
   // With eligible leader replicas it may be empty: they, or the last known leader, have the records (KIP-966).
   if (!past.eligible_leader_replicas.empty() || !past.last_known_elr.empty()) return true;
-  // A change of min.insync.replicas clears both: a gap of Kafka (ReplicationControlManager.removeTopicElrs).
-  if (past.min_insync_changed && quorum(view).image.eligible_leader_replicas_version > 0) return true;
   breach.what = "the stored ISR of leader epoch " + epoch_text(past.stored.leader_epoch) +
                 " is empty, so no replica can ever be elected cleanly";
   return false;
@@ -217,14 +197,23 @@ bool isr_is_not_empty(const View& view, PartitionId p, Breach& breach) {
 
 bool isr_is_assigned(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
-  // The last member of an ISR stays in it, without a leader, when a reassignment removes its replica. That happens if
-  // its leader had removed the others after the controller found them in sync (KafkaController.removeReplicasFromIsr).
-  if (!view.config.is_kraft() && past.stored.leader == kNoNode && past.stored.isr.size() == 1) return true;
   for (const NodeId member : past.stored.isr) {
-    // KAFKA-9672: a reassignment that takes the place of another one is stored before the ISR is corrected.
-    if (past.assignment.replicas.contains(member) || past.given_up.contains(member)) continue;
+    if (past.assignment.replicas.contains(member)) continue;
     breach.broker = member;
     breach.what = "the stored ISR names " + name_of(view, member) + ", which is not assigned to the partition";
+    return false;
+  }
+  return true;
+}
+
+bool reassignment_has_waited(const View& view, PartitionId p, Breach& breach) {
+  const PartitionHistory& past = history_of(view, p);
+  if (is_being_reassigned(past.assignment)) return true;
+  for (const NodeId replica : past.never_in_sync) {
+    if (!past.assignment.replicas.contains(replica)) continue;
+    breach.broker = replica;
+    breach.what = "the reassignment is complete, although its new replica on " + name_of(view, replica) +
+                  " has never been in the ISR";
     return false;
   }
   return true;
@@ -275,6 +264,11 @@ bool gains_a_member(const View& view, const Told& told) {
   const auto& changed = std::get<PartitionStateChanged>(told.fact);
   const PartitionHistory& past = history_of(view, changed.partition);
   return past.created && changed.state.isr.size() > past.stored.isr.size();
+}
+
+bool ends_reassignment(const View& view, const Told& told) {
+  const auto& changed = std::get<AssignmentChanged>(told.fact);
+  return changed.adding.empty() && !history_of(view, changed.partition).assignment.adding.empty();
 }
 
 const std::array kControlRows{
@@ -377,8 +371,8 @@ const std::array kControlRows{
     },
     Invariant{
         .name = "clean-election",
-        .statement =
-            "A leader comes from the ISR, or unclean election is on and the leader is the only member of the new ISR.",
+        .statement = "A leader comes from the ISR or is eligible. Otherwise no such replica can lead, unclean election "
+                     "is on or the leader is the last known leader, and the new ISR has only the leader.",
         .precondition = "a leader is elected in a new epoch",
         .facts = facts_of<PartitionStateChanged>(),
         .exposed_by = facts_of<PartitionStateChanged>(),
@@ -415,6 +409,16 @@ const std::array kControlRows{
         .occurs = gains_a_member,
         .holds = isr_is_assigned,
         .broken_by = "new-partition-isr-all-live",
+    },
+    Invariant{
+        .name = "reassignment-waits",
+        .statement = "A reassignment is complete only after each replica that it adds has been in the ISR.",
+        .precondition = "a reassignment that adds a replica ends",
+        .facts = facts_of<AssignmentChanged>(),
+        .exposed_by = facts_of<AssignmentChanged>(),
+        .occurs = ends_reassignment,
+        .holds = reassignment_has_waited,
+        .broken_by = "reassignment-completes-at-once",
     },
 };
 

@@ -4,7 +4,6 @@
 
 #include "model/invariants/liveness.h"
 #include "model/invariants/rows.h"
-#include "model/rules/rules.h"
 
 namespace model {
 namespace {
@@ -76,23 +75,12 @@ bool broker_epochs_grow(const View& view, const Told& told, Breach& breach) {
 
 // --- partitions -----------------------------------------------------------------------------------
 
-// Before KAFKA-18106 a broker that comes back before it is fenced keeps its partitions, although it is registered as
-// fenced until it has caught up.
 bool inactive_brokers_lead_nothing(const View& view, PartitionId p, Breach& breach) {
   if (!view.config.is_kraft()) return true;
-  if (is_elected_off_disk(view, p)) return true;
   const MetadataImage& image = quorum(view).image;
   const PartitionRegistration& partition = image.partitions[index(p)];
   if (!partition.exists) return true;
-  // Before KAFKA-19522 the last known leader was elected alone, whether it lived or not.
-  const bool is_guess = !view.rules.kraft.last_known_leader_must_be_active &&
-                        image.eligible_leader_replicas_version > 0 && partition.isr == Replicas{partition.leader};
-  const auto excused = [&](NodeId broker) {
-    const BrokerHistory& past = view.history.brokers[static_cast<std::size_t>(broker)];
-    return is_guess || past.unfenced_while_stopping ||
-           (past.is_coming_back && !view.rules.kraft.new_incarnation_leaves_isr);
-  };
-  if (partition.leader != kNoNode && !is_active(image, partition.leader) && !excused(partition.leader)) {
+  if (partition.leader != kNoNode && !is_active(image, partition.leader)) {
     breach.broker = partition.leader;
     breach.what = name_of(view, partition.leader) + " is stored as leader, and is fenced or shutting down";
     return false;
@@ -100,7 +88,7 @@ bool inactive_brokers_lead_nothing(const View& view, PartitionId p, Breach& brea
   // The last member stays in an ISR without a leader: otherwise it would be forgotten which replica has the records.
   const bool is_last = partition.leader == kNoNode && partition.isr.size() == 1;
   for (const NodeId member : partition.isr) {
-    if (is_last || is_active(image, member) || excused(member)) continue;
+    if (is_last || is_active(image, member)) continue;
     breach.broker = member;
     breach.what = name_of(view, member) + " is stored in the ISR, and is fenced or shutting down";
     return false;
@@ -112,8 +100,6 @@ bool eligible_replicas_are_consistent(const View& view, PartitionId p, Breach& b
   if (!view.config.is_kraft()) return true;
   const PartitionRegistration& partition = quorum(view).image.partitions[index(p)];
   if (!partition.exists || partition.eligible_leader_replicas.empty()) return true;
-  // A broker may stay eligible after a reassignment to fewer replicas has taken its own: how many are enough is read
-  // from the topic's first partition as it was (ReplicationControlManager.getTopicEffectiveMinIsr).
   const std::int32_t min_isr =
       quorum(view).image.topics[index(view.config.partitions[index(p)].topic)].settings.min_insync_replicas;
   for (const NodeId member : partition.eligible_leader_replicas) {
@@ -133,11 +119,9 @@ bool eligible_replicas_are_consistent(const View& view, PartitionId p, Breach& b
 bool eligible_replicas_are_complete(const View& view, PartitionId p, Breach& breach) {
   if (!view.config.is_kraft()) return true;
   const PartitionHistory& past = history_of(view, p);
-  if (past.loss != LossReason::none || epochs_are_reused(view, p)) return true;
   for (const NodeId member : past.eligible_leader_replicas) {
     const Offset held = past.replicas[static_cast<std::size_t>(member)].committed_held;
     if (held >= past.committed.end() || has_lost_since_registration(view, member)) continue;
-    if (!past.assignment.replicas.contains(member) || is_behind(past, member)) continue;  // it had left the partition
     breach.broker = member;
     breach.what = name_of(view, member) + " is eligible to lead and holds committed records only below offset " +
                   number_text(held) + " of " + number_text(past.committed.end());
@@ -149,7 +133,7 @@ bool eligible_replicas_are_complete(const View& view, PartitionId p, Breach& bre
 // --- when the faults are over ---------------------------------------------------------------------
 
 bool quorum_has_a_leader(const View& view, Breach& breach) {
-  if (!view.config.is_kraft() || !majority_of_voters_runs(view)) return true;
+  if (!view.config.is_kraft()) return true;
   const NodeId leader = quorum_leader_of(view.nodes);
   if (leader == kNoNode) {
     breach.what = "a majority of the voters is alive, but the quorum has no leader";
@@ -160,7 +144,6 @@ bool quorum_has_a_leader(const View& view, Breach& breach) {
     const auto node = node_id(id);
     const RaftMemory* raft = raft_at(view, node);
     if (raft == nullptr || raft->shutting_down || (raft->epoch == epoch && leader_of(*raft) == leader)) continue;
-    if (is_stranded(view, node)) continue;
     breach.broker = node;
     breach.what = name_of(view, node) + " has not heard that " + name_of(view, leader) + " leads the quorum in epoch " +
                   number_text(epoch);
@@ -170,7 +153,7 @@ bool quorum_has_a_leader(const View& view, Breach& breach) {
 }
 
 bool metadata_has_arrived(const View& view, Breach& breach) {
-  if (!view.config.is_kraft() || !majority_of_voters_runs(view)) return true;
+  if (!view.config.is_kraft()) return true;
   const MetadataImage& image = quorum(view).image;
   for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
     const auto broker = node_id(id);
@@ -187,13 +170,12 @@ bool metadata_has_arrived(const View& view, Breach& breach) {
 }
 
 bool brokers_are_seen_as_they_are(const View& view, Breach& breach) {
-  if (!view.config.is_kraft() || !majority_of_voters_runs(view)) return true;
+  if (!view.config.is_kraft()) return true;
   for (const BrokerRegistration& registration : quorum(view).image.brokers) {
     const BrokerPhase phase = broker_at(view, registration.broker).memory.phase;
     const bool runs = phase == BrokerPhase::running || phase == BrokerPhase::loading;
     const bool is_gone = phase == BrokerPhase::down;
     if ((!runs || !registration.fenced) && (!is_gone || registration.fenced)) continue;
-    if (is_stranded(view, registration.broker)) continue;
     breach.broker = registration.broker;
     breach.what = name_of(view, registration.broker) +
                   (runs ? " is alive, but is still fenced" : " has been down for a long time, but is not fenced");
@@ -287,7 +269,8 @@ const std::array kKraftRows{
     },
     Invariant{
         .name = "eligible-replicas-complete",
-        .statement = "Every eligible leader replica holds everything that was committed.",
+        .statement = "Every eligible leader replica holds everything that was committed, unless its machine has lost "
+                     "records since its broker last registered.",
         .precondition = "a replica becomes eligible outside the ISR",
         .facts =
             facts_of<ElrChanged, HighWatermarkMoved, Truncated, LogLost, PartitionStateChanged, BrokerRegistered>(),

@@ -6,7 +6,7 @@
 #include "model/data/first_isr.h"
 #include "model/invariants/liveness.h"
 #include "model/invariants/rows.h"
-#include "model/rules/rules.h"
+
 #include "model/zookeeper/tree.h"
 
 namespace model {
@@ -47,7 +47,7 @@ bool one_quorum_controller_acts(const View& view, Breach& breach) {
   }
   if (acting == kNoNode) {
     breach.what = "no controller acts, although a majority of the quorum is alive";
-    return !can_be_controlled(view);
+    return false;
   }
   return all_live_brokers(view, [&](NodeId id) {
     if (raft_at(view, id)->epoch == epoch) return true;
@@ -58,20 +58,13 @@ bool one_quorum_controller_acts(const View& view, Breach& breach) {
   });
 }
 
-// Before KIP-380 the controller misses a broker that goes and registers again between two looks, and tells it nothing.
-bool has_bounced_unseen(const View& view, NodeId id) {
-  return broker_at(view, id).memory.controller_epoch == 0 &&
-         view.history.brokers[static_cast<std::size_t>(id)].registrations > 1 &&
-         has_known_gap(view, "older-incarnations-fenced");
-}
-
 bool one_controller_acts(const View& view, Breach& breach) {
   if (view.config.is_kraft()) return one_quorum_controller_acts(view, breach);
   std::int32_t acting = 0;
   const bool agreed = all_live_brokers(view, [&](NodeId id) {
     const BrokerMemory& memory = broker_at(view, id).memory;
     if (is_active(memory.controller, id) && memory.controller.epoch == view.history.controller_epoch) ++acting;
-    if (memory.controller_epoch == view.history.controller_epoch || has_bounced_unseen(view, id)) return true;
+    if (memory.controller_epoch == view.history.controller_epoch) return true;
     breach.broker = id;
     breach.what = name_of(view, id) + " has heard of controller epoch " + std::to_string(memory.controller_epoch) +
                   ", not of " + std::to_string(view.history.controller_epoch);
@@ -79,15 +72,14 @@ bool one_controller_acts(const View& view, Breach& breach) {
   });
   if (acting == 1 && agreed) return true;
   if (acting == 1) return false;
-  const bool anybody = !all_live_brokers(view, [](NodeId) { return false; });
-  if (!anybody) return true;
+  if (!has_running_broker(view)) return true;
   breach.broker = view.history.controller;
   breach.what = acting == 0 ? "no broker acts as controller" : std::to_string(acting) + " brokers act as controller";
   return false;
 }
 
 bool notifications_are_gone(const View& view, Breach& breach) {
-  if (!zookeeper(view).memory.running || all_live_brokers(view, [](NodeId) { return false; })) return true;
+  if (!has_running_broker(view)) return true;
   const std::size_t left = children_of(zookeeper(view).disk.tree, paths::isr_changes()).size();
   if (left == 0) return true;
   breach.what = std::to_string(left) + " notifications of ISR changes are still there";
@@ -96,37 +88,24 @@ bool notifications_are_gone(const View& view, Breach& breach) {
 
 // --- partitions -----------------------------------------------------------------------------------
 
-// KRaft mode: the last change of a partition without a leader only assigned a replica to its new disk. That elects
-// nobody (ReplicationControlManager.handleAssignReplicasToDirs): a known gap of Kafka.
-bool has_only_got_its_disk(const View& view, const PartitionHistory& past, NodeId member) {
-  if (!view.config.is_kraft() || !view.rules.kraft.leads_only_from_known_disk) return false;
-  return past.before.leader == kNoNode && past.stored.leader == kNoNode && past.before.isr == past.stored.isr &&
-         raft_disk_at(view, member)->directory > 1;
+// The replicas from which a leader is elected without an unclean election (KIP-966).
+const Replicas& candidates_of(const PartitionHistory& past) {
+  if (!past.stored.isr.empty()) return past.stored.isr;
+  return past.eligible_leader_replicas.empty() ? past.last_known_elr : past.eligible_leader_replicas;
 }
 
 bool partition_is_led(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
   if (!past.created || current_leader(view, p) != kNoNode) return true;
-  // A reassignment may remove the replica that leads: one that an earlier reassignment had added, or one that has to go
-  // when no replica of the target can be elected. The controller still takes the partition for online, and elects no
-  // leader before another broker dies or another controller is elected: a known gap of Kafka
-  // (KafkaController.stopRemovedReplicasOfReassignedPartition).
-  if (past.leader_moved_away || view.history.writes.partitions[index(p)].leader_was_to_go) return true;
-  // The next controller keeps such a leader if its broker lives, and sends it no order. KRaft mode: see note_election.
-  if (past.given_up.contains(past.stored.leader)) return true;
-  // A reassignment that takes the place of another one deletes the replicas that the other had added, even the last one
-  // in sync (KafkaController.updateCurrentReassignment).
-  // A reassignment that begins while the partition has no leader elects none, though it may bring back a member of the
-  // ISR. The controller elects when the next broker comes or goes (KafkaController.onPartitionReassignment).
-  const bool is_awaited = !view.config.is_kraft();
-  const bool can_lead = std::any_of(past.stored.isr.begin(), past.stored.isr.end(), [&](NodeId member) {
-    return is_alive(view, member) && past.assignment.replicas.contains(member) &&
-           !(is_awaited && past.assignment.adding.contains(member)) && !has_only_got_its_disk(view, past, member);
+  const bool can_lead = has_any(candidates_of(past), [&](NodeId replica) {
+    return past.assignment.replicas.contains(replica) && is_alive(view, replica);
   });
-  if (!can_lead) return true;  // offline because every member of the ISR is dead: as it must be
+  if (!can_lead) return true;  // offline because every candidate is dead: as it must be
   breach.broker = past.stored.leader;
   breach.what = past.stored.leader == kNoNode
-                    ? "no leader is stored, although a member of the ISR is alive"
+                    ? std::string("no leader is stored, although ") +
+                          (past.stored.isr.empty() ? "a replica that may be elected" : "a member of the ISR") +
+                          " is alive"
                     : name_of(view, past.stored.leader) + " is stored as leader and does not act as one";
   return false;
 }
@@ -138,24 +117,16 @@ bool is_still_held_back(const View& view, PartitionId p, NodeId replica) {
          follower != nullptr && follower->fetch_state == FetchState::failed;
 }
 
-// Nobody may ask of this replica that it catches up with the partition's leader and joins the ISR.
-bool may_stay_behind(const View& view, PartitionId p, NodeId leader, NodeId replica) {
-  if (!is_alive(view, replica) || has_missed_its_leader(view, p, replica)) return true;
-  if (history_of(view, p).stored.isr.contains(replica)) return false;
-  if (is_still_held_back(view, p, replica)) return true;
-  // A leader whose list of live brokers is old does not admit a replica that this list lacks. It gets a new list when a
-  // broker comes or goes.
-  const bool is_missed = view.history.brokers[static_cast<std::size_t>(leader)].metadata_is_late &&
-                         !broker_at(view, leader).memory.cached_live.contains(replica);
-  return is_missed || has_ineligible_member(view, p);
+bool is_able_to_follow(const View& view, PartitionId p, NodeId replica) {
+  return is_alive(view, replica) && !is_still_held_back(view, p, replica);
 }
 
 bool replicas_are_in_sync(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
   const NodeId leader = current_leader(view, p);
-  if (leader == kNoNode || is_stuck(view, p) || is_being_copied(view, p)) return true;
+  if (leader == kNoNode) return true;
   for (const NodeId replica : past.assignment.replicas) {
-    if (may_stay_behind(view, p, leader, replica)) continue;
+    if (!is_able_to_follow(view, p, replica)) continue;
     breach.broker = replica;
     if (!past.stored.isr.contains(replica)) {
       breach.what = name_of(view, replica) + " is alive but is not in the ISR";
@@ -164,7 +135,7 @@ bool replicas_are_in_sync(const View& view, PartitionId p, Breach& breach) {
     const Offset committed = past.committed.end();
     const Offset held =
         view.logs.agree_until(p, kCommitted, past.committed, replica, log_at(view, p, replica), committed);
-    if (held >= committed || epochs_are_reused(view, p)) continue;
+    if (held >= committed) continue;
     breach.what = name_of(view, replica) + " holds committed records only below offset " + std::to_string(held) +
                   " of " + std::to_string(committed);
     return false;
@@ -175,36 +146,16 @@ bool replicas_are_in_sync(const View& view, PartitionId p, Breach& breach) {
 bool no_change_is_pending(const View& view, PartitionId p, Breach& breach) {
   const NodeId id = current_leader(view, p);
   if (id == kNoNode || leader_at(view, p, id)->pending == PendingIsr::none) return true;
-  if (is_stuck(view, p) || !can_be_controlled(view) || is_being_copied(view, p)) return true;
   breach.broker = id;
   breach.what = name_of(view, id) + " still waits for an answer to its change of the ISR";
   return false;
 }
 
-// An unclean election does not complete a reassignment, though its leader is alone in the ISR then. The next change of
-// the partition does (PartitionChangeBuilder.build elects after completeReassignmentIfNeeded). With ZooKeeper it did
-// while the controller watched the znode of the ISR, before KIP-497 (KafkaController.updateCurrentReassignment).
-bool was_just_begun_anew(const View& view, const PartitionHistory& past) {
-  if (!view.config.is_kraft() && view.rules.isr_channel == IsrChannel::zookeeper) return false;
-  return past.before.leader != past.stored.leader && !past.before.isr.contains(past.stored.leader);
-}
-
-// KRaft mode: a second reassignment removes a replica that the first one adds. The controller then waits for it in an
-// ISR from which it has just taken it (PartitionReassignmentReplicas.maybeCompleteReassignment). A known gap of Kafka.
-bool adds_what_it_removes(const View& view, const ReplicaAssignment& assignment) {
-  return view.config.is_kraft() && std::any_of(assignment.adding.begin(), assignment.adding.end(),
-                                               [&](NodeId id) { return assignment.removing.contains(id); });
-}
-
 bool reassignment_has_ended(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
   if (!is_being_reassigned(past.assignment) || current_leader(view, p) == kNoNode) return true;
-  // The answer to the controller's own write got lost: it does not know that the new replicas are in the ISR.
-  if (is_stuck(view, p) || past.change_unknown || was_just_begun_anew(view, past)) return true;
-  if (is_being_copied(view, p) || adds_what_it_removes(view, past.assignment) || has_ineligible_member(view, p))
-    return true;
   for (const NodeId replica : target_of(past.assignment)) {
-    if (may_stay_behind(view, p, past.stored.leader, replica)) return true;
+    if (!is_able_to_follow(view, p, replica)) return true;
   }
   breach.broker = view.history.controller;
   breach.what = "the reassignment is not complete, although every new replica's broker is alive";
@@ -214,23 +165,20 @@ bool reassignment_has_ended(const View& view, PartitionId p, Breach& breach) {
 // The controller counts the partitions that a broker should lead and does not. It acts when their share is above
 // leader.imbalance.per.broker.percentage.
 bool preferred_leaders_lead(const View& view, Breach& breach) {
-  // Before KAFKA-10149 the controller elects no preferred leader while any partition is being reassigned.
-  const auto is_reassigned = [](const PartitionHistory& past) { return is_being_reassigned(past.assignment); };
-  const bool waits = !view.config.is_kraft() && !view.rules.rebalances_while_reassigning;
-  if (waits && has_any(view.history.partitions, is_reassigned)) return true;
   return all_live_brokers(view, [&](NodeId id) {
     const BrokerSettings& settings = view.config.broker(id);
     std::int64_t preferred = 0, missing = 0;
     for (std::size_t p = 0; p < view.history.partitions.size(); ++p) {
       const PartitionHistory& past = view.history.partitions[p];
-      if (is_stuck(view, partition_id(p))) continue;
       if (!past.created || past.assignment.replicas.empty() || past.assignment.replicas.front() != id) continue;
       ++preferred;
-      if (past.stored.leader != id && past.stored.leader != kNoNode && past.stored.isr.contains(id)) ++missing;
+      if (past.stored.leader == id || past.stored.leader == kNoNode || !past.stored.isr.contains(id)) continue;
+      if (missing++ == 0) breach.partition = partition_id(p);
     }
     if (missing * 100 <= preferred * settings.leader_imbalance_per_broker_percentage) return true;
     if (!settings.auto_leader_rebalance_enable) return true;
     breach.broker = id;
+    breach.has_partition = true;
     breach.what = name_of(view, id) + " is in the ISR of " + std::to_string(missing) +
                   " partitions that it should lead and does not";
     return false;
@@ -271,7 +219,8 @@ const std::array kLivenessRows{
     },
     Invariant{
         .name = "partition-led",
-        .statement = "A partition with a live member of its ISR has a leader that knows that it leads.",
+        .statement = "A partition has a leader that knows that it leads, if a member of its ISR is alive. With an "
+                     "empty ISR, the same holds for an eligible replica, and then for the last known leader.",
         .precondition = kQuiet,
         .kind = InvariantKind::liveness,
         .holds = partition_is_led,

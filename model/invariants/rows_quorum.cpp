@@ -4,7 +4,6 @@
 #include <array>
 
 #include "model/invariants/rows.h"
-#include "model/rules/rules.h"
 
 namespace model {
 namespace {
@@ -241,13 +240,6 @@ bool log_start_has_a_snapshot(const View& view, Breach& breach) {
 
 bool nothing_impossible_happens(const View& view, const Told& told, Breach& breach) {
   const auto& failed = std::get<QuorumFailed>(told.fact);
-  // A leader comes back with a new disk, and hears that it leads. Kafka compares only node ids there, and ends the
-  // process (KafkaRaftClient.hasConsistentLeader).
-  const auto& leaders = quorum(view).leader_of_epoch;
-  if (failed.fault == QuorumFault::two_leaders && raft_disk_at(view, told.teller)->directory > 1 &&
-      std::count(leaders.begin(), leaders.end(), told.teller) > 0) {
-    return true;
-  }
   breach.broker = told.teller;
   breach.what = name_of(view, told.teller) + " reaches an impossible state in epoch " + number_text(failed.epoch) +
                 ": " + std::string(name_of(failed.fault));

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <array>
 
+#include "model/invariants/machine_losses.h"
 #include "model/invariants/rows.h"
-#include "model/rules/rules.h"
 
 namespace model {
 namespace {
@@ -77,7 +77,6 @@ bool epochs_in_order(const View& view, PartitionId p, Breach& breach) {
 // The records of one epoch come from one leader. So two logs that have the same epoch at the same offset must be equal
 // up to there, and beyond their first difference they never have the same epoch at the same offset.
 bool logs_match(const View& view, PartitionId p, Breach& breach) {
-  if (epochs_are_reused(view, p)) return true;
   return changed_replicas(view, p, [&](NodeId a) {
     const Log& log_a = log_at(view, p, a);
     return all_replicas(view, p, [&](NodeId b) {
@@ -90,21 +89,7 @@ bool logs_match(const View& view, PartitionId p, Breach& breach) {
   });
 }
 
-// A member of the ISR that `leader` does not have to wait for: it is no longer elected, or its election is a known gap
-// of Kafka. With ZooKeeper, phase B of a reassignment tells the leader of the target before the other replicas leave
-// the ISR (KafkaController.onPartitionReassignment, B3 and B4). And a replica that a reassignment had added before
-// another took its place may stay in the ISR until the controller corrects that. The metadata log changes an assignment
-// and its ISR in one record.
-bool is_written_off(const View& view, PartitionId p, const Partition& leader, NodeId member) {
-  const PartitionHistory& past = history_of(view, p);
-  if (is_behind(past, member)) return true;
-  if (view.config.is_kraft()) return false;
-  if (past.given_up.contains(member) || past.replicas[static_cast<std::size_t>(member)].deleted) return true;
-  return past.assignment.removing.contains(member) && !leader.replicas.contains(member);
-}
-
-// Every member of `isr` holds what `leader` counts as committed. Members whose machine lost records do not count: the
-// leader learns of the loss only when they stop fetching.
+// Every member of `isr` holds what `leader` counts as committed.
 bool held_by_all(const View& view, PartitionId p, NodeId leader, const Partition& replica, const Replicas& isr,
                  Breach& breach) {
   const Log& log = log_at(view, p, leader);
@@ -114,8 +99,7 @@ bool held_by_all(const View& view, PartitionId p, NodeId leader, const Partition
     const Offset held = view.logs.agree_until(p, leader, log, member, log_at(view, p, member), bound);
     if (held >= bound) [[likely]]
       continue;
-    if (misses_what_it_lost(view, p, member) || is_written_off(view, p, replica, member)) continue;
-    breach.broker = member;
+    breach.broker = breach.lacking = member;
     breach.what = name_of(view, leader) + " counts offsets below " + offset_text(bound) + " as committed (epoch " +
                   std::to_string(replica.leader_epoch) + "), but " + name_of(view, member) +
                   " of the ISR has them only below " + offset_text(held);
@@ -126,16 +110,14 @@ bool held_by_all(const View& view, PartitionId p, NodeId leader, const Partition
 
 bool isr_is_complete(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
-  if (past.loss != LossReason::none || epochs_are_reused(view, p)) return true;
   return all_replicas(view, p, [&](NodeId id) {
     const Partition* leader = leader_at(view, p, id);
-    if (leader == nullptr || !counts_as_leader(view, p, *leader)) return true;
+    if (leader == nullptr) return true;
     return held_by_all(view, p, id, *leader, past.stored.isr, breach);
   });
 }
 
 bool believed_isr_is_complete(const View& view, PartitionId p, Breach& breach) {
-  if (history_of(view, p).loss != LossReason::none || epochs_are_reused(view, p)) return true;
   return all_replicas(view, p, [&](NodeId id) {
     const Partition* leader = leader_at(view, p, id);
     if (leader == nullptr || leader->leader_epoch != history_of(view, p).stored.leader_epoch) return true;
@@ -152,9 +134,8 @@ bool quorum_covers_isr(const View& view, PartitionId p, Breach& breach) {
   const Partition& leader = *leader_at(view, p, id);
   // A new process may lead by a snapshot before it has read the log behind it. It takes no write and no fetch yet.
   if (!broker_at(view, id).memory.serving && leader.partition_epoch < history_of(view, p).stored_epoch) return true;
-  const Replicas& unaware_of = history_of(view, p).replicas[static_cast<std::size_t>(id)].unaware_of;
   for (const NodeId member : history_of(view, p).stored.isr) {
-    if (in_maximal_isr(leader, member) || unaware_of.contains(member)) continue;
+    if (in_maximal_isr(leader, member)) continue;
     breach.broker = id;
     breach.what =
         name_of(view, id) + " leads and does not wait for " + name_of(view, member) + ", which the stored ISR names";
@@ -172,8 +153,7 @@ bool high_watermark_is_covered(const View& view, const Told& told, Breach& breac
   if (leader->leader_epoch < history_of(view, p).stored.leader_epoch) return true;  // zombie-harmless has it
   for (const NodeId member : leader->isr) {
     const Offset end = log_at(view, p, member).end();
-    if (member == told.teller || end >= moved.to) continue;
-    if (misses_it_unnoticed(view, p, member) || is_written_off(view, p, *leader, member)) continue;
+    if (member == told.teller || end >= moved.to || reported_end(view, p, member) >= moved.to) continue;
     breach = {told.teller, true, p, {}};
     breach.what = name_of(view, told.teller) + " moves its high watermark to " + offset_text(moved.to) + " while " +
                   name_of(view, member) + " of its ISR has a log up to " + offset_text(end);
@@ -223,7 +203,8 @@ bool acks_all_is_earned(const View& view, const Told& told, Breach& breach) {
   return false;
 }
 
-// What the leader knows of a replica that it proposes may be old. What counts is the log that the replica has now.
+// What the leader knows of a replica that it proposes may be old. What counts is the log that the replica had at
+// its last fetch.
 bool isr_entry_is_earned(const View& view, const Told& told, Breach& breach) {
   const auto& proposed = std::get<IsrExpandProposed>(told.fact);
   const Partition* leader = leader_at(view, proposed.partition, told.teller);
@@ -235,11 +216,8 @@ bool isr_entry_is_earned(const View& view, const Told& told, Breach& breach) {
       history_of(view, proposed.partition).replicas[static_cast<std::size_t>(told.teller)].reign_high_watermark;
   const Offset needed = std::max(then == kUnknownOffset ? leader->high_watermark : then, leader->epoch_start);
   for (const NodeId member : proposed.to) {
-    if (proposed.isr.contains(member) || misses_it_unnoticed(view, proposed.partition, member)) continue;
-    // Its last fetch was on the way when the controller's order to delete the replica came. The proposal is refused.
-    const bool is_deleted = history_of(view, proposed.partition).replicas[static_cast<std::size_t>(member)].deleted;
-    if (is_deleted && !view.config.is_kraft()) continue;
-    const Offset end = log_at(view, proposed.partition, member).end();
+    if (proposed.isr.contains(member)) continue;
+    const Offset end = reported_end(view, proposed.partition, member);
     if (end >= needed) continue;
     breach = {told.teller, true, proposed.partition, {}};
     breach.what = name_of(view, told.teller) + " wants " + name_of(view, member) + " in the ISR with a log up to " +
@@ -323,8 +301,7 @@ const std::array kReplicationRows{
         .statement = "Every member of the stored ISR holds every record below any acting leader's high watermark.",
         .precondition = "an ISR changes",
         .facts = facts_of<PartitionStateChanged, HighWatermarkMoved, BecameLeader, BecameFollower, Truncated, LogLost,
-                          ReplicaDeleted>() |
-                 FactSet{1} << kExcuseEnded,
+                          ReplicaDeleted>(),
         .exposed_by = facts_of<PartitionStateChanged>(),
         .occurs = is_isr_change,
         .holds = isr_is_complete,
@@ -336,15 +313,14 @@ const std::array kReplicationRows{
                      "below that leader's high watermark.",
         .precondition = "a leader proposes an ISR or becomes one",
         .facts = facts_of<PartitionStateChanged, HighWatermarkMoved, BecameLeader, BecameFollower, IsrCommitted,
-                          Truncated, LogLost, ReplicaDeleted>() |
-                 FactSet{1} << kExcuseEnded,
+                          Truncated, LogLost, ReplicaDeleted>(),
         .exposed_by = facts_of<IsrCommitted, BecameLeader>(),
         .holds = believed_isr_is_complete,
         .broken_by = "commits-alone",
     },
     Invariant{
         .name = "high-watermark-covered",
-        .statement = "When a leader's high watermark moves, every member of its ISR has a log that reaches it.",
+        .statement = "When a leader's high watermark moves, every member of its ISR has fetched up to it.",
         .precondition = "a leader's high watermark moves",
         .facts = facts_of<HighWatermarkMoved>(),
         .exposed_by = facts_of<HighWatermarkMoved>(),

@@ -34,8 +34,7 @@ bool writes_are_committed(const View& view, PartitionId p, Breach& breach) {
   if (leader == kNoNode || !writes.able_since || !writes.stands_since) return true;
   const Instant since{std::max(writes.able_since->us, writes.stands_since->us)};
   const Duration stands{history.moment.now.us - since.us};
-  if (stands <= commit_time(view.config) || is_stuck(view, p) || waits_for_the_dead(view, p)) return true;
-  if (is_held_back_from_outside(view, p) || is_being_copied(view, p)) return true;
+  if (stands <= commit_time(view.config)) return true;
   breach.broker = leader;
   breach.what = "the high watermark of " + name_of(view, leader) + " has been " +
                 offset_text(leader_at(view, p, leader)->high_watermark) + " for " + seconds_text(stands) +
@@ -61,13 +60,12 @@ bool is_overdue(const View& view, NodeId producer, const ProducerBatch& batch) {
   const WriteHistory& history = view.history.writes;
   const Duration waited{history.moment.now.us - batch.created.us};
   return waited > answer_time(view.config, view.config.producer(producer)) &&
-         is_undisturbed(history, batch.partition, batch.created) && !is_kept_back(view, batch.partition) &&
-         !knows_only_the_dead(view, producer);
+         is_undisturbed(history, batch.partition, batch.created);
 }
 
 bool writes_are_answered(const View& view, Breach& breach) {
   if (const std::optional<LateWrite>& late = view.history.writes.late) {
-    breach = {late->producer, true, late->partition, {}};
+    breach = {late->producer, true, late->partition, {}, kNoNode, late->due};
     breach.what = "record " + std::to_string(late->value) + " of " + name_of(view, late->producer) +
                   (late->failed ? " was given up" : " was acknowledged") + " after " + seconds_text(late->waited) +
                   ", although no fault had delayed it";
@@ -75,7 +73,7 @@ bool writes_are_answered(const View& view, Breach& breach) {
   }
   return all_unanswered(view, [&](NodeId producer, const ProducerBatch& batch) {
     if (!is_overdue(view, producer, batch)) return true;
-    breach = {producer, true, batch.partition, {}};
+    breach = {producer, true, batch.partition, {}, kNoNode, batch.created};
     breach.what = "record " + std::to_string(batch.first_value) + " of " + name_of(view, producer) +
                   " has had no answer for " + seconds_text({view.history.writes.moment.now.us - batch.created.us}) +
                   ", although no fault delays it";

@@ -52,9 +52,15 @@ const RaftDisk* raft_disk_at(const View& view, NodeId id);
 const RaftMemory* raft_at(const View& view, NodeId id);  // null also if none runs
 // Null: the node is no controller. A controller whose process does not run counts as a standby.
 const QuorumController* controller_at(const View& view, NodeId id);
-bool majority_of_voters_runs(const View& view);  // of KRaft mode
+
 // The metadata that a broker acts on; null: it has none yet.
 const MetadataImage* published_at(const View& view, NodeId id);
+// KRaft mode: the topic's min.insync.replicas in that metadata; 0 without metadata.
+std::int32_t published_min_insync_replicas(const View& view, PartitionId p, NodeId id);
+// False for a KRaft broker whose present process has not registered yet. Such a process follows the metadata log, and
+// leads the partitions that its previous process was elected for. The records that it lacks are not lost yet, because
+// the controller elects another leader when the previous process's session expires.
+bool is_known_to_cluster(const View& view, NodeId broker);
 [[gnu::always_inline]] inline const PartitionHistory& history_of(const View& view, PartitionId p) {
   return view.history.partitions[index(p)];
 }

@@ -50,10 +50,7 @@ struct WriteFold {
     if (!is_undisturbed(history, p, due)) return;
     history.undisturbed += count;
     const Duration waited{now().us - due.us};
-    if (history.late || waited <= kSlowButWorking || waited <= answer_time(view.config, producer) ||
-        is_kept_back(view, p))
-      return;
-    if (knows_only_the_dead(view, teller)) return;
+    if (history.late || waited <= kSlowButWorking || waited <= answer_time(view.config, producer)) return;
     history.late = LateWrite{teller, p, first_value, due, waited, failed};
   }
 
@@ -61,16 +58,7 @@ struct WriteFold {
     std::optional<Instant>& started = history.started[index_of_producer(view.config, teller)];
     if (!started) started = now();
   }
-  void operator()(const PartitionStateChanged& f) {
-    look_at(f.partition);
-    const PartitionHistory& past = history_of(view, f.partition);
-    bool& was_to_go = writes(f.partition).leader_was_to_go;
-    if (f.state.leader != kNoNode) {
-      was_to_go = false;
-    } else if (past.before.leader != kNoNode) {
-      was_to_go = past.assignment.removing.contains(past.before.leader);
-    }
-  }
+  void operator()(const PartitionStateChanged& f) { look_at(f.partition); }
   void operator()(const AssignmentChanged& f) { look_at(f.partition); }
   void operator()(const TopicConfigChanged& f) {
     for (std::size_t p = 0; p < history.partitions.size(); ++p) {
@@ -114,18 +102,6 @@ WriteHistory make_write_history(const ClusterConfig& config) {
 Duration answer_time(const ClusterConfig& config, const ProducerConfig& producer) {
   return producer.linger + producer.retry_backoff_max * 2 + longest(config, &BrokerSettings::replica_fetch_wait_max) +
          longest(config, &BrokerSettings::replica_fetch_backoff) + kSlowButWorking;
-}
-
-bool is_kept_back(const View& view, PartitionId p) {
-  return is_stuck(view, p) || waits_for_the_dead(view, p) || has_forgotten_leader(view, p);
-}
-
-bool knows_only_the_dead(const View& view, NodeId client) {
-  const Node& node = view.nodes[static_cast<std::size_t>(client)];
-  const Brokers& known = view.config.is_producer(client) ? std::get<Producer>(node).memory.brokers
-                                                         : std::get<Consumer>(node).memory.brokers;
-  return !view.rules.clients_bootstrap_anew && !known.empty() &&
-         std::none_of(known.begin(), known.end(), [&](NodeId broker) { return is_alive(view, broker); });
 }
 
 bool is_undisturbed(const WriteHistory& history, PartitionId p, Instant since) {

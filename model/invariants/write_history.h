@@ -27,8 +27,6 @@ struct PartitionWrites {
   // Since then the current leader has records above its high watermark, and that has not moved. nullopt: it has none.
   std::optional<Instant> stands_since;
   Instant looked_at;  // when a replica last appended records: then the leader looks at its high watermark
-  // The partition has no leader because a reassignment is about to remove the replica of the last one.
-  bool leader_was_to_go = false;
 };
 
 // A record of acks=all that had no answer in time, although no fault delayed it.
@@ -49,7 +47,7 @@ struct WriteHistory {
   // Whether the producer's clock has run too fast or too slow: then its times are not those of the observer.
   std::vector<bool> other_clock;  // by ClusterConfig::producers
   std::int64_t undisturbed = 0;   // records of acks=all that had an outcome, and that no fault delayed
-  std::optional<LateWrite> late;  // the first
+  std::optional<LateWrite> late;  // the first that no gap explains
 };
 
 WriteHistory make_write_history(const ClusterConfig& config);
@@ -58,11 +56,6 @@ void observe(WriteHistory& history, const View& view, const Told& told);
 
 // How long a record of acks=all may wait for its answer without any fault.
 Duration answer_time(const ClusterConfig& config, const ProducerConfig& producer);
-// Whether a known gap of Kafka may delay the partition's records without end.
-bool is_kept_back(const View& view, PartitionId p);
-// Every broker in the client's metadata is down, and before KIP-899 it asks no others. It continues when one of them
-// comes back.
-bool knows_only_the_dead(const View& view, NodeId client);
 // Whether no fault since then can have delayed a record of the partition.
 bool is_undisturbed(const WriteHistory& history, PartitionId p, Instant since);
 std::size_t index_of_producer(const ClusterConfig& config, NodeId producer);

@@ -1,5 +1,6 @@
 // How partitions change when brokers come and go (controller/ReplicationControlManager).
 #include "model/quorum/quorum_controller.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -66,6 +67,8 @@ void add_broker_unfenced(const ControllerContext& c, NodeId broker, Records& rec
   if (!c.context.rules.kraft.unfencing_elects || !c.image().partitions.any_leaderless()) return;
   BrokerEvent event;
   event.comes = broker;
+  if (find_broker(c.image(), broker)->in_controlled_shutdown)
+    enters_gap(c.context, gap_of(GapId::unfenced_while_stopping, broker));
   add_changes(c, event, records, [](const PartitionRegistration& each) { return each.leader == kNoNode; });
 }
 

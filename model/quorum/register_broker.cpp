@@ -1,8 +1,28 @@
 // A broker's process registers (controller/ClusterControlManager.registerBroker).
 #include "model/quorum/quorum_controller.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
+namespace {
+
+// The model numbers a broker's incarnations in order. Kafka's are random, so its controller cannot make this test.
+void note_gaps_of_registration(const ControllerContext& c, const BrokerRegistration& known,
+                               const RegisterBrokerRecord& record) {
+  const bool is_late_copy = record.incarnation == known.incarnation && record.broker_epoch != known.broker_epoch;
+  if (record.incarnation < known.incarnation ||
+      (is_late_copy && c.context.rules.kraft.repeated_registration != RepeatedRegistration::changes_nothing))
+    enters_gap(c.context, gap_of(GapId::late_registration, record.broker));
+  if (record.fenced && !known.fenced) enters_gap(c.context, gap_of(GapId::restart_keeps_leadership, record.broker));
+}
+
+// Whether the broker is the replica that the partition waits for.
+bool is_candidate(const PartitionRegistration& partition, NodeId broker) {
+  return partition.isr.contains(broker) || partition.eligible_leader_replicas.contains(broker) ||
+         partition.last_known_elr.contains(broker);
+}
+
+}  // namespace
 
 // The broker epoch is the offset after the last record that this controller wrote before the request. The records that
 // take the old incarnation out of ISRs come before the registration, so the registration's own offset may be higher. If
@@ -27,6 +47,7 @@ void on_register_broker(const ControllerContext& c, const ConnectionId& via, con
   } else if (known != nullptr && rules.new_incarnation_leaves_isr) {
     add_shutdown(c, request.broker, request.previous_broker_epoch == known->broker_epoch, records);
   }
+  if (known != nullptr) note_gaps_of_registration(c, *known, record);
   records.push_back(record);
   const std::optional<Offset> written = write(c, records);
   answer(c, via, written, BrokerRegistrationResponse{ErrorCode::none, record.broker_epoch});
@@ -52,6 +73,12 @@ void on_assign_directories(const ControllerContext& c, const ConnectionId& via,
     PartitionChangeRecord change = build_change(c, p, target).value_or(PartitionChangeRecord{});
     change.partition = p;
     change.directory = ReplicaKey{request.broker, request.directory};
+    if (partition.leader == kNoNode && !change.leader && is_candidate(partition, request.broker))
+      enters_gap(c.context, gap_of(GapId::new_disk, p));
+    // add_logs_offline builds its change from the state before this one.
+    const bool goes_offline = sender->directory != request.directory && partition.isr.contains(request.broker);
+    if (goes_offline && (change.leader || change.assignment || change.eligible_leader_replicas))
+      enters_gap(c.context, gap_of(GapId::elected_off_disk, p));
     records.push_back(change);
   }
   if (!records.empty() && sender->directory != request.directory) add_logs_offline(c, request.broker, records);

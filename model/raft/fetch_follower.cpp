@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "model/raft/member.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -86,6 +87,8 @@ void poll_follower(const Context& context, Raft raft, const Follower& follower) 
   const bool may_have_lost_it = has_given_up || is_backing_off(memory, leader) || is_overdue(memory, leader);
   // Before 4.0 a voter asks only its leader until the fetch timer runs out.
   const bool looks_elsewhere = !is_voter(context, raft) || context.rules.quorum.pre_vote;
+  if (has_given_up && !is_voter(context, raft) && !context.config.bootstrap_servers().contains(leader))
+    enters_gap(context, gap_of(GapId::leader_not_asked, memory.self.node));
   if (may_have_lost_it && looks_elsewhere) return fetch_from_anybody(context, raft);
   if (!is_ready(memory, leader)) return;
   if (follower.fetching_snapshot) {

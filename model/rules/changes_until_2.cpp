@@ -184,6 +184,12 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.leaderless_partitions_renew_metadata = false; },
      .has_scenario = false},
     {.since = {"2.3.0"},
+     .id = "KAFKA-8484",
+     .what = "A batch that fails after the producer has taken a new producer id leaves the new sequences alone. "
+             "Before, the producer reused sequences, and acknowledged records could be lost.",
+     .gate = Gate::client,
+     .undo = [](Profile& p) { p.rules.ignores_failures_of_older_ids = false; }},
+    {.since = {"2.3.0"},
      .id = "KAFKA-8365",
      .what = "A consumer can be served by a follower. A broker that no longer leads refuses the fetch of an older "
              "consumer, which then looks up the new leader.",

@@ -39,6 +39,13 @@ constexpr std::array kKraftDefects{
            [](Rules& rules) { rules.kraft.election_bumps_leader_epoch = false; }},
     Defect{"kraft-election-outside-isr", Modes::kraft, "The controller elects any active replica, in the ISR or not.",
            [](Rules& rules) { rules.kraft.elects_from_isr_only = false; }},
+    Defect{"unclean-election-too-early", Modes::kraft,
+           "With unclean election on, the controller elects the first active replica although the ISR has an active "
+           "member.",
+           [](Rules& rules) { rules.kraft.unclean_election_is_last_resort = false; }},
+    Defect{"any-config-change-clears-elr", Modes::kraft,
+           "Every change of a topic's configuration clears its eligible leader replicas.",
+           [](Rules& rules) { rules.kraft.only_min_isr_clears_elr = false; }},
     Defect{"unfencing-elects-nobody", Modes::kraft, "A partition without a leader gets none when a broker comes back.",
            [](Rules& rules) { rules.kraft.unfencing_elects = false; }},
     Defect{"isr-without-broker-epochs", Modes::kraft,

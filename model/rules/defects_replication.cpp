@@ -88,6 +88,14 @@ constexpr std::array kIsr{
     Defect{"replica-end-never-falls", Modes::both,
            "A leader believes that a follower still has all records that it ever had, even after it has lost its disk.",
            [](Rules& rules) { rules.known_replica_end_may_fall = false; }},
+    Defect{"follower-keeps-log-ends", Modes::both,
+           "A leader that becomes a follower keeps the log ends of the other replicas, and trusts them when it leads "
+           "again.",
+           [](Rules& rules) { rules.follower_forgets_log_ends = false; }},
+    Defect{"isr-read-back-skipped", Modes::zookeeper,
+           "A leader that writes its ISR to ZooKeeper treats a version conflict as a refusal, although its own first "
+           "attempt caused the conflict.",
+           [](Rules& rules) { rules.refused_isr_write_is_read_back = false; }},
     Defect{"rejoining-dead-replica", Modes::both, "A replica that is dead or shutting down is taken into the ISR.",
            before_kip_841},
 };

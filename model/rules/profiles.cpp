@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "model/rules/changes.h"
+#include "model/rules/gaps.h"
 #include "model/rules/newest.h"
 
 namespace model {
@@ -73,6 +74,7 @@ Profile profile_of(const ReleaseChoice& choice) {
   }
   const Release level = std::min(choice.feature_level.value_or(choice.release), choice.release);
   profile.rules.kraft.metadata_version = release_lines()[static_cast<std::size_t>(level.line)].metadata_version;
+  profile.rules.absent_gaps = absent_gaps_of(profile.rules);
   profile.zookeeper = choice.release < release_of(kFirstWithoutZooKeeper).value();
   profile.kraft = choice.release >= release_of(kFirstWithKraft).value();
   profile.version = profile.rules.name = text_of(choice.release);

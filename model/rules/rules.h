@@ -13,6 +13,7 @@
 #include "model/data/log.h"
 #include "model/data/znode.h"
 #include "model/errors.h"
+#include "model/facts/gap_facts.h"
 #include "model/rules/defect.h"
 #include "model/rules/modes.h"
 #include "model/rules/rules_kraft.h"
@@ -78,6 +79,8 @@ struct KnownGap {
 struct Rules {
   std::string name;                  // "3.9"
   std::vector<KnownGap> known_gaps;  // these invariants are checked too; one row for each
+  GapSet absent_gaps = 0;            // the rows of gaps.h that this release does not have
+  GapSet repaired_gaps = 0;          // the model takes the right decision instead of Kafka's; only tests set it
 
   // --- the high watermark ---
   // Must the high watermark wait for this replica? (Partition.maybeIncrementLeaderHW)
@@ -105,6 +108,9 @@ struct Rules {
   bool isr_answer_moves_high_watermark = true;  // KAFKA-13091
   bool diverged_fetches_are_ignored = true;     // KAFKA-13141: their offset is not the follower's log end
   bool known_replica_end_may_fall = true;       // a replica that lost records fetches at a lower offset than before
+
+  bool follower_forgets_log_ends = true;       // those of the other replicas, which it knew as leader
+  bool refused_isr_write_is_read_back = true;  // before KIP-497: the first attempt may have succeeded
 
   // --- leader epochs and truncation ---
   // none, fenced_leader_epoch or unknown_leader_epoch for a request that names a leader epoch (KIP-320): the first is
@@ -189,6 +195,7 @@ struct Rules {
   Partitioner partitioner = Partitioner::by_bytes;
   bool batches_have_delivery_timeout = true;  // KIP-91; false: one that waits fails after request.timeout.ms
   SequenceRecovery sequence_recovery = SequenceRecovery::new_epoch_by_partition;
+  bool ignores_failures_of_older_ids = true;  // KAFKA-8484: they do not change the sequences of the new producer id
   bool new_leader_ends_retry_backoff = true;  // KAFKA-15415
   bool refusals_name_new_leader = true;       // KIP-951: a broker that no longer leads says who does
   bool drain_turns_by_broker = true;          // KAFKA-13834; false: one turn for all brokers

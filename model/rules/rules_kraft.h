@@ -129,7 +129,9 @@ struct KraftRules {
   // The controller obeys unclean.leader.election.enable (KAFKA-12670); false: only an operator's election may be
   // unclean.
   bool unclean_election_is_configurable = true;
-  bool unfencing_elects = true;  // a leader for partitions that have none
+  bool unclean_election_is_last_resort = true;
+  bool only_min_isr_clears_elr = true;  // a change of another setting of the topic does not
+  bool unfencing_elects = true;         // a leader for partitions that have none
   // Until 4.0 a periodic election came one interval after the first write that left something to elect; since then it
   // comes every interval.
   bool periodic_elections_wait_for_need = false;

@@ -230,6 +230,8 @@ struct FactWriter {
   void operator()(const model::LogLost&) const {}
   void operator()(const model::LeaderUnavailable&) const {}
   void operator()(const model::InvariantViolated&) const {}
+  void operator()(const model::GapOpened&) const {}
+  void operator()(const model::InvariantSuspended&) const {}
 };
 
 // The recordings' word for a fact; empty where they have none.

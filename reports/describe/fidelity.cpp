@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "model/config.h"
+#include "reports/describe/gap_row.h"
 #include "reports/text/words.h"
 #include "sim/kernel/plan.h"
 #include "sim/kernel/writeback.h"
@@ -119,98 +120,6 @@ void add_machines(std::vector<TableRow>& rows) {
                   "A crash keeps what was appended, as the page cache of a running machine does."});
   rows.push_back({"clocks", "All nodes share one virtual clock; clock_rate makes a node's timers run faster or slower.",
                   "Clocks never jump; a pause stops a process, never its clock."});
-}
-
-void add_lasting_gaps(std::vector<TableRow>& rows) {
-  rows.push_back({"gap-new-disk",
-                  "KRaft mode: as in Kafka since 3.7, the last member of an ISR is not elected when it returns with a "
-                  "new disk, nor when its replica is then assigned to that disk.",
-                  "The partition has no leader until the next preferred election, or until a broker is unfenced."});
-  rows.push_back(
-      {"gap-elected-off-disk",
-       "KRaft mode: as in Kafka, a broker that names its new disk may be elected and taken out of the ISR at "
-       "once (handleAssignReplicasToDirs).",
-       "It leads from outside the ISR until it registers. If that ends a reassignment, a replica that was just removed "
-       "may be elected, and nobody leads."});
-  rows.push_back({"gap-dead-candidate",
-                  "KRaft mode: as in Kafka before pre-vote (4.0), a broker may learn a quorum epoch from a candidate "
-                  "that then goes down. The leader refuses its fetches, and neither changes its epoch "
-                  "(KafkaRaftClient.maybeHandleCommonResponse).",
-                  "The broker is fenced and gets no metadata until the quorum elects again."});
-  rows.push_back({"gap-leader-not-asked",
-                  "KRaft mode: as in Kafka before KAFKA-19354 (4.2), a broker whose fetch of metadata has timed out "
-                  "asks only its bootstrap servers. By default these are the first voters.",
-                  "While a voter that is not a bootstrap server leads the quorum, that broker gets no metadata."});
-  rows.push_back(
-      {"gap-late-registration",
-       "KRaft mode: as in Kafka, a late registration from a broker's earlier incarnation gives the broker a new broker "
-       "epoch that it does not know. Before KAFKA-16952 (3.9) a late copy of its own registration does so too.",
-       "Its heartbeats and ISR changes are refused, and it stays fenced until it starts again. No replica "
-       "joins an ISR that still has it."});
-  rows.push_back({"gap-unseen-restart",
-                  "ZooKeeper mode: as in Kafka before KIP-380 (2.2), the controller may miss a quick restart of a "
-                  "broker, and the new process obeys control requests for the earlier incarnation.",
-                  "The broker gets no partition state. Or it leads in an old epoch without the records that its disk "
-                  "lost, and its followers truncate them too."});
-  rows.push_back({"gap-eligible-but-dead",
-                  "KRaft mode: as in Kafka, a broker that has lost power stays eligible, or in the ISR, until it "
-                  "registers again. A late heartbeat of its dead process gets it elected.",
-                  "Records that it had not flushed may be lost."});
-  rows.push_back(
-      {"gap-voter-disk",
-       "KRaft mode: as in Kafka without kraft.version 1 (KIP-853), a voter that comes back with a new disk votes as if "
-       "it had its log. A voter that then hears of an epoch in which it was the leader ends its process.",
-       "Committed metadata may be lost. A search for broken invariants leaves the disks of such voters alone."});
-  rows.push_back(
-      {"gap-removed-leader",
-       "KRaft mode: as in Kafka, a leader that has written its own removal from the voters does not become a "
-       "candidate, and votes for nobody who lacks that record (QuorumState.transitionToCandidate).",
-       "If it resigns before a majority has the record, a quorum that needs its vote never has a leader again."});
-  rows.push_back(
-      {"gap-cleared-eligible",
-       "KRaft mode: as in Kafka, a change of min.insync.replicas clears the eligible leader replicas, even if "
-       "the ISR is empty.",
-       "Only an unclean election gives that partition a leader again."});
-  rows.push_back(
-      {"gap-stopping-leader",
-       "KRaft mode: as in Kafka before KAFKA-19522, the last known leader may be elected while it shuts down.",
-       "Its ISR does not grow until its process has ended."});
-  rows.push_back({"gap-revived-replica",
-                  "ZooKeeper mode: as in Kafka, a broker that has deleted a replica obeys a LeaderAndIsr that a cut "
-                  "held back, and leads with an empty log.",
-                  "The records that it acknowledges are lost (reason: reassignment). A consumer that asks it loses its "
-                  "position."});
-}
-
-void add_stale_leader_gaps(std::vector<TableRow>& rows) {
-  rows.push_back(
-      {"gap-raised-min-isr",
-       "KRaft mode: the controller knows of a higher min.insync.replicas before a leader does. It keeps "
-       "replicas eligible while that leader commits without them.",
-       "If one of them leads next, acknowledged records are lost (reason: raised_min_isr). No recording shows it."});
-  rows.push_back({"gap-skipped-epoch",
-                  "As in Kafka, a leader that is deposed and elected again may hear only of the second election. It "
-                  "keeps the log ends of its followers, which may have truncated since (Replica.resetReplicaState).",
-                  "It commits records that such a follower lacks. If that follower leads next, the records are lost "
-                  "(reason: skipped_leader_epoch). Real clusters of Kafka 3.9.1 and 4.4.0 lost records this way "
-                  "(recordings x02b and x04, with x03 as the control), and the class Partition of Kafka 4.3.0 commits "
-                  "the same way. See docs/kafka-bugs.md."});
-}
-
-void add_reassignment_gaps(std::vector<TableRow>& rows) {
-  rows.push_back(
-      {"gap-given-up-leader",
-       "ZooKeeper mode: as in Kafka, a second reassignment may remove a leader that the first reassignment had added. "
-       "If the controller dies then, the next controller keeps that leader and sends it no control request.",
-       "Followers of a later leader epoch are refused until another leader is elected."});
-  rows.push_back({"gap-reassignment-unclean",
-                  "As in Kafka since KIP-497, an unclean election of a new replica does not complete a reassignment "
-                  "(KafkaController, PartitionChangeBuilder.build).",
-                  "The reassignment ends with the next change of the partition."});
-  rows.push_back({"gap-reassignment-replaced",
-                  "KRaft mode: as in Kafka, a second reassignment may remove a replica that the first reassignment is "
-                  "still adding (PartitionReassignmentReplicas).",
-                  "The partition keeps all replicas, and the reassignment never ends by itself."});
 }
 
 void add_data(std::vector<TableRow>& rows) {
@@ -356,86 +265,14 @@ void add_kraft(std::vector<TableRow>& rows) {
                   "Races between threads inside one broker are not explored."});
 }
 
-// What Kafka itself gets wrong, in every version that is modelled unless said: the model does the same, and the
-// invariants tell it from a failure.
-void add_gaps(std::vector<TableRow>& rows) {
-  rows.push_back(
-      {"gap-forgotten-isr-change",
-       "KRaft mode: metadata with the partition epoch that a leader already has makes it forget a change of the ISR "
-       "that it has asked for since. So does a refusal, while a copy is still in flight. If the change is carried out, "
-       "the leader does not wait for the new member until metadata reports the change.",
-       "Partition.makeLeader accepts equal epochs, because answers to AlterPartition run ahead of metadata. If that "
-       "member leads next, acknowledged records may be lost (reason: forgotten_isr_change). No recording shows it."});
-  rows.push_back(
-      {"gap-late-metadata",
-       "ZooKeeper mode: as in Kafka, an UpdateMetadata that a cut kept back on an old connection replaces newer ones, "
-       "because no epoch fences it.",
-       "A live broker that it shows dead is neither followed nor taken into an ISR until the next UpdateMetadata."});
-  rows.push_back({"gap-pending-isr-change",
-                  "As in Kafka, a leader whose ISR change was refused permanently keeps it pending until the next "
-                  "leader epoch (Partition.handleAlterPartitionError).",
-                  "Its ISR neither shrinks nor grows meanwhile; it waits for the larger ISR, which is safe."});
-  rows.push_back(
-      {"gap-unknown-isr-change",
-       "ZooKeeper mode: as in Kafka since KIP-497, a controller that loses its connection while it writes an ISR "
-       "treats the change as failed (KafkaController.tryProcessAlterPartition).",
-       "A reassignment that waited for this change ends only with the next change, or the next controller."});
-  rows.push_back({"gap-admitted-after-loss",
-                  "ZooKeeper mode: as in Kafka, a late AlterPartition admits a broker to the ISR that has lost records "
-                  "and registered again since. KIP-903 fixes that only for KRaft mode.",
-                  "If it leads before it has fetched them again, acknowledged records are lost (reason: power_loss)."});
-  rows.push_back(
-      {"gap-vacancy-missed",
-       "ZooKeeper mode: as in Kafka, no election starts if /controller is deleted while its holder is still taking "
-       "over, because its creation has used up every broker's watch (KafkaController.processControllerChange).",
-       "There is no controller until a broker starts."});
-  rows.push_back({"gap-lost-isr-write",
-                  "ZooKeeper mode: as in Kafka before KIP-497 (2.7), a leader whose session ends while it writes the "
-                  "ISR never learns "
-                  "what it has written, and commits without a member of the stored ISR.",
-                  "If that member leads next, acknowledged records are lost (reason: lost_isr_write)."});
-  rows.push_back(
-      {"gap-second-batch",
-       "As in Kafka since 2.5 (KAFKA-15591), a new leader may refuse a producer's first batch and accept its second.",
-       "The first may come later, out of order, though the producer is idempotent."});
-  rows.push_back(
-      {"gap-reassignment",
-       "ZooKeeper mode: as in Kafka, phase B of a reassignment sends the target replicas to the leader before the "
-       "other replicas leave the ISR (KafkaController.onPartitionReassignment). A controller that is elected between "
-       "these two steps may choose one of those replicas, although the leader no longer waited for it. A leader taken "
-       "away with its replica is not replaced before another broker dies or another controller is elected.",
-       "Acknowledged records may be lost within a few milliseconds (reason: reassignment)."});
-  rows.push_back(
-      {"gap-forgotten-leader",
-       "ZooKeeper mode: as in Kafka, a leader that is paused during the reassignment that removes its replica gets no "
-       "request when it resumes (KafkaController.onBrokerStartup), and still acts as leader.",
-       "A producer with older metadata waits for that leader until its request times out."});
-  rows.push_back(
-      {"gap-high-watermark-rests",
-       "As in Kafka, the high watermark waits for a live replica outside the ISR that has caught up. If that replica "
-       "dies, the leader checks again only on the next write, fetch of new records or ISR change "
-       "(Partition.updateFollowerFetchState). The leader also does not check when min.insync.replicas is lowered.",
-       "After the last write the last records may stay uncommitted, though every member of the ISR has them."});
-  rows.push_back({"gap-power-loss",
-                  "As in Kafka, a member of the ISR that comes back without its records may lead, because only KIP-966 "
-                  "(4.0) remembers that it did not stop cleanly.",
-                  "Acknowledged records may be lost by the power loss of one machine, if no other member can lead."});
-  rows.push_back(
-      {"gap-eligible-replicas",
-       "As in Kafka, brokers may stay eligible leader replicas (KIP-966) after a reassignment to fewer replicas has "
-       "removed their replicas. Kafka's controller fails when it considers such a broker; the model's does not. When a "
-       "change of min.insync.replicas clears the eligible leader replicas, the model forgets them completely. Kafka "
-       "clears them in the partition, but keeps them in its index by broker (BrokersToElrs).",
-       "When the partition returns to such a broker, that broker may be elected with an empty log."});
-}
-
 }  // namespace
 
 Table fidelity_table() {
   Table table{
       "fidelity",
       "The differences between the model and a real cluster. The model runs none of Kafka's code, so it finds only "
-      "bugs in the logic that it models. The entries named gap-* are flaws that the model shares with Kafka.",
+      "bugs in the logic that it models. The entries named gap-* are situations in which Kafka itself, and so the "
+      "model, does not keep some invariants. Kafka's source was read up to release 4.3.1.",
       {}};
   add_network(table.rows);
   add_disturbances(table.rows);
@@ -443,10 +280,7 @@ Table fidelity_table() {
   add_data(table.rows);
   add_cluster(table.rows);
   add_kraft(table.rows);
-  add_gaps(table.rows);
-  add_lasting_gaps(table.rows);
-  add_stale_leader_gaps(table.rows);
-  add_reassignment_gaps(table.rows);
+  for (const model::Gap& gap : model::gaps()) table.rows.push_back(gap_row(gap));
   return table;
 }
 

@@ -69,6 +69,7 @@ class TraceLine {
   void member(std::string_view name, model::VoterChangeRefusal reason) { member(name, model::name_of(reason)); }
   void member(std::string_view name, model::ZkCode code) { member(name, model::name_of(code)); }
   void member(std::string_view name, model::InvariantId id) { member(name, model::row_of(id).name); }
+  void member(std::string_view name, model::GapId gap) { member(name, model::name_of(gap)); }
   void member(std::string_view name, const model::Path& path);
   void member(std::string_view name, const model::SmallVec<model::Path, 2>& paths);
   void member(std::string_view name, const model::ConnectionId& via);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "model/invariants/view.h"
 #include "reports/text/words.h"
 #include "sim/run/alike.h"
 #include "sim/why/slice.h"

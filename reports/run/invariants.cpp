@@ -121,21 +121,28 @@ bool is_known_gap(const sim::Plan& plan, const sim::InvariantResult& result, std
 }
 
 std::string invariants_text(const sim::Plan& plan, const sim::Outcome& outcome) {
-  std::int64_t exposed = 0, broken = 0, known = 0, unexposed = 0;
+  std::int64_t exposed = 0, suspended = 0, broken = 0, known = 0, unexposed = 0;
   for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
     const sim::InvariantResult& result = outcome.invariants[i];
     if (!model::applies_to(model::invariants()[i], plan.config)) continue;
     if (result.broken) {
       ++(result.promised ? broken : known);
+    } else if (result.suspended) {
+      ++suspended;
     } else if (result.exposures > 0) {
       ++exposed;
     } else {
       ++unexposed;
     }
   }
-  std::string text = counted(exposed + broken + known, "invariant") + " exercised, ";
-  text += broken == 0 ? "all held" : fmt::format("{} broken", broken);
-  if (known > 0) text += fmt::format("{} {}", broken == 0 ? " but" : " and", counted(known, "known gap"));
+  std::string text = counted(exposed + suspended + broken + known, "invariant") + " exercised, ";
+  if (broken > 0) {
+    text += fmt::format("{} broken", broken);
+  } else {
+    text += suspended == 0 ? "all held" : fmt::format("{} held", exposed);
+  }
+  if (known > 0) text += fmt::format("{} {}", broken + suspended == 0 ? " but" : " and", counted(known, "known gap"));
+  if (suspended > 0) text += fmt::format(", {} not checked", suspended);
   if (unexposed > 0) text += fmt::format(" ({} not exercised)", unexposed);
   return text;
 }
@@ -144,7 +151,8 @@ std::string unexposed_text(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::vector<std::string> names;
   for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
     const Invariant& row = model::invariants()[i];
-    const bool is_idle = !outcome.invariants[i].broken && outcome.invariants[i].exposures == 0;
+    const bool is_idle =
+        !outcome.invariants[i].broken && !outcome.invariants[i].suspended && outcome.invariants[i].exposures == 0;
     if (is_idle && model::applies_to(row, plan.config)) names.emplace_back(row.name);
   }
   return names.empty() ? "" : "not exercised: " + joined(names, ", ");
@@ -181,6 +189,7 @@ void write_invariants(JsonWriter& json, const sim::Plan& plan, const sim::Outcom
     json.member("name", row.name);
     json.member("kind", row.kind == InvariantKind::safety ? "safety" : "liveness");
     json.member("held", !result.broken);
+    json.member("checked", sim::is_checked(outcome, i));
     json.member("exposures", result.exposures);
     json.member("promised", result.promised);
     if (!result.promised) json.member("closed_by", result.closed_by);

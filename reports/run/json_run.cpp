@@ -2,6 +2,7 @@
 
 #include "model/text.h"
 #include "reports/run/client_summary.h"
+#include "reports/run/gaps.h"
 #include "reports/run/invariants.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/outage_words.h"
@@ -130,6 +131,7 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   json.member("exit", sim::exit_code(outcome.verdict));
   write_expectations(json, plan, outcome);
   write_invariants(json, plan, outcome);
+  write_gaps(json, plan, outcome);
   write_clients(json, plan, outcome);
   write_outages(json, plan, outcome);
   json.key("faults");

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "reports/run/closing.h"
+#include "reports/run/gaps.h"
 #include "reports/run/invariants.h"
 #include "reports/run/settings.h"
 #include "reports/run/verdict.h"
@@ -267,6 +268,7 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
     rest += losses + "\n";
     if (!options.why_lost.empty()) rest += "why: " + options.why_lost + "\n";
   }
+  rest += options.lists_unexposed ? gaps_in_detail(plan, outcome) : gaps_in_brief(outcome);
   if (const std::string unjudged = unjudged_text(plan, outcome); !unjudged.empty()) rest += unjudged + "\n";
   if (const std::string unexposed = unexposed_text(plan, outcome); options.lists_unexposed && !unexposed.empty()) {
     rest += unexposed + "\n";

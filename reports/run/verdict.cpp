@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/rules/gaps.h"
 #include "reports/story/lost_disks.h"
 #include "reports/text/words.h"
 
@@ -54,7 +55,7 @@ std::int64_t lost_to_bugs(const sim::Outcome& outcome) {
   std::int64_t lost = 0;
   for (const sim::RecordedFact& told : outcome.losses) {
     const auto& fact = std::get<model::RecordLost>(told.fact);
-    if (is_kafka_bug(fact.reason)) lost += fact.count;
+    if (model::is_kafka_bug(fact)) lost += fact.count;
   }
   return lost;
 }
@@ -114,15 +115,17 @@ std::vector<std::string> findings_of(const sim::Outcome& outcome) {
 }
 
 std::string losses_text(const sim::Plan& plan, const sim::Outcome& outcome) {
-  std::map<std::tuple<model::LossReason, model::NodeId, std::string>, std::int64_t> lost;
+  std::map<std::tuple<model::LossReason, model::NodeId, std::string, bool>, std::int64_t> lost;
   for (const sim::RecordedFact& told : outcome.losses) {
     const auto& fact = std::get<model::RecordLost>(told.fact);
-    if (has_reason(told)) lost[{fact.reason, fact.producer, loss_text_of(plan, outcome.faults, told)}] += fact.count;
+    if (has_reason(told))
+      lost[{fact.reason, fact.producer, loss_text_of(plan, outcome.faults, told), model::is_kafka_bug(fact)}] +=
+          fact.count;
   }
   std::vector<std::string> to_bugs, by_design;
   for (const auto& [key, count] : lost) {
-    const auto& [reason, producer, why] = key;
-    std::vector<std::string>& group = is_kafka_bug(reason) ? to_bugs : by_design;
+    const auto& [reason, producer, why, is_bug] = key;
+    std::vector<std::string>& group = is_bug ? to_bugs : by_design;
     group.push_back(fmt::format("{} of {}: {}", counted(count, "record"), plan.config.name_of(producer), why));
   }
   std::vector<std::string> parts;

@@ -212,6 +212,8 @@ class Narrator {
   void operator()(const model::PositionReset&);
   void operator()(const model::ConsumerFailed&);
   // Followed from the lines about what caused them.
+  void operator()(const model::GapOpened&) {}
+  void operator()(const model::InvariantSuspended&) {}
   void operator()(const model::ConsumerStarted&) {}
   void operator()(const model::ReadReplicaPreferred&) {}
   void operator()(const model::LatestOffsetAnswered&) {}

@@ -5,6 +5,7 @@
 #include <array>
 #include <cctype>
 
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 #include "reports/story/lost_disks.h"
 #include "reports/story/narrator.h"
@@ -38,6 +39,8 @@ std::string loss_sentence(model::LossReason reason) {
       return "By a Kafka bug, the old leader used an old min.insync.replicas.";
     case model::LossReason::skipped_leader_epoch:
       return "By a Kafka bug, the old leader trusted outdated follower offsets.";
+    case model::LossReason::reused_sequence:
+      return "By a Kafka bug, the producer reused a sequence number.";
   }
   return "";
 }
@@ -365,7 +368,7 @@ void Narrator::operator()(const model::NotEnoughReplicas& f) {
 // --- losses --------------------------------------------------------------------------------------
 
 void Narrator::operator()(const model::RecordLost& f) {
-  const std::string cause = is_kafka_bug(f.reason) ? ": lost to a Kafka bug, " : ": by design, ";
+  const std::string cause = model::is_kafka_bug(f) ? ": lost to a Kafka bug, " : ": by design, ";
   const std::string why = f.reason == model::LossReason::none ? "" : cause + loss_text_of(plan_, faults_, *now_);
   PartitionStory& known = partitions_[model::index(f.partition)];
   const bool is_cut = known.cutter != model::kNoNode && known.cut_at == now_->at;

@@ -180,6 +180,11 @@ void Narrator::operator()(const model::StartFailed&) {
       Ink::red);
 }
 void Narrator::operator()(const model::Stopped&) {
+  if (config_.is_broker(now_->node) && !config_.broker(now_->node).controlled_shutdown_enable) {
+    say(teller(), "stopped without a controlled shutdown",
+        {"<who> [has|have] stopped", "*<who> [exits|exit]* without a controlled shutdown."});
+    return;
+  }
   say(teller(), "stopped after a controlled shutdown",
       {"<who> [has|have] stopped", "*<who> [exits|exit]* at the end of [its|their] controlled shutdown."});
 }

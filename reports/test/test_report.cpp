@@ -78,6 +78,7 @@ void fold_invariant(Check& check, const sim::Plan& plan, std::size_t i, const si
   const std::uint64_t seed = outcome.seed;
   if (!result.broken) {
     const Standing unexposed = has_to_be_exposed(plan, i) ? Standing::idle : Standing::skipped;
+    check.is_suspended |= result.suspended;
     if (result.exposures > 0) return fold(check, Standing::held, seed, "");
     return fold(check, unexposed, seed, need_of(model::invariants()[i], plan, outcome));
   }
@@ -165,6 +166,7 @@ void write_invariant(JsonWriter& json, const Check& check) {
   json.member("held", check.standing != Standing::failed);
   const bool is_exposed = check.standing == Standing::held || check.standing == Standing::failed;
   json.member("exposed", is_exposed);
+  json.member("suspended", check.is_suspended);
   json.member("found", is_exposed ? check.found : "");
   json.member("seed", check.seed);
   json.end_object();
@@ -325,6 +327,8 @@ std::string figures_of(const TestedScenario& scenario) {
                                          counted(static_cast<std::int64_t>(all), "expectation")));
   const std::size_t exposed = count(scenario, Check::Kind::invariant, true);
   parts.push_back(counted(static_cast<std::int64_t>(exposed), "invariant") + " exercised");
+  if (const auto suspended = std::ranges::count(scenario.checks, true, &Check::is_suspended); suspended > 0)
+    parts.back() += fmt::format(", {} not checked", suspended);
   if (scenario.most_to_bugs > 0) parts.push_back(bug_loss_text(scenario.most_to_bugs, scenario.most_to_bugs));
   if (scenario.most_by_design > 0) {
     parts.push_back(counted(scenario.most_by_design, "acknowledged record") + " lost by design");

@@ -31,6 +31,7 @@ struct Check {
   std::uint64_t seed = 0;                 // ...the first seed that came to it...
   std::string found;                      // ...and what was there: a sentence without its first capital; may be empty.
                                           // Of an invariant that was not put to the test: what is needed for that
+  bool is_suspended = false;              // a gap has suspended the invariant with some seed
 };
 
 struct TestedScenario {
@@ -89,7 +90,7 @@ std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colo
 // {"version": 1, "scenarios": [{"name", "file", "title", "verdict", "exit", "seeds": [first, last], "seed", "events",
 //  "expectations": [{"text", "line", "column", "met", "decided", "found", "seed"}],
 //  "faults": [{"text", "line", "column", "effect", "found", "seed"}],
-//  "invariants": [{"name", "kind", "held", "exposed", "found", "seed"}],
+//  "invariants": [{"name", "kind", "held", "exposed", "suspended", "found", "seed"}],
 //  "lost": {"records", "seed"}, "losses_are_expected", "problems": [{"severity", "line", "column", "code", "message",
 //  "hint"}], "repeat"}], "passed", "failed"}; "lost" are acknowledged records that no invariant covers, of the seed
 //  that lost most.

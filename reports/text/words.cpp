@@ -95,26 +95,10 @@ std::string loss_text(model::LossReason reason) {
       return "the leader had not heard yet that min.insync.replicas was raised";
     case model::LossReason::skipped_leader_epoch:
       return "the leader skipped an epoch and trusted stale follower offsets";
+    case model::LossReason::reused_sequence:
+      return "the producer reused a sequence number, so the leader took new records for a duplicate";
   }
   return "";
-}
-
-bool is_kafka_bug(model::LossReason reason) {
-  switch (reason) {
-    case model::LossReason::none:  // breaks an invariant
-    case model::LossReason::acks:
-    case model::LossReason::unclean_election:
-    case model::LossReason::power_loss:  // Kafka relies on replication instead of flushing
-      return false;
-    // Each of these loses acks=all records although a replica still has them and no election was unclean.
-    case model::LossReason::lost_isr_write:
-    case model::LossReason::reassignment:
-    case model::LossReason::forgotten_isr_change:
-    case model::LossReason::raised_min_isr:
-    case model::LossReason::skipped_leader_epoch:
-      return true;
-  }
-  return false;
 }
 
 }  // namespace reports

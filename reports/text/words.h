@@ -31,7 +31,5 @@ std::vector<model::NodeId> nodes_of(const model::ClusterConfig& config);
 
 // Why records may be missing: "acks=1, only the old leader ever had to have them".
 std::string loss_text(model::LossReason reason);
-// Whether a loss for this reason breaks a promise of Kafka. Losses for the other reasons are by design.
-bool is_kafka_bug(model::LossReason reason);
 
 }  // namespace reports

@@ -7,6 +7,7 @@
 
 #include "model/facts/facts.h"
 #include "model/invariants/invariant.h"
+#include "model/rules/gaps.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/lookalikes.h"
 #include "scenarios/json/suggest.h"
@@ -38,6 +39,8 @@ FieldKind kind_of() {
     return FieldKind::error;
   } else if constexpr (std::is_same_v<T, model::InvariantId>) {
     return FieldKind::invariant;
+  } else if constexpr (std::is_same_v<T, model::GapId>) {
+    return FieldKind::gap;
   } else if constexpr (std::is_same_v<T, model::Duration>) {
     return FieldKind::duration;
   } else if constexpr (std::is_same_v<T, model::Path> || IsPaths<T>::value || std::is_same_v<T, model::LossReason> ||
@@ -94,6 +97,8 @@ std::string expected_of(FieldKind kind) {
       return "an error such as \"fenced_leader_epoch\"";
     case FieldKind::invariant:
       return "an invariant such as \"leader-in-isr\"";
+    case FieldKind::gap:
+      return R"(a gap such as "gap-skipped-epoch")";
     case FieldKind::text:
       return "a string";
   }
@@ -143,10 +148,21 @@ bool fits(FieldKind kind, const Value& value) {
     case FieldKind::duration:
     case FieldKind::error:
     case FieldKind::invariant:
+    case FieldKind::gap:
     case FieldKind::text:
       return value.is_string();
   }
   return false;
+}
+
+std::optional<std::string> read_gap(const Value& value, Problems& problems) {
+  if (value.text == "none" || model::find_gap(value.text) != nullptr) return value.text;
+  std::vector<std::string_view> words;
+  for (const model::Gap& gap : model::gaps()) words.push_back(gap.name);
+  const std::string hint = did_you_mean(value.text, words);
+  problems.error("unknown-gap", value, describe(value) + " is not a gap",
+                 hint.empty() ? "`fencepost describe fidelity` lists them" : hint);
+  return std::nullopt;
 }
 
 std::optional<std::string> read_field(const FactField& field, const Value& value, const Names& names,
@@ -191,6 +207,8 @@ std::optional<std::string> read_field(const FactField& field, const Value& value
     case FieldKind::invariant:
       if (!read_invariant(value, problems)) return std::nullopt;
       return value.text;
+    case FieldKind::gap:
+      return read_gap(value, problems);
     case FieldKind::integer:
     case FieldKind::text:
       break;

@@ -24,6 +24,7 @@ enum class FieldKind : std::uint8_t {
   duration,
   error,
   invariant,
+  gap,
   text
 };
 struct FactField {

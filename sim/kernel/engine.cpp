@@ -215,7 +215,7 @@ void Engine::take_step(model::NodeId node, const model::Input& input) {
 
 [[gnu::noinline, gnu::flatten]] void Engine::carry_out(model::NodeId node) {
   if (committed) note_committed(node);
-  if (!effects.facts.empty()) tell_facts(node);
+  if (!effects.facts.empty() || !effects.gaps.empty()) tell_facts(node);
   if (!effects.closes.empty() || !effects.connects.empty()) open_and_close(node);
   for (const model::TimerKey key : effects.disarms) timers.disarm(node, key);
   for (const model::Arm& wanted : effects.arms) arm(node, wanted);
@@ -253,6 +253,9 @@ void Engine::tell(model::NodeId node, const model::Fact& fact) {
 }
 
 void Engine::tell_facts(model::NodeId node) {
+  for (const model::GapOpened& gap : effects.gaps) {
+    if (observer != nullptr) observer->on_gap(now(), node, gap);
+  }
   for (const model::Fact& fact : effects.facts) tell(node, fact);
   if (observer != nullptr) observer->on_step_over(now());
   const auto is_awaited = [&](const model::Fact& fact) { return model::contains(state_facts, fact.index()); };

@@ -89,7 +89,9 @@ class Observer {
   virtual void on_start(Time, model::NodeId) {}
   // Told after the step, when the nodes are as it left them.
   virtual void on_fact(Time, model::NodeId, const model::Fact&) {}
-  // Every fact of a step has been told; only after steps that told some.
+  // A node has taken one of Kafka's flawed decisions. Told before the facts of its step.
+  virtual void on_gap(Time, model::NodeId, const model::GapOpened&) {}
+  // Every fact of a step has been told; only after steps that told facts or gaps.
   virtual void on_step_over(Time) {}
   virtual void on_fault(const AppliedFault&) {}
   virtual bool wants_events() const { return false; }

@@ -27,6 +27,8 @@ model::Duration Quiet::lasts(Time now, const World& world) {
 
 void tell(model::Judge& judge, const Plan& plan, const AppliedFault& applied) {
   const Fault& fault = plan.faults[applied.row];
+  judge.on_time(model::Instant{applied.at.us});
+  judge.look_at_gaps();
   if (fault.kind == FaultKind::elect && fault.unclean) judge.on_unclean_request(fault.partition);
   if (fault.kind != FaultKind::clock_rate) return;
   for (const model::NodeId node : applied.who) {

@@ -124,6 +124,11 @@ void Recorder::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   take(at, node, fact);
 }
 
+void Recorder::on_gap(Time at, model::NodeId node, const model::GapOpened& gap) {
+  judge_->on_time(quiet_.at(at, *world_));
+  judge_->on_gap(node, gap);
+}
+
 void Recorder::on_step_over(Time at) {
   judge_->on_step_over();
   if (judge_->has_news()) take_news(at);
@@ -168,6 +173,7 @@ void Recorder::conclude() {
     }
   }
   name_aftermaths(outcome_.invariants);
+  outcome_.gaps = judge_->history().gaps.all;
 }
 
 void Recorder::note_sent(model::NodeId producer) {
@@ -209,9 +215,18 @@ void Recorder::keep(Time at, model::NodeId node, const model::Fact& fact) {
   }
 }
 
+void Recorder::take_gap_news(Time at) {
+  for (const auto& news : judge_->take_gap_news()) {
+    if (const auto* suspended = std::get_if<model::InvariantSuspended>(&news))
+      outcome_.invariants[static_cast<std::size_t>(suspended->invariant)].suspended = true;
+    std::visit([&](const auto& fact) { take(at, fact.broker, fact); }, news);
+  }
+}
+
 // The findings of the judge become facts, told by the node that they are about.
 void Recorder::take_news(Time at) {
   constexpr std::size_t kEventsShown = 8;
+  take_gap_news(at);
   for (const model::RecordLost& lost : judge_->take_lost()) {
     model::NodeId leader = world_->partition_state(lost.partition)->leader;
     if (at_end_ && lost.reason == model::LossReason::power_loss) {
@@ -221,6 +236,7 @@ void Recorder::take_news(Time at) {
     outcome_.losses.push_back({at, leader, lost});
     take(at, leader, lost);
   }
+  take_gap_news(at);
   for (const model::Misplaced& found : judge_->take_misplaced()) {
     const model::Fact fact = std::visit([](const auto& held) { return model::Fact(held); }, found.fact);
     outcome_.misplaced.push_back({at, found.leader, fact});

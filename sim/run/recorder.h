@@ -30,6 +30,7 @@ class Recorder final : public Observer {
 
   void on_start(Time at, model::NodeId node) override;
   void on_fact(Time at, model::NodeId node, const model::Fact& fact) override;
+  void on_gap(Time at, model::NodeId node, const model::GapOpened& gap) override;
   void on_step_over(Time at) override;
   void on_fault(const AppliedFault& applied) override;
   bool wants_events() const override { return options_.observer != nullptr && options_.observer->wants_events(); }
@@ -41,6 +42,7 @@ class Recorder final : public Observer {
   void take(Time at, model::NodeId node, const model::Fact& fact);
   void keep(Time at, model::NodeId node, const model::Fact& fact);
   void take_news(Time at);
+  void take_gap_news(Time at);
   void note_sent(model::NodeId producer);
   void sum_up();
 

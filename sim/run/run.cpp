@@ -40,6 +40,12 @@ bool expects_loss(const Plan& plan, const RecordedFact& loss) {
 
 }  // namespace
 
+bool is_checked(const Outcome& outcome, std::size_t invariant) {
+  const InvariantResult& result = outcome.invariants[invariant];
+  const bool was_due = model::invariants()[invariant].kind == model::InvariantKind::safety || result.exposures > 0;
+  return result.broken || (was_due && !result.suspended);
+}
+
 bool is_expected(const Plan& plan, std::size_t invariant) {
   return std::any_of(plan.expectations.begin(), plan.expectations.end(), [&](const Expectation& row) {
     return row.form == Expectation::Form::violates && static_cast<std::size_t>(row.invariant) == invariant;

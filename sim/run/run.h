@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "model/invariants/invariant.h"
+#include "model/invariants/open_gap.h"
 #include "sim/kernel/observer.h"
 #include "sim/kernel/plan.h"
 #include "sim/kernel/trace_ring.h"
@@ -36,6 +37,7 @@ struct InvariantResult {  // by model::InvariantId
   std::int64_t exposures = 0;
   bool promised = true;        // false: a known gap of this version of Kafka...
   std::string_view closed_by;  // ...and the change that closed it: "KAFKA-15583"
+  bool suspended = false;      // it did not hold at some time, and a gap explains that
   bool broken = false;
   Time at;                  // of the first breach...
   std::uint64_t event = 0;  // ...which this event's step was; 0: found at the end
@@ -56,6 +58,7 @@ struct Outcome {
   std::vector<RecordedFault> faults;
   std::vector<ExpectationResult> expectations;  // by Plan::expectations
   std::vector<InvariantResult> invariants;
+  std::vector<model::OpenGap> gaps;     // in the order of their opening
   std::vector<RecordedFact> losses;     // record_lost facts, by design or not
   std::vector<RecordedFact> misplaced;  // record_duplicated and record_reordered facts
   // Each loss is one that an expectation {"fact": "record_lost", ...} names.
@@ -88,6 +91,9 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
 // Many seeds of one plan, on `jobs` threads; results in the order of the seeds.
 std::vector<Outcome> run_seeds(const Plan& plan, std::uint64_t first, std::uint64_t last, int jobs,
                                const RunOptions& options);
+
+// False if a gap has suspended the invariant, or if the run gave no chance to check a liveness invariant.
+bool is_checked(const Outcome& outcome, std::size_t invariant);
 
 // Whether the plan expects a violation of this row of the invariants.
 bool is_expected(const Plan& plan, std::size_t invariant);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/invariants/invariant.h"
+#include "model/invariants/view.h"
 
 namespace sim {
 

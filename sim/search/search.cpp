@@ -64,6 +64,12 @@ void count_run(Block& block, const Future& future) {
   block.events += future.outcome.events;
   block.events_shared += future.events_shared;
   block.simulated = block.simulated + future.outcome.simulated;
+  std::map<model::GapId, bool> has_suspended;
+  for (const model::OpenGap& gap : future.outcome.gaps) has_suspended[gap.what.gap] |= gap.suspended != 0;
+  for (const auto& [gap, suspended] : has_suspended) {
+    ++block.gaps[gap].opened;
+    if (suspended) ++block.gaps[gap].suspended;
+  }
 }
 
 void add_hit(Block& block, Hit hit) {

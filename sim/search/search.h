@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <vector>
 
 #include "sim/search/futures.h"
@@ -34,13 +35,19 @@ struct Hit {
   std::int64_t times = 1;   // runs of the block with this cause
 };
 
+struct GapRuns {
+  std::uint64_t opened = 0;     // runs in which the gap opened
+  std::uint64_t suspended = 0;  // runs in which it suspended an invariant
+};
+
 struct Block {
   std::uint64_t runs = 0, events = 0;
   std::uint64_t events_shared = 0;  // those that were not run again (futures.h)
   std::uint64_t unrelated = 0;      // runs that reach the goal without the planted defects too, and are no hits
   model::Duration simulated;
   std::int64_t nearest = 0;  // from 0 to 100
-  std::vector<Hit> hits;     // for each cause the first of those with the fewest faults
+  std::map<model::GapId, GapRuns> gaps;
+  std::vector<Hit> hits;  // for each cause the first of those with the fewest faults
 };
 
 // Gets the blocks of a shard in their order, one at a time. Returns false to stop the search.

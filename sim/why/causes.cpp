@@ -36,11 +36,20 @@ class Gatherer final : public Observer {
 };
 
 // Facts that the judge finds at the end of the run belong to no step.
-void part_from_last_event(CausalRun& run) {
-  for (std::size_t i = run.told_by.size(); i-- > 0;) {
-    const auto* broken = std::get_if<model::InvariantViolated>(&run.outcome.facts[i].fact);
-    if (broken == nullptr || run.outcome.invariants[static_cast<std::size_t>(broken->invariant)].event != 0) return;
-    if (run.told_by[i].is_event()) run.events[run.told_by[i].event() - 1].facts_end = i;
+void part_from_last_event(const Plan& plan, CausalRun& run) {
+  bool is_last = true;  // no later fact stays with its event
+  for (std::size_t i = run.told_by.size(); i-- > 0 && run.outcome.facts[i].at == plan.until;) {
+    const model::Fact& fact = run.outcome.facts[i].fact;
+    if (std::holds_alternative<model::RecordLost>(fact)) {
+      is_last = false;
+      continue;
+    }
+    const auto* broken = std::get_if<model::InvariantViolated>(&fact);
+    const bool is_of_end = broken != nullptr
+                               ? run.outcome.invariants[static_cast<std::size_t>(broken->invariant)].event == 0
+                               : model::contains(model::kGapFacts, fact.index());
+    if (!is_of_end) return;
+    if (is_last && run.told_by[i].is_event()) run.events[run.told_by[i].event() - 1].facts_end = i;
     run.told_by[i] = {};
   }
 }
@@ -72,7 +81,7 @@ CausalRun run_with_causes(const Plan& plan) {
   options.keep_facts = options.keep_record_facts = true;
   options.observer = &gatherer;
   run.outcome = sim::run(plan, options);
-  part_from_last_event(run);
+  part_from_last_event(plan, run);
   trace_destroyed(plan, run);
   return run;
 }

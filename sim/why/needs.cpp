@@ -29,14 +29,14 @@ bool is_of_cluster(const model::Fact& fact) {
       facts_of<ZkSessionOpened, ZkSessionClosed, BrokerRegistered, BrokerUnregistered, ControllerElected,
                ControllerVacated, ControllerEpochChanged, TopicCreated, PartitionStateChanged, TopicConfigChanged,
                AssignmentChanged, LeaderChange, BrokerChanged, ElrChanged, VotersChanged>() |
-      kFindings;
+      kFindings | kGapFacts;
   return contains(kOfCluster, fact.index());
 }
 
 bool says_about_what(std::string_view field) {
   static constexpr auto kFields = std::to_array<std::string_view>(
       {"partition", "topic", "producer", "consumer", "broker", "owner", "leader", "candidate", "sender", "error",
-       "invariant", "reason", "expired", "fenced", "role", "acks"});
+       "invariant", "gap", "reason", "expired", "fenced", "role", "acks"});
   return std::find(kFields.begin(), kFields.end(), field) != kFields.end();
 }
 

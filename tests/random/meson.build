@@ -14,7 +14,13 @@ test(
   timeout: 600,
   suite: 'unit',
 )
-test('known gaps break no invariant', fencepost, args: ['test', 'tests/random/gaps'], workdir: source_root, suite: 'library')
+test(
+  'known gaps break no invariant, and hide no defect',
+  fencepost,
+  args: ['test', 'tests/random/gaps', 'tests/random/nearby', 'tests/random/defects'],
+  workdir: source_root,
+  suite: 'library',
+)
 test(
   'known behaviour of Kafka',
   fencepost,

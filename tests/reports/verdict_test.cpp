@@ -1,4 +1,6 @@
 #include "reports/run/verdict.h"
+#include "model/rules/gaps.h"
+#include "reports/run/gaps.h"
 
 #include <doctest/doctest.h>
 
@@ -105,12 +107,29 @@ TEST_CASE("how many seeds lost acknowledged records, and which of them most") {
         "2 seeds: 2 passed; 1 lost acknowledged records by design, at most 200 (seed 7)\n");
 }
 
-TEST_CASE("only acks, an unclean election and a power loss lose records by design") {
-  using enum model::LossReason;
-  for (const auto reason : {none, acks, unclean_election, power_loss}) CHECK_FALSE(reports::is_kafka_bug(reason));
-  for (const auto reason : {lost_isr_write, reassignment, forgotten_isr_change, raised_min_isr, skipped_leader_epoch}) {
-    CHECK(reports::is_kafka_bug(reason));
-  }
+TEST_CASE("the gap, not the reason, says whether a loss is by design") {
+  model::RecordLost lost;
+  CHECK_FALSE(model::is_kafka_bug(lost));
+  lost.reason = model::LossReason::power_loss;
+  lost.gap = model::GapId::power_loss;
+  CHECK_FALSE(model::is_kafka_bug(lost));
+  lost.gap = model::GapId::admitted_after_loss;
+  CHECK(model::is_kafka_bug(lost));
+}
+
+TEST_CASE("an invariant that a gap has suspended is not checked, and is never counted as held") {
+  const sim::Plan plan = skipped_epoch();
+  const sim::Outcome outcome = told(plan);
+  const auto row = static_cast<std::size_t>(model::id_of(*model::find_invariant("acked-record-not-lost")));
+  CHECK_FALSE(outcome.invariants[row].broken);
+  CHECK_FALSE(sim::is_checked(outcome, row));
+  CHECK(sim::is_checked(outcome, static_cast<std::size_t>(model::id_of(*model::find_invariant("clean-election")))));
+  const std::string text = text_of(plan);
+  CHECK_FALSE(has(text, "all held"));
+  CHECK(has(text, " invariants, suspended by gap-skipped-epoch (-v names them)\n"));
+  const std::string detail = reports::gaps_in_detail(plan, outcome);
+  CHECK(has(detail, "gap-skipped-epoch (a Kafka bug) was open for t-0 "));
+  CHECK(has(detail, "acked-record-not-lost"));
 }
 
 TEST_CASE("a loss to a Kafka bug is never called by design") {
@@ -140,6 +159,7 @@ TEST_CASE("a larger loss by design does not hide a loss to a Kafka bug") {
   to_bug.losses.resize(1);
   auto& lost = std::get<model::RecordLost>(to_bug.losses.front().fact);
   lost.reason = model::LossReason::skipped_leader_epoch;
+  lost.gap = model::GapId::skipped_epoch;
   lost.count = 2;
   both.losses.push_back(to_bug.losses.front());
 

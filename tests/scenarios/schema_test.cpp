@@ -7,6 +7,7 @@
 #include <string>
 
 #include "model/invariants/invariant.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/fact_patterns.h"
@@ -53,6 +54,8 @@ Json schema_of(FieldKind kind) {
       return reference("generated/error_name");
     case FieldKind::invariant:
       return reference("generated/invariant_name");
+    case FieldKind::gap:
+      return reference("generated/gap_name");
     case FieldKind::partition:
     case FieldKind::topic:
     case FieldKind::text:
@@ -143,11 +146,14 @@ Json generated() {
   }
   properties.set("auto.create.topics.enable", {{"enum", {true, false, "true", "false"}}});
   for (const model::Profile& profile : model::profiles()) versions.emplace_back(profile.version);
+  Json::Items gaps{"none"};
+  for (const model::Gap& gap : model::gaps()) gaps.emplace_back(gap.name);
   // Editors offer the minor releases; patch releases and numbers of Confluent Platform are read as well.
   const Json number = {{"type", "string"}, {"pattern", "^[0-9]+(\\.[0-9]+)+$"}};
   return {{"version", {{"anyOf", {Json{{"enum", versions}}, number}}}},
           {"fact_name", {{"type", "string"}, {"oneOf", facts}}},
           {"invariant_name", {{"type", "string"}, {"oneOf", invariants}}},
+          {"gap_name", {{"enum", gaps}}},
           {"error_name", {{"enum", errors}}},
           {"broker_config", brokers},
           {"topic_config", config_of(KeyOwner::topic, topic_settings(), unmodelled_topic_keys(), model::TopicConfig{})},

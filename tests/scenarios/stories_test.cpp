@@ -133,8 +133,10 @@ TEST_CASE("without a leader, only the records that no replica holds are lost, an
   CHECK(lost.first_value + lost.count == 20);
   CHECK(run.outcome.losses.front().node == model::NodeId{2});
   CHECK(run.outcome.producers.front().lost == lost.count);
-  REQUIRE(run.told_by.back().is_fault());
-  CHECK(run.fault(run.told_by.back().fault()).applied.at.us == 20'000'000);
+  std::size_t loss = 0;
+  while (!std::holds_alternative<model::RecordLost>(run.outcome.facts.at(loss).fact)) ++loss;
+  REQUIRE(run.told_by[loss].is_fault());
+  CHECK(run.fault(run.told_by[loss].fault()).applied.at.us == 20'000'000);
 }
 
 TEST_CASE("every story passes when the cluster starts degraded or has ephemeral storage") {

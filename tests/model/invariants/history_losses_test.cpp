@@ -1,7 +1,7 @@
 // Why acknowledged records may be missing, as a global observer tells it.
 #include <doctest/doctest.h>
 
-#include "model/invariants/excuses.h"
+#include "model/invariants/machine_losses.h"
 #include "tests/support/model/invariants/told_by_hand.h"
 
 namespace history_losses_test {
@@ -48,7 +48,7 @@ TEST_CASE("an unclean election that the topic allows takes committed records awa
   told.move_high_watermark(kB1, 10);
   told.acknowledge(kAll, 0, 10);
   told.store(kB3, 1, {kB3});
-  CHECK(told.past().loss == LossReason::unclean_election);
+  CHECK(told.is_open(GapId::unclean_election));
   CHECK(told.past().committed.end() == 10);  // until its leader acts
   told.lead(kB3, 1);
   const RecordLost lost = only(told);
@@ -57,8 +57,7 @@ TEST_CASE("an unclean election that the topic allows takes committed records awa
   CHECK(lost.count == 6);
   CHECK(told.past().committed.end() == 4);
   CHECK(told.past().committed_values.front() == 4);
-  CHECK(told.past().loss == LossReason::none);
-  CHECK(told.past().loss_epoch == 1);
+  CHECK(lost.gap == GapId::unclean_election);
 }
 
 TEST_CASE("what a leader acknowledges after an unclean election has deposed it is lost by the same design") {
@@ -74,42 +73,44 @@ TEST_CASE("what a leader acknowledges after an unclean election has deposed it i
   }
 }
 
-TEST_CASE(
-    "a leader that was told of a reassignment's target alone waits for nobody else, and they may still be elected") {
-  for (const bool told_early : {true, false}) {
+TEST_CASE("a leader may commit without the replicas of a reassignment only if the target was in the ISR") {
+  for (const bool is_complete : {true, false}) {
     ToldByHand told;
     told.commit_ten();
-    told.broker(kB1).memory.partitions.front().replicas = told_early ? Replicas{kB1, kB3} : Replicas{kB1, kB2, kB3};
-    told.elect(kB1, 1, {kB1, kB2, kB3});
+    if (!is_complete) told.store(kB1, 0, {kB1, kB2});
+    told.tell(kZooKeeper, AssignmentChanged{50, kT0, {kB1, kB3, kB2}, {}, {kB2}});
+    told.broker(kB1).memory.partitions.front().replicas = {kB1, kB3};
+    told.elect(kB1, 1, told.past().stored.isr);
     told.append_to({kB1, kB3}, 1, kAll, 10, 5);
     told.move_high_watermark(kB1, 15);
     told.acknowledge(kAll, 10, 5);
-    told.elect(kB2, 2, {kB2, kB3});
-    CHECK(only(told).reason == (told_early ? LossReason::reassignment : LossReason::none));
+    told.elect(kB2, 2, {kB2});
+    CHECK(only(told).reason == (is_complete ? LossReason::reassignment : LossReason::none));
     CHECK(only(told).first_value == 10);
   }
 }
 
-TEST_CASE("a replica that a reassignment deleted and the next one brings back begins with nothing") {
-  ToldByHand told;
-  told.commit_ten();
-  told.store(kB1, 0, {kB2});
-  truncate(told.log(kB2), 0);
-  told.tell(kB2, ReplicaDeleted{kT0, 0, 10});
-  told.elect(kB2, 1, {kB2});
-  CHECK(only(told).reason == LossReason::reassignment);
-  CHECK(only(told).count == 10);
+TEST_CASE("the election of a deleted replica is a loss to a bug only if a second reassignment gave the replica up") {
+  for (const bool was_given_up : {true, false}) {
+    ToldByHand told;
+    told.commit_ten();
+    told.store(kB1, 0, {kB2});
+    if (was_given_up) told.report(kB1, GapId::given_up_replica);
+    truncate(told.log(kB2), 0);
+    told.tell(kB2, ReplicaDeleted{kT0, 0, 10});
+    told.elect(kB2, 1, {kB2});
+    CHECK(only(told).reason == (was_given_up ? LossReason::reassignment : LossReason::none));
+    CHECK(only(told).count == 10);
+  }
 }
 
-TEST_CASE("between an unclean election and its leader's first act nothing is committed") {
+TEST_CASE("between an unclean election and its leader's first act the deposed leader commits nothing") {
   ToldByHand told(true);
   told.elect(kB1, 0, {kB1});
   told.append_to({kB1}, 0, kAll, 0, 10);
   told.move_high_watermark(kB1, 5);
-  told.append_to({kB2}, 1, kAll, 20, 8);
   told.store(kB2, 1, {kB2});
-  told.take_role(kB2, 1);
-  told.move_high_watermark(kB2, 8);
+  told.move_high_watermark(kB1, 8);
   CHECK(told.past().committed.end() == 5);
 }
 
@@ -126,6 +127,7 @@ TEST_CASE("an operator who asks for an unclean election excuses the next one, an
   told.elect(kB2, 1, {kB2});
   CHECK(only(told).reason == LossReason::unclean_election);
   told.lost.clear();
+  told.history.gaps.all.front().until = Instant{0};  // the partition has become healthy
   told.elect(kB3, 2, {kB3});
   const RecordLost lost = only(told);
   CHECK(lost.reason == LossReason::none);
@@ -140,7 +142,7 @@ TEST_CASE("an election from outside the ISR that nobody allowed excuses nothing"
   told.acknowledge(kAll, 0, 10);
   told.elect(kB2, 1, {kB2});
   CHECK(only(told).reason == LossReason::none);
-  CHECK(told.past().loss_epoch == kNoEpoch);
+  CHECK(told.history.gaps.all.empty());
 }
 
 TEST_CASE("the last copy lost with its machine is lost by design") {
@@ -203,60 +205,54 @@ TEST_CASE("it does when that member is not registered, or when the controller ca
   CHECK(only(leaving).reason == LossReason::power_loss);
 }
 
-TEST_CASE("before KIP-497 a leader that never learnt what it had written commits without a member of the ISR") {
-  const auto lose_answer = [](ToldByHand& told) {
+TEST_CASE("a leader that commits without a member of the ISR loses records to a bug only if it reported the gap") {
+  for (const bool has_expired : {true, false}) {
+    ToldByHand told;
     told.commit_ten();
     told.store(kB1, 0, {kB1});
     told.propose(kB1, {kB1}, {kB1, kB2});
     told.store(kB1, 0, {kB1, kB2});
-    told.refuse(kB1, ErrorCode::invalid_update_version);
+    if (has_expired) told.report(kB1, GapId::lost_isr_write);
     told.append_to({kB1}, 0, kAll, 10, 5);
     told.move_high_watermark(kB1, 15);
     told.acknowledge(kAll, 10, 5);
-  };
-  ToldByHand old;
-  old.rules = find_profile("2.6")->rules;
-  lose_answer(old);
-  CHECK(old.replica(kB1).unaware_of == Replicas{kB2});
-  old.elect(kB2, 1, {kB2});
-  CHECK(only(old).reason == LossReason::lost_isr_write);
-  CHECK(only(old).first_value == 10);
+    told.elect(kB2, 1, {kB2});
+    CHECK(only(told).reason == (has_expired ? LossReason::lost_isr_write : LossReason::none));
+    CHECK(only(told).first_value == 10);
+  }
+}
 
-  ToldByHand refused;
-  refused.rules = find_profile("2.6")->rules;
-  refused.commit_ten();
-  refused.propose(kB1, {kB1}, {kB1, kB2});
-  refused.refuse(kB1, ErrorCode::invalid_update_version);
-  CHECK(refused.replica(kB1).unaware_of.empty());
+TEST_CASE("the gap of the last election explains a loss better than an older gap") {
+  ToldByHand told(true);
+  told.commit_ten();
+  told.store(kB1, 0, {kB1});
+  told.report(kB1, GapId::given_up_replica);
+  truncate(told.log(kB2), 4);
+  told.tell(kB2, Truncated{kT0, 10, 4, 0});
+  told.elect(kB2, 1, {kB2});
+  CHECK(only(told).gap == GapId::unclean_election);
+}
 
-  // Deposed before it learnt anything: what it still acknowledges is lost for the same reason.
-  ToldByHand deposed;
-  deposed.rules = find_profile("2.6")->rules;
-  deposed.commit_ten();
-  deposed.store(kB1, 0, {kB1});
-  deposed.propose(kB1, {kB1}, {kB1, kB2});
-  deposed.store(kB1, 0, {kB1, kB2});
-  deposed.elect(kB2, 1, {kB2});
-  deposed.refuse(kB1, ErrorCode::invalid_update_version);
-  deposed.answer_alone(kB1, 10, 5);
-  CHECK(only(deposed).reason == LossReason::lost_isr_write);
-
-  // The controller's answer can be lost as well, but then the leader waits for the larger ISR.
-  ToldByHand now;
-  lose_answer(now);
-  CHECK(now.replica(kB1).unaware_of.empty());
-  now.elect(kB2, 1, {kB2});
-  CHECK(only(now).reason == LossReason::none);
+TEST_CASE("a power loss does not explain the loss of records that survived on the disk") {
+  ToldByHand told;
+  told.commit_ten();
+  told.store(kB1, 0, {kB1});
+  told.lose_log(kB1, 8);
+  truncate(told.log(kB1), 0);
+  told.start(kB1);
+  told.elect(kB1, 1, {kB1});
+  CHECK(only(told).reason == LossReason::none);
+  CHECK(only(told).count == 10);
 }
 
 TEST_CASE("a leader that comes back without its records before anybody noticed leads on, and loses by design") {
   ToldByHand told;
   told.commit_ten();
   told.lose_log(kB1, 2);
-  observe_start(told.history, kB1);
+  told.start(kB1);
   told.lead(kB1, 0);
   CHECK(told.lost.empty());  // one of the others could still lead
-  CHECK(told.past().reused_epoch == 0);
+  CHECK(told.is_open(GapId::reused_epoch));
   CHECK(told.past().committed.end() == 2);
   for (const NodeId follower : {kB2, kB3}) {
     CHECK(told.lost.empty());
@@ -336,7 +332,7 @@ void elect_unregistered(ToldByHand& told) {
   told.use_kraft();
   told.commit_ten();
   told.lose_log(kB2, 4);
-  observe_start(told.history, kB2);
+  told.start(kB2);
   told.broker(kB2).memory.kraft.emplace().lifecycle.incarnation = kNextLife;
   told.elect(kB2, 1, {kB2, kB3});
 }
@@ -359,10 +355,6 @@ TEST_CASE("nothing is lost by a leader that has not registered if the next one h
   told.elect(kB3, 2, {kB3});
   CHECK(told.lost.empty());
   CHECK(told.past().committed.end() == 10);
-  // The excuse went with that leader.
-  truncate(told.log(kB3), 7);
-  told.tell(kB3, Truncated{kT0, 10, 7, 2});
-  CHECK(only(told).reason == LossReason::none);
 }
 
 TEST_CASE("what it lacks is lost by design once it has registered and leads on") {

@@ -85,55 +85,17 @@ TEST_CASE("only a definite failure says that records were not written") {
   CHECK(told.past().refused.front().end == 5);
 }
 
-TEST_CASE("a change of the ISR is stuck when it is refused for good, until another one or another process") {
-  ToldByHand told;
-  told.take_role(kB1, 0);
-  told.store(kB1, 0, {kB1});  // which nobody tells it
-  told.refuse(kB1, ErrorCode::unknown_server_error);
-  CHECK_FALSE(told.replica(kB1).stuck_pending);
-  told.refuse(kB1, ErrorCode::fenced_leader_epoch);
-  CHECK(told.replica(kB1).stuck_pending);
-  CHECK_FALSE(told.replica(kB2).stuck_pending);
-  told.tell(kB1, IsrExpandProposed{kT0, {kB1}, {kB1, kB2}});
-  CHECK_FALSE(told.replica(kB1).stuck_pending);
-  told.refuse(kB1, ErrorCode::invalid_update_version);
-  CHECK(told.replica(kB1).stuck_pending);
-  observe_start(told.history, kB1);
-  CHECK_FALSE(told.replica(kB1).stuck_pending);
-}
-
 TEST_CASE("a process that begins has acted in no epoch; what the cluster has committed stays") {
   ToldByHand told;
   told.commit_ten();
   told.tell(kB1, ControlRequestApplied{kB2, 1, 1});
   CHECK(told.replica(kB1).highest_epoch == 0);
   CHECK(told.replica(kB1).reign_high_watermark == 10);
-  observe_start(told.history, kB1);
+  told.start(kB1);
   CHECK(told.replica(kB1).highest_epoch == kNoEpoch);
   CHECK(told.replica(kB1).reign_high_watermark == kUnknownOffset);
   CHECK(told.history.brokers[1].highest_controller_epoch == 0);
   CHECK(told.past().committed.end() == 10);
-}
-
-TEST_CASE("metadata is late when no controller waits any more for the request that brought it") {
-  ToldByHand told;
-  auto& senders = told.broker(kB2).memory.controller.senders;
-  const auto is_late = [&] {
-    told.tell(kB1, ControlRequestApplied{kB2, 1, 1});
-    return told.history.brokers[1].metadata_is_late;
-  };
-  CHECK(is_late());  // b2 has resigned since
-  senders.push_back(Sender{});
-  senders.front().broker = kB1;
-  senders.front().in_flight = true;
-  senders.front().queue.push_back(LeaderAndIsrRequest{});
-  CHECK(is_late());  // which says nothing of who lives
-  senders.front().queue.front() = UpdateMetadataRequest{};
-  CHECK_FALSE(is_late());
-  senders.front().in_flight = false;
-  CHECK(is_late());
-  observe_start(told.history, kB1);
-  CHECK_FALSE(told.history.brokers[1].metadata_is_late);
 }
 
 TEST_CASE("the first leader stored with an epoch keeps it") {

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "model/invariants/invariant.h"
+#include "model/invariants/standstill_gaps.h"
 #include "tests/support/model/invariants/told_by_hand.h"
 
 namespace write_rows_test {
@@ -20,7 +21,10 @@ struct Written : ToldByHand {
     for (const NodeId id : {kB1, kB2, kB3}) broker(id).memory.phase = BrokerPhase::running;
     past().min_insync_replicas = 2;
     elect(kB1, 0, {kB1, kB2, kB3});
-    for (const NodeId id : {kB2, kB3}) broker(id).memory.partitions.front().leader_epoch = 0;
+    for (const NodeId id : {kB2, kB3}) {
+      broker(id).memory.partitions.front().hosted = true;
+      broker(id).memory.partitions.front().leader_epoch = 0;
+    }
     tell(kAll, ProducerStarted{});
   }
   void at_s(std::int64_t now) { history.writes.moment.now = Instant{seconds(now).us}; }
@@ -30,13 +34,20 @@ struct Written : ToldByHand {
     append(log(kB1), Batch{base, count, 0, value, value, 0, kAll});
     tell(kB1, RecordsAppended{kT0, base, count, true});
   }
+  void forget_gaps() {
+    history.gaps = {};
+    past().gaps.clear();
+  }
   ProducerMemory& memory() { return std::get<Producer>(nodes[static_cast<std::size_t>(kAll)]).memory; }
 
+  // Whether the invariant holds, or a gap suspends it.
   bool holds(std::string_view name) {
     const Invariant* row = find_invariant(name);
     REQUIRE(row != nullptr);
-    breach = {};
-    return row->holds != nullptr ? row->holds(view(), kT0, breach) : row->holds_everywhere(view(), breach);
+    breach = {kNoNode, row->holds != nullptr, kT0, {}};
+    if (row->holds != nullptr ? row->holds(view(), kT0, breach) : row->holds_everywhere(view(), breach)) return true;
+    open_gaps_of_standstill(history, view(), breach);
+    return suspend(history, view(), id_of(*row), breach);
   }
   Breach breach;
 };
@@ -106,10 +117,12 @@ TEST_CASE("a member of the ISR that is dead is waited for only if nobody can tak
   CHECK(told.holds("writes-committed"));
   CHECK(told.holds("writes-answered"));
   told.broker(kB3).memory.phase = BrokerPhase::running;
+  told.forget_gaps();
   CHECK_FALSE(told.holds("writes-committed"));
 }
 
-TEST_CASE("a change of the ISR that is refused for good excuses only a leader that did not know the stored state") {
+TEST_CASE(
+    "a change of the ISR that is refused for good opens a gap only for a leader that did not know the stored state") {
   Written told;
   told.append_as_leader(0, 10);
   told.at_s(100);
@@ -137,6 +150,7 @@ TEST_CASE("a replica outside the ISR that had caught up and went may hold the hi
   told.broker(kB3).memory.phase = BrokerPhase::down;
   CHECK(told.holds("writes-committed"));
   // The leader had occasion to see that it lags.
+  told.forget_gaps();
   told.at_s(31);
   told.append_as_leader(10, 1);
   told.at_s(100);
@@ -224,17 +238,17 @@ TEST_CASE("only a record older than delivery.timeout.ms lacks an outcome") {
   CHECK(told.breach.what == "p1 has 1 record without any answer after delivery.timeout.ms");
 }
 
-TEST_CASE("a producer finds nobody if every broker that it knows is gone, until KIP-899") {
-  for (const bool bootstraps_anew : {false, true}) {
-    Written told;
-    told.rules.clients_bootstrap_anew = bootstraps_anew;
-    told.memory().accumulated.push_back(sent_at_s(10, 0));
-    told.at_s(60);
-    told.memory().brokers = {kB2, kB3};
-    CHECK_FALSE(told.holds("writes-answered"));
-    told.broker(kB2).memory.phase = told.broker(kB3).memory.phase = BrokerPhase::down;
-    CHECK(told.holds("writes-answered") == !bootstraps_anew);
-  }
+TEST_CASE("a producer that does not return to its bootstrap servers opens a gap only if all its brokers are down") {
+  Written told;
+  told.memory().accumulated.push_back(sent_at_s(10, 0));
+  told.at_s(60);
+  told.memory().brokers = {kB2, kB3};
+  told.report(kAll, GapId::no_rebootstrap);
+  CHECK_FALSE(told.holds("writes-answered"));
+  told.broker(kB2).memory.phase = told.broker(kB3).memory.phase = BrokerPhase::down;
+  CHECK_FALSE(told.holds("writes-answered"));
+  told.report(kAll, GapId::no_rebootstrap);
+  CHECK(told.holds("writes-answered"));
 }
 
 }  // namespace write_rows_test

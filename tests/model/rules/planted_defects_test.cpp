@@ -2,6 +2,7 @@
 #include "tests/support/model/rules/planted_defects.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <string>
 #include <vector>
 
@@ -48,10 +49,14 @@ using namespace sim::test;
 
 TEST_CASE("every planted defect has a situation that tells it from the sound rule, and none is left over") {
   std::vector<std::string_view> told;
-  for (const auto& cases :
-       {planted_control_cases(), planted_high_watermark_cases(), planted_log_cases(), planted_client_cases(),
-        planted_consumer_cases(), planted_liveness_cases(), planted_quorum_cases(), planted_kraft_cases()}) {
+  for (const auto& cases : {planted_control_cases(), planted_high_watermark_cases(), planted_log_cases(),
+                            planted_client_cases(), planted_consumer_cases(), planted_liveness_cases(),
+                            planted_quorum_cases(), planted_kraft_cases(), planted_recovery_cases()}) {
     for (const PlantedCase& each : cases) told.push_back(each.defect);
+  }
+  for (const model::Defect& defect : model::defects()) {
+    if (std::filesystem::exists("tests/random/defects/" + std::string(defect.name) + ".json"))
+      told.push_back(defect.name);
   }
   std::sort(told.begin(), told.end());
   told.erase(std::unique(told.begin(), told.end()), told.end());

@@ -76,6 +76,8 @@ const std::vector<Unshown>& unshown() {
       {kKind<model::RecordDuplicated>, "", "told by an observer, not by a node"},
       {kKind<model::RecordReordered>, "", "told by an observer, not by a node"},
       {kKind<model::InvariantViolated>, "", "told by an observer, not by a node"},
+      {kKind<model::GapOpened>, "", "told by an observer, not by a node"},
+      {kKind<model::InvariantSuspended>, "", "told by an observer, not by a node"},
       {kKind<model::ControlRequestApplied>, "controller", "of the request; the broker keeps its epoch only"},
       {kKind<model::ControlRequestApplied>, "broker_epoch", "of the request; the broker keeps its epoch only"},
       {kKind<model::IsrChangeRefused>, "error", "of the answer; many errors leave the change pending"},

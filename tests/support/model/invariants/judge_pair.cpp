@@ -29,9 +29,16 @@ class JudgePair final : public Observer {
       judge.on_fact({node, fact});
     });
   }
+  void on_gap(Time at, model::NodeId node, const model::GapOpened& gap) override {
+    for_each_judge([&](model::Judge& judge) {
+      judge.on_time(quiet_.at(at, *world_));
+      judge.on_gap(node, gap);
+    });
+  }
   // A process that ends does so after this: what it held must be looked at before.
   void on_step_over(Time) override {
     by_facts_->on_step_over();
+    always_->on_step_over();
     always_->judge_all();
     if (by_other_facts_ && (told_ & other_->facts) != 0) by_other_facts_->judge_all();
     told_ = 0;

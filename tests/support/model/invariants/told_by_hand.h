@@ -6,6 +6,8 @@
 
 #include <doctest/doctest.h>
 
+#include "model/invariants/gap_causes.h"
+#include "model/invariants/gap_history.h"
 #include "model/invariants/history.h"
 #include "model/invariants/view.h"
 #include "model/rules/rules.h"
@@ -47,7 +49,16 @@ struct ToldByHand {
   ReplicaHistory& replica(NodeId id) { return past().replicas[static_cast<std::size_t>(id)]; }
   View view() { return {config, rules, nodes, history, logs}; }
 
-  void tell(NodeId teller, const Fact& fact) { observe(history, view(), {teller, fact}, lost); }
+  void tell(NodeId teller, const Fact& fact) {
+    observe(history, view(), {teller, fact}, lost);
+    close_gaps(history, view(), lost);
+  }
+  // The node takes the gap's flawed decision for the partition.
+  void report(NodeId teller, GapId gap) { note_reported_gap(history, view(), teller, gap_of(gap, kT0)); }
+  bool is_open(GapId gap) const {
+    return has_any(history.gaps.all, [&](const OpenGap& one) { return one.what.gap == gap && !one.until; });
+  }
+  void start(NodeId id) { observe_start(history, view(), id); }
   void store(NodeId leader, LeaderEpoch epoch, const Replicas& isr, ControllerEpoch controller = 1) {
     tell(kZooKeeper, PartitionStateChanged{20, kT0, {leader, epoch, isr, controller}, ++version});
   }

@@ -26,6 +26,7 @@ std::span<const PlantedCase> planted_consumer_cases();
 std::span<const PlantedCase> planted_liveness_cases();
 std::span<const PlantedCase> planted_quorum_cases();
 std::span<const PlantedCase> planted_kraft_cases();
+std::span<const PlantedCase> planted_recovery_cases();
 
 // Both outcomes are as the case says.
 void check_planted(std::span<const PlantedCase> cases);

@@ -1,0 +1,104 @@
+#include "model/invariants/standstill_gaps.h"
+
+#include "model/invariants/gap_history.h"
+#include "model/invariants/liveness.h"
+#include "model/invariants/view.h"
+
+namespace model {
+namespace {
+
+bool has_epoch_of_dead_candidate(const View& view, NodeId broker) {
+  const RaftMemory* own = raft_at(view, broker);
+  if (own == nullptr) return false;
+  bool is_known = false;
+  for (const NodeId voter : view.history.quorum.voters) {
+    const RaftMemory* raft = raft_at(view, voter);
+    if (raft != nullptr && raft->epoch >= own->epoch) return false;
+    // A voter with a new disk has forgotten its epochs.
+    const RaftDisk& disk = *raft_disk_at(view, voter);
+    is_known = is_known || disk.election.epoch >= own->epoch || disk.directory > 1;
+  }
+  return is_known;
+}
+
+// The leader waits for ZooKeeper. Or a member of the ISR, or one that the leader has asked for, is down or has not been
+// told of its leader.
+bool needs_controller(const View& view, PartitionId p) {
+  const PartitionHistory& past = history_of(view, p);
+  const Partition* leader = past.stored.leader == kNoNode ? nullptr : leader_at(view, p, past.stored.leader);
+  if (leader != nullptr && leader->frozen) return true;
+  return has_any(past.hosts, [&](NodeId host) {
+    if (!past.stored.isr.contains(host) && (leader == nullptr || !in_maximal_isr(*leader, host))) return false;
+    const Partition* replica = replica_at(view, p, host);
+    return !is_alive(view, host) || replica == nullptr || replica->leader_epoch != past.stored.leader_epoch;
+  });
+}
+
+// A broker answers the requests of a connection in order, so a stuck partition delays the leader's other partitions.
+bool leader_needs_controller(const View& view, PartitionId p) {
+  if (needs_controller(view, p)) return true;
+  const NodeId leader = history_of(view, p).stored.leader;
+  for (std::size_t other = 0; leader != kNoNode && other < view.history.partitions.size(); ++other) {
+    if (view.history.partitions[other].stored.leader == leader && needs_controller(view, partition_id(other)))
+      return true;
+  }
+  return false;
+}
+
+// The high watermark waited for a replica outside the ISR that had caught up, and that replica has died since.
+bool is_held_back_from_outside(const View& view, PartitionId p, NodeId id) {
+  const Partition& leader = *leader_at(view, p, id);
+  const Duration lag = view.config.broker(id).replica_lag_time_max;
+  const Instant looked_at = view.history.writes.partitions[index(p)].looked_at;
+  return leader.high_watermark < log_at(view, p, id).end() && has_any(leader.remotes, [&](const Remote& remote) {
+           return !in_maximal_isr(leader, remote.replica) && remote.log_end <= leader.high_watermark &&
+                  remote.last_caught_up.us + lag.us >= looked_at.us && !is_alive(view, remote.replica);
+         });
+}
+
+// A follower fetches records that it lacks, or got its last records so lately that the ISR need not show it yet.
+bool is_being_copied(const View& view, PartitionId p, NodeId leader) {
+  const WriteHistory& writes = view.history.writes;
+  if (!Clock(writes.moment.now).has_elapsed(writes.partitions[index(p)].looked_at, writes.settles)) return true;
+  return has_any(history_of(view, p).assignment.replicas, [&](NodeId id) {
+    const Partition* follower = replica_at(view, p, id);
+    return follower != nullptr && follower->leader == leader && follower->fetch_state == FetchState::fetching &&
+           log_at(view, p, id).end() < log_at(view, p, leader).end();
+  });
+}
+
+// The controller's request to delete the replica is lost only with a session or with the controller.
+bool has_forgotten_leader(const View& view, PartitionId p) {
+  const PartitionHistory& past = history_of(view, p);
+  return has_any(past.hosts, [&](NodeId host) {
+    const Partition* leader = past.assignment.replicas.contains(host) ? nullptr : leader_at(view, p, host);
+    return leader != nullptr && (view.history.brokers[static_cast<std::size_t>(host)].registrations > 1 ||
+                                 leader->controller_epoch < view.history.controller_epoch);
+  });
+}
+
+}  // namespace
+
+void open_gaps_of_standstill(History& history, const View& view, const Breach& breach) {
+  const bool has_majority = can_have_controller(view);
+  const bool is_blocked = has_majority && view.config.is_kraft() && !can_elect_quorum_leader(view);
+  if (!has_majority) open_gap(history, view, gap_of(GapId::no_controller));
+  if (is_blocked) open_gap(history, view, gap_of(GapId::removed_leader));
+  for (std::size_t id = 1; has_majority && view.config.is_kraft() && id <= view.config.brokers.size(); ++id) {
+    if (has_epoch_of_dead_candidate(view, node_id(id)))
+      open_gap(history, view, gap_of(GapId::dead_candidate, node_id(id)));
+  }
+  if (!breach.has_partition) return;
+  const PartitionId p = breach.partition;
+  const bool has_no_controller = !has_majority || is_blocked || !has_running_broker(view) ||
+                                 find_open_gap(history, gap_of(GapId::vacancy_missed)) != nullptr;
+  if (has_no_controller && leader_needs_controller(view, p)) open_gap(history, view, gap_of(GapId::frozen_isr, p));
+  if (has_forgotten_leader(view, p)) open_gap(history, view, gap_of(GapId::forgotten_leader, p));
+  const NodeId leader = current_leader(view, p);
+  if (leader == kNoNode) return;
+  if (is_held_back_from_outside(view, p, leader)) open_gap(history, view, gap_of(GapId::high_watermark_rests, p));
+  if (view.config.data_takes_time && is_being_copied(view, p, leader))
+    open_gap(history, view, gap_of(GapId::still_copying, p));
+}
+
+}  // namespace model

@@ -1,0 +1,28 @@
+// The rows of the table of gaps, for the files that define them. gaps.cpp joins them in this order.
+#pragma once
+
+#include <initializer_list>
+
+#include "model/rules/gaps.h"
+#include "model/rules/rules.h"
+
+namespace model {
+
+std::vector<Gap> record_gaps();     // scopes replica and records
+std::vector<Gap> partition_gaps();  // scope partition
+std::vector<Gap> cluster_gaps();    // scopes node and cluster
+
+// The invariants that fail when a replica may lead without committed records, followed by `others`.
+std::vector<std::string_view> loss_of_records_and(std::initializer_list<std::string_view> others);
+// The invariants that fail when a leader cannot change its ISR, followed by `others`.
+std::vector<std::string_view> stuck_isr_and(std::initializer_list<std::string_view> others);
+
+template <GapId kGap>
+void switch_off(Rules& rules) {
+  rules.repaired_gaps |= set_of(kGap);
+}
+
+inline bool has_eligible_replicas(const Rules& rules) { return rules.kraft.eligible_leader_replicas; }
+inline bool has_alter_partition(const Rules& rules) { return rules.isr_channel == IsrChannel::alter_partition; }
+
+}  // namespace model

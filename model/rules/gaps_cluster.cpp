@@ -1,0 +1,262 @@
+// The gaps that concern a node or the whole cluster.
+#include "model/rules/gap_rows.h"
+#include "model/rules/rules.h"
+
+namespace model {
+namespace {
+
+Gap dead_candidate_gap() {
+  return {.id = GapId::dead_candidate,
+          .name = "gap-dead-candidate",
+          .modes = Modes::kraft,
+          .what =
+              "A broker learns a quorum epoch from a candidate that then goes down. The leader refuses the broker's "
+              "fetches, and neither of them changes its epoch. Pre-vote (KIP-996) makes this rarer.",
+          .harm = "The broker is fenced and gets no metadata until the quorum elects again.",
+          .evidence = "KafkaRaftClient.maybeHandleCommonResponse",
+          .scope = GapScope::node,
+          .suspends = stuck_isr_and(
+              {"one-controller", "partition-led", "quorum-led", "metadata-arrives", "fencing-follows-life"}),
+          .nearby_defect = "broker-stops-reading"};
+}
+
+Gap leader_not_asked_gap() {
+  return {.id = GapId::leader_not_asked,
+          .name = "gap-leader-not-asked",
+          .modes = Modes::kraft,
+          .is_present = [](const Rules& rules) { return !rules.quorum.observers_return_to_leader; },
+          .what =
+              "A broker whose fetch of metadata has timed out asks only its bootstrap servers, and the quorum's leader "
+              "is not one of them.",
+          .harm = "The broker gets no metadata while that voter leads.",
+          .evidence = "KafkaRaftClient.pollFollowerAsObserver, KAFKA-19354",
+          .scope = GapScope::node,
+          .suspends = stuck_isr_and(
+              {"one-controller", "partition-led", "quorum-led", "metadata-arrives", "fencing-follows-life"}),
+          .repair = [](Rules& rules) { rules.quorum.observers_return_to_leader = true; },
+          .nearby_defect = "broker-stops-reading"};
+}
+
+Gap late_registration_gap() {
+  return {.id = GapId::late_registration,
+          .name = "gap-late-registration",
+          .modes = Modes::kraft,
+          .what =
+              "A late registration gives a broker a new broker epoch that the broker does not know. The registration "
+              "comes from an earlier process. Before KAFKA-16952, it can also be a late copy from the same process.",
+          .harm =
+              "The controller refuses the broker's heartbeats, and every ISR change that names the broker, until the "
+              "broker restarts.",
+          .evidence = "ClusterControlManager.registerBroker",
+          .scope = GapScope::node,
+          .suspends = stuck_isr_and(
+              {"one-controller", "partition-led", "quorum-led", "metadata-arrives", "fencing-follows-life"}),
+          .nearby_defect = "unfences-at-log-end-only"};
+}
+
+Gap restart_keeps_leadership_gap() {
+  return {.id = GapId::restart_keeps_leadership,
+          .name = "gap-restart-keeps-leadership",
+          .modes = Modes::kraft,
+          .is_present = [](const Rules& rules) { return !rules.kraft.new_incarnation_leaves_isr; },
+          .what =
+              "A broker registers again before the controller has fenced it. The registration fences the broker but "
+              "does not change its partitions.",
+          .harm = "A fenced broker leads, or is in an ISR, until it has caught up with the metadata log.",
+          .evidence = "ClusterControlManager.registerBroker, KAFKA-18106",
+          .scope = GapScope::node,
+          .suspends = {"inactive-brokers-lead-nothing"},
+          .repair = [](Rules& rules) { rules.kraft.new_incarnation_leaves_isr = true; },
+          .nearby_defect = "fenced-broker-stays-in-isr"};
+}
+
+Gap unfenced_while_stopping_gap() {
+  return {.id = GapId::unfenced_while_stopping,
+          .name = "gap-unfenced-while-stopping",
+          .modes = Modes::kraft,
+          .what =
+              "A late heartbeat unfences a broker that has begun its controlled shutdown. The controller elects the "
+              "broker for partitions without a leader.",
+          .harm = "A broker that is shutting down leads.",
+          .evidence = "ReplicationControlManager.handleBrokerUnfenced",
+          .scope = GapScope::node,
+          .suspends = {"inactive-brokers-lead-nothing"},
+          .nearby_defect = "isr-admits-inactive"};
+}
+
+Gap unseen_restart_gap() {
+  return {.id = GapId::unseen_restart,
+          .name = "gap-unseen-restart",
+          .modes = Modes::zookeeper,
+          .is_present = [](const Rules& rules) { return !rules.broker_epochs || !rules.requests_name_broker_epoch; },
+          .what =
+              "The controller compares only broker ids, so it misses a broker that restarts quickly. A new process "
+              "also obeys control requests that were meant for the previous process.",
+          .harm =
+              "The broker gets no partition state. Or it leads in an old epoch without the records that its machine "
+              "lost (see gap-reused-epoch).",
+          .evidence = "KafkaController's BrokerChange event, KAFKA-7235, fixed by KIP-380",
+          .scope = GapScope::node,
+          .suspends = {"one-controller"},
+          .repair = [](Rules& rules) { rules.broker_epochs = rules.requests_name_broker_epoch = true; },
+          .nearby_defect = "vacancy-ignored"};
+}
+
+Gap early_control_request_gap() {
+  return {.id = GapId::early_control_request,
+          .name = "gap-early-control-request",
+          .modes = Modes::zookeeper,
+          .is_present =
+              [](const Rules& rules) { return rules.requests_name_broker_epoch && !rules.accepts_broker_epoch(2, 1); },
+          .what =
+              "The controller's first requests reach a broker before the broker has learned its new broker epoch from "
+              "ZooKeeper. The broker refuses them, and the controller does not repeat them.",
+          .harm = "The broker does not learn the controller or its roles until they change again.",
+          .evidence = "KAFKA-9839",
+          .scope = GapScope::node,
+          .suspends = stuck_isr_and({"one-controller", "partition-led"}),
+          .repair =
+              [](Rules& rules) {
+                rules.accepts_broker_epoch = [](BrokerEpoch requested, BrokerEpoch own) {
+                  return requested == -1 || requested >= own;
+                };
+              },
+          .nearby_defect = "failover-announces-brokers-late"};
+}
+
+Gap late_metadata_gap() {
+  return {.id = GapId::late_metadata,
+          .name = "gap-late-metadata",
+          .modes = Modes::zookeeper,
+          .what =
+              "A network cut delays an UpdateMetadata request on an old connection. The request replaces newer "
+              "metadata, because no epoch fences it.",
+          .harm = "The broker treats a live broker as dead. It neither follows that broker nor admits it to an ISR.",
+          .evidence = "ReplicaManager.maybeUpdateMetadataCache",
+          .scope = GapScope::node,
+          .suspends = {"isr-recovers", "reassignment-ends"},
+          .nearby_defect = "stopped-replica-fetcher"};
+}
+
+Gap voter_disk_gap() {
+  return {.id = GapId::voter_disk,
+          .name = "gap-voter-disk",
+          .kind = GapKind::by_design,
+          .modes = Modes::kraft,
+          .what =
+              "The quorum's leader returns with a new disk, and hears of the epoch in which it led. Kafka compares "
+              "only node ids.",
+          .harm =
+              "The process ends. Without kraft.version=1, a voter with a new disk also votes as if it had its log. "
+              "That can lose committed metadata, and is reported as a broken invariant.",
+          .evidence = "KafkaRaftClient.hasConsistentLeader, KIP-853",
+          .scope = GapScope::node,
+          .suspends = {"nothing-impossible"},
+          .nearby_defect = "quorum-minority-elects"};
+}
+
+Gap no_rebootstrap_gap() {
+  return {
+      .id = GapId::no_rebootstrap,
+      .name = "gap-no-rebootstrap",
+      .kind = GapKind::by_design,
+      .is_present = [](const Rules& rules) { return !rules.clients_bootstrap_anew; },
+      .what = "Every broker in a client's metadata is down, and the client does not return to its bootstrap servers.",
+      .harm = "The client waits until one of those brokers returns.",
+      .evidence = "NetworkClient.DefaultMetadataUpdater, KIP-899",
+      .scope = GapScope::node,
+      .suspends = {"writes-answered", "reads-progress"},
+      .repair = [](Rules& rules) { rules.clients_bootstrap_anew = true; },
+      .nearby_defect = "metadata-keeps-old-leader-epoch"};
+}
+
+Gap no_delivery_timeout_gap() {
+  return {.id = GapId::no_delivery_timeout,
+          .name = "gap-no-delivery-timeout",
+          .kind = GapKind::by_design,
+          .is_present = [](const Rules& rules) { return !rules.batches_have_delivery_timeout; },
+          .what =
+              "A producer without delivery.timeout.ms retries a batch until its retries are used up, however old the "
+              "batch is. The producer's version counts, not the broker's.",
+          .harm = "A record can wait for its outcome without a limit.",
+          .evidence = "Sender.canRetry before KIP-91",
+          .scope = GapScope::node,
+          .suspends = {"outcome-known"},
+          .repair = [](Rules& rules) { rules.batches_have_delivery_timeout = true; },
+          .nearby_defect = "produce-never-times-out"};
+}
+
+Gap no_controller_gap() {
+  return {.id = GapId::no_controller,
+          .name = "gap-no-controller",
+          .kind = GapKind::by_design,
+          .what = "ZooKeeper is down, or a majority of the voters is down. A voter with a new disk counts as down.",
+          .harm = "No leader, ISR or assignment can change.",
+          .evidence = "KafkaController and QuorumController write every change before they act on it",
+          .scope = GapScope::cluster,
+          .suspends = {"one-controller", "partition-led", "isr-recovers", "no-change-pending", "reassignment-ends",
+                       "notifications-drain", "preferred-leaders", "quorum-led", "metadata-arrives",
+                       "fencing-follows-life"},
+          .nearby_defect = "never-gives-up-leader"};
+}
+
+Gap removed_leader_gap() {
+  return {.id = GapId::removed_leader,
+          .name = "gap-removed-leader",
+          .modes = Modes::kraft,
+          .what =
+              "A leader that has written its own removal from the voters does not become a candidate. It also votes "
+              "for nobody who lacks that record.",
+          .harm =
+              "If the leader resigns before a majority has the record, a quorum that needs its vote never has a leader "
+              "again.",
+          .evidence = "QuorumState.transitionToProspective refuses observers; needs kraft.version=1",
+          .scope = GapScope::cluster,
+          .suspends = {"one-controller", "partition-led", "isr-recovers", "no-change-pending", "reassignment-ends",
+                       "notifications-drain", "preferred-leaders", "quorum-led", "metadata-arrives",
+                       "fencing-follows-life"},
+          .nearby_defect = "never-gives-up-leader"};
+}
+
+Gap vacancy_missed_gap() {
+  return {.id = GapId::vacancy_missed,
+          .name = "gap-vacancy-missed",
+          .modes = Modes::zookeeper,
+          .what =
+              "A broker hears that /controller was created, and finds the znode deleted when it looks. The broker does "
+              "not start an election.",
+          .harm = "If all brokers do that, the cluster has no controller until a broker starts.",
+          .evidence = "KafkaController.processControllerChange",
+          .scope = GapScope::cluster,
+          .suspends = {"one-controller", "partition-led", "isr-recovers", "no-change-pending", "reassignment-ends",
+                       "notifications-drain", "preferred-leaders", "quorum-led", "metadata-arrives",
+                       "fencing-follows-life"},
+          .repair = switch_off<GapId::vacancy_missed>,
+          .nearby_defect = "vacancy-ignored"};
+}
+
+Gap rebalance_waits_gap() {
+  return {.id = GapId::rebalance_waits,
+          .name = "gap-rebalance-waits",
+          .modes = Modes::zookeeper,
+          .is_present = [](const Rules& rules) { return !rules.rebalances_while_reassigning; },
+          .what = "The controller elects no preferred leaders while any partition is being reassigned.",
+          .harm = "Leadership stays unbalanced until the reassignment ends.",
+          .evidence = "checkAndTriggerAutoLeaderRebalance in KafkaController, KAFKA-10149",
+          .scope = GapScope::cluster,
+          .suspends = {"preferred-leaders"},
+          .repair = [](Rules& rules) { rules.rebalances_while_reassigning = true; },
+          .nearby_defect = "no-preferred-election"};
+}
+
+}  // namespace
+
+std::vector<Gap> cluster_gaps() {
+  return {dead_candidate_gap(),           leader_not_asked_gap(),        late_registration_gap(),
+          restart_keeps_leadership_gap(), unfenced_while_stopping_gap(), unseen_restart_gap(),
+          early_control_request_gap(),    late_metadata_gap(),           voter_disk_gap(),
+          no_rebootstrap_gap(),           no_delivery_timeout_gap(),     no_controller_gap(),
+          removed_leader_gap(),           vacancy_missed_gap(),          rebalance_waits_gap()};
+}
+
+}  // namespace model

@@ -1,0 +1,280 @@
+// The gaps that leave a partition without a leader, or keep it from making progress.
+#include "model/rules/gap_rows.h"
+#include "model/rules/rules.h"
+
+namespace model {
+namespace {
+
+Gap given_up_leader_gap() {
+  return {
+      .id = GapId::given_up_leader,
+      .name = "gap-given-up-leader",
+      .modes = Modes::zookeeper,
+      .what =
+          "A reassignment removes the leader's replica and elects no successor. Either a second reassignment removes a "
+          "leader that the first one added, or no target replica can be elected.",
+      .harm =
+          "The partition has no leader until another broker fails or another controller takes over. If the removed "
+          "replica was the only member of the ISR, its records are lost.",
+      .evidence = "KafkaController.updateCurrentReassignment and stopRemovedReplicasOfReassignedPartition, KAFKA-14808",
+      .scope = GapScope::partition,
+      .suspends = loss_of_records_and({"partition-led", "isr-assigned"}),
+      .reason = LossReason::reassignment,
+      .nearby_defect = "broker-failure-ignored"};
+}
+
+Gap zombie_reassignment_gap() {
+  return {.id = GapId::zombie_reassignment,
+          .name = "gap-zombie-reassignment",
+          .modes = Modes::zookeeper,
+          .is_present = [](const Rules& rules) { return !rules.controller_writes_are_guarded; },
+          .what = "A deposed controller stores the end of a reassignment, although it failed to change the ISR.",
+          .harm = "The ISR names replicas that are not assigned, and one of them can remain the stored leader.",
+          .evidence = "KAFKA-6082",
+          .scope = GapScope::partition,
+          .suspends = loss_of_records_and({"partition-led", "isr-assigned", "high-watermark-covered"}),
+          .reason = LossReason::reassignment,
+          .repair = [](Rules& rules) { rules.controller_writes_are_guarded = true; },
+          .nearby_defect = "removed-replicas-stay-in-isr"};
+}
+
+Gap elected_off_disk_gap() {
+  return {
+      .id = GapId::elected_off_disk,
+      .name = "gap-elected-off-disk",
+      .modes = Modes::kraft,
+      .is_present = [](const Rules& rules) { return rules.kraft.directory_reports != DirectoryReports::never; },
+      .what =
+          "A broker reports its new disk before it has registered with that disk. The controller builds two changes of "
+          "the partition from the same state, so the second change does not account for the first.",
+      .harm =
+          "The broker can lead from outside the ISR until it registers. Or a replica that has just been removed is "
+          "elected, and nobody leads.",
+      .evidence = "handleAssignReplicasToDirs in ReplicationControlManager",
+      .scope = GapScope::partition,
+      .suspends = {"leader-in-isr", "inactive-brokers-lead-nothing", "partition-led", "isr-assigned", "clean-election"},
+      .nearby_defect = "fenced-broker-stays-in-isr"};
+}
+
+Gap new_disk_gap() {
+  return {.id = GapId::new_disk,
+          .name = "gap-new-disk",
+          .modes = Modes::kraft,
+          .is_present = [](const Rules& rules) { return rules.kraft.leads_only_from_known_disk; },
+          .what =
+              "The only replica that may lead returns with a new disk. The controller does not elect it when the "
+              "broker is unfenced, nor when the replica is assigned to the new disk.",
+          .harm = "The partition has no leader until the next preferred election, or until a broker is unfenced.",
+          .evidence = "ReplicationControlManager.LeaderAcceptor tests the directory from before the change",
+          .scope = GapScope::partition,
+          .suspends = {"partition-led"},
+          .repair = [](Rules& rules) { rules.kraft.leads_only_from_known_disk = false; },
+          .nearby_defect = "unfencing-elects-nobody"};
+}
+
+Gap cleared_eligible_gap() {
+  return {.id = GapId::cleared_eligible,
+          .name = "gap-cleared-eligible",
+          .modes = Modes::kraft,
+          .is_present = has_eligible_replicas,
+          .what =
+              "A change of min.insync.replicas clears the eligible leader replicas, even if the ISR is empty. Kafka "
+              "keeps them in its index by broker (BrokersToElrs); the model forgets them completely.",
+          .harm = "Only an unclean election gives the partition a leader again.",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "ReplicationControlManager.removeTopicElrs, KAFKA-16540; seen with Kafka 4.3.1, not kept as a recording",
+          .scope = GapScope::partition,
+          .suspends = {"isr-never-empty"},
+          .repair = switch_off<GapId::cleared_eligible>,
+          .nearby_defect = "any-config-change-clears-elr"};
+}
+
+Gap stopping_leader_gap() {
+  return {.id = GapId::stopping_leader,
+          .name = "gap-stopping-leader",
+          .modes = Modes::kraft,
+          .is_present =
+              [](const Rules& rules) {
+                return has_eligible_replicas(rules) && !rules.kraft.last_known_leader_must_be_active;
+              },
+          .what = "The controller elects the last known leader although that broker is fenced or shutting down.",
+          .harm = "The ISR cannot grow, and the partition takes no writes, until the broker is active again.",
+          .evidence = "PartitionChangeBuilder.canElectLastKnownLeader, KAFKA-19522",
+          .scope = GapScope::partition,
+          .suspends = stuck_isr_and({"inactive-brokers-lead-nothing", "partition-led"}),
+          .repair = [](Rules& rules) { rules.kraft.last_known_leader_must_be_active = true; },
+          .nearby_defect = "fenced-broker-stays-in-isr"};
+}
+
+Gap pending_isr_change_gap() {
+  return {.id = GapId::pending_isr_change,
+          .name = "gap-pending-isr-change",
+          .is_present = has_alter_partition,
+          .what =
+              "A deposed controller refuses an ISR change for a topic that it does not know. Or the ZooKeeper "
+              "controller refuses a change because the leader does not know the stored state. The leader keeps the "
+              "change pending until the partition changes again.",
+          .harm = "The ISR neither shrinks nor grows. The leader waits for the larger ISR, so it loses no records.",
+          .evidence = "Partition.handleAlterPartitionError",
+          .scope = GapScope::partition,
+          .suspends = stuck_isr_and({}),
+          .nearby_defect = "alter-partition-not-retried"};
+}
+
+Gap discarded_isr_change_gap() {
+  return {.id = GapId::discarded_isr_change,
+          .name = "gap-discarded-isr-change",
+          .modes = Modes::zookeeper,
+          .is_present = [](const Rules& rules) { return !rules.isr_change_waits_for_older; },
+          .what =
+              "A leader proposes an ISR change while its change from an earlier epoch is still in flight. The answer "
+              "to the older change discards the newer change, which stays pending.",
+          .harm = "The ISR neither shrinks nor grows until the next leader epoch.",
+          .evidence = "KAFKA-12686",
+          .scope = GapScope::partition,
+          .suspends = stuck_isr_and({}),
+          .repair = [](Rules& rules) { rules.isr_change_waits_for_older = true; },
+          .nearby_defect = "alter-partition-not-retried"};
+}
+
+Gap unknown_isr_change_gap() {
+  return {.id = GapId::unknown_isr_change,
+          .name = "gap-unknown-isr-change",
+          .modes = Modes::zookeeper,
+          .is_present = has_alter_partition,
+          .what =
+              "The controller loses its connection to ZooKeeper while it writes an ISR. Its second attempt conflicts "
+              "with the first, and the controller treats the change as failed.",
+          .harm = "A reassignment that waited for this change ends only with the next change or the next controller.",
+          .evidence = "KafkaController.tryProcessAlterPartition",
+          .scope = GapScope::partition,
+          .suspends = {"reassignment-ends", "preferred-leaders"},
+          .nearby_defect = "failover-forgets-removing-replicas"};
+}
+
+Gap high_watermark_rests_gap() {
+  return {.id = GapId::high_watermark_rests,
+          .name = "gap-high-watermark-rests",
+          .what =
+              "The leader does not recompute its high watermark when a replica outside the ISR stops holding it back. "
+              "This happens when that replica dies, or when the controller refuses to admit it. A lower "
+              "min.insync.replicas does not make the leader recompute it either.",
+          .harm = "The last records stay uncommitted until the next write, although every member of the ISR has them.",
+          .evidence = "Partition.updateFollowerFetchState and handleAlterPartitionError",
+          .scope = GapScope::partition,
+          .suspends = {"writes-committed"},
+          .nearby_defect = "high-watermark-wants-one-more"};
+}
+
+Gap shrink_commits_nothing_gap() {
+  return {.id = GapId::shrink_commits_nothing,
+          .name = "gap-shrink-commits-nothing",
+          .modes = Modes::zookeeper,
+          .is_present = [](const Rules& rules) { return !rules.isr_answer_moves_high_watermark; },
+          .what = "The leader does not recompute its high watermark when the controller confirms a smaller ISR.",
+          .harm = "The last records stay uncommitted until the next write.",
+          .evidence = "KAFKA-13091",
+          .scope = GapScope::partition,
+          .suspends = {"writes-committed"},
+          .repair = [](Rules& rules) { rules.isr_answer_moves_high_watermark = true; },
+          .nearby_defect = "high-watermark-wants-one-more"};
+}
+
+Gap forgotten_leader_gap() {
+  return {
+      .id = GapId::forgotten_leader,
+      .name = "gap-forgotten-leader",
+      .modes = Modes::zookeeper,
+      .what =
+          "A reassignment removes the replica of a leader that is paused or cut off. When the broker returns, the "
+          "controller tells it only about the replicas that it still has.",
+      .harm =
+          "The broker still acts as leader, and clients with old metadata wait for it until their requests time out.",
+      .evidence = "KafkaController.onBrokerStartup",
+      .scope = GapScope::partition,
+      .suspends = {"writes-answered", "reads-progress"},
+      .nearby_defect = "leader-refuses-writes"};
+}
+
+Gap reassignment_unclean_gap() {
+  return {.id = GapId::reassignment_unclean,
+          .name = "gap-reassignment-unclean",
+          .is_present = has_alter_partition,
+          .what =
+              "The controller elects the new replica of a reassignment from outside the ISR, and does not check "
+              "afterwards whether the reassignment is complete.",
+          .harm = "The reassignment ends only with the next change of the partition.",
+          .evidence = "PartitionChangeBuilder.build completes before it elects; KafkaController since KIP-497",
+          .scope = GapScope::partition,
+          .suspends = {"reassignment-ends"},
+          .nearby_defect = "failover-forgets-removing-replicas"};
+}
+
+Gap reassignment_replaced_gap() {
+  return {
+      .id = GapId::reassignment_replaced,
+      .name = "gap-reassignment-replaced",
+      .modes = Modes::kraft,
+      .is_present = [](const Rules& rules) { return rules.kraft.reassignment_needs != ReassignmentNeeds::all_targets; },
+      .what =
+          "A second reassignment removes a replica that the first reassignment is still adding. The controller waits "
+          "for that replica in an ISR from which it has just removed the replica.",
+      .harm = "The partition keeps all its replicas, and the reassignment never ends by itself.",
+      .evidence = "maybeCompleteReassignment in PartitionReassignmentReplicas",
+      .scope = GapScope::partition,
+      .suspends = {"reassignment-ends"},
+      .repair = [](Rules& rules) { rules.kraft.reassignment_needs = ReassignmentNeeds::all_targets; },
+      .nearby_defect = "never-rejoins-isr"};
+}
+
+Gap frozen_isr_gap() {
+  return {.id = GapId::frozen_isr,
+          .name = "gap-frozen-isr",
+          .kind = GapKind::by_design,
+          .what =
+              "The cluster has no controller. The leader is writing an ISR to ZooKeeper, or a member of the ISR is "
+              "down or has not been told of its leader.",
+          .harm =
+              "The ISR cannot shrink, so the partition commits nothing. Requests for the leader's other partitions can "
+              "wait behind it on the same connection.",
+          .evidence = "Partition.maybeShrinkIsr needs ZooKeeper or the controller",
+          .scope = GapScope::partition,
+          .suspends = {"writes-committed", "writes-answered", "reads-progress"},
+          .nearby_defect = "high-watermark-wants-one-more"};
+}
+
+Gap still_copying_gap() {
+  return {.id = GapId::still_copying,
+          .name = "gap-still-copying",
+          .kind = GapKind::by_design,
+          .what = "The scenario limits the bandwidth, and a follower is still copying records.",
+          .harm = "No setting bounds the time that the copy takes.",
+          .evidence = "ReplicaFetcherThread and ReplicationQuotaManager",
+          .scope = GapScope::partition,
+          .suspends = {"isr-recovers", "no-change-pending", "reassignment-ends", "writes-committed"},
+          .nearby_defect = "never-rejoins-isr"};
+}
+
+}  // namespace
+
+std::vector<Gap> partition_gaps() {
+  return {given_up_leader_gap(),
+          zombie_reassignment_gap(),
+          elected_off_disk_gap(),
+          new_disk_gap(),
+          cleared_eligible_gap(),
+          stopping_leader_gap(),
+          pending_isr_change_gap(),
+          discarded_isr_change_gap(),
+          unknown_isr_change_gap(),
+          high_watermark_rests_gap(),
+          shrink_commits_nothing_gap(),
+          forgotten_leader_gap(),
+          reassignment_unclean_gap(),
+          reassignment_replaced_gap(),
+          frozen_isr_gap(),
+          still_copying_gap()};
+}
+
+}  // namespace model

@@ -1,0 +1,311 @@
+// The gaps that concern the records of a partition.
+#include "model/rules/gap_rows.h"
+#include "model/rules/rules.h"
+
+namespace model {
+namespace {
+
+Gap unclean_election_gap() {
+  return {.id = GapId::unclean_election,
+          .name = "gap-unclean-election",
+          .kind = GapKind::by_design,
+          .what =
+              "The topic's configuration or the operator allows an unclean election, and no member of the ISR can "
+              "lead. The controller elects a replica from outside the ISR.",
+          .harm = "The records that the new leader lacks are lost.",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence = "recordings n08, q07, w05 and w06",
+          .scope = GapScope::records,
+          .suspends = loss_of_records_and({}),
+          .reason = LossReason::unclean_election,
+          .nearby_defect = "unclean-election-too-early"};
+}
+
+Gap last_known_leader_gap() {
+  return {.id = GapId::last_known_leader,
+          .name = "gap-last-known-leader",
+          .kind = GapKind::by_design,
+          .modes = Modes::kraft,
+          .is_present = has_eligible_replicas,
+          .what =
+              "The ISR is empty, and every eligible leader replica has restarted after an unclean shutdown. The "
+              "controller elects the last known leader, whatever unclean.leader.election.enable says.",
+          .harm = "The records that this broker's machine lost are lost for the partition.",
+          .evidence = "PartitionChangeBuilder.canElectLastKnownLeader, KIP-966",
+          .scope = GapScope::records,
+          .suspends = loss_of_records_and({}),
+          .reason = LossReason::power_loss,
+          .nearby_defect = "last-known-leader-before-elr"};
+}
+
+Gap power_loss_gap() {
+  return {.id = GapId::power_loss,
+          .name = "gap-power-loss",
+          .kind = GapKind::by_design,
+          .what =
+              "A member of the ISR leads although its machine has lost records. Either no controller noticed that the "
+              "broker was away, or no other member of the ISR can lead. In the second case only KIP-966 remembers the "
+              "unclean shutdown.",
+          .harm = "The power loss or lost disk of one machine can lose acknowledged records.",
+          .evidence = "KafkaController and ReplicationControlManager elect by ISR membership alone",
+          .scope = GapScope::records,
+          .suspends = loss_of_records_and({}),
+          .reason = LossReason::power_loss,
+          .nearby_defect = "elr-survives-unclean-shutdown"};
+}
+
+Gap eligible_but_dead_gap() {
+  return {.id = GapId::eligible_but_dead,
+          .name = "gap-eligible-but-dead",
+          .modes = Modes::kraft,
+          .is_present = has_eligible_replicas,
+          .what =
+              "A broker that has lost power stays eligible until it registers again. A late heartbeat of its dead "
+              "process unfences the broker, and the controller elects it.",
+          .harm = "The records that the broker had not flushed can be lost.",
+          .evidence =
+              "ReplicationControlManager.handleBrokerUnfenced; only ClusterControlManager.registerBroker asks how a "
+              "process ended",
+          .scope = GapScope::records,
+          .suspends = loss_of_records_and({}),
+          .reason = LossReason::power_loss,
+          .nearby_defect = "elr-survives-unclean-shutdown"};
+}
+
+Gap reused_epoch_gap() {
+  return {.id = GapId::reused_epoch,
+          .name = "gap-reused-epoch",
+          .kind = GapKind::by_design,
+          .what =
+              "A leader's machine loses records, and the broker leads again in the same leader epoch because no "
+              "controller has replaced it.",
+          .harm =
+              "The leader writes new records at the lost offsets. Followers cannot tell these from the old records of "
+              "that epoch.",
+          .evidence = "Partition.makeLeader does not know that the log has lost records",
+          .scope = GapScope::records,
+          .suspends = loss_of_records_and({"log-matching", "high-watermark-covered", "isr-recovers"}),
+          .reason = LossReason::power_loss,
+          .nearby_defect = "election-keeps-leader-epoch"};
+}
+
+Gap lost_records_gap() {
+  return {
+      .id = GapId::lost_records,
+      .name = "gap-lost-records",
+      .kind = GapKind::by_design,
+      .what =
+          "A replica's machine loses records in a power failure or with its disk. The leader learns of the loss only "
+          "from the replica's next fetch.",
+      .harm = "The replica stays in the ISR without committed records, until it fetches them again or leaves the ISR.",
+      .grade = EvidenceGrade::real_cluster,
+      .evidence = "recordings w01 and w02",
+      .scope = GapScope::replica,
+      .suspends = {"isr-complete", "believed-isr-complete", "zombie-harmless", "committed-reads", "repeatable-reads"},
+      .nearby_defect = "joins-isr-at-once"};
+}
+
+Gap skipped_epoch_gap() {
+  return {
+      .id = GapId::skipped_epoch,
+      .name = "gap-skipped-epoch",
+      .what =
+          "A leader that is deposed and elected again hears only of the second election. It keeps the log ends of its "
+          "followers, which may have truncated since.",
+      .harm =
+          "The leader commits records that such a follower lacks. If that follower leads next, the records are lost.",
+      .grade = EvidenceGrade::real_cluster,
+      .evidence =
+          "Replica.resetReplicaState; recordings x02b (Kafka 3.9.1) and x04 (4.4.0), with x03 as the control; see "
+          "docs/kafka-bugs.md",
+      .scope = GapScope::records,
+      .suspends = loss_of_records_and({"high-watermark-covered"}),
+      .reason = LossReason::skipped_leader_epoch,
+      .repair = switch_off<GapId::skipped_epoch>,
+      .nearby_defect = "follower-keeps-log-ends"};
+}
+
+Gap forgotten_isr_change_gap() {
+  return {
+      .id = GapId::forgotten_isr_change,
+      .name = "gap-forgotten-isr-change",
+      .modes = Modes::kraft,
+      .what =
+          "A leader forgets that it has asked for a larger ISR, and the controller stores that ISR. The leader forgets "
+          "when it reads metadata with a partition epoch that it already knows, when its process restarts, or when the "
+          "controller refuses one copy of the request and accepts a later copy.",
+      .harm = "The leader commits without the new member. If that member leads next, acknowledged records are lost.",
+      .evidence = "Partition.makeLeader accepts an equal partition epoch; Partition.handleAlterPartitionError",
+      .scope = GapScope::records,
+      .suspends = loss_of_records_and({"replication-quorum"}),
+      .reason = LossReason::forgotten_isr_change,
+      .repair = switch_off<GapId::forgotten_isr_change>,
+      .nearby_defect = "isr-change-forgotten"};
+}
+
+Gap lost_isr_write_gap() {
+  return {
+      .id = GapId::lost_isr_write,
+      .name = "gap-lost-isr-write",
+      .modes = Modes::zookeeper,
+      .is_present = [](const Rules& rules) { return !has_alter_partition(rules); },
+      .what =
+          "A leader writes a larger ISR to ZooKeeper, and the answer is lost. Then its session expires, or the "
+          "controller overwrites the state before the leader has read it back. The leader returns to the smaller ISR.",
+      .harm = "The leader commits without the new member. If that member leads next, acknowledged records are lost.",
+      .evidence =
+          "ZooKeeperClient.waitUntilConnected, fixed by KIP-497; Kafka 1.0 and older repeat the write in the new "
+          "session, which the model does not do",
+      .scope = GapScope::records,
+      .suspends = loss_of_records_and({"replication-quorum"}),
+      .reason = LossReason::lost_isr_write,
+      .repair = [](Rules& rules) { rules.isr_channel = IsrChannel::alter_partition; },
+      .nearby_defect = "isr-read-back-skipped"};
+}
+
+Gap raised_min_isr_gap() {
+  return {.id = GapId::raised_min_isr,
+          .name = "gap-raised-min-isr",
+          .modes = Modes::kraft,
+          .is_present = has_eligible_replicas,
+          .what =
+              "The controller knows of a higher min.insync.replicas before the leader does. The controller keeps "
+              "replicas eligible while the leader commits without them.",
+          .harm = "If one of these replicas leads next, acknowledged records are lost.",
+          .evidence = "getTopicEffectiveMinIsr in ReplicationControlManager and Partition.isUnderMinIsr",
+          .scope = GapScope::records,
+          .suspends = loss_of_records_and({}),
+          .reason = LossReason::raised_min_isr,
+          .nearby_defect = "high-watermark-ignores-min-isr"};
+}
+
+Gap admitted_after_loss_gap() {
+  return {.id = GapId::admitted_after_loss,
+          .name = "gap-admitted-after-loss",
+          .modes = Modes::zookeeper,
+          .what =
+              "A leader asks to admit a replica to the ISR, and the replica's machine then loses records. The change "
+              "is stored although the broker has a new process.",
+          .harm = "If the replica leads before it has fetched those records again, they are lost.",
+          .evidence = "KafkaController.tryProcessAlterPartition ignores broker epochs; KIP-903 fixes only KRaft mode",
+          .scope = GapScope::records,
+          .suspends = loss_of_records_and({}),
+          .reason = LossReason::power_loss,
+          .nearby_defect = "joins-isr-at-once"};
+}
+
+Gap reassignment_gap() {
+  return {.id = GapId::reassignment,
+          .name = "gap-reassignment",
+          .modes = Modes::zookeeper,
+          .what =
+              "When a reassignment completes, the controller tells the leader of the target replicas before it removes "
+              "the old replicas from the ISR. The leader commits without the old replicas.",
+          .harm =
+              "A controller that takes over between the two steps can elect an old replica, and acknowledged records "
+              "are lost.",
+          .evidence = "KafkaController.onPartitionReassignment, steps B3 and B4",
+          .scope = GapScope::records,
+          .suspends = loss_of_records_and({"high-watermark-covered"}),
+          .reason = LossReason::reassignment,
+          .nearby_defect = "reassignment-completes-at-once"};
+}
+
+Gap given_up_replica_gap() {
+  return {.id = GapId::given_up_replica,
+          .name = "gap-given-up-replica",
+          .modes = Modes::zookeeper,
+          .what =
+              "A second reassignment deletes a replica that the first reassignment was adding. The controller stores "
+              "the new assignment before it corrects the ISR, and the leader can still admit the replica.",
+          .harm =
+              "The ISR names a replica that is not assigned or has no log. If a later reassignment adds that replica "
+              "again, it can lead without records.",
+          .evidence = "KafkaController.updateCurrentReassignment; compare KAFKA-9672",
+          .scope = GapScope::records,
+          .suspends = loss_of_records_and({"isr-assigned", "high-watermark-covered"}),
+          .reason = LossReason::reassignment,
+          .nearby_defect = "removed-replicas-stay-in-isr"};
+}
+
+Gap revived_replica_gap() {
+  return {.id = GapId::revived_replica,
+          .name = "gap-revived-replica",
+          .modes = Modes::zookeeper,
+          .what =
+              "A broker forgets the leader epoch when it deletes a replica. It then obeys an older LeaderAndIsr "
+              "request that a network cut has delayed, and leads with an empty log.",
+          .harm = "The records that this leader acknowledges are lost, and a consumer that asks it loses its position.",
+          .evidence = "ReplicaManager.stopPartitions and becomeLeaderOrFollower",
+          .scope = GapScope::records,
+          .suspends = loss_of_records_and({"log-matching", "high-watermark-covered", "isr-recovers"}),
+          .reason = LossReason::reassignment,
+          .repair = switch_off<GapId::revived_replica>,
+          .nearby_defect = "never-truncates"};
+}
+
+Gap eligible_replicas_gap() {
+  return {
+      .id = GapId::eligible_replicas,
+      .name = "gap-eligible-replicas",
+      .modes = Modes::kraft,
+      .is_present = has_eligible_replicas,
+      .what =
+          "A broker stays an eligible leader replica after a reassignment to fewer replicas has removed it. Kafka's "
+          "controller throws an exception when it considers such a broker; the model's controller skips the broker.",
+      .harm = "If the partition returns to that broker, the broker can be elected with an empty log.",
+      .evidence =
+          "getTopicEffectiveMinIsr in ReplicationControlManager reads the topic's first partition; the effect of the "
+          "exception was not traced",
+      .scope = GapScope::records,
+      .suspends = loss_of_records_and({}),
+      .reason = LossReason::reassignment,
+      .nearby_defect = "elr-kept"};
+}
+
+Gap second_batch_gap() {
+  return {.id = GapId::second_batch,
+          .name = "gap-second-batch",
+          .is_present = [](const Rules& rules) { return rules.unknown_producers_begin_anywhere; },
+          .what =
+              "A leader whose log has no batch of a producer accepts any sequence number. A new leader can therefore "
+              "refuse the producer's first batch and accept the second.",
+          .harm = "The first batch is written later, out of order, although the producer is idempotent.",
+          .evidence = "ProducerAppendInfo.checkSequence, KAFKA-15591",
+          .scope = GapScope::records,
+          .suspends = {"committed-order"},
+          .repair = [](Rules& rules) { rules.unknown_producers_begin_anywhere = false; },
+          .nearby_defect = "sequence-gaps-taken"};
+}
+
+Gap reused_sequence_gap() {
+  return {.id = GapId::reused_sequence,
+          .name = "gap-reused-sequence",
+          .is_present = [](const Rules& rules) { return rules.sequence_recovery == SequenceRecovery::new_producer_id; },
+          .what =
+              "An idempotent producer gives up on a batch that may have been written, although it has retries left. It "
+              "gives that batch's sequence numbers to the next batch. Before KAFKA-8484, a failed batch of an older "
+              "producer id also makes the producer reuse sequence numbers. The producer's version counts, not the "
+              "broker's.",
+          .harm =
+              "The leader treats a new batch as a duplicate, and acknowledges it without writing it. Batches can also "
+              "be written out of order.",
+          .evidence = "Sender.completeBatch and adjustSequencesDueToFailedBatch in TransactionManager",
+          .scope = GapScope::records,
+          .suspends = {"acked-record-not-lost", "committed-order"},
+          .reason = LossReason::reused_sequence,
+          .repair = [](Rules& rules) { rules.sequence_recovery = SequenceRecovery::new_epoch_by_partition; },
+          .nearby_defect = "acknowledges-at-append"};
+}
+
+}  // namespace
+
+std::vector<Gap> record_gaps() {
+  return {unclean_election_gap(), last_known_leader_gap(), power_loss_gap(),          eligible_but_dead_gap(),
+          reused_epoch_gap(),     lost_records_gap(),      skipped_epoch_gap(),       forgotten_isr_change_gap(),
+          lost_isr_write_gap(),   raised_min_isr_gap(),    admitted_after_loss_gap(), reassignment_gap(),
+          given_up_replica_gap(), revived_replica_gap(),   eligible_replicas_gap(),   second_batch_gap(),
+          reused_sequence_gap()};
+}
+
+}  // namespace model

@@ -1,0 +1,22 @@
+// The gaps that opened in a run (model/rules/gaps.h), as text and as JSON.
+#pragma once
+
+#include <string>
+
+#include "reports/text/json_writer.h"
+#include "sim/kernel/plan.h"
+#include "sim/run/run.h"
+
+namespace reports {
+
+// "not checked: 5 invariants, suspended by gap-unclean-election (-v names them)", with a line break. Empty if no gap
+// has suspended an invariant.
+std::string gaps_in_brief(const sim::Outcome& outcome);
+// One line for each gap that opened: where, when, and the invariants that it suspended. Openings of the same gap share
+// a line.
+std::string gaps_in_detail(const sim::Plan& plan, const sim::Outcome& outcome);
+
+// The member "gaps".
+void write_gaps(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome);
+
+}  // namespace reports
