@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "model/facts/facts.h"
+#include "model/invariants/view.h"
 #include "reports/story/narrate.h"
 #include "reports/text/words.h"
 

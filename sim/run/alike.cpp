@@ -4,6 +4,8 @@
 #include <map>
 #include <tuple>
 
+#include "model/invariants/view.h"
+
 namespace sim {
 namespace {
 
