@@ -51,7 +51,7 @@ finding counts only if the invariant holds when the same scenario runs without t
 
 Each search needs a scenario and an invariant. For most defects, both come from an earlier run in which purely random
 faults revealed the defect. For five defects, the script itself names the scenario and the invariant. A defect that is
-missing from the table has not broken an invariant in any search.
+missing from the table has not broken an invariant in the random runs of these scenarios.
 
 The scenario `reassign` already contains faults before the search adds any. The column "faults before shrinking" counts
 those faults too.
