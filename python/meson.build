@@ -1,7 +1,8 @@
 # What a wheel has besides the program; pyproject.toml turns it on.
 
 # Pure, so that one wheel is for every version of Python.
-import('python').find_installation(pure: true).install_sources(
+interpreter = import('python').find_installation(pure: true)
+interpreter.install_sources(
   'fencepost/__init__.py',
   'fencepost/__main__.py',
   'fencepost/audits.py',
@@ -11,6 +12,12 @@ import('python').find_installation(pure: true).install_sources(
   'fencepost/result.py',
   'fencepost/scenario_file.py',
   subdir: 'fencepost',
+)
+install_subdir(
+  'fencepost/rehearse',
+  install_dir: interpreter.get_install_dir() / 'fencepost',
+  exclude_directories: '__pycache__',
+  install_tag: 'python-runtime',
 )
 
 # A wheel lays {datadir} over the root of its environment, and {mandir} nowhere. So the files have their share/ once more

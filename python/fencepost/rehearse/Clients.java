@@ -1,0 +1,141 @@
+import java.io.BufferedReader;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Properties;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/**
+ * Runs the producers and consumers of one host, each in its own thread.
+ *
+ * <p>Each argument names a client: NAME.properties has Kafka's settings, and NAME.task says what the client does. The
+ * process creates the clients' output files when it is ready, and then reads the wall-clock time of the scenario's 0 from
+ * standard input. client_log.py describes the output.
+ */
+public final class Clients {
+  private record Client(Properties settings, Properties task, PrintStream out) {
+    long number(String key) {
+      return Long.parseLong(task.getProperty(key));
+    }
+
+    int[] partitions() {
+      return Arrays.stream(task.getProperty("partitions").split(","))
+          .filter(word -> !word.isEmpty())
+          .mapToInt(Integer::parseInt)
+          .toArray();
+    }
+
+    void report(String line) {
+      out.print(System.currentTimeMillis() + " " + line + "\n");
+    }
+  }
+
+  public static void main(String[] names) throws IOException {
+    loadClasses();
+    List<Client> clients = new ArrayList<>();
+    for (String name : names) {
+      Properties task = read(name + ".task");
+      PrintStream out = new PrintStream(new FileOutputStream(task.getProperty("output")), true);
+      clients.add(new Client(read(name + ".properties"), task, out));
+    }
+    long zero = Long.parseLong(new BufferedReader(new InputStreamReader(System.in)).readLine());
+    for (Client client : clients) {
+      new Thread(() -> run(client, zero + client.number("start_ms"))).start();
+    }
+  }
+
+  private static Properties read(String path) throws IOException {
+    Properties properties = new Properties();
+    try (InputStream in = new FileInputStream(path)) {
+      properties.load(in);
+    }
+    return properties;
+  }
+
+  // A cold JVM would start its first client half a second late. Nothing listens at this address.
+  private static void loadClasses() {
+    Properties nowhere = new Properties();
+    nowhere.put("bootstrap.servers", "127.0.0.1:9");
+    nowhere.put("client.id", "warm-up");
+    new KafkaProducer<>(nowhere, new StringSerializer(), new StringSerializer()).close();
+    new KafkaConsumer<>(nowhere, new StringDeserializer(), new StringDeserializer()).close();
+  }
+
+  private static void run(Client client, long start) {
+    try {
+      sleepUntil(start);
+      if (client.task().containsKey("count")) {
+        produce(client, start);
+      } else {
+        consume(client);
+      }
+    } catch (InterruptedException | RuntimeException e) {
+      e.printStackTrace();
+      client.report("died " + e.toString().replace('\n', ' '));
+    }
+  }
+
+  private static void sleepUntil(long time) throws InterruptedException {
+    Thread.sleep(Math.max(0, time - System.currentTimeMillis()));
+  }
+
+  private static void produce(Client client, long start) throws InterruptedException {
+    var producer = new KafkaProducer<>(client.settings(), new StringSerializer(), new StringSerializer());
+    int[] partitions = client.partitions();
+    for (long i = 0; i < client.number("count"); i++) {
+      long burst = i / client.number("burst");
+      sleepUntil(start + burst * client.number("interval_us") / 1000);
+      String value = client.number("number") + ":" + i;
+      value += " ".repeat((int) Math.max(0, client.number("value_bytes") - value.length()));
+      Integer partition = partitions.length == 0 ? null : partitions[(int) (burst % partitions.length)];
+      long sent = i;
+      try {
+        producer.send(
+            new ProducerRecord<>(client.task().getProperty("topic"), partition, null, value),
+            (stored, e) -> client.report(e == null ? "ack " + stored.partition() + " " + sent : failure(e)));
+      } catch (KafkaException e) {
+        client.report(failure(e));
+      }
+    }
+    producer.close();
+  }
+
+  private static String failure(Exception e) {
+    return "error " + e.getClass().getSimpleName();
+  }
+
+  // The consumer is in no group, like the simulated one.
+  private static void consume(Client client) {
+    var consumer = new KafkaConsumer<>(client.settings(), new StringDeserializer(), new StringDeserializer());
+    String topic = client.task().getProperty("topic");
+    List<TopicPartition> assigned = Arrays.stream(client.partitions()).mapToObj(n -> new TopicPartition(topic, n)).toList();
+    consumer.assign(assigned);
+    if (client.task().containsKey("seek")) {
+      assigned.forEach(partition -> consumer.seek(partition, client.number("seek")));
+    }
+    try {
+      while (true) {
+        ConsumerRecords<String, String> records = consumer.poll(Duration.ofSeconds(1));
+        if (!records.isEmpty()) {
+          client.report("read " + records.count());
+        }
+      }
+    } catch (KafkaException e) {
+      client.report(failure(e));  // for example, it has no position and auto.offset.reset is none
+    }
+  }
+}

@@ -1,0 +1,99 @@
+"""The calls that `fencepost rehearse` makes.
+
+check SCRIPT...  starts nothing, and prints {"refused": [...]} with one list of sentences for each script
+play FOLDER      plays FOLDER/script.json, and writes FOLDER/recording.json and FOLDER/logs
+"""
+
+from __future__ import annotations
+
+import argparse
+import dataclasses
+import json
+import sys
+from pathlib import Path
+
+from fencepost.rehearse import distribution, isolation, machine
+from fencepost.rehearse.cluster import Cluster
+from fencepost.rehearse.distribution import Kafka
+from fencepost.rehearse.errors import RehearsalError
+from fencepost.rehearse.player import Player
+from fencepost.rehearse.progress import Progress
+from fencepost.rehearse.recording import make_recording, save_final_logs, text_of
+from fencepost.rehearse.refusals import refusals_of
+from fencepost.rehearse.script import Script, read_script
+
+
+def _client_versions(script: Script) -> set[str]:
+    return {client.version for client in script.clients if client.version is not None}
+
+
+def _releases(script: Script, home: Path | None) -> dict[str | None, Kafka]:
+    servers = distribution.from_home(home) if home else distribution.from_maven(script.version)
+    return {None: servers, **{version: distribution.from_maven(version) for version in _client_versions(script)}}
+
+
+def _check(paths: list[Path], home: Path | None) -> int:
+    scripts = [read_script(path) for path in paths]
+    own_release = distribution.from_home(home).release if home else None
+
+    def refusals(can_mount_disks: bool) -> list[list[str]]:
+        return [refusals_of(script, own_release or script.version, can_mount_disks) for script in scripts]
+
+    refused = refusals(can_mount_disks=True)
+    playable = [script for script, sentences in zip(scripts, refused) if not sentences]
+    if playable:
+        versions = {v for script in playable for v in [*_client_versions(script), *([] if home else [script.version])]}
+        tools = [] if all(map(distribution.is_cached, versions)) else ["mvn"]
+        if any(step.do == "power_loss" for script in playable for step in script.steps):
+            tools.append("mkfs.ext4")
+        machine.require_tools(tools)
+        refused = refusals(machine.can_mount_disks(machine.isolating_command()))
+    print(json.dumps({"refused": refused}))
+    return 0
+
+
+def _play(folder: Path, home: Path | None) -> int:
+    _releases(read_script(folder / "script.json"), home)  # Maven needs the machine's own network
+    options = ["--kafka-home", str(home)] if home else []
+    return isolation.run_inside(machine.isolating_command(), ["play-inside", *options, str(folder)], folder)
+
+
+def _play_inside(folder: Path, home: Path | None) -> int:
+    isolation.settle_inside(folder)
+    script = read_script(folder / "script.json")
+    releases = _releases(script, home)
+    release = releases[None].release
+    logs = folder / "logs"
+    logs.mkdir()
+    progress = Progress(script.until_ms / 1000)
+    progress.say(f"starting Kafka {release}: {' '.join(script.processes)}")
+    cluster = Cluster(script, releases, logs)
+    cluster.boot()
+    progress.say(f"playing {script.name} for {script.until_ms / 1000:g} s")
+    play = Player(cluster, progress).run()
+    save_final_logs(script, logs)
+    (logs / "play.json").write_text(json.dumps(dataclasses.asdict(play)) + "\n")
+    (folder / "recording.json").write_text(text_of(make_recording(script, release, play, logs)))
+    return 0
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="python -m fencepost.rehearse", description="Use `fencepost rehearse`.")
+    parser.add_argument("call", choices=["check", "play", "play-inside"])
+    parser.add_argument("--kafka-home", type=lambda text: Path(text).absolute())
+    parser.add_argument("paths", nargs="+", type=lambda text: Path(text).absolute())
+    arguments = parser.parse_intermixed_args()
+    machine.extend_path()
+    try:
+        if arguments.call == "check":
+            return _check(arguments.paths, arguments.kafka_home)
+        return (_play if arguments.call == "play" else _play_inside)(arguments.paths[0], arguments.kafka_home)
+    except (RehearsalError, OSError) as error:
+        print(f"fencepost rehearse: {error}", file=sys.stderr)
+        return error.exit_code if isinstance(error, RehearsalError) else RehearsalError.exit_code
+    except KeyboardInterrupt:
+        return isolation.INTERRUPTED
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,137 @@
+"""Boots the cluster of a script, up to the scenario's 0."""
+
+from __future__ import annotations
+
+import contextlib
+import socket
+import time
+from collections.abc import Callable, Mapping
+from pathlib import Path
+
+from fencepost.rehearse import wire
+from fencepost.rehearse.clients import Clients, hosts_of_clients
+from fencepost.rehearse.distribution import Kafka
+from fencepost.rehearse.errors import RehearsalError
+from fencepost.rehearse.network import Network
+from fencepost.rehearse.observer import Observer
+from fencepost.rehearse.script import ZOOKEEPER, Script, Topic
+from fencepost.rehearse.servers import Servers
+from fencepost.rehearse.settings import BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT
+
+POLL_INTERVAL = 0.01
+_PATIENCE = 120  # seconds for each stage of the boot
+_SETTLING = 3  # seconds from the creation of the topics to 0, as in the simulator
+_ELECTIONS_MAX = 12
+
+
+class Cluster:
+    """Creates its files in the working directory. Its processes end when this process does (see isolation.py)."""
+
+    def __init__(self, script: Script, releases: Mapping[str | None, Kafka], logs: Path) -> None:
+        """`releases` has the jars of the servers under None, and those of clients under their versions."""
+        self.script, self._logs = script, logs
+        self.hosts = {**{name: name for name in script.processes}, **hosts_of_clients(script)}  # of each node
+        self.network = Network(list(dict.fromkeys(self.hosts.values())))
+        self.clients = Clients(script, releases, self.network, logs)
+        self.servers = Servers(script, releases[None], self.network, logs)
+        self.observer = Observer(script, self.servers, logs)
+        self.state = self.observer.state
+
+    def admin_address(self, name: str) -> wire.Address:
+        """Where ZooKeeper or a controller takes an operator's requests."""
+        port = ZOOKEEPER_PORT if name == ZOOKEEPER else CONTROLLER_PORT if self.script.is_kraft else BROKER_PORT
+        return self.network.addresses[name], port
+
+    def boot(self) -> None:
+        names = [server.name for server in self.script.servers if not server.down]
+        if self.script.is_kraft:
+            self._boot_quorum([name for name in names if self.script.server(name).is_controller])
+        else:
+            self._boot_zookeeper(self.script.controller_at_0)
+        self.servers.start(names)
+        brokers = {name for name in names if self.script.server(name).is_broker}
+        self._await("the brokers did not start", lambda: brokers <= self.state.registered & self.state.started)
+        for topic in self.script.topics:
+            if topic.at_boot:
+                self._create(topic)
+        settled = time.time() + _SETTLING
+        self._await("the clients did not start", lambda: self.clients.are_ready() and time.time() >= settled)
+        for disk in self.servers.disks.values():
+            disk.flush()
+
+    def _boot_zookeeper(self, wanted: str | None) -> None:
+        def is_listening() -> bool:
+            with contextlib.suppress(OSError), socket.create_connection(self.admin_address(ZOOKEEPER), timeout=1):
+                return True
+            return False
+
+        self.servers.start([ZOOKEEPER])
+        self._await("ZooKeeper did not start", is_listening)
+        if wanted is not None:  # the first broker to start becomes the controller
+            self.servers.start([wanted])
+            self._await(f"{wanted} did not become the controller", lambda: self.state.controller == wanted)
+
+    def _boot_quorum(self, controllers: list[str]) -> None:
+        """Lets the same node win as in the simulated run, because the scenario may refer to that node by name."""
+        wanted = self.script.controller_at_0
+        if wanted is not None:  # its election timeout then expires first
+            self.servers.start([wanted])
+            self._await(f"{wanted} did not start", lambda: wanted in self.state.quorum_members)
+        self.servers.start(controllers)
+        self._await("the controllers did not start", lambda: set(controllers) <= self.state.quorum_members)
+        voters = [name for name in controllers if self.script.server(name).voter]
+        can_replace_leader = 2 * (len(voters) - 1) > sum(server.voter for server in self.script.servers)
+        for _ in range(_ELECTIONS_MAX):
+            self._await("the quorum elected no leader", self._has_settled_leader)
+            leader = self.state.controller
+            if wanted in (None, leader) or not can_replace_leader:
+                return
+            assert leader is not None
+            self._depose(leader)
+
+    def _has_settled_leader(self) -> bool:
+        changes = [fact["leader"] for fact in self.observer.facts if fact["fact"] == "leader_change"]
+        return bool(changes) and list(self.state.controllers) == [self.script.name_of(changes[-1])]
+
+    def _depose(self, leader: str) -> None:
+        self.servers.pause([leader])
+        self._await("the quorum elected no other leader", lambda: self.state.controller not in (None, leader))
+        self.servers.resume([leader])
+
+    def _create(self, topic: Topic) -> None:
+        def is_created() -> bool:
+            controller = self.state.controller
+            code = wire.create_topic(self.admin_address(controller), topic) if controller else wire.NOT_CONTROLLER
+            if code not in (0, wire.NOT_CONTROLLER):
+                raise RehearsalError(f"Kafka refused to create the topic {topic.name}, with error code {code}")
+            return code == 0
+
+        self._await(f"the topic {topic.name} was not created", is_created)
+        replicas = {
+            (name, f"{topic.name}-{number}")
+            for number, row in enumerate(topic.assignment)
+            for name in map(self.script.name_of, row)
+            if self.servers.is_running(name)
+        }
+        self._await(
+            f"not every replica of {topic.name} logged that it leads or follows",
+            lambda: replicas <= self.state.roles.keys(),
+        )
+
+    def _await(self, failure: str, is_done: Callable[[], bool]) -> None:
+        deadline = time.time() + _PATIENCE
+        while not is_done():
+            time.sleep(POLL_INTERVAL)
+            self.observer.poll()
+            if self.observer.exits:
+                raise RehearsalError(self._explain_exit(self.observer.exits[0].name))
+            if self.clients.have_failed():
+                raise RehearsalError(f"the process of the clients failed; see {self._logs}/clients-*.log")
+            if time.time() > deadline:
+                raise RehearsalError(f"{failure} within {_PATIENCE} s; see the logs in {self._logs}")
+
+    def _explain_exit(self, name: str) -> str:
+        log = self._logs / f"{name}.log"
+        lines = log.read_text(errors="replace").splitlines()
+        causes = [line for line in lines if "Exception" in line or "Error" in line] or lines[-1:]
+        return "\n".join([f"{name} ended during the boot; see {log}", *causes[:1]])

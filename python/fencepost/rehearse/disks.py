@@ -1,0 +1,75 @@
+"""File systems that can lose power: ext4 on a loop device, one for each server. Mounting them needs root."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import os
+import struct
+from collections.abc import Iterator
+from pathlib import Path
+
+from fencepost.rehearse.machine import run
+
+_SIZE = 1 << 30  # of a sparse file
+_EXT4_IOC_SHUTDOWN = 0x8004587D
+_EXT4_GOING_FLAGS_NOLOGFLUSH = 2  # writes neither data nor the journal
+# Linux's defaults of vm.dirty_expire_centisecs and vm.dirty_writeback_centisecs, in seconds.
+_DIRTY_EXPIRE, _WRITEBACK_INTERVAL = 30, 5
+
+
+@contextlib.contextmanager
+def _opened(path: Path) -> Iterator[int]:
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        yield descriptor
+    finally:
+        os.close(descriptor)
+
+
+class Disk:
+    def __init__(self, folder: Path) -> None:
+        self._folder = folder
+        self._image = folder.with_name(f"{folder.name}.img")
+        self._written: dict[Path, int] = {}  # each file's modification time when it was last flushed
+        self._dirty_since: dict[Path, float] = {}
+        self._next_writeback = 0.0
+        with self._image.open("wb") as image:
+            image.truncate(_SIZE)
+        run("mkfs.ext4", "-q", "-E", "lazy_journal_init=1", self._image)
+        self._mount()
+
+    def _mount(self) -> None:
+        run("mount", "-o", "loop,noinit_itable", self._image, self._folder)
+
+    def flush(self) -> None:
+        run("sync", "--file-system", self._folder)
+        self._dirty_since.clear()
+
+    def write_back(self, now: float) -> None:
+        """Flushes old changes as Linux does by default, even if this machine is configured to keep them for longer."""
+        if now < self._next_writeback:
+            return
+        self._next_writeback = now + _WRITEBACK_INTERVAL
+        for path in self._folder.glob("data/**/*"):
+            with contextlib.suppress(FileNotFoundError):  # Kafka renames and deletes files all the time
+                modified = path.stat().st_mtime_ns
+                if modified == self._written.get(path):
+                    continue
+                if now - self._dirty_since.setdefault(path, now) >= _DIRTY_EXPIRE:
+                    with _opened(path) as descriptor:
+                        os.fsync(descriptor)
+                    self._written[path] = modified
+                    del self._dirty_since[path]
+
+    def lose_power(self) -> None:
+        # The request would stop any ext4 file system, so make sure that the folder has its own.
+        assert os.path.ismount(self._folder)
+        with _opened(self._folder) as descriptor:
+            fcntl.ioctl(descriptor, _EXT4_IOC_SHUTDOWN, struct.pack("I", _EXT4_GOING_FLAGS_NOLOGFLUSH))
+
+    def recover(self) -> None:
+        """Mounts what has survived the power loss. The server's process must have ended."""
+        run("umount", self._folder)
+        self._mount()
+        self._dirty_since.clear()

@@ -1,0 +1,187 @@
+"""Turns the metadata log of KRaft into facts. The layouts are those of the schemas in Kafka's metadata module."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+
+from fencepost.rehearse.binary import Reader
+from fencepost.rehearse.errors import RehearsalError
+from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.record_batches import Batch, read_log
+
+_LEADER_CHANGE, _KRAFT_VOTERS = 2, 6  # types of control records
+_REGISTER_BROKER, _UNREGISTER_BROKER, _TOPIC, _PARTITION, _PARTITION_CHANGE = 0, 1, 2, 3, 5
+_FENCE_BROKER, _UNFENCE_BROKER, _BROKER_CHANGE = 7, 8, 17
+# The newest version of each record whose layout is known to begin as this module reads it.
+_NEWEST = {
+    _REGISTER_BROKER: 4,
+    _UNREGISTER_BROKER: 0,
+    _TOPIC: 0,
+    _PARTITION: 2,
+    _PARTITION_CHANGE: 2,
+    _FENCE_BROKER: 0,
+    _UNFENCE_BROKER: 0,
+    _BROKER_CHANGE: 3,
+}
+_UUID = 16
+_NO_LEADER_CHANGE = -2
+
+
+def _registration(body: Reader, version: int) -> Fact:
+    broker = body.integer(4)
+    body.take(_UUID + (1 if version >= 2 else 0))  # the incarnation, and whether it migrates from ZooKeeper
+    broker_epoch = body.integer(8)
+    for texts in (2, 1):  # endpoints, then features: each has texts and two 16-bit numbers
+        for _ in range(body.compact_count()):
+            for _ in range(texts):
+                body.compact_text()
+            body.take(4)
+            body.tagged_fields()
+    body.compact_text()  # the rack
+    return {"fact": "broker_registered", "broker": broker, "broker_epoch": broker_epoch, "fenced": body.integer(1) == 1}
+
+
+def _broker_changes(kind: int, body: Reader) -> Iterator[Fact]:
+    fact: Fact = {"fact": "broker_changed", "broker": body.integer(4), "broker_epoch": body.integer(8)}
+    if kind == _UNREGISTER_BROKER:
+        yield {**fact, "fact": "broker_unregistered"}
+    elif kind != _BROKER_CHANGE:
+        yield {**fact, "fenced": kind == _FENCE_BROKER}
+    else:
+        tags = body.tagged_fields()
+        flags = {
+            key: tags[tag].integer(1) for tag, key in enumerate(("fenced", "in_controlled_shutdown")) if tag in tags
+        }
+        changes = {key: value == 1 for key, value in flags.items() if value != 0}
+        if changes:  # other changes concern log directories
+            yield {**fact, **changes}
+
+
+def _voters(body: Reader) -> list[int]:
+    voters = []
+    for _ in range(body.compact_count()):
+        voters.append(body.integer(4))
+        body.take(_UUID)
+        for _ in range(body.compact_count()):  # endpoints
+            body.compact_text()
+            body.compact_text()
+            body.take(2)
+            body.tagged_fields()
+        body.take(4)  # the supported range of kraft.version
+        body.tagged_fields()
+        body.tagged_fields()
+    return voters
+
+
+class MetadataDecoder:
+    """Takes the committed batches in order, from offset 0."""
+
+    def __init__(self) -> None:
+        self._topics: dict[bytes, str] = {}
+        self._partitions: dict[str, Fact] = {}
+
+    def facts_of(self, batch: Batch) -> Iterator[Fact]:
+        for record in batch.records():
+            body = Reader(record.value)
+            facts = self._control(Reader(record.key), body) if batch.is_control else self._metadata(body)
+            for fact in facts:
+                yield {"t": record.time, "offset": record.offset, "raft_epoch": batch.leader_epoch, **fact}
+
+    def _control(self, key: Reader, body: Reader) -> Iterator[Fact]:
+        key.take(2)
+        kind = key.integer(2)
+        body.take(2)
+        if kind == _LEADER_CHANGE:
+            yield {"fact": "leader_change", "leader": body.integer(4)}
+        elif kind == _KRAFT_VOTERS:
+            yield {"fact": "voters_changed", "voters": _voters(body)}
+
+    def _metadata(self, body: Reader) -> Iterator[Fact]:
+        _, kind, version = (body.unsigned_varint() for _ in range(3))
+        if kind not in _NEWEST:
+            return
+        if version > _NEWEST[kind]:
+            raise RehearsalError(f"the metadata log has version {version} of record type {kind}, which is unknown")
+        if kind == _REGISTER_BROKER:
+            yield _registration(body, version)
+        elif kind == _TOPIC:
+            name = body.compact_text()
+            self._topics[body.take(_UUID)] = name
+            yield {"fact": "topic_created", "topic": name}
+        elif kind in (_PARTITION, _PARTITION_CHANGE):
+            number = body.integer(4)
+            partition = f"{self._topics[body.take(_UUID)]}-{number}"
+            yield from self._created(partition, body) if kind == _PARTITION else self._changed(partition, body)
+        else:
+            yield from _broker_changes(kind, body)
+
+    def _created(self, partition: str, body: Reader) -> Iterator[Fact]:
+        replicas, isr, _removing, _adding = (body.compact_ids() for _ in range(4))
+        numbers = {key: body.integer(4) for key in ("leader", "leader_epoch", "partition_epoch")}
+        state = {"fact": "partition_state", "partition": partition, **numbers, "isr": isr, "replicas": replicas}
+        self._partitions[partition] = state
+        yield state
+
+    def _changed(self, partition: str, body: Reader) -> Iterator[Fact]:
+        tags = body.tagged_fields()
+        state = self._partitions[partition] = dict(self._partitions[partition])
+        state["partition_epoch"] += 1
+        if 0 in tags:
+            state["isr"] = tags[0].compact_ids()
+        if 1 in tags and (leader := tags[1].integer(4)) != _NO_LEADER_CHANGE:
+            state.update(leader=leader, leader_epoch=state["leader_epoch"] + 1)
+        if 2 in tags:
+            state["replicas"] = tags[2].compact_ids()
+        yield state
+        if tags.keys() & {2, 3, 4}:  # the replicas, or those that are being removed or added
+            yield {"fact": "assignment_changed", "partition": partition, "replicas": state["replicas"]}
+
+
+def committed_batches(logs: Sequence[Sequence[Batch]], start: int) -> list[Batch]:
+    """The batches from offset `start` on that are certainly committed, given the log of each voter.
+
+    Raft commits a batch of the newest epoch once a majority has it, and with it all earlier batches."""
+    newest = max(logs, key=lambda log: (log[-1].leader_epoch, log[-1].end_offset) if log else (0, 0))
+    if not newest:
+        return []
+    epoch = newest[-1].leader_epoch
+    ends = sorted((log[-1].end_offset if log and log[-1].leader_epoch == epoch else 0 for log in logs), reverse=True)
+    return [batch for batch in newest if batch.base_offset >= start and batch.end_offset <= ends[len(logs) // 2]]
+
+
+class MetadataFollower:
+    """Follows the disks of the controllers, and saves each batch when it is committed.
+
+    The saved log is complete, even if the controllers later delete segments or lose their disks."""
+
+    def __init__(self, data_folders: Mapping[int, Path], voters: Sequence[int], saved: Path) -> None:
+        self._folders = {node: folder / "__cluster_metadata-0" for node, folder in data_folders.items()}
+        self._voters, self._saved = voters, saved
+        self._logs: dict[int, tuple[object, list[Batch]]] = {}
+        self._end_offset = 0
+        self._decoder = MetadataDecoder()
+
+    def _log_of(self, node: int) -> list[Batch]:
+        version = []
+        for segment in self._folders[node].glob("*.log"):
+            with contextlib.suppress(FileNotFoundError):
+                status = segment.stat()
+                version.append((segment.name, status.st_size, status.st_mtime_ns))
+        if node not in self._logs or self._logs[node][0] != version:
+            self._logs[node] = version, read_log(self._folders[node])
+        return self._logs[node][1]
+
+    def poll(self) -> list[Fact]:
+        facts: list[Fact] = []
+        for batch in committed_batches([self._log_of(node) for node in self._voters], self._end_offset):
+            if batch.base_offset != self._end_offset:
+                raise RehearsalError(f"the controllers deleted offset {self._end_offset} before it could be recorded")
+            self._end_offset = batch.end_offset
+            with self._saved.open("ab") as saved:
+                saved.write(batch.data)
+            facts += self._decoder.facts_of(batch)
+        for fact in facts:
+            self._voters = fact.get("voters", self._voters)
+        return facts

@@ -1,0 +1,55 @@
+"""Follows the files that the cluster writes, and keeps its State up to date."""
+
+from __future__ import annotations
+
+import time
+from pathlib import Path
+
+from fencepost.rehearse.client_log import events_of
+from fencepost.rehearse.clients import client_id
+from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.metadata_log import MetadataFollower
+from fencepost.rehearse.node_log import node_facts
+from fencepost.rehearse.script import ZOOKEEPER, Script
+from fencepost.rehearse.servers import Exit, Servers
+from fencepost.rehearse.settings import data_folder
+from fencepost.rehearse.state import State
+from fencepost.rehearse.text_log import GrowingFile
+from fencepost.rehearse.zookeeper_log import TransactionFollower
+
+SAVED_METADATA = "metadata.bin"  # what the quorum or ZooKeeper has committed, in its own format
+
+
+class Observer:
+    def __init__(self, script: Script, servers: Servers, logs: Path) -> None:
+        self.state = State(script)
+        self.facts: list[Fact] = []  # all so far
+        self.exits: list[Exit] = []
+        self._servers = servers
+        self._nodes = {server.name: GrowingFile(logs / f"{server.name}.log") for server in script.servers}
+        self._clients = {
+            each.name: GrowingFile(logs / f"{client_id(script, each.name)}.txt") for each in script.clients
+        }
+        self._metadata: MetadataFollower | TransactionFollower
+        if script.is_kraft:
+            folders = {server.id: data_folder(server.name) for server in script.servers if server.is_controller}
+            voters = [server.id for server in script.servers if server.voter]
+            self._metadata = MetadataFollower(folders, voters, logs / SAVED_METADATA)
+        else:
+            self._metadata = TransactionFollower(data_folder(ZOOKEEPER), logs / SAVED_METADATA)
+
+    def poll(self) -> None:
+        exits = self._servers.exits()
+        facts = self._metadata.poll()
+        for name, log in self._nodes.items():
+            facts += node_facts(name, log.new_lines())
+        facts += [{"t": time.time(), "node": each.name, "fact": "stopped"} for each in exits if each.was_told_to]
+        for fact in facts:
+            self.state.apply(fact)
+        self.state.set_running({name for name in self._nodes if self._servers.is_running(name)})
+        for name, output in self._clients.items():
+            for event in events_of(output.new_lines(), 0):
+                count = int(event.words[0]) if event.kind == "read" else int(event.kind == "ack")
+                self.state.counts[name] = self.state.counts.get(name, 0) + count
+        self.facts += facts
+        self.exits += exits

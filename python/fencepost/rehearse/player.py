@@ -1,0 +1,207 @@
+"""Plays the steps of a script on a cluster that has booted, and notes what was really done and when."""
+
+from __future__ import annotations
+
+import heapq
+import itertools
+import time
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Any
+
+from fencepost.rehearse import operator_requests
+from fencepost.rehearse.cluster import POLL_INTERVAL, Cluster
+from fencepost.rehearse.cuts import Cuts, directions_of
+from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.progress import Progress
+from fencepost.rehearse.script import Step
+from fencepost.rehearse.triggers import Trigger
+
+# The program has checked that the outcome survives moving a step by this many seconds.
+LATE = 1.0
+_LEAD = 0.1  # lets the clients learn the time of 0 before it has come
+
+
+@dataclass
+class Play:
+    """What the logs do not tell. `zero` is in wall-clock seconds; the other times count from it."""
+
+    zero: float
+    end: float = 0
+    faults: list[dict[str, Any]] = field(default_factory=list)  # rows of a recording's "faults"
+    stops: list[Fact] = field(default_factory=list)  # processes that ended after SIGTERM, in wall-clock seconds
+    deviations: list[str] = field(default_factory=list)  # how the play departed from the script
+
+
+class Player:
+    def __init__(self, cluster: Cluster, progress: Progress) -> None:
+        self._cluster, self._progress = cluster, progress
+        self._script, self._servers, self._state = cluster.script, cluster.servers, cluster.state
+        self._play = Play(zero=round(time.time() + _LEAD, 3))
+        self._agenda: list[tuple[float, int, str, Callable[[], object]]] = []  # a heap by time
+        self._order = itertools.count()
+        self._triggers = [Trigger(step) for step in self._script.steps if step.at_ms is None]
+        self._cuts = Cuts()
+        self._requests: list[operator_requests.Request] = []
+        self._starts_after_stop: dict[str, float] = {}  # when each was due
+        self._facts_seen = 0
+
+    def run(self) -> Play:
+        """Returns when the scenario has ended and all processes are killed."""
+        self._cluster.clients.begin(self._play.zero)
+        for step in self._script.steps:
+            if step.at_ms is not None:
+                self._plan(step.at_ms / 1000, step.text, partial(self._apply, step))
+        until = self._script.until_ms / 1000
+        while (now := self._now()) < until:
+            self._observe()
+            while self._agenda and self._agenda[0][0] <= self._now():
+                due, _, text, action = heapq.heappop(self._agenda)
+                self._check_punctual(due, text)
+                self._progress.event(self._now(), text)
+                action()
+            self._progress.tick(max(now, 0))
+            wake = min(self._now() + POLL_INTERVAL, until, self._agenda[0][0] if self._agenda else until)
+            time.sleep(max(wake - self._now(), 0))
+            if (stall := self._now() - wake) > LATE:
+                self._play.deviations.append(f"this machine stalled for {stall:.1f} s at {wake:.1f} s")
+        return self._finish(until)
+
+    def _now(self) -> float:
+        return time.time() - self._play.zero
+
+    def _plan(self, due: float, text: str, action: Callable[[], object]) -> None:
+        heapq.heappush(self._agenda, (due, next(self._order), text, action))
+
+    def _note(self, row: dict[str, Any], t: float) -> None:
+        self._play.faults.append({"t": max(round(t, 3), 0), **row})
+
+    def _check_punctual(self, due: float, text: str) -> None:
+        if (delay := self._now() - due) > LATE:
+            self._play.deviations.append(f'"{text}" was due at {due:.1f} s and came {delay:.1f} s late')
+
+    def _observe(self) -> None:
+        self._cluster.observer.poll()
+        facts = self._cluster.observer.facts[self._facts_seen :]
+        self._facts_seen += len(facts)
+        for fact in facts:
+            self._show(fact)
+        for trigger in self._triggers:
+            for due in trigger.firings(facts, self._state, self._play.zero, self._now()):
+                self._plan(due, trigger.step.text, partial(self._apply, trigger.step))
+        for name in [name for name in self._starts_after_stop if not self._servers.is_stopping(name)]:
+            self._plan(self._starts_after_stop.pop(name), f"start {name}", partial(self._start, [name]))
+        for disk in self._servers.disks.values():
+            disk.write_back(self._now())
+
+    def _show(self, fact: Fact) -> None:
+        t, name_of = fact["t"] - self._play.zero, self._script.name_of
+        if t >= 0 and fact["fact"] == "partition_state":
+            isr = " ".join(map(name_of, fact["isr"])) or "empty"
+            self._progress.event(t, f"  {fact['partition']}: leader {name_of(fact['leader'])}, isr {isr}")
+        elif t >= 0 and fact["fact"] in ("controller_elected", "leader_change"):
+            controller = fact["leader" if self._script.is_kraft else "broker"]
+            self._progress.event(t, f"  {name_of(controller)} is the controller")
+
+    def _apply(self, step: Step) -> None:
+        if step.do in operator_requests.KINDS:
+            self._requests += operator_requests.send(self._cluster, step)
+        elif step.do in ("cut", "heal"):
+            self._change_links(step)
+        elif step.do == "start":
+            self._start(self._state.resolve(step.who))
+        else:
+            self._hit(step)
+
+    def _hit(self, step: Step) -> None:
+        t, who = self._now(), self._state.resolve(step.who)
+        hit = self._inject(step.do, who)
+        if step.for_ms is not None and hit:
+            due, names = t + step.for_ms / 1000, " ".join(hit)
+            if step.do == "pause":
+                self._plan(due, f"resume {names}", partial(self._inject, "resume", hit))
+            else:
+                self._plan(due, f"start {names}", partial(self._start, hit))
+
+    def _inject(self, what: str, who: list[str]) -> list[str]:
+        servers = self._servers
+        inject = {
+            "crash": servers.crash,
+            "stop": servers.stop,
+            "start": servers.start,
+            "pause": servers.pause,
+            "resume": servers.resume,
+            "wipe": servers.wipe,
+            "power_loss": servers.power_loss,
+        }[what]
+        t = self._now()
+        hit = inject(who)
+        # A disk can be lost while no process runs on it.
+        if affected := who if what in ("wipe", "power_loss") else hit:
+            self._note({"what": what, "who": affected}, t)
+        return hit
+
+    def _start(self, who: list[str]) -> None:
+        """A server that is still shutting down starts as soon as its process has ended."""
+        self._starts_after_stop.update({name: self._now() for name in who if self._servers.is_stopping(name)})
+        self._inject("start", who)
+
+    def _change_links(self, step: Step) -> None:
+        sources = self._state.resolve(step.sources)
+        others = [name for name in self._cluster.hosts if name not in sources]
+        destinations = self._state.resolve(step.to) if step.to else others
+        directions = directions_of(sources, destinations, step.one_way)
+        row = {"what": step.do, "from": sources, "to": destinations, "oneway": step.one_way}
+        if step.do == "heal" and not step.sources:
+            self._cuts.heal(self._cuts.blocked())
+            self._update_network([{"what": "heal"}])
+        elif step.do == "heal" and directions:
+            self._cuts.heal(directions)
+            self._update_network([row])
+        elif directions:
+            number = self._cuts.add(directions)
+            if step.for_ms is not None:
+                text = f"heal the cut between {' '.join(sources)} and {' '.join(destinations)}"
+                self._plan(self._now() + step.for_ms / 1000, text, partial(self._end_cut, number, row))
+            self._update_network([row])
+
+    def _end_cut(self, number: int, cut: dict[str, Any]) -> None:
+        opened = self._cuts.end(number)
+        if opened == directions_of(cut["from"], cut["to"], cut["oneway"]):
+            self._update_network([{**cut, "what": "heal"}])
+        else:
+            self._update_network([{"what": "heal", "from": [a], "to": [b], "oneway": True} for a, b in sorted(opened)])
+
+    def _update_network(self, rows: list[dict[str, Any]]) -> None:
+        hosts = self._cluster.hosts
+        self._cluster.network.block_only({(hosts[a], hosts[b]) for a, b in self._cuts.blocked()})
+        t = self._now()
+        for row in rows:
+            self._note(row, t)
+
+    def _finish(self, until: float) -> Play:
+        play, observer = self._play, self._cluster.observer
+        if self._cluster.clients.have_failed():
+            play.deviations.append("the process of the clients failed")
+        self._cluster.clients.end()
+        self._servers.pause(self._script.processes)  # so that no server sees another one die
+        observer.poll()
+        self._servers.crash(self._script.processes)
+        self._progress.clear()
+        play.end = until
+        play.stops = [fact for fact in observer.facts if fact["fact"] == "stopped"]
+        for request in self._requests:
+            if request.sent_at is not None:
+                self._note(request.row, request.sent_at - play.zero)
+            elif not self._script.is_kraft:
+                play.deviations.append(f'no server took the request "{request.text}"')
+            if request.error_code:
+                self._progress.say(f'Kafka answered "{request.text}" with error code {request.error_code}')
+        play.faults = sorted((row for row in play.faults if row["t"] <= until), key=lambda row: row["t"])
+        play.deviations += [f'"{each.step.text}" was never triggered' for each in self._triggers if each.fired == 0]
+        play.deviations += [f"{name} was still shutting down when it was to start" for name in self._starts_after_stop]
+        # Kafka may exit by itself, and the model does so too. A signal comes from elsewhere.
+        killed = (each for each in observer.exits if each.code < 0 and not each.was_told_to)
+        play.deviations += [f"signal {-each.code} from outside the rehearsal ended {each.name}" for each in killed]
+        return play

@@ -1,0 +1,30 @@
+"""Tells the user on standard error what the rehearsal is doing."""
+
+from __future__ import annotations
+
+import sys
+
+
+class Progress:
+    def __init__(self, until: float) -> None:
+        self._until = until
+        self._is_terminal = sys.stderr.isatty()
+        self._shown_second = -1
+
+    def say(self, text: str) -> None:
+        self.clear()
+        print(text, file=sys.stderr, flush=True)
+
+    def event(self, t: float, text: str) -> None:
+        self.say(f"{t:8.3f}  {text}")
+
+    def tick(self, t: float) -> None:
+        """On a terminal, keeps a clock in the last line."""
+        if self._is_terminal and int(t) != self._shown_second:
+            self._shown_second = int(t)
+            print(f"\r{int(t)} of {self._until:g} s\033[K", end="", file=sys.stderr, flush=True)
+
+    def clear(self) -> None:
+        if self._shown_second >= 0:
+            print("\r\033[K", end="", file=sys.stderr, flush=True)
+            self._shown_second = -1

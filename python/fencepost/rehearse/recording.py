@@ -1,0 +1,194 @@
+"""Makes a recording from the files that a play has left. docs/validation.md describes the format."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import Any
+
+from fencepost.rehearse.client_log import consumer_result, events_of, producer_result, values_in
+from fencepost.rehearse.clients import client_id, hosts_of_clients
+from fencepost.rehearse.errors import RehearsalError
+from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.metadata_log import MetadataDecoder
+from fencepost.rehearse.node_log import node_facts
+from fencepost.rehearse.observer import SAVED_METADATA
+from fencepost.rehearse.player import Play
+from fencepost.rehearse.record_batches import Batch, batches_of, read_log
+from fencepost.rehearse.script import ZOOKEEPER, Script
+from fencepost.rehearse.settings import data_folder
+from fencepost.rehearse.text_log import GrowingFile
+from fencepost.rehearse.zookeeper_log import TransactionDecoder, entries_of
+
+_ONLY_FOR_THE_PLAYER = {"started", "session_established"}
+
+
+def _partitions_of(script: Script) -> list[str]:
+    return [f"{topic.name}-{number}" for topic in script.topics for number in range(len(topic.assignment))]
+
+
+def save_final_logs(script: Script, logs: Path) -> None:
+    """Copies each replica's records from the server's disk to logs/BROKER/PARTITION.bin."""
+    for server in script.servers:
+        for partition in _partitions_of(script):
+            if (folder := data_folder(server.name) / partition).is_dir():
+                (logs / server.name).mkdir(exist_ok=True)
+                (logs / server.name / f"{partition}.bin").write_bytes(b"".join(b.data for b in read_log(folder)))
+
+
+def _final_logs(script: Script, logs: Path) -> dict[str, dict[str, list[Batch]]]:
+    found: dict[str, dict[str, list[Batch]]] = {}
+    for partition in _partitions_of(script):
+        for server in sorted(script.servers, key=lambda each: each.id):
+            if (path := logs / server.name / f"{partition}.bin").exists():
+                found.setdefault(partition, {})[server.name] = list(batches_of(path.read_bytes()))
+    return found
+
+
+def _summary(log: Sequence[Batch]) -> dict[str, Any]:
+    epochs: dict[int, int] = {}
+    for batch in log:
+        epochs.setdefault(batch.leader_epoch, batch.base_offset)
+    return {
+        "leo": log[-1].end_offset if log else 0,
+        "records": sum(batch.end_offset - batch.base_offset for batch in log),
+        "epochs": [list(pair) for pair in epochs.items()],
+    }
+
+
+def _metadata_facts(script: Script, logs: Path) -> list[Fact]:
+    data = (logs / SAVED_METADATA).read_bytes()
+    if script.is_kraft:
+        batches = MetadataDecoder()
+        return [fact for batch in batches_of(data) for fact in batches.facts_of(batch)]
+    transactions = TransactionDecoder()
+    return [fact for entry in entries_of(data) for fact in transactions.facts_of(entry)]
+
+
+def _within_play(facts: Sequence[Fact], play: Play) -> list[Fact]:
+    shifted = ({**fact, "t": round(fact["t"] - play.zero, 3)} for fact in facts)
+    return [fact for fact in shifted if fact["t"] <= play.end]
+
+
+def _first_time(facts: Sequence[Fact], **members: object) -> float | None:
+    return next((fact["t"] for fact in facts if members.items() <= fact.items()), None)
+
+
+def _process_starts(script: Script, play: Play, stored: list[Fact], believed: list[Fact]) -> Iterator[dict[str, Any]]:
+    """How fast each process came up. A process of the boot must have logged each of its stages."""
+    for server in script.servers:
+        starts = [row["t"] for row in play.faults if row["what"] == "start" and server.name in row["who"]]
+        begins: list[float | None] = [*([] if server.down else [None]), *starts]
+        for i, begin in enumerate(begins):
+            following = begins[i + 1] if i + 1 < len(begins) else None
+            own = [
+                fact
+                for fact in believed
+                if fact["node"] == server.name
+                and (begin is None or begin <= fact["t"])
+                and (following is None or fact["t"] < following)
+            ]
+            stages = {"up": _first_time(own, fact="raft" if script.is_kraft else "session_established")}
+            if server.is_broker:
+                stages["isr_check_from"] = _first_time(own, fact="isr_check_starts")
+            if server.is_broker and i == 0:
+                stages["registered"] = _first_time(stored, fact="broker_registered", broker=server.id)
+            if begin is None and (missing := [key for key, t in stages.items() if t is None]):
+                raise RehearsalError(f'{server.name}.log has no known line for the stage "{missing[0]}" of its start')
+            yield {"node": server.name, "started": begin, **{key: t for key, t in stages.items() if t is not None}}
+
+
+def _environment(script: Script, play: Play, stored: list[Fact], believed: list[Fact]) -> dict[str, Any]:
+    kind, member, key = ("controller_elected", "broker", "controller_at_0")
+    if script.is_kraft:
+        kind, member, key = ("leader_change", "leader", "quorum_leader_at_0")
+    leaders = [fact[member] for fact in stored if fact["fact"] == kind and fact["t"] <= 0]
+    if not leaders:
+        raise RehearsalError(f"the metadata has no {kind} before 0")
+    return {
+        "starts": list(_process_starts(script, play, stored, believed)),
+        "topics_created": {fact["topic"]: fact["t"] for fact in stored if fact["fact"] == "topic_created"},
+        key: leaders[-1],
+    }
+
+
+def _require_leaders(script: Script, stored: list[Fact], believed: list[Fact]) -> None:
+    """If the leaders of the boot seem to have logged nothing, then Kafka has changed the wording of its log."""
+    for state in stored:
+        if state["fact"] == "partition_state" and state["t"] < 0 and state["leader"] >= 0:
+            leader, partition = script.name_of(state["leader"]), state["partition"]
+            if _first_time(believed, node=leader, fact="became_leader", partition=partition) is None:
+                raise RehearsalError(f"{leader}.log has no known line that says that {leader} leads {partition}")
+
+
+def unexplained_evictions(script: Script, play: Play, stored: Sequence[Fact]) -> Iterator[str]:
+    """A broker that loses its session although no fault has touched it or the controllers was starved of CPU time."""
+    keepers = {ZOOKEEPER, *(server.name for server in script.servers if server.is_controller)}
+    for fact in stored:
+        is_eviction = fact["fact"] == "broker_unregistered" or (fact["fact"] == "broker_changed" and fact.get("fenced"))
+        if not is_eviction or fact["t"] < 0:
+            continue
+        broker = script.name_of(fact["broker"])
+        earlier = (row for row in play.faults if row["t"] <= fact["t"])
+        touched = {name for row in earlier for key in ("who", "from", "to") for name in row.get(key, [])}
+        if not touched & {broker, *keepers}:
+            yield f"{broker} lost its session at {fact['t']:.1f} s without a fault; this machine was probably too busy"
+
+
+def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict[str, Any]:
+    stored = _within_play(_metadata_facts(script, logs), play)
+    logged = [f for each in script.servers for f in node_facts(each.name, _lines(logs / f"{each.name}.log"))]
+    believed = _within_play(sorted([*logged, *play.stops], key=lambda fact: fact["t"]), play)
+    _require_leaders(script, stored, believed)
+    final_logs = _final_logs(script, logs)
+    deviations = [*play.deviations, *unexplained_evictions(script, play, stored)]
+    producers, consumers = {}, {}
+    events = {}
+    for client in script.clients:
+        rows = events_of(_lines(logs / f"{client_id(script, client.name)}.txt"), play.zero)
+        events[client.name] = [event for event in rows if event.t <= play.end]
+        deviations += [f"{client.name} failed: {' '.join(event.words)}" for event in rows if event.kind == "died"]
+    for number, producer in enumerate(script.producers):
+        values = {p: {name: values_in(log, number) for name, log in held.items()} for p, held in final_logs.items()}
+        producers[producer.name] = producer_result(producer, events[producer.name], values, play.end)
+    for consumer in script.consumers:
+        lines = _lines(logs / f"{hosts_of_clients(script)[consumer.name]}.log")
+        own = (line for line in lines if f"clientId={client_id(script, consumer.name)}," in line)
+        consumers[consumer.name] = consumer_result(events[consumer.name], own, play.zero, play.end)
+    first_acks = {
+        name: min((each["first_ack"] for each in result["partitions"].values()), default=None)
+        for name, result in producers.items()
+    }
+    return {
+        "name": script.name,
+        "recorded_from": f"Apache Kafka {release}",
+        "version": release,
+        "mode": script.mode,
+        "scenario": script.scenario,
+        "node_ids": {server.name: server.id for server in script.servers},
+        "faults": play.faults,
+        "end": play.end,
+        "deviations": deviations,
+        "environment": {**_environment(script, play, stored, believed), "first_ack": first_acks},
+        "metadata_facts": stored,
+        "node_facts": [fact for fact in believed if fact["fact"] not in _ONLY_FOR_THE_PLAYER],
+        "clients": producers,
+        **({"readers": consumers} if consumers else {}),
+        "final_logs": {p: {name: _summary(log) for name, log in held.items()} for p, held in final_logs.items()},
+    }
+
+
+def _lines(path: Path) -> list[str]:
+    return GrowingFile(path).new_lines()
+
+
+def text_of(recording: dict[str, Any]) -> str:
+    """JSON with one fault or fact in each line."""
+
+    def member(value: object) -> str:
+        if isinstance(value, list) and value:
+            return "[\n  " + ",\n  ".join(map(json.dumps, value)) + "\n ]"
+        return json.dumps(value)
+
+    return "{\n" + ",\n".join(f' "{key}": {member(value)}' for key, value in recording.items()) + "\n}\n"

@@ -1,0 +1,80 @@
+"""Says what in a script cannot be played on a real cluster, before anything starts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from fencepost.rehearse.distribution import numbers_of
+from fencepost.rehearse.script import ZOOKEEPER, Script, Step
+from fencepost.rehearse.triggers import OBSERVABLE_FACTS, UNOBSERVABLE_STATES
+
+OLDEST_SERVER = (2, 6)  # older brokers do not log when they become followers
+OLDEST_CLIENT = (2, 0)  # Clients.java calls poll(Duration)
+_FIRST_KRAFT, _FIRST_DYNAMIC_QUORUM, _FIRST_WITHOUT_ZOOKEEPER = (3, 3), (3, 9), (4, 0)
+
+_UNPLAYABLE = {
+    "delay": "delay packets",
+    "lose": "lose a share of the packets",
+    "reset": "reset connections",
+    "slow_disk": "slow a disk down",
+    "clock_rate": "change the rate of a clock",
+    "expire_session": "end the ZooKeeper session of another process",
+    "throttle": "set replication throttles",
+}
+
+
+def _of_release(script: Script, release: str) -> Iterator[str]:
+    numbers = numbers_of(release)
+    if numbers < OLDEST_SERVER:
+        yield f'"version": a rehearsal runs Kafka 2.6 or later, not {release}'
+    elif script.is_kraft and numbers < _FIRST_KRAFT:
+        yield f'"mode": KRaft mode needs Kafka 3.3 or later, not {release}'
+    elif not script.is_kraft and numbers >= _FIRST_WITHOUT_ZOOKEEPER:
+        yield f'"mode": Kafka {release} has no ZooKeeper mode'
+    elif script.has_dynamic_quorum and numbers < _FIRST_DYNAMIC_QUORUM:
+        yield f'"kraft.version": voter changes need Kafka 3.9 or later, not {release}'
+    for client in script.clients:
+        if client.version is not None and numbers_of(client.version) < OLDEST_CLIENT:
+            yield f'"version" of {client.name}: a rehearsal runs clients of Kafka 2.0 or later, not {client.version}'
+
+
+def _of_cluster(script: Script) -> Iterator[str]:
+    configs = [each.config for each in script.servers] + [each.config for each in script.topics]
+    configs += [each.config for each in script.producers]
+    if any(config.get("compression.type", "none") not in ("none", "producer", "uncompressed") for config in configs):
+        yield '"compression.type": a rehearsal cannot read compressed records'
+    used = {node_id for topic in script.topics if topic.at_boot for row in topic.assignment for node_id in row}
+    for server in script.servers:
+        if script.is_kraft and server.down and server.id in used:
+            yield f'"down": Kafka does not create a topic on {server.name}, which has never registered'
+
+
+def _of_trigger(step: Step) -> Iterator[str]:
+    if step.when is not None and step.when.fact not in OBSERVABLE_FACTS:
+        yield f'"when": a real cluster does not show the fact {step.when.fact}'
+    elif step.when is not None:
+        for key in sorted(step.when.fields.keys() - OBSERVABLE_FACTS[step.when.fact]):
+            yield f'"when": a real cluster does not show "{key}" of the fact {step.when.fact}'
+    if step.when_state is not None and step.when_state.word in UNOBSERVABLE_STATES:
+        yield f'"when": a real cluster does not show {step.when_state.word} while it runs'
+
+
+def _of_step(script: Script, step: Step, can_mount_disks: bool) -> Iterator[str]:
+    named = {target.node for target in step.who}
+    if step.do in _UNPLAYABLE:
+        yield f'"{step.do}": a rehearsal cannot {_UNPLAYABLE[step.do]}'
+    elif step.do == "power_loss" and not can_mount_disks:
+        yield '"power_loss": a rehearsal needs root and loop devices to cut the power of a disk'
+    elif named & {client.name for client in script.clients}:
+        yield f'"{step.do}": a rehearsal can cut clients off, but cannot start, stop or pause them'
+    elif step.do == "wipe" and ZOOKEEPER in named:
+        yield '"wipe": the recording is made from the disk of ZooKeeper, so that disk cannot be replaced'
+    if step.at_ms is not None and step.at_ms < 0:
+        yield f'"at": a rehearsal cannot play a fault before 0, during the boot ({step.text})'
+    yield from _of_trigger(step)
+
+
+def refusals_of(script: Script, release: str, can_mount_disks: bool) -> list[str]:
+    """Each sentence begins with the key of the scenario that it is about. Empty: the script can be played."""
+    of_steps = (sentence for step in script.steps for sentence in _of_step(script, step, can_mount_disks))
+    return list(dict.fromkeys([*_of_release(script, release), *_of_cluster(script), *of_steps]))

@@ -1,0 +1,33 @@
+"""Reads text files that another process appends to, and the lines that log4j.properties formats."""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime, timezone
+from pathlib import Path
+
+_LINE = re.compile(r"\[(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d),(\d{3})\] ")
+
+
+class GrowingFile:
+    def __init__(self, path: Path) -> None:
+        self._path, self._position = path, 0
+
+    def new_lines(self) -> list[str]:
+        """The complete lines that were appended since the last call. A file that does not exist yet has none."""
+        if not self._path.exists() or self._path.stat().st_size == self._position:
+            return []
+        with self._path.open("rb") as file:
+            file.seek(self._position)
+            data = file.read()
+        data = data[: data.rfind(b"\n") + 1]
+        self._position += len(data)
+        return data.decode(errors="replace").splitlines()
+
+
+def time_of_line(line: str) -> float | None:
+    """Wall-clock seconds. None: the line continues a message, as the lines of a stack trace do."""
+    found = _LINE.match(line)
+    if found is None:
+        return None
+    return datetime.fromisoformat(found[1]).replace(tzinfo=timezone.utc).timestamp() + int(found[2]) / 1000
