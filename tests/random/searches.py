@@ -46,8 +46,14 @@ repository.
 
 Each row is the result of one search, which also needs a clone:
 `fencepost find tests/random/SCENARIO.json --defect DEFECT --breaks INVARIANT --failures N --runs BUDGET`. The script
-first allows two failures and 3,000 runs. If that search finds nothing, it allows six failures and 200,000 runs. A
-finding counts only if the invariant holds when the same scenario runs without the defect.
+first allows two failures and 3,000 runs. If that search finds nothing, it allows six failures and 200,000 runs, and
+the row shows only the runs of this second search. A finding counts only if the invariant holds when the same scenario
+runs without the defect.
+
+Each row uses seed 1, and the number of runs depends strongly on the seed. For example, `lost-isr-change-taken-back`
+needs between 627 and 2,448 runs with seeds 1 to 9. A new kind of fact can change the numbers as much as another seed,
+because the search aims its faults at the facts of earlier runs. If a row has grown, compare several values of `--seed`
+before you conclude that an invariant has become weaker.
 
 Each search needs a scenario and an invariant. For most defects, both come from an earlier run in which purely random
 faults revealed the defect. For five defects, the script itself names the scenario and the invariant. A defect that is
