@@ -39,6 +39,7 @@ def test_defects():
     for name, defect, failures in [
         ("election-of-controller", "takes-older-controller-epoch", "1"),
         ("election-of-quorum-leader", "votes-for-shorter-log", "1"),
+        ("election-of-quorum-leader", "votes-by-length-alone", "1"),
         ("election-of-partition-leader", "elr-survives-unclean-shutdown", "2"),
     ]:
         same((defect, PLACE.run("run", name, "--defect", defect).returncode), (defect, 0))
@@ -48,6 +49,13 @@ def test_defects():
         same((defect, code in (10, 11), PLACE.run("run", found["scenario"]).returncode), (defect, True, code))
         sound = {**json.loads(PLACE.read(found["scenario"])), "defects": []}
         same((defect, PLACE.run("run", PLACE.write("sound.json", json.dumps(sound))).returncode), (defect, 0))
+
+
+def test_leaders_that_write_the_isr():
+    """Under the rules of Kafka 2.6, the controller's election exposes an unchecked ISR write, and passes without it"""
+    search = ["find", "election-of-controller", "--exhaustive", "--kafka-version", "2.6"]
+    same(PLACE.run(*search).returncode, 0)
+    same(PLACE.run(*search, "--defect", "isr-write-unchecked").returncode, 10)
 
 
 def test_unfinished():
