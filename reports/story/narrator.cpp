@@ -116,8 +116,18 @@ std::optional<Wording> Narrator::awakening(NodeId node) const {
   const char* role = !is_zombie_controller ? (has_one_partition(config_) ? "the leader" : "a leader")
                      : config_.is_kraft()  ? "the active controller"
                                            : "the controller";
-  return Wording("<nodes> resumes", fmt::format("<nodes> resumes and *still believes that it is {}*.", role),
-                 "It lost that role during the pause.");
+  std::string detail = "It lost that role during the pause.";
+  const auto name_successor = [&](NodeId successor, std::string_view kind, std::int32_t epoch) {
+    if (successor == model::kNoNode) return;
+    detail = fmt::format("But {} has been elected, and the {} epoch is now {}.", name(successor), kind, epoch);
+  };
+  if (is_zombie_controller) {
+    name_successor(controller_, config_.is_kraft() ? "quorum's" : "controller", epoch_);
+  } else if (has_one_partition(config_)) {
+    const model::PartitionState& state = *partitions_[model::index(*known.leads.begin())].state;
+    name_successor(state.leader, "leader", state.leader_epoch);
+  }
+  return Wording("<nodes> resumes", fmt::format("<nodes> resumes and *still believes that it is {}*.", role), detail);
 }
 
 // It describes the processes as they were before the fault.
