@@ -2,8 +2,8 @@ import type { Page } from '@playwright/test';
 
 /** Runs in the page, so it can use nothing outside itself. */
 function findLabelFaults(selector: string): string[] {
-  const BOXES = '.cell, .card, .pill, .client-pill, .tile, .lead, .replica > .frame, .drawing, .band';
-  const SHAPES = '.cell, .card, .pill, .client-pill, .ring, .post, .cross, .bolt, .tip, select';
+  const BOXES = '.cell, .card, .pill, .client-pill, .tile, .lead, .replica > .frame, .drawing, .band, .log-menu';
+  const SHAPES = '.cell, .card, .pill, .client-pill, .ring, .post, .cross, .bolt, .tip, .log-menu, select';
   const SLACK = 1;
   const root = document.querySelector(selector);
   if (!root) return [`the page has no ${selector}`];
@@ -29,7 +29,9 @@ function findLabelFaults(selector: string): string[] {
     if (textOverflow === 'ellipsis') return box.scrollWidth > box.clientWidth;
     return webkitLineClamp !== 'none' && box.scrollHeight - box.clientHeight > parseFloat(lineHeight) / 2;
   };
-  const shapes = [...root.querySelectorAll(SHAPES)].map((shape) => ({ shape, rect: shape.getBoundingClientRect() }));
+  const isSeen = (element: Element) => element.checkVisibility({ opacityProperty: true });
+  const shapes = [...root.querySelectorAll(SHAPES)].filter(isSeen)
+    .map((shape) => ({ shape, rect: shape.getBoundingClientRect() }));
 
   // On a phone, the time bar has no label between two stops.
   const faults = labels.length === 0 && selector === '.cluster' ? ['the picture has no labels'] : [];
@@ -47,12 +49,24 @@ function findLabelFaults(selector: string): string[] {
       if (hasEllipsis(box)) faults.push(`"${text}" ends in an ellipsis`);
     }
   });
+  // The text of a select has no boxes to measure, so a copy without limits shows how wide the select should be.
+  for (const select of [...root.querySelectorAll('select')].filter(isSeen)) {
+    const copy = select.cloneNode(true) as HTMLSelectElement;
+    copy.selectedIndex = select.selectedIndex;
+    copy.style.cssText = 'position: fixed; width: max-content; max-width: none';
+    select.after(copy);
+    const needed = copy.offsetWidth;
+    copy.remove();
+    if (needed > select.offsetWidth + SLACK) faults.push(`"${select.selectedOptions[0].text}" is cut off in its menu`);
+  }
   return [...new Set(faults)];
 }
 
-/** Lists the labels of the picture and the time bar that overlap something, leave their box, or are cut off. */
+/** Lists the labels of the header, the picture and the time bar that overlap, leave their box, or are cut off. */
 export async function labelFaults(page: Page): Promise<string[]> {
   // The picture fits itself to a new window or moment within a frame.
   await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
-  return [...await page.evaluate(findLabelFaults, '.cluster'), ...await page.evaluate(findLabelFaults, '.time-bar')];
+  const faults: string[] = [];
+  for (const part of ['.top', '.cluster', '.time-bar']) faults.push(...await page.evaluate(findLabelFaults, part));
+  return faults;
 }

@@ -102,6 +102,8 @@ const UNUSUAL: Record<string, object> = {
     faults: [{ at: '1s', crash: 'b1' }, { at: '1s', pause: 'b150' }], until: '12s',
   },
   'long names and many clients': {
+    title: 'The settlement cluster loses the power of one broker while three writers and three fraud detectors use it, '
+      + 'and the broker is back a second later',
     cluster: {
       brokers: 3, racks: { 'europe-central-availability-zone-1a': [1, 2], 'asia-northeast-availability-zone-3c': [3] },
       topics: { [LONG]: { partitions: [[1, 2, 3], [2, 3, 1]] } },

@@ -1,10 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { deflateSync } from 'node:zlib';
 import type { Locator, Page } from '@playwright/test';
 import type { Catalogue } from '../../reports/page/src/engine/requests.ts';
 import {
-  expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, scratchPath, test, WIDTHS, writePlayground,
+  expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, scenariosIn, scratchPath, test, WIDTHS,
+  writePlayground,
 } from './fixture.ts';
+import { labelFaults } from './label_faults.ts';
 import { button, clock, curtain, press, sentence } from './stage.ts';
 
 const CLUSTER = { mode: 'zookeeper', brokers: 3, topics: { t: { partitions: [[2, 3, 1]] } } };
@@ -325,6 +328,34 @@ test.describe('on a phone', () => {
     await button(page, 'Undo').tap();
     await expect(band(page)).toContainText('cut');
   });
+});
+
+test('the longest titles of a scenario and a lesson are whole, and no title moves the buttons', async ({ page }) => {
+  const longestIn = (folder: string) => scenariosIn(folder)
+    .map((path) => ({ name: basename(path, '.json'), ...JSON.parse(readFileSync(path, 'utf8')) as { title: string } }))
+    .reduce((a, b) => (b.title.length > a.title.length ? b : a));
+  const [scenario, lesson] = [longestIn('scenarios/library'), longestIn('scenarios/lessons')];
+  const places: unknown[] = [];
+  const check = async (title: string, isWhole: boolean) => {
+    await expect(page.locator('h1')).toContainText(title);
+    for (const [i, size] of WIDTHS.entries()) {
+      await page.setViewportSize(size);
+      const faults = await labelFaults(page);
+      if (isWhole) expect.soft(faults, `at ${size.width} px`).toEqual([]);
+      const place = await page.locator('.transport-buttons').boundingBox();
+      expect(place, `at ${size.width} px`).toEqual(places[i] ??= place);
+      await page.screenshot({ path: picturePath(`title-${size.width}-${title.length}`) });
+    }
+  };
+  await open(page, `#library=${scenario.name}`);
+  await check('Library', true);
+  await button(page, 'Lift the curtain').click();
+  await check(scenario.title, true);
+  await open(page, `#lesson=${lesson.name}`);
+  await check(lesson.title, true);
+  await open(page, linkOf(JSON.stringify({ title: 'endless '.repeat(500), cluster: CLUSTER })));
+  await button(page, 'Lift the curtain').click();
+  await check('endless endless', false);
 });
 
 WIDTHS.forEach((size, index) => {

@@ -20,11 +20,14 @@ function BoardChoice({ index, isPinned, onChoose }: ChoiceProps): JSX.Element {
   return (
     <div class="choice">
       {names.length === 1 ? <b>{names[0]}</b> : (
-        <select aria-label="The log that is shown" value={index} class={classes(isPinned && 'pinned')}
-          onChange={({ currentTarget: { value } }) => onChoose(value === '' ? undefined : Number(value))}>
-          {isPinned && <option value="">Follow the story</option>}
-          {names.map((name, i) => <option key={i} value={i}>{name}</option>)}
-        </select>
+        <div class={classes('log-menu', isPinned && 'pinned')}>
+          <b aria-hidden="true">{names[index]}</b>
+          <select aria-label="The log that is shown" value={index}
+            onChange={({ currentTarget: { value } }) => onChoose(value === '' ? undefined : Number(value))}>
+            {isPinned && <option value="">Follow the story</option>}
+            {names.map((name, i) => <option key={i} value={i}>{name}</option>)}
+          </select>
+        </div>
       )}
       <span>{all > 1 && index < partitions.length && `of ${exactCount(all)} `}· offset</span>
     </div>

@@ -67,7 +67,7 @@ export function Report({ data }: { data: RunData }): JSX.Element {
     </>
   );
   return (
-    <Stage {...{ data, cursor, lifted, lanes, panel, menus }} heading={<span title={title}>{title}</span>}
+    <Stage {...{ data, cursor, lifted, lanes, panel, menus }} heading={title}
       onCursor={setCursor} onLift={lift} onLanes={setLanes} />
   );
 }
