@@ -229,6 +229,7 @@ void write_scene(JsonWriter& json, const scene::Scene& scene, const PageFocus& f
     json.member("row", focus.row_of(std::max<std::size_t>(moment.steps, 1) - 1));
     json.member("line", moment.line ? static_cast<std::int64_t>(*moment.line) : -1);
     if (!moment.line) json.member("says", moment.says);
+    if (!moment.remark.empty()) json.member("remark", moment.remark);
     json.end_object();
   }
   json.end_array();

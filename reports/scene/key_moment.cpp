@@ -8,13 +8,14 @@
 namespace reports::scene {
 namespace {
 
-constexpr int kWeightOfLoss = 1'000, kWeightOfRefusedWrite = 75, kWeightOfCatchingUp = 62, kWeightOfRoutine = 50;
+constexpr int kWeightOfViolation = 1'002, kWeightOfRepair = 1'001, kWeightOfLoss = 1'000;
+constexpr int kWeightOfPassingState = 105, kWeightOfRefusedWrite = 75, kWeightOfCatchingUp = 62, kWeightOfRoutine = 50;
 
 // A rare outcome weighs more than the steps that every failover has.
 class FactScale {
  public:
   int operator()(const model::RecordLost&) const { return kWeightOfLoss; }
-  int operator()(const model::InvariantViolated&) const { return kWeightOfLoss + 1; }
+  int operator()(const model::InvariantViolated&) const { return kWeightOfViolation; }
   int operator()(const model::RecordDuplicated&) const { return 72; }
   int operator()(const model::RecordReordered&) const { return 71; }
   int operator()(const model::QuorumFailed&) const { return 90; }
@@ -75,6 +76,8 @@ bool is_named_by_expectation(const sim::Plan& plan, const sim::RecordedFact& tol
 int weight_of(Drama drama) {
   switch (drama) {
     case Drama::none:
+    case Drama::unreadable:
+    case Drama::repaired:
       return 0;
     case Drama::retried:
       return 20;
@@ -109,6 +112,22 @@ int weight_of(const sim::Plan& plan, const sim::Outcome& outcome, const FactScal
   if (weight >= kWeightOfLoss || !is_named_by_expectation(plan, told) || triggers_fault(plan, outcome, told))
     return weight;
   return weight + (contains(kUsual, told.fact.index()) ? 15 : 35);
+}
+
+// Two states pass within moments and have no line of their own: the quorum commits beside a zombie, and a new leader
+// hides acknowledged records. Many failovers have them, so they are the point only if the scenario expects their end.
+bool shows_passing_state(const sim::Plan& plan, const sim::Outcome& outcome, const std::vector<Moment>& moments,
+                         std::size_t index) {
+  const Moment& moment = moments[index];
+  if (!moment.fact) return false;
+  const model::Fact& fact = outcome.facts[*moment.fact].fact;
+  const bool is_told = moment.drama == Drama::zombie
+                           ? std::holds_alternative<model::MetadataHighWatermarkMoved>(fact)
+                           : moment.drama == Drama::unreadable && std::holds_alternative<model::BecameLeader>(fact);
+  if (!is_told) return false;
+  const auto end = std::find_if(moments.begin() + static_cast<std::ptrdiff_t>(index), moments.end(),
+                                [&](const Moment& later) { return later.drama != moment.drama; });
+  return end != moments.end() && end->fact && is_named_by_expectation(plan, outcome.facts[*end->fact]);
 }
 
 // How well a move shows a cluster at work. A read tells more than a write, and most if it depends on the racks.
@@ -169,6 +188,12 @@ std::size_t key_moment(const sim::Plan& plan, const sim::Outcome& outcome, const
       // A line without facts counts a little.
       const int drama = is_lasting(moment.drama) ? 0 : weight_of(moment.drama);
       weight = std::max({weight, 1, drama});
+      // The picture of a repair still shows the records that the divergence has cost.
+      if (moment.drama == Drama::repaired && is_named_by_expectation(plan, outcome.facts[*moment.fact])) {
+        weight = kWeightOfRepair;
+      }
+    } else if (shows_passing_state(plan, outcome, moments, i)) {
+      weight = kWeightOfPassingState;
     } else if (moment.refused_write != 0) {
       weight = kWeightOfRefusedWrite;
     } else if (i + 1 == moments.size()) {

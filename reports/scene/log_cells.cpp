@@ -74,7 +74,7 @@ class LogPainter {
   void paint(const DrawnLog& log, RowView& row) const {
     const Records& records = log.copy->records();
     row.spans = cells_of(records, log.name_at, [&](Stretch column) { return look_of(log, column); });
-    name_epochs(log, row);
+    name_epochs(records, log.start, row);
     if (log.high_watermark >= 0) {
       row.high_watermark = {column(log.high_watermark), "high watermark " + number(log.high_watermark)};
     }
@@ -88,6 +88,7 @@ class LogPainter {
       }
       has_ghost_in_line = true;
       row.spans.insert(row.spans.end(), view.spans.begin(), view.spans.end());
+      name_epochs(ghost->records, 0, row);
       row.note = view.note;
     }
     if (!has_ghost_in_line) add_missing(log, row);
@@ -118,13 +119,13 @@ class LogPainter {
     return spans;
   }
 
-  void name_epochs(const DrawnLog& log, RowView& row) const {
-    const Records& records = log.copy->records();
+  // `start` is as in DrawnLog.
+  void name_epochs(const Records& records, Offset start, RowView& row) const {
     for (std::size_t i = 0; i + 1 < edges_.size() && edges_[i] < records.end(); ++i) {
       const model::Batch* first = records.batch_at(edges_[i]);
       const model::Batch* last = records.batch_at(edges_[i + 1] - 1);
       if (first == nullptr || last == nullptr || last->epoch < 0) continue;
-      if (edges_[i + 1] <= log.start) {
+      if (edges_[i + 1] <= start) {
         if (row.epochs.empty()) row.epochs.push_back({i, "snapshot"});
       } else if (row.epochs.empty() || row.epochs.back().epoch != last->epoch) {
         const std::string_view mixed = first->epoch == last->epoch ? "" : "up to ";

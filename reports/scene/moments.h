@@ -37,10 +37,12 @@ class Boards {
 // What is remarkable about a picture, whatever its line says.
 enum class Drama : std::uint8_t {
   none,
-  retried,    // a producer has repeated records, and the log has each of them once
-  stuck,      // no leader can be elected now
-  zombie,     // a running node acts in a role that its successor has taken over
-  wrong_log,  // a log has duplicates or failed records, or differs from the leader's
+  retried,     // a producer has repeated records, and the log has each of them once
+  stuck,       // no leader can be elected now
+  zombie,      // a running node acts in a role that its successor has taken over
+  wrong_log,   // a log has duplicates or failed records, or differs from the leader's
+  unreadable,  // the leader's high watermark is below a record that was acknowledged with acks=all
+  repaired,    // a follower has just truncated a whole epoch, in whose place the leader has an earlier one
 };
 
 // A step is an event or a fault, as CausalRun::order counts them.
@@ -55,7 +57,8 @@ struct Moment {
   // If a producer with acks=0 sees its connection close, the number of the event in which the broker refused its write.
   std::uint64_t refused_write = 0;
   // The scene fills these in when it takes the picture.
-  std::string says = {};  // only between lines
+  std::string says = {};    // only between lines
+  std::string remark = {};  // only at a line: a further sentence, about what only the logs reveal
   Drama drama = Drama::none;
 };
 
@@ -66,8 +69,8 @@ struct Moment {
 std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
                                    const Boards& boards, const std::vector<sim::Time>& times);
 
-// The moment of the first broken invariant, or else of the first loss, or else the most telling one after the first
-// fault. The scene must have taken the pictures.
+// The moment of the first broken invariant, or else of an expected repair of diverged logs, or else of the first loss,
+// or else the most telling one after the first fault. The scene must have taken the pictures.
 std::size_t key_moment(const sim::Plan& plan, const sim::Outcome& outcome, const std::vector<Line>& lines,
                        const std::vector<Moment>& moments);
 

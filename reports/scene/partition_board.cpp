@@ -326,6 +326,25 @@ void PartitionBoard::add_words(const Sight& sight, const model::PartitionState* 
   }
 }
 
+// Whether the broker's record at that offset has been acknowledged to a producer with acks=all.
+bool PartitionBoard::is_acknowledged_by_all(NodeId broker, Offset offset) {
+  const model::Batch* batch = log_of(broker).records().batch_at(offset);
+  if (batch == nullptr || batch->producer == model::kNoNode) return false;
+  Stretches acknowledged;
+  fates_.acknowledged.find(*batch, acknowledged);
+  return config_.producer(batch->producer).acks == model::Acks::all && acknowledged.overlaps({offset, offset + 1});
+}
+
+// A new leader starts with the high watermark that it had as a follower, which may be below the old leader's.
+void PartitionBoard::mark_unreadable(const Sight& sight, BoardView& board) {
+  const auto row = std::ranges::find(board.rows, std::string_view("leader"), &RowView::look);
+  if (row == board.rows.end()) return;
+  const Offset high_watermark = replica_in(sight.world, row->node, partition_)->high_watermark;
+  board.has_unreadable_records = is_acknowledged_by_all(row->node, high_watermark);
+  if (!board.has_unreadable_records || row->note) return;
+  row->note = {column_at(board.edges, high_watermark), "acknowledged, but not readable yet"};
+}
+
 BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>& servers,
                                const model::PartitionState* told) {
   const model::PartitionState* state = told != nullptr ? told : sight.world.partition_state(partition_);
@@ -358,6 +377,7 @@ BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>
   }
   for (std::size_t i = 0; i < logs.size(); ++i) logs[i].readers = add_readers(sight, stored.leader, board, i);
   draw_logs(config_, logs, fates_, board);
+  mark_unreadable(sight, board);
   for (std::size_t i = 0; i < logs.size(); ++i) {
     for (std::size_t k = 0; k < logs[i].readers.size(); ++k) {
       if (logs[i].readers[k] >= 0) board.rows[i].clients[k].at = column_at(board.edges, logs[i].readers[k]);
@@ -386,10 +406,32 @@ std::string PartitionBoard::commit_words(const Sight& sight, NodeId leader, cons
                   records_at(config_, records, moved.from, moved.to - moved.from), holders, amount(moved.to));
   const model::Batch* last = records.batch_at(moved.to - 1);
   if (last != nullptr && last->producer != model::kNoNode &&
-      config_.producer(last->producer).acks == model::Acks::all) {
+      config_.producer(last->producer).acks == model::Acks::all && !is_acknowledged_by_all(leader, moved.to - 1)) {
     words += " A write with acks=all waits for this.";
   }
   return words;
+}
+
+std::string PartitionBoard::leading_words(const Sight& sight, NodeId leader, const model::BecameLeader& leads) {
+  const std::string words = fmt::format("{} learns that it leads {} in epoch {}.", sight.name(leader),
+                                        config_.name_of(partition_), leads.leader_epoch);
+  const model::Partition* replica = replica_in(sight.world, leader, partition_);
+  if (replica == nullptr || !is_acknowledged_by_all(leader, replica->high_watermark)) return words;
+  return fmt::format("{} Its high watermark is still {}, so consumers cannot read the acknowledged {} yet.", words,
+                     amount(replica->high_watermark),
+                     records_at(config_, log_of(leader).records(), replica->high_watermark, 1));
+}
+
+std::string PartitionBoard::repair_words(const Sight& sight, NodeId follower, const model::Truncated& truncated) {
+  const model::Partition* replica = replica_in(sight.world, follower, partition_);
+  if (replica == nullptr || replica->leader == model::kNoNode || replica->leader == follower) return {};
+  const Records& leading = log_of(replica->leader).records();
+  const std::vector<Ghost>& ghosts = log_of(follower).ghosts();
+  const model::Batch* last = ghosts.empty() ? nullptr : ghosts.back().records.batch_at(truncated.from - 1);
+  const model::Batch* rival = leading.batch_at(truncated.to);
+  if (last == nullptr || rival == nullptr || rival->epoch >= last->epoch) return {};
+  if (std::ranges::count(leading.batches, last->epoch, &model::Batch::epoch) > 0) return {};
+  return fmt::format("The logs had diverged: {} has no epoch {}.", sight.name(replica->leader), last->epoch);
 }
 
 std::string PartitionBoard::read_words(const Sight& sight, NodeId reader, const model::RecordsConsumed& read) const {
@@ -425,10 +467,7 @@ std::string PartitionBoard::says(const Sight& sight, NodeId node, const model::F
                                                      : fmt::format("{} gets the acknowledgement of {}.", who, what);
   }
   if (const auto* read = std::get_if<RecordsConsumed>(&fact)) return read_words(sight, node, *read);
-  if (const auto* leads = std::get_if<BecameLeader>(&fact)) {
-    return fmt::format("{} learns that it leads {} in epoch {}.", who, config_.name_of(partition_),
-                       leads->leader_epoch);
-  }
+  if (const auto* leads = std::get_if<BecameLeader>(&fact)) return leading_words(sight, node, *leads);
   if (const auto* follows = std::get_if<BecameFollower>(&fact)) {
     if (follows->leader == kNoNode)
       return fmt::format("{} learns that {} has no leader.", who, config_.name_of(partition_));

@@ -22,6 +22,9 @@ class PartitionBoard {
   BoardView view(const Sight& sight, const std::vector<ServerView>& servers, const model::PartitionState* told);
   // A sentence about a fact that moves a record or changes a role.
   std::string says(const Sight& sight, model::NodeId node, const model::Fact& fact);
+  // A sentence about the epoch that a follower has just truncated. It is empty unless the leader's log lacks that epoch
+  // and has records of an earlier epoch in its place, which is the case that KIP-279 repairs.
+  std::string repair_words(const Sight& sight, model::NodeId follower, const model::Truncated& truncated);
 
  private:
   struct Replica {
@@ -41,6 +44,9 @@ class PartitionBoard {
   void add_producers(const Sight& sight, model::NodeId leader, BoardView& board);
   std::vector<model::Offset> add_readers(const Sight& sight, model::NodeId leader, BoardView& board, std::size_t row);
   void add_words(const Sight& sight, const model::PartitionState* stored, BoardView& board);
+  bool is_acknowledged_by_all(model::NodeId broker, model::Offset offset);
+  void mark_unreadable(const Sight& sight, BoardView& board);
+  std::string leading_words(const Sight& sight, model::NodeId leader, const model::BecameLeader& leads);
   std::string commit_words(const Sight& sight, model::NodeId leader, const model::HighWatermarkMoved& moved);
   std::string read_words(const Sight& sight, model::NodeId reader, const model::RecordsConsumed& read) const;
 

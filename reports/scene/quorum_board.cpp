@@ -58,6 +58,7 @@ class MemberPainter {
     row_.role = server_.is_zombie ? "believes it leads" : fmt::format("leads, epoch {}", row_.epoch);
     row_.detail = server_.is_zombie ? fmt::format("but epoch {} is over", row_.epoch) : "active controller";
     row_.asides = {"elected by " + model::text_of(leader.granting, sight_.plan.config)};
+    if (server_.is_zombie) row_.asides.push_back(fmt::format("in epoch {}", row_.epoch));
     if (member_.memory->high_watermark < 0) row_.asides.emplace_back("no high watermark yet");
     const auto reachable = std::count_if(voters().begin(), voters().end(), [&](model::ReplicaKey voter) {
       return sight_.can_talk(row_.node, voter.node);
@@ -153,6 +154,19 @@ class MemberPainter {
   const model::QuorumSettings& settings_;
 };
 
+// A sentence about a running voter that still leads in an earlier epoch than `leader`. Empty if there is none.
+std::string zombie_words(const Sight& sight, NodeId leader) {
+  const model::RaftMemory* successor = model::member_of(sight.node(leader)).memory;
+  if (successor == nullptr) return {};
+  for (const NodeId voter : model::nodes_of(successor->voters)) {
+    const model::RaftMemory* memory = model::member_of(sight.node(voter)).memory;
+    if (sight.is_awake(voter) && memory != nullptr && model::is_leader(*memory) && memory->epoch < successor->epoch) {
+      return fmt::format(" {} still believes that it leads, but cannot commit without a majority.", sight.name(voter));
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 QuorumBoard::QuorumBoard(const model::ClusterConfig& config) {
@@ -217,8 +231,8 @@ std::string quorum_says(const Sight& sight, NodeId node, const model::Fact& fact
                                : fmt::format("{} copies {} from the leader.", who, what);
   }
   if (const auto* moved = std::get_if<model::MetadataHighWatermarkMoved>(&fact)) {
-    return fmt::format("A majority has the metadata log up to offset {}, so {} commits it.",
-                       grouped(static_cast<std::uint64_t>(moved->to)), who);
+    return fmt::format("A majority has the metadata log up to offset {}, so {} commits it.{}",
+                       grouped(static_cast<std::uint64_t>(moved->to)), who, zombie_words(sight, node));
   }
   if (const auto* vote = std::get_if<model::VoteAnswered>(&fact)) {
     return fmt::format("{} {} its {} to {}.", who, vote->granted ? "gives" : "refuses",

@@ -30,9 +30,10 @@ Drama drama_of(const std::vector<ServerView>& servers, const BoardView& board) {
       return !server.badge.empty() && server.is_zombie == is_zombie && server.look == "plain";
     });
   };
-  if (has_row([](const RowView& row) { return row.note && row.note->tone == "bad"; })) return Drama::wrong_log;
   if ((board.has_deposed_leader && has_leader) || (has_controller(true) && has_controller(false))) return Drama::zombie;
+  if (has_row([](const RowView& row) { return row.note && row.note->tone == "bad"; })) return Drama::wrong_log;
   if (board.is_stuck) return Drama::stuck;
+  if (board.has_unreadable_records) return Drama::unreadable;
   return board.has_harmless_retries ? Drama::retried : Drama::none;
 }
 
@@ -211,6 +212,15 @@ std::string Scene::says(const Sight& sight, const Moment& moment, const BoardVie
   return urgent != nullptr ? urgent->says : subject.summary;
 }
 
+void Scene::explain_repair(const Sight& sight, Moment& moment) {
+  if (!moment.line || !moment.fact || lines_[*moment.line].facts.size() > 1) return;
+  const sim::RecordedFact& told = run_.outcome.facts[*moment.fact];
+  const auto* truncated = std::get_if<model::Truncated>(&told.fact);
+  if (truncated == nullptr || boards_.of(truncated->partition) != moment.board) return;
+  moment.remark = partitions_[moment.board].repair_words(sight, told.node, *truncated);
+  if (!moment.remark.empty()) moment.drama = Drama::repaired;
+}
+
 void Scene::take_picture(std::size_t index) {
   Moment& moment = moments_[index];
   const Sight sight{plan_, *world_, troubles_, std::max(moment.at, world_->now())};
@@ -245,6 +255,7 @@ void Scene::take_picture(std::size_t index) {
 
   moment.drama = drama_of(servers_, subject);
   if (!moment.line) moment.says = says(sight, moment, subject);
+  explain_repair(sight, moment);
 }
 
 void Scene::write(JsonWriter& json) const {

@@ -43,6 +43,7 @@ class Scene final : public sim::Observer {
   const model::PartitionState* state_told_by(const Moment& moment) const;
   void show_fencing_told_by(const Moment& moment, std::vector<ServerView>& servers) const;
   BoardView take_boards(const Sight& sight, std::size_t moment);
+  void explain_repair(const Sight& sight, Moment& moment);
   void take_picture(std::size_t index);
   std::string says(const Sight& sight, const Moment& moment, const BoardView& subject);
 

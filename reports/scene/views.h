@@ -100,6 +100,7 @@ struct BoardView {
   // A running replica could lead but may not, or too few controllers run to elect anybody.
   bool is_stuck = false;
   bool has_harmless_retries = false;
+  bool has_unreadable_records = false;  // see Drama::unreadable
   // A replica still believes that it leads, and no reassignment is about to remove it.
   bool has_deposed_leader = false;
 };

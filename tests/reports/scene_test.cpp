@@ -273,6 +273,35 @@ TEST_CASE("the key moment is neither the trigger of a fault, nor a planned hando
   CHECK(key_sentence("two-writers-of-an-isr").starts_with("b2 cannot change the ISR"));
 }
 
+TEST_CASE("an expected repair of diverged logs is the key moment, and names the epoch that the leader lacks") {
+  const Shown shown = library("logs-part-and-meet");
+  CHECK(shown.moments()[shown.key()]["t"] == shown.time_of("truncates 50"));
+  CHECK(shown.moments()[shown.key()]["remark"] == "The logs had diverged: b2 has no epoch 2.");
+  CHECK(shown.row(0, shown.key())["epochs"][1]["text"] == "epoch 2");
+  // An unclean leader lacks an epoch too, but its own records are later ones. The loss stays the point.
+  const Shown unclean = library("all-isr-die-unclean");
+  CHECK(unclean.moments()[unclean.key()]["t"] == unclean.time_of("lacks 300 acknowledged"));
+}
+
+TEST_CASE("a commit beside a zombie is the key moment only if the scenario expects the zombie's end") {
+  const Shown shown = library("quorum-leader-cut-off");
+  CHECK(shown.moments()[shown.key()]["says"].text().ends_with(
+      "so c3 commits it. c1 still believes that it leads, but cannot commit without a majority."));
+  CHECK(shown.row(0, shown.key())["look"] == "zombie");
+  const Shown other = library("quorum-minority-writes");
+  CHECK(other.row(0, other.key())["note"]["text"] == "8 records truncated");
+}
+
+TEST_CASE("a new leader shows the acknowledged record that its high watermark hides, until it commits the record") {
+  const Shown shown = library("stale-high-watermark");
+  CHECK(shown.moments()[shown.key()]["says"].text().ends_with(
+      "Its high watermark is still 122, so consumers cannot read the acknowledged record S5 yet."));
+  CHECK(shown.row(1, shown.key())["note"]["text"] == "acknowledged, but not readable yet");
+  const std::size_t commit = shown.at(14'999);
+  CHECK(shown.moments()[commit]["says"].text().ends_with("its high watermark moves to 123."));
+  CHECK_FALSE(shown.row(1, commit).contains("note"));
+}
+
 TEST_CASE("a line about a broker is shown with a log that has records") {
   const Shown shown = library("zombie-controller");
   CHECK(shown.data()["scene"]["partitions"][shown.frame(shown.key())["board"].index()] == "t-1");

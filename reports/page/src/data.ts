@@ -28,6 +28,8 @@ export interface Moment {
   line: number;
   /** What happens at a moment between lines, such as "b3 copies record C from b2." */
   says?: string;
+  /** A sentence that follows the sentence of the moment's story line. */
+  remark?: string;
 }
 
 export interface AppliedFault {

@@ -7,8 +7,8 @@ export function sentenceOf(line: StoryLine): string {
 }
 
 function textAt(data: RunData, moment: number): string {
-  const { line, says } = data.moments[moment];
-  if (line >= 0) return sentenceOf(data.story[line]);
+  const { line, says, remark } = data.moments[moment];
+  if (line >= 0) return sentenceOf(data.story[line]) + (remark ? ` ${remark}` : '');
   return says || (moment === data.moments.length - 1 ? 'The run ends.' : 'Time passes.');
 }
 
