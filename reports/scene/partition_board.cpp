@@ -413,8 +413,8 @@ std::string PartitionBoard::commit_words(const Sight& sight, NodeId leader, cons
 }
 
 std::string PartitionBoard::leading_words(const Sight& sight, NodeId leader, const model::BecameLeader& leads) {
-  const std::string words = fmt::format("{} learns that it leads {} in epoch {}.", sight.name(leader),
-                                        config_.name_of(partition_), leads.leader_epoch);
+  std::string words = fmt::format("{} learns that it leads {} in epoch {}.", sight.name(leader),
+                                  config_.name_of(partition_), leads.leader_epoch);
   const model::Partition* replica = replica_in(sight.world, leader, partition_);
   if (replica == nullptr || !is_acknowledged_by_all(leader, replica->high_watermark)) return words;
   return fmt::format("{} Its high watermark is still {}, so consumers cannot read the acknowledged {} yet.", words,
