@@ -344,6 +344,7 @@ test('the longest titles of a scenario and a lesson are whole, and no title move
       if (isWhole) expect.soft(faults, `at ${size.width} px`).toEqual([]);
       const place = await page.locator('.transport-buttons').boundingBox();
       expect(place, `at ${size.width} px`).toEqual(places[i] ??= place);
+      if (i > 0 && isWhole) expect((await page.locator('.top').boundingBox())?.height).toBeLessThan(size.height / 12);
       await page.screenshot({ path: picturePath(`title-${size.width}-${title.length}`) });
     }
   };
@@ -351,6 +352,10 @@ test('the longest titles of a scenario and a lesson are whole, and no title move
   await check('Library', true);
   await button(page, 'Lift the curtain').click();
   await check(scenario.title, true);
+  // The menus of ZooKeeper mode leave the least room.
+  await open(page, '#library=zombie-leader');
+  await button(page, 'Lift the curtain').click();
+  await check('nobody will keep', true);
   await open(page, `#lesson=${lesson.name}`);
   await check(lesson.title, true);
   await open(page, linkOf(JSON.stringify({ title: 'endless '.repeat(500), cluster: CLUSTER })));
