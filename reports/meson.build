@@ -90,9 +90,11 @@ reports_sources = with_rules + files(
   'why/election_obstacle.cpp',
   'why/event_digest.cpp',
   'why/standstill.cpp',
+  'why/step_changes.cpp',
   'why/step_view.cpp',
   'why/why.cpp',
   'why/why_graph.cpp',
+  'why/wrong_step_report.cpp',
 )
 
 # The page of `report`, as reports/page builds it. Who builds Fencepost needs no Node: its result is kept.

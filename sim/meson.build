@@ -5,6 +5,7 @@ with_rules = files(
   'audit/risks.cpp',
   'run/outage_tallier.cpp',
   'run/recorder.cpp',
+  'why/repairs.cpp',
 )
 sim_sources = files(
   'audit/loss_causes.cpp',
@@ -54,6 +55,8 @@ sim_sources = files(
   'why/refutation.cpp',
   'why/slice.cpp',
   'why/time_machine.cpp',
+  'why/wrong_step.cpp',
+  'why/wrong_value.cpp',
 )
 
 # They are too few to fill a group.

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <optional>
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
@@ -10,6 +11,7 @@
 #include "reports/text/wrap.h"
 #include "reports/why/why.h"
 #include "sim/why/explain.h"
+#include "sim/why/wrong_step.h"
 
 namespace cli {
 namespace {
@@ -54,18 +56,23 @@ int why_command(const WhyArguments& arguments) {
   const NamedEvent named = find_event(plan, run, event);
   if (named.question.empty()) return refuse_question(named.wrong);
   const sim::Explanation explanation = sim::explain(plan, run, named.asked);
-  const bool is_state = named.asked.finding.kind == sim::Finding::Kind::state;
-  const reports::WhyOptions options{is_coloured(arguments.run.colour), columns(), named.question, is_state};
-  const std::string text = arguments.format == "mermaid" ? reports::mermaid_of_why(plan, run, explanation)
-                           : arguments.format == "dot"   ? reports::dot_of_why(plan, run, explanation)
-                           : arguments.format == "json"  ? reports::json_of_why(plan, run, explanation, named.question)
-                                                         : reports::text_of_why(plan, run, explanation, options);
+  if (arguments.format == "mermaid") return print(reports::mermaid_of_why(plan, run, explanation)) ? kGood : kInternal;
+  if (arguments.format == "dot") return print(reports::dot_of_why(plan, run, explanation)) ? kGood : kInternal;
+  const sim::Finding& finding = named.asked.finding;
+  const std::optional<sim::WrongStep> wrong =
+      finding.kind == sim::Finding::Kind::breach ? sim::wrong_step_of(plan, run, finding.invariant) : std::nullopt;
+  const reports::WhyOptions options{is_coloured(arguments.run.colour), columns(), named.question,
+                                    finding.kind == sim::Finding::Kind::state, wrong ? &*wrong : nullptr};
+  const std::string text = arguments.format == "json"
+                               ? reports::json_of_why(plan, run, explanation, named.question, options.wrong_step)
+                               : reports::text_of_why(plan, run, explanation, options);
   return print(text) ? kGood : kInternal;
 }
 
 constexpr const char* kWhyHelp = R"(
 Explains one event of a run, step by step from the faults to the event. To find out which faults are
-necessary, the command runs the scenario again without each of them.
+necessary, the command runs the scenario again without each of them. For a broken safety invariant,
+the command first shows the step that made the state wrong.
 
 EVENT has one of five forms.
   3130                the number of an event, as --trace prints it

@@ -12,6 +12,7 @@
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "reports/why/standstill.h"
+#include "reports/why/wrong_step_report.h"
 
 namespace reports {
 namespace {
@@ -216,6 +217,7 @@ std::string text_of_why(const sim::Plan& plan, const sim::CausalRun& run, const 
                  0, options.columns);
   if (options.colour) text = paint(text.substr(0, text.size() - 1), Ink::bold, true) + "\n";
   text += "\n";
+  if (options.wrong_step != nullptr) text += text_of_wrong_step(plan, run, *options.wrong_step, options.columns) + "\n";
   const StepWords words(plan, run);
   const Told told(words, run, story, explanation.partition, story.steps);
   for (std::size_t i = 0; i < story.steps.size(); ++i) {

@@ -17,13 +17,18 @@
 #include "sim/why/causes.h"
 #include "sim/why/explain.h"
 
+namespace sim {
+struct WrongStep;
+}
+
 namespace reports {
 
 struct WhyOptions {
   bool colour = false;
   std::size_t columns = 100;
-  std::string question;   // "controller_elected"
-  bool is_state = false;  // it asks for a state, and the last target is what made it so
+  std::string question;                        // "controller_elected"
+  bool is_state = false;                       // it asks for a state, and the last target is what made it so
+  const sim::WrongStep* wrong_step = nullptr;  // of a safety violation; it is shown before the causes
 };
 
 std::string text_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation,
@@ -42,7 +47,7 @@ std::vector<ReasonedStep> reasoned_steps(const StepWords& words, const sim::Caus
 std::string mermaid_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation);
 std::string dot_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation);
 std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation,
-                        const std::string& question);
+                        const std::string& question, const sim::WrongStep* wrong_step);
 
 // The most important steps that led to a broken invariant, at most eight lines without indentation. For a liveness
 // invariant, the sentences of standstill.h instead. Empty: it held. `command` shows the rest.

@@ -11,6 +11,7 @@
 #include "reports/text/words.h"
 #include "reports/why/standstill.h"
 #include "reports/why/why.h"
+#include "reports/why/wrong_step_report.h"
 
 namespace reports {
 namespace {
@@ -93,7 +94,7 @@ std::string dot_of_why(const sim::Plan& plan, const sim::CausalRun& run, const s
 }
 
 std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation,
-                        const std::string& question) {
+                        const std::string& question, const sim::WrongStep* wrong_step) {
   const sim::Slice& slice = explanation.story;
   const StepWords words(plan, run);
   std::string out;
@@ -105,6 +106,10 @@ std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const 
   json.member("fingerprint", hex16(run.outcome.fingerprint));
   json.member("question", question);
   json.list("standstill", standstill_sentences(plan, run, explanation.finding));
+  if (wrong_step != nullptr) {
+    json.key("wrong_step");
+    write_wrong_step(json, plan, run, *wrong_step);
+  }
   json.key("targets");
   json.begin_array();
   for (const Cause target : slice.targets) json.value(id_of(target));

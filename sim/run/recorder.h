@@ -27,6 +27,7 @@ class Recorder final : public Observer {
   // The run is over.
   void conclude();
   Expectations& expectations() { return expectations_; }
+  const model::History& history() const { return judge_->history(); }
 
   void on_start(Time at, model::NodeId node) override;
   void on_fact(Time at, model::NodeId node, const model::Fact& fact) override;

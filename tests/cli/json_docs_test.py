@@ -215,7 +215,9 @@ def documents_of(section):
         "compare": lambda: each(["compare", "s/good.json"], ["compare", "s/good.json", "--set-b", "min.insync.replicas=1"],
                                 ["compare", "s/good.json", "--kafka-version", "2.6"]),
         "why": lambda: each(["why", "zombie-controller", "controller_elected"],
-                            ["why", "reassign-under-load", "records_acknowledged"]),
+                            ["why", "reassign-under-load", "records_acknowledged"],
+                            ["why", "s/good.json", "--defect", "controller-epoch-skips"],
+                            ["why", "catch-up-from-123", "--kafka-version", "0.10.2"]),
         "diff": lambda: each(["diff", "s/good.json"], ["diff", "s/good.json", "--seed-b", "2"],
                              ["diff", "s/good.json", "--defect-b", "controller-epoch-skips"]),
         "audit": lambda: each(*(["audit", *more, "--pairs", "2", "--repair", "40s"] for more in [

@@ -92,6 +92,31 @@ def test_why_below_a_violation():
     same(run(*command[1:]).returncode, 0)
 
 
+def test_why_of_a_safety_violation():
+    """Why begins with the step that made the state wrong, unless the question is about a fact"""
+    question = ["why", "all-isr-die-clean", "acked-record-not-lost", "--defect", "election-outside-isr"]
+    found = json.loads(run(*question, "--format", "json").out)
+    wrong = found["wrong_step"]
+    same((wrong["who"], wrong["found_by"]), ("b1", "repair"))
+    has(wrong["input"], "receives ZkRequest answer from zk")
+    has(wrong["effects"][0], "set /brokers/topics/t/partitions/0/state, version 2, leader b3")
+    same(wrong["if_fixed"][:2], ["reports election_failed (partition t-0)", "does not send ZkRequest to zk"])
+    answer = " ".join(run(*question).out.split("\n\n")[1].split())
+    same(answer.startswith("The state went wrong at "), True)
+    for part in [f"on b1, in event {wrong['number']:,}, ", wrong["input"], wrong["effects"][0], wrong["evidence"]]:
+        has(answer, part)
+    question[2] = "partition_state"
+    same("wrong_step" in json.loads(run(*question, "--format", "json").out), False)
+
+
+def test_why_as_documented():
+    """The lines of the documentation's example of a wrong step are lines of the output, in the same order"""
+    command, *shown = re.search(r"^\$ fencepost (why .*?)^```", source("docs", "reading-a-run.md"),
+                                re.M | re.S).group(1).splitlines()
+    printed = iter(run(*command.split()).out.splitlines())
+    same([line for line in shown if line not in printed], [])
+
+
 def test_diff():
     """Diff shows where two runs part and what made the difference"""
     result = run("diff", "one.json", "--seed-b", "2")
