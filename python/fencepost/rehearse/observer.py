@@ -5,8 +5,6 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
-from fencepost.rehearse.client_log import events_of
-from fencepost.rehearse.clients import client_id
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.metadata_log import MetadataFollower
 from fencepost.rehearse.node_log import node_facts
@@ -27,9 +25,6 @@ class Observer:
         self.exits: list[Exit] = []
         self._servers = servers
         self._nodes = {server.name: GrowingFile(logs / f"{server.name}.log") for server in script.servers}
-        self._clients = {
-            each.name: GrowingFile(logs / f"{client_id(script, each.name)}.txt") for each in script.clients
-        }
         self._metadata: MetadataFollower | TransactionFollower
         if script.is_kraft:
             folders = {server.id: data_folder(server.name) for server in script.servers if server.is_controller}
@@ -47,9 +42,5 @@ class Observer:
         for fact in facts:
             self.state.apply(fact)
         self.state.set_running({name for name in self._nodes if self._servers.is_running(name)})
-        for name, output in self._clients.items():
-            for event in events_of(output.new_lines(), 0):
-                count = int(event.words[0]) if event.kind == "read" else int(event.kind == "ack")
-                self.state.counts[name] = self.state.counts.get(name, 0) + count
         self.facts += facts
         self.exits += exits

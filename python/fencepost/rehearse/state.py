@@ -29,7 +29,6 @@ class State:
     controllers: dict[str, int] = field(default_factory=dict)  # the epoch of each that believes that it is controller
     quorum_members: set[str] = field(default_factory=set)
     roles: dict[tuple[str, str], str] = field(default_factory=dict)  # by broker and partition
-    counts: dict[str, int] = field(default_factory=dict)  # the records that each client has had acknowledged or read
 
     def __post_init__(self) -> None:
         for topic in self.script.topics:

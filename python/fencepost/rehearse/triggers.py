@@ -67,14 +67,11 @@ def holds(condition: Condition, state: State) -> bool:
         return (partition.leader if word == "leader" else state.controller) == next(iter(condition.nodes), None)
     if word == "role":
         return state.roles.get((broker, condition.partition), "none") == condition.role
-    if word in ("acknowledged", "consumed", "log_end_offset"):
-        if word == "log_end_offset":
-            log = read_log(data_folder(broker) / condition.partition)
-            count = log[-1].end_offset if log else 0
-        else:
-            count = state.counts.get(condition.client, 0)
-        # A count can pass the whole range between two looks, so having reached the range is enough.
-        return count >= condition.least if condition.least > 0 else condition.most is None or count <= condition.most
+    if word == "log_end_offset":
+        log = read_log(data_folder(broker) / condition.partition)
+        offset = log[-1].end_offset if log else 0
+        # A log can grow past the whole range between two looks, so having reached the range is enough.
+        return offset >= condition.least if condition.least > 0 else condition.most is None or offset <= condition.most
     answers = {
         "running": broker in state.running,
         "registered": broker in state.registered,

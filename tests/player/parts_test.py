@@ -1,0 +1,230 @@
+#!/usr/bin/env python3
+"""The parts of the player of `fencepost rehearse` that need neither Java nor a cluster. Speaks TAP."""
+
+import dataclasses
+import os
+import struct
+import sys
+import tempfile
+from pathlib import Path
+from unittest import mock
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+
+import tap  # noqa: E402
+from fencepost.rehearse import distribution, machine  # noqa: E402
+from fencepost.rehearse.client_log import Event, count_reordered, producer_result  # noqa: E402
+from fencepost.rehearse.clients import hosts_of_clients  # noqa: E402
+from fencepost.rehearse.cuts import Cuts, directions_of  # noqa: E402
+from fencepost.rehearse.errors import RehearsalError  # noqa: E402
+from fencepost.rehearse.java import properties_text  # noqa: E402
+from fencepost.rehearse.metadata_log import committed_batches  # noqa: E402
+from fencepost.rehearse.network import addresses_of  # noqa: E402
+from fencepost.rehearse.player import Play  # noqa: E402
+from fencepost.rehearse.record_batches import Batch, batches_of  # noqa: E402
+from fencepost.rehearse.recording import unexplained_evictions  # noqa: E402
+from fencepost.rehearse.refusals import refusals_of  # noqa: E402
+from fencepost.rehearse.script import Condition, FactPattern, Producer, Script, Server, Step, Target, Topic  # noqa: E402
+from fencepost.rehearse.settings import server_settings  # noqa: E402
+from fencepost.rehearse.state import State  # noqa: E402
+from fencepost.rehearse.triggers import Trigger  # noqa: E402
+from tap import has, same  # noqa: E402
+
+P1 = Producer("p1", "t", None, 1000, 100_000, 1, 100, 0, [], {})
+SCRIPT = Script(
+    name="example",
+    mode="kraft",
+    version="3.9",
+    zookeeper_tick_ms=2000,
+    features={},
+    servers=[
+        *(Server(f"c{n}", 100 + n, ["controller"], True, True, False, False, {}) for n in (1, 2, 3)),
+        *(Server(f"b{n}", n, ["broker"], False, False, False, False, {}) for n in (1, 2, 3)),
+    ],
+    controller_at_0="c1",
+    topics=[Topic("t", [[3, 1, 2]], {}, True)],
+    producers=[P1],
+    consumers=[],
+    steps=[],
+    until_ms=60_000,
+    scenario={},
+)
+
+
+def partition_state(t, leader, isr):
+    return {"t": t, "fact": "partition_state", "partition": "t-0", "leader": leader, "leader_epoch": 1, "isr": isr}
+
+
+def error_of(function, *arguments):
+    try:
+        function(*arguments)
+    except RehearsalError as error:
+        return error
+    raise AssertionError("there was no error")
+
+
+def test_overlapping_cuts():
+    """A direction opens only when the last cut that covers it ends, or when it is healed"""
+    cuts = Cuts()
+    wide = cuts.add(directions_of(["b1"], ["b2", "b3"], one_way=False))
+    narrow = cuts.add(directions_of(["b1"], ["b2"], one_way=True))
+    same(cuts.end(wide), {("b2", "b1"), ("b1", "b3"), ("b3", "b1")})
+    same(cuts.blocked(), {("b1", "b2")})
+    cuts.heal({("b1", "b2")})
+    same((cuts.blocked(), cuts.end(narrow)), (set(), set()))
+
+
+def test_roles():
+    """A role names the nodes that have it now, and nobody if it is vacant"""
+    state = State(SCRIPT)
+
+    def resolve(role, rank=0):
+        return state.resolve([Target(role=role, partition="t-0", rank=rank)])
+
+    same((resolve("leader"), resolve("controller"), resolve("replica", 1)), ([], [], ["b1"]))
+    state.apply(partition_state(0, 2, [2, 3]))
+    same((resolve("leader"), resolve("follower"), resolve("isr")), (["b2"], ["b3"], ["b2", "b3"]))
+    state.apply({"fact": "assignment_changed", "partition": "t-0", "replicas": [2, 3]})
+    same((resolve("replica", 1), resolve("replica", 2)), (["b3"], []))
+    state.apply({"node": "c2", "fact": "raft", "role": "leader", "epoch": 2})
+    state.apply({"node": "c1", "fact": "raft", "role": "leader", "epoch": 1})
+    same(resolve("controller"), ["c2"])
+    state.set_running({"c1", "c3"})
+    same(resolve("controller"), ["c1"])
+    state.apply({"node": "c1", "fact": "raft", "role": "resigned", "epoch": 1})
+    same(resolve("controller"), [])
+
+
+def test_trigger_by_fact():
+    """A fact triggers a step if all given fields agree, after "since", and as often as "times" says"""
+    pattern = FactPattern("partition_state", {"leader": "b2", "isr": "b3 b2"})
+    trigger = Trigger(Step("crash", "", when=pattern, waits_from_ms=5000, after_ms=500, times=2))
+    facts = [partition_state(1004, 2, [2, 3]), partition_state(1006, 3, [2, 3]), partition_state(1007, 2, [2])]
+    facts += [partition_state(t, 2, [2, 3]) for t in (1008, 1009, 1010)]
+    same(trigger.firings(facts, State(SCRIPT), zero=1000, now=11), [8.5, 9.5])
+    same(trigger.firings(facts, State(SCRIPT), zero=1000, now=12), [])
+
+
+def test_trigger_by_state():
+    """A state triggers a step when it comes true, and not while it stays true"""
+    state = State(SCRIPT)
+    trigger = Trigger(Step("crash", "", when_state=Condition("isr", "t-0", nodes=["b1", "b2", "b3"]), times=3))
+    due = []
+    for now, isr in enumerate([[3, 1, 2], [3, 1], [3, 1, 2], [1, 2, 3]]):
+        state.apply(partition_state(now, 3, isr))
+        due += trigger.firings([], state, zero=0, now=now)
+    same(due, [2])
+
+
+def test_commits():
+    """A batch counts as committed only if a majority has reached it in the newest epoch"""
+
+    def log(*epochs):
+        return [Batch(offset, offset + 1, epoch, False, b"") for offset, epoch in enumerate(epochs)]
+
+    def committed(logs, start=0):
+        return [(batch.base_offset, batch.leader_epoch) for batch in committed_batches(logs, start)]
+
+    same(committed([log(1, 1, 1), log(1, 1), log(1)]), [(0, 1), (1, 1)])
+    same(committed([log(1, 1, 1, 1), log(1, 2), log(1, 2)], start=1), [(1, 2)])  # the longest log is a zombie's
+    same(committed([log(1, 1, 3), log(1, 1), log(1, 2)]), [])  # figure 8 of the Raft paper
+    same(committed([log(1, 1), log(1)]), [(0, 1)])
+    same(committed([[], [], []]), [])
+
+
+def test_incomplete_batch():
+    """A batch that is cut off at the end of a segment is left out"""
+    batch = struct.pack(">qiibIhiq22xi", 7, 49, 3, 2, 0, 0, 4, 0, 0)
+    same([(b.base_offset, b.end_offset, b.leader_epoch) for b in batches_of(batch + batch[:-1])], [(7, 12, 3)])
+
+
+def test_harms():
+    """Missing, duplicated and reordered records are counted for each replica"""
+    acks = [Event(t, "ack", ["0", str(value)]) for value, t in enumerate([1.0, 1.1, 4.0, 4.1, 9.0])]
+    values = {"t-0": {"b1": [0, 2, 3, 1, 2, 3], "b2": [0, 3]}}
+    result = producer_result(P1, acks, values, end=10.0)["partitions"]["0"]
+    same(result["acked_but_missing"], {"b1": 0, "b2": 2})  # the last record may still be on its way
+    same((result["duplicated"], result["reordered"]), ({"b1": 2, "b2": 0}, {"b1": 1, "b2": 0}))
+    same(result["silent"], [[1.1, 4.0], [4.1, 9.0]])
+    same(producer_result(P1, acks, values, end=20.0)["partitions"]["0"]["silent"][-1], [9.0, 20.0])
+    same(count_reordered([3, 0, 1, 2, 4, 0]), 3)
+
+
+def test_starved_broker():
+    """A broker that is fenced although no fault has touched it or a controller is a deviation"""
+    fence = [{"t": 12.0, "fact": "broker_changed", "broker": 2, "fenced": True}]
+
+    def sentences(t, who):
+        return list(unexplained_evictions(SCRIPT, Play(0, faults=[{"t": t, "what": "pause", "who": [who]}]), fence))
+
+    same((sentences(3, "b2"), sentences(3, "c1")), ([], []))
+    has(sentences(3, "b1")[0], "b2 lost its session at 12.0 s")
+    has(sentences(13, "b2")[0], "b2 lost its session at 12.0 s")
+
+
+def test_hosts_of_clients():
+    """Clients share a host unless a cut or their versions separate them"""
+    producers = [dataclasses.replace(P1, name=f"p{n}", version="2.8" if n == 4 else None) for n in (1, 2, 3, 4)]
+    cut = Step("cut", "", sources=[Target("p2")], to=[Target("b1")])
+    hosts = hosts_of_clients(dataclasses.replace(SCRIPT, producers=producers, steps=[cut]))
+    same(hosts, {"p1": "clients-1", "p2": "clients-2", "p3": "clients-1", "p4": "clients-3"})
+
+
+def test_refusals():
+    """What cannot be played is refused by its key"""
+
+    def keys(*steps, release="3.9.1", is_root=True):
+        sentences = refusals_of(dataclasses.replace(SCRIPT, steps=list(steps)), release, is_root)
+        return [sentence.split(":")[0] for sentence in sentences]
+
+    power_loss = Step("power_loss", "", at_ms=1, who=[Target("b1")])
+    same((keys(power_loss), keys(power_loss, is_root=False)), ([], ['"power_loss"']))
+    same(keys(Step("delay", ""), Step("delay", ""), Step("pause", "", who=[Target("p1")])), ['"delay"', '"pause"'])
+    same(keys(Step("crash", "", when=FactPattern("truncates", {"node": "b1"}))), [])
+    same(keys(Step("crash", "", when=FactPattern("truncates", {"from": "3"}))), ['"when"'])
+    same(keys(Step("crash", "", when_state=Condition("high_watermark"))), ['"when"'])
+    same((keys(release="2.5.1"), keys(release="3.2.0")), (['"version"'], ['"mode"']))
+
+
+def test_settings_stay_inside():
+    """A scenario cannot point a server at other folders or addresses, or add lines to its configuration"""
+    config = {"log.dirs": "/srv", "metadata.log.dir": "/srv", "advertised.listeners": "x", "broker.rack": "é\nlog.dir=/"}
+    server = dataclasses.replace(SCRIPT.server("b1"), config=config)
+    lines = properties_text(server_settings(SCRIPT, server, addresses_of(SCRIPT.processes))).splitlines()
+    same([line for line in lines if line.startswith(("log.dir", "metadata.log", "advertised"))], ["log.dirs=b1/data"])
+    has(lines, r"broker.rack=\u00e9\u000alog.dir=/")
+
+
+def test_kafka_home():
+    """--kafka-home takes a download or a source tree, and says what is wrong with any other folder"""
+    with tempfile.TemporaryDirectory() as name:
+        home = Path(name)
+
+        def add(*paths):
+            for path in paths:
+                (home / path).parent.mkdir(parents=True, exist_ok=True)
+                (home / path).touch()
+
+        same(error_of(distribution.from_home, home).exit_code, 64)
+        add("core/build/libs/kafka_2.13-4.5.0-SNAPSHOT.jar", "core/build/libs/kafka_2.13-4.5.0-SNAPSHOT-test.jar")
+        add("storage/api/build/libs/kafka-storage-api.jar", "core/build/dependant-libs-2.13.18/scala-library.jar")
+        kafka = distribution.from_home(home)
+        same((kafka.release, len(kafka.jars)), ("4.5.0", 3))
+        add("libs/kafka_2.12-3.9.1.jar")
+        same(distribution.from_home(home).release, "3.9.1")
+        add("libs/kafka_2.12-3.8.0.jar")
+        has(str(error_of(distribution.from_home, home)), "3.8.0 and 3.9.1")
+
+
+def test_missing_tools():
+    """One message names all missing programs and their packages"""
+    with tempfile.TemporaryDirectory() as empty, mock.patch.dict(os.environ, PATH=empty):
+        error = error_of(machine.require_tools, ["mvn"])
+    same(error.exit_code, 69)
+    has(str(error), "lacks java, javac, ip,")
+    has(str(error), "apt-get install default-jdk-headless iproute2 util-linux mount maven")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+"""Rehearses the skipped epoch on a real Kafka: `rehearsal_test.py PROGRAM CACHE [VERSION]`.
+
+The test keeps the jars below the folder CACHE. It speaks TAP, and its last line is `N passed, N failed`. If the machine
+does not allow namespaces, the test is skipped with exit code 77."""
+
+import contextlib
+import functools
+import io
+import json
+import os
+import signal
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parent.parent / "cli"))
+
+import tap
+from place import Place
+from tap import same
+
+if len(sys.argv) not in (3, 4):
+    sys.exit(__doc__)
+MARK = f"rehearsal-test-{os.getpid()}"  # in the environment of every process that the test starts
+PLACE = Place(sys.argv[1], {**os.environ, "XDG_CACHE_HOME": str(Path(sys.argv[2]).resolve()), "MARK": MARK})
+VERSION = sys.argv[3] if len(sys.argv) == 4 else "3.9"
+COMMAND = ["rehearse", "skipped-epoch-wide", "--kafka-version", VERSION]
+ATTEMPTS = 3  # a busy machine can make a step late, or let the race go the other way
+
+
+def leftovers():
+    """The processes and mounts of the test's rehearsals. A namespace cannot outlive both."""
+    found = [line for line in Path("/proc/self/mounts").read_text().splitlines() if PLACE.name in line]
+    for path in Path("/proc").glob("[0-9]*/environ"):
+        with contextlib.suppress(OSError):
+            found += [path.with_name("comm").read_text()] if MARK.encode() in path.read_bytes() else []
+    return found
+
+
+def missing_records(recording):
+    partition = json.loads(recording.read_text())["clients"]["p1"]["partitions"]["0"]
+    return min(partition["acked_but_missing"].values())
+
+
+@functools.cache
+def play():
+    """The exit code and the recording of the first attempt that was played as written and lost a record."""
+    for attempt in range(ATTEMPTS):
+        result = PLACE.run(*COMMAND, "--out", f"attempt-{attempt}")
+        print(result.err + result.out, file=sys.stderr)
+        recording = next(Path(PLACE.path(f"attempt-{attempt}")).glob("*/recording.json"), None)
+        if result.returncode != 12 and recording is not None and missing_records(recording) > 0:
+            return result.returncode, recording
+    raise AssertionError(f"no record was lost in {ATTEMPTS} attempts")
+
+
+def test_agrees():
+    """Real Kafka loses an acknowledged record, the model agrees, and no process or mount is left"""
+    same(play()[0], 0)
+    same(leftovers(), [])
+
+
+def test_differs():
+    """A model with a planted defect does not have the outcome of the same recording"""
+    result = PLACE.run("conform", str(play()[1]), "--defect", "commits-alone", "--format", "json")
+    assert '"outcome_agrees": false' in result.out, result.out[:2000] + result.err
+
+
+def test_interrupted():
+    """Neither Ctrl-C nor the death of the program leaves a process or a mount"""
+    for send, number, code in [(os.killpg, signal.SIGINT, 130), (os.kill, signal.SIGKILL, 137)]:
+        pipes = {"stdout": subprocess.DEVNULL, "stderr": subprocess.PIPE, "text": True}
+        command = [PLACE.program, *COMMAND]
+        with subprocess.Popen(command, cwd=PLACE.name, env=PLACE.env, start_new_session=True, **pipes) as process:
+            assert any(line.startswith("playing") for line in process.stderr), "the cluster did not boot"
+            assert "java\n" in leftovers()
+            send(process.pid, number)
+            same(process.wait() if process.wait() >= 0 else 128 - process.wait(), code)
+            deadline = time.monotonic() + 60
+            while leftovers() and time.monotonic() < deadline:
+                time.sleep(0.1)
+        same(leftovers(), [])
+
+
+def main():
+    probe = PLACE.run(*COMMAND, "--dry-run", "--as-written", "--out", "probe")
+    if probe.returncode == 69 and "namespaces" in probe.err:
+        print(probe.err)
+        return 77
+    with contextlib.redirect_stdout(io.StringIO()) as report:
+        code = tap.main(tap.cases_of(globals()))
+    text = report.getvalue()
+    passed, failed = (sum(line.startswith(word) for line in text.splitlines()) for word in ("ok ", "not ok "))
+    print(f"{text}{passed} passed, {failed} failed")
+    return code
+
+
+if __name__ == "__main__":
+    sys.exit(main())
