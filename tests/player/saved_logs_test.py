@@ -88,6 +88,13 @@ def test_lost_record():
     same({log["records"] for log in recording["final_logs"]["t-0"].values()}, {partition["acked"] - 1})
 
 
+def test_no_disk_left():
+    """If the only replica is wiped and stays down, its acknowledged records count as missing"""
+    recording, _ = extract("wiped-4.4")
+    partition = recording["clients"]["p1"]["partitions"]["0"]
+    same(list(partition["acked_but_missing"].values()), [partition["acked"]])
+
+
 def test_zookeeper():
     """The controller moves and the leader loses power on Kafka 2.8; the rehearsal's own session is left out"""
     recording, _ = extract("zookeeper-2.8")

@@ -18,6 +18,7 @@ from fencepost.rehearse.player import Play
 from fencepost.rehearse.record_batches import Batch, batches_of, read_log
 from fencepost.rehearse.script import ZOOKEEPER, Script
 from fencepost.rehearse.settings import data_folder
+from fencepost.rehearse.state import State
 from fencepost.rehearse.text_log import GrowingFile
 from fencepost.rehearse.zookeeper_log import TransactionDecoder, entries_of
 
@@ -37,12 +38,20 @@ def save_final_logs(script: Script, logs: Path) -> None:
                 (logs / server.name / f"{partition}.bin").write_bytes(b"".join(b.data for b in read_log(folder)))
 
 
-def _final_logs(script: Script, logs: Path) -> dict[str, dict[str, list[Batch]]]:
+def _final_logs(script: Script, play: Play, stored: list[Fact], logs: Path) -> dict[str, dict[str, list[Batch]]]:
+    """A replica that has lost its disk and has not come back has an empty log."""
+    state = State(script)
+    for fact in stored:
+        state.apply(fact)
+    emptied = {name for row in play.faults if row["what"] in ("wipe", "power_loss") for name in row["who"]}
+    emptied |= {server.name for server in script.servers if server.ephemeral}
     found: dict[str, dict[str, list[Batch]]] = {}
-    for partition in _partitions_of(script):
+    for partition in filter(state.partitions.__contains__, _partitions_of(script)):
         for server in sorted(script.servers, key=lambda each: each.id):
             if (path := logs / server.name / f"{partition}.bin").exists():
                 found.setdefault(partition, {})[server.name] = list(batches_of(path.read_bytes()))
+            elif server.name in emptied and server.name in state.assignments[partition]:
+                found.setdefault(partition, {})[server.name] = []
     return found
 
 
@@ -141,7 +150,7 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
     logged = [f for each in script.servers for f in node_facts(each.name, _lines(logs / f"{each.name}.log"))]
     believed = _within_play(sorted([*logged, *play.stops], key=lambda fact: fact["t"]), play)
     _require_leaders(script, stored, believed)
-    final_logs = _final_logs(script, logs)
+    final_logs = _final_logs(script, play, stored, logs)
     deviations = [*play.deviations, *unexplained_evictions(script, play, stored)]
     producers, consumers = {}, {}
     events = {}
