@@ -21,9 +21,8 @@ from fencepost.rehearse.errors import RehearsalError  # noqa: E402
 from fencepost.rehearse.java import properties_text  # noqa: E402
 from fencepost.rehearse.metadata_log import committed_batches  # noqa: E402
 from fencepost.rehearse.network import addresses_of  # noqa: E402
-from fencepost.rehearse.player import Play  # noqa: E402
+from fencepost.rehearse.overload import signs_of_overload  # noqa: E402
 from fencepost.rehearse.record_batches import Batch, batches_of  # noqa: E402
-from fencepost.rehearse.recording import unexplained_evictions  # noqa: E402
 from fencepost.rehearse.refusals import refusals_of  # noqa: E402
 from fencepost.rehearse.script import Condition, FactPattern, Producer, Script, Server, Step, Target, Topic  # noqa: E402
 from fencepost.rehearse.settings import server_settings  # noqa: E402
@@ -151,16 +150,22 @@ def test_harms():
     same(count_reordered([3, 0, 1, 2, 4, 0]), 3)
 
 
-def test_starved_broker():
-    """A broker that is fenced although no fault has touched it or a controller is a deviation"""
+def test_busy_machine():
+    """A fenced broker, a slow start and a late first acknowledgement are deviations, unless a fault explains them"""
+
+    def signs(paused, t=3, stored=(), starts=(), first_ack=1.3):
+        faults = [{"t": t, "what": "pause", "who": [paused]}]
+        return " ".join(signs_of_overload(SCRIPT, faults, {"starts": starts, "first_ack": {"p1": first_ack}}, stored))
+
     fence = [{"t": 12.0, "fact": "broker_changed", "broker": 2, "fenced": True}]
-
-    def sentences(t, who):
-        return list(unexplained_evictions(SCRIPT, Play(0, faults=[{"t": t, "what": "pause", "who": [who]}]), fence))
-
-    same((sentences(3, "b2"), sentences(3, "c1")), ([], []))
-    has(sentences(3, "b1")[0], "b2 lost its session at 12.0 s")
-    has(sentences(13, "b2")[0], "b2 lost its session at 12.0 s")
+    same((signs("b2", stored=fence), signs("c1", stored=fence)), ("", ""))
+    has(signs("b1", stored=fence), "b2 lost its session at 12.0 s")
+    has(signs("b2", t=13, stored=fence), "b2 lost its session at 12.0 s")
+    starts = [{"node": "b1", "started": 2, "up": 4}, {"node": "b2", "started": 2, "up": 14}]
+    same(signs("b2", starts=starts), "")
+    has(signs("b3", starts=starts), "too busy: b2 needed 12.0 s to start")
+    same(signs("b1", first_ack=5), "")
+    has(signs("b1", t=10, first_ack=5), "p1 waited 4.0 s")
 
 
 def test_hosts_of_clients():

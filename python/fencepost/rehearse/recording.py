@@ -14,9 +14,10 @@ from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.metadata_log import MetadataDecoder
 from fencepost.rehearse.node_log import node_facts
 from fencepost.rehearse.observer import SAVED_METADATA
+from fencepost.rehearse.overload import signs_of_overload
 from fencepost.rehearse.player import Play
 from fencepost.rehearse.record_batches import Batch, batches_of, read_log
-from fencepost.rehearse.script import ZOOKEEPER, Script
+from fencepost.rehearse.script import Script
 from fencepost.rehearse.settings import data_folder
 from fencepost.rehearse.state import State
 from fencepost.rehearse.text_log import GrowingFile
@@ -131,27 +132,13 @@ def _require_leaders(script: Script, stored: list[Fact], believed: list[Fact]) -
                 raise RehearsalError(f"{leader}.log has no known line that says that {leader} leads {partition}")
 
 
-def unexplained_evictions(script: Script, play: Play, stored: Sequence[Fact]) -> Iterator[str]:
-    """A broker that loses its session although no fault has touched it or the controllers was starved of CPU time."""
-    keepers = {ZOOKEEPER, *(server.name for server in script.servers if server.is_controller)}
-    for fact in stored:
-        is_eviction = fact["fact"] == "broker_unregistered" or (fact["fact"] == "broker_changed" and fact.get("fenced"))
-        if not is_eviction or fact["t"] < 0:
-            continue
-        broker = script.name_of(fact["broker"])
-        earlier = (row for row in play.faults if row["t"] <= fact["t"])
-        touched = {name for row in earlier for key in ("who", "from", "to") for name in row.get(key, [])}
-        if not touched & {broker, *keepers}:
-            yield f"{broker} lost its session at {fact['t']:.1f} s without a fault; this machine was probably too busy"
-
-
 def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict[str, Any]:
     stored = _within_play(_metadata_facts(script, logs), play)
     logged = [f for each in script.servers for f in node_facts(each.name, _lines(logs / f"{each.name}.log"))]
     believed = _within_play(sorted([*logged, *play.stops], key=lambda fact: fact["t"]), play)
     _require_leaders(script, stored, believed)
     final_logs = _final_logs(script, play, stored, logs)
-    deviations = [*play.deviations, *unexplained_evictions(script, play, stored)]
+    deviations = list(play.deviations)
     producers, consumers = {}, {}
     events = {}
     for client in script.clients:
@@ -169,6 +156,8 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
         name: min((each["first_ack"] for each in result["partitions"].values()), default=None)
         for name, result in producers.items()
     }
+    environment = {**_environment(script, play, stored, believed), "first_ack": first_acks}
+    deviations += signs_of_overload(script, play.faults, environment, stored)
     return {
         "name": script.name,
         "recorded_from": f"Apache Kafka {release}",
@@ -179,7 +168,7 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
         "faults": play.faults,
         "end": play.end,
         "deviations": deviations,
-        "environment": {**_environment(script, play, stored, believed), "first_ack": first_acks},
+        "environment": environment,
         "metadata_facts": stored,
         "node_facts": [fact for fact in believed if fact["fact"] not in _ONLY_FOR_THE_PLAYER],
         "clients": producers,
