@@ -58,7 +58,7 @@ def settle_inside(folder: Path) -> None:
     # In any other process, the commands of a rehearsal would change the machine's own network.
     assert os.getpid() == 1
     threading.Thread(target=_end_with_outer_process, daemon=True).start()
-    socket.sethostname("localhost")  # Java looks its host name up, and the namespaces have no name server
+    socket.sethostname("localhost")  # Java looks its host name up
     # The disks are in memory, so a slow disk of this machine cannot delay an fsync.
     run("mount", "-t", "tmpfs", "fencepost", folder / _SCRATCH)
     os.chdir(folder / _SCRATCH)

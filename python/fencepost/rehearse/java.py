@@ -26,6 +26,7 @@ _PROPERTIES = {
     "user.language": "en",
     "java.net.preferIPv4Stack": "true",
     "java.io.tmpdir": ".",
+    "jdk.net.hosts.file": str(HERE / "hosts"),  # there is no name server, and each look-up would wait for one
     "log4j.configuration": (HERE / "log4j.properties").as_uri(),
     "log4j2.configurationFile": (HERE / "log4j2.properties").as_uri(),
     "zookeeper.preAllocSize": "64",  # kilobytes; the default is 64 MB for each transaction log
