@@ -295,12 +295,6 @@ void Connections::wait_for_heal(Connection& c) {
 
 // --- the end of a process --------------------------------------------------------------------------
 
-void Connections::start(std::int64_t now_us, model::NodeId node) {
-  const bool was_dark = host(node) == Host::dark;
-  host(node) = Host::listening;
-  if (was_dark) path_opened(now_us);
-}
-
 void Connections::end_process(std::int64_t now_us, model::NodeId node, std::int32_t row) {
   host(node) = Host::off;
   // In the order of names: that of the table depends on who talked last.
@@ -357,15 +351,6 @@ void Connections::reset(std::int64_t now_us, std::size_t row, model::NodeId a, m
       drop_stalled(connections_[i].directions[direction]);
     }
   }
-}
-
-[[gnu::noinline, gnu::cold]] void Connections::on_lost_data(std::int64_t now_us, std::uint32_t connection,
-                                                            std::size_t receiving_side) {
-  Connection& c = connections_[connection];
-  const Side& side = c.sides[receiving_side];
-  if (side.died_by != kNoRow) ++effects_[static_cast<std::size_t>(side.died_by)].lost;
-  const bool answers = side.vanished && host(node_of(c, receiving_side)) != Host::dark;
-  if (answers && c.sides[1 - receiving_side].open) send_fin(now_us, connection, receiving_side);
 }
 
 void Connections::drop(std::uint32_t packet) {
@@ -462,7 +447,7 @@ Arrival Connections::arrive(std::int64_t now_us, std::uint32_t packet) {
   switch (type) {
     case PacketType::data:
       if (!c.sides[side].open) {
-        on_lost_data(now_us, connection, side);
+        on_lost_data(now_us, connection, side, arriving.sent_us);
         return arrival;
       }
       arrival.what = Arrival::What::message;

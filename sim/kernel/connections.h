@@ -137,6 +137,7 @@ class Connections {
     // While the other direction is cut no acknowledgement returns: since when, and how much was sent.
     std::int64_t unacknowledged_since = INT64_MIN;
     std::int32_t unacknowledged = 0;
+    std::int64_t unanswered_since = INT64_MIN;  // when the first data was sent that found the receiver without power
   };
   // Side 0 is the client; direction d is what side d sends.
   struct Connection {
@@ -205,7 +206,7 @@ class Connections {
   bool is_held_up(const Connection& c, std::size_t direction) const;
   void schedule_retransmission(std::int64_t now_us, std::uint32_t connection, std::size_t direction);
   void schedule_attempt(std::int64_t now_us, std::uint32_t connection);
-  void on_lost_data(std::int64_t now_us, std::uint32_t connection, std::size_t receiving_side);
+  void on_lost_data(std::int64_t now_us, std::uint32_t connection, std::size_t receiving_side, std::int64_t sent_us);
 
   const LinkSettings& links_;
   std::uint64_t seed_;

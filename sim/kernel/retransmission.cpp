@@ -1,6 +1,7 @@
 // TCP's persistence: what is sent again, and when. A cut of one direction holds up both: what arrives is not
 // acknowledged, so the sender repeats what has long arrived.
 #include <algorithm>
+#include <utility>
 
 #include "sim/kernel/connections.h"
 
@@ -147,6 +148,37 @@ void Connections::retry_attempt(std::int64_t now_us, std::uint32_t connection) {
   if (is_lost(connections_[connection], direction)) return schedule_retransmission(now_us, connection, direction);
   release_stalled(now_us, stalled);
   acknowledge(now_us, connection, 1 - direction);
+}
+
+[[gnu::noinline, gnu::cold]] void Connections::on_lost_data(std::int64_t now_us, std::uint32_t connection,
+                                                            std::size_t receiving_side, std::int64_t sent_us) {
+  Connection& c = connections_[connection];
+  const Side& side = c.sides[receiving_side];
+  const bool is_dark = host(node_of(c, receiving_side)) == Host::dark;
+  std::int64_t& unanswered_since = c.directions[1 - receiving_side].unanswered_since;
+  const bool is_repetition = !is_dark && sent_us == unanswered_since;
+  if (side.died_by != kNoRow && !is_repetition) ++effects_[static_cast<std::size_t>(side.died_by)].lost;
+  if (!side.vanished || !c.sides[1 - receiving_side].open) return;
+  if (!is_dark) return send_fin(now_us, connection, receiving_side);
+  if (unanswered_since == INT64_MIN) unanswered_since = sent_us;
+}
+
+// A peer keeps repeating what it sent to a machine without power. The first repetition that finds the machine running
+// again is answered with a reset, and until then the peer sends nothing new (tests/rehearsals/power-returns.json).
+void Connections::start(std::int64_t now_us, model::NodeId node) {
+  if (std::exchange(host(node), Host::listening) != Host::dark) return;
+  for (std::uint32_t i = 0; i < connections_.size(); ++i) {
+    for (std::size_t sender = 0; sender < 2; ++sender) {
+      Connection& c = connections_[i];
+      Direction& way = c.directions[sender];
+      const bool repeats = c.used && c.sides[sender].open && way.unanswered_since != INT64_MIN;
+      if (!repeats || node_of(c, 1 - sender) != node) continue;
+      const std::uint32_t repetition = new_packet(way.unanswered_since, i, PacketType::data, sender, 0);
+      if (way.first_stalled == kNoSlot) way.last_stalled = repetition;
+      packets_[repetition].next = std::exchange(way.first_stalled, repetition);
+    }
+  }
+  path_opened(now_us);
 }
 
 bool Connections::has_late_packets(std::int64_t soon_us) const {

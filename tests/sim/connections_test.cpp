@@ -292,14 +292,26 @@ TEST_CASE("after a power loss the peer is told nothing until it sends to the mac
   Net net;
   const ConnectionId id = net.open();
   net.connections.lose_power(kB, 2);
-  net.send(kA, id, 1);
-  net.connections.connect(net.now, from_a_to_b(2));  // no answer either
+  net.connections.connect(net.now, from_a_to_b(2));  // no answer
   CHECK(net.run_until(2500 * kMs).empty());
-  CHECK(net.effects[2].lost == 1);
   net.connections.start(net.now, kB);
   net.send(kA, id, 2);
   CHECK(net.run_until(2600 * kMs) == Told{"2500200 a reset"});
   CHECK(net.run_until(9 * kSecond) == Told{"3000400 a connected"});
+}
+
+TEST_CASE("data that was sent to a machine without power is repeated, and the machine that came back resets") {
+  Net net;
+  const ConnectionId id = net.open();
+  net.connections.lose_power(kB, 2);
+  net.send(kA, id, 1);
+  CHECK(net.run_until(2500 * kMs).empty());
+  net.connections.start(net.now, kB);
+  CHECK(net.run_until(2900 * kMs).empty());  // the repetitions come after about 0.2, 0.6, 1.4 and 3 s
+  const Told told = net.run_until(3500 * kMs);
+  REQUIRE(told.size() == 1);
+  CHECK(told.front().ends_with(" a reset"));
+  CHECK(net.effects[2].lost == 1);
 }
 
 TEST_CASE("a machine without power repeats nothing, even for a connection that it had closed") {
