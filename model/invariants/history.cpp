@@ -118,7 +118,6 @@ void note_known(History& history, const View& view, PartitionId p, NodeId broker
 }
 
 void note_high_watermark(History& history, const View& view, NodeId broker, const HighWatermarkMoved& told) {
-  if (!told.as_leader) return;
   PartitionHistory& past = history.partitions[index(told.partition)];
   ReplicaHistory& replica = past.replicas[static_cast<std::size_t>(broker)];
   replica.reign_high_watermark = std::max(replica.reign_high_watermark, told.to);
@@ -219,7 +218,9 @@ struct Fold {
     open_gaps_of_assignment(history, view, f.partition);
   }
   void operator()(const ReplicaDeleted& f) { note_deleted(past(f.partition), view, teller, f); }
-  void operator()(const HighWatermarkMoved& f) { note_high_watermark(history, view, teller, f); }
+  void operator()(const HighWatermarkMoved& f) {
+    if (f.as_leader) note_high_watermark(history, view, teller, f);
+  }
   void operator()(const RecordsAppended& f) {
     ReplicaHistory& appender = replica(f.partition);
     appender.reported_end = 0;
@@ -337,6 +338,12 @@ struct Fold {
   void operator()(const F&) {}
 };
 
+[[gnu::noinline]] void observe_other(History& history, const View& view, const Told& told,
+                                     std::vector<RecordLost>& lost) {
+  open_gaps_of_fact(history, view, told);
+  std::visit(Fold{history, view, told.teller, lost}, told.fact);
+}
+
 }  // namespace
 
 [[gnu::noinline]] void observe(History& history, const View& view, const Told& told, std::vector<RecordLost>& lost) {
@@ -344,11 +351,7 @@ struct Fold {
   if (!history.readers.progress.empty()) {
     observe(history.readers, view.config, history.writes.moment.now, told.teller, told.fact);
   }
-  Fold fold{history, view, told.teller, lost};
-  if (!visit_write_fact(fold, told.fact)) {
-    open_gaps_of_fact(history, view, told);
-    std::visit(fold, told.fact);
-  }
+  if (!visit_write_fact(Fold{history, view, told.teller, lost}, told.fact)) observe_other(history, view, told, lost);
   observe(history.writes, view, told);
 }
 

@@ -16,7 +16,7 @@ struct Concerns {
   struct OfFact {
     RowSet states = 0;                  // can break the state that the row is about
     std::vector<std::uint8_t> changes;  // is a change that the row may forbid
-    std::vector<std::uint8_t> exposes;
+    std::vector<std::uint8_t> exposes;  // may be an occurrence of the row's precondition; `occurs` decides
   };
   std::array<OfFact, kBits> by_fact{};
   RowSet safety_states = 0;
@@ -39,7 +39,8 @@ Concerns find_concerns() {
     if (rows[i].allows == nullptr) found.safety_states |= bit;
     for (std::size_t kind = 0; kind < kBits; ++kind) {
       Concerns::OfFact& of_fact = found.by_fact[kind];
-      if (contains(rows[i].exposed_by, kind)) of_fact.exposes.push_back(static_cast<std::uint8_t>(i));
+      if (contains(rows[i].exposed_by, kind) && rows[i].occurs != nullptr)
+        of_fact.exposes.push_back(static_cast<std::uint8_t>(i));
       if (!contains(rows[i].facts, kind)) continue;
       if (rows[i].allows == nullptr) {
         of_fact.states |= bit;
@@ -62,11 +63,11 @@ std::size_t kind_of(const Fact& fact) {
 }
 
 template <typename Visit>
-void for_each_row(RowSet rows, Visit&& visit) {
-  for (auto low = static_cast<std::uint64_t>(rows); low != 0; low &= low - 1) {
+void for_each_bit(Bits bits, Visit&& visit) {
+  for (auto low = static_cast<std::uint64_t>(bits); low != 0; low &= low - 1) {
     visit(static_cast<std::size_t>(std::countr_zero(low)));
   }
-  for (auto high = static_cast<std::uint64_t>(rows >> 64U); high != 0; high &= high - 1) {
+  for (auto high = static_cast<std::uint64_t>(bits >> 64U); high != 0; high &= high - 1) {
     visit(64 + static_cast<std::size_t>(std::countr_zero(high)));
   }
 }
@@ -104,6 +105,17 @@ bool Judge::is_suspended(std::size_t row, const Breach& breach) {
   broken_.push_back(InvariantId(static_cast<std::uint16_t>(row)));
 }
 
+[[gnu::noinline, gnu::cold]] void Judge::forbid(std::size_t row) {
+  forbidden_.emplace_back(row, std::exchange(breach_, {}));
+}
+
+[[gnu::noinline, gnu::cold]] void Judge::note_forbidden() {
+  for (auto& [row, breach] : std::exchange(forbidden_, {})) {
+    breach_ = std::move(breach);
+    note(row);
+  }
+}
+
 Breach& Judge::breach_at(const PartitionId* p) {
   breach_.broker = kNoNode;
   breach_.has_partition = p != nullptr;
@@ -116,20 +128,17 @@ Breach& Judge::breach_at(const PartitionId* p) {
   const Concerns::OfFact& concerned = concerns_.by_fact[kind];
   for (const std::uint8_t row : concerned.changes) {
     if (!verdicts_[row].broken && !rows_[row].allows(view_, told, breach_at(nullptr))) [[unlikely]]
-      forbidden_.emplace_back(row, std::exchange(breach_, {}));
+      forbid(row);
   }
   if (counting_) {
+    ++facts_told_[kind];
     for (const std::uint8_t row : concerned.exposes) {
-      if (rows_[row].occurs == nullptr || rows_[row].occurs(view_, told)) ++verdicts_[row].exposures;
+      if (rows_[row].occurs(view_, told)) ++verdicts_[row].exposures;
     }
   }
   observe(history_, view_, told, lost_);
-  if (!forbidden_.empty()) [[unlikely]] {
-    for (auto& [row, breach] : std::exchange(forbidden_, {})) {
-      breach_ = std::move(breach);
-      note(row);
-    }
-  }
+  if (!forbidden_.empty()) [[unlikely]]
+    note_forbidden();
   const RowSet states = concerned.states;
   if (states == 0) return;
   const bool is_of_records =
@@ -138,12 +147,13 @@ Breach& Judge::breach_at(const PartitionId* p) {
   view_.changed = is_alone ? told.teller : kNoNode;
   due_ |= states;
   const PartitionId* partition = partition_of(told.fact);
-  if (partition == nullptr) [[unlikely]] {
-    // A fact about the cluster or a broker concerns every partition, once there are any.
-    for (std::size_t p = 0; history_.has_partitions && p < history_.partitions.size(); ++p) add_due(partition_id(p));
-  } else {
-    add_due(*partition);
-  }
+  if (partition != nullptr) return add_due(*partition);
+  // A fact about the cluster or a broker concerns every partition, once there are any.
+  if (history_.has_partitions) add_all_due();
+}
+
+[[gnu::noinline]] void Judge::add_all_due() {
+  for (std::size_t p = 0; p < history_.partitions.size(); ++p) add_due(partition_id(p));
 }
 
 inline void Judge::add_due(PartitionId p) {
@@ -151,14 +161,8 @@ inline void Judge::add_due(PartitionId p) {
   due_partitions_.push_back(p);
 }
 
-void Judge::clear_due() {
-  for (const PartitionId p : due_partitions_) is_due_[index(p)] = false;
-  due_partitions_.clear();
-  view_.changed = kNoNode;
-}
-
 void Judge::judge_partition(RowSet rows, PartitionId p) {
-  for_each_row(rows & unbroken_ & ~concerns_.of_cluster, [&](std::size_t row) {
+  for_each_bit(rows & unbroken_ & ~concerns_.of_cluster, [&](std::size_t row) {
     if (!rows_[row].holds(view_, p, breach_at(&p))) note(row);
   });
 }
@@ -199,36 +203,42 @@ void Judge::look_at_gaps() {
   judge_due();
 }
 
+[[gnu::noinline, gnu::cold]] void Judge::collect_misplaced(PartitionId p) {
+  const std::vector<Misplaced> found = std::exchange(history_.partitions[index(p)].misplaced, {});
+  misplaced_.insert(misplaced_.end(), found.begin(), found.end());
+}
+
+[[gnu::noinline]] void Judge::judge_cluster(RowSet rows) {
+  for_each_bit(rows & unbroken_ & concerns_.of_cluster, [&](std::size_t row) {
+    if (!rows_[row].holds_everywhere(view_, breach_at(nullptr))) note(row);
+  });
+}
+
 inline void Judge::judge_due() {
+  const RowSet rows = std::exchange(due_, 0);
+  if (rows == 0) return;
   for (const PartitionId p : due_partitions_) {
-    std::vector<Misplaced>& found = history_.partitions[index(p)].misplaced;
-    if (found.empty()) [[likely]]
-      continue;
-    misplaced_.insert(misplaced_.end(), found.begin(), found.end());
-    found.clear();
+    is_due_[index(p)] = false;
+    if (!history_.partitions[index(p)].misplaced.empty()) [[unlikely]]
+      collect_misplaced(p);
+    judge_partition(rows, p);
   }
-  const RowSet rows = std::exchange(due_, 0) & unbroken_;
-  if (rows != 0) {
-    for (const PartitionId p : due_partitions_) judge_partition(rows, p);
-    for_each_row(rows & unbroken_ & concerns_.of_cluster, [&](std::size_t row) {
-      const Invariant& invariant = rows_[row];
-      if (!invariant.holds_everywhere(view_, breach_at(nullptr))) note(row);
-    });
-  }
-  clear_due();
+  due_partitions_.clear();
+  if ((rows & concerns_.of_cluster) != 0) judge_cluster(rows);
+  view_.changed = kNoNode;
 }
 
 void Judge::judge_all() {
   due_ = concerns_.safety_states;
-  clear_due();
-  for (std::size_t p = 0; p < history_.partitions.size(); ++p) add_due(partition_id(p));
+  view_.changed = kNoNode;
+  add_all_due();
   judge_due();
 }
 
 bool Judge::has_recovered() const {
   bool holds = is_at_work(view_);
   Breach unused;
-  for_each_row(concerns_.liveness, [&](std::size_t number) {
+  for_each_bit(concerns_.liveness, [&](std::size_t number) {
     const Invariant& row = rows_[number];
     if (!holds || row.is_periodic || !applies_to(row, config_)) return;
     if (row.holds_everywhere != nullptr) holds = row.holds_everywhere(view_, unused);
@@ -240,10 +250,14 @@ bool Judge::has_recovered() const {
 }
 
 void Judge::conclude(Duration quiet) {
+  for (std::size_t row = 0; row < rows_.size(); ++row) {
+    if (rows_[row].occurs != nullptr) continue;
+    for_each_bit(rows_[row].exposed_by, [&](std::size_t kind) { verdicts_[row].exposures += facts_told_[kind]; });
+  }
   look_at_gaps();
   observe_end(history_, view_, lost_);
   RowSet settled = 0;
-  for_each_row(concerns_.liveness, [&](std::size_t row) {
+  for_each_bit(concerns_.liveness, [&](std::size_t row) {
     const bool had_faults = history_.writes.moment.quiet_since != kNever;
     if (!applies_to(rows_[row], config_) || quiet < quiet_needed(rows_[row], config_, had_faults)) return;
     if (rows_[row].was_tested != nullptr && !rows_[row].was_tested(view_)) return;

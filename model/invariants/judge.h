@@ -1,6 +1,7 @@
 // Judges the invariants along a run: when a fact can have broken them or, for comparison, after every event.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <span>
 #include <utility>
@@ -17,7 +18,7 @@ namespace model {
 struct Concerns;
 
 struct RowVerdict {
-  std::int64_t exposures = 0;
+  std::int64_t exposures = 0;  // complete only after Judge::conclude
   bool broken = false;
 
   Breach breach;  // the first one
@@ -73,14 +74,18 @@ class Judge {
 
  private:
   void note(std::size_t row);
+  void forbid(std::size_t row);
+  void note_forbidden();
   bool is_suspended(std::size_t row, const Breach& breach);
   void close_due_gaps();
   void judge_due();
   void check_late_write();
   void judge_partition(RowSet rows, PartitionId p);
+  void judge_cluster(RowSet rows);
+  void collect_misplaced(PartitionId p);
   Breach& breach_at(const PartitionId* p);
   void add_due(PartitionId p);
-  void clear_due();
+  void add_all_due();
 
   std::span<const Invariant> rows_;
   const ClusterConfig& config_;
@@ -102,6 +107,8 @@ class Judge {
   RowSet due_ = 0;                           // invariants to be judged when the step is over...
   SmallVec<PartitionId, 4> due_partitions_;  // ...for these partitions
   std::vector<char> is_due_;                 // by PartitionId: it is among them
+
+  std::array<std::int64_t, kBits> facts_told_{};  // by kind: the exposures of the invariants without `occurs`
 };
 
 }  // namespace model

@@ -36,6 +36,21 @@ template <typename Visit>
   return true;
 }
 
+// Fills in the breach with the text that describe() returns, and returns false. A predicate that runs with each record
+// is several times smaller without the code that builds its text.
+template <typename Describe>
+[[gnu::noinline, gnu::cold]] bool broken_at(NodeId broker, Breach& breach, Describe describe) {
+  breach.broker = broker;
+  breach.what = describe();
+  return false;
+}
+// The same for a change of a partition. Its breach does not name the partition yet.
+template <typename Describe>
+[[gnu::noinline, gnu::cold]] bool broken_at(NodeId broker, PartitionId p, Breach& breach, Describe describe) {
+  breach = {broker, true, p, describe()};
+  return false;
+}
+
 inline bool may_have_changed(const View& view, NodeId broker) {
   return view.changed == kNoNode || view.changed == broker;
 }

@@ -31,7 +31,7 @@ template <typename Visit>
 bool each_newly_committed(const View& view, const Told& told, Visit&& visit) {
   const auto& moved = std::get<HighWatermarkMoved>(told.fact);
   const PartitionHistory& past = history_of(view, moved.partition);
-  if (!moved.as_leader || !defines_committed(view, moved.partition, told.teller)) return true;
+  if (!moved.as_leader) return true;
   const Log& log = log_at(view, moved.partition, told.teller);
   for (std::size_t i = first_batch_at(log, past.committed.end()); i < log.batches.size(); ++i) {
     Batch batch = log.batches[i];
@@ -41,7 +41,9 @@ bool each_newly_committed(const View& view, const Told& told, Visit&& visit) {
     batch.base_offset += skipped;
     batch.first_value += skipped;
     batch.count = static_cast<std::int32_t>(end - batch.base_offset);
-    if (batch.count > 0 && !batch.is_held() && !visit(batch)) return false;
+    // Nearly every batch passes, so it is cheaper to ask last whether the broker's high watermark counts.
+    if (batch.count > 0 && !batch.is_held() && !visit(batch))
+      return !defines_committed(view, moved.partition, told.teller);
   }
   return true;
 }
@@ -55,9 +57,6 @@ bool is_refused(const PartitionHistory& past, NodeId producer, std::int32_t firs
 bool committed_was_sent(const View& view, const Told& told, Breach& breach) {
   const PartitionId p = *partition_of(told.fact);
   const PartitionHistory& past = history_of(view, p);
-  breach.broker = told.teller;
-  breach.has_partition = true;
-  breach.partition = p;
   if (const auto* failed = std::get_if<RecordsFailed>(&told.fact)) {
     if (failed->outcome_unknown) return true;
     const std::int32_t end = failed->first_value + failed->count;
@@ -67,22 +66,25 @@ bool committed_was_sent(const View& view, const Told& told, Breach& breach) {
           batch->first_value + batch->count <= failed->first_value) {
         continue;
       }
-      breach.what = name_of(view, told.teller) + " is told that " + values_text(*batch) +
-                    " were not written; they are committed at offset " + std::to_string(batch->base_offset);
-      return false;
+      return broken_at(told.teller, p, breach, [&, batch] {
+        return name_of(view, told.teller) + " is told that " + values_text(*batch) +
+               " were not written; they are committed at offset " + std::to_string(batch->base_offset);
+      });
     }
     return true;
   }
   return each_newly_committed(view, told, [&](const Batch& batch) {
     const auto& producer = std::get<Producer>(view.nodes[static_cast<std::size_t>(batch.producer)]);
     if (batch.first_value + batch.count > producer.memory.next_value) {
-      breach.what = values_text(batch) + " are committed, which " + name_of(view, batch.producer) + " never sent";
-      return false;
+      return broken_at(told.teller, p, breach, [&, batch] {
+        return values_text(batch) + " are committed, which " + name_of(view, batch.producer) + " never sent";
+      });
     }
     if (!is_refused(past, batch.producer, batch.first_value, batch.first_value + batch.count)) return true;
-    breach.what = values_text(batch) + " are committed at offset " + std::to_string(batch.base_offset) + ", although " +
-                  name_of(view, batch.producer) + " had been told that they were not written";
-    return false;
+    return broken_at(told.teller, p, breach, [&, batch] {
+      return values_text(batch) + " are committed at offset " + std::to_string(batch.base_offset) + ", although " +
+             name_of(view, batch.producer) + " had been told that they were not written";
+    });
   });
 }
 
@@ -109,10 +111,10 @@ bool committed_once(const View& view, const Told& told, Breach& breach) {
     if (batch.first_value >= committed_end(view, past, batch.producer)) return true;
     const Batch* copy = earlier_copy(past, batch);
     if (copy == nullptr || copy->producer_epoch != batch.producer_epoch) return true;
-    breach = {told.teller, true, *partition_of(told.fact), {}};
-    breach.what = values_text(batch) + " of " + name_of(view, batch.producer) + " are committed at offset " +
-                  std::to_string(batch.base_offset) + " and, before, at offset " + std::to_string(copy->base_offset);
-    return false;
+    return broken_at(told.teller, *partition_of(told.fact), breach, [&, batch, copy] {
+      return values_text(batch) + " of " + name_of(view, batch.producer) + " are committed at offset " +
+             std::to_string(batch.base_offset) + " and, before, at offset " + std::to_string(copy->base_offset);
+    });
   });
 }
 
@@ -122,17 +124,16 @@ bool committed_in_order(const View& view, const Told& told, Breach& breach) {
     if (!view.config.producer(batch.producer).enable_idempotence) return true;
     if (batch.first_value >= committed_end(view, past, batch.producer)) return true;
     if (earlier_copy(past, batch) != nullptr) return true;
-    breach = {told.teller, true, *partition_of(told.fact), {}};
-    breach.what = values_text(batch) + " of " + name_of(view, batch.producer) + " are committed at offset " +
-                  std::to_string(batch.base_offset) + ", after later records";
-    return false;
+    return broken_at(told.teller, *partition_of(told.fact), breach, [&, batch] {
+      return values_text(batch) + " of " + name_of(view, batch.producer) + " are committed at offset " +
+             std::to_string(batch.base_offset) + ", after later records";
+    });
   });
 }
 
 bool has_acknowledged(const View& view, const Told& told) {
   return !history_of(view, std::get<BecameLeader>(told.fact).partition).acknowledged.empty();
 }
-bool commits(const View&, const Told& told) { return std::get<HighWatermarkMoved>(told.fact).as_leader; }
 bool is_definite(const View&, const Told& told) { return !std::get<RecordsFailed>(told.fact).outcome_unknown; }
 
 const std::array kClientsRows{
@@ -162,7 +163,6 @@ const std::array kClientsRows{
         .precondition = "a leader's high watermark moves",
         .facts = facts_of<HighWatermarkMoved>(),
         .exposed_by = facts_of<HighWatermarkMoved>(),
-        .occurs = commits,
         .allows = committed_once,
         .broken_by = "duplicates-appended",
     },
@@ -172,7 +172,6 @@ const std::array kClientsRows{
         .precondition = "a leader's high watermark moves",
         .facts = facts_of<HighWatermarkMoved>(),
         .exposed_by = facts_of<HighWatermarkMoved>(),
-        .occurs = commits,
         .allows = committed_in_order,
         .broken_by = "sequence-gaps-taken",
     },

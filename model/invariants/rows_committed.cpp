@@ -14,11 +14,10 @@ bool leader_is_complete(const View& view, PartitionId p, Breach& breach) {
   const Offset committed = past.committed.end();
   const Log& log = log_at(view, p, id);
   if (log.end() >= committed) return true;
-  breach.broker = id;
-  breach.what = name_of(view, id) + " leads in epoch " + std::to_string(past.stored.leader_epoch) +
-                " with a log up to " + offset_text(log.end()) + "; offsets below " + offset_text(committed) +
-                " had been committed";
-  return false;
+  return broken_at(id, breach, [&, id, committed] {
+    return name_of(view, id) + " leads in epoch " + std::to_string(past.stored.leader_epoch) + " with a log up to " +
+           offset_text(log.end()) + "; offsets below " + offset_text(committed) + " had been committed";
+  });
 }
 
 bool committed_is_not_rewritten(const View& view, PartitionId p, Breach& breach) {
@@ -30,10 +29,10 @@ bool committed_is_not_rewritten(const View& view, PartitionId p, Breach& breach)
   const Offset end = std::min(past.committed.end(), log.end());
   const Offset held = view.logs.agree_until(p, kCommitted, past.committed, id, log, end);
   if (held >= end) return true;
-  breach.broker = id;
-  breach.what = name_of(view, id) + " leads with a different record at offset " + offset_text(held) +
-                " than the one that had been committed there";
-  return false;
+  return broken_at(id, breach, [&, id, held] {
+    return name_of(view, id) + " leads with a different record at offset " + offset_text(held) +
+           " than the one that had been committed there";
+  });
 }
 
 bool truncation_is_bounded(const View& view, const Told& told, Breach& breach) {
@@ -72,12 +71,12 @@ bool zombies_commit_nothing(const View& view, PartitionId p, Breach& breach) {
     const Offset held =
         view.logs.agree_until(p, id, log, past.stored.leader, log_at(view, p, past.stored.leader), bound);
     if (held >= bound) return true;
-    breach.broker = id;
     breach.lacking = past.stored.leader;
-    breach.what = name_of(view, id) + " still acts as leader of epoch " + std::to_string(zombie->leader_epoch) +
-                  " and has high watermark " + offset_text(bound) + "; " + name_of(view, past.stored.leader) +
-                  ", which leads, has these records only below " + offset_text(held);
-    return false;
+    return broken_at(id, breach, [&, id, zombie, bound, held] {
+      return name_of(view, id) + " still acts as leader of epoch " + std::to_string(zombie->leader_epoch) +
+             " and has high watermark " + offset_text(bound) + "; " + name_of(view, past.stored.leader) +
+             ", which leads, has these records only below " + offset_text(held);
+    });
   });
 }
 

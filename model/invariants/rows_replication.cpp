@@ -16,10 +16,10 @@ bool offsets_in_order(const View& view, PartitionId p, Breach& breach) {
     if (replica == nullptr) return true;
     const Log& log = log_at(view, p, id);
     if (log.start <= replica->high_watermark && replica->high_watermark <= log.end()) return true;
-    breach.broker = id;
-    breach.what = name_of(view, id) + " has high watermark " + offset_text(replica->high_watermark) +
-                  " on a log from " + offset_text(log.start) + " to " + offset_text(log.end());
-    return false;
+    return broken_at(id, breach, [&, id, replica] {
+      return name_of(view, id) + " has high watermark " + offset_text(replica->high_watermark) + " on a log from " +
+             offset_text(log.start) + " to " + offset_text(log.end());
+    });
   });
 }
 
@@ -28,10 +28,10 @@ bool high_watermark_never_falls(const View& view, PartitionId p, Breach& breach)
     const Partition* leader = leader_at(view, p, id);
     const Offset highest = history_of(view, p).replicas[static_cast<std::size_t>(id)].reign_high_watermark;
     if (leader == nullptr || leader->high_watermark >= highest) return true;
-    breach.broker = id;
-    breach.what = name_of(view, id) + " leads without a break, and its high watermark went from " +
-                  offset_text(highest) + " back to " + offset_text(leader->high_watermark);
-    return false;
+    return broken_at(id, breach, [&, id, leader, highest] {
+      return name_of(view, id) + " leads without a break, and its high watermark went from " + offset_text(highest) +
+             " back to " + offset_text(leader->high_watermark);
+    });
   });
 }
 
@@ -43,10 +43,10 @@ bool epochs_in_order(const View& view, PartitionId p, Breach& breach) {
     const Batch& last = batches.back();
     const Batch& before = batches[batches.size() - 2];
     if (before.epoch <= last.epoch && before.end() == last.base_offset) return true;
-    breach.broker = id;
-    breach.what = name_of(view, id) + "'s log has epoch " + std::to_string(before.epoch) + " before offset " +
-                  offset_text(last.base_offset) + " and epoch " + std::to_string(last.epoch) + " from there on";
-    return false;
+    return broken_at(id, breach, [&, id] {
+      return name_of(view, id) + "'s log has epoch " + std::to_string(before.epoch) + " before offset " +
+             offset_text(last.base_offset) + " and epoch " + std::to_string(last.epoch) + " from there on";
+    });
   });
 }
 
@@ -99,11 +99,12 @@ bool held_by_all(const View& view, PartitionId p, NodeId leader, const Partition
     const Offset held = view.logs.agree_until(p, leader, log, member, log_at(view, p, member), bound);
     if (held >= bound) [[likely]]
       continue;
-    breach.broker = breach.lacking = member;
-    breach.what = name_of(view, leader) + " counts offsets below " + offset_text(bound) + " as committed (epoch " +
-                  std::to_string(replica.leader_epoch) + "), but " + name_of(view, member) +
-                  " of the ISR has them only below " + offset_text(held);
-    return false;
+    breach.lacking = member;
+    return broken_at(member, breach, [&, leader, member, bound, held] {
+      return name_of(view, leader) + " counts offsets below " + offset_text(bound) + " as committed (epoch " +
+             std::to_string(replica.leader_epoch) + "), but " + name_of(view, member) +
+             " of the ISR has them only below " + offset_text(held);
+    });
   }
   return true;
 }
@@ -154,10 +155,10 @@ bool high_watermark_is_covered(const View& view, const Told& told, Breach& breac
   for (const NodeId member : leader->isr) {
     const Offset end = log_at(view, p, member).end();
     if (member == told.teller || end >= moved.to || reported_end(view, p, member) >= moved.to) continue;
-    breach = {told.teller, true, p, {}};
-    breach.what = name_of(view, told.teller) + " moves its high watermark to " + offset_text(moved.to) + " while " +
-                  name_of(view, member) + " of its ISR has a log up to " + offset_text(end);
-    return false;
+    return broken_at(told.teller, p, breach, [&, member, end] {
+      return name_of(view, told.teller) + " moves its high watermark to " + offset_text(moved.to) + " while " +
+             name_of(view, member) + " of its ISR has a log up to " + offset_text(end);
+    });
   }
   return true;
 }
@@ -173,8 +174,10 @@ std::int32_t wanted_in_sync(const View& view, PartitionId p, NodeId id) {
   const Partition* leader = leader_at(view, p, id);
   if (leader == nullptr) return wanted;
   // It may commit with fewer replicas and hear of those to be added in one step, after which it is judged.
-  const Replicas added = view.config.is_kraft() ? history_of(view, p).assignment.adding : Replicas{};
-  return std::min(wanted, static_cast<std::int32_t>(without(leader->replicas, added).size()));
+  const Replicas& added = history_of(view, p).assignment.adding;
+  const bool is_adding = !added.empty() && view.config.is_kraft();
+  const std::size_t replicas = is_adding ? without(leader->replicas, added).size() : leader->replicas.size();
+  return std::min(wanted, static_cast<std::int32_t>(replicas));
 }
 
 bool high_watermark_has_min_isr(const View& view, const Told& told, Breach& breach) {
@@ -185,10 +188,10 @@ bool high_watermark_has_min_isr(const View& view, const Told& told, Breach& brea
   const std::int32_t wanted = wanted_in_sync(view, moved.partition, told.teller);
   const auto members = static_cast<std::int32_t>(leader->isr.size());
   if (members >= wanted) return true;
-  breach = {told.teller, true, moved.partition,
-            name_of(view, told.teller) + " makes offsets below " + offset_text(moved.to) + " visible with " +
-                std::to_string(members) + " in sync of " + std::to_string(wanted) + " wanted"};
-  return false;
+  return broken_at(told.teller, moved.partition, breach, [&, members, wanted] {
+    return name_of(view, told.teller) + " makes offsets below " + offset_text(moved.to) + " visible with " +
+           std::to_string(members) + " in sync of " + std::to_string(wanted) + " wanted";
+  });
 }
 
 bool acks_all_is_earned(const View& view, const Told& told, Breach& breach) {
@@ -196,11 +199,11 @@ bool acks_all_is_earned(const View& view, const Told& told, Breach& breach) {
   const std::int32_t wanted = wanted_in_sync(view, answer.partition, told.teller);
   const Offset end = answer.base_offset + answer.count;
   if (answer.high_watermark >= end && answer.isr >= wanted) return true;
-  breach = {told.teller, true, answer.partition, {}};
-  breach.what = name_of(view, told.teller) + " acknowledges offsets below " + offset_text(end) +
-                " with high watermark " + offset_text(answer.high_watermark) + " and " + std::to_string(answer.isr) +
-                " in sync of " + std::to_string(wanted) + " wanted";
-  return false;
+  return broken_at(told.teller, answer.partition, breach, [&, wanted, end] {
+    return name_of(view, told.teller) + " acknowledges offsets below " + offset_text(end) + " with high watermark " +
+           offset_text(answer.high_watermark) + " and " + std::to_string(answer.isr) + " in sync of " +
+           std::to_string(wanted) + " wanted";
+  });
 }
 
 // What the leader knows of a replica that it proposes may be old. What counts is the log that the replica had at
@@ -229,7 +232,6 @@ bool isr_entry_is_earned(const View& view, const Told& told, Breach& breach) {
 
 // --- preconditions --------------------------------------------------------------------------------
 
-bool moves_as_leader(const View&, const Told& told) { return std::get<HighWatermarkMoved>(told.fact).as_leader; }
 bool follows_another_reign(const View&, const Told& told) {
   return std::get<BecameLeader>(told.fact).previous_epoch != kNoEpoch;
 }
@@ -261,7 +263,6 @@ const std::array kReplicationRows{
         .precondition = "a leader's high watermark moves",
         .facts = facts_of<HighWatermarkMoved, BecameLeader>(),
         .exposed_by = facts_of<HighWatermarkMoved>(),
-        .occurs = moves_as_leader,
         .holds = high_watermark_never_falls,
         .broken_by = "high-watermark-falls",
     },
@@ -324,7 +325,6 @@ const std::array kReplicationRows{
         .precondition = "a leader's high watermark moves",
         .facts = facts_of<HighWatermarkMoved>(),
         .exposed_by = facts_of<HighWatermarkMoved>(),
-        .occurs = moves_as_leader,
         .allows = high_watermark_is_covered,
         .broken_by = "commits-alone",
     },

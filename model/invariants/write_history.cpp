@@ -80,11 +80,11 @@ struct WriteFold {
   void operator()(const F&) {}
 };
 
-}  // namespace
-
-std::size_t index_of_producer(const ClusterConfig& config, NodeId producer) {
-  return static_cast<std::size_t>(producer) - 1 - config.brokers.size();
+[[gnu::noinline]] void observe_other(WriteHistory& history, const View& view, const Told& told) {
+  std::visit(WriteFold{history, view, told.teller}, told.fact);
 }
+
+}  // namespace
 
 WriteHistory make_write_history(const ClusterConfig& config) {
   WriteHistory history;
@@ -112,8 +112,7 @@ bool is_undisturbed(const WriteHistory& history, PartitionId p, Instant since) {
 }
 
 void observe(WriteHistory& history, const View& view, const Told& told) {
-  WriteFold fold{history, view, told.teller};
-  if (!visit_write_fact(fold, told.fact)) std::visit(fold, told.fact);
+  if (!visit_write_fact(WriteFold{history, view, told.teller}, told.fact)) observe_other(history, view, told);
 }
 
 }  // namespace model

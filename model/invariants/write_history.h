@@ -58,6 +58,8 @@ void observe(WriteHistory& history, const View& view, const Told& told);
 Duration answer_time(const ClusterConfig& config, const ProducerConfig& producer);
 // Whether no fault since then can have delayed a record of the partition.
 bool is_undisturbed(const WriteHistory& history, PartitionId p, Instant since);
-std::size_t index_of_producer(const ClusterConfig& config, NodeId producer);
+inline std::size_t index_of_producer(const ClusterConfig& config, NodeId producer) {
+  return static_cast<std::size_t>(producer) - 1 - config.brokers.size();
+}
 
 }  // namespace model
