@@ -13,17 +13,13 @@
 namespace model {
 namespace {
 
-const ReplicaHistory& replica_in(const View& view, PartitionId p, NodeId id) {
-  return history_of(view, p).replicas[static_cast<std::size_t>(id)];
-}
-
 // --- elections ------------------------------------------------------------------------------------
 
 // Only another leader can have made the followers truncate.
 bool has_other_led_since(const View& view, PartitionId p, NodeId broker) {
   const std::vector<NodeId>& leaders = history_of(view, p).leader_of_epoch;
   const LeaderEpoch last = std::min(leader_at(view, p, broker)->leader_epoch, static_cast<LeaderEpoch>(leaders.size()));
-  for (LeaderEpoch epoch = replica_in(view, p, broker).highest_epoch + 1; epoch < last; ++epoch) {
+  for (LeaderEpoch epoch = history_of(view, p, broker).highest_epoch + 1; epoch < last; ++epoch) {
     const NodeId other = leaders[static_cast<std::size_t>(epoch)];
     if (other != kNoNode && other != broker) return true;
   }
@@ -40,7 +36,7 @@ bool could_intact_member_lead(const View& view, PartitionId p) {
 
 GapId gap_of_election(const View& view, PartitionId p, ElectionGround ground) {
   const PartitionState& stored = history_of(view, p).stored;
-  const ReplicaHistory& replica = replica_in(view, p, stored.leader);
+  const ReplicaHistory& replica = history_of(view, p, stored.leader);
   if (ground == ElectionGround::unclean) return GapId::unclean_election;
   if (ground == ElectionGround::last_known_leader) return GapId::last_known_leader;
   if (!misses_what_it_lost(view, p, stored.leader)) return GapId::none;
@@ -83,7 +79,7 @@ void open_gaps_of_config(History& history, const View& view, NodeId broker, cons
     const Partition* leader = leader_at(view, p, broker);
     if (leader == nullptr || leader->high_watermark == log_at(view, p, broker).end()) continue;
     const auto members = static_cast<std::int32_t>(leader->isr.size());
-    if (told.min_insync_replicas <= members && members < replica_in(view, p, broker).min_insync_replicas)
+    if (told.min_insync_replicas <= members && members < history_of(view, p, broker).min_insync_replicas)
       open_gap(history, view, gap_of(GapId::high_watermark_rests, p));
   }
 }
@@ -101,11 +97,11 @@ void note_reported_gap(History& history, const View& view, NodeId teller, const 
     return;
   }
   if (gap.gap == GapId::no_delivery_timeout) return open_reported_gap(history, view, gap_of(gap.gap, teller));
-  if (gap.gap == GapId::lost_isr_write && !replica_in(view, gap.partition, teller).proposed.stored) return;
+  if (gap.gap == GapId::lost_isr_write && !history_of(view, gap.partition, teller).proposed.stored) return;
   if (gap.gap == GapId::skipped_epoch && !has_other_led_since(view, gap.partition, teller)) return;
   if (gap.gap == GapId::given_up_leader && !may_remove_leader(history_of(view, gap.partition))) return;
   if (gap.gap == GapId::forgotten_isr_change)
-    abandon_isr_change(history.partitions[index(gap.partition)].replicas[static_cast<std::size_t>(teller)]);
+    abandon_isr_change(replica_of(history.partitions[index(gap.partition)], teller));
   open_reported_gap(history, view, gap);
 }
 
@@ -120,7 +116,7 @@ void open_gaps_of_election(History& history, const View& view, PartitionId p, El
 
 void open_gaps_of_leader(History& history, const View& view, NodeId broker, const BecameLeader& told) {
   const PartitionId p = told.partition;
-  const ReplicaHistory& replica = replica_in(view, p, broker);
+  const ReplicaHistory& replica = history_of(view, p, broker);
   const bool is_deposed = told.leader_epoch < history_of(view, p).stored.leader_epoch;
   if (replica.deleted && is_deposed) open_gap(history, view, gap_of(GapId::revived_replica, p));
   if (!misses_what_it_lost(view, p, broker)) return;

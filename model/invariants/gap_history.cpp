@@ -60,7 +60,7 @@ void accept_losses(History& history, const View& view, PartitionId p, std::vecto
   const Offset high_watermark = leader_at(view, p, leader)->high_watermark;
   find_lost(history, view, p, leader, lost);
   look_at_replica(past, view, p, leader);
-  cut_committed(past, view, p, past.replicas[static_cast<std::size_t>(leader)].committed_held);
+  cut_committed(past, view, p, replica_of(past, leader).committed_held);
   commit(past, view, p, leader, high_watermark);
   write_off(past, view, p, leader);
   if (history.readers.shown.empty()) return;
@@ -72,7 +72,7 @@ bool try_to_close(History& history, const View& view, OpenGap& gap, std::vector<
   if (gap.until || !is_healthy_again(view, gap)) return false;
   if (loses_records(gap)) accept_losses(history, view, gap.what.partition, lost);
   if (row_of(gap.what.gap).scope == GapScope::replica) {
-    history.partitions[index(gap.what.partition)].replicas[static_cast<std::size_t>(gap.what.broker)].lost_end = 0;
+    replica_of(history.partitions[index(gap.what.partition)], gap.what.broker).lost_end = 0;
   }
   gap.until = history.writes.moment.now;
   return true;

@@ -126,6 +126,10 @@ struct PartitionHistory {
   SparseVec<ReplicaHistory, 8> replicas;  // by NodeId
 };
 
+inline ReplicaHistory& replica_of(PartitionHistory& past, NodeId id) {
+  return past.replicas[static_cast<std::size_t>(id)];
+}
+
 struct BrokerHistory {
   SessionId session = 0;        // that owns its registration
   BrokerEpoch registered = -1;  // of its last registration

@@ -8,8 +8,6 @@
 namespace model {
 namespace {
 
-ReplicaHistory& replica_of(PartitionHistory& past, NodeId id) { return past.replicas[static_cast<std::size_t>(id)]; }
-
 // In KRaft mode a change that completes a reassignment is stored without the replicas that this one removes
 // (PartitionChangeBuilder.completeReassignmentIfNeeded).
 bool is_carried_out_by(const IsrChange& change, const PartitionHistory& past, const PartitionStateChanged& told) {

@@ -9,7 +9,7 @@ namespace model {
 
 void note_machine_loss(History& history, const View& view, NodeId broker, const LogLost& told) {
   PartitionHistory& past = history.partitions[index(told.partition)];
-  ReplicaHistory& replica = past.replicas[static_cast<std::size_t>(broker)];
+  ReplicaHistory& replica = replica_of(past, broker);
   replica.reign_high_watermark = kUnknownOffset;
   replica.lost_end = std::max(replica.lost_end, told.from);
   replica.reported_end = std::max(replica.reported_end, told.from);
@@ -30,7 +30,7 @@ void note_machine_loss(History& history, const View& view, NodeId broker, const 
 
 bool misses_what_it_lost(const View& view, PartitionId p, NodeId replica) {
   const PartitionHistory& past = history_of(view, p);
-  const ReplicaHistory& own = past.replicas[static_cast<std::size_t>(replica)];
+  const ReplicaHistory& own = history_of(view, p, replica);
   if (own.lost_end <= 0) return false;
   const Offset end = log_at(view, p, replica).end();
   if (end < std::min(own.survived, past.committed.end())) return false;
@@ -39,8 +39,7 @@ bool misses_what_it_lost(const View& view, PartitionId p, NodeId replica) {
 }
 
 Offset reported_end(const View& view, PartitionId p, NodeId replica) {
-  return std::max(log_at(view, p, replica).end(),
-                  history_of(view, p).replicas[static_cast<std::size_t>(replica)].reported_end);
+  return std::max(log_at(view, p, replica).end(), history_of(view, p, replica).reported_end);
 }
 
 bool is_loss_unnoticed(const ReplicaHistory& replica, ControllerEpoch epoch) {

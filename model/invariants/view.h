@@ -64,6 +64,9 @@ bool is_known_to_cluster(const View& view, NodeId broker);
 [[gnu::always_inline]] inline const PartitionHistory& history_of(const View& view, PartitionId p) {
   return view.history.partitions[index(p)];
 }
+[[gnu::always_inline]] inline const ReplicaHistory& history_of(const View& view, PartitionId p, NodeId replica) {
+  return history_of(view, p).replicas[static_cast<std::size_t>(replica)];
+}
 // The stored leader, if it acts as such. kNoNode: no broker does.
 [[gnu::always_inline]] inline NodeId current_leader(const View& view, PartitionId p) {
   const PartitionState& stored = history_of(view, p).stored;
