@@ -1,6 +1,7 @@
 #include "model/invariants/gap_history.h"
 
 #include <algorithm>
+#include <limits>
 
 #include "model/base/ensure.h"
 #include "model/invariants/acknowledged.h"
@@ -110,20 +111,19 @@ void open_gap(History& history, const View& view, const GapOpened& gap) {
 }
 
 bool is_of_last_election(const History& history, const OpenGap& gap) {
-  return gap.what.gap <= GapId::reused_epoch &&
+  return row_of(gap.what.gap).election_rank &&
          gap.leader_epoch >= history.partitions[index(gap.what.partition)].elected_in;
 }
 
 OpenGap* losing_gap(History& history, PartitionId p) {
-  const PartitionHistory& past = history.partitions[index(p)];
-  const auto is_of_election = [&](const OpenGap& gap) { return is_of_last_election(history, gap); };
+  const auto rank_of = [&](const OpenGap& gap) {
+    constexpr int kLast = std::numeric_limits<int>::max();
+    return is_of_last_election(history, gap) ? row_of(gap.what.gap).election_rank.value_or(kLast) : kLast;
+  };
   OpenGap* chosen = nullptr;
-  for (const std::uint32_t number : past.gaps) {
+  for (const std::uint32_t number : history.partitions[index(p)].gaps) {
     OpenGap& gap = history.gaps.all[number];
-    if (!loses_records(gap)) continue;
-    const bool is_better =
-        chosen == nullptr || (is_of_election(gap) && (!is_of_election(*chosen) || gap.what.gap < chosen->what.gap));
-    if (is_better) chosen = &gap;
+    if (loses_records(gap) && (chosen == nullptr || rank_of(gap) < rank_of(*chosen))) chosen = &gap;
   }
   return chosen;
 }

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -55,6 +56,9 @@ struct Gap {
   GapScope scope{};
   std::vector<std::string_view> suspends;  // names of invariants
   LossReason reason = LossReason::none;    // of acknowledged records that are lost; none: the gap loses no records
+  // Set for a gap that opens when a replica becomes the leader without records. If one election opens several such
+  // gaps, the gap with the lowest rank explains a loss. No two rows have the same rank.
+  std::optional<int> election_rank = {};
   // Removes the flawed decision from the model; tests use it to prove the row. Null: the model has no repair.
   void (*repair)(Rules&) = nullptr;
   // A planted defect that causes the same harm by a different decision. The gap must not hide it.

@@ -18,6 +18,7 @@ Gap unclean_election_gap() {
           .scope = GapScope::records,
           .suspends = loss_of_records_and({}),
           .reason = LossReason::unclean_election,
+          .election_rank = 1,
           .nearby_defect = "unclean-election-too-early"};
 }
 
@@ -35,6 +36,7 @@ Gap last_known_leader_gap() {
           .scope = GapScope::records,
           .suspends = loss_of_records_and({}),
           .reason = LossReason::power_loss,
+          .election_rank = 2,
           .nearby_defect = "last-known-leader-before-elr"};
 }
 
@@ -51,6 +53,7 @@ Gap power_loss_gap() {
           .scope = GapScope::records,
           .suspends = loss_of_records_and({}),
           .reason = LossReason::power_loss,
+          .election_rank = 3,
           .nearby_defect = "elr-survives-unclean-shutdown"};
 }
 
@@ -69,6 +72,7 @@ Gap eligible_but_dead_gap() {
           .scope = GapScope::records,
           .suspends = loss_of_records_and({}),
           .reason = LossReason::power_loss,
+          .election_rank = 4,
           .nearby_defect = "elr-survives-unclean-shutdown"};
 }
 
@@ -86,6 +90,7 @@ Gap reused_epoch_gap() {
           .scope = GapScope::records,
           .suspends = loss_of_records_and({"log-matching", "high-watermark-covered", "isr-recovers"}),
           .reason = LossReason::power_loss,
+          .election_rank = 5,
           .nearby_defect = "election-keeps-leader-epoch"};
 }
 

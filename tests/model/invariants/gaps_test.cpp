@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 #include <string>
 
 #include "model/rules/rules.h"
@@ -44,6 +45,17 @@ TEST_CASE("every gap names its evidence and existing invariants, and loses recor
     for (const std::string_view name : gap.suspends) CHECK(model::find_invariant(name) != nullptr);
     CHECK((std::ranges::count(gap.suspends, "acked-record-not-lost") == 1) == (gap.reason != model::LossReason::none));
   }
+}
+
+TEST_CASE("the gaps of an election lose records, and their ranks differ") {
+  std::set<int> ranks;
+  for (const model::Gap& gap : model::gaps()) {
+    if (!gap.election_rank) continue;
+    CAPTURE(gap.name);
+    CHECK(gap.reason != model::LossReason::none);
+    CHECK(ranks.insert(*gap.election_rank).second);
+  }
+  CHECK_FALSE(ranks.empty());
 }
 
 TEST_CASE("each gap's scenario opens the gap and shows its harm") {
