@@ -1,10 +1,10 @@
 #include "model/invariants/gap_causes.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "model/invariants/gap_history.h"
-#include "model/invariants/isr_changes.h"
 #include "model/invariants/machine_losses.h"
 #include "model/invariants/recovery.h"
 #include "model/invariants/view.h"
@@ -13,7 +13,7 @@
 namespace model {
 namespace {
 
-// --- elections ------------------------------------------------------------------------------------
+// --- gaps that nodes report -----------------------------------------------------------------------
 
 // Only another leader can have made the followers truncate.
 bool has_other_led_since(const View& view, PartitionId p, NodeId broker) {
@@ -25,6 +25,36 @@ bool has_other_led_since(const View& view, PartitionId p, NodeId broker) {
   }
   return false;
 }
+
+bool is_proposal_stored(const View& view, PartitionId p, NodeId leader) {
+  return history_of(view, p, leader).proposed.stored;
+}
+
+// A reassignment may remove a member of the ISR only if it had added that member, or if its target has been in sync.
+bool may_remove_leader(const View& view, PartitionId p, NodeId /*controller*/) {
+  const PartitionHistory& past = history_of(view, p);
+  return has_any(past.stored.isr, [&](NodeId member) {
+    return past.assignment.adding.contains(member) || past.removed.contains(member);
+  });
+}
+
+bool knows_only_dead_brokers(const View& view, PartitionId /*unused*/, NodeId client) {
+  return !knows_running_broker(view, client);
+}
+
+// The part of a gap's precondition that the reporting node cannot know.
+struct RemotePrecondition {
+  GapId gap{};
+  bool (*holds)(const View&, PartitionId, NodeId teller) = nullptr;
+};
+constexpr std::array kRemotePreconditions{
+    RemotePrecondition{GapId::skipped_epoch, has_other_led_since},
+    RemotePrecondition{GapId::lost_isr_write, is_proposal_stored},
+    RemotePrecondition{GapId::given_up_leader, may_remove_leader},
+    RemotePrecondition{GapId::no_rebootstrap, knows_only_dead_brokers},
+};
+
+// --- elections ------------------------------------------------------------------------------------
 
 bool could_intact_member_lead(const View& view, PartitionId p) {
   return has_any(history_of(view, p).before.isr, [&](NodeId member) {
@@ -47,13 +77,6 @@ GapId gap_of_election(const View& view, PartitionId p, ElectionGround ground) {
 }
 
 // --- other facts ----------------------------------------------------------------------------------
-
-// A reassignment may remove a member of the ISR only if it had added that member, or if its target has been in sync.
-bool may_remove_leader(const PartitionHistory& past) {
-  return has_any(past.stored.isr, [&](NodeId member) {
-    return past.assignment.adding.contains(member) || past.removed.contains(member);
-  });
-}
 
 bool has_deposed_controller(const View& view) {
   for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
@@ -92,17 +115,11 @@ bool has_led_with_other_disk(const View& view, NodeId member) {
 }  // namespace
 
 void note_reported_gap(History& history, const View& view, NodeId teller, const GapOpened& gap) {
-  if (gap.gap == GapId::no_rebootstrap) {
-    if (!knows_running_broker(view, teller)) open_reported_gap(history, view, gap_of(gap.gap, teller));
-    return;
+  for (const RemotePrecondition& row : kRemotePreconditions) {
+    if (row.gap == gap.gap && !row.holds(view, gap.partition, teller)) return;
   }
-  if (gap.gap == GapId::no_delivery_timeout) return open_reported_gap(history, view, gap_of(gap.gap, teller));
-  if (gap.gap == GapId::lost_isr_write && !history_of(view, gap.partition, teller).proposed.stored) return;
-  if (gap.gap == GapId::skipped_epoch && !has_other_led_since(view, gap.partition, teller)) return;
-  if (gap.gap == GapId::given_up_leader && !may_remove_leader(history_of(view, gap.partition))) return;
-  if (gap.gap == GapId::forgotten_isr_change)
-    abandon_isr_change(replica_of(history.partitions[index(gap.partition)], teller));
-  open_reported_gap(history, view, gap);
+  const bool is_about_teller = row_of(gap.gap).scope == GapScope::node && gap.broker == kNoNode;
+  open_reported_gap(history, view, is_about_teller ? gap_of(gap.gap, teller) : gap);
 }
 
 void open_gaps_of_election(History& history, const View& view, PartitionId p, ElectionGround ground) {

@@ -246,6 +246,7 @@ struct Fold {
   void operator()(const IsrExpandProposed& f) {
     note_isr_proposed(past(f.partition), view, f.partition, teller, f.isr, f.to);
   }
+  void operator()(const IsrCommitted& f) { note_isr_learned(history, teller, f); }
   void operator()(const IsrChangeRefused& f) { note_isr_refused(history, view, teller, f); }
   void operator()(const TopicConfigChanged& f) {
     for_partitions_of(f.topic, [&](PartitionHistory& past) {

@@ -74,6 +74,13 @@ void note_isr_stored(History& history, const View& view, const PartitionStateCha
   }
 }
 
+void note_isr_learned(History& history, NodeId leader, const IsrCommitted& told) {
+  ReplicaHistory& replica = replica_of(history.partitions[index(told.partition)], leader);
+  const bool has_forgotten = told.partition_epoch == replica.proposed.changes &&
+                             find_open_gap(history, gap_of(GapId::forgotten_isr_change, told.partition)) != nullptr;
+  if (has_forgotten) abandon_isr_change(replica);
+}
+
 void note_isr_refused(History& history, const View& view, NodeId leader, const IsrChangeRefused& told) {
   const PartitionId p = told.partition;
   PartitionHistory& past = history.partitions[index(p)];
