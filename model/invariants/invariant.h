@@ -58,13 +58,14 @@ struct Invariant {
   std::string_view precondition;  // when it is put to the test: "another leader is elected"
   InvariantKind kind = InvariantKind::safety;
   Modes modes = Modes::both;  // that have what the invariant is about
-  FactSet facts = 0;          // safety: the facts that can break it
+  FactSet facts = 0;          // the facts that can break it during the run
 
   // The facts that can be occurrences of the precondition. `occurs` says which of them are; null: all.
   FactSet exposed_by = 0;
   bool (*occurs)(const View&, const Told&) = nullptr;
 
-  // Exactly one of these three. Each returns false, and fills in the breach, if the invariant is broken.
+  // One of these three. Each returns false, and fills in the breach, if the invariant is broken. A liveness invariant
+  // can have `allows` as well, for a fact that comes too late. The judge reports such a breach at the end of the run.
   bool (*allows)(const View&, const Told&, Breach&) = nullptr;  // a change, before the history knows it
   bool (*holds)(const View&, PartitionId, Breach&) = nullptr;   // a state of one partition
   bool (*holds_everywhere)(const View&, Breach&) = nullptr;     // a state of the cluster

@@ -34,9 +34,9 @@ Concerns find_concerns() {
     if (rows[i].holds_everywhere != nullptr) found.of_cluster |= bit;
     if (rows[i].kind == InvariantKind::liveness) {
       found.liveness |= bit;
-      continue;
+    } else if (rows[i].allows == nullptr) {
+      found.safety_states |= bit;
     }
-    if (rows[i].allows == nullptr) found.safety_states |= bit;
     for (std::size_t kind = 0; kind < kBits; ++kind) {
       Concerns::OfFact& of_fact = found.by_fact[kind];
       if (contains(rows[i].exposed_by, kind) && rows[i].occurs != nullptr)
@@ -100,8 +100,13 @@ bool Judge::is_suspended(std::size_t row, const Breach& breach) {
   }
 
   unbroken_ &= ~(RowSet{1} << row);
-  verdicts_[row].broken = true;
   verdicts_[row].breach = std::exchange(breach_, {});
+  // A run that ends too soon after a fault gives no verdict on liveness.
+  if (rows_[row].kind == InvariantKind::safety || is_concluded_) report(row);
+}
+
+void Judge::report(std::size_t row) {
+  verdicts_[row].broken = true;
   broken_.push_back(InvariantId(static_cast<std::uint16_t>(row)));
 }
 
@@ -111,6 +116,7 @@ bool Judge::is_suspended(std::size_t row, const Breach& breach) {
 
 [[gnu::noinline, gnu::cold]] void Judge::note_forbidden() {
   for (auto& [row, breach] : std::exchange(forbidden_, {})) {
+    if (!contains(unbroken_, row)) continue;
     breach_ = std::move(breach);
     note(row);
   }
@@ -185,18 +191,7 @@ void Judge::look_at_gaps() {
   if (Clock(history_.writes.moment.now).has_elapsed(gaps_looked_at_, seconds(1))) look_at_gaps();
 }
 
-// A gap explains a late write only by the state of the cluster at that time, so the check cannot wait for the end.
-[[gnu::noinline, gnu::cold]] void Judge::check_late_write() {
-  const Invariant& row = *find_invariant("writes-answered");
-  Breach breach;
-  row.holds_everywhere(view_, breach);
-  is_late_write_checked_ = !is_suspended(static_cast<std::size_t>(id_of(row)), breach);
-  if (!is_late_write_checked_) history_.writes.late.reset();
-}
-
 [[gnu::flatten]] void Judge::on_step_over() {
-  if (history_.writes.late && !is_late_write_checked_) [[unlikely]]
-    check_late_write();
   if (!history_.gaps.open.empty()) [[unlikely]]
     close_due_gaps();
 
@@ -250,6 +245,7 @@ bool Judge::has_recovered() const {
 }
 
 void Judge::conclude(Duration quiet) {
+  is_concluded_ = true;
   for (std::size_t row = 0; row < rows_.size(); ++row) {
     if (rows_[row].occurs != nullptr) continue;
     for_each_bit(rows_[row].exposed_by, [&](std::size_t kind) { verdicts_[row].exposures += facts_told_[kind]; });
@@ -263,6 +259,7 @@ void Judge::conclude(Duration quiet) {
     if (rows_[row].was_tested != nullptr && !rows_[row].was_tested(view_)) return;
     settled |= RowSet{1} << row;
     ++verdicts_[row].exposures;
+    if (!contains(unbroken_, row)) return report(row);
     const Invariant& invariant = rows_[row];
     if (invariant.holds_everywhere == nullptr) return;
     if (!invariant.holds_everywhere(view_, breach_at(nullptr))) note(row);

@@ -74,12 +74,12 @@ class Judge {
 
  private:
   void note(std::size_t row);
+  void report(std::size_t row);
   void forbid(std::size_t row);
   void note_forbidden();
   bool is_suspended(std::size_t row, const Breach& breach);
   void close_due_gaps();
   void judge_due();
-  void check_late_write();
   void judge_partition(RowSet rows, PartitionId p);
   void judge_cluster(RowSet rows);
   void collect_misplaced(PartitionId p);
@@ -102,7 +102,7 @@ class Judge {
   // Changes that an invariant forbids. They wait until the history knows their fact, because the fact can open a gap.
   std::vector<std::pair<std::size_t, Breach>> forbidden_;
   Instant gaps_looked_at_;
-  bool is_late_write_checked_ = false;
+  bool is_concluded_ = false;
   RowSet unbroken_;                          // invariants that still hold: the others are judged no more
   RowSet due_ = 0;                           // invariants to be judged when the step is over...
   SmallVec<PartitionId, 4> due_partitions_;  // ...for these partitions

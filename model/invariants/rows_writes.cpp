@@ -63,14 +63,25 @@ bool is_overdue(const View& view, NodeId producer, const ProducerBatch& batch) {
          is_undisturbed(history, batch.partition, batch.created);
 }
 
+bool outcome_is_in_time(const View& view, const Told& told, Breach& breach) {
+  const auto* failed = std::get_if<RecordsFailed>(&told.fact);
+  const std::int32_t value =
+      failed != nullptr ? failed->first_value : std::get<RecordsAcknowledged>(told.fact).first_value;
+  const PartitionId p = *partition_of(told.fact);
+  const std::optional<Instant> due = undisturbed_since(view, told.teller, p, value);
+  if (!due || !copies_at_once(view)) return true;
+  const Duration waited{view.history.writes.moment.now.us - due->us};
+  if (waited <= kSlowButWorking || waited <= answer_time(view.config, view.config.producer(told.teller))) return true;
+  broken_at(told.teller, p, breach, [&, failed, value, waited] {
+    return "record " + std::to_string(value) + " of " + name_of(view, told.teller) +
+           (failed != nullptr ? " was given up" : " was acknowledged") + " after " + seconds_text(waited) +
+           ", although no fault had delayed it";
+  });
+  breach.since = due;
+  return false;
+}
+
 bool writes_are_answered(const View& view, Breach& breach) {
-  if (const std::optional<LateWrite>& late = view.history.writes.late) {
-    breach = {late->producer, true, late->partition, {}, kNoNode, late->due};
-    breach.what = "record " + std::to_string(late->value) + " of " + name_of(view, late->producer) +
-                  (late->failed ? " was given up" : " was acknowledged") + " after " + seconds_text(late->waited) +
-                  ", although no fault had delayed it";
-    return false;
-  }
   return all_unanswered(view, [&](NodeId producer, const ProducerBatch& batch) {
     if (!is_overdue(view, producer, batch)) return true;
     breach = {producer, true, batch.partition, {}, kNoNode, batch.created};
@@ -83,7 +94,7 @@ bool writes_are_answered(const View& view, Breach& breach) {
 
 bool has_undisturbed_writes(const View& view) {
   if (!copies_at_once(view)) return false;
-  if (view.history.writes.undisturbed > 0) return true;
+  if (view.history.writes.has_undisturbed) return true;
   return !all_unanswered(
       view, [&](NodeId producer, const ProducerBatch& batch) { return !is_overdue(view, producer, batch); });
 }
@@ -104,6 +115,8 @@ const std::array kWritesRows{
         .statement = "With min.insync.replicas in sync, every acks=all record is acknowledged within seconds.",
         .precondition = "an acks=all record is sent after the faults have been over for long enough",
         .kind = InvariantKind::liveness,
+        .facts = facts_of<RecordsAcknowledged, RecordsFailed>(),
+        .allows = outcome_is_in_time,
         .holds_everywhere = writes_are_answered,
         .settles = answer_time_after_faults,
         .settles_without_fault = longest_answer_time,

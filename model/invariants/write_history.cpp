@@ -9,8 +9,6 @@
 namespace model {
 namespace {
 
-constexpr Duration kSlowButWorking = seconds(3);
-
 bool can_take_writes(const View& view, PartitionId p) {
   const PartitionHistory& past = history_of(view, p);
   if (!past.created || past.stored.leader == kNoNode) return false;
@@ -42,16 +40,8 @@ struct WriteFold {
     writes(p).stands_since.reset();
     if (high_watermark < log_at(view, p, teller).end()) writes(p).stands_since = now();
   }
-  void note_outcome(PartitionId p, std::int32_t first_value, std::int32_t count, bool failed) {
-    const ProducerConfig& producer = view.config.producer(teller);
-    const std::size_t i = index_of_producer(view.config, teller);
-    if (producer.acks != Acks::all || !history.started[i] || history.other_clock[i]) return;
-    const Instant due{history.started[i]->us + producer.due_after(first_value).us};
-    if (!is_undisturbed(history, p, due)) return;
-    history.undisturbed += count;
-    const Duration waited{now().us - due.us};
-    if (history.late || waited <= kSlowButWorking || waited <= answer_time(view.config, producer)) return;
-    history.late = LateWrite{teller, p, first_value, due, waited, failed};
+  void note_outcome(PartitionId p, std::int32_t first_value) {
+    if (!history.has_undisturbed) history.has_undisturbed = undisturbed_since(view, teller, p, first_value).has_value();
   }
 
   void operator()(const ProducerStarted&) {
@@ -74,8 +64,8 @@ struct WriteFold {
     if (!f.as_leader || writes(f.partition).stands_since || current_leader(view, f.partition) != teller) return;
     writes(f.partition).stands_since = now();
   }
-  void operator()(const RecordsAcknowledged& f) { note_outcome(f.partition, f.first_value, f.count, false); }
-  void operator()(const RecordsFailed& f) { note_outcome(f.partition, f.first_value, f.count, true); }
+  void operator()(const RecordsAcknowledged& f) { note_outcome(f.partition, f.first_value); }
+  void operator()(const RecordsFailed& f) { note_outcome(f.partition, f.first_value); }
   template <typename F>
   void operator()(const F&) {}
 };
@@ -109,6 +99,16 @@ bool is_undisturbed(const WriteHistory& history, PartitionId p, Instant since) {
   if (!quiet || (*quiet != kNever && quiet->us + history.settles.us > since.us)) return false;
   const std::optional<Instant>& able = history.partitions[index(p)].able_since;
   return able && able->us <= since.us;
+}
+
+std::optional<Instant> undisturbed_since(const View& view, NodeId producer, PartitionId p, std::int32_t value) {
+  const WriteHistory& history = view.history.writes;
+  const std::size_t i = index_of_producer(view.config, producer);
+  const ProducerConfig& config = view.config.producers[i];
+  const std::optional<Instant>& started = history.started[i];
+  if (config.acks != Acks::all || !started || history.other_clock[i]) return std::nullopt;
+  const Instant due{started->us + config.due_after(value).us};
+  return is_undisturbed(history, p, due) ? std::optional(due) : std::nullopt;
 }
 
 void observe(WriteHistory& history, const View& view, const Told& told) {

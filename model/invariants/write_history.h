@@ -1,5 +1,5 @@
-// Whether writes are committed and answered: since when each partition can take them, since when its high watermark has
-// not moved, and which record of acks=all waited too long. Folded from facts, with the time at which they are told.
+// Whether writes are committed and answered: since when each partition can take them, and since when its high watermark
+// has not moved. Folded from facts, with the time at which they are told.
 #pragma once
 
 #include <cstdint>
@@ -29,16 +29,6 @@ struct PartitionWrites {
   Instant looked_at;  // when a replica last appended records: then the leader looks at its high watermark
 };
 
-// A record of acks=all that had no answer in time, although no fault delayed it.
-struct LateWrite {
-  NodeId producer{};
-  PartitionId partition{};
-  std::int32_t value = 0;
-  Instant due;
-  Duration waited;
-  bool failed = false;  // false: acknowledged in the end, or still without an answer
-};
-
 struct WriteHistory {
   Moment moment;
   Duration settles;                             // after a fault
@@ -46,18 +36,21 @@ struct WriteHistory {
   std::vector<std::optional<Instant>> started;  // by ClusterConfig::producers; nullopt: not yet
   // Whether the producer's clock has run too fast or too slow: then its times are not those of the observer.
   std::vector<bool> other_clock;  // by ClusterConfig::producers
-  std::int64_t undisturbed = 0;   // records of acks=all that had an outcome, and that no fault delayed
-  std::optional<LateWrite> late;  // the first that no gap explains
+  bool has_undisturbed = false;   // a record of acks=all has had an outcome that no fault delayed
 };
 
 WriteHistory make_write_history(const ClusterConfig& config);
 // The other parts of History know the fact already.
 void observe(WriteHistory& history, const View& view, const Told& told);
 
+// The part of answer_time that is left to slow networks and disks.
+inline constexpr Duration kSlowButWorking = seconds(3);
 // How long a record of acks=all may wait for its answer without any fault.
 Duration answer_time(const ClusterConfig& config, const ProducerConfig& producer);
 // Whether no fault since then can have delayed a record of the partition.
 bool is_undisturbed(const WriteHistory& history, PartitionId p, Instant since);
+// When the producer was due to send the record. nullopt: a fault can have delayed the record, or acks is not all.
+std::optional<Instant> undisturbed_since(const View& view, NodeId producer, PartitionId p, std::int32_t value);
 inline std::size_t index_of_producer(const ClusterConfig& config, NodeId producer) {
   return static_cast<std::size_t>(producer) - 1 - config.brokers.size();
 }

@@ -33,7 +33,8 @@ std::vector<std::string> leading_facts(const sim::Plan& plan, const sim::Outcome
   const model::FactSet control =
       model::facts_of<model::PartitionStateChanged, model::BecameLeader, model::BecameFollower, model::Truncated,
                       model::LogLost, model::ControllerElected, model::IsrExpandProposed>();
-  const model::FactSet wanted = row.facts | row.exposed_by | control;
+  // The facts that can come too late for a liveness invariant would crowd out the causes.
+  const model::FactSet wanted = (row.kind == InvariantKind::safety ? row.facts : 0) | row.exposed_by | control;
   std::vector<std::string> lines;
   const sim::RecordedFact* shown = nullptr;
   for (auto told = outcome.facts.rbegin(); told != outcome.facts.rend() && lines.size() < kShown; ++told) {

@@ -49,6 +49,15 @@ struct Written : ToldByHand {
     open_gaps_of_standstill(history, view(), breach);
     return suspend(history, view(), id_of(*row), breach);
   }
+  // Tells the outcome of a record, and returns whether writes-answered allows it.
+  bool is_in_time(NodeId producer, const Fact& outcome) {
+    const bool is_allowed = find_invariant("writes-answered")->allows(view(), {producer, outcome}, breach);
+    tell(producer, outcome);
+    return is_allowed;
+  }
+  bool is_acknowledged_in_time(NodeId producer, std::int64_t value) {
+    return is_in_time(producer, RecordsAcknowledged{kT0, static_cast<std::int32_t>(value), 1, 0});
+  }
   Breach breach;
 };
 
@@ -169,20 +178,18 @@ TEST_CASE("a member of the ISR that has come back follows nobody until a control
 
 // --- writes-answered ---------------------------------------------------------------------------------
 
-TEST_CASE("a record that is acknowledged or given up too late breaks an invariant, the first one is told") {
+TEST_CASE("a record that is acknowledged or given up too late breaks an invariant") {
   Written told;
   told.at_s(7);
-  told.acknowledge(kAll, 10, 1);  // due after a second
-  CHECK(told.holds("writes-answered"));
+  CHECK(told.is_acknowledged_in_time(kAll, 10));  // due after a second
+  CHECK(told.history.writes.has_undisturbed);
   told.at_s(9);
-  told.tell(kAll, RecordsFailed{kT0, 12, 3, ErrorCode::request_timed_out, true});
-  CHECK_FALSE(told.holds("writes-answered"));
+  CHECK_FALSE(told.is_in_time(kAll, RecordsFailed{kT0, 12, 3, ErrorCode::request_timed_out, true}));
   CHECK(told.breach.what == "record 12 of p1 was given up after 7 s, although no fault had delayed it");
   told.at_s(60);
-  told.acknowledge(kAll, 20, 1);
-  CHECK_FALSE(told.holds("writes-answered"));
-  CHECK(told.history.writes.late->value == 12);
-  CHECK(told.history.writes.undisturbed == 5);
+  CHECK_FALSE(told.is_acknowledged_in_time(kAll, 20));
+  CHECK(told.breach.what == "record 20 of p1 was acknowledged after 58 s, although no fault had delayed it");
+  CHECK(told.breach.since == Instant{seconds(2).us});
 }
 
 TEST_CASE("a record that still has no answer is late as well") {
@@ -200,28 +207,25 @@ TEST_CASE("nobody expects an answer in time while a fault is at work or its cons
   const std::int64_t settles = told.history.writes.settles.us / 1'000'000;
   told.at_s(settles + 100);
   told.history.writes.moment.quiet_since.reset();
-  told.acknowledge(kAll, 0, 1);
+  CHECK(told.is_acknowledged_in_time(kAll, 0));
   told.fault_ended_at_s(5);
-  told.acknowledge(kAll, static_cast<std::int32_t>(settles * 10 + 49), 1);
-  CHECK(told.holds("writes-answered"));
-  CHECK(told.history.writes.undisturbed == 0);
-  told.acknowledge(kAll, static_cast<std::int32_t>(settles * 10 + 50), 1);
-  CHECK_FALSE(told.holds("writes-answered"));
+  CHECK(told.is_acknowledged_in_time(kAll, settles * 10 + 49));
+  CHECK_FALSE(told.history.writes.has_undisturbed);
+  CHECK_FALSE(told.is_acknowledged_in_time(kAll, settles * 10 + 50));
 }
 
 TEST_CASE("nor while fewer than min.insync.replicas are in sync, with acks=1, or by a clock of its own") {
   Written told;
   told.store(kB1, 0, {kB1});
   told.at_s(50);
-  told.acknowledge(kAll, 0, 1);
+  CHECK(told.is_acknowledged_in_time(kAll, 0));
   told.store(kB1, 0, {kB1, kB2});
-  told.acknowledge(kAll, 1, 1);
-  told.acknowledge(kLeader, 0, 1);
+  CHECK(told.is_acknowledged_in_time(kAll, 1));
+  CHECK(told.is_acknowledged_in_time(kLeader, 0));
   told.history.writes.other_clock.front() = true;
   told.at_s(100);
-  told.acknowledge(kAll, 510, 1);
-  CHECK(told.holds("writes-answered"));
-  CHECK(told.history.writes.undisturbed == 0);
+  CHECK(told.is_acknowledged_in_time(kAll, 510));
+  CHECK_FALSE(told.history.writes.has_undisturbed);
 }
 
 // --- outcome-known -----------------------------------------------------------------------------------
