@@ -50,6 +50,7 @@ bool suspends(const View& view, const OpenGap& gap, InvariantId id, const Breach
   const Invariant& invariant = row_of(id);
   if (!is_in_scope(view, gap.what, invariant, breach)) return false;
   if (!gap.until) return true;
+  if (gap.last_seen) return breach.since && breach.since->us <= gap.until->us;
   const Instant began = breach.since.value_or(view.history.writes.moment.now);
   return invariant.kind == InvariantKind::liveness && gap.until->us + invariant.settles(view.config).us > began.us;
 }
@@ -70,7 +71,7 @@ void accept_losses(History& history, const View& view, PartitionId p, std::vecto
 }
 
 bool try_to_close(History& history, const View& view, OpenGap& gap, std::vector<RecordLost>& lost) {
-  if (gap.until || !is_healthy_again(view, gap)) return false;
+  if (gap.until || gap.last_seen || !is_healthy_again(view, gap)) return false;
   if (loses_records(gap)) accept_losses(history, view, gap.what.partition, lost);
   if (row_of(gap.what.gap).scope == GapScope::replica) {
     replica_of(history.partitions[index(gap.what.partition)], gap.what.broker).lost_end = 0;
@@ -79,35 +80,61 @@ bool try_to_close(History& history, const View& view, OpenGap& gap, std::vector<
   return true;
 }
 
+OpenGap& add_opening(History& history, const GapOpened& gap) {
+  GapHistory& known = history.gaps;
+  const auto number = static_cast<std::uint32_t>(known.all.size());
+  known.open.push_back(number);
+  openings_around(history, gap).push_back(number);
+  known.news.emplace_back(gap);
+  OpenGap& opened = known.all.emplace_back();
+  opened.what = gap;
+  opened.since = history.writes.moment.now;
+  return opened;
+}
+
+// Null: it is not open.
+template <typename AnyHistory>
+auto* opening_of(AnyHistory& history, const GapOpened& gap) {
+  const GapNumbers& numbers = openings_around(history, gap);
+  const auto* found = std::ranges::find_if(numbers, [&](std::uint32_t number) {
+    const OpenGap& known = history.gaps.all[number];
+    return !known.until && known.what.gap == gap.gap && known.what.broker == gap.broker;
+  });
+  return found == numbers.end() ? nullptr : &history.gaps.all[*found];
+}
+
 }  // namespace
 
-const OpenGap* find_open_gap(const History& history, const GapOpened& gap) {
-  for (const std::uint32_t number : openings_around(history, gap)) {
-    const OpenGap& known = history.gaps.all[number];
-    if (!known.until && known.what.gap == gap.gap && known.what.broker == gap.broker) return &known;
-  }
-  return nullptr;
-}
+const OpenGap* find_open_gap(const History& history, const GapOpened& gap) { return opening_of(history, gap); }
 
 void open_reported_gap(History& history, const View& view, const GapOpened& gap) {
   if (!applies_in(row_of(gap.gap).modes, view.config.is_kraft())) return;
-  GapHistory& known = history.gaps;
-  const OpenGap* open = find_open_gap(history, gap);
-  const auto number = static_cast<std::uint32_t>(open == nullptr ? std::ssize(known.all) : open - known.all.data());
-  if (open == nullptr) {
-    OpenGap& opened = known.all.emplace_back();
-    opened.what = gap;
-    opened.since = history.writes.moment.now;
-    known.open.push_back(number);
-    openings_around(history, gap).push_back(number);
-    known.news.emplace_back(gap);
-  }
-  known.all[number].healthy_since.reset();
-  if (gap.has_partition) known.all[number].leader_epoch = history_of(view, gap.partition).stored.leader_epoch;
+  OpenGap* known = opening_of(history, gap);
+  OpenGap& open = known != nullptr ? *known : add_opening(history, gap);
+  open.healthy_since.reset();
+  open.last_seen.reset();
+  if (gap.has_partition) open.leader_epoch = history_of(view, gap.partition).stored.leader_epoch;
 }
 
 void open_gap(History& history, const View& view, const GapOpened& gap) {
   if (has_gap(view.rules, gap.gap)) open_reported_gap(history, view, gap);
+}
+
+void open_standstill(History& history, const View& view, const GapOpened& gap) {
+  if (!has_gap(view.rules, gap.gap) || !applies_in(row_of(gap.gap).modes, view.config.is_kraft())) return;
+  OpenGap* known = opening_of(history, gap);
+  if (known == nullptr) {
+    add_opening(history, gap).last_seen = history.writes.moment.now;
+  } else if (known->last_seen) {
+    known->last_seen = history.writes.moment.now;
+  }
+}
+
+void close_past_standstills(History& history) {
+  for (const std::uint32_t number : history.gaps.open) {
+    OpenGap& gap = history.gaps.all[number];
+    if (gap.last_seen && gap.last_seen != history.writes.moment.now) gap.until = gap.last_seen;
+  }
 }
 
 bool is_of_last_election(const History& history, const OpenGap& gap) {

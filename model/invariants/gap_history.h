@@ -12,6 +12,10 @@ namespace model {
 void open_reported_gap(History& history, const View& view, const GapOpened& gap);
 // The same for a gap that the judge has found. Does nothing if the cluster's release or mode does not have the gap.
 void open_gap(History& history, const View& view, const GapOpened& gap);
+// The same for a standstill whose precondition holds now (standstill_gaps.h).
+void open_standstill(History& history, const View& view, const GapOpened& gap);
+// Closes the standstills for which open_standstill was not called at the present time.
+void close_past_standstills(History& history);
 // Null: it is not open.
 const OpenGap* find_open_gap(const History& history, const GapOpened& gap);
 
@@ -25,7 +29,8 @@ bool is_of_last_election(const History& history, const OpenGap& gap);
 bool defines_committed(const View& view, PartitionId p, NodeId broker);
 
 // Whether a gap suspends this breach. If one does, the gap remembers the invariant. For a liveness invariant, the end
-// of a gap counts like the end of a fault: the cluster gets the invariant's usual time to recover.
+// of a gap counts like the end of a fault: the cluster gets the invariant's usual time to recover. A standstill that
+// has closed suspends only the breach of a write that was waiting during the standstill.
 bool suspend(History& history, const View& view, InvariantId invariant, const Breach& breach);
 
 // Closes the partition's gaps whose scope is healthy, and returns whether there were any. The acknowledged records that

@@ -85,16 +85,8 @@ Judge::Judge(const ClusterConfig& config, const Rules& rules, const std::vector<
       unbroken_((RowSet{1} << rows_.size()) - 1),
       is_due_(config.partitions.size()) {}
 
-bool Judge::is_suspended(std::size_t row, const Breach& breach) {
-  const auto id = InvariantId(static_cast<std::uint16_t>(row));
-  if (suspend(history_, view_, id, breach)) return true;
-  if (rows_[row].kind == InvariantKind::safety) return false;
-  open_gaps_of_standstill(history_, view_, breach);
-  return suspend(history_, view_, id, breach);
-}
-
 [[gnu::noinline, gnu::cold]] void Judge::note(std::size_t row) {
-  if (is_suspended(row, breach_)) {
+  if (suspend(history_, view_, InvariantId(static_cast<std::uint16_t>(row)), breach_)) {
     breach_ = {};
     return;
   }
@@ -115,6 +107,7 @@ void Judge::report(std::size_t row) {
 }
 
 [[gnu::noinline, gnu::cold]] void Judge::note_forbidden() {
+  watch_standstills();  // the look that is due at the end of this step would come too late for these breaches
   for (auto& [row, breach] : std::exchange(forbidden_, {})) {
     if (!contains(unbroken_, row)) continue;
     breach_ = std::move(breach);
@@ -191,7 +184,22 @@ void Judge::look_at_gaps() {
   if (Clock(history_.writes.moment.now).has_elapsed(gaps_looked_at_, seconds(1))) look_at_gaps();
 }
 
+// A fault and its consequences bring parts of the cluster to a standstill all the time. Liveness invariants ask nothing
+// of the cluster then, so only the standstills that outlast the recovery are gaps.
+[[gnu::noinline]] void Judge::look_if_settled() {
+  const Moment& moment = history_.writes.moment;
+  next_look_.us = moment.now.us + seconds(1).us;
+  if (!moment.quiet_since || *moment.quiet_since == kNever) return;
+  if (Clock(moment.now).has_elapsed(*moment.quiet_since, history_.writes.settles)) look_at_standstills(history_, view_);
+}
+
+inline void Judge::watch_standstills() {
+  if (history_.writes.moment.now.us >= next_look_.us) [[unlikely]]
+    look_if_settled();
+}
+
 [[gnu::flatten]] void Judge::on_step_over() {
+  watch_standstills();
   if (!history_.gaps.open.empty()) [[unlikely]]
     close_due_gaps();
 
@@ -251,6 +259,7 @@ void Judge::conclude(Duration quiet) {
     for_each_bit(rows_[row].exposed_by, [&](std::size_t kind) { verdicts_[row].exposures += facts_told_[kind]; });
   }
   look_at_gaps();
+  if (quiet.us >= 0) look_at_standstills(history_, view_);
   observe_end(history_, view_, lost_);
   RowSet settled = 0;
   for_each_bit(concerns_.liveness, [&](std::size_t row) {

@@ -77,7 +77,8 @@ class Judge {
   void report(std::size_t row);
   void forbid(std::size_t row);
   void note_forbidden();
-  bool is_suspended(std::size_t row, const Breach& breach);
+  void watch_standstills();
+  void look_if_settled();
   void close_due_gaps();
   void judge_due();
   void judge_partition(RowSet rows, PartitionId p);
@@ -102,6 +103,7 @@ class Judge {
   // Changes that an invariant forbids. They wait until the history knows their fact, because the fact can open a gap.
   std::vector<std::pair<std::size_t, Breach>> forbidden_;
   Instant gaps_looked_at_;
+  Instant next_look_;  // for standstills
   bool is_concluded_ = false;
   RowSet unbroken_;                          // invariants that still hold: the others are judged no more
   RowSet due_ = 0;                           // invariants to be judged when the step is over...

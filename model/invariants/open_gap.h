@@ -21,6 +21,8 @@ struct OpenGap {
   // until the clients and the high watermark have caught up with that moment.
   std::optional<Instant> healthy_since;
   Offset healthy_end = 0;
+  // Set for a standstill (standstill_gaps.h): when the judge last saw its precondition.
+  std::optional<Instant> last_seen;
 };
 
 }  // namespace model

@@ -34,19 +34,15 @@ struct Written : ToldByHand {
     append(log(kB1), Batch{base, count, 0, value, value, 0, kAll});
     tell(kB1, RecordsAppended{kT0, base, count, true});
   }
-  void forget_gaps() {
-    history.gaps = {};
-    past().gaps.clear();
-  }
   ProducerMemory& memory() { return std::get<Producer>(nodes[static_cast<std::size_t>(kAll)]).memory; }
 
   // Whether the invariant holds, or a gap suspends it.
   bool holds(std::string_view name) {
     const Invariant* row = find_invariant(name);
     REQUIRE(row != nullptr);
+    look_at_standstills(history, view());
     breach = {kNoNode, row->holds != nullptr, kT0, {}};
     if (row->holds != nullptr ? row->holds(view(), kT0, breach) : row->holds_everywhere(view(), breach)) return true;
-    open_gaps_of_standstill(history, view(), breach);
     return suspend(history, view(), id_of(*row), breach);
   }
   // Tells the outcome of a record, and returns whether writes-answered allows it.
@@ -126,7 +122,7 @@ TEST_CASE("a member of the ISR that is dead is waited for only if nobody can tak
   CHECK(told.holds("writes-committed"));
   CHECK(told.holds("writes-answered"));
   told.broker(kB3).memory.phase = BrokerPhase::running;
-  told.forget_gaps();
+  told.at_s(101);
   CHECK_FALSE(told.holds("writes-committed"));
 }
 
@@ -159,10 +155,8 @@ TEST_CASE("a replica outside the ISR that had caught up and went may hold the hi
   told.broker(kB3).memory.phase = BrokerPhase::down;
   CHECK(told.holds("writes-committed"));
   // The leader had occasion to see that it lags.
-  told.forget_gaps();
-  told.at_s(31);
+  told.at_s(101);
   told.append_as_leader(10, 1);
-  told.at_s(100);
   CHECK_FALSE(told.holds("writes-committed"));
 }
 
@@ -174,6 +168,21 @@ TEST_CASE("a member of the ISR that has come back follows nobody until a control
   CHECK_FALSE(told.holds("writes-committed"));
   std::get<ZooKeeper>(told.nodes.front()).memory.running = false;
   CHECK(told.holds("writes-committed"));
+}
+
+TEST_CASE("a standstill is a gap although no invariant fails, and only while its precondition holds") {
+  Written told;
+  told.at_s(100);
+  std::get<ZooKeeper>(told.nodes.front()).memory.running = false;
+  CHECK(told.holds("writes-committed"));
+  CHECK(told.is_open(GapId::no_controller));
+  CHECK_FALSE(told.is_open(GapId::frozen_isr));
+  CHECK(told.holds("one-controller"));
+  // ZooKeeper is back, and no broker becomes the controller.
+  told.at_s(101);
+  std::get<ZooKeeper>(told.nodes.front()).memory.running = true;
+  CHECK_FALSE(told.holds("one-controller"));
+  CHECK_FALSE(told.is_open(GapId::no_controller));
 }
 
 // --- writes-answered ---------------------------------------------------------------------------------
