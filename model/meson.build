@@ -90,6 +90,7 @@ model_sources = with_rules + files(
   'facts/facts_values.cpp',
   'invariants/acknowledged.cpp',
   'invariants/committed.cpp',
+  'invariants/copy_history.cpp',
   'invariants/gap_causes.cpp',
   'invariants/gap_history.cpp',
   'invariants/history.cpp',

@@ -353,6 +353,7 @@ struct Fold {
     observe(history.readers, view.config, history.writes.moment.now, told.teller, told.fact);
   }
   if (!visit_write_fact(Fold{history, view, told.teller, lost}, told.fact)) observe_other(history, view, told, lost);
+  if (view.config.data_takes_time) observe(history.copies, view, told);
   observe(history.writes, view, told);
 }
 

@@ -12,6 +12,7 @@
 #include "model/data/log.h"
 #include "model/facts/facts.h"
 #include "model/ids.h"
+#include "model/invariants/copy_history.h"
 #include "model/invariants/open_gap.h"
 #include "model/invariants/quorum_history.h"
 #include "model/invariants/reader_history.h"
@@ -151,6 +152,7 @@ struct History {
   ControllerEpoch controller_epoch = 0;      // stored
   NodeId controller = kNoNode;               // the broker that holds /controller
   std::vector<NodeId> controller_of_epoch;   // by epoch
+  CopyHistory copies;
   GapHistory gaps;
   QuorumHistory quorum;
   ReaderHistory readers;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "model/data/first_isr.h"
+
 namespace model {
 namespace {
 
@@ -40,7 +42,18 @@ bool is_seen_as_it_is(const View& view, NodeId id) {
          (view.config.is_kraft() || memory.zk.state == ZkClient::State::connected);
 }
 
+// The scenario has stopped the replica's fetcher. That ends with the first leader epoch, or with the broker's process.
+bool is_still_held_back(const View& view, PartitionId p, NodeId replica) {
+  const Partition* follower = replica_at(view, p, replica);
+  return starts_behind(view.config, p, replica) && history_of(view, p).stored.leader_epoch == 0 &&
+         follower != nullptr && follower->fetch_state == FetchState::failed;
+}
+
 }  // namespace
+
+bool is_able_to_follow(const View& view, PartitionId p, NodeId replica) {
+  return is_alive(view, replica) && !is_still_held_back(view, p, replica);
+}
 
 Duration standstill_of(const View& view, std::size_t consumer, PartitionId p) {
   const NodeId id = node_id(view.config.first_consumer() + consumer);

@@ -11,6 +11,8 @@ namespace model {
 inline bool is_alive(const View& view, NodeId broker) {
   return broker_at(view, broker).memory.phase == BrokerPhase::running;
 }
+// The replica's broker is alive, and the scenario has not stopped the replica's fetcher.
+bool is_able_to_follow(const View& view, PartitionId p, NodeId replica);
 bool has_running_broker(const View& view);
 // Whether ZooKeeper runs, or a majority of the voters.
 bool can_have_controller(const View& view);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "model/data/first_isr.h"
 #include "model/invariants/liveness.h"
 #include "model/invariants/rows.h"
 
@@ -108,17 +107,6 @@ bool partition_is_led(const View& view, PartitionId p, Breach& breach) {
                           " is alive"
                     : name_of(view, past.stored.leader) + " is stored as leader and does not act as one";
   return false;
-}
-
-// The scenario has stopped the replica's fetcher. That ends with the first leader epoch, or with the broker's process.
-bool is_still_held_back(const View& view, PartitionId p, NodeId replica) {
-  const Partition* follower = replica_at(view, p, replica);
-  return starts_behind(view.config, p, replica) && history_of(view, p).stored.leader_epoch == 0 &&
-         follower != nullptr && follower->fetch_state == FetchState::failed;
-}
-
-bool is_able_to_follow(const View& view, PartitionId p, NodeId replica) {
-  return is_alive(view, replica) && !is_still_held_back(view, p, replica);
 }
 
 bool replicas_are_in_sync(const View& view, PartitionId p, Breach& breach) {

@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "model/invariants/copy_history.h"
 #include "model/invariants/gap_history.h"
 #include "model/invariants/liveness.h"
 #include "model/invariants/view.h"
@@ -50,17 +51,6 @@ bool is_held_back_from_outside(const View& view, PartitionId p, NodeId id) {
     has_waited |= remote.last_caught_up.us + lag.us >= writes.looked_at.us && !is_alive(view, remote.replica);
   }
   return has_waited;
-}
-
-// A follower fetches records that it lacks, or got its last records so lately that the ISR need not show it yet.
-bool is_being_copied(const View& view, PartitionId p, NodeId leader) {
-  const WriteHistory& writes = view.history.writes;
-  if (!Clock(writes.moment.now).has_elapsed(writes.partitions[index(p)].looked_at, writes.settles)) return true;
-  return has_any(history_of(view, p).assignment.replicas, [&](NodeId id) {
-    const Partition* follower = replica_at(view, p, id);
-    return follower != nullptr && follower->leader == leader && follower->fetch_state == FetchState::fetching &&
-           log_at(view, p, id).end() < log_at(view, p, leader).end();
-  });
 }
 
 // The controller's request to delete the replica is lost only with a session or with the controller.

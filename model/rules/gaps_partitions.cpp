@@ -248,7 +248,9 @@ Gap still_copying_gap() {
   return {.id = GapId::still_copying,
           .name = "gap-still-copying",
           .kind = GapKind::by_design,
-          .what = "The scenario limits the bandwidth, and a follower is still copying records.",
+          .what =
+              "The scenario limits the bandwidth, and a follower is still copying records. Its log advances, or it "
+              "waits for other copies that advance.",
           .harm = "No setting bounds the time that the copy takes.",
           .evidence = "ReplicaFetcherThread and ReplicationQuotaManager",
           .scope = GapScope::partition,

@@ -185,6 +185,70 @@ TEST_CASE("a standstill is a gap although no invariant fails, and only while its
   CHECK_FALSE(told.is_open(GapId::no_controller));
 }
 
+// --- gap-still-copying -------------------------------------------------------------------------------
+
+namespace {
+
+// b3 is outside the ISR, and fetches the ten records that b1 and b2 got at the start.
+struct Copying : Written {
+  Copying() {
+    config.data_takes_time = true;
+    store(kB1, 0, {kB1, kB2});
+    for (const NodeId id : {kB2, kB3}) {
+      broker(id).memory.partitions.front().leader = kB1;
+      broker(id).memory.partitions.front().fetch_state = FetchState::fetching;
+    }
+    append_as_leader(0, 10);
+    append_to({kB2}, 0, kAll, 0, 10);
+  }
+  void wait_s(std::int64_t more) { history.writes.moment.now.us += seconds(more).us; }
+  std::int64_t settles_s() const { return history.writes.settles.us / 1'000'000; }
+};
+
+}  // namespace
+
+TEST_CASE("a follower that fetches is still copying only while its log advances") {
+  Copying told;
+  for (std::int32_t value = 0; value < 3; ++value) {
+    told.wait_s(told.settles_s());
+    CHECK(told.holds("isr-recovers"));
+    told.append_to({kB3}, 0, kAll, value, 1);
+  }
+  told.wait_s(told.settles_s() + 1);
+  CHECK_FALSE(told.holds("isr-recovers"));
+}
+
+TEST_CASE("a follower that fetches the same records again is stuck") {
+  Copying told;
+  told.append_to({kB3}, 0, kAll, 0, 1);
+  told.wait_s(told.settles_s() + 1);
+  truncate(told.log(kB3), 0);
+  told.tell(kB3, Truncated{kT0, 1, 0, 0});
+  told.append_to({kB3}, 0, kAll, 0, 1);
+  CHECK_FALSE(told.holds("isr-recovers"));
+}
+
+TEST_CASE("the progress of the other replicas does not hide a stuck follower") {
+  Copying told;
+  told.wait_s(told.settles_s() + 1);
+  told.append_as_leader(10, 1);
+  told.wait_s(2);
+  told.append_to({kB2}, 0, kAll, 10, 1);
+  CHECK_FALSE(told.holds("isr-recovers"));
+}
+
+TEST_CASE("a follower may wait while its broker copies other partitions, or while others use up the throttle") {
+  Copying told;
+  told.wait_s(told.settles_s() + 1);
+  told.history.copies.advanced[kB3] = told.history.writes.moment.now;
+  CHECK(told.holds("isr-recovers"));
+  told.wait_s(told.settles_s() + 1);
+  CHECK_FALSE(told.holds("isr-recovers"));
+  const Instant now = told.history.writes.moment.now;
+  told.broker(kB1).memory.leader_quota.samples.push_back({now, now, 1'000});
+  CHECK(told.holds("isr-recovers"));
+}
+
 // --- writes-answered ---------------------------------------------------------------------------------
 
 TEST_CASE("a record that is acknowledged or given up too late breaks an invariant") {
