@@ -118,7 +118,11 @@ TEST_CASE("in random runs few Kafka bugs suspend an invariant, and nearly all ga
       return gap.suspended != 0 && model::row_of(gap.what.gap).kind == model::GapKind::kafka_bug;
     };
     if (model::has_any(outcome.gaps, is_harmful_bug)) ++with_bug;
-    if (model::has_any(outcome.gaps, [](const model::OpenGap& gap) { return !gap.until; })) ++with_open_gap;
+    // A standstill is open at the end only if its precondition holds then. It counts if it has suspended an invariant.
+    const auto is_left_open = [](const model::OpenGap& gap) {
+      return !gap.until && (!gap.last_seen || gap.suspended != 0);
+    };
+    if (model::has_any(outcome.gaps, is_left_open)) ++with_open_gap;
   }
   CHECK(with_bug <= kRuns * 15 / 100);
   CHECK(with_open_gap <= kRuns / 20);
