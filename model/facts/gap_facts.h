@@ -12,7 +12,7 @@ namespace model {
 // The number of a row of model/invariants.
 enum class InvariantId : std::uint16_t {};
 
-// The rows of the table of gaps, in order. If one election opens several gaps, the earliest row explains a loss.
+// The rows of the table of gaps, in order.
 enum class GapId : std::uint8_t {
   none,
   unclean_election,
