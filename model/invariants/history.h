@@ -12,6 +12,7 @@
 #include "model/data/log.h"
 #include "model/facts/facts.h"
 #include "model/ids.h"
+#include "model/invariants/copy_history.h"
 #include "model/invariants/open_gap.h"
 #include "model/invariants/quorum_history.h"
 #include "model/invariants/reader_history.h"
@@ -126,6 +127,10 @@ struct PartitionHistory {
   SparseVec<ReplicaHistory, 8> replicas;  // by NodeId
 };
 
+inline ReplicaHistory& replica_of(PartitionHistory& past, NodeId id) {
+  return past.replicas[static_cast<std::size_t>(id)];
+}
+
 struct BrokerHistory {
   SessionId session = 0;        // that owns its registration
   BrokerEpoch registered = -1;  // of its last registration
@@ -147,6 +152,7 @@ struct History {
   ControllerEpoch controller_epoch = 0;      // stored
   NodeId controller = kNoNode;               // the broker that holds /controller
   std::vector<NodeId> controller_of_epoch;   // by epoch
+  CopyHistory copies;
   GapHistory gaps;
   QuorumHistory quorum;
   ReaderHistory readers;

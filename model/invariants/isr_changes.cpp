@@ -8,8 +8,6 @@
 namespace model {
 namespace {
 
-ReplicaHistory& replica_of(PartitionHistory& past, NodeId id) { return past.replicas[static_cast<std::size_t>(id)]; }
-
 // In KRaft mode a change that completes a reassignment is stored without the replicas that this one removes
 // (PartitionChangeBuilder.completeReassignmentIfNeeded).
 bool is_carried_out_by(const IsrChange& change, const PartitionHistory& past, const PartitionStateChanged& told) {
@@ -74,6 +72,13 @@ void note_isr_stored(History& history, const View& view, const PartitionStateCha
   for (const NodeId member : without(past.stored.isr, past.before.isr)) {
     if (member != past.stored.leader) note_admitted(history, view, told.partition, member);
   }
+}
+
+void note_isr_learned(History& history, NodeId leader, const IsrCommitted& told) {
+  ReplicaHistory& replica = replica_of(history.partitions[index(told.partition)], leader);
+  const bool has_forgotten = told.partition_epoch == replica.proposed.changes &&
+                             find_open_gap(history, gap_of(GapId::forgotten_isr_change, told.partition)) != nullptr;
+  if (has_forgotten) abandon_isr_change(replica);
 }
 
 void note_isr_refused(History& history, const View& view, NodeId leader, const IsrChangeRefused& told) {

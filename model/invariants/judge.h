@@ -1,6 +1,7 @@
 // Judges the invariants along a run: when a fact can have broken them or, for comparison, after every event.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <span>
 #include <utility>
@@ -17,7 +18,7 @@ namespace model {
 struct Concerns;
 
 struct RowVerdict {
-  std::int64_t exposures = 0;
+  std::int64_t exposures = 0;  // complete only after Judge::conclude
   bool broken = false;
 
   Breach breach;  // the first one
@@ -73,14 +74,19 @@ class Judge {
 
  private:
   void note(std::size_t row);
-  bool is_suspended(std::size_t row, const Breach& breach);
+  void report(std::size_t row);
+  void forbid(std::size_t row);
+  void note_forbidden();
+  void watch_standstills();
+  void look_if_settled();
   void close_due_gaps();
   void judge_due();
-  void check_late_write();
   void judge_partition(RowSet rows, PartitionId p);
+  void judge_cluster(RowSet rows);
+  void collect_misplaced(PartitionId p);
   Breach& breach_at(const PartitionId* p);
   void add_due(PartitionId p);
-  void clear_due();
+  void add_all_due();
 
   std::span<const Invariant> rows_;
   const ClusterConfig& config_;
@@ -97,11 +103,14 @@ class Judge {
   // Changes that an invariant forbids. They wait until the history knows their fact, because the fact can open a gap.
   std::vector<std::pair<std::size_t, Breach>> forbidden_;
   Instant gaps_looked_at_;
-  bool is_late_write_checked_ = false;
+  Instant next_look_;  // for standstills
+  bool is_concluded_ = false;
   RowSet unbroken_;                          // invariants that still hold: the others are judged no more
   RowSet due_ = 0;                           // invariants to be judged when the step is over...
   SmallVec<PartitionId, 4> due_partitions_;  // ...for these partitions
   std::vector<char> is_due_;                 // by PartitionId: it is among them
+
+  std::array<std::int64_t, kBits> facts_told_{};  // by kind: the exposures of the invariants without `occurs`
 };
 
 }  // namespace model

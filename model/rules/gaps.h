@@ -3,10 +3,12 @@
 // The predicates of the invariants do not know about gaps. A node opens a gap when it takes Kafka's flawed decision
 // (enters_gap). The judge opens the gaps whose precondition no single node can know (model/invariants/gap_causes.h). An
 // open gap suspends only the invariants of its row, and only in its scope. It closes when that scope is healthy again
-// (model/invariants/recovery.h).
+// (model/invariants/recovery.h). A gap whose precondition is a lasting state closes with that state instead
+// (model/invariants/standstill_gaps.h).
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -55,6 +57,9 @@ struct Gap {
   GapScope scope{};
   std::vector<std::string_view> suspends;  // names of invariants
   LossReason reason = LossReason::none;    // of acknowledged records that are lost; none: the gap loses no records
+  // Set for a gap that opens when a replica becomes the leader without records. If one election opens several such
+  // gaps, the gap with the lowest rank explains a loss. No two rows have the same rank.
+  std::optional<int> election_rank = {};
   // Removes the flawed decision from the model; tests use it to prove the row. Null: the model has no repair.
   void (*repair)(Rules&) = nullptr;
   // A planted defect that causes the same harm by a different decision. The gap must not hide it.

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 #include <string>
 
 #include "model/rules/rules.h"
@@ -44,6 +45,17 @@ TEST_CASE("every gap names its evidence and existing invariants, and loses recor
     for (const std::string_view name : gap.suspends) CHECK(model::find_invariant(name) != nullptr);
     CHECK((std::ranges::count(gap.suspends, "acked-record-not-lost") == 1) == (gap.reason != model::LossReason::none));
   }
+}
+
+TEST_CASE("the gaps of an election lose records, and their ranks differ") {
+  std::set<int> ranks;
+  for (const model::Gap& gap : model::gaps()) {
+    if (!gap.election_rank) continue;
+    CAPTURE(gap.name);
+    CHECK(gap.reason != model::LossReason::none);
+    CHECK(ranks.insert(*gap.election_rank).second);
+  }
+  CHECK_FALSE(ranks.empty());
 }
 
 TEST_CASE("each gap's scenario opens the gap and shows its harm") {
@@ -106,7 +118,11 @@ TEST_CASE("in random runs few Kafka bugs suspend an invariant, and nearly all ga
       return gap.suspended != 0 && model::row_of(gap.what.gap).kind == model::GapKind::kafka_bug;
     };
     if (model::has_any(outcome.gaps, is_harmful_bug)) ++with_bug;
-    if (model::has_any(outcome.gaps, [](const model::OpenGap& gap) { return !gap.until; })) ++with_open_gap;
+    // A standstill is open at the end only if its precondition holds then. It counts if it has suspended an invariant.
+    const auto is_left_open = [](const model::OpenGap& gap) {
+      return !gap.until && (!gap.last_seen || gap.suspended != 0);
+    };
+    if (model::has_any(outcome.gaps, is_left_open)) ++with_open_gap;
   }
   CHECK(with_bug <= kRuns * 15 / 100);
   CHECK(with_open_gap <= kRuns / 20);

@@ -34,20 +34,25 @@ struct Written : ToldByHand {
     append(log(kB1), Batch{base, count, 0, value, value, 0, kAll});
     tell(kB1, RecordsAppended{kT0, base, count, true});
   }
-  void forget_gaps() {
-    history.gaps = {};
-    past().gaps.clear();
-  }
   ProducerMemory& memory() { return std::get<Producer>(nodes[static_cast<std::size_t>(kAll)]).memory; }
 
   // Whether the invariant holds, or a gap suspends it.
   bool holds(std::string_view name) {
     const Invariant* row = find_invariant(name);
     REQUIRE(row != nullptr);
+    look_at_standstills(history, view());
     breach = {kNoNode, row->holds != nullptr, kT0, {}};
     if (row->holds != nullptr ? row->holds(view(), kT0, breach) : row->holds_everywhere(view(), breach)) return true;
-    open_gaps_of_standstill(history, view(), breach);
     return suspend(history, view(), id_of(*row), breach);
+  }
+  // Tells the outcome of a record, and returns whether writes-answered allows it.
+  bool is_in_time(NodeId producer, const Fact& outcome) {
+    const bool is_allowed = find_invariant("writes-answered")->allows(view(), {producer, outcome}, breach);
+    tell(producer, outcome);
+    return is_allowed;
+  }
+  bool is_acknowledged_in_time(NodeId producer, std::int64_t value) {
+    return is_in_time(producer, RecordsAcknowledged{kT0, static_cast<std::int32_t>(value), 1, 0});
   }
   Breach breach;
 };
@@ -117,7 +122,7 @@ TEST_CASE("a member of the ISR that is dead is waited for only if nobody can tak
   CHECK(told.holds("writes-committed"));
   CHECK(told.holds("writes-answered"));
   told.broker(kB3).memory.phase = BrokerPhase::running;
-  told.forget_gaps();
+  told.at_s(101);
   CHECK_FALSE(told.holds("writes-committed"));
 }
 
@@ -150,10 +155,8 @@ TEST_CASE("a replica outside the ISR that had caught up and went may hold the hi
   told.broker(kB3).memory.phase = BrokerPhase::down;
   CHECK(told.holds("writes-committed"));
   // The leader had occasion to see that it lags.
-  told.forget_gaps();
-  told.at_s(31);
+  told.at_s(101);
   told.append_as_leader(10, 1);
-  told.at_s(100);
   CHECK_FALSE(told.holds("writes-committed"));
 }
 
@@ -167,22 +170,99 @@ TEST_CASE("a member of the ISR that has come back follows nobody until a control
   CHECK(told.holds("writes-committed"));
 }
 
+TEST_CASE("a standstill is a gap although no invariant fails, and only while its precondition holds") {
+  Written told;
+  told.at_s(100);
+  std::get<ZooKeeper>(told.nodes.front()).memory.running = false;
+  CHECK(told.holds("writes-committed"));
+  CHECK(told.is_open(GapId::no_controller));
+  CHECK_FALSE(told.is_open(GapId::frozen_isr));
+  CHECK(told.holds("one-controller"));
+  // ZooKeeper is back, and no broker becomes the controller.
+  told.at_s(101);
+  std::get<ZooKeeper>(told.nodes.front()).memory.running = true;
+  CHECK_FALSE(told.holds("one-controller"));
+  CHECK_FALSE(told.is_open(GapId::no_controller));
+}
+
+// --- gap-still-copying -------------------------------------------------------------------------------
+
+namespace {
+
+// b3 is outside the ISR, and fetches the ten records that b1 and b2 got at the start.
+struct Copying : Written {
+  Copying() {
+    config.data_takes_time = true;
+    store(kB1, 0, {kB1, kB2});
+    for (const NodeId id : {kB2, kB3}) {
+      broker(id).memory.partitions.front().leader = kB1;
+      broker(id).memory.partitions.front().fetch_state = FetchState::fetching;
+    }
+    append_as_leader(0, 10);
+    append_to({kB2}, 0, kAll, 0, 10);
+  }
+  void wait_s(std::int64_t more) { history.writes.moment.now.us += seconds(more).us; }
+  std::int64_t settles_s() const { return history.writes.settles.us / 1'000'000; }
+};
+
+}  // namespace
+
+TEST_CASE("a follower that fetches is still copying only while its log advances") {
+  Copying told;
+  for (std::int32_t value = 0; value < 3; ++value) {
+    told.wait_s(told.settles_s());
+    CHECK(told.holds("isr-recovers"));
+    told.append_to({kB3}, 0, kAll, value, 1);
+  }
+  told.wait_s(told.settles_s() + 1);
+  CHECK_FALSE(told.holds("isr-recovers"));
+}
+
+TEST_CASE("a follower that fetches the same records again is stuck") {
+  Copying told;
+  told.append_to({kB3}, 0, kAll, 0, 1);
+  told.wait_s(told.settles_s() + 1);
+  truncate(told.log(kB3), 0);
+  told.tell(kB3, Truncated{kT0, 1, 0, 0});
+  told.append_to({kB3}, 0, kAll, 0, 1);
+  CHECK_FALSE(told.holds("isr-recovers"));
+}
+
+TEST_CASE("the progress of the other replicas does not hide a stuck follower") {
+  Copying told;
+  told.wait_s(told.settles_s() + 1);
+  told.append_as_leader(10, 1);
+  told.wait_s(2);
+  told.append_to({kB2}, 0, kAll, 10, 1);
+  CHECK_FALSE(told.holds("isr-recovers"));
+}
+
+TEST_CASE("a follower may wait while its broker copies other partitions, or while others use up the throttle") {
+  Copying told;
+  told.wait_s(told.settles_s() + 1);
+  told.history.copies.advanced[kB3] = told.history.writes.moment.now;
+  CHECK(told.holds("isr-recovers"));
+  told.wait_s(told.settles_s() + 1);
+  CHECK_FALSE(told.holds("isr-recovers"));
+  const Instant now = told.history.writes.moment.now;
+  told.broker(kB1).memory.leader_quota.samples.push_back({now, now, 1'000});
+  CHECK(told.holds("isr-recovers"));
+}
+
 // --- writes-answered ---------------------------------------------------------------------------------
 
-TEST_CASE("a record that is acknowledged or given up too late breaks an invariant, the first one is told") {
+TEST_CASE("a record that is acknowledged or given up too late breaks an invariant") {
   Written told;
   told.at_s(7);
-  told.acknowledge(kAll, 10, 1);  // due after a second
-  CHECK(told.holds("writes-answered"));
+  CHECK(told.is_acknowledged_in_time(kAll, 10));  // due after a second
+  CHECK(told.history.writes.has_undisturbed);
   told.at_s(9);
-  told.tell(kAll, RecordsFailed{kT0, 12, 3, ErrorCode::request_timed_out, true});
-  CHECK_FALSE(told.holds("writes-answered"));
+  CHECK_FALSE(told.is_in_time(kAll, RecordsFailed{kT0, 12, 3, ErrorCode::request_timed_out, true}));
   CHECK(told.breach.what == "record 12 of p1 was given up after 7 s, although no fault had delayed it");
   told.at_s(60);
-  told.acknowledge(kAll, 20, 1);
-  CHECK_FALSE(told.holds("writes-answered"));
-  CHECK(told.history.writes.late->value == 12);
-  CHECK(told.history.writes.undisturbed == 5);
+  CHECK_FALSE(told.is_acknowledged_in_time(kAll, 20));
+  CHECK(told.breach.what == "record 20 of p1 was acknowledged after 58 s, although no fault had delayed it");
+  CHECK(told.breach.since == Instant{seconds(2).us});
 }
 
 TEST_CASE("a record that still has no answer is late as well") {
@@ -200,28 +280,25 @@ TEST_CASE("nobody expects an answer in time while a fault is at work or its cons
   const std::int64_t settles = told.history.writes.settles.us / 1'000'000;
   told.at_s(settles + 100);
   told.history.writes.moment.quiet_since.reset();
-  told.acknowledge(kAll, 0, 1);
+  CHECK(told.is_acknowledged_in_time(kAll, 0));
   told.fault_ended_at_s(5);
-  told.acknowledge(kAll, static_cast<std::int32_t>(settles * 10 + 49), 1);
-  CHECK(told.holds("writes-answered"));
-  CHECK(told.history.writes.undisturbed == 0);
-  told.acknowledge(kAll, static_cast<std::int32_t>(settles * 10 + 50), 1);
-  CHECK_FALSE(told.holds("writes-answered"));
+  CHECK(told.is_acknowledged_in_time(kAll, settles * 10 + 49));
+  CHECK_FALSE(told.history.writes.has_undisturbed);
+  CHECK_FALSE(told.is_acknowledged_in_time(kAll, settles * 10 + 50));
 }
 
 TEST_CASE("nor while fewer than min.insync.replicas are in sync, with acks=1, or by a clock of its own") {
   Written told;
   told.store(kB1, 0, {kB1});
   told.at_s(50);
-  told.acknowledge(kAll, 0, 1);
+  CHECK(told.is_acknowledged_in_time(kAll, 0));
   told.store(kB1, 0, {kB1, kB2});
-  told.acknowledge(kAll, 1, 1);
-  told.acknowledge(kLeader, 0, 1);
+  CHECK(told.is_acknowledged_in_time(kAll, 1));
+  CHECK(told.is_acknowledged_in_time(kLeader, 0));
   told.history.writes.other_clock.front() = true;
   told.at_s(100);
-  told.acknowledge(kAll, 510, 1);
-  CHECK(told.holds("writes-answered"));
-  CHECK(told.history.writes.undisturbed == 0);
+  CHECK(told.is_acknowledged_in_time(kAll, 510));
+  CHECK_FALSE(told.history.writes.has_undisturbed);
 }
 
 // --- outcome-known -----------------------------------------------------------------------------------
