@@ -149,7 +149,8 @@ Gap voter_disk_gap() {
           .harm =
               "The process ends. Without kraft.version=1, a voter with a new disk also votes as if it had its log. "
               "That can lose committed metadata, and is reported as a broken invariant.",
-          .evidence = "KafkaRaftClient.hasConsistentLeader, KIP-853",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence = "KafkaRaftClient.hasConsistentLeader, KIP-853; rehearsal gap-voter-disk (Kafka 4.4.0)",
           .scope = GapScope::node,
           .suspends = {"nothing-impossible"},
           .nearby_defect = "quorum-minority-elects"};
@@ -192,7 +193,10 @@ Gap no_controller_gap() {
           .kind = GapKind::by_design,
           .what = "ZooKeeper is down, or a majority of the voters is down. A voter with a new disk counts as down.",
           .harm = "No leader, ISR or assignment can change.",
-          .evidence = "KafkaController and QuorumController write every change before they act on it",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "KafkaController and QuorumController write every change before they act on it; rehearsal "
+              "gap-no-controller (Kafka 4.4.0)",
           .scope = GapScope::cluster,
           .suspends = {"one-controller", "partition-led", "isr-recovers", "no-change-pending", "reassignment-ends",
                        "notifications-drain", "preferred-leaders", "quorum-led", "metadata-arrives",
@@ -210,7 +214,10 @@ Gap removed_leader_gap() {
           .harm =
               "If the leader resigns before a majority has the record, a quorum that needs its vote never has a leader "
               "again.",
-          .evidence = "QuorumState.transitionToProspective refuses observers; needs kraft.version=1",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "QuorumState.transitionToProspective refuses observers; needs kraft.version=1; rehearsal "
+              "gap-removed-leader (Kafka 4.4.0, with four voters)",
           .scope = GapScope::cluster,
           .suspends = {"one-controller", "partition-led", "isr-recovers", "no-change-pending", "reassignment-ends",
                        "notifications-drain", "preferred-leaders", "quorum-led", "metadata-arrives",
@@ -226,7 +233,8 @@ Gap vacancy_missed_gap() {
               "A broker hears that /controller was created, and finds the znode deleted when it looks. The broker does "
               "not start an election.",
           .harm = "If all brokers do that, the cluster has no controller until a broker starts.",
-          .evidence = "KafkaController.processControllerChange",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence = "KafkaController.processControllerChange; rehearsal gap-vacancy-missed (Kafka 3.9.1)",
           .scope = GapScope::cluster,
           .suspends = {"one-controller", "partition-led", "isr-recovers", "no-change-pending", "reassignment-ends",
                        "notifications-drain", "preferred-leaders", "quorum-led", "metadata-arrives",

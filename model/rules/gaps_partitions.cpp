@@ -16,7 +16,10 @@ Gap given_up_leader_gap() {
       .harm =
           "The partition has no leader until another broker fails or another controller takes over. If the removed "
           "replica was the only member of the ISR, its records are lost.",
-      .evidence = "KafkaController.updateCurrentReassignment and stopRemovedReplicasOfReassignedPartition, KAFKA-14808",
+      .grade = EvidenceGrade::real_cluster,
+      .evidence =
+          "KafkaController.updateCurrentReassignment and stopRemovedReplicasOfReassignedPartition, KAFKA-14808; "
+          "rehearsal gap-given-up-leader (Kafka 3.9.1)",
       .scope = GapScope::partition,
       .suspends = loss_of_records_and({"partition-led", "isr-assigned"}),
       .reason = LossReason::reassignment,
@@ -50,7 +53,9 @@ Gap elected_off_disk_gap() {
       .harm =
           "The broker can lead from outside the ISR until it registers. Or a replica that has just been removed is "
           "elected, and nobody leads.",
-      .evidence = "handleAssignReplicasToDirs in ReplicationControlManager",
+      .grade = EvidenceGrade::real_cluster,
+      .evidence =
+          "handleAssignReplicasToDirs in ReplicationControlManager; seen with Kafka 4.0.2, not kept as a recording",
       .scope = GapScope::partition,
       .suspends = {"leader-in-isr", "inactive-brokers-lead-nothing", "partition-led", "isr-assigned", "clean-election"},
       .nearby_defect = "fenced-broker-stays-in-isr"};
@@ -65,7 +70,10 @@ Gap new_disk_gap() {
               "The only replica that may lead returns with a new disk. The controller does not elect it when the "
               "broker is unfenced, nor when the replica is assigned to the new disk.",
           .harm = "The partition has no leader until the next preferred election, or until a broker is unfenced.",
-          .evidence = "ReplicationControlManager.LeaderAcceptor tests the directory from before the change",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "ReplicationControlManager.LeaderAcceptor tests the directory from before the change; rehearsal "
+              "gap-new-disk (Kafka 3.9.1)",
           .scope = GapScope::partition,
           .suspends = {"partition-led"},
           .repair = [](Rules& rules) { rules.kraft.leads_only_from_known_disk = false; },
@@ -83,7 +91,8 @@ Gap cleared_eligible_gap() {
           .harm = "Only an unclean election gives the partition a leader again.",
           .grade = EvidenceGrade::real_cluster,
           .evidence =
-              "ReplicationControlManager.removeTopicElrs, KAFKA-16540; seen with Kafka 4.3.1, not kept as a recording",
+              "ReplicationControlManager.removeTopicElrs, KAFKA-16540; rehearsal gap-cleared-eligible (Kafka 4.4.0); "
+              "also seen with 4.3.1",
           .scope = GapScope::partition,
           .suspends = {"isr-never-empty"},
           .repair = switch_off<GapId::cleared_eligible>,
@@ -91,20 +100,23 @@ Gap cleared_eligible_gap() {
 }
 
 Gap stopping_leader_gap() {
-  return {.id = GapId::stopping_leader,
-          .name = "gap-stopping-leader",
-          .modes = Modes::kraft,
-          .is_present =
-              [](const Rules& rules) {
-                return has_eligible_replicas(rules) && !rules.kraft.last_known_leader_must_be_active;
-              },
-          .what = "The controller elects the last known leader although that broker is fenced or shutting down.",
-          .harm = "The ISR cannot grow, and the partition takes no writes, until the broker is active again.",
-          .evidence = "PartitionChangeBuilder.canElectLastKnownLeader, KAFKA-19522",
-          .scope = GapScope::partition,
-          .suspends = stuck_isr_and({"inactive-brokers-lead-nothing", "partition-led"}),
-          .repair = [](Rules& rules) { rules.kraft.last_known_leader_must_be_active = true; },
-          .nearby_defect = "fenced-broker-stays-in-isr"};
+  return {
+      .id = GapId::stopping_leader,
+      .name = "gap-stopping-leader",
+      .modes = Modes::kraft,
+      .is_present =
+          [](const Rules& rules) {
+            return has_eligible_replicas(rules) && !rules.kraft.last_known_leader_must_be_active;
+          },
+      .what = "The controller elects the last known leader although that broker is fenced or shutting down.",
+      .harm = "The ISR cannot grow, and the partition takes no writes, until the broker is active again.",
+      .grade = EvidenceGrade::real_cluster,
+      .evidence =
+          "PartitionChangeBuilder.canElectLastKnownLeader, KAFKA-19522; rehearsal gap-stopping-leader (Kafka 4.0.2)",
+      .scope = GapScope::partition,
+      .suspends = stuck_isr_and({"inactive-brokers-lead-nothing", "partition-led"}),
+      .repair = [](Rules& rules) { rules.kraft.last_known_leader_must_be_active = true; },
+      .nearby_defect = "fenced-broker-stays-in-isr"};
 }
 
 Gap pending_isr_change_gap() {

@@ -32,7 +32,9 @@ Gap last_known_leader_gap() {
               "The ISR is empty, and every eligible leader replica has restarted after an unclean shutdown. The "
               "controller elects the last known leader, whatever unclean.leader.election.enable says.",
           .harm = "The records that this broker's machine lost are lost for the partition.",
-          .evidence = "PartitionChangeBuilder.canElectLastKnownLeader, KIP-966",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "PartitionChangeBuilder.canElectLastKnownLeader, KIP-966; rehearsal gap-last-known-leader (Kafka 4.4.0)",
           .scope = GapScope::records,
           .suspends = loss_of_records_and({}),
           .reason = LossReason::power_loss,
@@ -49,7 +51,10 @@ Gap power_loss_gap() {
               "broker was away, or no other member of the ISR can lead. In the second case only KIP-966 remembers the "
               "unclean shutdown.",
           .harm = "The power loss or lost disk of one machine can lose acknowledged records.",
-          .evidence = "KafkaController and ReplicationControlManager elect by ISR membership alone",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "KafkaController and ReplicationControlManager elect by ISR membership alone; rehearsal gap-power-loss "
+              "(Kafka 3.9.1)",
           .scope = GapScope::records,
           .suspends = loss_of_records_and({}),
           .reason = LossReason::power_loss,
@@ -66,9 +71,10 @@ Gap eligible_but_dead_gap() {
               "A broker that has lost power stays eligible until it registers again. A late heartbeat of its dead "
               "process unfences the broker, and the controller elects it.",
           .harm = "The records that the broker had not flushed can be lost.",
+          .grade = EvidenceGrade::real_cluster,
           .evidence =
               "ReplicationControlManager.handleBrokerUnfenced; only ClusterControlManager.registerBroker asks how a "
-              "process ended",
+              "process ended; rehearsal gap-eligible-but-dead (Kafka 4.4.0)",
           .scope = GapScope::records,
           .suspends = loss_of_records_and({}),
           .reason = LossReason::power_loss,
@@ -77,21 +83,24 @@ Gap eligible_but_dead_gap() {
 }
 
 Gap reused_epoch_gap() {
-  return {.id = GapId::reused_epoch,
-          .name = "gap-reused-epoch",
-          .kind = GapKind::by_design,
-          .what =
-              "A leader's machine loses records, and the broker leads again in the same leader epoch because no "
-              "controller has replaced it.",
-          .harm =
-              "The leader writes new records at the lost offsets. Followers cannot tell these from the old records of "
-              "that epoch.",
-          .evidence = "Partition.makeLeader does not know that the log has lost records",
-          .scope = GapScope::records,
-          .suspends = loss_of_records_and({"log-matching", "high-watermark-covered", "isr-recovers"}),
-          .reason = LossReason::power_loss,
-          .election_rank = 5,
-          .nearby_defect = "election-keeps-leader-epoch"};
+  return {
+      .id = GapId::reused_epoch,
+      .name = "gap-reused-epoch",
+      .kind = GapKind::by_design,
+      .what =
+          "A leader's machine loses records, and the broker leads again in the same leader epoch because no "
+          "controller has replaced it.",
+      .harm =
+          "The leader writes new records at the lost offsets. Followers cannot tell these from the old records of "
+          "that epoch.",
+      .grade = EvidenceGrade::real_cluster,
+      .evidence =
+          "Partition.makeLeader does not know that the log has lost records; rehearsal gap-reused-epoch (Kafka 3.9.1)",
+      .scope = GapScope::records,
+      .suspends = loss_of_records_and({"log-matching", "high-watermark-covered", "isr-recovers"}),
+      .reason = LossReason::power_loss,
+      .election_rank = 5,
+      .nearby_defect = "election-keeps-leader-epoch"};
 }
 
 Gap lost_records_gap() {
@@ -121,7 +130,7 @@ Gap skipped_epoch_gap() {
           "The leader commits records that such a follower lacks. If that follower leads next, the records are lost.",
       .grade = EvidenceGrade::real_cluster,
       .evidence =
-          "Replica.resetReplicaState; recordings x02b (Kafka 3.9.1) and x04 (4.4.0), with x03 as the control; see "
+          "Replica.resetReplicaState; recordings x02b (Kafka 4.4.0) and x04 (3.9.1), with x03 as the control; see "
           "docs/kafka-bugs.md",
       .scope = GapScope::records,
       .suspends = loss_of_records_and({"high-watermark-covered"}),
@@ -140,7 +149,10 @@ Gap forgotten_isr_change_gap() {
           "when it reads metadata with a partition epoch that it already knows, when its process restarts, or when the "
           "controller refuses one copy of the request and accepts a later copy.",
       .harm = "The leader commits without the new member. If that member leads next, acknowledged records are lost.",
-      .evidence = "Partition.makeLeader accepts an equal partition epoch; Partition.handleAlterPartitionError",
+      .grade = EvidenceGrade::real_cluster,
+      .evidence =
+          "Partition.makeLeader accepts an equal partition epoch; Partition.handleAlterPartitionError; rehearsal "
+          "gap-forgotten-isr-change (Kafka 3.9.1 and 4.4.0, the refused copy only)",
       .scope = GapScope::records,
       .suspends = loss_of_records_and({"replication-quorum"}),
       .reason = LossReason::forgotten_isr_change,
@@ -158,9 +170,10 @@ Gap lost_isr_write_gap() {
           "A leader writes a larger ISR to ZooKeeper, and the answer is lost. Then its session expires, or the "
           "controller overwrites the state before the leader has read it back. The leader returns to the smaller ISR.",
       .harm = "The leader commits without the new member. If that member leads next, acknowledged records are lost.",
+      .grade = EvidenceGrade::real_cluster,
       .evidence =
           "ZooKeeperClient.waitUntilConnected, fixed by KIP-497; Kafka 1.0 and older repeat the write in the new "
-          "session, which the model does not do",
+          "session, which the model does not do; rehearsal gap-lost-isr-write (Kafka 2.6.3)",
       .scope = GapScope::records,
       .suspends = loss_of_records_and({"replication-quorum"}),
       .reason = LossReason::lost_isr_write,
@@ -177,7 +190,10 @@ Gap raised_min_isr_gap() {
               "The controller knows of a higher min.insync.replicas before the leader does. The controller keeps "
               "replicas eligible while the leader commits without them.",
           .harm = "If one of these replicas leads next, acknowledged records are lost.",
-          .evidence = "getTopicEffectiveMinIsr in ReplicationControlManager and Partition.isUnderMinIsr",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "getTopicEffectiveMinIsr in ReplicationControlManager and Partition.isUnderMinIsr; rehearsal "
+              "gap-raised-min-isr (Kafka 4.4.0)",
           .scope = GapScope::records,
           .suspends = loss_of_records_and({}),
           .reason = LossReason::raised_min_isr,
@@ -192,7 +208,10 @@ Gap admitted_after_loss_gap() {
               "A leader asks to admit a replica to the ISR, and the replica's machine then loses records. The change "
               "is stored although the broker has a new process.",
           .harm = "If the replica leads before it has fetched those records again, they are lost.",
-          .evidence = "KafkaController.tryProcessAlterPartition ignores broker epochs; KIP-903 fixes only KRaft mode",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "KafkaController.tryProcessAlterPartition ignores broker epochs; KIP-903 fixes only KRaft mode; "
+              "rehearsal gap-admitted-after-loss (Kafka 3.9.1)",
           .scope = GapScope::records,
           .suspends = loss_of_records_and({}),
           .reason = LossReason::power_loss,
@@ -217,20 +236,23 @@ Gap reassignment_gap() {
 }
 
 Gap given_up_replica_gap() {
-  return {.id = GapId::given_up_replica,
-          .name = "gap-given-up-replica",
-          .modes = Modes::zookeeper,
-          .what =
-              "A second reassignment deletes a replica that the first reassignment was adding. The controller stores "
-              "the new assignment before it corrects the ISR, and the leader can still admit the replica.",
-          .harm =
-              "The ISR names a replica that is not assigned or has no log. If a later reassignment adds that replica "
-              "again, it can lead without records.",
-          .evidence = "KafkaController.updateCurrentReassignment; compare KAFKA-9672",
-          .scope = GapScope::records,
-          .suspends = loss_of_records_and({"isr-assigned", "high-watermark-covered"}),
-          .reason = LossReason::reassignment,
-          .nearby_defect = "removed-replicas-stay-in-isr"};
+  return {
+      .id = GapId::given_up_replica,
+      .name = "gap-given-up-replica",
+      .modes = Modes::zookeeper,
+      .what =
+          "A second reassignment deletes a replica that the first reassignment was adding. The controller stores "
+          "the new assignment before it corrects the ISR, and the leader can still admit the replica.",
+      .harm =
+          "The ISR names a replica that is not assigned or has no log. If a later reassignment adds that replica "
+          "again, it can lead without records.",
+      .grade = EvidenceGrade::real_cluster,
+      .evidence =
+          "KafkaController.updateCurrentReassignment; compare KAFKA-9672; rehearsal gap-given-up-replica (Kafka 3.9.1)",
+      .scope = GapScope::records,
+      .suspends = loss_of_records_and({"isr-assigned", "high-watermark-covered"}),
+      .reason = LossReason::reassignment,
+      .nearby_defect = "removed-replicas-stay-in-isr"};
 }
 
 Gap revived_replica_gap() {
@@ -241,7 +263,9 @@ Gap revived_replica_gap() {
               "A broker forgets the leader epoch when it deletes a replica. It then obeys an older LeaderAndIsr "
               "request that a network cut has delayed, and leads with an empty log.",
           .harm = "The records that this leader acknowledges are lost, and a consumer that asks it loses its position.",
-          .evidence = "ReplicaManager.stopPartitions and becomeLeaderOrFollower",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "ReplicaManager.stopPartitions and becomeLeaderOrFollower; rehearsal gap-revived-replica (Kafka 3.9.1)",
           .scope = GapScope::records,
           .suspends = loss_of_records_and({"log-matching", "high-watermark-covered", "isr-recovers"}),
           .reason = LossReason::reassignment,
@@ -259,9 +283,10 @@ Gap eligible_replicas_gap() {
           "A broker stays an eligible leader replica after a reassignment to fewer replicas has removed it. Kafka's "
           "controller throws an exception when it considers such a broker; the model's controller skips the broker.",
       .harm = "If the partition returns to that broker, the broker can be elected with an empty log.",
+      .grade = EvidenceGrade::real_cluster,
       .evidence =
           "getTopicEffectiveMinIsr in ReplicationControlManager reads the topic's first partition; the effect of the "
-          "exception was not traced",
+          "exception was not traced; rehearsal gap-eligible-replicas (Kafka 4.4.0)",
       .scope = GapScope::records,
       .suspends = loss_of_records_and({}),
       .reason = LossReason::reassignment,
@@ -295,7 +320,10 @@ Gap reused_sequence_gap() {
           .harm =
               "The leader treats a new batch as a duplicate, and acknowledges it without writing it. Batches can also "
               "be written out of order.",
-          .evidence = "Sender.completeBatch and adjustSequencesDueToFailedBatch in TransactionManager",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "Sender.completeBatch and adjustSequencesDueToFailedBatch in TransactionManager; rehearsal "
+              "gap-reused-sequence (Kafka 2.4.1 as the producer)",
           .scope = GapScope::records,
           .suspends = {"acked-record-not-lost", "committed-order"},
           .reason = LossReason::reused_sequence,
