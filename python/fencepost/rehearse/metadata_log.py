@@ -129,7 +129,7 @@ class MetadataDecoder:
         state = self._partitions[partition] = dict(self._partitions[partition])
         state["partition_epoch"] += 1
         if 0 in tags:
-            state["isr"] = tags[0].compact_ids()
+            state["isr"] = [node for node in tags[0].compact_ids() if node >= 0]  # Kafka 4.0 can store [-1]
         if 1 in tags and (leader := tags[1].integer(4)) != _NO_LEADER_CHANGE:
             state.update(leader=leader, leader_epoch=state["leader_epoch"] + 1)
         if 2 in tags:
