@@ -197,10 +197,11 @@ void heard_from_voter(const Context& context, Raft raft, ReplicaKey replica) {
   arm_check_quorum(context, raft);
 }
 
-// The only voter has no timer: no other voter fetches, so it would resign again and again (KAFKA-16144).
+// The only voter has no timer: no other voter fetches, so it would resign again and again (KAFKA-16144). Kafka only
+// counts the voters, so a leader that is removing itself from a quorum of two has no timer either.
 void arm_check_quorum(const Context& context, Raft raft) {
   std::get<Leader>(raft.memory.state).fetched.clear();
-  if (!context.rules.quorum.check_quorum || is_only_voter(raft.memory)) return;
+  if (!context.rules.quorum.check_quorum || raft.memory.voters.size() == 1) return;
   context.arm({TimerKind::quorum_check}, context.config.quorum.controller_quorum_fetch_timeout * 3 / 2);
 }
 

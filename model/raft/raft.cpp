@@ -68,7 +68,7 @@ void on_fetch_timeout(const Context& context, Raft raft) {
 void on_check_quorum(const Context& context, Raft raft) {
   const auto* leader = std::get_if<Leader>(&raft.memory.state);
   if (leader == nullptr) return;
-  if (is_only_voter(raft.memory)) return arm_check_quorum(context, raft);
+  if (raft.memory.voters.size() == 1) return arm_check_quorum(context, raft);
   become_resigned(context, raft, successors_of(*leader, raft.id));
 }
 
