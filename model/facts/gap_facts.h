@@ -29,6 +29,7 @@ enum class GapId : std::uint8_t {
   reassignment,
   given_up_replica,
   revived_replica,
+  removed_but_eligible,
   eligible_replicas,
   second_batch,
   reused_sequence,

@@ -273,24 +273,41 @@ Gap revived_replica_gap() {
           .nearby_defect = "never-truncates"};
 }
 
-Gap eligible_replicas_gap() {
+Gap removed_but_eligible_gap() {
   return {
-      .id = GapId::eligible_replicas,
-      .name = "gap-eligible-replicas",
+      .id = GapId::removed_but_eligible,
+      .name = "gap-removed-but-eligible",
       .modes = Modes::kraft,
       .is_present = has_eligible_replicas,
       .what =
           "A broker stays an eligible leader replica after a reassignment to fewer replicas has removed it. Kafka's "
           "controller throws an exception when it considers such a broker; the model's controller skips the broker.",
-      .harm = "If the partition returns to that broker, the broker can be elected with an empty log.",
+      .harm = "An eligible leader replica has no log. No record is lost yet (see gap-eligible-replicas).",
       .grade = EvidenceGrade::real_cluster,
       .evidence =
           "getTopicEffectiveMinIsr in ReplicationControlManager reads the topic's first partition; the effect of the "
           "exception was not traced; rehearsal gap-eligible-replicas (Kafka 4.4.0)",
       .scope = GapScope::records,
-      .suspends = loss_of_records_and({}),
-      .reason = LossReason::reassignment,
+      .suspends = {"eligible-replicas-complete"},
       .nearby_defect = "elr-kept"};
+}
+
+Gap eligible_replicas_gap() {
+  return {.id = GapId::eligible_replicas,
+          .name = "gap-eligible-replicas",
+          .modes = Modes::kraft,
+          .is_present = has_eligible_replicas,
+          .what =
+              "A reassignment returns a partition to a broker that is still an eligible leader replica, although an "
+              "earlier "
+              "reassignment has removed that broker (gap-removed-but-eligible).",
+          .harm = "The broker can be elected with an empty log.",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence = "rehearsal gap-eligible-replicas (Kafka 4.4.0)",
+          .scope = GapScope::records,
+          .suspends = loss_of_records_and({}),
+          .reason = LossReason::reassignment,
+          .nearby_defect = "leaving-replicas-not-awaited"};
 }
 
 Gap second_batch_gap() {
@@ -334,11 +351,11 @@ Gap reused_sequence_gap() {
 }  // namespace
 
 std::vector<Gap> record_gaps() {
-  return {unclean_election_gap(), last_known_leader_gap(), power_loss_gap(),          eligible_but_dead_gap(),
-          reused_epoch_gap(),     lost_records_gap(),      skipped_epoch_gap(),       forgotten_isr_change_gap(),
-          lost_isr_write_gap(),   raised_min_isr_gap(),    admitted_after_loss_gap(), reassignment_gap(),
-          given_up_replica_gap(), revived_replica_gap(),   eligible_replicas_gap(),   second_batch_gap(),
-          reused_sequence_gap()};
+  return {unclean_election_gap(), last_known_leader_gap(), power_loss_gap(),           eligible_but_dead_gap(),
+          reused_epoch_gap(),     lost_records_gap(),      skipped_epoch_gap(),        forgotten_isr_change_gap(),
+          lost_isr_write_gap(),   raised_min_isr_gap(),    admitted_after_loss_gap(),  reassignment_gap(),
+          given_up_replica_gap(), revived_replica_gap(),   removed_but_eligible_gap(), eligible_replicas_gap(),
+          second_batch_gap(),     reused_sequence_gap()};
 }
 
 }  // namespace model

@@ -78,10 +78,11 @@ void add_disturbances(std::vector<TableRow>& rows) {
                   "ZooKeeper mode: upon a notification a broker reads the configuration of every topic, not only the "
                   "topic that the notification names; notifications are never deleted.",
                   "Brokers learn of a change at the same time as with Kafka."});
-  rows.push_back({"control-request-timeout",
-                  "ZooKeeper mode: the controller sends a request again after controller.socket.timeout.ms. Kafka waits "
-                  "for request.timeout.ms, and uses the other setting only while it connects.",
-                  "The model differs only if the two settings differ; both are 30 s by default."});
+  rows.push_back(
+      {"control-request-timeout",
+       "ZooKeeper mode: the controller sends a request again after controller.socket.timeout.ms. Kafka waits "
+       "for request.timeout.ms, and uses the other setting only while it connects.",
+       "The model differs only if the two settings differ; both are 30 s by default."});
 }
 
 void add_machines(std::vector<TableRow>& rows) {
