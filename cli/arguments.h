@@ -15,7 +15,7 @@ namespace cli {
 using sim::kBadScenario, sim::kGood, sim::kInternal, sim::kInterrupted, sim::kNondeterminism, sim::kNotMet,
     sim::kRefuted, sim::kUsage, sim::kVacuous;
 
-// Only `run` has jsonl, only `test` has junit and github, and only `audit` has markdown.
+// Only `run` has jsonl, only `test` and `rehearse` have junit, only `test` has github, and only `audit` has markdown.
 enum class Format : std::uint8_t { text, json, jsonl, junit, github, markdown };
 enum class Colour : std::uint8_t { automatic, always, never };
 

@@ -173,6 +173,13 @@ std::string library_folder() { return nearest_folder(kLibrary); }
 std::string lessons_folder() { return nearest_folder(kLessons); }
 std::string recordings_folder() { return nearest_folder(kRecordings); }
 
+std::string program_folder() { return program_file().parent_path().generic_string(); }
+
+std::string python_folder() {
+  const fs::path build = program_file().parent_path().parent_path(), python = build.parent_path() / "python";
+  return is_there(build / "meson-info") && is_there(python / "fencepost/rehearse") ? python.generic_string() : "";
+}
+
 std::string scenario_named(const std::string& word) { return file_named(word, kScenarios, kLibrary); }
 
 std::string recording_named(const std::string& word) {

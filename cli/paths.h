@@ -26,6 +26,11 @@ std::string library_folder();
 std::string lessons_folder();     // scenarios/lessons, found in the same places
 std::string recordings_folder();  // tests/recordings, found in the same places
 
+std::string program_folder();  // that holds the program's file
+// The folder that holds the Python package: python/ of the clone in which the program was built. Empty: the program was
+// not built in a clone. Code is never taken from the working directory, or from other folders above the program.
+std::string python_folder();
+
 // What a scenario's name on the command line means: a file or folder of that name, the same with .json, else the one of
 // the library, whose folder need not be named, or what stands under "scenarios/..." with the program. A name that is
 // nowhere stays as it is.

@@ -23,6 +23,7 @@ struct ConformArguments {
   std::vector<std::string> files;
   std::optional<std::uint64_t> seed;  // print this seed's run instead of the best one's
   std::string out;                    // write that run as a scenario; empty: no
+  std::string version;                // whose rules the replay takes; empty: the recorded one
   std::string seeds_text;
   int seeds = 200;
   int jobs = 0;  // 0: as many as there are cores
@@ -34,7 +35,7 @@ struct ConformArguments {
 void complain(const std::string& text) { print_error(text + "\n"); }
 
 // Empty, with everything that is wrong on standard error, unless all files are good.
-std::vector<sim::Recording> load_all(const std::vector<std::string>& files) {
+std::vector<sim::Recording> load_all(const std::vector<std::string>& files, const std::string& version) {
   std::vector<sim::Recording> recordings;
   bool is_good = true;
   for (const std::string& path : files) {
@@ -44,7 +45,7 @@ std::vector<sim::Recording> load_all(const std::vector<std::string>& files) {
       is_good = false;
       continue;
     }
-    scenarios::Result<sim::Recording> loaded = scenarios::load_recording(path, *text.value);
+    scenarios::Result<sim::Recording> loaded = scenarios::load_recording(path, *text.value, version);
     for (const scenarios::Problem& problem : loaded.errors) complain(scenarios::text_of(problem));
     for (const scenarios::Problem& problem : loaded.warnings) complain(scenarios::text_of(problem));
     if (loaded.ok()) {
@@ -77,9 +78,7 @@ bool plant(const std::vector<std::string>& defects, std::vector<sim::Recording>&
       return false;
     }
     for (sim::Recording& recording : recordings) {
-      if (!recording.not_supported.empty()) continue;
-      defect->plant(recording.setup.rules);
-      recording.setup.defects.push_back(name);
+      if (recording.not_supported.empty()) sim::plant(*defect, recording.setup);
     }
   }
   return true;
@@ -100,7 +99,7 @@ bool write_replay(const std::string& path, const sim::RecordingSetup& setup, con
     return false;
   }
   const std::string text = scenarios::file_text(
-      scenarios::scenario_of_replay(sim::plan_of_replay(setup, found.simulated)), setup.name,
+      scenarios::scenario_of_replay(sim::plan_of_replay(setup, found.simulated), setup.scenario), setup.name,
       "This run replays the faults of a real cluster. Its processes start as they did in the recording.");
   if (const auto read = scenarios::load_scenario(path, text); !read.ok()) {
     complain("fencepost conform: no scenario can hold this run: " + scenarios::sentences_of(read.errors));
@@ -116,7 +115,7 @@ int conform_command(const ConformArguments& arguments) {
     complain(arguments.files.empty() ? "fencepost conform: which recordings?" : "fencepost conform: at least one seed");
     return kUsage;
   }
-  std::vector<sim::Recording> recordings = load_all(files_below(arguments.files));
+  std::vector<sim::Recording> recordings = load_all(files_below(arguments.files), arguments.version);
   if (recordings.empty()) return kBadScenario;
   if (!arguments.out.empty() && (recordings.size() > 1 || arguments.out == "-")) {
     complain("fencepost conform: --out writes the run of one recording to a file");
@@ -151,6 +150,9 @@ Replays the faults of a recorded real cluster in the model with many seeds, and 
 with what the cluster did. docs/validation.md explains when a recording counts as reproduced. With
 --out, the command writes the displayed run as a scenario for why, step and report.
 
+The command also says whether the outcome agrees, whatever its timing: lost, duplicated and
+reordered records, the sequence of leaders and ISRs, and long silences. That sets no exit code.
+
 Example:
   fencepost conform tests/recordings/z02-controller-pause.json)";
 
@@ -161,6 +163,7 @@ void add_conform_options(Options& options, ConformArguments& conform) {
   options.add({"--seeds", &conform.seeds_text, "N", "try N seeds (default 200)"});
   add_jobs(options, kSearchJobsAbout);
   options.add({"--out,-o", &conform.out, "FILE", "write the displayed run as a scenario", FileKind::any});
+  add_version(options, "--kafka-version", conform.version, "replay with the rules of this Kafka version");
   add_defect(options, conform.defects);
   add_format(options);
   add_colour(options);
@@ -170,6 +173,7 @@ Wrong read_conform(const Texts& texts, ConformArguments& conform) {
   if (auto wrong = read_seed(texts, conform.seed)) return wrong;
   if (auto wrong = read_count("--seeds", conform.seeds_text, 1, 1'000'000, conform.seeds)) return wrong;
   if (auto wrong = read_count("--jobs", texts.jobs, 0, kJobsMax, conform.jobs)) return wrong;
+  if (auto wrong = read_version("--kafka-version", conform.version)) return wrong;
   if (auto wrong = read_format(texts, formats(), conform.format)) return wrong;
   return read_colour(texts, conform.colour);
 }

@@ -6,6 +6,7 @@
 #include "model/text.h"
 #include "reports/conform/conform.h"
 #include "reports/conform/conform_readers.h"
+#include "reports/conform/outcome_words.h"
 #include "reports/text/json_writer.h"
 #include "sim/replay/committed_story.h"
 
@@ -314,6 +315,14 @@ void write_facts(JsonWriter& json, std::string_view key, const std::vector<sim::
 
 // --- clients and logs ----------------------------------------------------------------------------
 
+void write_counts(JsonWriter& json, std::string_view key, const std::vector<sim::ReplicaCount>& rows,
+                  const model::ClusterConfig& config) {
+  json.key(key);
+  json.begin_object();
+  for (const sim::ReplicaCount& row : rows) json.member(config.name_of(row.replica), row.count);
+  json.end_object();
+}
+
 void write_partition(JsonWriter& json, const sim::ClientPartition& partition, const model::ClusterConfig& config) {
   json.key(std::to_string(partition.number));
   json.begin_object();
@@ -321,10 +330,9 @@ void write_partition(JsonWriter& json, const sim::ClientPartition& partition, co
   write_seconds(json, "first_ack", partition.first_ack);
   write_seconds(json, "last_ack", partition.last_ack);
   write_silent(json, partition.silent);
-  json.key("acked_but_missing");
-  json.begin_object();
-  for (const sim::MissingRecords& row : partition.missing) json.member(config.name_of(row.replica), row.count);
-  json.end_object();
+  write_counts(json, "acked_but_missing", partition.missing, config);
+  write_counts(json, "duplicated", partition.duplicated, config);
+  write_counts(json, "reordered", partition.reordered, config);
   json.end_object();
 }
 
@@ -407,6 +415,10 @@ void write_recording(JsonWriter& json, const ConformedRecording& row) {
   json.member("times_ok", is_judged && found.judgement.times_ok);
   json.member("ends_ok", is_judged && found.judgement.ends_ok);
   write_text_or_null(json, "first_difference", found.first_difference);
+  json.member("outcome_agrees", found.outcome.agrees());
+  json.member("outcome_rare", found.outcome.is_rare());
+  json.member("outcome_share", found.outcome.share);
+  write_text_or_null(json, "outcome_difference", first_outcome_difference(found.outcome, config));
   write_facts(json, "metadata_facts", found.simulated.metadata_facts, found.simulated.raft_epochs, config);
   write_facts(json, "node_facts", found.simulated.node_facts, {}, config);
   write_clients(json, found.simulated.observed, config);

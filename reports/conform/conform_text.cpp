@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "reports/conform/conform.h"
+#include "reports/conform/outcome_words.h"
 #include "reports/text/colour.h"
+#include "reports/text/escape.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -43,8 +45,11 @@ std::string_view status_word(sim::ConformStatus status) {
   return status == sim::ConformStatus::not_supported ? "not supported" : sim::name_of(status);
 }
 
-// "71.5 %": shares are per mille.
-std::string percent(std::int64_t per_mille) { return fmt::format("{}.{} %", per_mille / 10, per_mille % 10); }
+std::string outcome_text(const sim::OutcomeAgreement& outcome, const model::ClusterConfig& config) {
+  if (const auto first = first_outcome_difference(outcome, config)) return "differs with every seed: " + *first;
+  return fmt::format("{} {} of the seeds have it", outcome.is_rare() ? "agrees, but rare;" : "agrees;",
+                     share_text(outcome.share));
+}
 
 std::string criteria_text(const sim::Judgement& judgement) {
   const auto word = [](bool is_ok) { return is_ok ? "as recorded" : "otherwise"; };
@@ -58,12 +63,16 @@ std::string text_of_row(const ConformedRecording& row, std::size_t width, bool c
   std::string text =
       fmt::format("{:<{}}  {}", row.recording->setup.name, width, paint(status, ink_of(found.status), colour));
   if (found.status == sim::ConformStatus::not_supported) return text + "  " + found.reason + "\n";
-  text += fmt::format("  {:>7} of {}, shown: seed {}\n", percent(found.share),
+  text += fmt::format("  {:>7} of {}, shown: seed {}\n", share_text(found.share),
                       counted(static_cast<std::int64_t>(found.seeds_tried), "seed"), found.judgement.seed);
   if (found.race) text += "    race: " + *found.race + "\n";
   if (found.first_difference) {
     text += "    " + criteria_text(found.judgement) + "\n";
     text += "    first difference: " + *found.first_difference + "\n";
+  }
+  text += "    outcome: " + outcome_text(found.outcome, row.recording->setup.config) + "\n";
+  for (const std::string& deviation : row.recording->deviations) {
+    text += "    not played as written: " + one_line(deviation) + "\n";
   }
   if (sim::nothing_comes_up(row.recording->setup)) {
     text += "    note: in this recording no process starts before the end, so there is nothing to replay\n";
@@ -83,6 +92,11 @@ std::string text_of_conformance(const std::vector<ConformedRecording>& rows, boo
   std::string text;
   for (const ConformedRecording& row : rows) text += text_of_row(row, width, colour);
   const std::int64_t judged = totals.reproduced + totals.refuted;
+  if (judged > 1) {
+    const auto agrees = [](const ConformedRecording& row) { return row.conformance->outcome.agrees(); };
+    text +=
+        fmt::format("{} of {} recordings agree in outcome\n", std::count_if(rows.begin(), rows.end(), agrees), judged);
+  }
   text +=
       fmt::format("{} of {} reproduced, {} refuted\n", totals.reproduced, counted(judged, "recording"), totals.refuted);
   if (totals.not_supported > 0) text += fmt::format("{} not supported\n", totals.not_supported);

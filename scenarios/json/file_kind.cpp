@@ -21,7 +21,8 @@ std::string command_for(FileKind kind) {
 
 FileKind kind_of(const Value& root) {
   if (root.find("cluster") != nullptr) return FileKind::scenario;
-  if (root.find("environment") != nullptr && root.find("topics") != nullptr) return FileKind::recording;
+  const bool has_set_up = root.find("topics") != nullptr || root.find("scenario") != nullptr;
+  if (root.find("environment") != nullptr && has_set_up) return FileKind::recording;
   const Value* lesson = root.find("lesson");
   return lesson != nullptr && lesson->is_string() ? FileKind::sheet : FileKind::other;
 }

@@ -93,6 +93,7 @@ void read_machine_pins(const Value& pins, sim::Plan& plan, Problems& problems) {
   model::StartupTimes& times = plan.config.startup;
   for (const StartupPin& pin : kStartupPins) read_pin(pins, pin.key, times.*pin.member, problems);
   times.quorum_serve_min = std::min(times.quorum_serve_min, times.quorum_serve_max);
+  times.ready_min = std::min(times.ready_min, times.ready_max);
   times.first_office_max = std::max(times.first_office_min, times.first_office_max);
   const Value* network = pins.find("network");
   if (network == nullptr) return;
@@ -116,10 +117,10 @@ void read_fault_pins(const Value& pins, sim::Fault& fault, Problems& problems) {
 
 std::vector<sim::Start> read_boot_pins(const Value& pins, const Names& names, sim::Plan& plan, Problems& problems) {
   std::vector<sim::Start> starts;
-  if (!is_object_of(
-          pins,
-          {"starts", "begins", "boot_draw", "network", "quorum_serve_max", "first_office_min", "first_office_max"},
-          "\"pins\"", problems))
+  if (!is_object_of(pins,
+                    {"starts", "begins", "boot_draw", "network", "quorum_serve_max", "ready_max", "first_office_min",
+                     "first_office_max"},
+                    "\"pins\"", problems))
     return starts;
   read_pin(pins, "begins", plan.begins, problems, {{-kPinned.max.us}, {-1}});
   if (const Value* draw = pins.find("boot_draw")) {

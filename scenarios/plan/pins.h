@@ -17,6 +17,7 @@ struct StartupPin {
 };
 inline constexpr std::array kStartupPins{
     StartupPin{"quorum_serve_max", &model::StartupTimes::quorum_serve_max},
+    StartupPin{"ready_max", &model::StartupTimes::ready_max},
     StartupPin{"first_office_min", &model::StartupTimes::first_office_min},
     StartupPin{"first_office_max", &model::StartupTimes::first_office_max},
 };

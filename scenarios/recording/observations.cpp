@@ -16,9 +16,11 @@ using sim::StoryFact;
 
 // What ZooKeeper and the nodes told beside what is judged; of these a row may hold anything.
 constexpr auto kOtherMetadataFacts = std::to_array<std::string_view>({
+    "assignment_changed",
     "controller_elected",
     "controller_vacated",
     "topic_created",
+    "voters_changed",
     "zk_create",
     "zk_delete",
     "zk_session_closed",
@@ -65,6 +67,7 @@ constexpr auto kPartitionStateKeys = std::to_array<std::string_view>({
     "partition_epoch",
     "raft_epoch",
     "raw",
+    "replicas",
 });
 constexpr auto kBrokerFactKeys = std::to_array<std::string_view>({
     "broker",
@@ -105,8 +108,10 @@ constexpr auto kClientKeys = std::to_array<std::string_view>({"errors", "partiti
 constexpr auto kClientPartitionKeys = std::to_array<std::string_view>({
     "acked",
     "acked_but_missing",
+    "duplicated",
     "first_ack",
     "last_ack",
+    "reordered",
     "silent",
 });
 constexpr auto kErrorKeys = std::to_array<std::string_view>({"count", "first", "last"});
@@ -209,8 +214,8 @@ void read_node_facts(const Value& rows, sim::Observed& observed, RecordingReader
     if (fact->text == "start_failed") {
       check_keys(row, kStartFailedKeys, "a start_failed", reader.problems());
       const Value* node = reader.need(row, "node", Value::Kind::string);
-      const auto broker = node != nullptr ? reader.broker_named(*node) : std::nullopt;
-      if (broker) observed.failed_starts.push_back(*broker);
+      const auto server = node != nullptr ? reader.server_named(*node) : std::nullopt;
+      if (server) observed.failed_starts.push_back(*server);
     } else if (fact->text == "isr_shrink_proposed") {
       check_keys(row, kShrinkKeys, "an isr_shrink_proposed", reader.problems());
       const Value* name = reader.need(row, "partition", Value::Kind::string);
@@ -234,6 +239,18 @@ void read_windows(const Value& rows, std::vector<sim::SilentWindow>& windows, Re
     const auto to = reader.millis(row.items[1]);
     if (from && to) windows.push_back({*from, *to});
   }
+}
+
+// Empty if `rows` is null.
+std::vector<sim::ReplicaCount> read_replica_counts(const Value* rows, RecordingReader& reader) {
+  std::vector<sim::ReplicaCount> counts;
+  if (rows == nullptr) return counts;
+  for (const Member& row : rows->members) {
+    const auto replica = reader.broker_named(row);
+    const auto count = reader.need_integer(*rows, row.key);
+    if (replica && count) counts.push_back({*replica, *count});
+  }
+  return counts;
 }
 
 void read_client_partition(const Member& named, const model::ProducerConfig& producer, sim::ClientResult& client,
@@ -260,11 +277,9 @@ void read_client_partition(const Member& named, const model::ProducerConfig& pro
   partition.first_ack = *first;
   partition.last_ack = *last;
   read_windows(*silent, partition.silent, reader);
-  for (const Member& row : missing->members) {
-    const auto replica = reader.broker_named(row);
-    const auto count = reader.need_integer(*missing, row.key);
-    if (replica && count) partition.missing.push_back({*replica, *count});
-  }
+  partition.missing = read_replica_counts(missing, reader);
+  partition.duplicated = read_replica_counts(reader.maybe(named.value, "duplicated", Value::Kind::object), reader);
+  partition.reordered = read_replica_counts(reader.maybe(named.value, "reordered", Value::Kind::object), reader);
   client.partitions.push_back(std::move(partition));
 }
 

@@ -31,7 +31,7 @@ constexpr auto kConfigKeys = std::to_array<std::string_view>({"set", "t", "topic
 constexpr auto kTopicFaultKeys = std::to_array<std::string_view>({"t", "topic", "what"});
 constexpr auto kBareFaultKeys = std::to_array<std::string_view>({"t", "what"});
 
-// "zk", "b1", "c1"; "app" is the host of all clients.
+// "zk", "b1", "c1" or a client; "app" is the host of all clients.
 void add_nodes(const Value& name, std::vector<sim::Target>& targets, RecordingReader& reader) {
   const model::ClusterConfig& config = reader.config();
   const auto add = [&](model::NodeId node) {
@@ -41,6 +41,11 @@ void add_nodes(const Value& name, std::vector<sim::Target>& targets, RecordingRe
     targets.push_back(std::move(target));
   };
   if (name.is_string() && name.text == "zk" && !config.is_kraft()) return add(model::kZooKeeper);
+  for (std::size_t i = 1; name.is_string() && i < config.node_count(); ++i) {
+    const auto client = model::node_id(i);
+    const bool is_client = config.is_producer(client) || config.is_consumer(client);
+    if (is_client && !name.text.empty() && config.name_of(client) == name.text) return add(client);
+  }
   if (name.is_string() && name.text == "app") {
     for (std::size_t i = 1; i < config.node_count(); ++i) {
       const auto client = model::node_id(i);
@@ -190,6 +195,20 @@ void read_cut(const Value& row, sim::Fault& fault, RecordingReader& reader) {
   fault.text += names_of(fault.from) + (fault.one_way ? " to" : " from") + names_of(fault.to);
 }
 
+// Without sides, it heals every cut.
+void read_heal(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+  if (row.find("from") != nullptr || row.find("to") != nullptr) read_cut(row, fault, reader);
+}
+
+void read_voter(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+  read_who(row, fault, reader);
+  const model::ClusterConfig& config = reader.config();
+  for (const sim::Target& target : fault.who) {
+    if (config.is_controller(target.node) || config.voters.contains(target.node)) continue;
+    reader.problems().error("unknown-node", *row.find("who"), target.text + " is not a controller of this recording");
+  }
+}
+
 void read_topic(const Value& row, sim::Fault& fault, RecordingReader& reader) {
   if (const Value* topic = reader.need(row, "topic", Value::Kind::string)) {
     if (const auto id = reader.topic_named(*topic)) fault.topic = *id;
@@ -207,19 +226,22 @@ struct FaultWord {
 };
 constexpr auto kFaults = std::to_array<FaultWord>({
     {"crash", sim::FaultKind::crash, kNodeFaultKeys, read_who},
+    {"power_loss", sim::FaultKind::power_loss, kNodeFaultKeys, read_who},
     {"stop", sim::FaultKind::stop, kNodeFaultKeys, read_who},
     {"start", sim::FaultKind::start, kNodeFaultKeys, read_who},
     {"pause", sim::FaultKind::pause, kNodeFaultKeys, read_who},
     {"resume", sim::FaultKind::resume, kNodeFaultKeys, read_who},
     {"wipe", sim::FaultKind::wipe, kNodeFaultKeys, read_who},
     {"cut", sim::FaultKind::cut, kCutKeys, read_cut},
-    {"heal", sim::FaultKind::heal, kBareFaultKeys, read_nothing},
+    {"heal", sim::FaultKind::heal, kCutKeys, read_heal},
     {"delay", sim::FaultKind::delay, kDelayKeys, read_delay},
     {"elect", sim::FaultKind::elect, kElectKeys, read_elect},
     {"move_controller", sim::FaultKind::move_controller, kBareFaultKeys, read_nothing},
     {"create_topic", sim::FaultKind::create_topic, kTopicFaultKeys, read_topic},
     {"config", sim::FaultKind::alter_config, kConfigKeys, read_config},
     {"reassign", sim::FaultKind::reassign, kReassignKeys, read_reassign},
+    {"add_voter", sim::FaultKind::add_voter, kNodeFaultKeys, read_voter},
+    {"remove_voter", sim::FaultKind::remove_voter, kNodeFaultKeys, read_voter},
     {"throttle", sim::FaultKind::throttle, kThrottleKeys, read_throttle},
 });
 constexpr std::string_view kLoad = "load";

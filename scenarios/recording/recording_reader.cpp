@@ -115,16 +115,29 @@ std::optional<std::int32_t> RecordingReader::need_integer(const Value& object, s
 
 std::optional<model::NodeId> RecordingReader::broker_of(std::string_view name) const {
   if (name.empty() || name.front() != 'b') return std::nullopt;
-  const std::optional<std::int32_t> id = id_in(name.substr(1));
-  if (!id || *id < 1 || static_cast<std::size_t>(*id) > config_.brokers.size()) return std::nullopt;
-  return model::node_id(*id);
+  for (std::size_t i = 1; i <= config_.brokers.size(); ++i) {
+    if (config_.name_of(model::node_id(i)) == name) return model::node_id(i);
+  }
+  return std::nullopt;
 }
 
 std::optional<model::NodeId> RecordingReader::controller_of(std::string_view name) const {
   if (name.empty() || name.front() != 'c') return std::nullopt;
-  const std::optional<std::int32_t> number = id_in(name.substr(1));
-  if (!number || *number < 1 || *number > config_.controllers) return std::nullopt;
-  return config_.controller(*number);
+  for (std::int32_t i = 1; i <= config_.controllers; ++i) {
+    if (config_.name_of(config_.controller(i)) == name) return config_.controller(i);
+  }
+  return std::nullopt;
+}
+
+std::optional<model::NodeId> RecordingReader::server_with_id(std::int64_t id) const {
+  if (!ids_.empty()) {
+    const auto row = ids_.find(id);
+    return row == ids_.end() ? std::nullopt : std::optional(row->second);
+  }
+  if (id >= kFirstController && id < kFirstController + std::int64_t{config_.controllers}) {
+    return config_.controller(static_cast<std::int32_t>(id - kFirstController) + 1);
+  }
+  return id >= 1 && id <= std::ssize(config_.brokers) ? std::optional(model::node_id(id)) : std::nullopt;
 }
 
 std::optional<model::TopicId> RecordingReader::topic_of(std::string_view name) const {
@@ -162,17 +175,15 @@ std::optional<model::NodeId> RecordingReader::server_named(const Value& name) {
 }
 
 std::optional<model::NodeId> RecordingReader::controller_numbered(const Value& id) {
-  const bool is_controller = id.is_integer() && id.integer >= kFirstController &&
-                             id.integer < kFirstController + std::int64_t{config_.controllers};
-  if (is_controller) return config_.controller(static_cast<std::int32_t>(id.integer - kFirstController) + 1);
+  const auto server = id.is_integer() ? server_with_id(id.integer) : std::nullopt;
+  if (server && (config_.is_controller(*server) || config_.voters.contains(*server))) return server;
   problems_.error("unknown-node", id, describe(id) + " is not the id of a controller of this recording");
   return std::nullopt;
 }
 
 std::optional<model::NodeId> RecordingReader::broker_numbered(const Value& id) {
-  const bool is_broker =
-      id.is_integer() && id.integer >= 1 && id.integer <= static_cast<std::int64_t>(config_.brokers.size());
-  if (is_broker) return model::node_id(id.integer);
+  const auto server = id.is_integer() ? server_with_id(id.integer) : std::nullopt;
+  if (server && config_.is_broker(*server)) return server;
   problems_.error("unknown-node", id, describe(id) + " is not the id of a broker of this recording");
   return std::nullopt;
 }

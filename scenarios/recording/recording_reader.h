@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string_view>
 
@@ -25,6 +26,11 @@ class RecordingReader {
   };
   void set_unknown(Unknown unknown) { unknown_ = unknown; }
 
+  // Without any such call, the ids are those of the older recorder: 1 for b1, and 101 for c1. Returns false if another
+  // server has the id.
+  bool add_id(std::int64_t id, model::NodeId server) { return ids_.emplace(id, server).second; }
+  std::optional<model::NodeId> server_with_id(std::int64_t id) const;
+
   const model::ClusterConfig& config() const { return config_; }
   Problems& problems() { return problems_; }
 
@@ -43,7 +49,7 @@ class RecordingReader {
   std::optional<model::NodeId> broker_named(const Value& name);    // "b1"
   std::optional<model::NodeId> broker_named(const Member& named);  // the key is "b1"
   std::optional<model::NodeId> server_named(const Value& name);    // "b1" or "c1"
-  // 101 is c1; null in ZooKeeper mode, after a report.
+  // A controller, or a broker that is one too; null in ZooKeeper mode, after a report.
   std::optional<model::NodeId> controller_numbered(const Value& id);
   std::optional<model::NodeId> broker_numbered(const Value& id);  // 1
   std::optional<model::NodeId> leader_numbered(const Value& id);  // 1; -1 is none
@@ -66,6 +72,7 @@ class RecordingReader {
   const model::ClusterConfig& config_;
   Problems& problems_;
   Unknown unknown_;
+  std::map<std::int64_t, model::NodeId> ids_;
   std::size_t not_an_object_ = SIZE_MAX;  // offset of the value last reported as such
 };
 

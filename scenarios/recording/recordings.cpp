@@ -16,6 +16,7 @@
 #include "scenarios/plan/plan_builder.h"
 #include "scenarios/recording/recorded_faults.h"
 #include "scenarios/recording/recording_reader.h"
+#include "scenarios/recording/rehearsed.h"
 
 namespace scenarios {
 namespace {
@@ -24,6 +25,26 @@ constexpr auto kKeys = std::to_array<std::string_view>({
     "name",          "recorded_from",  "version",    "mode",      "brokers",   "controllers", "zookeeper_tick_ms",
     "broker_config", "per_broker",     "topics",     "producers", "consumers", "faults",      "end",
     "environment",   "metadata_facts", "node_facts", "clients",   "readers",   "final_logs",  "$schema",
+    "note",          "deviations",
+});
+// In a rehearsal's recording, "scenario" replaces the keys that describe the cluster and its clients.
+constexpr auto kRehearsalKeys = std::to_array<std::string_view>({
+    "name",
+    "recorded_from",
+    "version",
+    "mode",
+    "scenario",
+    "node_ids",
+    "faults",
+    "end",
+    "deviations",
+    "environment",
+    "metadata_facts",
+    "node_facts",
+    "clients",
+    "readers",
+    "final_logs",
+    "$schema",
     "note",
 });
 constexpr auto kRecordedTopicKeys = std::to_array<std::string_view>({"assignment", "config", "name"});
@@ -202,8 +223,18 @@ void read_environment(const Value& environment, sim::RecordingSetup& setup, Reco
   }
 }
 
+// A rolling upgrade starts servers with another "version", and then raises the feature levels.
+bool has_upgrade(const Value& recording) {
+  const Value* faults = recording.find("faults");
+  return faults != nullptr && std::any_of(faults->items.begin(), faults->items.end(), [](const Value& row) {
+           const Value* what = row.find("what");
+           return what != nullptr &&
+                  (what->text == "features" || (what->text == "start" && row.find("version") != nullptr));
+         });
+}
+
 // Why the model cannot replay it, as far as the set-up says.
-std::string refusal_of(const Value& recording, RecordingReader& reader) {
+std::string refusal_of(const Value& recording, const std::string& asked_version, RecordingReader& reader) {
   const Value* mode = reader.need(recording, "mode", Value::Kind::string);
   if (mode == nullptr) return {};
   if (mode->text != "zookeeper" && mode->text != "kraft") {
@@ -213,10 +244,10 @@ std::string refusal_of(const Value& recording, RecordingReader& reader) {
     return {};
   }
   const Value* version = reader.need(recording, "version", Value::Kind::string);
-  if (version != nullptr && model::find_profile(version->text) == nullptr) {
+  if (version != nullptr && asked_version.empty() && model::find_profile(version->text) == nullptr) {
     return "there is no profile of Kafka " + version->text;
   }
-  return {};
+  return has_upgrade(recording) ? "mixed versions are not modelled, and this recording upgrades its servers" : "";
 }
 
 // The end of a recording; one that is wrong is replaced by the largest, so that no error follows from it.
@@ -227,12 +258,13 @@ sim::Millis read_end(const Value& json, RecordingReader& reader) {
   return end && *end > 0 ? *end : kEndMax;
 }
 
-void read_set_up(const Value& json, sim::RecordingSetup& setup, RecordingReader::Unknown& unknown, Problems& problems) {
+void read_set_up(const Value& json, const std::string& asked_version, sim::RecordingSetup& setup,
+                 RecordingReader::Unknown& unknown, Problems& problems) {
   sim::Plan plan;
   RecordingReader reader(plan.config, problems);
-  setup.end = read_end(json, reader);
   plan.until = sim::time_of(setup.end);
-  const ClusterParts parts = parts_of(json, unknown, reader);
+  ClusterParts parts = parts_of(json, unknown, reader);
+  if (!asked_version.empty()) parts.asked_version = asked_version;
   build_cluster(parts, plan, problems);
   setup.version = plan.version;
   setup.config = std::move(plan.config);
@@ -249,11 +281,28 @@ void read_set_up(const Value& json, sim::RecordingSetup& setup, RecordingReader:
   }
 }
 
-void read_supported(const Value& json, sim::Recording& recording, Problems& problems) {
-  RecordingReader::Unknown unknown;
-  read_set_up(json, recording.setup, unknown, problems);
+void read_deviations(const Value& json, sim::Recording& recording, RecordingReader& reader) {
+  const Value* rows = reader.maybe(json, "deviations", Value::Kind::array);
+  if (rows == nullptr) return;
+  for (const Value& row : rows->items) {
+    if (auto sentence = read_text(row, "a deviation", reader.problems())) recording.deviations.push_back(*sentence);
+  }
+}
+
+void read_supported(const Value& json, const std::string& asked_version, sim::Recording& recording,
+                    Problems& problems) {
   RecordingReader reader(recording.setup.config, problems);
-  reader.set_unknown(unknown);
+  recording.setup.end = read_end(json, reader);
+  if (json.find("scenario") != nullptr) {
+    const std::string& version = asked_version.empty() ? recording.kafka_version : asked_version;
+    if (!read_rehearsed_set_up(json, version, recording.setup, reader)) return;
+    read_node_ids(json, reader);
+  } else {
+    RecordingReader::Unknown unknown;
+    read_set_up(json, asked_version, recording.setup, unknown, problems);
+    reader.set_unknown(unknown);
+  }
+  read_deviations(json, recording, reader);
   if (const Value* faults = reader.need(json, "faults", Value::Kind::array)) {
     read_recorded_faults(*faults, recording, reader);
   }
@@ -263,11 +312,14 @@ void read_supported(const Value& json, sim::Recording& recording, Problems& prob
   recording.has_observations =
       std::any_of(kObserved.begin(), kObserved.end(), [&](std::string_view key) { return json.find(key) != nullptr; });
   if (recording.has_observations) recording.observed = read_observed(json, reader);
+  if (recording.has_observations && recording.setup.is_rehearsal && !problems.has_errors()) {
+    recording.facts = read_shown_facts(json, reader);
+  }
 }
 
 }  // namespace
 
-Result<sim::Recording> load_recording(std::string_view name, std::string_view text) {
+Result<sim::Recording> load_recording(std::string_view name, std::string_view text, const std::string& version) {
   const Source source(name, text);
   Problems problems(source);
   sim::Recording recording;
@@ -277,9 +329,11 @@ Result<sim::Recording> load_recording(std::string_view name, std::string_view te
   const Value* title = reader.need(*json, "name", Value::Kind::string);
   if (title != nullptr) recording.setup.name = title->text;
   if (json->is_object()) {
-    recording.not_supported = refusal_of(*json, reader);
-    check_keys(*json, kKeys, "a recording", problems);
-    if (recording.not_supported.empty()) read_supported(*json, recording, problems);
+    if (const Value* recorded = json->find("version")) recording.kafka_version = recorded->text;
+    recording.not_supported = refusal_of(*json, version, reader);
+    using Keys = std::span<const std::string_view>;
+    check_keys(*json, json->find("scenario") != nullptr ? Keys(kRehearsalKeys) : Keys(kKeys), "a recording", problems);
+    if (recording.not_supported.empty()) read_supported(*json, version, recording, problems);
   }
   return problems.finish(std::move(recording));
 }

@@ -2,6 +2,7 @@
 // formed; its `not_supported` says why it cannot be replayed.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "scenarios/json/result.h"
@@ -11,6 +12,7 @@ namespace scenarios {
 
 // `name` is what messages call the file. A file without any of the four observed parts (metadata_facts,
 // node_facts, clients, final_logs) can be replayed, not judged; one with only some of them is an error.
-Result<sim::Recording> load_recording(std::string_view name, std::string_view text);
+// `version` names the Kafka whose rules and defaults the replay takes; empty: the one that was recorded.
+Result<sim::Recording> load_recording(std::string_view name, std::string_view text, const std::string& version = {});
 
 }  // namespace scenarios

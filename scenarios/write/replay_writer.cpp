@@ -83,10 +83,13 @@ void write_boot(const sim::Plan& plan, Value& pins) {
 
 }  // namespace
 
-Value scenario_of_replay(const sim::Plan& plan) {
-  Value origin = tree_of_json(R"({"cluster": {"mode": "", "version": ""}})");  // these two read best at the top
-  write_layout(plan.config, member_in(origin, "cluster"));
-  write_client_list(plan.config, origin);
+Value scenario_of_replay(const sim::Plan& plan, std::string_view rehearsed) {
+  // The mode and the version read best at the top.
+  Value origin = tree_of_json(rehearsed.empty() ? R"({"cluster": {"mode": "", "version": ""}})" : rehearsed);
+  if (rehearsed.empty()) {
+    write_layout(plan.config, member_in(origin, "cluster"));
+    write_client_list(plan.config, origin);
+  }
   write_boot(plan, member_in(origin, "pins"));
   return scenario_of(plan, origin);
 }

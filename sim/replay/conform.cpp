@@ -11,16 +11,39 @@
 namespace sim {
 namespace {
 
-std::vector<Judgement> judge_seeds(const Recording& recording, const Plan& plan, const ConformOptions& options) {
+// Both lists are in the order of the seeds.
+struct JudgedSeeds {
+  std::vector<Judgement> strict;
+  std::vector<OutcomeComparison> outcomes;
+};
+
+JudgedSeeds judge_seeds(const Recording& recording, const Plan& plan, const ConformOptions& options) {
   const Reference reference(recording);
-  std::vector<Judgement> judgements(options.seeds);
+  const OutcomeJudge outcome_judge(recording.setup, LossSizes::compared);
+  const ObservedOutcome recorded = outcome_of(recording.setup, recording.observed);
+  JudgedSeeds judged{std::vector<Judgement>(options.seeds), std::vector<OutcomeComparison>(options.seeds)};
   std::atomic<std::uint64_t> next{0};
   on_threads(static_cast<std::size_t>(std::max(options.jobs, 1)), [&](std::size_t) {
     for (std::uint64_t i = next.fetch_add(1); i < options.seeds; i = next.fetch_add(1)) {
-      judgements[i] = judge(reference, replay(recording.setup, plan, i + 1, false));
+      const Simulated simulated = replay(recording.setup, plan, i + 1, false);
+      judged.strict[i] = judge(reference, simulated);
+      judged.outcomes[i] = outcome_judge.compare(recorded, outcome_of(recording.setup, simulated.observed));
     }
   });
-  return judgements;
+  return judged;
+}
+
+std::int64_t share_of(std::uint64_t part, std::uint64_t all) {
+  return part == 0 ? 0 : std::max<std::int64_t>(1, static_cast<std::int64_t>(part * 1000 / all));
+}
+
+OutcomeAgreement agreement_of(const std::vector<OutcomeComparison>& outcomes) {
+  const auto closest = std::ranges::min_element(outcomes, {}, [](const OutcomeComparison& one) {
+    return std::tuple(one.differences.size(), one.agrees() ? 0 : -one.differences.front().t, one.largest.size());
+  });
+  const auto seeds = static_cast<std::uint64_t>(std::ranges::count_if(outcomes, &OutcomeComparison::agrees));
+  return {seeds, share_of(seeds, outcomes.size()), static_cast<std::uint64_t>(closest - outcomes.begin()) + 1,
+          *closest};
 }
 
 // --- the race that makes a recording rare --------------------------------------------------------
@@ -89,6 +112,9 @@ std::string cause_of(const Miss& miss, const Recording& recording) {
       return "replication (whether a record is appended before the next leader epoch)";
     case Miss::Kind::missing_records:
       return "replication (what was acknowledged and not yet copied)";
+    case Miss::Kind::duplicated_records:
+    case Miss::Kind::reordered_records:
+      return "the producer's retries (whether a request was appended before its answer was lost)";
     case Miss::Kind::reader_stay:
     case Miss::Kind::reader_silence:
       return "the consumer's route to a replica (its back-off, metadata refresh and preferred replica)";
@@ -172,14 +198,14 @@ Conformance conform(const Recording& recording, const ConformOptions& options) {
     return result;
   }
   ENSURE(options.seeds > 0);
-  const std::vector<Judgement> judgements = judge_seeds(recording, plan, options);
+  const JudgedSeeds judged = judge_seeds(recording, plan, options);
+  const std::vector<Judgement>& judgements = judged.strict;
+  result.outcome = agreement_of(judged.outcomes);
   result.seeds_tried = options.seeds;
   for (const Judgement& judgement : judgements) result.reproducing += judgement.reproduces() ? 1U : 0U;
   result.status = result.reproducing > 0 ? ConformStatus::reproduced : ConformStatus::refuted;
-  if (result.reproducing > 0) {
-    result.share = std::max<std::int64_t>(1, static_cast<std::int64_t>(result.reproducing * 1000 / options.seeds));
-    if (result.share < kCommonShare) result.race = race_text(judgements, recording);
-  }
+  result.share = share_of(result.reproducing, options.seeds);
+  if (result.reproducing > 0 && result.share < kCommonShare) result.race = race_text(judgements, recording);
   const std::uint64_t shown = options.shown.value_or(judgements[best_of(judgements)].seed);
   result.simulated = replay(recording.setup, plan, shown, true);
   result.judgement = judge(Reference(recording), result.simulated);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/replay/judge.h"
+#include "sim/replay/outcome_judge.h"
 #include "sim/replay/recording.h"
 #include "sim/replay/replay.h"
 
@@ -25,6 +26,18 @@ std::string_view name_of(ConformStatus status);
 // Per mille of the seeds. If fewer reproduce a recording, the result names the race that makes it rare.
 inline constexpr std::int64_t kCommonShare = 50;
 
+// How many seeds have the outcome of the recording, whatever their timing. The outcome agrees if any seed has it. It is
+// rare if their share is below kCommonShare.
+struct OutcomeAgreement {
+  std::uint64_t seeds = 0;
+  std::int64_t share = 0;  // per mille; at least 1 if there is a seed
+  // The closest seed has the fewest differences, then the latest first one, then the smallest time difference.
+  std::uint64_t closest_seed = 0;
+  OutcomeComparison closest;
+  bool agrees() const { return seeds > 0; }
+  bool is_rare() const { return agrees() && share < kCommonShare; }
+};
+
 struct Conformance {
   ConformStatus status = ConformStatus::not_supported;
   std::string reason;  // of not_supported
@@ -36,6 +49,7 @@ struct Conformance {
   Judgement judgement;                          // of the shown seed: the best one, unless another was asked for
   Simulated simulated;                          // of the shown seed, with its facts
   bool has_run = false;                         // false: there is no shown run
+  OutcomeAgreement outcome;
 };
 
 // The lowest seed that reproduces; else the one whose story agrees longest, then with the fewest facts at another

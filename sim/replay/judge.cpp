@@ -11,7 +11,7 @@
 namespace sim {
 namespace {
 
-constexpr Millis kTolerance = 1'500, kOwnCheckTolerance = 500, kProposalAge = 1'000;
+constexpr Millis kOwnCheckTolerance = 500, kProposalAge = 1'000;
 constexpr Millis kLongSilence = 2'000;
 
 bool same_fact(const CountedFact& a, const CountedFact& b) {
@@ -146,6 +146,23 @@ void compare_missing(Bench& bench, model::PartitionId partition, std::size_t pro
   }
 }
 
+void compare_misplaced(Bench& bench, model::PartitionId partition, std::size_t producer, Miss::Kind kind) {
+  const ClientPartition* recorded = only_partition(bench.recorded(), producer);
+  const ClientPartition* told = only_partition(bench.observed(), producer);
+  if (recorded == nullptr || told == nullptr) return;
+  const auto counts =
+      kind == Miss::Kind::duplicated_records ? &ClientPartition::duplicated : &ClientPartition::reordered;
+  for (const ReplicaCount& real : recorded->*counts) {
+    const auto has_some = [&](const ReplicaCount& row) { return row.replica == real.replica && row.count > 0; };
+    if (has_some(real) == std::ranges::any_of(told->*counts, has_some)) continue;
+    Miss& miss = bench.miss(kind, bench.reference.recording.setup.end);
+    miss.node = real.replica;
+    miss.partition = partition;
+    miss.producer = producer;
+    miss.is_recorded = has_some(real);
+  }
+}
+
 // Every long window of `from` must have a partner in `to`.
 void compare_windows(Bench& bench, const std::vector<SilentWindow>& from, const std::vector<SilentWindow>& to,
                      Miss like) {
@@ -222,6 +239,8 @@ void compare_ends(Bench& bench) {
     for (std::size_t p = 0; p < bench.config().producers.size(); ++p) {
       if (model::index(bench.config().producers[p].topic) != t) continue;
       compare_missing(bench, partition, p);
+      compare_misplaced(bench, partition, p, Miss::Kind::duplicated_records);
+      compare_misplaced(bench, partition, p, Miss::Kind::reordered_records);
       compare_silence(bench, partition, p);
     }
   }
@@ -276,6 +295,10 @@ std::string subject_text(const StoryFact& fact, const model::ClusterConfig& conf
   const Subject subject = subject_of(fact);
   if (subject.form == Subject::Form::controller) return config.is_kraft() ? "quorum" : "controller";
   return subject.form == Subject::Form::partition ? config.name_of(fact.partition) : config.name_of(fact.node);
+}
+
+std::string misplaced_text(const Miss& miss) {
+  return miss.kind == Miss::Kind::duplicated_records ? "duplicated records" : "reordered records";
 }
 
 std::string window_text(const SilentWindow& window) {
@@ -362,6 +385,10 @@ std::string text_of(const Miss& miss, const model::ClusterConfig& config, const 
       return config.name_of(miss.partition) + ": in " + who + " the log of " + config.name_of(miss.node) +
              " lacks acknowledged records of " + config.producers[miss.producer].name + ", in " + other +
              " it does not";
+    case Miss::Kind::duplicated_records:
+    case Miss::Kind::reordered_records:
+      return config.name_of(miss.partition) + ": in " + who + " the log of " + config.name_of(miss.node) + " has " +
+             misplaced_text(miss) + " of " + config.producers[miss.producer].name + ", in " + other + " it does not";
     case Miss::Kind::reader_stay:
       return config.consumers[miss.consumer].name + ": at " + seconds_text(miss.t) + " " +
              (miss.node == model::kNoNode
@@ -394,6 +421,9 @@ std::string name_of(const Miss& miss, const model::ClusterConfig& config) {
       return "leader epochs in the log of " + config.name_of(miss.partition) + " on " + config.name_of(miss.node);
     case Miss::Kind::missing_records:
       return "acknowledged records missing from " + config.name_of(miss.partition) + " on " + config.name_of(miss.node);
+    case Miss::Kind::duplicated_records:
+    case Miss::Kind::reordered_records:
+      return misplaced_text(miss) + " in " + config.name_of(miss.partition) + " on " + config.name_of(miss.node);
     case Miss::Kind::reader_stay:
       return "where " + config.consumers[miss.consumer].name + " reads " + config.name_of(miss.partition);
     case Miss::Kind::reader_silence:

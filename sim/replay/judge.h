@@ -1,6 +1,6 @@
 // Does a run reproduce a recording? Three criteria: the story (per subject the same facts in the same order), the
 // times (each within 1.5 s; within 0.5 s where the leader's own ISR check decided), the ends (failed starts, logs,
-// missing records, silent windows, where consumers read).
+// missing, duplicated and reordered records, silent windows, where consumers read).
 #pragma once
 
 #include <cstdint>
@@ -32,6 +32,8 @@ struct Miss {
     failed_starts,
     log_epochs,
     missing_records,
+    duplicated_records,  // these two only if the recording counts them
+    reordered_records,
     silence,         // a silent window without a partner on the other side
     reader_stay,     // a consumer read from elsewhere, or at another time
     reader_silence,  // as silence

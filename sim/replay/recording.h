@@ -8,6 +8,8 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "model/config.h"
@@ -19,6 +21,9 @@
 namespace sim {
 
 using Millis = std::int64_t;
+
+// How much earlier or later than in a recording something may happen in a run.
+inline constexpr Millis kTolerance = 1'500;
 
 constexpr Time time_of(Millis t) { return {t * 1000}; }
 // To the nearest millisecond, as ZooKeeper's log and the nodes' own logs have it.
@@ -71,6 +76,13 @@ struct RecordingSetup {
   std::vector<RecordedLoad> loads;       // the last of ClusterConfig::producers are theirs; no recording shows them
   std::vector<TopicCreation> topics_created;
   std::optional<model::NodeId> controller_at_0;  // in KRaft mode the leader of the quorum
+  // `fencepost rehearse` made the recording. Unlike the older recorder, it applies each fault at one instant, starts
+  // its clients on time, and has consumers without a group. The members below are set only for a rehearsal.
+  bool is_rehearsal = false;
+  std::string scenario;  // the JSON of its "cluster" and "clients"
+  std::vector<ClientVersion> client_versions;
+  std::vector<std::string> places;  // these three are those of Plan
+  std::vector<model::NodeId> down, ephemeral;
 };
 
 // --- what was observed, in a recording or in a run -----------------------------------------------
@@ -114,6 +126,7 @@ struct MissingRecords {
   model::NodeId replica{};
   std::int64_t count = 0;
 };
+using ReplicaCount = MissingRecords;
 struct ClientPartition {
   std::int32_t number = 0;
   std::int64_t acked = 0;
@@ -121,6 +134,9 @@ struct ClientPartition {
   Millis last_ack = 0;
   std::vector<SilentWindow> silent;     // longer than a second
   std::vector<MissingRecords> missing;  // per replica: acknowledged, and not in its log at the end
+  // Per replica: records whose value occurs earlier in its log, and first occurrences that follow a higher value. Both
+  // are empty if the recording does not say.
+  std::vector<ReplicaCount> duplicated{}, reordered{};
 };
 struct ClientError {
   std::string name;  // Kafka's exception: "NotLeaderOrFollowerException"
@@ -168,11 +184,23 @@ struct Observed {
   std::vector<ReplicaLog> logs;              // by partition, then replica
 };
 
+// A fact of a recording in the words of a scenario, as in FactPattern. A field that the recording lacks is left out.
+using FactFields = std::vector<std::pair<std::string, std::string>>;
+struct ShownFact {
+  Millis t = 0;
+  std::string name;
+  FactFields fields;
+};
+const std::string* field_of(const FactFields& fields, std::string_view name);  // null if there is none
+
 struct Recording {
   RecordingSetup setup;
+  std::string kafka_version;      // as the file has it; RecordingSetup::version is that of the rules
   std::string not_supported;      // why this model cannot replay it; empty: it can
   bool has_observations = false;  // false: only what a replay may be told was in the file
   Observed observed;
+  std::vector<ShownFact> facts;         // of a rehearsal: what the metadata and the nodes' logs show
+  std::vector<std::string> deviations;  // how the play departed from its script
 };
 
 }  // namespace sim

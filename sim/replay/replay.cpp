@@ -50,6 +50,23 @@ std::string exception_name(model::ErrorCode error) {
   return name + "Exception";
 }
 
+void count_misplaced(const model::Log& log, model::NodeId producer, model::NodeId replica, ClientPartition& partition) {
+  std::vector<bool> is_seen;  // by value, up to the highest so far
+  std::int64_t duplicated = 0, reordered = 0;
+  for (const model::Batch& batch : log.batches) {
+    if (batch.producer != producer) continue;
+    const auto first = static_cast<std::size_t>(batch.first_value), end = first + static_cast<std::size_t>(batch.count);
+    for (std::size_t value = first; value < std::min(end, is_seen.size()); ++value) {
+      ++(is_seen[value] ? duplicated : reordered);
+      is_seen[value] = true;
+    }
+    if (first > is_seen.size()) is_seen.resize(first, false);
+    if (end > is_seen.size()) is_seen.resize(end, true);
+  }
+  partition.duplicated.push_back({replica, duplicated});
+  partition.reordered.push_back({replica, reordered});
+}
+
 // Keeps only those facts of a run that a recording has.
 class ReplayObserver final : public Observer {
  public:
@@ -108,7 +125,7 @@ class ReplayObserver final : public Observer {
       failed(millis_of(at), node, told);
     } else if constexpr (!std::is_same_v<T, model::HighWatermarkMoved> && !std::is_same_v<T, model::RecordsAppended>) {
       // What a quorum commits is told by its leader, when it is; a recording has it from the log.
-      if (setup_.config.is_kraft() && is_committed<T>()) return;
+      if (setup_.config.is_kraft() && is_committed<T>()) return commits_.push_back({{at, model::kNoNode, fact}});
       tell_story(millis_of(at), node, told);
       if (!keep_facts_ || setup_.config.is_consumer(node)) return;
       auto& rows = node == model::kZooKeeper ? simulated_.metadata_facts : simulated_.node_facts;
@@ -125,6 +142,8 @@ class ReplayObserver final : public Observer {
 
   void add_committed(const std::vector<model::Node>& nodes, const model::ClusterConfig& run) {
     std::vector<CommittedFact> facts = read_committed(nodes, run);
+    // If a snapshot has replaced the beginning of the log, or no member runs, the times of the commits have to do.
+    if (!commits_.empty() && (facts.empty() || facts.front().told.at > commits_.front().told.at)) facts = commits_;
     std::erase_if(facts, [&](const CommittedFact& fact) { return is_internal(fact.told.fact); });
     simulated_.observed.story = story_of(facts);
     if (!keep_facts_) return;
@@ -236,6 +255,7 @@ class ReplayObserver final : public Observer {
         if (row.partition != id) continue;
         const auto& broker = std::get<model::Broker>(nodes[static_cast<std::size_t>(row.replica)]);
         partition.missing.push_back({row.replica, missing_in(broker.log(id), producer, id)});
+        count_misplaced(broker.log(id), setup_.config.producer_id(producer), row.replica, partition);
       }
     }
   }
@@ -267,7 +287,8 @@ class ReplayObserver final : public Observer {
   Simulated simulated_;
   std::vector<std::vector<Acknowledged>> acks_;  // by producer
   ReaderLog readers_;
-  std::vector<bool> hosted_;  // by broker and partition
+  std::vector<CommittedFact> commits_;  // KRaft mode: as they were told during the run
+  std::vector<bool> hosted_;            // by broker and partition
 };
 
 }  // namespace
@@ -277,6 +298,11 @@ std::string seconds_text(Millis t) {
   std::string digits = std::to_string(1000 + magnitude % 1000).substr(1);
   while (digits.size() > 1 && digits.back() == '0') digits.pop_back();
   return (t < 0 ? "-" : "") + std::to_string(magnitude / 1000) + "." + digits;
+}
+
+const std::string* field_of(const FactFields& fields, std::string_view name) {
+  const auto field = std::find_if(fields.begin(), fields.end(), [&](const auto& held) { return held.first == name; });
+  return field == fields.end() ? nullptr : &field->second;
 }
 
 Subject subject_of(const StoryFact& fact) {
@@ -307,6 +333,7 @@ Simulated replay(const RecordingSetup& setup, const Plan& plan, std::uint64_t se
     world.run();
     Simulated simulated = observer.finish(world.nodes(), drawn.config);
     simulated.seed = seed;
+    simulated.events = world.events();
     simulated.boot_draw = drawn.boot_draw;
     simulated.boot_as_recorded = is_as_recorded;
     return simulated;

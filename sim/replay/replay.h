@@ -2,7 +2,9 @@
 // they were; everything else is the protocol and the seed.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "sim/kernel/plan.h"
@@ -16,6 +18,17 @@ namespace sim {
 // the end are left out.
 Plan replay_plan(const RecordingSetup& setup);
 
+// The set-up of a scenario's rehearsal, without its environment. replay() runs the scenario's own plan with it.
+RecordingSetup setup_of(const Plan& plan);
+// Who holds /controller or leads the quorum at 0, with the plan's own seed.
+std::optional<model::NodeId> controller_at_zero(const Plan& plan);
+
+// In the rules of all processes.
+void plant(const model::Defect& defect, RecordingSetup& setup);
+
+// When that producer sends its first record in a replay.
+Millis producer_begins(const RecordingSetup& setup, std::size_t producer);
+
 // Which broker coordinates a reader's group follows from the group's name and from how Kafka spread its own topic,
 // which no recording shows: drawn by the plan's seed.
 void draw_coordinators(const RecordingSetup& setup, Plan& plan);
@@ -28,6 +41,7 @@ struct Simulated {
   std::uint64_t seed = 0;
   std::uint64_t boot_draw = 0;
   bool boot_as_recorded = true;  // false: no draw of the boot ended with the recorded controller
+  std::uint64_t events = 0;
   Observed observed;
   std::vector<RecordedFact> metadata_facts;  // if asked for: what ZooKeeper or the quorum committed, in that order...
   std::vector<model::LeaderEpoch> raft_epochs;  // ...in KRaft mode the quorum's epoch in which each was written...

@@ -8,7 +8,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/rules/defect.h"
 #include "sim/kernel/dice.h"
+#include "sim/kernel/world.h"
 #include "sim/replay/replay.h"
 
 namespace sim {
@@ -55,6 +57,17 @@ const ProcessStart* row_of_start(const RecordingSetup& setup, model::NodeId node
   return nullptr;
 }
 
+// A server that restarts alone is faster than at the boot, when all servers share the machine. The start of its ISR
+// check shows by how much. In KRaft mode that check also waits for a refused registration, which is the protocol's
+// doing, so a restart never counts as slower there.
+model::Duration restart_pace(const RecordingSetup& setup, const ProcessStart& row, const ProcessStart& boot,
+                             model::Duration at_boot) {
+  if (!row.up || !row.isr_check_from || !boot.up || boot.isr_check_from.value_or(*boot.up) <= *boot.up) return at_boot;
+  const model::Duration scaled =
+      duration_of(at_boot.us / 1'000 * (*row.isr_check_from - *row.up) / (boot.isr_check_from.value_or(0) - *boot.up));
+  return setup.config.is_kraft() ? std::min(scaled, at_boot) : scaled;
+}
+
 // Of a process that begins at `at`; `row` is its own row, `boot` that of its broker's first start.
 Pins pins_of(const RecordingSetup& setup, const ProcessStart* row, const ProcessStart* boot, Millis at) {
   Pins pins;
@@ -65,6 +78,9 @@ Pins pins_of(const RecordingSetup& setup, const ProcessStart* row, const Process
   const Millis lead = !setup.config.is_kraft() ? kHandshake : is_controller ? kQuorumLead : 0;
   pins.connect = duration_of(up - at - lead);
   if (boot != nullptr) pins.registration = registration_pin(setup, *boot);
+  if (setup.is_rehearsal && row != nullptr && pins.registration) {
+    pins.registration = restart_pace(setup, *row, *boot, *pins.registration);
+  }
   if (row != nullptr && row->isr_check_from) {
     pins.isr_check = duration_of(*row->isr_check_from - at);
   } else if (boot != nullptr && boot->up && boot->isr_check_from) {
@@ -81,6 +97,20 @@ std::optional<Millis> begin_of(const ProcessStart& boot) {
   return std::nullopt;
 }
 
+// The last step of a KRaft broker's start fixes the phase of its heartbeats, and with it the order in which brokers are
+// fenced. That step slows down with the steps before it: recorded boots of 5 to 11 s took 0.2 to 0.8 s for it. The
+// older recorder's boots count as usual unless every broker was more than twice as slow as the model's slowest.
+void slow_down_last_step(const RecordingSetup& setup, model::StartupTimes& times) {
+  Millis fastest = INT64_MAX, slowest = 0;
+  for (const ProcessStart& row : setup.starts) {
+    if (row.started || !row.up || !row.isr_check_from) continue;
+    fastest = std::min(fastest, *row.isr_check_from - *row.up);
+    slowest = std::max(slowest, *row.isr_check_from - *row.up);
+  }
+  if (slowest == 0 || (!setup.is_rehearsal && duration_of(fastest) <= times.isr_check_max * 2)) return;
+  times.ready_max = std::max(times.ready_max, times.ready_max * duration_of(slowest).us / times.isr_check_min.us);
+}
+
 void add_servers(const RecordingSetup& setup, Plan& plan) {
   for (const ProcessStart& row : setup.starts) {
     if (row.started || !is_server(setup, row.node)) continue;
@@ -93,8 +123,7 @@ void add_servers(const RecordingSetup& setup, Plan& plan) {
 
 void add_producers(const RecordingSetup& setup, Plan& plan) {
   for (std::size_t i = 0; i < setup.producers.size(); ++i) {
-    const ProducerStart& producer = setup.producers[i];
-    const Millis at = producer.first_ack.value_or(producer.start + kUsualFirstAck);
+    const Millis at = producer_begins(setup, i);
     const auto node = model::node_id(1 + setup.config.brokers.size() + i);
     plan.starts.push_back({node, time_of(at), std::nullopt, std::nullopt, std::nullopt});
   }
@@ -127,6 +156,10 @@ void add_consumers(const RecordingSetup& setup, Plan& plan) {
   constexpr Millis kJoinMin = 3'100, kJoinMax = 4'150;
   for (std::size_t i = 0; i < setup.consumers.size(); ++i) {
     const ConsumerStart& consumer = setup.consumers[i];
+    if (setup.is_rehearsal) {
+      plan.starts.push_back({setup.config.consumer_id(i), time_of(consumer.start), {}, {}, {}});
+      continue;
+    }
     const Millis first_fetch = consumer.first_fetch.value_or(consumer.start + kUsualFirstFetch);
     const Millis join = std::clamp<Millis>(first_fetch - consumer.start, 0, kJoinMax);
     const Millis at = first_fetch - join;
@@ -142,7 +175,7 @@ void add_consumers(const RecordingSetup& setup, Plan& plan) {
 // broker's pings have another phase, and with them the end of its session. Fifty logs take half a second; what counts
 // is the last one, so that a broker gets one and no more.
 void add_offsets_topic(const RecordingSetup& setup, Plan& plan) {
-  if (setup.consumers.empty()) return;
+  if (setup.consumers.empty() || setup.is_rehearsal) return;
   constexpr Millis kBeforeFirstFetch = 3'500;
   Millis first_fetch = setup.end;
   for (const ConsumerStart& consumer : setup.consumers) {
@@ -264,17 +297,18 @@ void add_crash(const Fault& fault, Plan& plan) {
 }
 
 void add_faults(const RecordingSetup& setup, Plan& plan) {
+  const bool is_spread = !setup.is_rehearsal;
   std::vector<bool> is_created(setup.config.topics.size(), false);
   for (const Fault& fault : setup.faults) {
     if (fault.kind == FaultKind::create_topic) is_created[model::index(fault.topic)] = true;
     if (millis_of(fault.at) > setup.end) continue;
     if (fault.kind == FaultKind::start) {
       add_start_fault(setup, fault, plan);
-    } else if (fault.kind == FaultKind::cut) {
+    } else if (is_spread && fault.kind == FaultKind::cut) {
       add_cut(fault, plan);
-    } else if (fault.kind == FaultKind::heal) {
+    } else if (is_spread && fault.kind == FaultKind::heal && fault.from.empty()) {
       add_heal(setup, fault, plan);
-    } else if (fault.kind == FaultKind::crash) {
+    } else if (is_spread && fault.kind == FaultKind::crash) {
       add_crash(fault, plan);
     } else {
       plan.faults.push_back(fault);
@@ -336,7 +370,50 @@ bool drop_idle_faults(Plan& plan) {
 
 }  // namespace
 
+RecordingSetup setup_of(const Plan& plan) {
+  RecordingSetup setup;
+  setup.version = plan.version;
+  setup.config = plan.config;
+  setup.rules = plan.rules;
+  setup.faults = plan.faults;
+  setup.end = millis_of(plan.until);
+  setup.producers.resize(plan.config.producers.size());
+  setup.consumers.resize(plan.config.consumers.size());
+  for (const Start& start : plan.starts) {
+    if (plan.config.is_producer(start.node)) {
+      setup.producers[static_cast<std::size_t>(start.node) - 1 - plan.config.brokers.size()].start =
+          millis_of(start.at);
+    } else if (plan.config.is_consumer(start.node)) {
+      setup.consumers[plan.config.consumer_index(start.node)].start = millis_of(start.at);
+    }
+  }
+  setup.is_rehearsal = true;
+  setup.client_versions = plan.clients;
+  setup.places = plan.places;
+  setup.down = plan.down;
+  setup.ephemeral = plan.ephemeral;
+  return setup;
+}
+
+std::optional<model::NodeId> controller_at_zero(const Plan& plan) {
+  World world(plan);
+  world.run_until(Time{0});
+  return world.controller() == model::kNoNode ? std::nullopt : std::optional(world.controller());
+}
+
+void plant(const model::Defect& defect, RecordingSetup& setup) {
+  defect.plant(setup.rules);
+  for (ClientVersion& client : setup.client_versions) defect.plant(client.rules);
+  setup.defects.emplace_back(defect.name);
+}
+
+Millis producer_begins(const RecordingSetup& setup, std::size_t producer) {
+  const ProducerStart& row = setup.producers[producer];
+  return setup.is_rehearsal ? row.start : row.first_ack.value_or(row.start + kUsualFirstAck);
+}
+
 void draw_coordinators(const RecordingSetup& setup, Plan& plan) {
+  if (setup.is_rehearsal) return;
   const auto offsets = model::topic_id(setup.config.topics.size());
   for (std::size_t i = 0; i < plan.config.consumers.size(); ++i) {
     Dice dice(stream_key(plan.seed, StreamKind::coordinator, i));
@@ -352,12 +429,17 @@ Plan replay_plan(const RecordingSetup& setup) {
   plan.config = setup.config;
   plan.rules = setup.rules;
   plan.defects = setup.defects;
+  plan.clients = setup.client_versions;
+  plan.places = setup.places;
+  plan.down = setup.down;
+  plan.ephemeral = setup.ephemeral;
   if (setup.config.is_kraft()) plan.mode = "kraft";
   plan.until = time_of(setup.end);
   // Four to seven processes came up at once on the recorder's two cores.
   plan.config.startup.quorum_serve_max = model::milliseconds(1'500);
   plan.config.startup.first_office_min = model::milliseconds(55);
   plan.config.startup.first_office_max = model::milliseconds(85);
+  if (setup.config.is_kraft()) slow_down_last_step(setup, plan.config.startup);
   add_servers(setup, plan);
   add_producers(setup, plan);
   add_loads(setup, plan);

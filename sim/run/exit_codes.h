@@ -7,7 +7,7 @@
 namespace sim {
 
 inline constexpr int kGood = 0, kRefuted = 10, kNotMet = 11, kVacuous = 12, kNondeterminism = 13, kBudgetOver = 14,
-                     kUsage = 64, kBadScenario = 65, kInternal = 70, kInterrupted = 130;
+                     kUsage = 64, kBadScenario = 65, kMissingTool = 69, kInternal = 70, kInterrupted = 130;
 
 struct ExitCode {
   int code;
@@ -22,6 +22,7 @@ inline constexpr auto kExitCodes = std::to_array<ExitCode>({
     {kBudgetOver, "budget over", "a search found nothing, but did not try every schedule"},
     {kUsage, "usage", "the command line is wrong, or the output cannot be written"},
     {kBadScenario, "bad scenario", "a scenario or another input file is wrong"},
+    {kMissingTool, "missing tool", "a rehearsal needs a tool or a permission that this machine lacks"},
     {kInternal, "bug", "Fencepost itself failed"},
     {kInterrupted, "interrupted", "the user stopped the program"},
 });

@@ -426,7 +426,7 @@ def test_documented_exit_codes():
     """docs/commands.md, docs/ci.md and the manual have the exit codes of the help, with the same names and meanings"""
     lines = run("--help").out.split("Exit codes:\n")[1].split("\n\n")[0].splitlines()
     rows = [tuple(re.split(r"  +", line.strip())) for line in lines]
-    same([row[0] for row in rows], ["0", "10", "11", "12", "13", "14", "64", "65", "70", "130"])
+    same([row[0] for row in rows], ["0", "10", "11", "12", "13", "14", "64", "65", "69", "70", "130"])
     in_table = r"^\| (\d+) \| ([^|]+) \| ([^|]+) \|"
     same(re.findall(in_table, source("docs", "commands.md"), re.M), rows)
     # The page has those that `test` can end with.

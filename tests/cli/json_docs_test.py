@@ -10,6 +10,7 @@ import sys
 
 import tap
 from place import LIBRARY, ROOT, Place, commands_in, source
+from rehearsing import library, rehearse, skipped_epoch
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
@@ -195,9 +196,21 @@ def conformed():
     """Of both modes, of a version that the model lacks, and with readers: a rare one, which seed 1 does not show."""
     crash, quorum, rare = (os.path.join(RECORDINGS, name + ".json") for name in
                            ("z01-controller-crash", "k01-controller-crash", "r05-coordinators-follower-stopped"))
+    kraft_crash = os.path.join(RECORDINGS, "k03-leader-crash.json")
     with open(crash, encoding="utf-8") as file:
         PLACE.write("old.json", json.dumps({**json.load(file), "version": "3.10"}))
-    return each(["conform", crash, quorum, "old.json", "--seeds", "3"], ["conform", rare, "--seeds", "40", "--seed", "1"])
+    return each(["conform", crash, quorum, "old.json", "--seeds", "3"], ["conform", rare, "--seeds", "40", "--seed", "1"],
+                ["conform", kraft_crash, "--seeds", "1", "--defect", "fenced-broker-stays-in-isr"])
+
+
+def rehearsed():
+    """A play that agrees, one that differs, one without a recording, and a refused scenario."""
+    wrong = skipped_epoch()
+    wrong["clients"]["p1"]["partitions"]["0"]["silent"] = []
+    plays = {"agrees": skipped_epoch(), "differs": wrong, "fails": 12}
+    for name in plays:
+        PLACE.write(f"played/{name}.json", json.dumps(library("skipped-epoch-wide")))
+    return [rehearse(PLACE, "played", "s/bad.json", "--kafka-version", "4.4", "--format", "json", plays=plays).json]
 
 
 def documents_of(section):
@@ -225,6 +238,7 @@ def documents_of(section):
                              ["find", "election-of-controller", "--exhaustive"]),
         "twice": lambda: each(["twice", "s/good.json"]),
         "conform": conformed,
+        "rehearse": rehearsed,
         "lab list": lambda: each(["lab", "list"]),
         "lab grade": lambda: each(["lab", "grade", "sheets"]),
         "describe": lambda: each(["describe"], *(["describe", topic] for topic in topics

@@ -1,0 +1,204 @@
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cli/arguments/shared_options.h"
+#include "cli/commands/commands.h"
+#include "cli/output.h"
+#include "cli/paths.h"
+#include "cli/rehearse/folders.h"
+#include "cli/rehearse/player.h"
+#include "cli/rehearse/rehearsed_file.h"
+#include "cli/targets.h"
+#include "reports/rehearse/play.h"
+#include "scenarios/plan/release.h"
+
+namespace cli {
+namespace {
+
+const std::vector<std::string>& rehearsal_formats() {
+  static const std::vector<std::string> kWords{"text", "json", "junit"};
+  return kWords;
+}
+
+// Collects the plays, and shows each as soon as it has its verdict.
+class PlayList {
+ public:
+  explicit PlayList(const RehearseArguments& arguments) : arguments_(arguments) {}
+
+  // Returns false if the output cannot be written.
+  bool add(reports::Play play) {
+    const bool is_text = arguments_.run.format == Format::text;
+    const std::string text = reports::text_of_play(play, is_text && is_coloured(arguments_.run.colour), columns());
+    if (!is_text && play.verdict == reports::PlayVerdict::refused) print_error(text);
+    plays_.push_back(std::move(play));
+    return !is_text || print(text);
+  }
+
+  // Returns the exit code of the verdicts.
+  int finish() const {
+    const Format format = arguments_.run.format;
+    if (!arguments_.junit.empty() && !write_file(arguments_.junit, reports::junit_of_plays(plays_))) return kInternal;
+    const std::string text = format == Format::json    ? reports::json_of_plays(plays_)
+                             : format == Format::junit ? reports::junit_of_plays(plays_)
+                             : plays_.size() > 1       ? reports::text_of_verdicts(plays_)
+                                                       : "";
+    if (!print(text)) return kInternal;
+    const reports::PlayVerdict worst = reports::worst_verdict(plays_);
+    if (worst == reports::PlayVerdict::differs) return kRefuted;
+    if (worst == reports::PlayVerdict::refused) return kBadScenario;
+    return worst == reports::PlayVerdict::not_played ? kVacuous : kGood;
+  }
+
+ private:
+  const RehearseArguments& arguments_;
+  std::vector<reports::Play> plays_;
+};
+
+// Adds the player's refusals to the files. Returns an exit code other than 0 if nothing can be played on this machine.
+int ask_player(const RehearseArguments& arguments, std::vector<RehearsedFile>& files, std::optional<Player>& player) {
+  std::vector<RehearsedFile*> playable;
+  std::vector<std::string> scripts;
+  for (RehearsedFile& file : files) {
+    if (!file.refusals.empty()) continue;
+    playable.push_back(&file);
+    scripts.push_back(script_as_written(file, arguments));
+  }
+  if (playable.empty()) return kGood;
+  player = find_player(arguments.kafka_home);
+  if (!player) return sim::kMissingTool;
+  PlayerRefusals refusals = check_scripts(*player, scripts);
+  for (std::size_t i = 0; i < refusals.by_script.size(); ++i) playable[i]->refusals = std::move(refusals.by_script[i]);
+  return refusals.exit;
+}
+
+// Returns an exit code that the verdicts do not give: 0 if there is none.
+int play_file(const RehearsedFile& file, const std::optional<Player>& player, const RehearseArguments& arguments,
+              PlayList& plays) {
+  const PreparedPlay prepared = prepare_play(file, arguments);
+  for (int i = 0; i < arguments.repeat; ++i) {
+    reports::Play play = prepared.play;
+    play.folder = make_play_folder(arguments.out, play.name).value_or("");
+    if (play.folder.empty() || !write_file(play.folder + "/script.json", prepared.script)) return kUsage;
+    int exit = kGood;
+    if (player && !arguments.dry_run) {
+      print_error(reports::text_before_play(play, columns()));
+      exit = perform(*player, arguments, play);
+    }
+    if (exit == kInterrupted) return exit;
+    if (!plays.add(std::move(play))) return kInternal;
+    if (exit == sim::kMissingTool) return exit;  // a repetition would miss it too
+  }
+  return kGood;
+}
+
+int rehearse_command(const RehearseArguments& arguments) {
+  const Found found = find_scenarios(arguments.run.files);
+  for (const std::string& mistake : found.mistakes) print_error("fencepost rehearse: " + mistake + "\n");
+  if (!found.mistakes.empty() || !may_write("rehearse", arguments.junit, found.files)) return kUsage;
+  if (!found.left_out.empty()) print_error("fencepost rehearse: " + found.left_out + "\n");
+  std::vector<RehearsedFile> files;
+  for (const std::string& path : found.files) {
+    std::optional<RehearsedFile> file = load_rehearsed_file(path, arguments);
+    if (!file) return kUsage;
+    files.push_back(std::move(*file));
+  }
+  std::optional<Player> player;
+  const int obstacle = ask_player(arguments, files, player);
+  PlayList plays(arguments);
+  for (const RehearsedFile& file : files) {
+    if (!file.refusals.empty() && !plays.add(refused_play(file))) return kInternal;
+  }
+  // A dry run needs no Java. Without the tools it only lacks the player's own refusals.
+  if (obstacle != kGood && !(arguments.dry_run && obstacle == sim::kMissingTool)) return obstacle;
+  bool lacks_tool = false;
+  for (const RehearsedFile& file : files) {
+    const int exit = file.refusals.empty() ? play_file(file, player, arguments, plays) : kGood;
+    if (exit != kGood && exit != sim::kMissingTool) return exit;
+    lacks_tool = lacks_tool || exit == sim::kMissingTool;
+  }
+  const int exit = plays.finish();
+  return lacks_tool && exit != kRefuted && exit != kInternal ? sim::kMissingTool : exit;
+}
+
+constexpr const char* kRehearseHelp = R"(
+Starts a throwaway Kafka cluster on this machine, plays the clients and faults of each scenario, and
+compares the outcome with the model's. The outcome consists of lost, duplicated and reordered
+records, the sequence of leaders and ISRs, and long silences of clients. Timing is only a remark.
+The command needs Linux, Python, Java, Maven and iproute2, and says what is missing.
+
+The command first checks in the model that the outcome survives moving each fault by a second. If it
+does not, the command looks for a more robust timing. Each play leaves its script, its recording and
+the logs in a new folder. The scenario's expectations are checked too, but set no exit code.
+
+A play "agrees" (exit code 0) if at least 5 % of 200 seeds have its outcome, and "agrees, but rare"
+(0) if fewer do. It "differs" (10) if no seed does. A scenario that cannot be played is "refused"
+(65), and a play that departed from its script is "not played as written" (12).
+
+Examples:
+  fencepost rehearse skipped-epoch-wide
+  fencepost rehearse skipped-epoch-wide --kafka-version 4.4 --repeat 3
+  fencepost rehearse scenarios/library --kafka-home ~/kafka --junit junit.xml)";
+
+void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
+  RunArguments& run = rehearse.run;
+  options.add({"DIR|FILE", &run.files, "...", "scenarios, or folders with scenarios", FileKind::scenario}).is_required =
+      true;
+  add_version(options, "--kafka-version", run.version, "run this Kafka version instead of the scenario's");
+  options.add({"--kafka-home", &rehearse.kafka_home, "DIR",
+               "run the Kafka in this folder: a download or your own build", FileKind::any});
+  add_mode(options, run);
+  add_set(options, "--set", run, "").about = "change a Kafka setting everywhere; can be repeated";
+  add_version(options, "--model-version", rehearse.model_version, "judge by the rules of this Kafka version");
+  add_defect(options, "--defect", run, "").about = "judge by a model with this bug (fencepost describe defects)";
+  options.add({"--repeat", &rehearse.repeat_text, "N", "play each scenario N times (default 1)"});
+  options.add({"--as-written", &rehearse.as_written, "", "do not check the timing, and do not change it"});
+  options.add({"--dry-run", &rehearse.dry_run, "", "write the script and the prediction, but start nothing"});
+  options.add(
+      {"--out,-o", &rehearse.out, "DIR", "make the folders of the plays here (default rehearsals)", FileKind::any});
+  add_format(options, rehearsal_formats(), "text for people, json for programs, junit for CI");
+  options.add({"--junit", &rehearse.junit, "FILE", "also write a JUnit report to this file", FileKind::any});
+  add_jobs(options, "judge with N threads; 0 means one per core (default 0)");
+  add_colour(options);
+}
+
+// The prediction needs the version of the Kafka in --kafka-home. The player reports a folder without a Kafka.
+Wrong read_kafka_home(RehearseArguments& rehearse) {
+  const std::string release = rehearse.kafka_home.empty() ? "" : release_in(rehearse.kafka_home);
+  if (release.empty()) return std::nullopt;
+  std::string& version = rehearse.run.version;
+  if (scenarios::is_known_version(release)) {
+    const bool fits = version.empty() || (release + ".").starts_with(version + ".");
+    if (!fits)
+      return "--kafka-home has Kafka " + release + ", not " + version +
+             "; --model-version names other rules to judge by";
+    version = release;
+    return std::nullopt;
+  }
+  if (rehearse.model_version.empty()) rehearse.model_version = version;
+  if (version.empty()) version = rehearse.model_version;
+  if (!version.empty()) return std::nullopt;
+  return "--kafka-home has Kafka " + release +
+         ", for which the model has no rules; name the nearest version with --model-version";
+}
+
+Wrong read_rehearse(const Texts& texts, RehearseArguments& rehearse) {
+  constexpr int kRepeatsMax = 1'000;
+  rehearse.run.jobs = 0;
+  if (auto wrong = read_runs(texts, rehearse.run)) return wrong;
+  if (auto wrong = read_version("--model-version", rehearse.model_version)) return wrong;
+  if (auto wrong = read_count("--repeat", rehearse.repeat_text, 1, kRepeatsMax, rehearse.repeat)) return wrong;
+  if (rehearse.out.empty()) return "--out takes a folder";
+  if (auto wrong = read_kafka_home(rehearse)) return wrong;
+  return read_format(texts, rehearsal_formats(), rehearse.run.format);
+}
+
+}  // namespace
+
+constexpr Command kRehearseCommand =
+    make_command<RehearseArguments, add_rehearse_options, read_rehearse, rehearse_command>(
+        {"rehearse", Task::investigate, "play scenarios on a real Kafka and compare it with the model", kRehearseHelp});
+
+}  // namespace cli

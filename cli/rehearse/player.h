@@ -1,0 +1,32 @@
+// Calls the player, which is the Python package fencepost.rehearse. The player starts the real cluster and records it.
+// Its standard error is the program's, so the user sees its progress and its messages.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace cli {
+
+struct Player {
+  std::string python;      // the interpreter: an absolute path, or a name on the PATH
+  std::string packages;    // the folder that holds the package; empty: the interpreter has it installed
+  std::string kafka_home;  // absolute; empty: the player fetches Kafka
+};
+
+// FENCEPOST_PYTHON names the interpreter. Without that variable, an installed program takes the interpreter beside it.
+// nullopt: Python or the package is missing, and standard error has said what to install.
+std::optional<Player> find_player(const std::string& kafka_home);
+
+struct PlayerRefusals {
+  int exit = 0;  // other than 0: there is no answer, and standard error has said why
+  std::vector<std::vector<std::string>> by_script;
+};
+// Asks which of the scripts the player cannot play. `scripts` are their texts. This call starts no Kafka.
+PlayerRefusals check_scripts(const Player& player, const std::vector<std::string>& scripts);
+
+// Plays FOLDER/script.json, and returns the player's exit code. After Ctrl-C it waits until the player has cleaned up,
+// and returns kInterrupted.
+int play_script(const Player& player, const std::string& folder);
+
+}  // namespace cli

@@ -1,0 +1,152 @@
+#include "cli/rehearse/rehearsed_file.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/load.h"
+#include "cli/output.h"
+#include "cli/paths.h"
+#include "cli/scenario_file.h"
+#include "cli/standard_input.h"
+#include "model/rules/defect.h"
+#include "reports/text/words.h"
+#include "scenarios/json/text_file.h"
+#include "scenarios/json/value_tree.h"
+#include "scenarios/loader.h"
+#include "scenarios/recording/recordings.h"
+#include "scenarios/rehearse/played_scenario.h"
+#include "scenarios/rehearse/refusals.h"
+#include "scenarios/rehearse/script.h"
+#include "sim/rehearse/rehearsal.h"
+#include "sim/rehearse/robustness.h"
+#include "sim/rehearse/timing.h"
+#include "sim/replay/replay.h"
+
+namespace cli {
+namespace {
+
+std::string play_name(const RehearsedFile& file) {
+  return file.path == kStandardInput ? "scenario" : name_of(file.path);
+}
+
+scenarios::Script script_for(const RehearsedFile& file, const sim::Plan& plan, const RehearseArguments& arguments) {
+  return scenarios::script_of(play_name(file), plan,
+                              scenarios::played_scenario(plan, file.origin, arguments.run.settings));
+}
+
+// nullopt: the play's reasons say what is wrong with the recording.
+std::optional<sim::Recording> load_played(const RehearseArguments& arguments, reports::Play& play) {
+  const std::string path = play.folder + "/recording.json";
+  const scenarios::Result<std::string> text = scenarios::read_file(path, scenarios::kTextBytesMax);
+  scenarios::Result<sim::Recording> loaded{{}, text.errors, {}};
+  if (text.value) loaded = scenarios::load_recording(path, *text.value, arguments.model_version);
+  for (const scenarios::Problem& problem : loaded.errors) play.reasons.push_back(scenarios::headline_of(problem));
+  if (!loaded.value) return std::nullopt;
+  const sim::Recording& recording = *loaded.value;
+  if (!recording.not_supported.empty()) {
+    play.reasons.push_back(recording.not_supported + "; --model-version names the rules to judge by");
+  } else if (!recording.setup.is_rehearsal || !recording.has_observations) {
+    play.reasons.push_back(path + " is not the complete recording of a rehearsal");
+  }
+  return play.reasons.empty() ? std::move(loaded.value) : std::nullopt;
+}
+
+// The judge pairs the partitions and clients of the recording with those of the prediction.
+bool is_recording_of(const sim::Plan& plan, const sim::Recording& recording) {
+  const model::ClusterConfig &planned = plan.config, &recorded = recording.setup.config;
+  const auto has_same_flows = [](const model::ProducerConfig& a, const model::ProducerConfig& b) {
+    return a.topic == b.topic && a.partitions == b.partitions;
+  };
+  return planned.brokers.size() == recorded.brokers.size() && planned.controllers == recorded.controllers &&
+         planned.partitions == recorded.partitions && planned.consumers.size() == recorded.consumers.size() &&
+         std::ranges::equal(planned.producers, recorded.producers, has_same_flows);
+}
+
+}  // namespace
+
+std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const RehearseArguments& arguments) {
+  RehearsedFile file;
+  file.path = path;
+  scenarios::Result<sim::Plan> loaded = load_plan(path, load_options(arguments.run));
+  print_problems(loaded.errors);
+  print_problems(loaded.warnings);
+  for (const scenarios::Problem& problem : loaded.errors) file.refusals.push_back(scenarios::headline_of(problem));
+  if (!loaded.value) return file;
+  file.plan = std::move(*loaded.value);
+  RunArguments only_settings = arguments.run, only_defects = arguments.run;
+  only_settings.defects.clear();
+  only_defects.settings.clear();
+  if (!change_plan(only_settings, file.plan)) return std::nullopt;
+  file.origin = scenarios::tree_of_json(text_of_file(path));
+  const scenarios::Value played = scenarios::played_scenario(file.plan, file.origin, arguments.run.settings);
+  file.refusals = scenarios::refusals_of(file.plan, played);
+  if (!file.refusals.empty()) return file;
+
+  loaded = scenarios::load_scenario(path, scenarios::json_of(played), {.mode = "", .version = arguments.model_version});
+  for (const scenarios::Problem& problem : loaded.errors) {
+    file.refusals.push_back((arguments.model_version.empty() ? "" : "--model-version: ") + problem.message);
+  }
+  if (!loaded.value) return file;
+  file.judging = std::move(*loaded.value);
+  file.judging.expectations = file.plan.expectations;
+  if (!change_plan(only_defects, file.judging)) return std::nullopt;
+  return file;
+}
+
+std::string script_as_written(const RehearsedFile& file, const RehearseArguments& arguments) {
+  return script_for(file, file.plan, arguments).text;
+}
+
+reports::Play refused_play(const RehearsedFile& file) {
+  reports::Play play;
+  play.name = play_name(file);
+  play.file = file.path;
+  play.reasons = file.refusals;
+  return play;
+}
+
+PreparedPlay prepare_play(const RehearsedFile& file, const RehearseArguments& arguments) {
+  // The timing does not depend on the rules that judge, so that --defect and --model-version judge the same play.
+  sim::TimingCheck check{sim::TimingCheck::Status::skipped, sim::timing_of(file.plan), {}};
+  if (!arguments.as_written) check = sim::check_timing(file.plan);
+  scenarios::Script script = script_for(file, sim::retimed(file.plan, check.timing), arguments);
+  if (!script.left_out.empty()) {
+    print_error(file.path + ": warning: the real cluster does not get " + reports::listed(script.left_out) +
+                ", because a rehearsal chooses its own addresses, folders, security and plug-ins\n");
+  }
+  reports::Play play = refused_play(file);
+  play.verdict = reports::PlayVerdict::ready;
+  play.kafka_version = file.plan.version;
+  sim::Forecast forecast = sim::forecast_of(sim::retimed(file.judging, check.timing));
+  play.preparation = {file.judging, std::move(check), std::move(forecast)};
+  return {std::move(play), std::move(script.text)};
+}
+
+int perform(const Player& player, const RehearseArguments& arguments, reports::Play& play) {
+  play.verdict = reports::PlayVerdict::not_played;
+  const int exit = play_script(player, play.folder);
+  if (exit != kGood) {
+    play.reasons.push_back("the player ended with exit code " + std::to_string(exit) +
+                           "; standard error has its message");
+    return exit;
+  }
+  std::optional<sim::Recording> recording = load_played(arguments, play);
+  if (!recording || !play.preparation) return exit;
+  const reports::Preparation& preparation = *play.preparation;
+  if (!is_recording_of(preparation.written, *recording)) {
+    play.reasons.emplace_back("the recording has another cluster or other clients than the script");
+    return exit;
+  }
+  for (const std::string& name : preparation.written.defects) sim::plant(*model::find_defect(name), recording->setup);
+  play.kafka_version = recording->kafka_version;
+  play.reasons = recording->deviations;
+  play.review = sim::review_of(*recording, preparation.written, preparation.timing.timing, preparation.forecast,
+                               arguments.run.jobs);
+  if (play.reasons.empty()) {
+    play.verdict =
+        play.review->conformance.outcome.agrees() ? reports::PlayVerdict::agrees : reports::PlayVerdict::differs;
+  }
+  return exit;
+}
+
+}  // namespace cli

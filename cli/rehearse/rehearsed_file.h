@@ -1,0 +1,51 @@
+// One scenario of `fencepost rehearse`, from its file to the verdict of each play.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/arguments.h"
+#include "cli/rehearse/player.h"
+#include "reports/rehearse/play.h"
+#include "scenarios/json/json_value.h"
+#include "sim/kernel/plan.h"
+
+namespace cli {
+
+struct RehearseArguments {
+  RunArguments run;           // `version` is that of the real Kafka, and `defects` change only the model
+  std::string model_version;  // empty: that of the real Kafka
+  std::string kafka_home, out = "rehearsals", junit;
+  std::string repeat_text;
+  int repeat = 1;
+  bool as_written = false, dry_run = false;
+};
+
+struct RehearsedFile {
+  std::string path;
+  std::vector<std::string> refusals;  // if there are any, the members below are of no use
+  scenarios::Value origin;
+  sim::Plan plan;     // with the rules of the real Kafka
+  sim::Plan judging;  // the same with --model-version and --defect
+};
+
+// Prints the file's problems on standard error. nullopt: --set or --defect is wrong, which is printed as well.
+std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const RehearseArguments& arguments);
+
+// The text of script.json with the timing as written.
+std::string script_as_written(const RehearsedFile& file, const RehearseArguments& arguments);
+
+reports::Play refused_play(const RehearsedFile& file);
+
+struct PreparedPlay {
+  reports::Play play;  // its verdict is `ready`, and it has no folder yet
+  std::string script;
+};
+// Checks the timing and makes the prediction.
+PreparedPlay prepare_play(const RehearsedFile& file, const RehearseArguments& arguments);
+
+// Plays the script in the play's folder, and judges the recording. Returns the player's exit code.
+int perform(const Player& player, const RehearseArguments& arguments, reports::Play& play);
+
+}  // namespace cli

@@ -1,0 +1,122 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "reports/conform/outcome_words.h"
+#include "reports/rehearse/play.h"
+#include "reports/text/colour.h"
+#include "reports/text/escape.h"
+#include "reports/text/words.h"
+#include "reports/text/wrap.h"
+
+namespace reports {
+namespace {
+
+// Lines under a label in the left margin.
+class PlayPage {
+ public:
+  explicit PlayPage(std::size_t columns) : columns_(columns) {}
+
+  void add(std::string_view label, const std::vector<std::string>& lines) {
+    constexpr std::size_t kMargin = 14, kHanging = 2;
+    for (const std::string& line : lines) {
+      text_ += padded("  " + std::string(&line == &lines.front() ? label : ""), kMargin);
+      append_wrapped(text_, line, kMargin + kHanging, columns_, kMargin);
+    }
+  }
+  const std::string& text() const { return text_; }
+
+ private:
+  std::size_t columns_;
+  std::string text_;
+};
+
+void add_timing(const Preparation& preparation, PlayPage& page) {
+  std::vector<std::string> lines{timing_summary(preparation)};
+  for (std::string& line : sensitive_faults(preparation)) lines.push_back(std::move(line));
+  page.add("timing", lines);
+  page.add("changes", timing_changes(preparation));
+}
+
+void add_prediction(const Preparation& preparation, PlayPage& page) {
+  std::vector<std::string> lines = outcome_lines(preparation.forecast.outcome, preparation.written.config);
+  lines.push_back(fmt::format("seed {} has this outcome, and so have {} of the next {} seeds", preparation.written.seed,
+                              preparation.forecast.seeds_alike - 1, sim::kForecastSeeds - 1));
+  page.add("predicted", lines);
+}
+
+void add_expectations(const Preparation& preparation, const sim::Review& review, PlayPage& page) {
+  std::vector<std::string> lines;
+  for (std::size_t i = 0; i < review.expectations.size(); ++i) {
+    const sim::CheckedExpectation& checked = review.expectations[i];
+    lines.push_back(fmt::format("{}: {}{}", words_of(checked.result), expectation_text(preparation, i),
+                                checked.detail.empty() ? "" : "; " + checked.detail));
+  }
+  page.add("expected", lines);
+}
+
+void add_review(const Play& play, const Preparation& preparation, const sim::Review& review, PlayPage& page) {
+  const model::ClusterConfig& config = preparation.written.config;
+  if (const auto first = first_outcome_difference(review.conformance.outcome, config)) page.add("difference", {*first});
+  if (play.verdict == PlayVerdict::agrees && review.unpredicted) {
+    page.add("but", {"this is not the outcome that was predicted; a race or the real timing went another way, which "
+                     "the model allows too",
+                     difference_text(*review.unpredicted, config, "the prediction")});
+  }
+  page.add("real Kafka", outcome_lines(review.outcome, config));
+  if (review.unpredicted) add_prediction(preparation, page);
+  add_timing(preparation, page);
+  page.add("remarks", timing_remarks(review, config));
+  add_expectations(preparation, review, page);
+}
+
+std::string_view headline_of(const Play& play) {
+  if (play.verdict == PlayVerdict::not_played) return "not played as written";
+  const bool is_rare = play.verdict == PlayVerdict::agrees && play.review && play.review->conformance.outcome.is_rare();
+  return is_rare ? "agrees, but rare" : name_of(play.verdict);
+}
+
+}  // namespace
+
+std::string text_before_play(const Play& play, std::size_t columns) {
+  PlayPage page(columns);
+  if (play.preparation) {
+    add_timing(*play.preparation, page);
+    add_prediction(*play.preparation, page);
+  }
+  return fmt::format("rehearsing {} in {}\n{}", one_line(play.name), one_line(play.folder), page.text());
+}
+
+std::string text_of_play(const Play& play, bool colour, std::size_t columns) {
+  constexpr std::array kInks{Ink::bold, Ink::green, Ink::yellow, Ink::yellow, Ink::red};  // by PlayVerdict
+  const std::string name = one_line(play.name) + ": ";
+  const std::string_view headline = headline_of(play);
+  std::string text = name + paint(headline, kInks.at(static_cast<std::size_t>(play.verdict)), colour) + ": ";
+  append_wrapped(text, conclusion_of(play), 4, columns, width_of(name) + headline.size() + 2);
+  PlayPage page(columns);
+  page.add("because", play.reasons);
+  if (play.preparation && play.review) {
+    add_review(play, *play.preparation, *play.review, page);
+    page.add("recording", {play.folder + "/recording.json"});
+  } else if (play.preparation && play.verdict == PlayVerdict::ready) {
+    add_timing(*play.preparation, page);
+    add_prediction(*play.preparation, page);
+    page.add("script", {play.folder + "/script.json"});
+  }
+  if (play.preparation && play.verdict != PlayVerdict::ready) page.add("logs", {play.folder + "/logs"});
+  return text + page.text();
+}
+
+std::string text_of_verdicts(const std::vector<Play>& plays) {
+  constexpr auto kWords =
+      std::to_array<std::string_view>({"ready", "agreed", "not played as written", "refused", "differed"});
+  std::vector<std::string> parts;
+  for (std::size_t i = 0; i < kWords.size(); ++i) {
+    const auto count = std::ranges::count(plays, static_cast<PlayVerdict>(i), &Play::verdict);
+    if (count > 0) parts.push_back(fmt::format("{} {}", count, kWords.at(i)));
+  }
+  return counted(std::ssize(plays), "rehearsal") + ": " + joined(parts, ", ") + "\n";
+}
+
+}  // namespace reports

@@ -1,0 +1,226 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "reports/conform/outcome_words.h"
+#include "reports/rehearse/play.h"
+#include "reports/text/words.h"
+
+namespace reports {
+namespace {
+
+constexpr std::size_t kOutcomeLinesMax = 6;  // of partitions, and of silences
+
+std::string time_words(sim::Time time) { return short_seconds({time.us}); }
+
+std::string judging_model(const Play& play, const Preparation& preparation) {
+  const std::string& version = play.review ? play.review->version : preparation.written.version;
+  const std::vector<std::string>& defects = preparation.written.defects;
+  return "the model" + (version == play.kafka_version ? "" : " of Kafka " + version) +
+         (defects.empty() ? "" : " with the defect " + listed(defects));
+}
+
+std::string records_line(const sim::RecordTotals& totals) {
+  const auto number = [](std::int64_t n) { return grouped(static_cast<std::uint64_t>(n)); };
+  const auto verb = [](std::int64_t n) { return n > 1 ? "are" : "is"; };
+  std::string text = fmt::format("{} of {} {} lost", totals.lost == 0 ? "none" : number(totals.lost),
+                                 counted(totals.acknowledged, "acknowledged record"), verb(totals.lost));
+  if (totals.acknowledged == 0) text = "no record is acknowledged";
+  if (totals.duplicated > 0)
+    text += fmt::format(", {} {} duplicated", number(totals.duplicated), verb(totals.duplicated));
+  if (totals.reordered > 0) text += fmt::format(", {} {} reordered", number(totals.reordered), verb(totals.reordered));
+  return text;
+}
+
+std::string leaders_line(model::PartitionId partition, const std::vector<sim::Leadership>& states,
+                         const model::ClusterConfig& config) {
+  std::vector<std::string> parts;
+  parts.reserve(states.size());
+  for (const sim::Leadership& state : states) {
+    parts.push_back((state.from > 0 ? tenths(model::milliseconds(state.from)) + " " : "") +
+                    leadership_text(state, config));
+  }
+  return config.name_of(partition) + ": " + joined(parts, " → ") + (states.size() == 1 ? " throughout" : "");
+}
+
+// Empty: the flow has no long silence.
+std::string silences_line(model::NodeId client, const sim::Flow& flow, const model::ClusterConfig& config) {
+  std::vector<std::string> spans;
+  for (const sim::SilentWindow& window : flow.silences) {
+    if (window.to - window.from - flow.usual_gap <= sim::kSpanTolerance) continue;
+    spans.push_back(
+        fmt::format("from {} to {}", tenths(model::milliseconds(window.from)), tenths(model::milliseconds(window.to))));
+  }
+  if (spans.empty()) return "";
+  return fmt::format("{} {}{} {}", config.name_of(client),
+                     config.is_producer(client) ? "has no acknowledgement" : "reads nothing",
+                     flow.partition ? " of " + config.name_of(*flow.partition) : "", listed(spans));
+}
+
+void add_first_lines(const std::vector<std::string>& all, std::string_view noun, std::vector<std::string>& lines) {
+  const std::size_t shown = std::min(all.size(), kOutcomeLinesMax);
+  lines.insert(lines.end(), all.begin(), all.begin() + static_cast<std::ptrdiff_t>(shown));
+  if (shown < all.size()) lines.push_back("and " + counted(static_cast<std::int64_t>(all.size() - shown), noun));
+}
+
+std::string nudge_words(const sim::Nudge& nudge) {
+  if (nudge.kind == sim::Nudge::Kind::slow_restart) {
+    return "takes " + short_seconds(sim::kSlowRestart) + " to bring its server back";
+  }
+  return fmt::format("{} {} {}", nudge.kind == sim::Nudge::Kind::end ? "ends" : "comes", short_seconds(sim::kNudge),
+                     nudge.is_later ? "later" : "earlier");
+}
+
+}  // namespace
+
+std::string_view name_of(PlayVerdict verdict) {
+  constexpr auto kNames = std::to_array<std::string_view>({"ready", "agrees", "not_played", "refused", "differs"});
+  return kNames.at(static_cast<std::size_t>(verdict));
+}
+
+std::string_view words_of(sim::Shown result) {
+  constexpr auto kWords = std::to_array<std::string_view>(
+      {"met", "met at another time", "not met", "not shown by a recording", "not comparable"});
+  return kWords.at(static_cast<std::size_t>(result));
+}
+
+PlayVerdict worst_verdict(const std::vector<Play>& plays) {
+  PlayVerdict worst = PlayVerdict::ready;
+  for (const Play& play : plays) worst = std::max(worst, play.verdict);
+  return worst;
+}
+
+std::string conclusion_of(const Play& play) {
+  if (!play.preparation) return "this scenario cannot be rehearsed";
+  if (play.verdict == PlayVerdict::ready)
+    return "the script for Kafka " + play.kafka_version + " is written; nothing was started";
+  if (!play.review) return "the play left no recording to judge";
+  const sim::Conformance& found = play.review->conformance;
+  const std::string share =
+      fmt::format("{} of {} seeds ({})", found.outcome.seeds, found.seeds_tried, share_text(found.outcome.share));
+  const std::string judge = judging_model(play, *play.preparation);
+  if (play.verdict == PlayVerdict::not_played) {
+    return fmt::format("the play departed from its script, so it decides nothing; {} has its outcome in {}", judge,
+                       share);
+  }
+  return fmt::format("{} has the outcome of Kafka {} in {}", judge, play.kafka_version, share);
+}
+
+std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, const model::ClusterConfig& config) {
+  std::vector<std::string> lines, changed, unchanged, silences;
+  if (!config.producers.empty()) lines.push_back(records_line(sim::totals_of(outcome)));
+  for (std::size_t i = 0; i < outcome.partitions.size(); ++i) {
+    const std::vector<sim::Leadership>& states = outcome.partitions[i];
+    if (!states.empty())
+      (states.size() > 1 ? changed : unchanged).push_back(leaders_line(model::partition_id(i), states, config));
+  }
+  changed.insert(changed.end(), unchanged.begin(), unchanged.end());
+  add_first_lines(changed, "more partition", lines);
+  for (const sim::ClientOutcome& client : outcome.clients) {
+    for (const sim::Flow& flow : client.flows) {
+      if (std::string line = silences_line(client.client, flow, config); !line.empty())
+        silences.push_back(std::move(line));
+    }
+  }
+  add_first_lines(silences, "more such silence", lines);
+  if (lines.empty()) lines.emplace_back("there is no partition and no client");
+  return lines;
+}
+
+std::string timing_summary(const Preparation& preparation) {
+  switch (preparation.timing.status) {
+    case sim::TimingCheck::Status::robust:
+      return "as written; in the model, the outcome survives moving each timed fault by a second";
+    case sim::TimingCheck::Status::retimed:
+      return "changed, because as written the outcome does not survive moving each fault by a second";
+    case sim::TimingCheck::Status::sensitive:
+      return "as written, although the outcome is sensitive to it; the search found no more robust timing";
+    case sim::TimingCheck::Status::chance:
+      return "as written; the outcome depends so much on the seed that the effect of the timing cannot be measured";
+    case sim::TimingCheck::Status::too_large:
+      return "as written; the scenario is too large to try moving each fault by a second";
+    case sim::TimingCheck::Status::skipped:
+      break;
+  }
+  return "as written, without a check of its robustness";
+}
+
+std::vector<std::string> timing_changes(const Preparation& preparation) {
+  const sim::Plan& written = preparation.written;
+  const sim::Plan played = sim::retimed(written, preparation.timing.timing);
+  std::vector<std::string> changes;
+  const auto instead = [](sim::Time now, sim::Time before) {
+    return "at " + time_words(now) + " instead of " + time_words(before);
+  };
+  for (std::size_t i = 0; i < written.faults.size(); ++i) {
+    const sim::Fault &before = written.faults[i], &now = played.faults[i];
+    std::vector<std::string> parts;
+    if (now.at != before.at) parts.push_back(instead(now.at, before.at));
+    if (now.waits_from != before.waits_from)
+      parts.push_back("begins to wait " + instead(now.waits_from, before.waits_from));
+    if (now.lasts && now.lasts != before.lasts) parts.push_back("lasts " + short_seconds(*now.lasts));
+    if (!parts.empty()) changes.push_back(before.text + ": " + joined(parts, ", and "));
+  }
+  for (std::size_t i = 0; i < written.starts.size(); ++i) {
+    const sim::Start &before = written.starts[i], &now = played.starts[i];
+    if (now.at != before.at)
+      changes.push_back(written.config.name_of(now.node) + " starts " + instead(now.at, before.at));
+  }
+  if (played.until != written.until) changes.push_back("the play ends " + instead(played.until, written.until));
+  for (std::size_t i = 0; i < written.config.producers.size(); ++i) {
+    const model::ProducerConfig &before = written.config.producers[i], &now = played.config.producers[i];
+    if (now.count != before.count)
+      changes.push_back(fmt::format("{} sends {} records instead of {}", now.name, now.count, before.count));
+  }
+  return changes;
+}
+
+std::vector<std::string> sensitive_faults(const Preparation& preparation) {
+  std::vector<std::string> lines;
+  const std::vector<sim::Nudge>& nudges = preparation.timing.sensitive;
+  for (auto first = nudges.begin(); first != nudges.end();) {
+    const sim::Fault& fault = preparation.written.faults[first->row];
+    std::vector<std::string> ways;
+    for (const std::size_t row = first->row; first != nudges.end() && first->row == row; ++first)
+      ways.push_back(nudge_words(*first));
+    lines.push_back(fmt::format("as written, the outcome changes if \"{}\"{} {}", fault.text,
+                                sim::has_trigger(fault) ? "" : " at " + time_words(fault.at), joined(ways, " or ")));
+  }
+  return lines;
+}
+
+std::vector<std::string> timing_remarks(const sim::Review& review, const model::ClusterConfig& config) {
+  const sim::Conformance& found = review.conformance;
+  std::vector<std::string> remarks;
+  if (found.status == sim::ConformStatus::reproduced) {
+    remarks.push_back(fmt::format("the strict check of conform, which also compares times, passes with {} of the seeds",
+                                  share_text(found.share)));
+  } else {
+    remarks.push_back("the strict check of conform, which also compares times, passes with no seed: " +
+                      found.first_difference.value_or(""));
+  }
+  const sim::TimeDifference& largest = found.outcome.closest.largest;
+  if (!found.outcome.agrees() || largest.size() == 0) return remarks;
+  remarks.push_back(
+      fmt::format("the largest time difference of the closest run (seed {}) is {}: Kafka reaches {} {} at {} s, and "
+                  "the run at {} s",
+                  found.outcome.closest_seed, short_seconds(model::milliseconds(largest.size())),
+                  config.name_of(largest.partition), leadership_text(largest.recorded, config),
+                  sim::seconds_text(largest.recorded.from), sim::seconds_text(largest.simulated_from)));
+  return remarks;
+}
+
+std::string expectation_text(const Preparation& preparation, std::size_t index) {
+  const sim::Expectation& written = preparation.written.expectations[index];
+  const sim::Time from = preparation.timing.timing.played(written.from),
+                  to = preparation.timing.timing.played(written.to);
+  if (from == written.from && to == written.to) return written.text;
+  const std::string window = from == to           ? "at " + time_words(from)
+                             : from.us < 0        ? "before " + time_words(to)
+                             : to.us == INT64_MAX ? "after " + time_words(from)
+                                                  : "between " + time_words(from) + " and " + time_words(to);
+  return written.text + " (as played: " + window + ")";
+}
+
+}  // namespace reports

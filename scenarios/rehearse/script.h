@@ -1,0 +1,21 @@
+// The script of a rehearsal: a scenario with every name, id and time resolved, so that the player needs no parser for
+// scenarios. python/fencepost/rehearse/script.py reads it, and describes its members.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "scenarios/json/json_value.h"
+#include "sim/kernel/plan.h"
+
+namespace scenarios {
+
+struct Script {
+  std::string text;                   // of script.json
+  std::vector<std::string> left_out;  // the keys of the scenario that no real process gets, sorted
+};
+
+// `scenario` is what played_scenario() returns for the plan. refusals_of() has found nothing in it.
+Script script_of(const std::string& name, const sim::Plan& plan, const Value& scenario);
+
+}  // namespace scenarios

@@ -1,0 +1,41 @@
+// Checks an expectation of a scenario against a recording of its rehearsal. A recording has only some facts, some of
+// their fields and some states. An expectation is decided only if the missing parts could not change the answer.
+//
+// One exception: the "reason", "gap" and "times" of a lost, duplicated or reordered record are the model's account of
+// it. An expectation of such a record is checked without them, and its detail says so.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "sim/kernel/plan.h"
+#include "sim/replay/recording.h"
+
+namespace sim {
+
+enum class Shown : std::uint8_t {
+  met,
+  met_at_another_time,  // outside its window, but after the last fault that precedes the window
+  not_met,
+  not_shown,
+  not_comparable,  // the timing was changed, and the model itself no longer meets the expectation
+};
+
+struct CheckedExpectation {
+  Shown result = Shown::not_shown;
+  std::string detail;  // what the recording has instead, or what it lacks; may be empty
+};
+
+// --- shown_facts.cpp ---
+
+// For the forms `fact`, `never` and `violates`.
+CheckedExpectation check_fact(const Expectation& expectation, const Recording& recording);
+
+// --- shown_states.cpp ---
+
+CheckedExpectation check_state(const Expectation& expectation, const Recording& recording);
+
+// The time of the last recorded fault before the expectation's window. What happened earlier has another cause.
+Millis cause_of_window(const Expectation& expectation, const RecordingSetup& setup);
+
+}  // namespace sim

@@ -1,0 +1,66 @@
+#!/usr/bin/env python3
+"""Stands in for `python3 -m fencepost.rehearse` when FENCEPOST_PYTHON names this file. It starts no Kafka.
+
+FAKE_PLAYER holds its orders as JSON; rehearsing.py lists them. Each call is appended to the file that "log" names.
+"""
+
+import json
+import os
+import signal
+import sys
+import time
+from pathlib import Path
+
+ORDERS = json.loads(os.environ.get("FAKE_PLAYER", "{}"))
+
+
+def note(event):
+    if "log" in ORDERS:
+        with open(ORDERS["log"], "a", encoding="utf-8") as log:
+            log.write(json.dumps(event) + "\n")
+
+
+def check(paths):
+    if "check_exit" in ORDERS:
+        print("fake player: install Java", file=sys.stderr)
+        return ORDERS["check_exit"]
+    scripts = [json.loads(Path(path).read_text(encoding="utf-8")) for path in paths]
+    refused = [[f'"delay": {step["text"]}' for step in script["steps"] if step["do"] == "delay"] for script in scripts]
+    print(json.dumps({"refused": refused}))
+    return 0
+
+
+def wait_for_interrupt():
+    def clean_up(*_):
+        time.sleep(0.2)
+        note({"call": "cleaned up"})
+        sys.exit(130)
+
+    signal.signal(signal.SIGINT, clean_up)
+    print("fake player: waiting", file=sys.stderr, flush=True)
+    time.sleep(60)
+
+
+def play(folder):
+    script = json.loads((folder / "script.json").read_text(encoding="utf-8"))
+    order = ORDERS["plays"][script["name"]]
+    print("fake player: progress")
+    if order == "wait":
+        wait_for_interrupt()
+    if isinstance(order, int):
+        return order
+    (folder / "logs").mkdir()
+    (folder / "recording.json").write_text(json.dumps({"scenario": script["scenario"], **order}), encoding="utf-8")
+    return 0
+
+
+def main():
+    assert sys.argv[1:3] == ["-m", "fencepost.rehearse"], sys.argv
+    call, *words = sys.argv[3:]
+    note({"call": call, "words": words, "folder": os.getcwd(), "bytecode": not sys.dont_write_bytecode})
+    paths = words[2:] if words[0] == "--kafka-home" else words
+    return check(paths) if call == "check" else play(Path(paths[0]))
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,86 @@
+"""Calls `fencepost rehearse` with fake_player.py in the place of the real player, so that no test needs Java."""
+
+import json
+import os
+from pathlib import Path
+
+from place import ROOT, source
+
+FAKE_PLAYER = str(Path(ROOT, "tests", "cli", "fake_player.py"))
+
+
+def stored(folder, name):
+    """A recording of tests/recordings or tests/rehearsals."""
+    return json.loads(source("tests", folder, name + ".json"))
+
+
+def library(name):
+    return json.loads(source("scenarios", "library", name + ".json"))
+
+
+def skipped_epoch():
+    """What Kafka 4.4.0 did with the scenario skipped-epoch-wide. The fake player adds the script's "scenario"."""
+    recording = stored("rehearsals", "skipped-epoch-wide-4.4")
+    del recording["scenario"]
+    return recording
+
+
+def _fault_of(row):
+    at = {"at": f"{row['t']}s"}
+    if row["what"] == "cut":
+        return {**at, "cut": [row["from"], row["to"]]}
+    return {**at, row["what"]: row.get("who", "all")}
+
+
+def as_rehearsal(older):
+    """Returns a scenario and a rehearsal's recording of it, made from a recording of the older recorder."""
+    cluster = {key: older[key] for key in ("mode", "version", "brokers", "zookeeper_tick_ms") if key in older}
+    cluster["config"] = older["broker_config"]
+    cluster["topics"] = {t["name"]: {"partitions": t["assignment"], "config": t["config"]} for t in older["topics"]}
+    ids = {f"b{number}": number for number in range(1, older["brokers"] + 1)}
+    if older["mode"] == "kraft":
+        cluster["controllers"] = len(older["controllers"])
+        ids |= {f"c{number - 100}": number for number in older["controllers"]}
+    clients = [
+        {
+            "producer": each["name"],
+            **{key: each[key] for key in ("topic", "acks", "rate", "count")},
+            "start": f"{older['environment']['first_ack'][each['name']]}s",
+            "config": {"retries": 0, **each.get("props", {})},
+        }
+        for each in older["producers"]
+    ]
+    scenario = {
+        "cluster": cluster,
+        "clients": clients,
+        "faults": [_fault_of(row) for row in older["faults"]],
+        "until": f"{older['end']}s",
+    }
+    kept = ("name", "version", "mode", "faults", "end", "environment", "metadata_facts", "node_facts", "clients")
+    return scenario, {**{key: older[key] for key in (*kept, "final_logs")}, "node_ids": ids}
+
+
+def environment(place, **orders):
+    """Orders for the fake player: `check_exit`, and `plays`, which maps the name of a script to what its play gives.
+
+    That is a recording, an exit code, or "wait" for a play that lasts until it is interrupted.
+    """
+    orders["log"] = place.path("calls.jsonl")
+    Path(orders["log"]).write_text("", encoding="utf-8")
+    return {"FENCEPOST_PYTHON": FAKE_PLAYER, "FAKE_PLAYER": json.dumps(orders)}
+
+
+def rehearse(place, *arguments, **orders):
+    """The result also has `calls`, which the player got, and `json` if the output is JSON."""
+    result = place.run("rehearse", *arguments, env=environment(place, **orders))
+    result.calls = calls_in(place)
+    result.json = json.loads(result.out) if result.out.startswith("{") else None
+    return result
+
+
+def calls_in(place):
+    return [json.loads(line) for line in place.read("calls.jsonl").splitlines()]
+
+
+def is_accepting():
+    return os.environ.get("ACCEPT") == "1"
