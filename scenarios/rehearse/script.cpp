@@ -215,7 +215,8 @@ class ScriptWriter {
       Value& fields = member_in(when, "fields");
       for (const auto& [key, text] : fault.when->fields) member_in(fields, key) = string_value(text);
     }
-    member_in(step, "waits_from_ms") = millis_value(std::max(fault.waits_from, sim::Time{0}));
+    // Without "since", a fact of the boot counts too.
+    if (fault.waits_from >= sim::Time{0}) member_in(step, "waits_from_ms") = millis_value(fault.waits_from);
     member_in(step, "after_ms") = millis_value(fault.after);
     member_in(step, "times") = integer_value(fault.times);
   }

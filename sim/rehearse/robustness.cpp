@@ -225,6 +225,15 @@ class TimingSearch {
 
 }  // namespace
 
-TimingCheck check_timing(const Plan& plan) { return TimingSearch(plan).check(); }
+TimingCheck check_timing(const Plan& plan) {
+  TimingCheck check = TimingSearch(plan).check();
+  for (const Fault& fault : plan.faults) {
+    const Time start = fault.at + fault.lasts.value_or(model::Duration{});
+    if (!starts_servers(fault) || has_trigger(fault) || start >= plan.until) continue;
+    const model::Duration missing = check.timing.played(start) + kAfterRestart - check.timing.played(plan.until);
+    if (missing.us > 0) check.timing.widen(check.timing.moments.size() - 1, missing);
+  }
+  return check;
+}
 
 }  // namespace sim

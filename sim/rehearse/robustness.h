@@ -19,6 +19,8 @@ namespace sim {
 inline constexpr model::Duration kNudge = model::seconds(1);
 // A real server takes 2 to 4 s from its start to its registration. The model's takes about 1.5 s.
 inline constexpr model::Duration kSlowRestart = model::seconds(4);
+// A play goes on for this long after its last restart. A result of `find` ends as soon as the simulated server is back.
+inline constexpr model::Duration kAfterRestart = model::seconds(10);
 
 // One small change of one fault. Faults that wait for a trigger are not moved, but their restarts are slowed.
 struct Nudge {
@@ -42,7 +44,7 @@ struct TimingCheck {
     too_large,  // the budget ended before every nudge had been tried
   };
   Status status = Status::skipped;
-  Timing timing;                 // to be played; it changes something only if the status is `retimed`
+  Timing timing;                 // to be played; it moves faults only if the status is `retimed`
   std::vector<Nudge> sensitive;  // the nudges that the outcome does not survive as written
 };
 
