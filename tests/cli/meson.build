@@ -44,3 +44,14 @@ test(
   suite: 'unit',
 )
 test('the manual is current', python, args: [files('../../packaging/manual.py'), fencepost], suite: 'lint')
+
+# The player of `rehearse`, without Java.
+foreach area : ['parts', 'saved_logs']
+  test(
+    'player_' + area,
+    python,
+    args: ['-B', files('..' / 'player' / area + '_test.py')],
+    protocol: 'tap',
+    suite: 'unit',
+  )
+endforeach
