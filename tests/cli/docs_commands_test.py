@@ -23,6 +23,7 @@ TESTED_ELSEWHERE = {
     "docs/live-cluster.md": "collect_test.py runs its commands with stand-ins for Kafka's tools",
 }
 VERDICTS = {0, 10, 11, 12, 14}  # Any other exit code means that the command could not do its work.
+REHEARSE = "fencepost rehearse "  # needs a real Kafka, and so has a test of its own
 RUNS_MAX, SEEDS_MAX, PAIRS_MAX = 200, 2, 3
 
 # A command starts a line, or follows a pipe, `&&`, `;` or `(`. It ends before the next of these, a comment or a `>`.
@@ -85,6 +86,8 @@ def failures_of(text, program):
     }
     failures = []
     for command in commands_in(text):
+        if command.startswith(REHEARSE):
+            continue
         supply_files(place, command)
         # The shell expands globs and variables. With exec, a signal gives a negative exit code.
         line = 'exec "$PROGRAM"' + cheaper(command).split("fencepost", 1)[1]
@@ -121,6 +124,17 @@ def test_installed():
     subprocess.run(install, env={**os.environ, "DESTDIR": tree.name}, check=True, capture_output=True)
     (program,) = Path(tree.name).glob("**/bin/fencepost")
     check_pages(str(program))
+
+
+def test_rehearsals():
+    """Each rehearsal of the docs is ready to be played in a clone, unless it needs root"""
+    place = Place(PROGRAM)
+    commands = [each for page in PAGES for each in commands_in(source(page)) if each.startswith(REHEARSE)]
+    assert len(commands) > 10, commands
+    for command in commands:
+        if "--kafka-home" not in command:
+            result = place.run(*command.split()[1:], "--dry-run", "--out", place.name, cwd=ROOT)
+            assert result.returncode == 0 or "needs root" in result.out, f"{command}: {result.out}{result.err}"
 
 
 def test_no_wrapper():
