@@ -282,7 +282,7 @@
 {"out-of-range-above-high-watermark", "positions-kept", "readers-2.6", 22},
 {"partition-epoch-unchecked", "clean-election", "writers-kraft", 1091},
 {"pre-votes-always-refused"},
-{"produce-never-times-out", "outcome-known", "reassign", 3},
+{"produce-never-times-out", "outcome-known", "reassign", 23},
 {"publishes-at-once"},
 {"quorum-minority-elects", "acked-record-not-lost", "readers", 422},
 {"quorum-minority-elects", "clean-election", "kraft-combined", 181},
