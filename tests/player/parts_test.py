@@ -13,7 +13,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
 
 import tap  # noqa: E402
-from fencepost.rehearse import distribution, machine  # noqa: E402
+from fencepost.rehearse import disks, distribution, machine  # noqa: E402
 from fencepost.rehearse.client_log import Event, count_reordered, producer_result  # noqa: E402
 from fencepost.rehearse.clients import hosts_of_clients  # noqa: E402
 from fencepost.rehearse.cuts import Cuts, directions_of  # noqa: E402
@@ -194,7 +194,12 @@ def test_refusals():
 
 def test_settings_stay_inside():
     """A scenario cannot point a server at other folders or addresses, or add lines to its configuration"""
-    config = {"log.dirs": "/srv", "metadata.log.dir": "/srv", "advertised.listeners": "x", "broker.rack": "é\nlog.dir=/"}
+    config = {
+        "log.dirs": "/srv",
+        "metadata.log.dir": "/srv",
+        "advertised.listeners": "x",
+        "broker.rack": "é\nlog.dir=/",
+    }
     server = dataclasses.replace(SCRIPT.server("b1"), config=config)
     lines = properties_text(server_settings(SCRIPT, server, addresses_of(SCRIPT.processes))).splitlines()
     same([line for line in lines if line.startswith(("log.dir", "metadata.log", "advertised"))], ["log.dirs=b1/data"])
@@ -229,6 +234,25 @@ def test_missing_tools():
     same(error.exit_code, 69)
     has(str(error), "lacks java, javac, ip,")
     has(str(error), "apt-get install default-jdk-headless iproute2 util-linux mount maven")
+
+
+def test_write_back():
+    """A file is flushed 30 s after its first change since it was last on the disk, and an unchanged file never is"""
+    with tempfile.TemporaryDirectory() as parent, mock.patch.object(disks, "run"), mock.patch("os.fsync") as fsync:
+        segment = Path(parent, "b1", "data", "0.log")
+        segment.parent.mkdir(parents=True)
+        segment.touch()
+        segment.with_suffix(".index").touch()
+        disk = disks.Disk(Path(parent, "b1"))
+        disk.flush()
+        flushed_at = []
+        for second in range(80):
+            if second in (7, 20):
+                os.utime(segment, (second, second))
+            fsync.reset_mock()
+            disk.write_back(second)
+            flushed_at += [second] * fsync.call_count
+    same(flushed_at, [40])
 
 
 if __name__ == "__main__":

@@ -117,9 +117,17 @@ def test_voters_and_reader():
 def test_changed_wording():
     """A log line that has changed or is missing is an error, and never an empty result"""
     for name, edit, message in [
-        ("kraft-4.4", ("b1.log", " starts at leader epoch ", " begins epoch "), "no known line that says that b1 leads"),
+        (
+            "kraft-4.4",
+            ("b1.log", " starts at leader epoch ", " begins epoch "),
+            "no known line that says that b1 leads",
+        ),
         ("kraft-4.4", ("b2.log", "Truncating to offset ", "Truncating to offset #"), "has a form that is not known"),
-        ("kraft-3.9", ("c2.log", "Completed transition", "Finished transition"), 'c2.log has no known line for the stage "up"'),
+        (
+            "kraft-3.9",
+            ("c2.log", "Completed transition", "Finished transition"),
+            'c2.log has no known line for the stage "up"',
+        ),
         ("zookeeper-2.8", ("b3.log", "LogDirFailureHandler", "Other"), '"isr_check_from"'),
         ("zookeeper-2.8", ("clients-1.log", "fetch request for", "request for"), "no known line about a fetch request"),
     ]:

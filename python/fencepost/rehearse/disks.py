@@ -44,6 +44,18 @@ class Disk:
 
     def flush(self) -> None:
         run("sync", "--file-system", self._folder)
+        self._note_clean()
+
+    def _modification_times(self) -> dict[Path, int]:
+        times = {}
+        for path in self._folder.glob("data/**/*"):
+            with contextlib.suppress(FileNotFoundError):  # Kafka renames and deletes files all the time
+                times[path] = path.stat().st_mtime_ns
+        return times
+
+    def _note_clean(self) -> None:
+        """Every file is on the disk, so its age counts from its next change."""
+        self._written = self._modification_times()
         self._dirty_since.clear()
 
     def write_back(self, now: float) -> None:
@@ -51,16 +63,12 @@ class Disk:
         if now < self._next_writeback:
             return
         self._next_writeback = now + _WRITEBACK_INTERVAL
-        for path in self._folder.glob("data/**/*"):
-            with contextlib.suppress(FileNotFoundError):  # Kafka renames and deletes files all the time
-                modified = path.stat().st_mtime_ns
-                if modified == self._written.get(path):
-                    continue
-                if now - self._dirty_since.setdefault(path, now) >= _DIRTY_EXPIRE:
-                    with _opened(path) as descriptor:
-                        os.fsync(descriptor)
-                    self._written[path] = modified
-                    del self._dirty_since[path]
+        for path, modified in self._modification_times().items():
+            if modified != self._written.get(path) and now - self._dirty_since.setdefault(path, now) >= _DIRTY_EXPIRE:
+                with contextlib.suppress(FileNotFoundError), _opened(path) as descriptor:
+                    os.fsync(descriptor)
+                self._written[path] = modified
+                del self._dirty_since[path]
 
     def lose_power(self) -> None:
         # The request would stop any ext4 file system, so make sure that the folder has its own.
@@ -72,4 +80,4 @@ class Disk:
         """Mounts what has survived the power loss. The server's process must have ended."""
         run("umount", self._folder)
         self._mount()
-        self._dirty_since.clear()
+        self._note_clean()
