@@ -140,7 +140,7 @@ def test_elections():
     """The exhaustive searches of the three elections are green, and red with a defect that needs one more fault"""
     place = Place(PROGRAM)
     searches = commands("--exhaustive")
-    same([run(place, command).returncode for command in searches], [0, 0, 0])
+    same([run(place, command).returncode for command in searches], [0, 0, 0, 0])
     same(run(place, searches[0] + " --defect takes-older-controller-epoch").returncode, 10)
 
 

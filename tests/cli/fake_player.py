@@ -14,24 +14,24 @@ from pathlib import Path
 ORDERS = json.loads(os.environ.get("FAKE_PLAYER", "{}"))
 
 
-def note(event):
+def note(event: dict[str, object]) -> None:
     if "log" in ORDERS:
         with open(ORDERS["log"], "a", encoding="utf-8") as log:
             log.write(json.dumps(event) + "\n")
 
 
-def check(paths):
+def check(paths: list[str]) -> int:
     if "check_exit" in ORDERS:
         print("fake player: install Java", file=sys.stderr)
-        return ORDERS["check_exit"]
+        return int(ORDERS["check_exit"])
     scripts = [json.loads(Path(path).read_text(encoding="utf-8")) for path in paths]
     refused = [[f'"delay": {step["text"]}' for step in script["steps"] if step["do"] == "delay"] for script in scripts]
     print(json.dumps({"refused": refused}))
     return 0
 
 
-def wait_for_interrupt():
-    def clean_up(*_):
+def wait_for_interrupt() -> None:
+    def clean_up(*_: object) -> None:
         time.sleep(0.2)
         note({"call": "cleaned up"})
         sys.exit(130)
@@ -41,7 +41,7 @@ def wait_for_interrupt():
     time.sleep(60)
 
 
-def play(folder):
+def play(folder: Path) -> int:
     script = json.loads((folder / "script.json").read_text(encoding="utf-8"))
     order = ORDERS["plays"][script["name"]]
     print("fake player: progress")
@@ -54,7 +54,7 @@ def play(folder):
     return 0
 
 
-def main():
+def main() -> int:
     assert sys.argv[1:3] == ["-m", "fencepost.rehearse"], sys.argv
     call, *words = sys.argv[3:]
     note({"call": call, "words": words, "folder": os.getcwd(), "bytecode": not sys.dont_write_bytecode})

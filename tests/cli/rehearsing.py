@@ -3,36 +3,37 @@
 import json
 import os
 from pathlib import Path
+from typing import Any
 
-from place import ROOT, source
+from place import ROOT, Place, source
 
 FAKE_PLAYER = str(Path(ROOT, "tests", "cli", "fake_player.py"))
 
 
-def stored(folder, name):
+def stored(folder: str, name: str) -> Any:
     """A recording of tests/recordings or tests/rehearsals."""
     return json.loads(source("tests", folder, name + ".json"))
 
 
-def library(name):
+def library(name: str) -> Any:
     return json.loads(source("scenarios", "library", name + ".json"))
 
 
-def skipped_epoch():
+def skipped_epoch() -> Any:
     """What Kafka 4.4.0 did with the scenario skipped-epoch-wide. The fake player adds the script's "scenario"."""
     recording = stored("rehearsals", "skipped-epoch-wide-4.4")
     del recording["scenario"]
     return recording
 
 
-def _fault_of(row):
+def _fault_of(row: dict[str, Any]) -> dict[str, Any]:
     at = {"at": f"{row['t']}s"}
     if row["what"] == "cut":
         return {**at, "cut": [row["from"], row["to"]]}
     return {**at, row["what"]: row.get("who", "all")}
 
 
-def as_rehearsal(older):
+def as_rehearsal(older: dict[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:
     """Returns a scenario and a rehearsal's recording of it, made from a recording of the older recorder."""
     cluster = {key: older[key] for key in ("mode", "version", "brokers", "zookeeper_tick_ms") if key in older}
     cluster["config"] = older["broker_config"]
@@ -60,7 +61,7 @@ def as_rehearsal(older):
     return scenario, {**{key: older[key] for key in (*kept, "final_logs")}, "node_ids": ids}
 
 
-def environment(place, **orders):
+def environment(place: Place, **orders: object) -> dict[str, str]:
     """Orders for the fake player: `check_exit`, and `plays`, which maps the name of a script to what its play gives.
 
     That is a recording, an exit code, or "wait" for a play that lasts until it is interrupted.
@@ -70,17 +71,17 @@ def environment(place, **orders):
     return {"FENCEPOST_PYTHON": FAKE_PLAYER, "FAKE_PLAYER": json.dumps(orders)}
 
 
-def rehearse(place, *arguments, **orders):
+def rehearse(place: Place, *arguments: str, **orders: object) -> Any:
     """The result also has `calls`, which the player got, and `json` if the output is JSON."""
-    result = place.run("rehearse", *arguments, env=environment(place, **orders))
+    result: Any = place.run("rehearse", *arguments, env=environment(place, **orders))
     result.calls = calls_in(place)
     result.json = json.loads(result.out) if result.out.startswith("{") else None
     return result
 
 
-def calls_in(place):
+def calls_in(place: Place) -> list[Any]:
     return [json.loads(line) for line in place.read("calls.jsonl").splitlines()]
 
 
-def is_accepting():
+def is_accepting() -> bool:
     return os.environ.get("ACCEPT") == "1"

@@ -86,7 +86,7 @@ def test_interrupted():
 
 def main():
     probe = PLACE.run(*COMMAND, "--dry-run", "--as-written", "--out", "probe")
-    if probe.returncode == 69 and "namespaces" in probe.err:
+    if "does not let you create network namespaces" in probe.err:
         print(probe.err)
         return 77
     with contextlib.redirect_stdout(io.StringIO()) as report:
