@@ -34,7 +34,8 @@ def main():
         if b"</script" in parts[-1].lower() or b"</style" in parts[-1].lower() or b"<!--" in parts[-1]:
             sys.exit(f"{path}: has the end of an element or the beginning of a comment in it")
     with open(out, "w", encoding="ascii") as file:
-        file.write('#include "reports/page/page_asset.h"\n\nnamespace reports {\nnamespace {\n\n')
+        file.write('#include "reports/page/page_asset.h"\n\n')
+        file.write('#pragma GCC diagnostic ignored "-Woverlength-strings"\n\nnamespace reports {\nnamespace {\n\n')
         for name, data in zip(("kScript", "kStyle"), parts):
             # Its length is given: the literal is no string that ends at a null.
             file.write(f"constexpr char {name}[] =\n{literal(data)};\n")
