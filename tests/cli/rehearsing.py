@@ -35,7 +35,8 @@ def _fault_of(row: dict[str, Any]) -> dict[str, Any]:
 
 def as_rehearsal(older: dict[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:
     """Returns a scenario and a rehearsal's recording of it, made from a recording of the older recorder."""
-    cluster = {key: older[key] for key in ("mode", "version", "brokers", "zookeeper_tick_ms") if key in older}
+    copied = ["mode", "version", "brokers", "zookeeper_tick_ms"]
+    cluster = {key: older[key] for key in copied if key in older}
     cluster["config"] = older["broker_config"]
     cluster["topics"] = {t["name"]: {"partitions": t["assignment"], "config": t["config"]} for t in older["topics"]}
     ids = {f"b{number}": number for number in range(1, older["brokers"] + 1)}
@@ -66,8 +67,9 @@ def environment(place: Place, **orders: object) -> dict[str, str]:
 
     That is a recording, an exit code, or "wait" for a play that lasts until it is interrupted.
     """
-    orders["log"] = place.path("calls.jsonl")
-    Path(orders["log"]).write_text("", encoding="utf-8")
+    log = place.path("calls.jsonl")
+    orders["log"] = log
+    Path(log).write_text("", encoding="utf-8")
     return {"FENCEPOST_PYTHON": FAKE_PLAYER, "FAKE_PLAYER": json.dumps(orders)}
 
 

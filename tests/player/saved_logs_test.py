@@ -27,7 +27,7 @@ KRAFT = ["kraft-3.9", "kraft-4.4", "voters-4.4"]
 
 
 def extract(name, edit=None):
-    """Returns the new recording and the texts of the saved files. `edit` is a file's name, a text and its replacement."""
+    """Returns the new recording and the saved files' texts. `edit` is a file's name, a text and its replacement."""
     with tempfile.TemporaryDirectory() as place, tarfile.open(SAVED / f"{name}.tar.xz") as archive:
         folder = Path(place)
         for member in archive:
