@@ -191,7 +191,7 @@ int main(int argc, char** argv) {
   fmt::print("with a trace    {:8.1f} ns/event  JSON Lines to /dev/null\n", median(with_trace));
   fmt::print("judged          {:8.1f} ns/event  every invariant, the last events kept\n", median(with_judge));
   fmt::print("model / bare    {:8.1f}           (aiming for 8)\n", median(ratio));
-  fmt::print("judged / bare   {:8.1f}           (aiming for 12)\n", median(judged_ratio));
+  fmt::print("judged / bare   {:8.1f}           (aiming for 10)\n", median(judged_ratio));
   fmt::print("short runs      {:8.0f} seeds/s   of {} events each (at least 1000)\n", seeds_per_second(), kShortRun);
   fmt::print("two workers     {:8.2f}           times one (at least 1.6)\n", gain_of_two_workers());
   if (argc > 1) {
