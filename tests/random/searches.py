@@ -51,9 +51,10 @@ the row shows only the runs of this second search. A finding counts only if the 
 runs without the defect.
 
 Each row uses seed 1, and the number of runs depends strongly on the seed. For example, `lost-isr-change-taken-back`
-needs between 627 and 2,448 runs with seeds 1 to 9. A new kind of fact can change the numbers as much as another seed,
-because the search aims its faults at the facts of earlier runs. If a row has grown, compare several values of `--seed`
-before you conclude that an invariant has become weaker.
+needs between 627 and 2,448 runs with seeds 1 to 9. The search aims its faults at the events that nodes reported in
+earlier runs. Adding a new kind of event to the model can therefore change the numbers as much as changing the seed. If
+a defect needs more runs than before, compare several values of `--seed` before you conclude that an invariant has
+become weaker.
 
 Each search needs a scenario and an invariant. For most defects, both come from an earlier run in which purely random
 faults revealed the defect. For five defects, the script itself names the scenario and the invariant. A defect that is
