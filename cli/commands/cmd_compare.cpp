@@ -131,7 +131,7 @@ instead. A is the scenario as written, and B has these changes. Options without 
 variants.
 
 The command does not check the scenario's expectations. With --seeds, each metric is the median of
-all seeds, and the value of the worst seed appears below it.
+all seeds. If the worst seed is far from the median, its value appears too.
 
 Examples:
   fencepost compare controller-crash
