@@ -111,7 +111,8 @@ TEST_CASE("the pruned and the unpruned search break the same invariants") {
   for (const auto& [whom, defect] :
        {std::pair{"controller", "takes-older-controller-epoch"}, std::pair{"quorum-leader", "votes-for-shorter-log"},
         std::pair{"quorum-leader", "restarted-leader-leads-on"}}) {
-    INFO(std::string(defect));
+    const std::string name = defect;  // clang 14 cannot capture a structured binding
+    INFO(name);
     Plan plan = election_of(whom);
     plant(*model::find_defect(defect), plan);
     const std::set<std::string> causes = causes_in(schedules_of(plan, 1));
