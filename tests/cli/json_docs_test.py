@@ -293,7 +293,7 @@ def test_notices():
                 continue
             changed = [row.replace("` | ", "`, `no_such_member` | ", 1), re.sub(r"` \| [^|]* \|", "` | null |", row)]
             # Beside a row for any name, a missing one is a name like others.
-            has_names = re.search(re.escape(re.match(r"\| `(.*\.|)", row).group(0)) + "[A-Z]+`", text)
+            has_names = re.search(re.escape(re.match(r"\| `([^`]*\.|)", row).group(0)) + "[A-Z]+`", text)
             for wrong in changed if has_names else ["", *changed]:
                 tree = tables(f"### `{name}`\n" + text.replace(row, wrong, 1))[name]
                 if not problems_of(name, tree, SHAPES[name]):

@@ -58,21 +58,25 @@ void check_written(const sim::Plan& plan, const Origin& origin, sim::Observer* o
 
 TEST_CASE("thousands of drawn plans have the same fingerprint when they are written and read") {
   const char* fewer = std::getenv("FENCEPOST_SEEDS");
-  const std::uint64_t rounds = fewer == nullptr ? 10 : 1;
+  const std::uint64_t whole_rounds = fewer == nullptr ? 10 : 1;
   std::set<sim::FaultKind> kinds;
   for (const std::string& path : scenarios_in("tests/random")) {
     const Origin origin = origin_at(path);
     const sim::Space space = sim::space_of(origin.plan, {});
-    for (std::uint64_t round = 0; round < rounds; ++round) {
+    for (std::uint64_t round = 0; round < 10; ++round) {
+      // The other rounds check only the schedules that have a new kind of fault.
+      const bool is_whole = round < whole_rounds;
       sim::Aim aim(space, model::hash_of(path) + round, 5);
       for (int i = 0; i < 18; ++i) {
         const sim::Schedule schedule = aim.next();
+        const std::size_t known = kinds.size();
         for (const sim::Fault& fault : schedule.faults) kinds.insert(fault.kind);
+        if (!is_whole && kinds.size() == known) continue;
         sim::Scout scout;
         check_written(sim::plan_in(space, schedule, false), origin, &scout);
         aim.learn(schedule, scout, 0);
       }
-      for (std::uint64_t i = 0; i < 3; ++i) {  // these also wait for facts
+      for (std::uint64_t i = 0; is_whole && i < 3; ++i) {  // these also wait for facts
         sim::Plan drawn = sim::with_drawn_faults(origin.plan, 3 * round + i, {});
         std::erase_if(drawn.faults, [&](const sim::Fault& fault) { return !sim::is_sensible(fault, drawn.config); });
         check_written(drawn, origin);
