@@ -204,7 +204,7 @@ void Narrator::find_places() {
 
 // These facts count even if the line about an earlier fact has used them.
 void Narrator::note_beliefs() {
-  if (now_->node == model::kNoNode) return;  // a fact that the judge has found can concern no node
+  if (now_->node == model::kNoNode) return;  // some facts from the judge name no node
   const model::Fact& fact = now_->fact;
   ProcessStory& known = process(now_->node);
   if (const auto* leads = std::get_if<model::BecameLeader>(&fact)) {
