@@ -44,21 +44,22 @@ A planted defect is a deliberate bug in the simulated Kafka. The table shows how
 detect each defect. To generate this page, run `tests/random/searches.py build/cli/fencepost defects` in a clone of the
 repository.
 
-Each row is the result of one search, which also needs a clone:
-`fencepost find tests/random/SCENARIO.json --defect DEFECT --breaks INVARIANT --failures N --runs BUDGET`. The script
-first allows two failures and 3,000 runs. If that search finds nothing, it allows six failures and 200,000 runs, and
-the row shows only the runs of this second search. A finding counts only if the invariant holds when the same scenario
-runs without the defect.
+Each row is the result of one search. To repeat a search, run this command in a clone:
+`fencepost find tests/random/SCENARIO.json --defect DEFECT --breaks INVARIANT --failures N --runs BUDGET`. `searches.py`
+first tries up to 3,000 runs, with at most two failures in each. If that search finds nothing, the script tries up to
+200,000 runs, with at most six failures in each. The row then shows only the runs of the second search. A finding counts
+only if the invariant holds when the same scenario runs without the defect.
 
 Each row uses seed 1, and the number of runs depends strongly on the seed. For example, `lost-isr-change-taken-back`
-needs between 627 and 2,448 runs with seeds 1 to 9. The search aims its faults at the events that nodes reported in
-earlier runs. Adding a new kind of event to the model can therefore change the numbers as much as changing the seed. If
-a defect needs more runs than before, compare several values of `--seed` before you conclude that an invariant has
-become weaker.
+needs between 627 and 2,448 runs with seeds 1 to 9. The search uses the events of earlier runs to decide when to inject
+faults. Adding a new kind of event to the model can therefore change the numbers as much as changing the seed. If a
+defect needs more runs after a code change, the invariant has not necessarily become worse at detecting it. Compare
+several values of `--seed` first.
 
-Each search needs a scenario and an invariant. For most defects, both come from an earlier run in which purely random
-faults revealed the defect. For five defects, the script itself names the scenario and the invariant. A defect that is
-missing from the table has not broken an invariant in the random runs of these scenarios.
+Each search needs a scenario and an invariant. `searches.py` takes them from `model/invariants/sightings.inc`, which
+lists the invariants that each defect broke in earlier runs with random faults. For five defects, the scenario and the
+invariant are hard-coded in the script instead. If a defect is missing from the table, it broke no invariant in those
+random runs.
 
 The scenario `reassign` already contains faults before the search adds any. The column "faults before shrinking" counts
 those faults too.
