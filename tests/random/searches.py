@@ -46,23 +46,23 @@ repository.
 
 Each row is the result of one search. To repeat a search, run this command in a clone:
 `fencepost find tests/random/SCENARIO.json --defect DEFECT --breaks INVARIANT --failures N --runs BUDGET`. `searches.py`
-first tries up to 3,000 runs, with at most two failures in each. If that search finds nothing, the script tries up to
-200,000 runs, with at most six failures in each. The row then shows only the runs of the second search. A finding counts
-only if the invariant holds when the same scenario runs without the defect.
+first searches with `--failures 2 --runs 3000`. If that search finds nothing, the script searches again with
+`--failures 6 --runs 200000`, and the row counts only the runs of this second search. To confirm that the defect caused
+a violation, the script reruns the failing scenario without the defect. The invariant must then hold.
 
 Each row uses seed 1, and the number of runs depends strongly on the seed. For example, `lost-isr-change-taken-back`
 needs between 627 and 2,448 runs with seeds 1 to 9. The search uses the events of earlier runs to decide when to inject
-faults. Adding a new kind of event to the model can therefore change the numbers as much as changing the seed. If a
-defect needs more runs after a code change, the invariant has not necessarily become worse at detecting it. Compare
-several values of `--seed` first.
+faults. A new kind of event in the model can therefore affect the numbers as much as a new seed does. So if a defect
+needs more runs after a code change, the cause may be chance. Compare several values of `--seed` before you suspect the
+change.
 
 Each search needs a scenario and an invariant. `searches.py` takes them from `model/invariants/sightings.inc`, which
 lists the invariants that each defect broke in earlier runs with random faults. For five defects, the scenario and the
-invariant are hard-coded in the script instead. If a defect is missing from the table, it broke no invariant in those
-random runs.
+invariant are hard-coded in the script instead. The table omits the remaining defects, which broke no invariant in the
+runs with random faults.
 
-The scenario `reassign` already contains faults before the search adds any. The column "faults before shrinking" counts
-those faults too.
+The scenario `reassign` has faults of its own. The column "faults before shrinking" counts them together with the faults
+that the search added.
 
 | defect | scenario | invariant | failures allowed | runs needed | faults before shrinking | faults after shrinking |
 |---|---|---|---:|---:|---:|---:|"""
