@@ -20,19 +20,20 @@ INTRODUCTION = """\
 # The library
 
 The library is a set of ready-made scenarios, listed here in teaching order. For each scenario, read the story and
-predict the result. Two commands follow each story. Run the first and compare the output with your prediction.
+predict the result. Then run the first of the two commands below the story, and compare the output with your
+prediction.
 
 The second command of each scenario changes a setting, selects another Kafka version or plants a defect (a deliberate
-bug). The paragraph below the commands describes the effect. Each scenario file states the results that it expects. The
-second command changes those results, so Fencepost reports that run as a failure.
+bug). The paragraph below the commands describes the effect. Fencepost reports the second run as a failure, because the
+run no longer has the results that the scenario file expects.
 
 The stories use the same names as the program's output. b1 is a broker, c1 is a KRaft controller, p1 is a producer, and
 t-0 is partition 0 of topic t. Times such as "at 10 s" are simulated time. The lag limit is the setting
 `replica.lag.time.max.ms`. Many scenarios use shorter timeouts than Kafka's defaults, typically a ZooKeeper session
 timeout of 6 s and a lag limit of 10 s.
 
-Each scenario lists the main invariants that it exercises. Use these commands to look up a name that you find on this
-page or in a scenario file:
+Each scenario lists the main invariants that it exercises. To look up an invariant or any other name from this page or
+from a scenario file, use these commands:
 
 | command | lists |
 |---|---|
