@@ -128,7 +128,7 @@ std::vector<std::string> whys_of(const Runs& runs, const LoadedPlan& loaded, sim
 }
 
 // Planted defects that have no effect in this run. Without a warning their PASS would look like a proof.
-std::vector<std::string> idle_defects(const Runs& runs, const LoadedPlan& loaded, std::uint64_t fingerprint) {
+std::vector<std::string> idle_defects(const Runs& runs, const LoadedPlan& loaded, const sim::Outcome& outcome) {
   std::vector<std::string> idle;
   for (const std::string& name : runs.arguments.defects) {
     if (std::count(loaded.defects.begin(), loaded.defects.end(), name) > 0) continue;
@@ -138,7 +138,11 @@ std::vector<std::string> idle_defects(const Runs& runs, const LoadedPlan& loaded
     for (const std::string& other : runs.arguments.defects) {
       if (other != name) sim::plant(*model::find_defect(other), without);
     }
-    if (sim::run(without, {}).fingerprint == fingerprint) idle.push_back(name);
+    // A defect that only changes a disk leaves the fingerprint as it is, and can still break an invariant.
+    const sim::Outcome sound = sim::run(without, {});
+    const auto is_broken = &sim::InvariantResult::broken;
+    const bool breaks_the_same = std::ranges::equal(sound.invariants, outcome.invariants, {}, is_broken, is_broken);
+    if (sound.fingerprint == outcome.fingerprint && breaks_the_same) idle.push_back(name);
   }
   return idle;
 }
@@ -148,7 +152,7 @@ bool run_to_text(Runs& runs, const LoadedPlan& loaded) {
   if (!outcome) return false;
   reports::TextOptions options = runs.text_options(loaded, outcome->seed);
   options.whys = whys_of(runs, loaded, *outcome);
-  options.idle = idle_defects(runs, loaded, outcome->fingerprint);
+  options.idle = idle_defects(runs, loaded, *outcome);
   const std::string text = reports::text_of_run(loaded.plan, *outcome, options);
   // A trace on standard output stays alone there.
   if (runs.arguments.trace != "-") return print(text);

@@ -95,6 +95,10 @@ def test_idle_defect():
     idle = "\nplanted acknowledges-at-append: it had no effect, and the run is the same without it\n"
     has(run("run", "losing.json", "--defect", "acknowledges-at-append").out, idle)
     same(idle in run("run", "losing.json", "--defect", "acknowledges-at-append", "--set", "acks=all").out, False)
+    # This defect changes only a disk. The events stay the same, but an invariant breaks.
+    told = run("run", "election-of-quorum-leader", "--defect", "vote-not-written").out
+    has(told, "vote-on-disk")
+    same("it had no effect" in told, False)
 
 
 def test_json():
