@@ -43,40 +43,22 @@ struct Instant {
 inline constexpr Instant kNever{};
 inline void hash_append(Hasher&, const Instant&) {}
 
-// The answers to has_elapsed and is_older, in order, that a search chooses instead of virtual time. `asked` counts the
-// questions of the last step.
-struct ScriptedAnswers {
-  std::vector<bool> answers;
-  std::size_t asked = 0;
-};
-
 class Clock {
  public:
-  explicit Clock(Instant now, ScriptedAnswers* script = nullptr) : now_(now), script_(script) {}
+  explicit Clock(Instant now) : now_(now) {}
 
   Instant now() const { return now_; }
   // now - since > limit. The comparison is strict, as in Kafka and ZooKeeper. `never` has always elapsed.
   bool has_elapsed(Instant since, Duration limit) const {
     if (since == kNever) return true;
-    if (script_ != nullptr) return next_answer();
     return now_.us - since.us > limit.us;
   }
-  bool is_older(Instant a, Instant b) const {
-    if (a == kNever || b == kNever) return a == kNever && b != kNever;
-    if (script_ != nullptr) return next_answer();
-    return a.us < b.us;
-  }
-  // Does not count as a question to the search: the result is one of the two instants.
+  // `never` is older than every other instant.
+  bool is_older(Instant a, Instant b) const { return a.us < b.us; }
   Instant later_of(Instant a, Instant b) const { return {std::max(a.us, b.us)}; }
 
  private:
-  bool next_answer() const {
-    const std::size_t i = script_->asked++;
-    return i < script_->answers.size() && script_->answers[i];
-  }
-
   Instant now_;
-  ScriptedAnswers* script_;
 };
 
 }  // namespace model

@@ -187,17 +187,6 @@ TEST_CASE("never is older than every stamp but not than itself") {
   CHECK(clock.later_of(kNever, Instant{2}) == Instant{2});
 }
 
-TEST_CASE("a scripted clock answers in the order of the questions, then no, and asks nothing about never") {
-  ScriptedAnswers script{{true, false, true}, 0};
-  const Clock clock(Instant{0}, &script);
-  CHECK(clock.has_elapsed(Instant{0}, seconds(1)));
-  CHECK(clock.has_elapsed(kNever, seconds(1)));
-  CHECK_FALSE(clock.is_older(Instant{0}, Instant{9}));
-  CHECK(clock.has_elapsed(Instant{0}, seconds(1)));
-  CHECK_FALSE(clock.has_elapsed(Instant{0}, seconds(1)));
-  CHECK(script.asked == 4);
-}
-
 TEST_CASE("a path knows its parent and its children") {
   const Path state = paths::partition_state(TopicId{3}, 1);
   CHECK(state.depth() == 6);
