@@ -2,13 +2,14 @@
 //
 // FixedVec<T, N>: at most N trivially copyable elements in place. Going past N is a broken program:
 // whatever fills one from input checks the size first.
-// SmallVec<T, N>: N elements in place, the heap beyond that.
+// SmallVec<T, N>: N elements in place, the heap beyond that. Growing past 4 GiB throws std::bad_alloc.
 //
 // Boost's static_vector and small_vector do the same and are 8 bytes larger each. A node's state holds thousands.
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <cstdlib>
 #include <initializer_list>
 #include <memory>
@@ -114,29 +115,29 @@ class SmallVec {
   }
   ~SmallVec() { release(); }
 
-  std::size_t size() const { return size_; }
-  bool empty() const { return size_ == 0; }
+  std::size_t size() const { return static_cast<std::size_t>(end() - begin()); }
+  bool empty() const { return used_bytes_ == 0; }
   T* data() { return items_; }
   const T* data() const { return items_; }
   T* begin() { return data(); }
-  T* end() { return data() + size_; }
+  T* end() { return at_byte(used_bytes_); }
   const T* begin() const { return data(); }
-  const T* end() const { return data() + size_; }
-  T& operator[](std::size_t i) { return data()[checked_index(i, size_)]; }
-  const T& operator[](std::size_t i) const { return data()[checked_index(i, size_)]; }
+  const T* end() const { return at_byte(used_bytes_); }
+  T& operator[](std::size_t i) { return data()[checked_index(i, size())]; }
+  const T& operator[](std::size_t i) const { return data()[checked_index(i, size())]; }
   T& front() { return (*this)[0]; }
   const T& front() const { return (*this)[0]; }
-  T& back() { return (*this)[size() - 1]; }
-  const T& back() const { return (*this)[size() - 1]; }
+  T& back() { return *last(); }
+  const T& back() const { return *last(); }
 
   void push_back(const T& value) { emplace_back(value); }
   void push_back(T&& value) { emplace_back(std::move(value)); }
   template <typename... A>
   [[gnu::always_inline]] T& emplace_back(A&&... arguments) {
     // The value is made first: an argument may refer to an element that moves.
-    if (size_ == capacity_) return grow_and_push(T{std::forward<A>(arguments)...});
-    const auto before = size_;
-    void* const at = data() + before;
+    if (used_bytes_ == capacity_bytes_) return grow_and_push(T{std::forward<A>(arguments)...});
+    const std::uint32_t before = used_bytes_;
+    void* const at = at_byte(before);
     T* made = nullptr;
     // Braces would zero the whole of a large value first. `new const T` compiles only if no member needs that.
     if constexpr (sizeof...(A) == 0 && requires { new const T; }) {
@@ -144,13 +145,13 @@ class SmallVec {
     } else {
       made = ::new (at) T{std::forward<A>(arguments)...};
     }
-    size_ = before + 1;  // only now: a value that could not be made must not be destroyed
+    used_bytes_ = before + kItemBytes;  // only now: a value that could not be made must not be destroyed
     return *made;
   }
   void pop_back() {
     ENSURE_INDEX(!empty());
-    --size_;
-    std::destroy_at(data() + size_);
+    used_bytes_ -= kItemBytes;
+    std::destroy_at(end());
   }
   void clear() {
     for (T& item : *this) {
@@ -159,7 +160,7 @@ class SmallVec {
       }
       std::destroy_at(&item);
     }
-    size_ = 0;
+    used_bytes_ = 0;
   }
   T* erase(T* at) {
     ENSURE_INDEX(begin() <= at && at < end());
@@ -186,27 +187,40 @@ class SmallVec {
   }
 
  private:
+  static constexpr std::uint32_t kItemBytes = sizeof(T);
+  static constexpr std::uint32_t kInlineBytes = N * kItemBytes;
+  static constexpr std::size_t kMaxSize = UINT32_MAX / kItemBytes;
+
+  T* at_byte(std::uint32_t byte) const { return reinterpret_cast<T*>(reinterpret_cast<std::byte*>(items_) + byte); }
+  T* last() const {
+    ENSURE_INDEX(!empty());
+    return at_byte(used_bytes_) - 1;
+  }
   T* inline_items() { return reinterpret_cast<T*>(storage_); }
   bool is_on_heap() const { return static_cast<const void*>(items_) != storage_; }
   [[gnu::noinline, gnu::cold]] T& grow_and_push(T&& made) {
-    grow(std::size_t{capacity_} * 2 + 1);
-    return *::new (static_cast<void*>(items_ + size_++)) T(std::move(made));
+    if (size() == kMaxSize) throw std::bad_alloc();
+    grow(std::min(size() * 2 + 1, kMaxSize));
+    T* const added = ::new (static_cast<void*>(end())) T(std::move(made));
+    used_bytes_ += kItemBytes;
+    return *added;
   }
   void append_copies(const SmallVec& other) {
-    if (other.size_ > capacity_) grow(other.size_);
+    if (other.used_bytes_ > capacity_bytes_) grow(other.size());
     std::uninitialized_copy(other.begin(), other.end(), data());
-    size_ = other.size_;
+    used_bytes_ = other.used_bytes_;
   }
   void take(SmallVec& other) noexcept {
     if (other.is_on_heap()) [[unlikely]] {
       items_ = std::exchange(other.items_, other.inline_items());
-      size_ = std::exchange(other.size_, 0U);
-      capacity_ = std::exchange(other.capacity_, static_cast<std::uint32_t>(N));
+      used_bytes_ = std::exchange(other.used_bytes_, 0U);
+      capacity_bytes_ = std::exchange(other.capacity_bytes_, kInlineBytes);
       return;
     }
-    const std::uint32_t size = size_ = std::exchange(other.size_, 0U);
+    const std::uint32_t bytes = used_bytes_ = std::exchange(other.used_bytes_, 0U);
     T* const from = other.items_;
-    for (std::size_t i = 0; i < size; ++i) {
+    // The bound N lets the compiler replace the loop with a few moves.
+    for (std::size_t i = 0; i < N && i * kItemBytes < bytes; ++i) {
       std::construct_at(inline_items() + i, std::move(from[i]));
       std::destroy_at(from + i);
     }
@@ -224,7 +238,7 @@ class SmallVec {
       if (is_on_heap()) std::free(items_);
     }
     items_ = items;
-    capacity_ = static_cast<std::uint32_t>(wanted);
+    capacity_bytes_ = static_cast<std::uint32_t>(wanted * kItemBytes);
   }
   void release() {
     clear();
@@ -232,12 +246,13 @@ class SmallVec {
       return;
     std::free(items_);
     items_ = inline_items();
-    capacity_ = static_cast<std::uint32_t>(N);
+    capacity_bytes_ = kInlineBytes;
   }
 
   T* items_ = inline_items();
-  std::uint32_t size_ = 0;
-  std::uint32_t capacity_ = static_cast<std::uint32_t>(N);
+  // Both count bytes, so that end() and emplace_back() need no multiplication.
+  std::uint32_t used_bytes_ = 0;
+  std::uint32_t capacity_bytes_ = kInlineBytes;
   alignas(T) std::byte storage_[N * sizeof(T)];
 };
 

@@ -21,7 +21,8 @@ void retry_later(const Context& context, Broker& broker, Duration min, Duration 
 
 void requeue_sent(AlterPartitionChannel& channel) {
   for (const AlterPartitionItem& item : channel.waiting) channel.sent.push_back(item);
-  channel.waiting = std::exchange(channel.sent, {});
+  channel.waiting = std::move(channel.sent);
+  channel.sent.clear();
   channel.in_flight = false;
 }
 
@@ -119,7 +120,8 @@ void send_waiting(const Context& context, Broker& broker) {
   if (channel.state != AlterPartitionChannel::State::open) return;
   AlterPartitionRequest request{broker.id, broker.memory.broker_epoch, {}};
   for (const AlterPartitionItem& item : channel.waiting) request.partitions.push_back(item);
-  channel.sent = std::exchange(channel.waiting, {});
+  channel.sent = std::move(channel.waiting);
+  channel.waiting.clear();
   channel.in_flight = true;
   context.send(connection_of(broker, ChannelKind::alter_partition), std::move(request));
   // The channel's client has no other limit (NodeToControllerChannelManagerImpl.newRequestThread).
@@ -169,7 +171,8 @@ void on_alter_partition_answer(const Context& context, Broker& broker, const Alt
     return retry_later(context, broker, kRetryAfterError, kRetryAfterError);
   }
   channel.in_flight = false;
-  const SmallVec<AlterPartitionItem, 1> sent = std::exchange(channel.sent, {});
+  const SmallVec<AlterPartitionItem, 1> sent = std::move(channel.sent);
+  channel.sent.clear();
   for (const AlterPartitionItem& item : sent) channel.queued.erase(item.partition);
   std::map<PartitionId, const AlterPartitionResult*> results;
   for (const AlterPartitionResult& result : response.partitions) results.emplace(result.partition, &result);
