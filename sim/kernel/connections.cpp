@@ -117,7 +117,8 @@ std::uint32_t Connections::new_packet(std::int64_t now_us, std::uint32_t connect
   packet.type = type;
   packet.direction = static_cast<std::uint8_t>(direction);
   ++connections_[connection].packets;
-  if (origins_ != nullptr) origins_->note_packet(slot);
+  if (origins_ != nullptr) [[unlikely]]
+    origins_->note_packet(slot);
   return slot;
 }
 
@@ -136,9 +137,8 @@ void Connections::dispatch(std::int64_t now_us, std::uint32_t packet) {
   const auto is_clear = [](const Direction& way) {
     return way.first_stalled == kNoSlot && way.unacknowledged_since == INT64_MIN;
   };
-  const bool is_calm =
-      !cuts_.any() && !disturbances_.any_way() && is_clear(c.directions[kClient]) && is_clear(c.directions[kServer]);
-  if (!is_calm) [[unlikely]]
+  if (cuts_.any() || disturbances_.any_way() || !is_clear(c.directions[kClient]) || !is_clear(c.directions[kServer]))
+      [[unlikely]]
     return dispatch_under_faults(now_us, packet);
   direction.last_arrival = std::max(direction.last_arrival, now_us + sent.delay_us);
   queue_.push(direction.last_arrival, Wake::packet, packet);
@@ -193,8 +193,8 @@ void Connections::stall(std::uint32_t packet) {
   Dice& link = dice(c, side);
   const std::int64_t latency = draw_latency_us(c, side, link);
   std::int64_t processing = draw_processing_us(links_, body, link);
-  if (disturbances_.any() && is_written(body)) [[unlikely]] {
-    processing += disturbances_.draw_write_us(node_of(c, 1 - side), processing);
+  if (disturbances_.any()) [[unlikely]] {
+    if (is_written(body)) processing += disturbances_.draw_write_us(node_of(c, 1 - side), processing);
   }
   const std::uint32_t packet = new_packet(now_us, connection, PacketType::data, side, latency + processing);
   packets_.put(packet, std::move(body));

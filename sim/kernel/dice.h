@@ -51,8 +51,8 @@ class Dice {
   }
   // Both ends included. No draw if min == max.
   constexpr std::int64_t range(std::int64_t min, std::int64_t max) {
-    ENSURE(min <= max);
     if (min == max) return min;
+    ENSURE(min < max);
     return min + static_cast<std::int64_t>(below(static_cast<std::uint64_t>(max - min) + 1));
   }
 

@@ -49,43 +49,42 @@ Engine::Engine(const Plan& run, Observer* watcher)
   if (run.config.brokers.size() >= kBrokersForReplayCache) replays.emplace();
   if (!run.links.bandwidths.empty()) transfers.emplace(run);
   if (has_throttled_replicas(run)) throttles = model::make_throttles(run.config);
+  choices.pick = &pick;
+  renew_context(run.rules);
   schedule_plan(*this);
 }
 
 [[gnu::flatten]] bool Engine::advance(std::int64_t limit_us) {
+  Delivery delivery;
   for (Event event; queue.pop_until(limit_us, event);) {
     if (queue.has_coming()) [[unlikely]]
       prefetch_events(*this, queue.take_coming());
     while (writeback.next_us() <= event.at_us) writeback.wake(nodes);
     now_us = event.at_us;
-    bool seen = false;
     switch (event.wake()) {
       case Wake::packet:
-        if (const Arrival arrival = connections.plain_arrival(event.slot());
-            arrival.body != nullptr && !transfers && !wants_causes && !process(arrival.node).paused) [[likely]] {
-          on_message(event.slot(), arrival);
-          return true;
-        }
-        seen = on_packet(event);
+        if (!begin_packet(event, delivery)) continue;
         break;
       case Wake::timer:
-        seen = on_timer(event);
+        if (!begin_timer(event, delivery)) continue;
         break;
       case Wake::control:
         carry_out_control(*this, event.slot());
-        seen = true;
-        break;
+        return true;
       case Wake::act:
-        seen = on_act(event);
-        break;
+        if (!on_act(event)) continue;
+        return true;
     }
-    if (seen) return true;
+    take_step(delivery.node, delivery.input);
+    if (delivery.packet != kNoSlot) connections.release(delivery.packet);
+    carry_out(delivery.node);
+    return true;
   }
   return false;
 }
 
 // An event passes a dozen small functions, and their code does not fit the processor's first cache. `flatten` joins
-// them. `noinline` keeps out what is rare, and keeps one copy of what all events share.
+// them. `noinline` keeps out what is rare.
 
 // --- events ----------------------------------------------------------------------------------------
 
@@ -94,14 +93,22 @@ Engine::Engine(const Plan& run, Observer* watcher)
   if (process.paused_by != Connections::kNoRow) ++fault_effects[static_cast<std::size_t>(process.paused_by)].held;
 }
 
-void Engine::on_message(std::uint32_t packet, const Arrival& arrival) {
+void Engine::begin_message(const Arrival& arrival, Delivery& delivery) {
   begin({{now_us}, 0, EventKind::message, arrival.node, arrival.peer, arrival.via, arrival.body, {}});
-  take_step(arrival.node, model::Received{arrival.via, arrival.body});
-  connections.release(packet);
-  carry_out(arrival.node);
+  delivery.node = arrival.node;
+  delivery.input.emplace<model::Received>(model::Received{arrival.via, arrival.body});
 }
 
-[[gnu::noinline]] bool Engine::on_packet(const Event& event) {
+bool Engine::begin_packet(const Event& event, Delivery& delivery) {
+  delivery.packet = event.slot();
+  const Arrival arrival = connections.plain_arrival(event.slot());
+  if (arrival.body == nullptr || transfers || wants_causes || process(arrival.node).paused) [[unlikely]]
+    return begin_unusual_packet(event, delivery);
+  begin_message(arrival, delivery);
+  return true;
+}
+
+[[gnu::noinline]] bool Engine::begin_unusual_packet(const Event& event, Delivery& delivery) {
   const std::uint32_t packet = event.slot();
   if (transfers && connections.is_in_transfer(now_us, packet, *transfers)) return false;
   const model::NodeId receiver = connections.receiver(packet);
@@ -123,25 +130,23 @@ void Engine::on_message(std::uint32_t packet, const Arrival& arrival) {
       connections.release(packet);
       return false;
     case Arrival::What::message:
-      on_message(packet, arrival);
+      begin_message(arrival, delivery);
       return true;
     case Arrival::What::connected:
       view.kind = EventKind::connected;
-      begin(view);
-      take_step(arrival.node, model::Connected{arrival.via});
+      delivery.input = model::Connected{arrival.via};
       break;
     case Arrival::What::disconnected:
       view.kind = EventKind::disconnected;
-      begin(view);
-      take_step(arrival.node, model::Disconnected{arrival.via, arrival.reason});
+      delivery.input = model::Disconnected{arrival.via, arrival.reason};
       break;
   }
-  connections.release(packet);
-  carry_out(arrival.node);
+  begin(view);
+  delivery.node = arrival.node;
   return true;
 }
 
-bool Engine::on_timer(const Event& event) {
+bool Engine::begin_timer(const Event& event, Delivery& delivery) {
   if (!timers.is_due(event)) return false;
   const model::NodeId node = timers.node(event.slot());
   Process& there = process(node);
@@ -149,11 +154,13 @@ bool Engine::on_timer(const Event& event) {
     hold(there, event);
     return false;
   }
-  if (wants_causes) origins.now = origins.of_timer(event.slot());
+  if (wants_causes) [[unlikely]]
+    origins.now = origins.of_timer(event.slot());
   const model::TimerKey key = timers.take(event.slot());
   begin({{now_us}, 0, EventKind::timer, node, model::kNoNode, {}, nullptr, key});
-  take_step(node, model::TimerFired{key});
-  carry_out(node);
+  delivery.node = node;
+  delivery.packet = kNoSlot;
+  delivery.input.emplace<model::TimerFired>(model::TimerFired{key});
   return true;
 }
 
@@ -180,8 +187,10 @@ void Engine::begin(const EventView& view) {
   hasher.add(static_cast<std::uint64_t>(view.at.us));
   hasher.add(word);
   const std::uint64_t rest = view.peer == model::kNoNode ? node >> 8 : ((peer >> 8) << 8) | (node >> 8);
-  if (rest != 0) hasher.add(rest);
-  if (ring != nullptr) ring->add(view);
+  if (rest != 0) [[unlikely]]
+    hasher.add(rest);
+  if (ring != nullptr) [[likely]]
+    ring->add(view);
   if (wants_events) show({view.at, events, view.kind, view.node, view.peer, view.via, view.body, view.timer});
 }
 
@@ -190,14 +199,19 @@ void Engine::begin(const EventView& view) {
   observer->on_event(view);
 }
 
+[[gnu::noinline]] void Engine::renew_context(const model::Rules& rules) {
+  context.emplace(model::Context{rules, plan.config, clock, choices, effects, throttles ? &*throttles : nullptr,
+                                 replays ? &*replays : nullptr});
+}
+
 void Engine::take_step(model::NodeId node, const model::Input& input) {
   Process& there = process(node);
-  const model::Clock clock(model::Instant{there.clock.shows_us(now_us)});
-  const model::Choices choices{&pick, &there.choices};
+  clock = model::Clock(model::Instant{there.clock.shows_us(now_us)});
+  choices.source = &there.choices;
   effects.clear();
-  model::Context context{*there.rules, plan.config, clock, choices, effects, throttles ? &*throttles : nullptr};
-  if (replays) context.replays = &*replays;
-  model::step(context, nodes[static_cast<std::size_t>(node)], input);
+  if (&context->rules != there.rules) [[unlikely]]
+    renew_context(*there.rules);
+  model::step(*context, nodes[static_cast<std::size_t>(node)], input);
 }
 
 [[gnu::noinline]] void Engine::note_committed(model::NodeId node) {
@@ -213,15 +227,18 @@ void Engine::take_step(model::NodeId node, const model::Input& input) {
   model::share_partitions(committed->image().partitions, nodes[static_cast<std::size_t>(node)]);
 }
 
-[[gnu::noinline, gnu::flatten]] void Engine::carry_out(model::NodeId node) {
+void Engine::carry_out(model::NodeId node) {
   if (committed) note_committed(node);
-  if (!effects.facts.empty() || !effects.gaps.empty()) tell_facts(node);
+  if (!effects.facts.empty() || !effects.gaps.empty()) [[likely]]
+    tell_facts(node);
   if (!effects.closes.empty() || !effects.connects.empty()) open_and_close(node);
   for (const model::TimerKey key : effects.disarms) timers.disarm(node, key);
   for (const model::Arm& wanted : effects.arms) arm(node, wanted);
   for (model::Send& send : effects.sends) connections.send(now_us, node, send.via, std::move(send.body));
-  if (effects.stops_listening) connections.stop_listening(node);
-  if (effects.exits) end_process(node, process(node).stopped_by, false);
+  if (effects.stops_listening) [[unlikely]]
+    connections.stop_listening(node);
+  if (effects.exits) [[unlikely]]
+    end_process(node, process(node).stopped_by, false);
 }
 
 [[gnu::noinline, gnu::cold]] void Engine::open_and_close(model::NodeId node) {
@@ -237,8 +254,10 @@ void Engine::tell(model::NodeId node, const model::Fact& fact) {
     hasher = local;
   };
   if (!model::visit_write_fact(hash, fact)) note_unusual(node, fact);
-  if (observer != nullptr) observer->on_fact(now(), node, fact);
-  if (trigger_facts != 0 && model::contains(trigger_facts, fact.index())) pull_triggers(*this, node, fact);
+  if (observer != nullptr) [[likely]]
+    observer->on_fact(now(), node, fact);
+  if (trigger_facts != 0 && model::contains(trigger_facts, fact.index())) [[unlikely]]
+    pull_triggers(*this, node, fact);
 }
 
 [[gnu::noinline]] void Engine::note_unusual(model::NodeId node, const model::Fact& fact) {
@@ -252,14 +271,19 @@ void Engine::tell(model::NodeId node, const model::Fact& fact) {
   }
 }
 
+[[gnu::noinline, gnu::cold]] void Engine::tell_gaps(model::NodeId node) {
+  if (observer == nullptr) return;
+  for (const model::GapOpened& gap : effects.gaps) observer->on_gap(now(), node, gap);
+}
+
 void Engine::tell_facts(model::NodeId node) {
-  for (const model::GapOpened& gap : effects.gaps) {
-    if (observer != nullptr) observer->on_gap(now(), node, gap);
-  }
+  if (!effects.gaps.empty()) tell_gaps(node);
   for (const model::Fact& fact : effects.facts) tell(node, fact);
-  if (observer != nullptr) observer->on_step_over(now());
+  if (observer != nullptr) [[likely]]
+    observer->on_step_over(now());
   const auto is_awaited = [&](const model::Fact& fact) { return model::contains(state_facts, fact.index()); };
-  if (state_facts != 0 && model::has_any(effects.facts, is_awaited)) judge_states(*this);
+  if (state_facts != 0 && model::has_any(effects.facts, is_awaited)) [[unlikely]]
+    judge_states(*this);
 }
 
 void Engine::arm(model::NodeId node, const model::Arm& wanted) {

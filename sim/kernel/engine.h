@@ -92,6 +92,11 @@ struct Engine {
   std::optional<model::Throttles> throttles;  // if it has throttled replicas
   std::optional<model::ReplayCache> replays;  // if it has many brokers
 
+  // What model::step is given. Nodes with the same rules share a Context, so most steps need not build one.
+  model::Clock clock{model::kNever};
+  model::Choices choices;
+  std::optional<model::Context> context;
+
   std::vector<Control> controls;         // by the slot of their event
   std::vector<WaitingAct> acts;          // by the slot of their event
   model::FactSet trigger_facts = 0;      // bit i: a fault waits for the i-th kind of fact
@@ -123,9 +128,19 @@ struct Engine {
   void tell(model::NodeId node, const model::Fact& fact);
 
  private:
-  void on_message(std::uint32_t packet, const Arrival& arrival);
-  bool on_packet(const Event& event);
-  bool on_timer(const Event& event);
+  // An event that has begun, and whose node is about to take its step.
+  struct Delivery {
+    model::NodeId node{};
+    std::uint32_t packet = kNoSlot;  // holds the body of a message until the step is over
+    model::Input input;
+  };
+
+  // Each returns false if no process sees the event now.
+  bool begin_packet(const Event& event, Delivery& delivery);
+  bool begin_unusual_packet(const Event& event, Delivery& delivery);
+  bool begin_timer(const Event& event, Delivery& delivery);
+  void begin_message(const Arrival& arrival, Delivery& delivery);
+  void renew_context(const model::Rules& rules);
   bool on_act(const Event& event);
   void hold(Process& process, const Event& event);
   void begin(const EventView& view);
@@ -135,6 +150,7 @@ struct Engine {
   void open_and_close(model::NodeId node);
   void note_unusual(model::NodeId node, const model::Fact& fact);
   void note_committed(model::NodeId node);
+  void tell_gaps(model::NodeId node);
   void tell_facts(model::NodeId node);
   void arm(model::NodeId node, const model::Arm& arm);
   void arm_skewed_or_pinned(model::NodeId node, const model::Arm& wanted);

@@ -22,13 +22,15 @@ class EventQueue {
  public:
   // A place in the order among events of the same time.
   std::uint64_t draw_order(Wake wake, std::uint32_t slot) {
-    ENSURE(slot <= Event::kSlotMask && sequence_ < kSequenceEnd);
-    return order_of(sequence_++, wake, slot);
+    const std::uint64_t sequence = sequence_;
+    sequence_ += kSequenceStep;
+    ENSURE(slot <= Event::kSlotMask && sequence_ != 0);
+    return order_of(sequence, wake, slot);
   }
   // A start or a fault of the plan. It comes before all other events of its time, however late it is pushed.
   void push_planned(std::int64_t at_us, std::uint32_t slot) {
     ENSURE(slot <= Event::kSlotMask && planned_ < kPlannedEnd);
-    push(Event{at_us, order_of(planned_++, Wake::control, slot)});
+    push(Event{at_us, order_of(planned_++ * kSequenceStep, Wake::control, slot)});
   }
   void push(std::int64_t at_us, Wake wake, std::uint32_t slot) { push(Event{at_us, draw_order(wake, slot)}); }
 
@@ -66,7 +68,8 @@ class EventQueue {
   }
 
  private:
-  static constexpr std::uint64_t kSequenceEnd = std::uint64_t{1} << 38;
+  // A sequence number is kept in the bits that it has in Event::order. It wraps to 0 when it runs out.
+  static constexpr std::uint64_t kSequenceStep = std::uint64_t{1} << (Event::kSlotBits + Event::kWakeBits);
   static constexpr std::uint64_t kPlannedEnd = std::uint64_t{1} << Event::kSlotBits;
   static constexpr std::int64_t kSoonUs = 10'000;
   static constexpr std::size_t kSoonMost = 128;
@@ -74,8 +77,7 @@ class EventQueue {
   static constexpr Event kEnd{INT64_MAX, UINT64_MAX};  // after every event
 
   static std::uint64_t order_of(std::uint64_t sequence, Wake wake, std::uint32_t slot) {
-    return (sequence << (Event::kSlotBits + Event::kWakeBits)) |
-           (static_cast<std::uint64_t>(wake) << Event::kSlotBits) | slot;
+    return sequence | (static_cast<std::uint64_t>(wake) << Event::kSlotBits) | slot;
   }
 
   [[gnu::noinline]] void push_later(const Event event) {
@@ -132,7 +134,7 @@ class EventQueue {
   Calendar calendar_;
   bool has_coming_ = false;
   std::int64_t soon_us_ = kSoonUs;
-  std::uint64_t planned_ = 0, sequence_ = kPlannedEnd;
+  std::uint64_t planned_ = 0, sequence_ = kPlannedEnd * kSequenceStep;
   std::int64_t soon_until_us_ = INT64_MIN;
   std::size_t soon_count_ = 0;
   Event first_later_ = kEnd;                     // the earliest of the heap and the calendar

@@ -54,7 +54,8 @@ void Timers::set_deadline(Timer& timer, std::uint32_t slot, std::int64_t at_us) 
   Timer& timer = at(slot);
   const std::int64_t after = timer.dice.range(arm.min.us, arm.max.us);
   timer.grid_us = (arm.on_grid && timer.grid_us != kNever ? timer.grid_us : now_us) + after;
-  if (origins_ != nullptr) origins_->note_timer(slot);
+  if (origins_ != nullptr) [[unlikely]]
+    origins_->note_timer(slot);
   set_deadline(timer, slot, std::max(timer.grid_us, now_us));
 }
 
@@ -96,7 +97,8 @@ bool Timers::is_due(const Event& event) {
   if (!due.queued || due.entry.order != event.order) return false;  // replaced by an earlier one
   due.queued = false;
   if (!due.armed) return false;
-  if (due.deadline.order == event.order) return true;
+  if (due.deadline.order == event.order) [[likely]]
+    return true;
   due.queued = true;
   due.entry = due.deadline;
   queue_.push(due.entry);
