@@ -13,12 +13,18 @@ namespace model {
 
 // Which rows a kind of fact concerns.
 struct Concerns {
+  struct Change {
+    decltype(Invariant::allows) allows = nullptr;
+    std::size_t row = 0;
+  };
   struct OfFact {
     RowSet states = 0;                  // can break the state that the row is about
-    std::vector<std::uint8_t> changes;  // is a change that the row may forbid
+    std::vector<Change> changes;        // is a change that the row may forbid
     std::vector<std::uint8_t> exposes;  // may be an occurrence of the row's precondition; `occurs` decides
+    bool is_of_records = false;         // changes only the log or the high watermark of the replica that tells it
   };
   std::array<OfFact, kBits> by_fact{};
+  std::array<decltype(Invariant::holds), kBits> holds{};  // by row; denser than the rows themselves
   RowSet safety_states = 0;
   RowSet liveness = 0;
   RowSet of_cluster = 0;  // are about no single partition
@@ -31,6 +37,7 @@ Concerns find_concerns() {
   const auto rows = invariants();
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const RowSet bit = RowSet{1} << i;
+    found.holds[i] = rows[i].holds;
     if (rows[i].holds_everywhere != nullptr) found.of_cluster |= bit;
     if (rows[i].kind == InvariantKind::liveness) {
       found.liveness |= bit;
@@ -45,9 +52,12 @@ Concerns find_concerns() {
       if (rows[i].allows == nullptr) {
         of_fact.states |= bit;
       } else {
-        of_fact.changes.push_back(static_cast<std::uint8_t>(i));
+        of_fact.changes.push_back({rows[i].allows, i});
       }
     }
+  }
+  for (const std::size_t kind : {kFactIndex<RecordsAppended>, kFactIndex<HighWatermarkMoved>, kFollowerHighWatermark}) {
+    found.by_fact[kind].is_of_records = true;
   }
   return found;
 }
@@ -102,7 +112,9 @@ void Judge::report(std::size_t row) {
   broken_.push_back(InvariantId(static_cast<std::uint16_t>(row)));
 }
 
-[[gnu::noinline, gnu::cold]] void Judge::forbid(std::size_t row) {
+[[gnu::noinline, gnu::cold]] void Judge::forbid(std::size_t row, const Told& told) {
+  breach_ = {};
+  ENSURE(!rows_[row].allows(view_, told, breach_));
   forbidden_.emplace_back(row, std::exchange(breach_, {}));
 }
 
@@ -115,40 +127,46 @@ void Judge::report(std::size_t row) {
   }
 }
 
-Breach& Judge::breach_at(const PartitionId* p) {
-  breach_.broker = kNoNode;
-  breach_.has_partition = p != nullptr;
-  breach_.partition = p != nullptr ? *p : PartitionId{};
-  return breach_;
+[[gnu::noinline, gnu::cold]] void Judge::note_at(std::size_t row, PartitionId p) {
+  breach_ = {kNoNode, true, p, {}};
+  ENSURE(!rows_[row].holds(view_, p, breach_));
+  note(row);
+}
+
+void Judge::judge_cluster_row(std::size_t row) {
+  breach_ = {};
+  if (!rows_[row].holds_everywhere(view_, breach_)) note(row);
 }
 
 [[gnu::flatten]] void Judge::on_fact(const Told& told) {
   const std::size_t kind = kind_of(told.fact);
   const Concerns::OfFact& concerned = concerns_.by_fact[kind];
-  for (const std::uint8_t row : concerned.changes) {
-    if (!verdicts_[row].broken && !rows_[row].allows(view_, told, breach_at(nullptr))) [[unlikely]]
-      forbid(row);
+  for (const Concerns::Change& change : concerned.changes) {
+    if (!verdicts_[change.row].broken && !change.allows(view_, told, breach_)) [[unlikely]]
+      forbid(change.row, told);
   }
-  if (counting_) {
-    ++facts_told_[kind];
-    for (const std::uint8_t row : concerned.exposes) {
-      if (rows_[row].occurs(view_, told)) ++verdicts_[row].exposures;
-    }
-  }
+  facts_told_[kind] += counting_ ? 1 : 0;
+  if (!concerned.exposes.empty()) [[unlikely]]
+    count_occurrences(concerned.exposes, told);
   observe(history_, view_, told, lost_);
   if (!forbidden_.empty()) [[unlikely]]
     note_forbidden();
   const RowSet states = concerned.states;
   if (states == 0) return;
-  const bool is_of_records =
-      std::holds_alternative<RecordsAppended>(told.fact) || std::holds_alternative<HighWatermarkMoved>(told.fact);
-  const bool is_alone = is_of_records && (due_ == 0 || view_.changed == told.teller);
+  const bool is_alone = concerned.is_of_records && (due_ == 0 || view_.changed == told.teller);
   view_.changed = is_alone ? told.teller : kNoNode;
   due_ |= states;
   const PartitionId* partition = partition_of(told.fact);
   if (partition != nullptr) return add_due(*partition);
   // A fact about the cluster or a broker concerns every partition, once there are any.
   if (history_.has_partitions) add_all_due();
+}
+
+[[gnu::noinline]] void Judge::count_occurrences(std::span<const std::uint8_t> rows, const Told& told) {
+  if (!counting_) return;
+  for (const std::uint8_t row : rows) {
+    if (rows_[row].occurs(view_, told)) ++verdicts_[row].exposures;
+  }
 }
 
 [[gnu::noinline]] void Judge::add_all_due() {
@@ -162,7 +180,7 @@ inline void Judge::add_due(PartitionId p) {
 
 void Judge::judge_partition(RowSet rows, PartitionId p) {
   for_each_bit(rows & unbroken_ & ~concerns_.of_cluster, [&](std::size_t row) {
-    if (!rows_[row].holds(view_, p, breach_at(&p))) note(row);
+    if (!concerns_.holds[row](view_, p, breach_)) note_at(row, p);
   });
 }
 
@@ -212,9 +230,7 @@ inline void Judge::watch_standstills() {
 }
 
 [[gnu::noinline]] void Judge::judge_cluster(RowSet rows) {
-  for_each_bit(rows & unbroken_ & concerns_.of_cluster, [&](std::size_t row) {
-    if (!rows_[row].holds_everywhere(view_, breach_at(nullptr))) note(row);
-  });
+  for_each_bit(rows & unbroken_ & concerns_.of_cluster, [&](std::size_t row) { judge_cluster_row(row); });
 }
 
 inline void Judge::judge_due() {
@@ -269,9 +285,7 @@ void Judge::conclude(Duration quiet) {
     settled |= RowSet{1} << row;
     ++verdicts_[row].exposures;
     if (!contains(unbroken_, row)) return report(row);
-    const Invariant& invariant = rows_[row];
-    if (invariant.holds_everywhere == nullptr) return;
-    if (!invariant.holds_everywhere(view_, breach_at(nullptr))) note(row);
+    if (rows_[row].holds_everywhere != nullptr) judge_cluster_row(row);
   });
   for (std::size_t p = 0; p < history_.partitions.size(); ++p) {
     judge_partition(settled, partition_id(p));

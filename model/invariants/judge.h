@@ -74,17 +74,19 @@ class Judge {
 
  private:
   void note(std::size_t row);
+  void note_at(std::size_t row, PartitionId p);
   void report(std::size_t row);
-  void forbid(std::size_t row);
+  void forbid(std::size_t row, const Told& told);
   void note_forbidden();
+  void count_occurrences(std::span<const std::uint8_t> rows, const Told& told);
   void watch_standstills();
   void look_if_settled();
   void close_due_gaps();
   void judge_due();
   void judge_partition(RowSet rows, PartitionId p);
   void judge_cluster(RowSet rows);
+  void judge_cluster_row(std::size_t row);
   void collect_misplaced(PartitionId p);
-  Breach& breach_at(const PartitionId* p);
   void add_due(PartitionId p);
   void add_all_due();
 
@@ -98,7 +100,9 @@ class Judge {
   std::vector<InvariantId> broken_;
   std::vector<RecordLost> lost_;
   std::vector<Misplaced> misplaced_;
-  Breach breach_;  // the predicate that is asked fills it in; its text counts only if that returns false
+  // Predicates fill it in. Nearly all of them hold, so it is not cleared before each one: note_at and forbid clear it,
+  // and ask the failed predicate again.
+  Breach breach_;
   bool counting_ = false;
   // Changes that an invariant forbids. They wait until the history knows their fact, because the fact can open a gap.
   std::vector<std::pair<std::size_t, Breach>> forbidden_;

@@ -20,9 +20,17 @@ bool same_stretch(const Batch& a, const Batch& b, Offset offset) {
 LogPairs::LogPairs(const ClusterConfig& config) : pairs_(config.partitions.size()) {}
 
 void LogPairs::cut(PartitionId p, NodeId replica, Offset end) {
-  for (Pair& pair : pairs_[index(p)]) {
+  for (Pair& pair : pairs_[index(p)].all) {
     if (pair.has(replica)) pair.agreed = std::min(pair.agreed, end);
   }
+}
+
+[[gnu::noinline]] Offset& LogPairs::find_or_add(Pairs& pairs, std::uint32_t ids, std::uint8_t& place) {
+  Pair* found = std::find_if(pairs.all.begin(), pairs.all.end(), [&](const Pair& pair) { return pair.ids == ids; });
+  if (found == pairs.all.end()) found = pairs.all.front().ids == 0 ? &pairs.all.front() : &pairs.all.emplace_back();
+  found->ids = ids;
+  place = static_cast<std::uint8_t>(std::min<std::ptrdiff_t>(found - pairs.all.begin(), UINT8_MAX));
+  return found->agreed;
 }
 
 [[gnu::noinline, gnu::flatten]] Offset LogPairs::compare(Offset& known, const Log& log_a, const Log& log_b,

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
+#include <cstdint>
 #include <vector>
 
 #include "model/base/small_vec.h"
@@ -38,17 +40,26 @@ class LogPairs {
     Offset agreed = 0;      // compared and equal below
     bool has(NodeId replica) const { return node_id(ids >> 16U) == replica || node_id(ids & 0xffffU) == replica; }
   };
+  static constexpr std::size_t kPlaces = 16;
+  // The pairs of one partition that were compared.
+  struct Pairs {
+    SmallVec<Pair, 6> all{Pair{}};               // never empty: its first entry is unused until a pair takes it
+    std::array<std::uint8_t, kPlaces> places{};  // by a hash of the ids: where in `all` to look first
+  };
   [[gnu::always_inline]] Offset& agreed(PartitionId p, NodeId a, NodeId b) {
     const auto ids = static_cast<std::uint32_t>(std::min(a, b)) << 16U | static_cast<std::uint32_t>(std::max(a, b));
-    SmallVec<Pair, 6>& pairs = pairs_[index(p)];
-    for (Pair& pair : pairs) {
-      if (pair.ids == ids) return pair.agreed;
-    }
-    return pairs.emplace_back(ids).agreed;
+    Pairs& pairs = pairs_[index(p)];
+    // The hash is the same for both orders of a and b.
+    std::uint8_t& place = pairs.places[(number_of(a) * number_of(b) + number_of(a) + number_of(b)) % kPlaces];
+    if (pairs.all[place].ids != ids) [[unlikely]]
+      return find_or_add(pairs, ids, place);
+    return pairs.all[place].agreed;
   }
+  static std::size_t number_of(NodeId id) { return static_cast<std::size_t>(id); }
+  static Offset& find_or_add(Pairs& pairs, std::uint32_t ids, std::uint8_t& place);
   static Offset compare(Offset& known, const Log& log_a, const Log& log_b, Offset end);
 
-  std::vector<SmallVec<Pair, 6>> pairs_;  // by PartitionId, of those that were compared
+  std::vector<Pairs> pairs_;  // by PartitionId
 };
 
 // Same record at the same offset: producer, value and epoch. Both batches hold `offset`.

@@ -58,8 +58,10 @@ inline bool may_have_changed(const View& view, NodeId broker) {
 // The same for an invariant that each replica keeps by itself: only one that has changed can break it.
 template <typename Visit>
 [[gnu::always_inline]] inline bool changed_replicas(const View& view, PartitionId p, Visit&& visit) {
-  for (const NodeId replica : history_of(view, p).hosts) {
-    if (may_have_changed(view, replica) && !visit(replica)) return false;
+  const auto& hosts = history_of(view, p).hosts;
+  const auto changed = view.changed != kNoNode ? std::span(&view.changed, 1) : std::span(hosts.begin(), hosts.end());
+  for (const NodeId replica : changed) {
+    if (!visit(replica)) return false;
   }
   return true;
 }

@@ -83,7 +83,7 @@ bool logs_match(const View& view, PartitionId p, Breach& breach) {
       if (a == b) return true;
       const Log& log_b = log_at(view, p, b);
       const Offset parted = view.logs.agree_until(p, a, log_a, b, log_b, kNoBound);
-      return parted >= log_b.end() || parted >= log_a.end() ||
+      return parted >= std::min(log_a.end(), log_b.end()) ||
              stay_apart(view, p, std::min(a, b), std::max(a, b), parted, breach);
     });
   });

@@ -35,12 +35,15 @@ struct WriteFold {
     }
   }
   // The high watermark of the current leader has just moved, or it has begun to lead.
-  void note_progress(PartitionId p, Offset high_watermark) {
+  [[gnu::noinline]] void note_progress(PartitionId p, Offset high_watermark) {
     if (current_leader(view, p) != teller) return;
     writes(p).stands_since.reset();
     if (high_watermark < log_at(view, p, teller).end()) writes(p).stands_since = now();
   }
-  void note_outcome(PartitionId p, std::int32_t first_value) {
+  [[gnu::noinline]] void note_leader_append(PartitionId p) {
+    if (!writes(p).stands_since && current_leader(view, p) == teller) writes(p).stands_since = now();
+  }
+  [[gnu::noinline]] void note_outcome(PartitionId p, std::int32_t first_value) {
     if (!history.has_undisturbed) history.has_undisturbed = undisturbed_since(view, teller, p, first_value).has_value();
   }
 
@@ -61,8 +64,7 @@ struct WriteFold {
   }
   void operator()(const RecordsAppended& f) {
     writes(f.partition).looked_at = now();
-    if (!f.as_leader || writes(f.partition).stands_since || current_leader(view, f.partition) != teller) return;
-    writes(f.partition).stands_since = now();
+    if (f.as_leader) note_leader_append(f.partition);
   }
   void operator()(const RecordsAcknowledged& f) { note_outcome(f.partition, f.first_value); }
   void operator()(const RecordsFailed& f) { note_outcome(f.partition, f.first_value); }

@@ -100,6 +100,8 @@ Recorder::Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome
     : plan_(plan), options_(options), outcome_(outcome), story_(story), expectations_(plan) {
   outcome_.invariants.resize(model::invariants().size());
   if (options.keep_facts || options.keep_figures) figures_.emplace(plan);
+  takes_facts_ = !plan.expectations.empty() || figures_ || story != nullptr || options.keep_record_facts ||
+                 options.observer != nullptr;
 }
 
 void Recorder::watch(const World& world) {
@@ -114,12 +116,18 @@ void Recorder::on_start(Time at, model::NodeId node) {
 }
 
 void Recorder::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
+  judge_->count_exposures(at.us >= 0);
+  if (takes_facts_ || !quiet_.is_known()) return judge_and_take(at, node, fact);
+  judge_->on_time(model::Instant{at.us});
+  judge_->on_fact({node, fact});
+}
+
+[[gnu::noinline]] void Recorder::judge_and_take(Time at, model::NodeId node, const model::Fact& fact) {
   if (quiet_.is_known()) {
     judge_->on_time(model::Instant{at.us});
   } else {
     judge_->on_time(quiet_.at(at, *world_));
   }
-  judge_->count_exposures(at.us >= 0);
   judge_->on_fact({node, fact});
   take(at, node, fact);
 }
@@ -131,7 +139,8 @@ void Recorder::on_gap(Time at, model::NodeId node, const model::GapOpened& gap) 
 
 void Recorder::on_step_over(Time at) {
   judge_->on_step_over();
-  if (judge_->has_news()) take_news(at);
+  if (judge_->has_news()) [[unlikely]]
+    take_news(at);
   if (options_.observer != nullptr) options_.observer->on_step_over(at);
 }
 

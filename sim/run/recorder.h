@@ -40,6 +40,7 @@ class Recorder final : public Observer {
   TraceRing* trace_ring() override { return &ring_; }
 
  private:
+  void judge_and_take(Time at, model::NodeId node, const model::Fact& fact);
   void take(Time at, model::NodeId node, const model::Fact& fact);
   void keep(Time at, model::NodeId node, const model::Fact& fact);
   void take_news(Time at);
@@ -57,6 +58,7 @@ class Recorder final : public Observer {
   TraceRing ring_;
   const World* world_ = nullptr;
   Quiet quiet_;
+  bool takes_facts_ = false;  // somebody besides the judge wants them
   bool at_end_ = false;
 };
 

@@ -1,6 +1,7 @@
 // Where two logs part, and what may be remembered of it.
 #include "model/invariants/log_pairs.h"
 
+#include <algorithm>
 #include <limits>
 #include <vector>
 
@@ -53,6 +54,25 @@ TEST_CASE("equal logs agree to the end of the shorter one, or to the bound") {
   CHECK(pairs.agree_until(kT0, kB1, log_of({4, 4}), kB2, log_of({4}), kNoBound) == 4);
   CHECK(pairs.agree_until(kT0, kB1, log_of({4, 4}), kB3, log_of({4, 4}), 6) == 6);
   CHECK(pairs.agree_until(kT0, kB2, log_of({}), kB3, log_of({4}), kNoBound) == 0);
+}
+
+TEST_CASE("each pair of replicas keeps its own answer, however many pairs a partition has") {
+  constexpr int kReplicas = 25;  // 300 pairs: more than the hash has places, and more than a byte can count
+  std::vector<Log> logs;
+  for (int id = 0; id < kReplicas; ++id) {
+    Log& log = logs.emplace_back(log_of({id + 1}));
+    append(log, Batch{log.end(), 100, id + 1, 0, 0, 0, kP});
+  }
+  LogPairs pairs(two_partitions());
+  for (int round = 0; round < 2; ++round) {
+    for (std::size_t a = logs.size(); a-- > 0;) {
+      for (std::size_t b = 0; b < logs.size(); ++b) {
+        if (a == b) continue;
+        const auto shared = static_cast<Offset>(std::min(a, b) + 1);
+        CHECK(pairs.agree_until(kT0, node_id(a), logs[a], node_id(b), logs[b], kNoBound) == shared);
+      }
+    }
+  }
 }
 
 TEST_CASE("the same records agree however they were batched") {
