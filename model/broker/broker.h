@@ -236,7 +236,10 @@ void arm_connect_timeout(const Context& context, const Broker& broker, TimerKey 
 void on_request(const Context& context, Broker& broker, const ConnectionId& via, const Body& body);
 void on_client_gone(const Context& context, Broker& broker, const ConnectionId& via);
 // Null: its client is gone.
-Served* find_served(Broker& broker, const ConnectionId& via);
+inline Served* find_served(Broker& broker, const ConnectionId& via) {
+  return broker.memory.served_slots.find(broker.memory.served, via.client,
+                                         [&](const Served& served) { return served.via == via; });
+}
 inline std::uint32_t slot_of(const Broker& broker, const Served& served) {
   return static_cast<std::uint32_t>(&served - broker.memory.served.begin());
 }

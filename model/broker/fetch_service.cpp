@@ -47,7 +47,9 @@ struct Read {
 
 // ReplicaManager.shouldLeaderThrottle. Members of the ISR count against the rate, but are never held back.
 bool is_held_back(const Context& context, Broker& broker, PartitionId p, NodeId replica) {
-  if (context.throttles == nullptr || replica == kNoNode || broker.partition(p).isr.contains(replica)) return false;
+  if (context.throttles == nullptr) [[likely]]
+    return false;
+  if (replica == kNoNode || broker.partition(p).isr.contains(replica)) return false;
   return holds_back(context, context.throttles->leader, broker.memory.leader_quota, p, broker.id);
 }
 
@@ -77,22 +79,23 @@ using EpochCheck = ErrorCode (*)(LeaderEpoch requested, LeaderEpoch local);
   return ErrorCode::none;
 }
 
-void read_partition(const Context& context, Broker& broker, const FetchRequest& request, const FetchPartition& asked,
-                    Read& read) {
+[[gnu::always_inline]] inline void read_partition(const Context& context, Broker& broker, const FetchRequest& request,
+                                                  const FetchPartition& asked, Read& read) {
   const bool is_consumer = request.replica == kNoNode;
   FetchData& data = read.response.partitions.emplace_back();
   data.partition = asked.partition;
+  const Partition& partition = broker.partition(asked.partition);
   data.error = check_fetch(context, broker, request.replica, is_consumer ? request.client : request.replica, asked,
                            context.rules.check_fetch_epoch);
-  if (request.only_leader && data.error == ErrorCode::none && broker.partition(asked.partition).role != Role::leader) {
+  if (request.only_leader && data.error == ErrorCode::none && partition.role != Role::leader) {
     data.error = ErrorCode::not_leader_or_follower;  // FetchParams.fetchOnlyLeader
   }
-  if (data.error != ErrorCode::none) {
+  if (data.error != ErrorCode::none) [[unlikely]] {
     read.at_once = true;
     return;
   }
-  const Partition& partition = broker.partition(asked.partition);
   const Log& log = broker.log(asked.partition);
+  const Offset log_end = log.end();
   data.high_watermark = partition.high_watermark;
   data.log_start = log.start;
   if (asked.last_fetched_epoch != kNoEpoch) {
@@ -110,23 +113,23 @@ void read_partition(const Context& context, Broker& broker, const FetchRequest& 
   }
   const bool is_too_high =
       is_consumer && !context.rules.recovery.range_ends_at_log_end && asked.fetch_offset > partition.high_watermark;
-  if (asked.fetch_offset < log.start || asked.fetch_offset > log.end() || is_too_high) {
+  if (asked.fetch_offset < log.start || asked.fetch_offset > log_end || is_too_high) {
     data.error = ErrorCode::offset_out_of_range;
     read.at_once = true;
     return;
   }
   if (is_consumer) data.preferred_read_replica = preferred_read_replica(context, broker, request, asked);
-  if (data.preferred_read_replica != kNoNode) {
+  if (data.preferred_read_replica != kNoNode) [[unlikely]] {
     read.at_once = context.rules.refers_consumers_at_once;
     const Offset ready = context.rules.consumer_bound(partition, log) - asked.fetch_offset;
     read.bytes += record_bytes(context.config, asked.partition, kNoNode) * std::max<Offset>(ready, 0);
     return;
   }
-  if (is_held_back(context, broker, asked.partition, request.replica) || asked.fetch_offset == log.end()) return;
+  if (is_held_back(context, broker, asked.partition, request.replica) || asked.fetch_offset == log_end) return;
   const std::int64_t bytes_max = request.partition_max_bytes > 0
                                      ? request.partition_max_bytes
                                      : context.config.broker(broker.id).replica_fetch_max_bytes;
-  const Offset bound = is_consumer ? context.rules.consumer_bound(partition, log) : log.end();
+  const Offset bound = is_consumer ? context.rules.consumer_bound(partition, log) : log_end;
   read.bytes += read_records(context.config, log, asked.fetch_offset, bound, bytes_max, data);
 }
 
@@ -150,7 +153,7 @@ void read_partition(const Context& context, Broker& broker, const FetchRequest& 
   }
 }
 
-Read read_all(const Context& context, Broker& broker, const FetchRequest& request) {
+[[gnu::noinline]] Read read_all(const Context& context, Broker& broker, const FetchRequest& request) {
   Read read;
   for (const FetchPartition& asked : request.partitions) read_partition(context, broker, request, asked, read);
   return read;

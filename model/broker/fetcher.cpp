@@ -143,7 +143,7 @@ bool is_worth_a_session(const ClusterConfig& config, const FetchRequest& request
          config.brokers.size() >= kManyBrokers;
 }
 
-void ask_records(const Context& context, Broker& broker, Fetcher& fetcher) {
+[[gnu::always_inline]] inline void ask_records(const Context& context, Broker& broker, Fetcher& fetcher) {
   const BrokerSettings& settings = context.config.broker(broker.id);
   FetchRequest request;
   request.replica = broker.id;

@@ -85,11 +85,6 @@ void on_client_gone(const Context& context, Broker& broker, const ConnectionId& 
   if (Served* served = find_served(broker, via)) forget(context, broker, *served);
 }
 
-Served* find_served(Broker& broker, const ConnectionId& via) {
-  return broker.memory.served_slots.find(broker.memory.served, via.client,
-                                         [&](const Served& served) { return served.via == via; });
-}
-
 [[gnu::flatten]] void end_request(const Context& context, Broker& broker, Served& served) {
   if (std::holds_alternative<ParkedFetch>(served.parked))
     context.disarm({TimerKind::fetch_wait, slot_of(broker, served)});

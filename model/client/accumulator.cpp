@@ -1,27 +1,11 @@
 #include "model/client/accumulator.h"
 
 #include "model/client/sequences.h"
-#include "model/data/sizes.h"
 #include "model/rules/rules.h"
 
 namespace model {
 
 namespace {
-
-std::int32_t number_of(const Client& client, PartitionId partition) {
-  return client.context.config.partitions[index(partition)].number;
-}
-
-bool is_full(const Client& client, const ProducerBatch& batch) {
-  return (batch.count + client.config.burst) * record_bytes(client.context.config, client.config) > batch_size(client);
-}
-
-const ProducerBatch* last_batch(const ProducerMemory& memory, PartitionId partition) {
-  for (std::size_t i = memory.accumulated.size(); i != 0; --i) {
-    if (memory.accumulated[i - 1].partition == partition) return &memory.accumulated[i - 1];
-  }
-  return nullptr;
-}
 
 // With max.in.flight.requests.per.connection=1 a partition is muted until the broker has answered, also if the batch
 // has expired meanwhile.
@@ -98,20 +82,8 @@ void take(Client& client, ProducerBatch* batch, SmallVec<ProducerBatch, 1>& drai
 
 }  // namespace
 
-ProducerPartition& state_of(Client& client, PartitionId partition) {
-  return client.memory.partitions[static_cast<std::size_t>(number_of(client, partition))];
-}
-const ProducerPartition& state_of(const Client& client, PartitionId partition) {
-  return client.memory.partitions[static_cast<std::size_t>(number_of(client, partition))];
-}
-
-bool has_open_batch(const Client& client, PartitionId partition, std::int32_t value) {
-  const ProducerBatch* last = last_batch(client.memory, partition);
-  return last != nullptr && last->attempts == 0 && !is_full(client, *last) && last->first_value + last->count == value;
-}
-
 bool append(Client& client, PartitionId partition, std::int32_t value) {
-  if (has_open_batch(client, partition, value)) return append_to_open_batch(client, partition, value);
+  if (ProducerBatch* open = open_batch(client, partition, value)) return append_to(client, *open, value);
   // A batch of the model holds records that follow one another. One that would join a lingering batch in Kafka begins
   // its own, which waits no longer than that one.
   const ProducerBatch* last = last_batch(client.memory, partition);
@@ -119,43 +91,6 @@ bool append(Client& client, PartitionId partition, std::int32_t value) {
   if (!waits_with_last) end_linger(client, number_of(client, partition));
   start_batch(client, partition, value, !waits_with_last);
   return !waits_with_last;
-}
-
-[[gnu::flatten]] bool append_to_open_batch(Client& client, PartitionId partition, std::int32_t value) {
-  auto& queue = client.memory.accumulated;
-  std::size_t of_partition = 0;
-  ProducerBatch* last = nullptr;
-  for (ProducerBatch& batch : queue) {
-    if (batch.partition != partition) continue;
-    ++of_partition;
-    last = &batch;
-  }
-  last->count += burst_at(client, value);
-  if (is_full(client, *last)) last->lingering = false;
-  return of_partition > 1 || is_full(client, *last);
-}
-
-bool has_leaderless_batch(const Client& client) {
-  const auto& queue = client.memory.accumulated;
-  return has_any(queue,
-                 [&](const ProducerBatch& batch) { return state_of(client, batch.partition).leader == kNoNode; });
-}
-
-void note_queues(Client& client) {
-  for (ProducerPartition& partition : client.memory.partitions) {
-    partition.queued_batches = std::min(partition.queued_batches, 0);
-  }
-  for (const ProducerBatch& batch : client.memory.accumulated) {
-    std::int32_t& queued = state_of(client, batch.partition).queued_batches;
-    queued = std::max(queued, 0) + 1;
-  }
-}
-
-const ProducerBatch* first_batch(const ProducerMemory& memory, PartitionId partition) {
-  for (const ProducerBatch& batch : memory.accumulated) {
-    if (batch.partition == partition) return &batch;
-  }
-  return nullptr;
 }
 
 SmallVec<TimerKey, 1> ready_timers(const Client& client) {

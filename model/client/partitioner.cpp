@@ -60,7 +60,7 @@ void choose_another(Client& client) {
 // KIP-480. A record that needs a new batch takes it to another partition, where an older one may be open still.
 [[gnu::noinline]] bool hand_over_by_batch(Client& client, std::int32_t value) {
   const bool stays =
-      client.memory.chosen >= 0 && has_open_batch(client, partition_at(client, client.memory.chosen), value);
+      client.memory.chosen >= 0 && open_batch(client, partition_at(client, client.memory.chosen), value) != nullptr;
   if (!stays) choose_another(client);
   return append(client, partition_at(client, client.memory.chosen), value);
 }
@@ -91,10 +91,11 @@ bool hand_over_by_bytes(Client& client, std::int32_t value) {
   const std::int64_t bytes =
       has_size ? std::int64_t{client.config.record_bytes} * burst_at(client, value) : kSmallRecord;
   const std::int64_t stays_for = has_size ? batch_size(client) : kBatchSize;
-  if (memory.chosen < 0 || memory.chosen_bytes >= 2 * stays_for) choose_by_queues(client);
-  if (has_open_batch(client, partition_at(client, memory.chosen), value)) {
+  if (memory.chosen < 0 || memory.chosen_bytes >= 2 * stays_for) [[unlikely]]
+    choose_by_queues(client);
+  if (ProducerBatch* open = open_batch(client, partition_at(client, memory.chosen), value)) [[likely]] {
     memory.chosen_bytes += bytes;
-    return append_to_open_batch(client, partition_at(client, memory.chosen), value);
+    return append_to(client, *open, value);
   }
   // It changes the partition only when a batch is full, so that it leaves no half-filled batch.
   if (memory.chosen_bytes >= stays_for) choose_by_queues(client);

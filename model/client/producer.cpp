@@ -124,7 +124,7 @@ inline bool hand_over_due_records(Client& client) {
   if (memory.partitions.empty()) return true;
   bool wakes = false;
   while (memory.next_value < memory.due_records) {
-    if (!has_buffer(client)) {
+    if (!has_buffer(client)) [[unlikely]] {
       if (std::exchange(memory.buffer_is_full, true)) break;
       client.context.arm(kBlocked, client.config.max_block);
       // No batch lingers while the application waits for room (RecordAccumulator.batchReady).
@@ -146,7 +146,8 @@ bool is_unsettled(const ProducerPartition& partition) { return partition.unresol
 // What Sender.sendProducerData does. Returns whether the thread looks again at once.
 bool send_and_expire(Client& client, std::size_t& in_vain) {
   ProducerMemory& memory = client.memory;
-  if (has_any(memory.partitions, is_unsettled)) settle_sequences(client);
+  if (has_any(memory.partitions, is_unsettled)) [[unlikely]]
+    settle_sequences(client);
   if (client.config.enable_idempotence && !memory.has_producer_id) {  // it connects to no leader before it has one
     expire_batches(client);
     return false;
@@ -162,7 +163,8 @@ bool send_and_expire(Client& client, std::size_t& in_vain) {
     is_ready = true;
     has_sent |= send_batches(client, link);
   }
-  if (memory.has_overdue_batch) memory.awaited = ready_timers(client);
+  if (memory.has_overdue_batch) [[unlikely]]
+    memory.awaited = ready_timers(client);
   memory.oversleeps = expire_batches(client);
   in_vain = has_sent || memory.oversleeps ? 0 : in_vain + 1;
   return is_ready;
@@ -384,7 +386,7 @@ bool sleeps_through(Client& client, const TimerKey& key) {
 void step(const Context& context, Producer& producer, const Input& input) {
   Client client{context, context.config.producer(producer.id), producer.id, producer.memory};
   const TimerFired* fired = std::get_if<TimerFired>(&input);
-  if (fired != nullptr && fired->key == kPace) {
+  if (fired != nullptr && fired->key.kind == kPace.kind) [[likely]] {
     next_record(client);
     if (hand_over_due_records(client)) wake_sender(client);
     return;

@@ -21,9 +21,7 @@ void assign_epoch(SmallVec<EpochStart, 2>& epochs, LeaderEpoch epoch, Offset off
   log.batches.push_back(batch);
 }
 
-EpochEnd end_of_epoch(const Log& log, LeaderEpoch epoch) {
-  if (epoch == kNoEpoch || log.epochs.empty()) return {};
-  if (epoch == log.epochs.back().epoch) return {epoch, log.end()};
+EpochEnd end_of_other_epoch(const Log& log, LeaderEpoch epoch) {
   const EpochStart* next =
       std::find_if(log.epochs.begin(), log.epochs.end(), [&](const EpochStart& entry) { return entry.epoch > epoch; });
   if (next == log.epochs.end()) return {};

@@ -54,7 +54,11 @@ struct Log {
   FIELDS(batches, epochs, start, flushed);
   bool operator==(const Log&) const = default;
 
-  [[gnu::always_inline]] Offset end() const { return batches.empty() ? start : batches.back().end(); }
+  [[gnu::always_inline]] Offset end() const {
+    if (batches.empty()) [[unlikely]]
+      return start;
+    return batches.back().end();
+  }
   LeaderEpoch latest_epoch() const { return epochs.empty() ? kNoEpoch : epochs.back().epoch; }
 };
 
@@ -67,10 +71,17 @@ inline void assign_epoch(Log& log, LeaderEpoch epoch, Offset offset) { assign_ep
 // again.
 void append(Log& log, const Batch& batch);
 
+// end_of_epoch, for an epoch that is neither -1 nor the latest one.
+[[gnu::pure]] EpochEnd end_of_other_epoch(const Log& log, LeaderEpoch epoch);
 // The largest epoch <= `epoch` that the cache knows and the offset at which the next one starts; the
 // log end for the latest epoch; undefined if `epoch` is -1 or newer than all, or the cache is empty
 // (KIP-279, LeaderEpochFileCache.endOffsetFor).
-EpochEnd end_of_epoch(const Log& log, LeaderEpoch epoch);
+inline EpochEnd end_of_epoch(const Log& log, LeaderEpoch epoch) {
+  if (epoch == kNoEpoch) return {};
+  if (epoch != log.latest_epoch()) [[unlikely]]
+    return end_of_other_epoch(log, epoch);
+  return {epoch, log.end()};
+}
 
 // Removes every record at or beyond `offset` and the epochs that start there; cuts a batch that
 // straddles it. Without effect on records when `offset` >= end().
