@@ -127,10 +127,10 @@ log, a producer's properties, or the output of kcat -L or of Kafka's tools (kafk
 kafka-configs.sh and others). Broker 101 is then called b101. The command prints what it had to
 assume. The scenario lists the settings that the model ignores, and never contains a password.
 
-For your own cluster the command writes two scenarios. In NAME.json the leader of the first
-partition crashes. The command also runs a short audit, and NAME-attack.json reproduces a loss of
-acknowledged records that the audit finds. With --story, the command writes only NAME.json, with
-that story.
+For your own cluster the command writes NAME.json, in which the leader of the first partition
+crashes. The command also runs a short audit. If that audit finds a loss of acknowledged records,
+NAME-attack.json reproduces the loss. `fencepost audit` searches longer, and can find more. With
+--story, the command writes only NAME.json, with that story.
 
 Examples:
   fencepost new mine && fencepost run mine.json
