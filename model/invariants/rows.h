@@ -59,7 +59,11 @@ inline bool may_have_changed(const View& view, NodeId broker) {
 template <typename Visit>
 [[gnu::always_inline]] inline bool changed_replicas(const View& view, PartitionId p, Visit&& visit) {
   const auto& hosts = history_of(view, p).hosts;
-  const auto changed = view.changed != kNoNode ? std::span(&view.changed, 1) : std::span(hosts.begin(), hosts.end());
+  std::span<const NodeId> changed(hosts.begin(), hosts.end());
+  if (view.changed != kNoNode) {
+    if (!hosts.contains(view.changed)) return true;
+    changed = {&view.changed, 1};
+  }
   for (const NodeId replica : changed) {
     if (!visit(replica)) return false;
   }
