@@ -58,8 +58,8 @@ change.
 
 Each search needs a scenario and an invariant. `searches.py` takes them from `model/invariants/sightings.inc`, which
 lists the invariants that each defect broke in earlier runs with random faults. For five defects, the scenario and the
-invariant are hard-coded in the script instead. The table omits the remaining defects, which broke no invariant in the
-runs with random faults.
+invariant are hard-coded in the script instead. Any other defect appears in the table only if `sightings.inc` lists an
+invariant for it.
 
 The scenario `reassign` has faults of its own. The column "faults before shrinking" counts them together with the faults
 that the search added.
