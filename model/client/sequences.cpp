@@ -42,8 +42,10 @@ const ProducerBatch* first_outstanding(const Client& client, PartitionId partiti
 
 // In the present producer epoch the partition's outstanding batches are numbered from 0 again
 // (TxnPartitionEntry.startSequencesAtBeginning). Records whose outcome was unknown may be written twice.
-void start_at_beginning(Client& client, PartitionId partition) {
+// `refused`: a batch whose answer is being handled. It is outstanding too, although no request or queue holds it now.
+void start_at_beginning(Client& client, PartitionId partition, ProducerBatch* refused = nullptr) {
   SmallVec<ProducerBatch*, 8> outstanding;
+  if (refused != nullptr) outstanding.push_back(refused);
   for_each_batch(client.memory, [&](ProducerBatch& batch) {
     if (is_outstanding(client, batch, partition)) outstanding.push_back(&batch);
   });
@@ -171,7 +173,7 @@ void note_appended(Client& client, const ProducerBatch& batch) {
 }
 
 // Sender.canRetry, TransactionManager.canRetry
-Recovery recovery_of(Client& client, const ProducerBatch& batch, ErrorCode error) {
+Recovery recovery_of(Client& client, ProducerBatch& batch, ErrorCode error) {
   if (batch.first_sequence < 0) return is_retriable(error) ? Recovery::retry : Recovery::fail;
   const ProducerPartition& partition = state_of(client, batch.partition);
   const bool is_next = batch.first_sequence == partition.last_acked_sequence + 1;
@@ -182,7 +184,7 @@ Recovery recovery_of(Client& client, const ProducerBatch& batch, ErrorCode error
       // Kafka tests whether the log starts after the last acknowledged offset. Here a log always starts at 0.
       if (batch.sequence_was_reset) return Recovery::retry;
       if (partition.last_acked_sequence >= 0) return Recovery::fail;
-      start_at_beginning(client, batch.partition);
+      start_at_beginning(client, batch.partition, &batch);
       return Recovery::retry;
     }
     const bool comes_too_early = error == ErrorCode::out_of_order_sequence_number && waits_for_another;

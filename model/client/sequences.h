@@ -28,7 +28,8 @@ enum class Recovery : std::uint8_t {
   fail,
   fail_with_gap,  // it failed for the application with out_of_order_sequence_number, whatever the broker said
 };
-Recovery recovery_of(Client& client, const ProducerBatch& batch, ErrorCode error);
+// May give the batch a new sequence.
+Recovery recovery_of(Client& client, ProducerBatch& batch, ErrorCode error);
 // A batch was given up. `refused`: no broker has it, so the sequences behind it have to close up.
 void note_failed(Client& client, const ProducerBatch& batch, ErrorCode error, bool refused);
 // A batch that expired has been sent before: its sequences may be in the log or not.

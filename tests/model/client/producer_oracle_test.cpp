@@ -85,8 +85,8 @@ class Comparison {
       ended_ = false;
       return;
     }
-    // Before KIP-360 it depends on the log's start what comes next. The model's brokers remember every producer.
-    const bool is_forgotten = asked_ && asked_->has_new_ids() && line.contains("got") && knows_log_start(line["got"]);
+    // Before KIP-360 it depends on the log's start what comes next. The model's logs all start at 0.
+    const bool is_forgotten = asked_ && asked_->has_new_ids() && line.contains("got") && has_log_moved(line["got"]);
     if ((line.contains("uncaught") || is_forgotten) && !ended_) {
       ++compared.ended[is_forgotten ? "a broker before KIP-360 has forgotten the producer" : "Kafka throws at itself"];
       ended_ = true;

@@ -50,9 +50,11 @@ inline ErrorCode error_of(const std::string& name) {
 inline bool knows_log_start(const std::string& said) {
   return said.starts_with("unknown_producer_id") && !said.ends_with(" -1");
 }
-inline bool knows_log_start(const Json& got) {
-  return std::any_of(got.members().begin(), got.members().end(),
-                     [](const auto& each) { return knows_log_start(each.second.text()); });
+// Such a broker says that its log begins after offset 0.
+inline bool has_log_moved(const Json& got) {
+  return std::any_of(got.members().begin(), got.members().end(), [](const auto& each) {
+    return knows_log_start(each.second.text()) && !each.second.text().ends_with(" 0");
+  });
 }
 
 inline Duration duration(const Json& line, std::string_view key, Duration otherwise = {}) {
