@@ -159,10 +159,11 @@ void complete(Client& client, ProducerBatch batch, ErrorCode error, Offset base_
   note_failed(client, batch, error, has_retries && !has_gap);
 }
 
-void complete_expired(Client& client, const ProducerBatch& batch, ErrorCode error) {
+void complete_expired(Client& client, ProducerBatch batch, ErrorCode error) {
   if (error == ErrorCode::none || error == ErrorCode::duplicate_sequence_number) return note_appended(client, batch);
   if (means_stale_metadata(error)) client.memory.metadata_needed = true;
   if (client.context.rules.expired_batches_are_done) return;
+  batch.maybe_appended |= may_have_appended(client.config, error);
   note_failed(client, batch, error, batch.attempts < client.config.retries);
 }
 

@@ -14,7 +14,7 @@ bool is_retriable(ErrorCode error);
 // Takes the outcome of an attempt: the batch is acknowledged, queued again or given up.
 void complete(Client& client, ProducerBatch batch, ErrorCode error, Offset base_offset);
 // The same for a batch that had expired by then. The application is told nothing.
-void complete_expired(Client& client, const ProducerBatch& batch, ErrorCode error);
+void complete_expired(Client& client, ProducerBatch batch, ErrorCode error);
 
 // Gives up every batch that is too old. Without KIP-91 that is one that has waited for request.timeout.ms, and none
 // that is in flight. Returns whether there was one.
