@@ -6,7 +6,6 @@
 #include <compare>
 #include <cstdint>
 #include <limits>
-#include <vector>
 
 #include "model/base/value.h"
 

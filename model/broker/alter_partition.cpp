@@ -19,6 +19,7 @@ void retry_later(const Context& context, Broker& broker, Duration min, Duration 
   context.arm({TimerKind::alter_partition_retry}, min, max);
 }
 
+// This file moves and then clears its lists, because g++ 12 warns falsely about std::exchange with an empty one.
 void requeue_sent(AlterPartitionChannel& channel) {
   for (const AlterPartitionItem& item : channel.waiting) channel.sent.push_back(item);
   channel.waiting = std::move(channel.sent);

@@ -50,12 +50,12 @@ class LogPairs {
     const auto ids = static_cast<std::uint32_t>(std::min(a, b)) << 16U | static_cast<std::uint32_t>(std::max(a, b));
     Pairs& pairs = pairs_[index(p)];
     // The hash is the same for both orders of a and b.
-    std::uint8_t& place = pairs.places[(number_of(a) * number_of(b) + number_of(a) + number_of(b)) % kPlaces];
+    const auto x = static_cast<std::size_t>(a), y = static_cast<std::size_t>(b);
+    std::uint8_t& place = pairs.places[(x * y + x + y) % kPlaces];
     if (pairs.all[place].ids != ids) [[unlikely]]
       return find_or_add(pairs, ids, place);
     return pairs.all[place].agreed;
   }
-  static std::size_t number_of(NodeId id) { return static_cast<std::size_t>(id); }
   static Offset& find_or_add(Pairs& pairs, std::uint32_t ids, std::uint8_t& place);
   static Offset compare(Offset& known, const Log& log_a, const Log& log_b, Offset end);
 
