@@ -30,15 +30,15 @@ def check(paths: list[str]) -> int:
     return 0
 
 
-def wait_for_interrupt() -> None:
-    def clean_up(*_: object) -> None:
-        time.sleep(0.2)
-        note({"call": "cleaned up"})
-        sys.exit(130)
-
-    signal.signal(signal.SIGINT, clean_up)
+def wait_for_interrupt() -> int:
+    # Python would delay a handler until the end of a sleep if the signal arrived just before the sleep began.
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])
     print("fake player: waiting", file=sys.stderr, flush=True)
-    time.sleep(60)
+    if signal.sigtimedwait([signal.SIGINT], 60) is None:
+        return 1
+    time.sleep(0.2)
+    note({"call": "cleaned up"})
+    return 130
 
 
 def play(folder: Path) -> int:
@@ -46,7 +46,7 @@ def play(folder: Path) -> int:
     order = ORDERS["plays"][script["name"]]
     print("fake player: progress")
     if order == "wait":
-        wait_for_interrupt()
+        return wait_for_interrupt()
     if isinstance(order, int):
         return order
     (folder / "logs").mkdir()
