@@ -32,7 +32,8 @@ def check(paths: list[str]) -> int:
 
 def wait_for_interrupt() -> int:
     # Python would delay a handler until the end of a sleep if the signal arrived just before the sleep began.
-    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])
+    inherited = signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])
+    assert signal.SIGINT not in inherited, "the real player would never receive SIGINT"
     print("fake player: waiting", file=sys.stderr, flush=True)
     if signal.sigtimedwait([signal.SIGINT], 60) is None:
         return 1
