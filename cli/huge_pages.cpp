@@ -14,7 +14,7 @@ namespace cli {
 void use_huge_pages_for([[maybe_unused]] std::size_t partitions) {
 #if defined(__GLIBC__) && defined(MADV_HUGEPAGE)
   constexpr std::size_t kManyPartitions = 10'000;
-  constexpr std::size_t kBytesPerPartition = 32'768;  // more than any row of docs/performance.md needs
+  constexpr std::size_t kBytesPerPartition = 32'768;  // more than any row of docs/evidence/performance.md needs
   constexpr std::size_t kHugePage = 2'097'152;
   constexpr int kMappingsByDefault = 65'536;
   if (partitions < kManyPartitions) return;

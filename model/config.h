@@ -218,7 +218,7 @@ struct QuorumSettings {
 // KRaft mode has read them with the log already.
 struct OtherPartitions {
   std::int32_t count = 0;
-  Duration read = microseconds(140);  // per partition: 100,000 in 14 s (Kafka 1.1.0, docs/failover.md)
+  Duration read = microseconds(140);  // per partition: 100,000 in 14 s (Kafka 1.1.0, docs/evidence/failover.md)
   FIELDS(count, read);
   bool operator==(const OtherPartitions&) const = default;
 };

@@ -104,7 +104,7 @@ Where the input leaves something open, the audit tries the plausible cases and r
 --from recognises each file by its content: server.properties, the output of Kafka's tools and of
 kcat, a server log, Docker Compose, Strimzi, and a producer's properties. --bootstrap-server asks a
 running cluster with Kafka's own read-only tools. If FILE is a scenario, the audit uses its cluster
-and ignores its clients, faults and expectations. docs/audit.md explains the results.
+and ignores its clients, faults and expectations. docs/guide/audit.md explains the results.
 
 Examples:
   fencepost audit leader-crash

@@ -147,7 +147,7 @@ int conform_command(const ConformArguments& arguments) {
 
 constexpr const char* kConformHelp = R"(
 Replays the faults of a recorded real cluster in the model with many seeds, and compares each run
-with what the cluster did. docs/validation.md explains when a recording counts as reproduced. With
+with what the cluster did. docs/evidence/validation.md says when a recording is reproduced. With
 --out, the command writes the displayed run as a scenario for why, step and report.
 
 The command also says whether the outcome agrees, whatever its timing: lost, duplicated and

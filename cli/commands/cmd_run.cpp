@@ -284,14 +284,14 @@ int run_command(const RunArguments& arguments) {
 
 constexpr const char* kRunHelp = R"(
 Runs each scenario and prints its setup, one line for each change in the cluster, the verdict, and
-the command that repeats the run. docs/reading-a-run.md explains each line. The verdict LOST means
+the command that repeats the run. docs/guide/reading-a-run.md explains each line. LOST means
 that every invariant held, but acknowledged records were lost and the scenario does not expect that.
 
 With --seeds the command prints one line for each seed and shows the first failing run in full. It
 exits with the code of the worst run.
 
 --format json prints one object for one run and a list for several runs. --format jsonl prints one
-line for each run. docs/json.md lists the members.
+line for each run. docs/reference/json.md lists the members.
 
 FILE may be the name of a library scenario, or - for standard input. Every command that takes a
 scenario accepts both.

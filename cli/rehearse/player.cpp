@@ -167,7 +167,7 @@ std::optional<Player> find_player(const std::string& kafka_home) {
   if (run_python(player, {"-c", "import fencepost.rehearse"}, {"", "/dev/null"}) == kGood) return player;
   print_error(
       "fencepost rehearse: this command needs Python 3 with Fencepost's Python package; install Fencepost's wheel with "
-      "pip (docs/install.md), or run ./fencepost in a clone\n");
+      "pip (docs/guide/install.md), or run ./fencepost in a clone\n");
   return std::nullopt;
 }
 

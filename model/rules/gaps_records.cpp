@@ -131,7 +131,7 @@ Gap skipped_epoch_gap() {
       .grade = EvidenceGrade::real_cluster,
       .evidence =
           "Replica.resetReplicaState; recordings x02b (Kafka 4.4.0) and x04 (3.9.1), with x03 as the control; see "
-          "docs/kafka-bugs.md",
+          "docs/evidence/kafka-bugs.md",
       .scope = GapScope::records,
       .suspends = loss_of_records_and({"high-watermark-covered"}),
       .reason = LossReason::skipped_leader_epoch,

@@ -1,4 +1,4 @@
-"""The examples of docs/python.md do what the page says."""
+"""The examples of docs/reference/python.md do what the page says."""
 
 import inspect
 import re
@@ -7,7 +7,7 @@ import shlex
 import fencepost
 from conftest import GREEN, RED, ROOT
 
-PAGE = (ROOT / "docs/python.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs/reference/python.md").read_text(encoding="utf-8")
 
 
 def blocks(language):
@@ -18,7 +18,7 @@ def test_the_examples_in_python_run(capsys, monkeypatch, tmp_path):
     monkeypatch.chdir(tmp_path)  # an audit writes its scenarios
     names = {}
     for block in blocks("python"):
-        exec(compile(block, "docs/python.md", "exec"), names)
+        exec(compile(block, "docs/reference/python.md", "exec"), names)
     tests = [value for name, value in names.items() if name.startswith("test_")]
     for test in tests:
         test()

@@ -103,7 +103,7 @@ void add_machines(std::vector<TableRow>& rows) {
            "no other effect, and a broker that comes back is not told of them.",
            short_seconds(model::OtherPartitions{}.read), short_seconds(links.control_per_partition)),
        "The controller's cost was measured for Kafka 1.1, and earlier versions took twice as long. The brokers' cost "
-       "is an estimate. docs/failover.md has the sources."});
+       "is an estimate. docs/evidence/failover.md has the sources."});
   rows.push_back(
       {"start-up",
        fmt::format("A broker opens its session {} after its start, registers {} later, and checks its ISRs for the "

@@ -1,4 +1,4 @@
-// The terms that lessons use. The answer sheets, the page and docs/lessons.md all take their definitions from here.
+// The terms that lessons use. The answer sheets, the page and the manual all take their definitions from here.
 #pragma once
 
 #include <span>

@@ -1,5 +1,5 @@
-// A scenario from a real cluster's files. docs/cluster-files.md lists the kinds of files, and what is inferred from
-// them.
+// A scenario from a real cluster's files. docs/reference/cluster-inputs.md lists the kinds of files, and what is
+// inferred from them.
 #pragma once
 
 #include <cstdint>

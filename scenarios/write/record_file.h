@@ -1,4 +1,4 @@
-// Reads what `find --format json` prints, which is also the file that a search resumes from (docs/json.md).
+// Reads what `find --format json` prints, which is also the file that a search resumes from (docs/reference/json.md).
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,4 @@
-// How the program ends. `--help` prints this table; a test compares README.md, docs/ci.md and the manual with it.
+// How the program ends. `--help` prints this table; a test compares README.md, docs/guide/ci.md and the manual with it.
 #pragma once
 
 #include <array>

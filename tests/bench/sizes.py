@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Times clusters of growing size, and prints the table of docs/performance.md.
+"""Times clusters of growing size, and prints the table of docs/evidence/performance.md.
 
   tests/bench/sizes.py build/cli/fencepost               every row, about a minute
   tests/bench/sizes.py build/cli/fencepost --up-to 30    clusters of up to 30 brokers

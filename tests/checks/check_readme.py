@@ -14,7 +14,7 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 EXCERPT_PAGE = 'README.md'
-TRANSCRIPT_PAGES = ['docs/reading-a-run.md', 'docs/scenarios.md', 'docs/search.md']
+TRANSCRIPT_PAGES = ['docs/guide/reading-a-run.md', 'docs/guide/scenarios.md', 'docs/guide/search.md']
 # A code block whose first line is a prompt with a command. The other lines are the command's output.
 SESSION = re.compile(r'^```\n\$ (?P<name>(?:\./)?fencepost) (?P<arguments>[^\n]*)\n(?P<output>.*?)^```$', re.M | re.S)
 SEEDS = '1:20'
@@ -65,7 +65,7 @@ def is_transcript_real(program, page):
 
 def shown_scenarios():
     """(page-LINE.json, text) of each block that begins an object; what begins with a key is a part of one."""
-    for page in [ROOT / 'README.md', *sorted((ROOT / 'docs').glob('*.md'))]:
+    for page in [ROOT / 'README.md', *sorted((ROOT / 'docs').rglob('*.md'))]:
         text = page.read_text()
         for block in re.finditer(r'^```json\n(\{.*?\n)```$', text, re.M | re.S):
             yield f'{page.stem}-{text.count(chr(10), 0, block.start(1)) + 1}.json', block.group(1)

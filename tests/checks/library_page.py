@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks that docs/library.md matches docs/library.json and the scenarios: `library_page.py PROGRAM`. Every library
+"""Checks that docs/reference/library.md matches docs/library.json and the scenarios: `library_page.py PROGRAM`. Every library
 scenario must be in exactly one chapter, and its second command must fail with seed 1. ACCEPT=1 rewrites the page."""
 
 import json
@@ -11,7 +11,7 @@ import sys
 import textwrap
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs/library.md"
+PAGE = ROOT / "docs/reference/library.md"
 COLUMNS = 120
 LONGEST = 24  # words of a sentence
 DIFFERENT = (10, 11)
@@ -118,7 +118,7 @@ def main():
             if os.environ.get("ACCEPT") == "1":
                 PAGE.write_text(text, encoding="utf-8")
             else:
-                problems.append("docs/library.md does not match its sources; ACCEPT=1 rewrites it")
+                problems.append("docs/reference/library.md does not match its sources; ACCEPT=1 rewrites it")
     for problem in problems:
         print(problem)
     return 1 if problems else 0

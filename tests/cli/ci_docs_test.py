@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The jobs and commands of docs/ci.md do what the page says: `ci_docs_test.py PROGRAM`; speaks TAP. They run as they
+"""The jobs and commands of docs/guide/ci.md do what the page says: `ci_docs_test.py PROGRAM`; speaks TAP. They run as they
 stand, with a release that is made here in the place of OWNER's."""
 
 import os
@@ -16,7 +16,7 @@ from tap import has, same
 
 PROGRAM = os.path.abspath(sys.argv[1])
 RELEASE = Release(PROGRAM)
-PAGE = source("docs", "ci.md")
+PAGE = source("docs/guide/ci.md")
 GREEN = source("scenarios", "library", "leader-crash.json")
 EXPECTED, RED = '{"at": "64s", "controller": "b1"}', '{"at": "64s", "controller": "b2"}'
 # What a cluster of three brokers prints whose server.properties says 2: the column Configs has that, too.

@@ -423,14 +423,14 @@ def test_help_groups():
 
 
 def test_documented_exit_codes():
-    """docs/commands.md, docs/ci.md and the manual have the exit codes of the help, with the same names and meanings"""
+    """docs/reference/commands.md, docs/guide/ci.md and the manual have the exit codes of the help, with the same names and meanings"""
     lines = run("--help").out.split("Exit codes:\n")[1].split("\n\n")[0].splitlines()
     rows = [tuple(re.split(r"  +", line.strip())) for line in lines]
     same([row[0] for row in rows], ["0", "10", "11", "12", "13", "14", "64", "65", "69", "70", "130"])
     in_table = r"^\| (\d+) \| ([^|]+) \| ([^|]+) \|"
-    same(re.findall(in_table, source("docs", "commands.md"), re.M), rows)
+    same(re.findall(in_table, source("docs/reference/commands.md"), re.M), rows)
     # The page has those that `test` can end with.
-    same(re.findall(in_table, source("docs", "ci.md"), re.M),
+    same(re.findall(in_table, source("docs/guide/ci.md"), re.M),
          [row for row in rows if row[0] in ("0", "10", "11", "12", "65")])
     manual = source("packaging", "fencepost.1").split(".SH EXIT STATUS\n")[1].split(".SH")[0]
     same(re.findall(r"^\.B (\d+)\n(.+?): (.+)$", manual, re.M), rows)

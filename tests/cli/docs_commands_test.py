@@ -16,11 +16,11 @@ from place import ROOT, Place, source
 from tap import has, same
 
 PROGRAM, BUILD = (os.path.abspath(path) for path in sys.argv[1:3])
-PAGES = ["README.md", *sorted(f"docs/{page.name}" for page in Path(ROOT, "docs").glob("*.md"))]
+PAGES = ["README.md", *sorted(str(page.relative_to(ROOT)) for page in Path(ROOT, "docs").rglob("*.md"))]
 TESTED_ELSEWHERE = {
-    "docs/ci.md": "ci_docs_test.py runs its jobs and commands as printed",
-    "docs/library.md": "tests/checks/library_page.py generates it and runs its commands, of which there are about 200",
-    "docs/live-cluster.md": "collect_test.py runs its commands with stand-ins for Kafka's tools",
+    "docs/guide/ci.md": "ci_docs_test.py runs its jobs and commands as printed",
+    "docs/reference/library.md": "tests/checks/library_page.py generates it and runs its commands, of which there are about 200",
+    "docs/guide/live-cluster.md": "collect_test.py runs its commands with stand-ins for Kafka's tools",
 }
 VERDICTS = {0, 10, 11, 12, 14}  # Any other exit code means that the command could not do its work.
 REHEARSE = "fencepost rehearse "  # needs a real Kafka, and so has a test of its own
@@ -153,7 +153,7 @@ def test_finds_commands():
     same(commands_in(page), [*wanted, "./fencepost --version"])
     same(clone_only_calls(page), ["./fencepost --version", "./fencepost list"])
     same(set(TESTED_ELSEWHERE) - set(PAGES), set())
-    has(commands_in(source("docs", "search.md")), "fencepost find ours.json --lost")
+    has(commands_in(source("docs/guide/search.md")), "fencepost find ours.json --lost")
 
 
 def test_notices():

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The tables of docs/json.md and the JSON that the program prints have the same members, of the same types:
+"""The tables of docs/reference/json.md and the JSON that the program prints have the same members, of the same types:
 `json_docs_test.py PROGRAM`; speaks TAP."""
 
 import glob
@@ -14,7 +14,7 @@ from rehearsing import library, rehearse, skipped_epoch
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
-PAGE = source("docs", "json.md")
+PAGE = source("docs/reference/json.md")
 RECORDINGS = os.path.join(ROOT, "tests", "recordings")
 # What no file can bring about today: a bug of Fencepost, and an expectation that outlives its run.
 NEVER_SEEN = {("twice", "runs[].difference")}

@@ -427,8 +427,8 @@ def test_changed_after_the_check():
 
 
 def test_page_of_lessons():
-    """docs/lessons.md has a row for each lesson, with its title, time and goal"""
-    with open(os.path.join(ROOT, "docs", "lessons.md"), encoding="utf-8") as file:
+    """docs/guide/teaching.md has a row for each lesson, with its title, time and goal"""
+    with open(os.path.join(ROOT, "docs/guide/teaching.md"), encoding="utf-8") as file:
         page = file.read()
     for number, path in LESSONS.items():
         with open(path, encoding="utf-8") as file:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Searches the scenarios of this folder with `fencepost find`.
 
-  tests/random/searches.py PROGRAM defects    prints docs/defects-found.md: where each planted defect is found
+  tests/random/searches.py PROGRAM defects    prints docs/evidence/validation.md: where each planted defect is found
   tests/random/searches.py PROGRAM sound      a short search without a defect, which has to find nothing
   tests/random/searches.py PROGRAM millions   the same with a million runs of each mode
   tests/random/searches.py PROGRAM clusters   the same in random clusters, with 3,000 runs for each seed

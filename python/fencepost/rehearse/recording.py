@@ -1,4 +1,4 @@
-"""Makes a recording from the files that a play has left. docs/validation.md describes the format."""
+"""Makes a recording from the files that a play has left. docs/evidence/validation.md describes the format."""
 
 from __future__ import annotations
 
