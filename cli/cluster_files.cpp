@@ -11,9 +11,9 @@
 #include "cli/templates.h"
 #include "model/base/lower_case.h"
 #include "scenarios/audit/audit.h"
-#include "scenarios/cluster/cluster_input.h"
-#include "scenarios/cluster/file_kinds.h"
-#include "scenarios/cluster/topic_description.h"
+#include "scenarios/cluster/readers/cluster_input.h"
+#include "scenarios/cluster/readers/file_kinds.h"
+#include "scenarios/cluster/readers/topic_description.h"
 #include "scenarios/loader.h"
 #include "scenarios/write/writer.h"
 

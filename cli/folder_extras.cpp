@@ -7,9 +7,9 @@
 
 #include "model/base/lower_case.h"
 #include "model/base/small_vec.h"
-#include "scenarios/cluster/cluster_input.h"
-#include "scenarios/cluster/deployment.h"
-#include "scenarios/cluster/file_kinds.h"
+#include "scenarios/cluster/deployments/deployment.h"
+#include "scenarios/cluster/readers/cluster_input.h"
+#include "scenarios/cluster/readers/file_kinds.h"
 #include "scenarios/json/text_parts.h"
 
 namespace cli {

@@ -15,9 +15,9 @@
 #include "cli/collect/tool_process.h"
 #include "cli/load.h"
 #include "cli/output.h"
-#include "scenarios/cluster/cluster_input.h"
-#include "scenarios/cluster/topic_description.h"
-#include "scenarios/cluster/topic_merge.h"
+#include "scenarios/cluster/merging/topic_merge.h"
+#include "scenarios/cluster/readers/cluster_input.h"
+#include "scenarios/cluster/readers/topic_description.h"
 #include "scenarios/json/text_parts.h"
 
 namespace cli {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <span>
 
-#include "scenarios/cluster/node_file.h"
+#include "scenarios/cluster/readers/node_file.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/key_tables.h"
 

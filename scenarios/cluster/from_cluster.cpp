@@ -6,17 +6,17 @@
 #include <set>
 #include <string_view>
 
-#include "scenarios/cluster/assumptions.h"
-#include "scenarios/cluster/cluster_input.h"
-#include "scenarios/cluster/cluster_nodes.h"
-#include "scenarios/cluster/cluster_settings.h"
-#include "scenarios/cluster/cluster_state.h"
-#include "scenarios/cluster/cluster_story.h"
-#include "scenarios/cluster/cluster_topics.h"
-#include "scenarios/cluster/plausible_releases.h"
-#include "scenarios/cluster/process_merge.h"
-#include "scenarios/cluster/producer_file.h"
-#include "scenarios/cluster/topic_merge.h"
+#include "scenarios/cluster/merging/assumptions.h"
+#include "scenarios/cluster/merging/cluster_nodes.h"
+#include "scenarios/cluster/merging/cluster_settings.h"
+#include "scenarios/cluster/merging/cluster_state.h"
+#include "scenarios/cluster/merging/cluster_topics.h"
+#include "scenarios/cluster/merging/plausible_releases.h"
+#include "scenarios/cluster/merging/process_merge.h"
+#include "scenarios/cluster/merging/topic_merge.h"
+#include "scenarios/cluster/readers/cluster_input.h"
+#include "scenarios/cluster/readers/producer_file.h"
+#include "scenarios/cluster/stories/cluster_story.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/plan_builder.h"
 

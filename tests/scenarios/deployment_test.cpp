@@ -1,4 +1,4 @@
-#include "scenarios/cluster/deployment.h"
+#include "scenarios/cluster/deployments/deployment.h"
 
 #include <doctest/doctest.h>
 

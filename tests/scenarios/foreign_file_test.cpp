@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "scenarios/cluster/deployment.h"
+#include "scenarios/cluster/deployments/deployment.h"
 
 namespace foreign_file_test {
 

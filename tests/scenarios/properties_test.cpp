@@ -1,4 +1,4 @@
-#include "scenarios/cluster/properties.h"
+#include "scenarios/cluster/readers/properties.h"
 
 #include <doctest/doctest.h>
 

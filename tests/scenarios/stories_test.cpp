@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "reports/run/text_run.h"
-#include "scenarios/cluster/cluster_story.h"
+#include "scenarios/cluster/stories/cluster_story.h"
 #include "sim/run/run.h"
 #include "sim/why/causes.h"
 #include "tests/support/scenarios/plan_of_text.h"

@@ -1,4 +1,4 @@
-#include "scenarios/cluster/topic_description.h"
+#include "scenarios/cluster/readers/topic_description.h"
 
 #include <doctest/doctest.h>
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "scenarios/cluster/deployment.h"
+#include "scenarios/cluster/deployments/deployment.h"
 
 namespace deployments {
 

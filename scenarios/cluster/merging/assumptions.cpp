@@ -1,0 +1,177 @@
+#include "scenarios/cluster/merging/assumptions.h"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "model/ids.h"
+#include "scenarios/cluster/merging/cluster_topics.h"
+#include "scenarios/cluster/merging/cluster_weakness.h"
+#include "scenarios/cluster/readers/tool_output.h"
+#include "scenarios/plan/placement.h"
+
+namespace scenarios {
+namespace {
+
+using Ids = std::vector<std::int32_t>;
+
+// The files do not show which node applies its default to a new topic, so the smallest value is used.
+std::optional<std::int32_t> least_default(const std::vector<NodeFile>& nodes,
+                                          std::optional<std::int32_t> NodeFile::*member) {
+  std::optional<std::int32_t> least;
+  for (const NodeFile& node : nodes) {
+    if (const std::optional<std::int32_t> value = node.*member) least = std::min(*value, least.value_or(*value));
+  }
+  return least;
+}
+
+std::vector<std::string> racks_by_broker(const ClusterSketch& sketch) {
+  std::vector<std::string> racks(sketch.brokers.size());
+  for (const SketchRack& rack : sketch.racks) {
+    for (const std::int32_t id : rack.brokers) {
+      const auto at = std::lower_bound(sketch.brokers.begin(), sketch.brokers.end(), id);
+      racks[static_cast<std::size_t>(at - sketch.brokers.begin())] = rack.name;
+    }
+  }
+  return racks;
+}
+
+}  // namespace
+
+Ids continue_ids(std::size_t count, const Ids& taken, Ids& ids) {
+  const auto has = [](const Ids& all, std::int32_t id) { return std::find(all.begin(), all.end(), id) != all.end(); };
+  Ids added;
+  for (std::int32_t id = ids.empty() ? 0 : ids.back(); ids.size() < count;) {
+    id = id == std::numeric_limits<std::int32_t>::max() ? 1 : id + 1;
+    if (has(taken, id) || has(ids, id)) continue;
+    ids.push_back(id);
+    added.push_back(id);
+  }
+  std::sort(ids.begin(), ids.end());
+  return added;
+}
+
+void assume_topics(const std::vector<NodeFile>& nodes, std::vector<DescribedTopic>& topics, ClusterInput& input) {
+  constexpr std::int32_t kPartitionsMax = 1'000;  // a topic that nobody has need not be larger
+  constexpr std::int32_t kOffsetsPartitions = 3, kOffsetsReplicas = 3;
+  const auto is_own = [](const DescribedTopic& topic) { return !is_internal(topic.name); };
+  const auto add = [&](const char* name, std::int32_t partitions, std::int32_t replicas) {
+    DescribedTopic& topic = topics.emplace_back(topic_at(name, {&input.readings.front()}));
+    topic.has_settings = true;
+    topic.partition_count = partitions;
+    topic.replication_factor = replicas;
+    return std::to_string(replicas) + (replicas == 1 ? " replica" : " replicas");
+  };
+  // Somebody who names a description with --topics expects its topics, so choose_topics() reports that it has none.
+  if (std::none_of(topics.begin(), topics.end(), is_own) && input.topics_option == nullptr) {
+    const std::string replicas =
+        add("t", std::min(least_default(nodes, &NodeFile::partitions).value_or(1), kPartitionsMax),
+            least_default(nodes, &NodeFile::replicas).value_or(1));
+    input.assumptions.push_back("Topic t is made up, with the cluster's defaults (" + replicas +
+                                "); give your topics with --topics.");
+  }
+  const auto is_listing = [](const TopicList& list) { return list.source != TopicSource::deployment; };
+  const auto is_offsets = [](const DescribedTopic& topic) { return topic.name == "__consumer_offsets"; };
+  const std::optional<std::int32_t> factor = least_default(nodes, &NodeFile::offsets_replicas);
+  const std::int32_t replicas = factor.value_or(kOffsetsReplicas);
+  const auto offsets = std::find_if(topics.begin(), topics.end(), is_offsets);
+  if (std::any_of(input.topic_lists.begin(), input.topic_lists.end(), is_listing)) {
+    if (offsets != topics.end() || replicas >= kOffsetsReplicas) return;
+    input.assumptions.push_back(
+        "No file lists __consumer_offsets, so it is not tried, although offsets.topic.replication.factor is only " +
+        std::to_string(replicas) + ".");
+    return;
+  }
+  if (offsets != topics.end()) {
+    offsets->replication_factor = offsets->replication_factor.value_or(replicas);
+    return;
+  }
+  input.assumptions.push_back("__consumer_offsets has " + add("__consumer_offsets", kOffsetsPartitions, replicas) +
+                              ", which is the " + (factor ? "value" : "default") +
+                              " of offsets.topic.replication.factor.");
+}
+
+std::vector<std::string> place_topics(const std::vector<NodeFile>& nodes, const ClusterSketch& sketch,
+                                      std::vector<DescribedTopic>& topics, ClusterInput& input) {
+  const std::vector<std::string> racks = racks_by_broker(sketch);
+  const std::size_t brokers = sketch.brokers.size(), most = std::min(brokers, model::kReplicasMax);
+  const std::int32_t usual_count = least_default(nodes, &NodeFile::partitions).value_or(1);
+  const std::int32_t usual_replicas = least_default(nodes, &NodeFile::replicas).value_or(1);
+  const auto is_unplaced = [](const DescribedPartition& partition) { return partition.replicas.empty(); };
+  std::vector<std::string> placed, reduced;
+  std::size_t total = 0;
+  for (DescribedTopic& topic : topics) {
+    std::vector<DescribedPartition>& partitions = topic.partitions;
+    const auto known = std::find_if_not(partitions.begin(), partitions.end(), is_unplaced);
+    const std::size_t wanted = known != partitions.end()
+                                   ? known->replicas.size()
+                                   : static_cast<std::size_t>(topic.replication_factor.value_or(usual_replicas));
+    const std::size_t count =
+        partitions.empty() ? static_cast<std::size_t>(topic.partition_count.value_or(usual_count)) : partitions.size();
+    if (total + count > kDescribedPartitionsMax) {
+      topic.problems->error("too-many", topic.at, topic.end,
+                            "at most " + std::to_string(kDescribedPartitionsMax) + " partitions are read");
+      return {};
+    }
+    partitions.resize(count);
+    total += count;
+    if (std::none_of(partitions.begin(), partitions.end(), is_unplaced)) continue;
+    const std::vector<model::Replicas> assignment =
+        place_replicas({count, std::min(wanted, most), brokers, racks, total - count, placed.size()});
+    for (std::size_t i = 0; i < count; ++i) {
+      if (!is_unplaced(partitions[i])) continue;
+      partitions[i].number = static_cast<std::int32_t>(i);
+      for (const model::NodeId node : assignment[i]) {
+        partitions[i].replicas.push_back(sketch.brokers[static_cast<std::size_t>(node) - 1]);
+      }
+    }
+    placed.push_back(topic.name);
+    if (wanted > most) reduced.push_back(topic.name);
+  }
+  if (!placed.empty() && brokers > 1) {
+    input.assumptions.push_back("The replicas of " + topics_named(placed) + " are placed as Kafka would place them.");
+  }
+  if (!reduced.empty()) {
+    const std::string limit = std::to_string(most) + (most == 1 ? " replica" : " replicas");
+    input.assumptions.push_back(
+        "The replication factor of " + topics_named(reduced) + " exceeds " +
+        (most == brokers ? "the number of brokers, which Kafka refuses" : "a scenario's limit") +
+        "; the scenario uses " + limit + ".");
+  }
+  return placed;
+}
+
+void tell_missing_settings(const std::vector<NodeFile>& nodes, const ClusterSketch& sketch, const Ids& assumed,
+                           const std::vector<DescribedTopic>& topics, ClusterInput& input) {
+  const NodeFile* first = nullptr;
+  Ids without_file = sketch.brokers, without_rack = sketch.brokers;
+  for (const std::int32_t id : assumed) std::erase(without_file, id);
+  for (const NodeFile& node : nodes) {
+    if (!node.is_broker || !node.has_settings) continue;
+    if (first == nullptr) first = &node;
+    std::erase(without_file, node.id.value_or(sketch.brokers.front()));
+  }
+  for (const SketchRack& rack : sketch.racks) {
+    for (const std::int32_t id : rack.brokers) std::erase(without_rack, id);
+  }
+  if (first == nullptr) {
+    input.assumptions.emplace_back(
+        "Brokers have Kafka's default settings and no racks; add the output of kafka-configs.sh --describe --all.");
+  } else if (!without_file.empty()) {
+    input.assumptions.push_back("Brokers without a file of their own are set up as " +
+                                file_name_of(first->place.file->name) + " says: " + text_of(without_file) + ".");
+  }
+  if (!without_rack.empty() && without_rack.size() < sketch.brokers.size()) {
+    input.assumptions.push_back("No file gives the broker.rack of " + brokers_named(without_rack) +
+                                ", so no rack outage includes " + (without_rack.size() == 1 ? "it." : "them."));
+  }
+  std::vector<std::string> unknown;
+  for (const DescribedTopic& topic : topics) {
+    if (!topic.has_settings) unknown.push_back(topic.name);
+  }
+  if (unknown.empty()) return;
+  input.assumptions.push_back("The settings of " + topics_named(unknown) +
+                              " are unknown, so the cluster's defaults apply; add kafka-topics.sh --describe.");
+}
+
+}  // namespace scenarios

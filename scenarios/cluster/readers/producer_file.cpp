@@ -1,0 +1,247 @@
+#include "scenarios/cluster/readers/producer_file.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <utility>
+
+#include "model/base/lower_case.h"
+#include "model/base/small_vec.h"
+#include "model/rules/rules.h"
+#include "scenarios/cluster/readers/text_lines.h"
+#include "scenarios/plan/apply_key.h"
+#include "scenarios/plan/consistency.h"
+#include "scenarios/plan/key_tables.h"
+
+namespace scenarios {
+namespace {
+
+constexpr std::string_view kInFlightKey = "max.in.flight.requests.per.connection";
+
+struct ProducerAlias {
+  std::string_view of_librdkafka, of_java;
+};
+constexpr auto kProducerAliases = std::to_array<ProducerAlias>({
+    {"max.in.flight", kInFlightKey},
+    {"message.send.max.retries", "retries"},
+    {"message.timeout.ms", "delivery.timeout.ms"},
+    {"queue.buffering.max.kbytes", "buffer.memory"},
+    {"queue.buffering.max.ms", "linger.ms"},
+    {"request.required.acks", "acks"},
+    {"topic.metadata.refresh.interval.ms", "metadata.max.age.ms"},
+});
+// Keys without effect in the model that show which library reads the file.
+constexpr auto kLibrdkafkaKeys = std::to_array<std::string_view>({
+    "api.version.request",
+    "batch.num.messages",
+    "broker.version.fallback",
+    "compression.codec",
+    "compression.level",
+    "delivery.report.only.error",
+    "enable.gapless.guarantee",
+    "metadata.broker.list",
+    "partitioner",
+    "queue.buffering.max.messages",
+    "sasl.mechanisms",
+    "sasl.password",
+    "sasl.username",
+    "socket.keepalive.enable",
+    "socket.timeout.ms",
+    "ssl.ca.location",
+    "ssl.certificate.location",
+    "ssl.key.location",
+    "statistics.interval.ms",
+});
+struct ProducerDefault {
+  std::string_view key, value;
+};
+// The defaults of librdkafka 2 that differ from those of some Java client.
+constexpr auto kLibrdkafkaDefaults = std::to_array<ProducerDefault>({
+    {"batch.size", "1000000"},
+    {"buffer.memory", "1073741824"},
+    {"delivery.timeout.ms", "300000"},
+    {"enable.idempotence", "false"},
+    {"linger.ms", "5"},
+    {kInFlightKey, "1000000"},
+    {"reconnect.backoff.max.ms", "10000"},
+    {"reconnect.backoff.ms", "100"},
+    {"retries", "2147483647"},
+});
+
+// Applications that embed a producer put one of these prefixes before its keys.
+std::string_view without_producer_prefix(std::string_view key) {
+  for (const std::string_view prefix : {"kafka.producer.", "producer.override.", "producer."}) {
+    if (key.starts_with(prefix)) return key.substr(prefix.size());
+  }
+  return key;
+}
+
+// librdkafka's tools also accept a key of a topic with the prefix "topic.".
+std::string_view java_key_of(std::string_view key) {
+  constexpr std::string_view kTopic = "topic.";
+  key = without_producer_prefix(key);
+  const std::string_view of_topic = key.starts_with(kTopic) ? key.substr(kTopic.size()) : key;
+  for (const ProducerAlias& alias : kProducerAliases) {
+    if (alias.of_librdkafka == key || alias.of_librdkafka == of_topic) return alias.of_java;
+  }
+  return of_topic == "acks" || of_topic.ends_with(".timeout.ms") ? of_topic : key;
+}
+
+// 0, 1, and 2 for all.
+int strength_of(model::Acks acks) { return acks == model::Acks::all ? 2 : acks == model::Acks::leader ? 1 : 0; }
+
+class ProducerReader {
+ public:
+  ProducerReader(const ProcessPart& part, const model::Profile& profile) : part_(part), profile_(profile) {}
+
+  SketchProducer read(std::vector<std::string>& assumptions) {
+    for (const StatedSetting& setting : part_.settings) {
+      const std::string_view key = without_producer_prefix(setting.property.key);
+      is_librdkafka_ = is_librdkafka_ || java_key_of(key) != key || model::is_among(kLibrdkafkaKeys, key);
+    }
+    for (const StatedSetting& setting : part_.settings) collect(setting);
+    if (is_librdkafka_) add_librdkafka_defaults();
+    SketchProducer producer;
+    model::ProducerConfig config = profile_.producer;
+    config.acks = producer.acks = acks_.value_or(model::Acks::all);
+    for (const auto& [key, value] : values_) {
+      const Complaint complaint = apply_key(profile_.version, key, value.text, config);
+      if (complaint.message.empty()) producer.config.push_back({key, value.text});
+      if (!complaint.message.empty() && !complaint.is_warning) value.place.error(complaint.code, complaint.message);
+    }
+    const auto is_set = [&](std::string_view key) {
+      return std::any_of(producer.config.begin(), producer.config.end(),
+                         [&](const auto& row) { return row.key == key; });
+    };
+    if (is_set("delivery.timeout.ms") && config.delivery_timeout < config.linger + config.request_timeout) {
+      values_.at("delivery.timeout.ms")
+          .place.warning("conflict",
+                         "delivery.timeout.ms must be at least linger.ms + request.timeout.ms; it is taken as not set");
+      std::erase_if(producer.config, [](const SketchSetting& row) { return row.key == "delivery.timeout.ms"; });
+    }
+    const ExplicitKeys set{is_set("enable.idempotence"), is_set("delivery.timeout.ms"), is_set(kInFlightKey)};
+    const std::string conflict = settle_producer(config, set, profile_.version).conflict;
+    if (!conflict.empty()) part_.place.error("conflict", conflict);
+    if (!acks_ && !is_librdkafka_) {
+      assumptions.push_back(file_name_of(part_.place.file->name) +
+                            " sets no acks, so acks=all applies; Java clients before 3.0 use acks=1.");
+    }
+    return producer;
+  }
+
+ private:
+  struct ProducerValue {
+    std::string text;
+    InputPlace place;
+  };
+
+  // People write huge numbers to mean "no limit". The model's largest value means the same within a run.
+  void set(std::string_view key, std::string text, const InputPlace& place) {
+    const auto* row = find_setting<model::ProducerConfig>(key);
+    const std::optional<std::int64_t> number = whole_number<std::int64_t>(text);
+    const bool is_endless =
+        is_librdkafka_ && number <= 0 && (key == "delivery.timeout.ms" || key == "metadata.max.age.ms");
+    if (number && row->kind != SettingKind::boolean)
+      text = std::to_string(is_endless ? row->max : std::min(*number, row->max));
+    values_[std::string(key)] = {std::move(text), place};
+  }
+
+  void collect(const StatedSetting& setting) {
+    const std::string_view key = java_key_of(setting.property.key);
+    std::string text = model::lower_case(trimmed(setting.property.value, kLineBlanks));
+    if (key == "acks") {
+      const std::optional<model::Acks> acks = acks_of(text);
+      if (!acks) return setting.value_place().error("bad-value", "acks is 0, 1, all or -1");
+      if (!acks_ || strength_of(*acks) < strength_of(*acks_)) acks_ = acks;  // several keys can set it
+    }
+    // In librdkafka, metadata.max.age.ms limits a cache and does not start a refresh.
+    const bool is_cache_age = is_librdkafka_ && without_producer_prefix(setting.property.key) == "metadata.max.age.ms";
+    if (find_setting<model::ProducerConfig>(key) == nullptr || is_cache_age) return;
+    if (key == "linger.ms" && is_librdkafka_) text.resize(std::min(text.find('.'), text.size()));  // it takes 0.5
+    const std::optional<std::int32_t> kilobytes = whole_number<std::int32_t>(text);
+    if (setting.property.key.ends_with("kbytes") && kilobytes) text = std::to_string(std::int64_t{*kilobytes} * 1'024);
+    set(key, std::move(text), setting.value_place());
+  }
+
+  std::int64_t number(const std::string& key, std::int64_t by_default) const {
+    const auto value = values_.find(key);
+    return value == values_.end() ? by_default : whole_number<std::int64_t>(value->second.text).value_or(by_default);
+  }
+
+  void add_librdkafka_defaults() {
+    const auto idempotence = values_.find("enable.idempotence");
+    const bool is_idempotent = idempotence != values_.end() && idempotence->second.text == "true";
+    for (const auto& [key, value] : kLibrdkafkaDefaults) {
+      // With idempotence, librdkafka limits the requests in flight as the Java client does.
+      if (values_.contains(std::string(key)) || (is_idempotent && key == kInFlightKey)) continue;
+      set(key, std::string(value), part_.place);
+    }
+    // librdkafka shortens a request to the time that its messages have left. The Java client refuses such settings.
+    const std::int64_t left =
+        std::max<std::int64_t>(number("delivery.timeout.ms", 0), 0) - std::max<std::int64_t>(number("linger.ms", 0), 0);
+    if (left > 0 && left < number("request.timeout.ms", profile_.producer.request_timeout.us / 1'000)) {
+      set("request.timeout.ms", std::to_string(left), part_.place);
+    }
+  }
+
+  const ProcessPart& part_;
+  const model::Profile& profile_;
+  bool is_librdkafka_ = false;
+  std::optional<model::Acks> acks_;
+  std::map<std::string, ProducerValue> values_;
+};
+
+}  // namespace
+
+bool is_producer_key(const std::string& key) {
+  if (key == "acks" || key == "batch.num.messages" || key == "compression.codec") return true;
+  if (key.starts_with("queue.buffering.") || key.starts_with("message.send.")) return true;
+  const std::string_view of_java = java_key_of(key);
+  return of_java == "acks" || (is_key_of(KeyOwner::producer, of_java) && !is_key_of(KeyOwner::consumer, of_java) &&
+                               !is_key_of(KeyOwner::cluster, of_java));
+}
+
+bool is_used_producer_key(std::string_view key) {
+  return java_key_of(key) == "acks" || find_setting<model::ProducerConfig>(java_key_of(key)) != nullptr;
+}
+
+std::optional<SketchProducer> read_producer(const model::Profile& profile, ClusterInput& input) {
+  std::optional<SketchProducer> weakest;
+  std::string name;
+  std::vector<std::string> assumptions;
+  for (const ProcessPart& part : input.producers) {
+    std::vector<std::string> own;
+    SketchProducer producer = ProducerReader(part, profile).read(own);
+    const std::string& file = part.place.file->name;
+    if (weakest && std::pair(strength_of(weakest->acks), name) <= std::pair(strength_of(producer.acks), file)) continue;
+    weakest = std::move(producer);
+    name = file;
+    assumptions = std::move(own);
+  }
+  if (input.producers.size() > 1) {
+    assumptions.push_back("Only the producer with the weakest acks is tested: " + file_name_of(name) + ".");
+  }
+  input.assumptions.insert(input.assumptions.end(), assumptions.begin(), assumptions.end());
+  return weakest;
+}
+
+void use_producer(const SketchProducer& producer, ClusterStory& story) {
+  constexpr std::string_view kAll = R"("acks": "all")";
+  const bool is_all = producer.acks == model::Acks::all;
+  std::string members = is_all ? std::string(kAll) : "\"acks\": " + std::to_string(strength_of(producer.acks));
+  std::string config;
+  for (const SketchSetting& setting : producer.config) {
+    config += (config.empty() ? "" : ",\n                ") + quoted(setting.key) + ": " + setting.value;
+  }
+  std::string& client = story.clients.front();
+  const std::size_t at = client.find(kAll);
+  if (at == std::string::npos) return;
+  client.replace(at, kAll.size(), members);
+  if (!config.empty()) client.insert(client.size() - 1, ",\n     \"config\": {" + config + "}");
+  if (is_all) return;
+  std::erase_if(story.expectations, [](const std::string& row) {
+    return has_text(row, "\"record_lost\"") || has_text(row, "\"records_acknowledged\"");
+  });
+}
+
+}  // namespace scenarios
