@@ -4,10 +4,10 @@
 #include <bit>
 #include <utility>
 
-#include "model/invariants/gap_causes.h"
-#include "model/invariants/gap_history.h"
+#include "model/invariants/gaps/gap_causes.h"
+#include "model/invariants/gaps/gap_history.h"
+#include "model/invariants/gaps/standstill_gaps.h"
 #include "model/invariants/liveness.h"
-#include "model/invariants/standstill_gaps.h"
 
 namespace model {
 

@@ -8,9 +8,9 @@
 #include <variant>
 #include <vector>
 
-#include "model/invariants/history.h"
+#include "model/invariants/history/history.h"
+#include "model/invariants/history/log_pairs.h"
 #include "model/invariants/invariant.h"
-#include "model/invariants/log_pairs.h"
 #include "model/invariants/view.h"
 
 namespace model {

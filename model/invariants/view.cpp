@@ -1,6 +1,6 @@
 #include "model/invariants/view.h"
 
-#include "model/invariants/rows.h"
+#include "model/invariants/predicates/rows.h"
 
 namespace model {
 

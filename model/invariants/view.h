@@ -7,8 +7,8 @@
 #include "model/broker/broker.h"
 #include "model/config.h"
 #include "model/facts/facts.h"
-#include "model/invariants/history.h"
-#include "model/invariants/log_pairs.h"
+#include "model/invariants/history/history.h"
+#include "model/invariants/history/log_pairs.h"
 #include "model/node.h"
 
 namespace model {

@@ -1,10 +1,10 @@
 // The table of gaps: situations in which Kafka itself does not keep an invariant, because of a bug or by design.
 //
 // The predicates of the invariants do not know about gaps. A node opens a gap when it takes Kafka's flawed decision
-// (enters_gap). The judge opens the gaps whose precondition no single node can know (model/invariants/gap_causes.h). An
-// open gap suspends only the invariants of its row, and only in its scope. It closes when that scope is healthy again
-// (model/invariants/recovery.h). A gap whose precondition is a lasting state closes with that state instead
-// (model/invariants/standstill_gaps.h).
+// (enters_gap). The judge opens the gaps whose precondition no single node can know
+// (model/invariants/gaps/gap_causes.h). An open gap suspends only the invariants of its row, and only in its scope. It
+// closes when that scope is healthy again (model/invariants/gaps/recovery.h). A gap whose precondition is a lasting
+// state closes with that state instead (model/invariants/gaps/standstill_gaps.h).
 #pragma once
 
 #include <cstdint>

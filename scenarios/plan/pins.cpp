@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "model/invariants/write_history.h"
+#include "model/invariants/history/write_history.h"
 #include "scenarios/json/bytes.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/plan/data.h"

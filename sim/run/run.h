@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "model/invariants/gaps/open_gap.h"
 #include "model/invariants/invariant.h"
-#include "model/invariants/open_gap.h"
 #include "sim/kernel/observer.h"
 #include "sim/kernel/plan.h"
 #include "sim/kernel/trace_ring.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "model/invariants/write_history.h"
+#include "model/invariants/history/write_history.h"
 #include "model/text.h"
 #include "sim/search/draw.h"
 

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "model/facts/facts.h"
-#include "model/invariants/history.h"
+#include "model/invariants/history/history.h"
+#include "model/invariants/history/log_pairs.h"
 #include "model/invariants/invariant.h"
-#include "model/invariants/log_pairs.h"
-#include "model/invariants/rows.h"
+#include "model/invariants/predicates/rows.h"
 #include "model/invariants/view.h"
 #include "model/node.h"
 #include "sim/kernel/world.h"

@@ -1,9 +1,9 @@
 // The judge opens a gap only under the gap's whole precondition.
-#include "model/invariants/gap_causes.h"
+#include "model/invariants/gaps/gap_causes.h"
 
 #include <doctest/doctest.h>
 
-#include "model/invariants/machine_losses.h"
+#include "model/invariants/history/machine_losses.h"
 #include "tests/support/model/invariants/told_by_hand.h"
 
 namespace gap_causes_test {

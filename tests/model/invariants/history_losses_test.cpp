@@ -1,7 +1,7 @@
 // Why acknowledged records may be missing, as a global observer tells it.
 #include <doctest/doctest.h>
 
-#include "model/invariants/machine_losses.h"
+#include "model/invariants/history/machine_losses.h"
 #include "tests/support/model/invariants/told_by_hand.h"
 
 namespace history_losses_test {

@@ -1,5 +1,5 @@
 // What a global observer remembers: committed records, acknowledgements, and what its rows go by.
-#include "model/invariants/history.h"
+#include "model/invariants/history/history.h"
 
 #include <doctest/doctest.h>
 

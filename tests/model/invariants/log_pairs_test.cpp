@@ -1,5 +1,5 @@
 // Where two logs part, and what may be remembered of it.
-#include "model/invariants/log_pairs.h"
+#include "model/invariants/history/log_pairs.h"
 
 #include <algorithm>
 #include <limits>
@@ -7,7 +7,7 @@
 
 #include <doctest/doctest.h>
 
-#include "model/invariants/history.h"
+#include "model/invariants/history/history.h"
 #include "tests/support/sim/cluster_fixture.h"
 
 namespace log_pairs_test {

@@ -1,5 +1,5 @@
 // When a gap closes, and what it suspends until then.
-#include "model/invariants/recovery.h"
+#include "model/invariants/gaps/recovery.h"
 
 #include <doctest/doctest.h>
 

@@ -3,8 +3,8 @@
 
 #include <string_view>
 
+#include "model/invariants/gaps/standstill_gaps.h"
 #include "model/invariants/invariant.h"
-#include "model/invariants/standstill_gaps.h"
 #include "tests/support/model/invariants/told_by_hand.h"
 
 namespace write_rows_test {

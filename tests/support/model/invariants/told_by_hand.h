@@ -6,9 +6,9 @@
 
 #include <doctest/doctest.h>
 
-#include "model/invariants/gap_causes.h"
-#include "model/invariants/gap_history.h"
-#include "model/invariants/history.h"
+#include "model/invariants/gaps/gap_causes.h"
+#include "model/invariants/gaps/gap_history.h"
+#include "model/invariants/history/history.h"
 #include "model/invariants/view.h"
 #include "model/rules/rules.h"
 #include "sim/kernel/plan.h"

@@ -1,0 +1,198 @@
+#include "model/invariants/gaps/gap_history.h"
+
+#include <algorithm>
+#include <limits>
+
+#include "model/base/ensure.h"
+#include "model/invariants/gaps/recovery.h"
+#include "model/invariants/history/acknowledged.h"
+#include "model/invariants/history/committed.h"
+#include "model/invariants/history/machine_losses.h"
+#include "model/invariants/view.h"
+#include "model/rules/gaps.h"
+
+namespace model {
+namespace {
+
+RowSet suspended_by(GapId gap) {
+  static const std::vector<RowSet> kSets = [] {
+    std::vector<RowSet> sets(static_cast<std::size_t>(GapId::count));
+    for (const Gap& row : gaps()) {
+      for (const std::string_view name : row.suspends) {
+        const Invariant* invariant = find_invariant(name);
+        ENSURE(invariant != nullptr);
+        sets[static_cast<std::size_t>(row.id)] |= RowSet{1} << static_cast<std::size_t>(id_of(*invariant));
+      }
+    }
+    return sets;
+  }();
+  return kSets[static_cast<std::size_t>(gap)];
+}
+
+template <typename AnyHistory>
+auto& openings_around(AnyHistory& history, const GapOpened& gap) {
+  return gap.has_partition ? history.partitions[index(gap.partition)].gaps : history.gaps.without_partition;
+}
+
+bool loses_records(const OpenGap& gap) { return !gap.until && row_of(gap.what.gap).reason != LossReason::none; }
+
+bool is_in_scope(const View& view, const GapOpened& gap, const Invariant& invariant, const Breach& breach) {
+  const GapScope scope = row_of(gap.gap).scope;
+  if (scope == GapScope::replica) return gap.broker == breach.lacking;
+  if (scope != GapScope::node || gap.broker == breach.broker) return true;
+  return invariant.kind == InvariantKind::liveness && breach.has_partition &&
+         history_of(view, breach.partition).assignment.replicas.contains(gap.broker);
+}
+
+bool suspends(const View& view, const OpenGap& gap, InvariantId id, const Breach& breach) {
+  if (!contains(suspended_by(gap.what.gap), static_cast<std::size_t>(id))) return false;
+  if (breach.cause) return gap.what.gap == *breach.cause;
+  const Invariant& invariant = row_of(id);
+  if (!is_in_scope(view, gap.what, invariant, breach)) return false;
+  if (!gap.until) return true;
+  if (gap.last_seen) return breach.since && breach.since->us <= gap.until->us;
+  const Instant began = breach.since.value_or(view.history.writes.moment.now);
+  return invariant.kind == InvariantKind::liveness && gap.until->us + invariant.settles(view.config).us > began.us;
+}
+
+// The leader's log is the partition's log from now on, and consumers are compared with that log.
+void accept_losses(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost) {
+  PartitionHistory& past = history.partitions[index(p)];
+  const NodeId leader = current_leader(view, p);
+  const Offset high_watermark = leader_at(view, p, leader)->high_watermark;
+  find_lost(history, view, p, leader, lost);
+  look_at_replica(past, view, p, leader);
+  cut_committed(past, view, p, replica_of(past, leader).committed_held);
+  commit(past, view, p, leader, high_watermark);
+  write_off(past, view, p, leader);
+  if (history.readers.shown.empty()) return;
+  history.readers.shown[index(p)].clear();
+  history.readers.shown_end[index(p)] = std::min(history.readers.shown_end[index(p)], high_watermark);
+}
+
+bool try_to_close(History& history, const View& view, OpenGap& gap, std::vector<RecordLost>& lost) {
+  if (gap.until || gap.last_seen || !is_healthy_again(view, gap)) return false;
+  if (loses_records(gap)) accept_losses(history, view, gap.what.partition, lost);
+  if (row_of(gap.what.gap).scope == GapScope::replica) {
+    replica_of(history.partitions[index(gap.what.partition)], gap.what.broker).lost_end = 0;
+  }
+  gap.until = history.writes.moment.now;
+  return true;
+}
+
+OpenGap& add_opening(History& history, const GapOpened& gap) {
+  GapHistory& known = history.gaps;
+  const auto number = static_cast<std::uint32_t>(known.all.size());
+  known.open.push_back(number);
+  openings_around(history, gap).push_back(number);
+  known.news.emplace_back(gap);
+  OpenGap& opened = known.all.emplace_back();
+  opened.what = gap;
+  opened.since = history.writes.moment.now;
+  return opened;
+}
+
+// Null: it is not open.
+template <typename AnyHistory>
+auto* opening_of(AnyHistory& history, const GapOpened& gap) {
+  const GapNumbers& numbers = openings_around(history, gap);
+  const auto* found = std::ranges::find_if(numbers, [&](std::uint32_t number) {
+    const OpenGap& known = history.gaps.all[number];
+    return !known.until && known.what.gap == gap.gap && known.what.broker == gap.broker;
+  });
+  return found == numbers.end() ? nullptr : &history.gaps.all[*found];
+}
+
+}  // namespace
+
+const OpenGap* find_open_gap(const History& history, const GapOpened& gap) { return opening_of(history, gap); }
+
+void open_reported_gap(History& history, const View& view, const GapOpened& gap) {
+  if (!applies_in(row_of(gap.gap).modes, view.config.is_kraft())) return;
+  OpenGap* known = opening_of(history, gap);
+  OpenGap& open = known != nullptr ? *known : add_opening(history, gap);
+  open.healthy_since.reset();
+  open.last_seen.reset();
+  if (gap.has_partition) open.leader_epoch = history_of(view, gap.partition).stored.leader_epoch;
+}
+
+void open_gap(History& history, const View& view, const GapOpened& gap) {
+  if (has_gap(view.rules, gap.gap)) open_reported_gap(history, view, gap);
+}
+
+void open_standstill(History& history, const View& view, const GapOpened& gap) {
+  if (!has_gap(view.rules, gap.gap) || !applies_in(row_of(gap.gap).modes, view.config.is_kraft())) return;
+  OpenGap* known = opening_of(history, gap);
+  if (known == nullptr) {
+    add_opening(history, gap).last_seen = history.writes.moment.now;
+  } else if (known->last_seen) {
+    known->last_seen = history.writes.moment.now;
+  }
+}
+
+void close_past_standstills(History& history) {
+  for (const std::uint32_t number : history.gaps.open) {
+    OpenGap& gap = history.gaps.all[number];
+    if (gap.last_seen && gap.last_seen != history.writes.moment.now) gap.until = gap.last_seen;
+  }
+}
+
+bool is_of_last_election(const History& history, const OpenGap& gap) {
+  return row_of(gap.what.gap).election_rank &&
+         gap.leader_epoch >= history.partitions[index(gap.what.partition)].elected_in;
+}
+
+OpenGap* losing_gap(History& history, PartitionId p) {
+  const auto rank_of = [&](const OpenGap& gap) {
+    constexpr int kLast = std::numeric_limits<int>::max();
+    return is_of_last_election(history, gap) ? row_of(gap.what.gap).election_rank.value_or(kLast) : kLast;
+  };
+  OpenGap* chosen = nullptr;
+  for (const std::uint32_t number : history.partitions[index(p)].gaps) {
+    OpenGap& gap = history.gaps.all[number];
+    if (loses_records(gap) && (chosen == nullptr || rank_of(gap) < rank_of(*chosen))) chosen = &gap;
+  }
+  return chosen;
+}
+
+bool defines_committed(const View& view, PartitionId p, NodeId broker) {
+  if (current_leader(view, p) != broker) return false;
+  const auto is_losing = [&](std::uint32_t number) { return loses_records(view.history.gaps.all[number]); };
+  return !has_any(history_of(view, p).gaps, is_losing) || is_known_to_cluster(view, broker);
+}
+
+bool suspend(History& history, const View& view, InvariantId invariant, const Breach& breach) {
+  const auto suspend_by_one_of = [&](const GapNumbers& numbers) {
+    // The newest opening comes first, because a loss names only the row of its gap.
+    for (std::size_t i = numbers.size(); i-- > 0;) {
+      OpenGap& gap = history.gaps.all[numbers[i]];
+      if (!suspends(view, gap, invariant, breach)) continue;
+      if (contains(gap.suspended, static_cast<std::size_t>(invariant))) return true;
+      gap.suspended |= RowSet{1} << static_cast<std::size_t>(invariant);
+      history.gaps.news.emplace_back(
+          InvariantSuspended{invariant, gap.what.gap, gap.what.broker, gap.what.has_partition, gap.what.partition});
+      return true;
+    }
+    return false;
+  };
+  return (breach.has_partition && suspend_by_one_of(history.partitions[index(breach.partition)].gaps)) ||
+         suspend_by_one_of(history.gaps.without_partition);
+}
+
+bool close_gaps_of(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost) {
+  bool has_closed = false;
+  for (const std::uint32_t number : history.partitions[index(p)].gaps) {
+    has_closed |= try_to_close(history, view, history.gaps.all[number], lost);
+  }
+  return has_closed;
+}
+
+bool close_gaps(History& history, const View& view, std::vector<RecordLost>& lost) {
+  GapHistory& known = history.gaps;
+  bool has_closed = false;
+  for (const std::uint32_t number : known.open) has_closed |= try_to_close(history, view, known.all[number], lost);
+  std::erase_if(known.open, [&](std::uint32_t number) { return known.all[number].until.has_value(); });
+  return has_closed;
+}
+
+}  // namespace model

@@ -1,0 +1,114 @@
+#include "model/invariants/gaps/standstill_gaps.h"
+
+#include <vector>
+
+#include "model/invariants/gaps/gap_history.h"
+#include "model/invariants/history/copy_history.h"
+#include "model/invariants/liveness.h"
+#include "model/invariants/view.h"
+
+namespace model {
+namespace {
+
+bool has_epoch_of_dead_candidate(const View& view, NodeId broker) {
+  const RaftMemory* own = raft_at(view, broker);
+  if (own == nullptr) return false;
+  bool is_known = false;
+  for (const NodeId voter : view.history.quorum.voters) {
+    const RaftMemory* raft = raft_at(view, voter);
+    if (raft != nullptr && raft->epoch >= own->epoch) return false;
+    // A voter with a new disk has forgotten its epochs.
+    const RaftDisk& disk = *raft_disk_at(view, voter);
+    is_known = is_known || disk.election.epoch >= own->epoch || disk.directory > 1;
+  }
+  return is_known;
+}
+
+// The leader waits for ZooKeeper. Or a member of the ISR, or one that the leader has asked for, is down or has not been
+// told of its leader.
+bool needs_controller(const View& view, PartitionId p) {
+  const PartitionHistory& past = history_of(view, p);
+  const Partition* leader = past.stored.leader == kNoNode ? nullptr : leader_at(view, p, past.stored.leader);
+  if (leader != nullptr && leader->frozen) return true;
+  return has_any(past.hosts, [&](NodeId host) {
+    if (!past.stored.isr.contains(host) && (leader == nullptr || !in_maximal_isr(*leader, host))) return false;
+    const Partition* replica = replica_at(view, p, host);
+    return !is_alive(view, host) || replica == nullptr || replica->leader_epoch != past.stored.leader_epoch;
+  });
+}
+
+// The whole ISR has records above the high watermark. The high watermark waited for a replica outside the ISR that had
+// caught up, and that replica has died since.
+bool is_held_back_from_outside(const View& view, PartitionId p, NodeId id) {
+  const Partition& leader = *leader_at(view, p, id);
+  const PartitionWrites& writes = view.history.writes.partitions[index(p)];
+  if (!writes.able_since || leader.high_watermark >= log_at(view, p, id).end()) return false;
+  const Duration lag = view.config.broker(id).replica_lag_time_max;
+  bool has_waited = false;
+  for (const Remote& remote : leader.remotes) {
+    if (remote.log_end > leader.high_watermark) continue;
+    if (in_maximal_isr(leader, remote.replica)) return false;
+    has_waited |= remote.last_caught_up.us + lag.us >= writes.looked_at.us && !is_alive(view, remote.replica);
+  }
+  return has_waited;
+}
+
+// The controller's request to delete the replica is lost only with a session or with the controller.
+bool has_forgotten_leader(const View& view, PartitionId p) {
+  const PartitionHistory& past = history_of(view, p);
+  return has_any(past.hosts, [&](NodeId host) {
+    const Partition* leader = past.assignment.replicas.contains(host) ? nullptr : leader_at(view, p, host);
+    return leader != nullptr && (view.history.brokers[static_cast<std::size_t>(host)].registrations > 1 ||
+                                 leader->controller_epoch < view.history.controller_epoch);
+  });
+}
+
+// A broker answers the requests of a connection in order, so a stuck partition delays the leader's other partitions.
+void open_frozen_isrs(History& history, const View& view) {
+  std::vector<bool> is_stuck(view.config.brokers.size() + 1);  // by NodeId
+  for (std::size_t i = 0; i < history.partitions.size(); ++i) {
+    const NodeId leader = history.partitions[i].stored.leader;
+    if (leader != kNoNode && needs_controller(view, partition_id(i))) is_stuck[static_cast<std::size_t>(leader)] = true;
+  }
+  for (std::size_t i = 0; i < history.partitions.size(); ++i) {
+    const PartitionId p = partition_id(i);
+    const NodeId leader = history.partitions[i].stored.leader;
+    const bool is_frozen = leader == kNoNode ? needs_controller(view, p) : is_stuck[static_cast<std::size_t>(leader)];
+    if (is_frozen) open_standstill(history, view, gap_of(GapId::frozen_isr, p));
+  }
+}
+
+void open_standstills_of_cluster(History& history, const View& view) {
+  const bool has_majority = can_have_controller(view);
+  const bool is_blocked = has_majority && view.config.is_kraft() && !can_elect_quorum_leader(view);
+  if (!has_majority) open_standstill(history, view, gap_of(GapId::no_controller));
+  if (is_blocked) open_standstill(history, view, gap_of(GapId::removed_leader));
+  for (std::size_t id = 1; has_majority && view.config.is_kraft() && id <= view.config.brokers.size(); ++id) {
+    if (has_epoch_of_dead_candidate(view, node_id(id)))
+      open_standstill(history, view, gap_of(GapId::dead_candidate, node_id(id)));
+  }
+  const bool has_no_controller = !has_majority || is_blocked || !has_running_broker(view) ||
+                                 find_open_gap(history, gap_of(GapId::vacancy_missed)) != nullptr;
+  if (has_no_controller) open_frozen_isrs(history, view);
+}
+
+void open_standstills_of_partition(History& history, const View& view, PartitionId p) {
+  if (has_forgotten_leader(view, p)) open_standstill(history, view, gap_of(GapId::forgotten_leader, p));
+  const NodeId leader = current_leader(view, p);
+  if (leader == kNoNode) return;
+  if (is_held_back_from_outside(view, p, leader))
+    open_standstill(history, view, gap_of(GapId::high_watermark_rests, p));
+  if (view.config.data_takes_time && is_being_copied(view, p, leader))
+    open_standstill(history, view, gap_of(GapId::still_copying, p));
+}
+
+}  // namespace
+
+void look_at_standstills(History& history, const View& view) {
+  open_standstills_of_cluster(history, view);
+  for (std::size_t p = 0; p < history.partitions.size(); ++p)
+    open_standstills_of_partition(history, view, partition_id(p));
+  close_past_standstills(history);
+}
+
+}  // namespace model

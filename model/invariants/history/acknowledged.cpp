@@ -1,0 +1,131 @@
+#include "model/invariants/history/acknowledged.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "model/invariants/gaps/gap_history.h"
+#include "model/invariants/history/committed.h"
+#include "model/invariants/history/machine_losses.h"
+#include "model/invariants/view.h"
+#include "model/rules/gaps.h"
+
+namespace model {
+namespace {
+
+// Sorted and merged, so that one pass answers for a whole range.
+std::vector<AcknowledgedRange> values_in(const View& view, PartitionId p, std::span<const NodeId> holders) {
+  std::vector<AcknowledgedRange> held;
+  for (const NodeId holder : holders) {
+    for (const Batch& batch : log_at(view, p, holder).batches) {
+      held.push_back({batch.producer, batch.first_value, batch.first_value + batch.count});
+    }
+  }
+  std::sort(held.begin(), held.end(), [](const AcknowledgedRange& a, const AcknowledgedRange& b) {
+    return a.producer != b.producer ? a.producer < b.producer
+                                    : (a.first != b.first ? a.first < b.first : a.end < b.end);
+  });
+  std::vector<AcknowledgedRange> merged;
+  for (const AcknowledgedRange& next : held) {
+    if (!merged.empty() && merged.back().producer == next.producer && merged.back().end >= next.first) {
+      merged.back().end = std::max(merged.back().end, next.end);
+    } else {
+      merged.push_back(next);
+    }
+  }
+  return merged;
+}
+
+// The end of the stretch from `value` on that is held, or that is missing; at most `end`.
+std::int32_t end_of_stretch(const std::vector<AcknowledgedRange>& held, NodeId producer, std::int32_t value,
+                            std::int32_t end, bool& present) {
+  const auto stretch = std::partition_point(held.begin(), held.end(), [&](const AcknowledgedRange& range) {
+    return std::pair(range.producer, range.end) <= std::pair(producer, value);
+  });
+  present = false;
+  if (stretch == held.end() || stretch->producer != producer) return end;
+  present = stretch->first <= value;
+  return std::min(end, present ? stretch->end : stretch->first);
+}
+
+// Consecutive records that are lost for the same reason are one loss.
+void add_loss(std::vector<RecordLost>& lost, const RecordLost& next) {
+  RecordLost* last = lost.empty() ? nullptr : &lost.back();
+  if (last != nullptr && last->partition == next.partition && last->producer == next.producer &&
+      last->reason == next.reason && last->gap == next.gap && last->first_value + last->count == next.first_value) {
+    last->count += next.count;
+  } else {
+    lost.push_back(next);
+  }
+}
+
+// Finds the acknowledged records that none of `holders` has. `takes_all`: the open gap also explains the loss of
+// records that were never committed.
+void find_missing(History& history, const View& view, PartitionId p, std::span<const NodeId> holders, bool takes_all,
+                  std::vector<RecordLost>& lost) {
+  PartitionHistory& past = history.partitions[index(p)];
+  const OpenGap* open = losing_gap(history, p);
+  const std::vector<AcknowledgedRange> held = values_in(view, p, holders);
+  std::vector<AcknowledgedRange> kept;
+  for (const AcknowledgedRange& range : past.acknowledged) {
+    for (std::int32_t value = range.first; value < range.end;) {
+      bool present = false;
+      std::int32_t end = end_of_stretch(held, range.producer, value, range.end, present);
+      if (present) {
+        kept.push_back({range.producer, value, end});
+      } else {
+        const Acks acks = view.config.producer(range.producer).acks;
+        const bool is_owed = takes_all || acks != Acks::leader || is_committed(past, range.producer, value, end);
+        const GapId gap = is_owed && open != nullptr ? open->what.gap : GapId::none;
+        const LossReason unexplained = is_owed ? LossReason::none : LossReason::acks;
+        const LossReason why = gap == GapId::none ? unexplained : row_of(gap).reason;
+        add_loss(lost, {p, range.producer, value, end - value, static_cast<std::int32_t>(acks), why, gap});
+      }
+      value = end;
+    }
+  }
+  past.acknowledged = std::move(kept);
+}
+
+}  // namespace
+
+void find_lost(History& history, const View& view, PartitionId p, NodeId leader, std::vector<RecordLost>& lost) {
+  find_missing(history, view, p, {&leader, 1}, false, lost);
+}
+
+void find_lost_by_election(History& history, const View& view, PartitionId p, NodeId leader,
+                           std::vector<RecordLost>& lost) {
+  const OpenGap* gap = losing_gap(history, p);
+  find_missing(history, view, p, {&leader, 1}, gap != nullptr && is_of_last_election(history, *gap), lost);
+}
+
+void find_destroyed(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost) {
+  const PartitionHistory& past = history.partitions[index(p)];
+  const auto has_lost = [&](NodeId replica) { return misses_what_it_lost(view, p, replica); };
+  if (!has_any(past.hosts, has_lost)) return;
+  const bool has_no_copy = std::ranges::all_of(past.stored.isr, has_lost);
+  const std::size_t before = lost.size();
+  // The gap opens only if a record is missing, so the reason is filled in afterwards.
+  find_missing(history, view, p, {past.hosts.begin(), past.hosts.size()}, has_no_copy, lost);
+  for (std::size_t i = before; has_no_copy && i < lost.size(); ++i) {
+    if (lost[i].reason != LossReason::none) continue;
+    open_gap(history, view, gap_of(GapId::power_loss, p));
+    lost[i].reason = LossReason::power_loss;
+    lost[i].gap = GapId::power_loss;
+  }
+}
+
+void acknowledge(PartitionHistory& past, const ClusterConfig& config, NodeId producer,
+                 const RecordsAcknowledged& told) {
+  if (config.producer(producer).acks == Acks::none) return;
+  const std::int32_t end = told.first_value + told.count;
+  for (auto range = past.acknowledged.rbegin(); range != past.acknowledged.rend(); ++range) {
+    if (range->producer != producer) continue;
+    if (range->end != told.first_value) break;
+    range->end = end;
+    return;
+  }
+  past.acknowledged.push_back({producer, told.first_value, end});
+}
+
+}  // namespace model

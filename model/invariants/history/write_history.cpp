@@ -1,0 +1,120 @@
+#include "model/invariants/history/write_history.h"
+
+#include <algorithm>
+#include <variant>
+
+#include "model/invariants/liveness.h"
+#include "model/rules/rules.h"
+
+namespace model {
+namespace {
+
+bool can_take_writes(const View& view, PartitionId p) {
+  const PartitionHistory& past = history_of(view, p);
+  if (!past.created || past.stored.leader == kNoNode) return false;
+  std::int32_t wanted = past.min_insync_replicas;
+  const auto replicas = static_cast<std::int32_t>(past.assignment.replicas.size());
+  if (view.rules.min_isr_capped_by_replicas) wanted = std::min(wanted, replicas);
+  return static_cast<std::int32_t>(past.stored.isr.size()) >= wanted;
+}
+
+struct WriteFold {
+  WriteHistory& history;
+  const View& view;
+  NodeId teller;
+
+  Instant now() const { return history.moment.now; }
+  PartitionWrites& writes(PartitionId p) { return history.partitions[index(p)]; }
+
+  void look_at(PartitionId p) {
+    std::optional<Instant>& since = writes(p).able_since;
+    if (!can_take_writes(view, p)) {
+      since.reset();
+    } else if (!since) {
+      since = now();
+    }
+  }
+  // The high watermark of the current leader has just moved, or it has begun to lead.
+  [[gnu::noinline]] void note_progress(PartitionId p, Offset high_watermark) {
+    if (current_leader(view, p) != teller) return;
+    writes(p).stands_since.reset();
+    if (high_watermark < log_at(view, p, teller).end()) writes(p).stands_since = now();
+  }
+  [[gnu::noinline]] void note_leader_append(PartitionId p) {
+    if (!writes(p).stands_since && current_leader(view, p) == teller) writes(p).stands_since = now();
+  }
+  [[gnu::noinline]] void note_outcome(PartitionId p, std::int32_t first_value) {
+    if (!history.has_undisturbed) history.has_undisturbed = undisturbed_since(view, teller, p, first_value).has_value();
+  }
+
+  void operator()(const ProducerStarted&) {
+    std::optional<Instant>& started = history.started[index_of_producer(view.config, teller)];
+    if (!started) started = now();
+  }
+  void operator()(const PartitionStateChanged& f) { look_at(f.partition); }
+  void operator()(const AssignmentChanged& f) { look_at(f.partition); }
+  void operator()(const TopicConfigChanged& f) {
+    for (std::size_t p = 0; p < history.partitions.size(); ++p) {
+      if (view.config.partitions[p].topic == f.topic) look_at(partition_id(p));
+    }
+  }
+  void operator()(const BecameLeader& f) { note_progress(f.partition, f.high_watermark); }
+  void operator()(const HighWatermarkMoved& f) {
+    if (f.as_leader) note_progress(f.partition, f.to);
+  }
+  void operator()(const RecordsAppended& f) {
+    writes(f.partition).looked_at = now();
+    if (f.as_leader) note_leader_append(f.partition);
+  }
+  void operator()(const RecordsAcknowledged& f) { note_outcome(f.partition, f.first_value); }
+  void operator()(const RecordsFailed& f) { note_outcome(f.partition, f.first_value); }
+  template <typename F>
+  void operator()(const F&) {}
+};
+
+[[gnu::noinline]] void observe_other(WriteHistory& history, const View& view, const Told& told) {
+  std::visit(WriteFold{history, view, told.teller}, told.fact);
+}
+
+}  // namespace
+
+WriteHistory make_write_history(const ClusterConfig& config) {
+  WriteHistory history;
+  history.moment = {Instant{0}, kNever};
+  history.settles = isr_time(config);
+  history.partitions.resize(config.partitions.size());
+  history.started.resize(config.producers.size());
+  history.other_clock.resize(config.producers.size(), false);
+  return history;
+}
+
+// A follower in sync asks again after replica.fetch.wait.max.ms, or replica.fetch.backoff.ms if something went wrong. A
+// client that asked the wrong broker, since another one was elected meanwhile, learns of it and asks again after
+// retry.backoff.max.ms, twice perhaps. The rest is for networks and disks that are slow but work.
+Duration answer_time(const ClusterConfig& config, const ProducerConfig& producer) {
+  return producer.linger + producer.retry_backoff_max * 2 + longest(config, &BrokerSettings::replica_fetch_wait_max) +
+         longest(config, &BrokerSettings::replica_fetch_backoff) + kSlowButWorking;
+}
+
+bool is_undisturbed(const WriteHistory& history, PartitionId p, Instant since) {
+  const std::optional<Instant>& quiet = history.moment.quiet_since;
+  if (!quiet || (*quiet != kNever && quiet->us + history.settles.us > since.us)) return false;
+  const std::optional<Instant>& able = history.partitions[index(p)].able_since;
+  return able && able->us <= since.us;
+}
+
+std::optional<Instant> undisturbed_since(const View& view, NodeId producer, PartitionId p, std::int32_t value) {
+  const WriteHistory& history = view.history.writes;
+  const std::size_t i = index_of_producer(view.config, producer);
+  const ProducerConfig& config = view.config.producers[i];
+  const std::optional<Instant>& started = history.started[i];
+  if (config.acks != Acks::all || !started || history.other_clock[i]) return std::nullopt;
+  const Instant due{started->us + config.due_after(value).us};
+  return is_undisturbed(history, p, due) ? std::optional(due) : std::nullopt;
+}
+
+void observe(WriteHistory& history, const View& view, const Told& told) {
+  if (!visit_write_fact(WriteFold{history, view, told.teller}, told.fact)) observe_other(history, view, told);
+}
+
+}  // namespace model
