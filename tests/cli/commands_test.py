@@ -423,7 +423,7 @@ def test_help_groups():
 
 
 def test_documented_exit_codes():
-    """docs/reference/commands.md, docs/guide/ci.md and the manual have the exit codes of the help, with the same names and meanings"""
+    """The docs and the manual page have the exit codes of the help, with the same names and meanings"""
     lines = run("--help").out.split("Exit codes:\n")[1].split("\n\n")[0].splitlines()
     rows = [tuple(re.split(r"  +", line.strip())) for line in lines]
     same([row[0] for row in rows], ["0", "10", "11", "12", "13", "14", "64", "65", "69", "70", "130"])
