@@ -157,7 +157,7 @@ def test_own_build():
     place.write("recordings/one.json", late)
     same(run(place, command).returncode, 10)
     # The table has the members that a recording cannot do without.
-    table = PAGE[PAGE.index("| member | holds |"):PAGE.index("## Exit codes")]
+    table = PAGE[PAGE.index("| member | holds |"):].split("\n\n")[0]
     for member in re.findall(r"`(\w+)`", table):
         has(recording, f'"{member}":')
 
