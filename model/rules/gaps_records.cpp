@@ -211,7 +211,7 @@ Gap admitted_after_loss_gap() {
           .grade = EvidenceGrade::real_cluster,
           .evidence =
               "KafkaController.tryProcessAlterPartition ignores broker epochs; KIP-903 fixes only KRaft mode; "
-              "rehearsal gap-admitted-after-loss (Kafka 3.9.1)",
+              "KAFKA-14139; rehearsal gap-admitted-after-loss (Kafka 3.9.1)",
           .scope = GapScope::records,
           .suspends = loss_of_records_and({}),
           .reason = LossReason::power_loss,
@@ -236,23 +236,23 @@ Gap reassignment_gap() {
 }
 
 Gap given_up_replica_gap() {
-  return {
-      .id = GapId::given_up_replica,
-      .name = "gap-given-up-replica",
-      .modes = Modes::zookeeper,
-      .what =
-          "A second reassignment deletes a replica that the first reassignment was adding. The controller stores "
-          "the new assignment before it corrects the ISR, and the leader can still admit the replica.",
-      .harm =
-          "The ISR names a replica that is not assigned or has no log. If a later reassignment adds that replica "
-          "again, it can lead without records.",
-      .grade = EvidenceGrade::real_cluster,
-      .evidence =
-          "KafkaController.updateCurrentReassignment; compare KAFKA-9672; rehearsal gap-given-up-replica (Kafka 3.9.1)",
-      .scope = GapScope::records,
-      .suspends = loss_of_records_and({"isr-assigned", "high-watermark-covered"}),
-      .reason = LossReason::reassignment,
-      .nearby_defect = "removed-replicas-stay-in-isr"};
+  return {.id = GapId::given_up_replica,
+          .name = "gap-given-up-replica",
+          .modes = Modes::zookeeper,
+          .what =
+              "A second reassignment deletes a replica that the first reassignment was adding. The controller stores "
+              "the new assignment before it corrects the ISR, and the leader can still admit the replica.",
+          .harm =
+              "The ISR names a replica that is not assigned or has no log. If a later reassignment adds that replica "
+              "again, it can lead without records.",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "KafkaController.updateCurrentReassignment, as in KAFKA-14808; compare KAFKA-9672; rehearsal "
+              "gap-given-up-replica (Kafka 3.9.1)",
+          .scope = GapScope::records,
+          .suspends = loss_of_records_and({"isr-assigned", "high-watermark-covered"}),
+          .reason = LossReason::reassignment,
+          .nearby_defect = "removed-replicas-stay-in-isr"};
 }
 
 Gap revived_replica_gap() {
@@ -280,12 +280,12 @@ Gap removed_but_eligible_gap() {
       .modes = Modes::kraft,
       .is_present = has_eligible_replicas,
       .what =
-          "A broker stays an eligible leader replica after a reassignment to fewer replicas has removed it. Kafka's "
-          "controller throws an exception when it considers such a broker; the model's controller skips the broker.",
+          "A broker stays an eligible leader replica after a reassignment has removed it. Kafka's controller throws "
+          "an exception when it considers such a broker; the model's controller skips the broker.",
       .harm = "An eligible leader replica has no log. No record is lost yet (see gap-eligible-replicas).",
       .grade = EvidenceGrade::real_cluster,
       .evidence =
-          "getTopicEffectiveMinIsr in ReplicationControlManager reads the topic's first partition; the effect of the "
+          "PartitionChangeBuilder.maybePopulateTargetElr keeps brokers that are no longer replicas; the effect of the "
           "exception was not traced; rehearsal gap-eligible-replicas (Kafka 4.4.0)",
       .scope = GapScope::records,
       .suspends = {"eligible-replicas-complete"},
@@ -303,7 +303,7 @@ Gap eligible_replicas_gap() {
               "reassignment has removed that broker (gap-removed-but-eligible).",
           .harm = "The broker can be elected with an empty log.",
           .grade = EvidenceGrade::real_cluster,
-          .evidence = "rehearsal gap-eligible-replicas (Kafka 4.4.0)",
+          .evidence = "rehearsals gap-eligible-replicas and gap-moved-replica-stays-eligible (Kafka 4.4.0)",
           .scope = GapScope::records,
           .suspends = loss_of_records_and({}),
           .reason = LossReason::reassignment,
