@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Searches the scenarios of this folder with `fencepost find`.
 
-  tests/random/searches.py PROGRAM defects    prints docs/evidence/validation.md: where each planted defect is found
+  tests/random/searches.py PROGRAM defects    prints a table of the runs needed to find each planted defect
   tests/random/searches.py PROGRAM sound      a short search without a defect, which has to find nothing
   tests/random/searches.py PROGRAM millions   the same with a million runs of each mode
   tests/random/searches.py PROGRAM clusters   the same in random clusters, with 3,000 runs for each seed
@@ -40,9 +40,7 @@ MILLIONS = {"kraft": ["3.3", "3.7", "3.9", "4.0", "4.4"], "zookeeper": ["2.1", "
 
 HEAD = """# How quickly `find` detects each planted defect
 
-A planted defect is a deliberate bug in the simulated Kafka. The table shows how many runs `fencepost find` needs to
-detect each defect. To generate this page, run `tests/random/searches.py build/cli/fencepost defects` in a clone of the
-repository.
+docs/evidence/validation.md summarises this table.
 
 Each row is the result of one search. To repeat a search, run this command in a clone:
 `fencepost find tests/random/SCENARIO.json --defect DEFECT --breaks INVARIANT --failures N --runs BUDGET`. `searches.py`
