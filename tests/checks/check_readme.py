@@ -1,19 +1,21 @@
 #!/usr/bin/env python3
 """Checks the documentation against the program: `check_readme.py PROGRAM`.
 
-- Every line of the excerpt in README.md is a line of the program's output, in the same order.
-- The transcripts in the pages of TRANSCRIPT_PAGES are the whole output. ACCEPT=1 rewrites them.
+- The first session on each of TRANSCRIPT_PAGES is the whole output. ACCEPT=1 rewrites it.
+- Every other session in README.md or docs/ is an excerpt: the program prints each of its lines, in the same order.
+- README.md shows a run that passes, and then a run that fails.
 - Every complete scenario in README.md or docs/ passes with twenty seeds.
 """
 import os
 import pathlib
 import re
+import shlex
 import subprocess
 import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-EXCERPT_PAGE = 'README.md'
+PAGES = ['README.md', *sorted(str(page.relative_to(ROOT)) for page in (ROOT / 'docs').rglob('*.md'))]
 TRANSCRIPT_PAGES = ['docs/guide/reading-a-run.md', 'docs/guide/scenarios.md', 'docs/guide/search.md']
 # A code block whose first line is a prompt with a command. The other lines are the command's output.
 SESSION = re.compile(r'^```\n\$ (?P<name>(?:\./)?fencepost) (?P<arguments>[^\n]*)\n(?P<output>.*?)^```$', re.M | re.S)
@@ -29,12 +31,24 @@ def session_of(page):
 
 def output_of(program, session):
     """Runs the session's command. The program is called by the prompt's name, because it prints that name."""
-    return subprocess.run([session['name'], *session['arguments'].split()], executable=program, cwd=ROOT,
+    return subprocess.run([session['name'], *shlex.split(session['arguments'])], executable=program, cwd=ROOT,
                           capture_output=True, text=True, check=False).stdout
 
 
-def is_excerpt_real(program, page):
-    session = session_of(page)
+def excerpts_of(page):
+    sessions = list(SESSION.finditer((ROOT / page).read_text()))
+    return sessions[1:] if page in TRANSCRIPT_PAGES else sessions
+
+
+def does_readme_show_both_verdicts():
+    shown = [re.findall(r'^(PASS|FAIL) ', session['output'], re.M) for session in excerpts_of('README.md')]
+    if shown[:2] == [['PASS'], ['FAIL']]:
+        return True
+    print('README.md must show a run that passes, and then a run that fails')
+    return False
+
+
+def is_excerpt_real(program, page, session):
     shown = session['output'].splitlines()
     if not shown:
         print(f'{page} shows a command without any output')
@@ -65,7 +79,7 @@ def is_transcript_real(program, page):
 
 def shown_scenarios():
     """(page-LINE.json, text) of each block that begins an object; what begins with a key is a part of one."""
-    for page in [ROOT / 'README.md', *sorted((ROOT / 'docs').rglob('*.md'))]:
+    for page in (ROOT / name for name in PAGES):
         text = page.read_text()
         for block in re.finditer(r'^```json\n(\{.*?\n)```$', text, re.M | re.S):
             yield f'{page.stem}-{text.count(chr(10), 0, block.start(1)) + 1}.json', block.group(1)
@@ -87,7 +101,8 @@ def do_scenarios_pass(program):
 
 def main():
     program = os.path.abspath(sys.argv[1])
-    results = [is_excerpt_real(program, EXCERPT_PAGE), do_scenarios_pass(program)]
+    results = [does_readme_show_both_verdicts(), do_scenarios_pass(program)]
+    results += [is_excerpt_real(program, page, session) for page in PAGES for session in excerpts_of(page)]
     results += [is_transcript_real(program, page) for page in TRANSCRIPT_PAGES]
     return 0 if all(results) else 1
 
