@@ -1,0 +1,108 @@
+#!/usr/bin/env python3
+"""docs/reference/scenario-format.md is complete, and its examples load: `scenario_format_test.py PROGRAM`; speaks TAP.
+
+This test shares no code with the page's generator, so it notices an object that the generator does not know.
+"""
+
+import json
+import re
+import sys
+from pathlib import Path
+
+import tap
+from place import ROOT, Place, source
+from tap import same
+
+PLACE = Place(sys.argv[1])
+PAGE = source("docs/reference/scenario-format.md")
+SCHEMA = json.loads(source("scenarios/scenario.schema.json"))
+STATES = set(SCHEMA["definitions"]["state_words"])
+TARGETS = {
+    row["name"].split("(")[0] for row in json.loads(PLACE.run("describe", "targets", "--format", "json").out)["targets"]
+}
+ROW = re.compile(r"^\| `([^`(]+)(.*)\n", re.M)
+
+
+def objects_in(node, path=""):
+    """Yields the path and the keys of everything in the schema that has "properties"."""
+    if isinstance(node, dict) and "properties" in node:
+        keys = {key for key, value in node["properties"].items() if value != {"$ref": "#/definitions/unmodelled"}}
+        yield path, keys - {"note"}
+    if isinstance(node, (dict, list)):
+        for name, child in node.items() if isinstance(node, dict) else enumerate(node):
+            yield from objects_in(child, f"{path}/{name}")
+
+
+OBJECTS = dict(objects_in(SCHEMA))
+
+
+def omissions_of(page):
+    """An object needs a section with exactly its keys, because a key such as "rack" occurs in several objects."""
+    sections = [dict(ROW.findall(text)) for text in re.split(r"(?m)^#", page)]
+    documented = [set(rows) - {"note"} for rows in sections]
+    mentioned = set(re.findall(r"`([^`\n]+)`", page))
+    facts = {
+        rule["if"]["anyOf"][0]["properties"]["fact"]["const"]: rule["then"]["properties"]
+        for rule in SCHEMA["definitions"]["generated"]["fields_by_fact"]["allOf"]
+    }
+    wanted = {"states": STATES, "targets": TARGETS, "facts": set(facts)}
+    for path, keys in OBJECTS.items():
+        if re.search(r"/(if|then|else|allOf)\b", path):  # A condition constrains only some keys of its object.
+            yield from (f"{path}: {key}" for key in keys - mentioned)
+        elif keys != {"controller"}:  # This state has no argument, so the schema lists it as a plain key.
+            wanted[path] = keys - {"controller"}
+    for path, keys in wanted.items():
+        if keys not in documented:
+            yield f"{path}: the nearest section differs in {min((keys ^ rows for rows in documented), key=len)}"
+    for rows in sections:
+        if set(rows) == set(facts):
+            yield from (f"{fact}: {field}" for fact in facts for field in facts[fact] if f"`{field}`" not in rows[fact])
+
+
+def test_complete():
+    """The page has every key, fault, target, state, fact and field"""
+    same(list(omissions_of(PAGE)), [])
+
+
+def test_notices():
+    """Any missing row is noticed, and so is a missing field"""
+    rows = [row for row in ROW.finditer(PAGE) if row[1] != "note"]
+    same(len(rows) > 300, True)
+    same([row[0] for row in rows if not any(omissions_of(PAGE[: row.start()] + PAGE[row.end() :]))], [])
+    same(len(list(omissions_of(PAGE.replace("`zxid`, ", "", 1)))), 1)
+
+
+def test_loader():
+    """Each list of keys in the loader's source belongs to an object of the schema"""
+    files = [*Path(ROOT, "scenarios/plan").rglob("*.cpp"), Path(ROOT, "scenarios/lab/lesson.cpp")]
+    pattern = r'(k\w*Keys =|kBounds =|kForms =|is_object_of\()[^{;]*\{\s*(".*?)\}'
+    count = 0
+    for path in files:
+        if path.name == "unmodelled_keys.cpp":  # lists Kafka's settings, which schema_test.cpp compares
+            continue
+        for name, text in re.findall(pattern, source(path), re.S):
+            keys = set(re.findall(r'"(.*?)"', text)) - {"note"}
+            same((name, min((keys - known for known in OBJECTS.values()), key=len)), (name, set()))
+            count += 1
+    same(min(count, 22), 22)
+
+
+def test_examples():
+    """The page's faults, expectations and states load as printed"""
+    blocks = re.findall(r"```json\n(.*?)```", PAGE, re.S)
+    faults, expectations = ([json.loads(line) for line in block.splitlines()] for block in blocks)
+    values = {"list": ["b1"], "holder": "b1", "count": ">= 1", "leader": "leader", "boolean": True}
+    states = re.findall(r"(?m)^\| `(.*?)` \| \W*(\w+)", PAGE.split("## States")[1].split("\n#")[0])
+    same(len(states), len(STATES))
+    scenario = {
+        "cluster": {"topics": {"t": {"partitions": 1}}},
+        "clients": [{"producer": "p1"}, {"consumer": "reader"}],
+        "faults": faults,
+        "expect": expectations + [{"at": "1s", state: values[kind]} for state, kind in states],
+    }
+    PLACE.write("examples.json", json.dumps(scenario))
+    same(json.loads(PLACE.run("validate", "examples.json", "--format", "json").out)["files"][0]["problems"], [])
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
