@@ -21,13 +21,13 @@ TEST_CASE("a term is found as a whole word, but not inside another word or a set
 }
 
 TEST_CASE("the manual lists the glossary") {
-  std::ifstream file("docs/guide/teaching.md");
+  std::ifstream file("docs/reference/glossary.md");
   const std::string page{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
   std::string table = "| Kafka term | meaning |\n|---|---|\n";
   for (const Term& term : reports::glossary()) {
     table.append("| ").append(term.name).append(" | ").append(term.meaning).append(" |\n");
   }
-  CHECK_MESSAGE(page.find(table + "\n") != std::string::npos, "docs/guide/teaching.md needs this table:\n", table);
+  CHECK_MESSAGE(page.find(table + "\n") != std::string::npos, "docs/reference/glossary.md needs this table:\n", table);
 }
 
 }  // namespace glossary_test
