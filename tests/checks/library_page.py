@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Checks that docs/reference/library.md matches docs/library.json and the scenarios: `library_page.py PROGRAM`. Every library
-scenario must be in exactly one chapter, and its second command must fail with seed 1. ACCEPT=1 rewrites the page."""
+"""Checks that docs/reference/library.md matches docs/library.json and the scenarios: `library_page.py PROGRAM`. Every
+library scenario must be in exactly one chapter, and its variation must fail with seed 1. ACCEPT=1 rewrites the page."""
 
 import json
 import os
@@ -19,61 +19,37 @@ DIFFERENT = (10, 11)
 INTRODUCTION = """\
 # The library
 
-The library is a set of ready-made scenarios, listed here in teaching order. For each scenario, read the story and
-predict the result. Then run the first of the two commands below the story, and compare the output with your
-prediction.
+The built-in scenarios are listed in teaching order. Each file in `scenarios/library` has a `"story"` that explains its
+run. Run a scenario by name, then try its variation. The variation fails, because the file expects the original results.
 
-The second command of each scenario changes a setting, selects another Kafka version or plants a defect (a deliberate
-bug). The paragraph below the commands describes the effect. Fencepost reports the second run as a failure, because the
-run no longer has the results that the scenario file expects.
+```sh
+fencepost run broker-dies
+fencepost run broker-dies --set zookeeper.session.timeout.ms=18000
+```
 
-The stories use the same names as the program's output. b1 is a broker, c1 is a KRaft controller, p1 is a producer, and
-t-0 is partition 0 of topic t. Times such as "at 10 s" are simulated time. The lag limit is the setting
-`replica.lag.time.max.ms`. Many scenarios use shorter timeouts than Kafka's defaults, typically a ZooKeeper session
-timeout of 6 s and a lag limit of 10 s.
-
-Each scenario lists the main invariants that it exercises. To look up an invariant or any other name from this page or
-from a scenario file, use these commands:
-
-| command | lists |
-|---|---|
-| `fencepost describe invariants` | the invariants |
-| `fencepost describe facts` | the facts that an expectation can refer to |
-| `fencepost describe defects` | the defects that `--defect` can plant |
-| `fencepost describe settings` | the settings that `--set` can change |
+Many scenarios shorten Kafka's timeouts, typically to a ZooKeeper session timeout of 6 s and a lag limit
+(`replica.lag.time.max.ms`) of 10 s.
 """
-
-
-def command(name, extra=""):
-    return f"fencepost run {name}" + (" " + extra if extra else "")
-
-
-def anchor(title):
-    return "".join(c for c in title.lower().replace(" ", "-") if c.isalnum() or c == "-")
 
 
 def filled(text):
     return textwrap.fill(text, COLUMNS, break_long_words=False, break_on_hyphens=False)
 
 
-def scenario_text(entry):
+def scenario_line(entry):
     name = entry["name"]
-    scenario = json.loads((ROOT / f"scenarios/library/{name}.json").read_text(encoding="utf-8"))
-    yield f"### {scenario['title']}\n"
-    yield filled(scenario["story"]) + "\n"
-    yield filled("Invariants exercised: " + ", ".join(f"`{row}`" for row in scenario["exposes"]) + ".") + "\n"
-    yield f"```sh\n{command(name)}\n{command(name, entry['try'])}\n```\n"
-    yield filled(entry["then"]) + "\n"
+    title = json.loads((ROOT / f"scenarios/library/{name}.json").read_text(encoding="utf-8"))["title"]
+    return f"| `{name}` | {title} | `{entry['try']}`: {entry['then']} |\n"
 
 
 def page(chapters):
     parts = [INTRODUCTION]
-    parts.append("\n".join(f"- [{each['title']}](#{anchor(each['title'])})" for each in chapters) + "\n")
     for chapter in chapters:
         parts.append(f"## {chapter['title']}\n")
-        parts.append(filled(chapter["about"]) + "\n")
-        for entry in chapter["scenarios"]:
-            parts += scenario_text(entry)
+        if "about" in chapter:
+            parts.append(filled(chapter["about"]) + "\n")
+        rows = "".join(map(scenario_line, chapter["scenarios"]))
+        parts.append("| scenario | subject | variation |\n|---|---|---|\n" + rows)
     return "\n".join(parts)
 
 
@@ -90,7 +66,7 @@ def check_names(chapters):
 
 def check_sentences(chapters):
     for chapter in chapters:
-        texts = [chapter["about"]] + [entry["then"] for entry in chapter["scenarios"]]
+        texts = [chapter.get("about", "")] + [entry["then"] for entry in chapter["scenarios"]]
         for sentence in (each for text in texts for each in re.split(r"(?<=[.!?])\s+", text)):
             if len(sentence.split()) > LONGEST:
                 yield f"docs/library.json: a sentence has more than {LONGEST} words: {sentence}"
@@ -99,7 +75,7 @@ def check_sentences(chapters):
 def check_tries(program, chapters):
     for chapter in chapters:
         for entry in chapter["scenarios"]:
-            arguments = command(entry["name"], entry["try"]).split()[1:]
+            arguments = ["run", entry["name"], *entry["try"].split()]
             code = subprocess.run([program] + arguments, cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True,
                                   check=False, timeout=120).returncode
             if code not in DIFFERENT:
