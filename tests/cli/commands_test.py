@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """What people and CI call: test, list, validate, new, help, colour. `commands_test.py PROGRAM`; speaks TAP."""
 
+import glob
 import json
 import os
 import pty
@@ -429,9 +430,8 @@ def test_documented_exit_codes():
     same([row[0] for row in rows], ["0", "10", "11", "12", "13", "14", "64", "65", "69", "70", "130"])
     in_table = r"^\| (\d+) \| ([^|]+) \| ([^|]+) \|"
     same(re.findall(in_table, source("docs/reference/commands.md"), re.M), rows)
-    # The page has those that `test` can end with.
-    same(re.findall(in_table, source("docs/guide/ci.md"), re.M),
-         [row for row in rows if row[0] in ("0", "10", "11", "12", "65")])
+    pages = glob.glob(os.path.join(ROOT, "docs", "**", "*.md"), recursive=True) + glob.glob(os.path.join(ROOT, "*.md"))
+    same([os.path.basename(page) for page in pages if "| exit code |" in source(page).lower()], ["commands.md"])
     manual = source("packaging", "fencepost.1").split(".SH EXIT STATUS\n")[1].split(".SH")[0]
     same(re.findall(r"^\.B (\d+)\n(.+?): (.+)$", manual, re.M), rows)
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""The tables of docs/reference/json.md and the JSON that the program prints have the same members, of the same types:
-`json_docs_test.py PROGRAM`; speaks TAP."""
+"""The tables of docs/reference/json.md and the JSON that the program prints have the same members, of the same
+types: `json_docs_test.py PROGRAM`; speaks TAP."""
 
 import glob
 import json
@@ -46,6 +46,8 @@ def tables(page):
     trees = {}
     for name, text in sections(page):
         tree = trees[name] = Member()
+        if name != "run --trace":
+            tree.at("version").told = {"number"}
         for names, kind in re.findall(r"^\| (`.*?) \| (.*?) \|", text, re.MULTILINE):
             first, *others = re.findall(r"`([^`]+)`", names)
             start = re.match(r".*\.|", first).group(0)
@@ -118,9 +120,8 @@ def judge(section, parent, path, problems):
     for name, member in parent.members.items():
         row = member.members.get("[]", member)
         place = path + name + ("[]" if row is not member else "")
-        if row.told is None:
-            problems.add(f"{place} has no row")
-        elif not row.found:
+        row.told = row.told or {"object"}  # Only the paths of its members name it, so it must always be an object.
+        if not row.found:
             if (section, place) not in NEVER_SEEN:
                 problems.add(f"{place} is in no output")
         elif row.told != {"any"}:
@@ -294,7 +295,8 @@ def test_notices():
             changed = [row.replace("` | ", "`, `no_such_member` | ", 1), re.sub(r"` \| [^|]* \|", "` | null |", row)]
             # Beside a row for any name, a missing one is a name like others.
             has_names = re.search(re.escape(re.match(r"\| `([^`]*\.|)", row).group(0)) + "[A-Z]+`", text)
-            for wrong in changed if has_names else ["", *changed]:
+            is_implied = "` | object |" in row  # by the rows of its members
+            for wrong in changed if has_names or is_implied else ["", *changed]:
                 tree = tables(f"### `{name}`\n" + text.replace(row, wrong, 1))[name]
                 if not problems_of(name, tree, SHAPES[name]):
                     raise AssertionError(f"{wrong!r} in the place of {row!r} of {name} was not noticed")
