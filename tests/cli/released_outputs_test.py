@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
-"""Programs and files made for commit b67fbb9 keep working. `released_outputs_test.py PROGRAM`; speaks TAP.
+"""Programs and files made for b67fbb9 and a12ec77 keep working. `released_outputs_test.py PROGRAM`; speaks TAP.
 
-The program of that commit wrote the files of tests/released/b67fbb9. They are never edited.
+The programs of those commits wrote the folders of tests/released, which are never edited. Runs may change, so the tests
+compare no events and no fingerprints.
 """
 
+import functools
 import glob
 import json
 import os
@@ -11,12 +13,16 @@ import re
 import shutil
 import sys
 
+import rehearsing
 import tap
 from place import ROOT, Place
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
 shutil.copytree(os.path.join(ROOT, "tests", "released", "b67fbb9"), PLACE.name, dirs_exist_ok=True)
+# The calls of a12ec77 also use the inputs of b67fbb9.
+shutil.copytree(os.path.join(ROOT, "tests", "released", "a12ec77"), PLACE.path("a12ec77"))
+FOLDERS = [".", "a12ec77"]
 LESSONS = 14
 TYPES = {bool: "boolean", int: "number", float: "number", str: "string", list: "list", dict: "object"}
 
@@ -35,6 +41,22 @@ def parsed(name, text):
     return [json.loads(line) for line in text.splitlines()] if name.endswith(".jsonl") else json.loads(text)
 
 
+def stored(name):
+    return parsed(name, PLACE.read(name))
+
+
+@functools.cache
+def called(*arguments):
+    """Makes a call once, however many releases have stored it."""
+    plays = {"skipped-epoch-wide": stored("a12ec77/rehearsal.json")}
+    return PLACE.run(*arguments, env=rehearsing.environment(PLACE, plays=plays))
+
+
+def outputs_then_and_now(name):
+    [call] = [call for call in stored("a12ec77/calls.json") if call["output"] == name]
+    return stored("a12ec77/json/" + name), json.loads(called(*call["arguments"]).out)
+
+
 def output_of(*arguments):
     return json.loads(PLACE.run(*arguments, "--format", "json").out)
 
@@ -47,20 +69,21 @@ def sheets(kind):
 
 def test_json_members():
     """Every stored call has the exit code that it had, and prints every member that it printed, with its type"""
-    for call in json.loads(PLACE.read("calls.json")):
-        name, result = call["output"], PLACE.run(*call["arguments"])
-        same((name, result.returncode), (name, call["exit_code"]))
-        old, new = parsed(name, PLACE.read("json/" + name)), parsed(name, result.out)
-        same((name, sorted(members(old) - members(new))), (name, []))
+    for folder in FOLDERS:
+        for call in stored(f"{folder}/calls.json"):
+            name, result = f"{folder}/json/{call['output']}", called(*call["arguments"])
+            same((name, result.returncode), (name, call["exit_code"]))
+            same((name, sorted(members(stored(name)) - members(parsed(name, result.out)))), (name, []))
 
 
 def test_options():
     """Every command and every option still exists"""
-    for command, options in json.loads(PLACE.read("options.json")).items():
-        result = PLACE.run(command, "--help")
-        has(result.out, f"Usage: fencepost {command}")
-        listed = {name for names in re.findall(r"^  (-\S+)", result.out, re.M) for name in names.split(",")}
-        same((command, sorted(set(options) - listed)), (command, []))
+    for folder in FOLDERS:
+        for command, options in stored(f"{folder}/options.json").items():
+            result = called(command, "--help")
+            has(result.out, f"Usage: fencepost {command}")
+            listed = {name for names in re.findall(r"^  (-\S+)", result.out, re.M) for name in names.split(",")}
+            same((command, sorted(set(options) - listed)), (command, []))
 
 
 def test_checked_sheets():
@@ -78,6 +101,44 @@ def test_blank_sheets():
         for question, answer in re.findall(r'^  ("\d\w+"): (.*),$', PLACE.read(checked), re.M):
             text = text.replace(f"{question}: null", f"{question}: {answer}")
         same((blank, PLACE.run("lab", "check", PLACE.write("filled.json", text)).returncode), (blank, 0))
+
+
+def test_course_sheet():
+    """A sheet of the course keeps its first and its corrected score"""
+    old, new = (output["sheets"][0] for output in outputs_then_and_now("lab-grade-course.json"))
+    for key in ("lesson", "first", "now", "unreadable"):
+        same((key, new[key]), (key, old[key]))
+
+
+def test_answers():
+    """Every lesson question keeps its id and accepts the answer that was right"""
+    lessons = stored("a12ec77/answers.json")
+    for lesson, answers in lessons.items():
+        PLACE.write(f"answered/{lesson}.json", json.dumps({"lesson": lesson, **answers}))
+    scores = {sheet["lesson"]: sheet["now"] for sheet in output_of("lab", "grade", "answered")["sheets"]}
+    same(scores, {lesson: len(answers) for lesson, answers in lessons.items()})
+
+
+def test_lesson_file():
+    """A stored lesson file and a scenario that the playground saved still load and pass"""
+    for name in ("a12ec77/lesson.json", "a12ec77/playground-scenario.json"):
+        same((name, PLACE.run("validate", name).returncode, PLACE.run("run", name).returncode), (name, 0, 0))
+
+
+def test_collected_files():
+    """The files that an audit saved from a running cluster still describe the same cluster"""
+    old, new = outputs_then_and_now("audit-collected.json")
+    same((new["mode"], new["kafka"]), (old["mode"], old["kafka"]))
+    [kind] = [kind for kind in new["kinds"] if "orders" in kind["topics"]]
+    for key in ("replicas", "min_insync_replicas", "unclean"):
+        same((key, kind[key]), (key, old["kinds"][0][key]))
+
+
+def test_rehearsal():
+    """A rehearsal's recording still shows the same real outcome, and the model agrees with it"""
+    old, new = (output["plays"][0]["recorded"] for output in outputs_then_and_now("rehearse.json"))
+    same((new["acknowledged"], new["lost"]), (old["acknowledged"], old["lost"]))
+    same(outputs_then_and_now("conform-rehearsal.json")[1]["recordings"][0]["outcome_agrees"], True)
 
 
 def test_recording():

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { deflateSync } from 'node:zlib';
 import type { Locator, Page } from '@playwright/test';
 import type { Catalogue } from '../../reports/page/src/engine/requests.ts';
 import {
-  expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, scenariosIn, scratchPath, test, WIDTHS,
-  writePlayground,
+  expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, ROOT, scenariosIn, scratchPath, test,
+  WIDTHS, writePlayground,
 } from './fixture.ts';
 import { labelFaults } from './label_faults.ts';
 import { button, clock, curtain, press, sentence } from './stage.ts';
@@ -263,6 +263,15 @@ test('the address and the shared link hold the changed scenario', async ({ page 
   await page.getByRole('link', { name: /zombie-leader$/ }).click();
   await button(page, 'Next').click();
   await expect(band(page)).toContainText('pause b2');
+});
+
+test('a link that the released commit a12ec77 made opens the same scenario at the same time', async ({ page }) => {
+  const stored = (name: string) => readFileSync(join(ROOT, 'tests/released/a12ec77', name), 'utf8');
+  const link = stored('playground-link.txt').trim();
+  await open(page, link);
+  // The link points at a fault, whose time does not depend on the run.
+  await expect(clock(page)).toHaveText('7.000 s');
+  expect((await save(page)).text).toBe(stored('playground-scenario.json'));
 });
 
 test('a damaged, oversized or endless scenario gets a message, and the page stays usable', async ({ page }) => {
