@@ -19,7 +19,7 @@ jobs:
     container: debian:12
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - name: Write the playground
         run: |
           apt-get update && apt-get install -y --no-install-recommends nodejs python3
@@ -27,7 +27,7 @@ jobs:
           node playground/wasm/check_module.mjs
           mkdir site
           ./fencepost playground -o site/index.html
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: site
 
@@ -42,4 +42,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
