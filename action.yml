@@ -35,6 +35,7 @@ runs:
   using: composite
   steps:
     - name: Fetch the program
+      id: fetch
       shell: sh
       env:
         # GitHub gives this one to expressions here, but not to the shell.
@@ -61,7 +62,8 @@ runs:
         fencepost test $SCENARIOS ${SEEDS:+--seeds "$SEEDS"} --jobs 0 --format github \
           --summary "$GITHUB_STEP_SUMMARY" ${JUNIT:+--junit "$JUNIT"} $ARGUMENTS
     - name: Audit the cluster
-      if: inputs.audit != ''
+      # Without a status function, GitHub would skip this step after a failed scenario.
+      if: ${{ !cancelled() && steps.fetch.outcome == 'success' && inputs.audit != '' }}
       shell: sh
       env:
         AUDIT: ${{ inputs.audit }}

@@ -13,6 +13,7 @@ import threading
 
 import junit_schema
 import tap
+import yaml
 from ci_services import TARBALL, VERSION, GitHub, Release, clean_environment, gitlab_job, run_gitlab_job, sha256
 from place import ROOT, Place, source
 from tap import has, same
@@ -95,6 +96,27 @@ def test_inputs():
     github = GitHub(place.name, "file://" + RELEASE.root)
     same(github.uses({"scenarios": ""}), (0, f"fencepost {VERSION}\n", ""))
     same(github.step("fencepost run other/one.json --seeds 1:2", "bash", {})[0], 0)
+
+
+def test_audit_after_failure():
+    """The action audits the cluster after a scenario has failed, but not after the download has failed"""
+    place = checkout("red")
+    place.write("cluster.json", '{"cluster": {"brokers": 1, "topics": {"t": {"partitions": [[1]]}}}}')
+    inputs = {"seeds": "1:1", "audit": "cluster.json --pairs 1 --repair 40s", "accept": "*"}
+    code, out, _ = GitHub(place.name, "file://" + RELEASE.root).uses(inputs)
+    same(code, 11)
+    has(out, "1 passed, 1 failed", "## Kafka audit")
+    github = GitHub(place.name, "file://" + place.path("no-release"))
+    same(github.uses(inputs)[0], 69)
+    same(os.path.exists(os.path.join(github.temp.name, "audit.txt")), False)
+
+
+def test_release_tag():
+    """The release workflow accepts only the tag under which the action looks for its download"""
+    steps = yaml.safe_load(source(".github", "workflows", "release.yml"))["jobs"]["build"]["steps"]
+    [command] = [step["run"] for step in steps if step.get("name") == "Compare the tag with the version"]
+    for tag, code in [(f"v{VERSION}", 0), (f"v{VERSION}1", 1)]:
+        same((tag, GitHub(ROOT, "").step(command, "sh", {"GITHUB_REF_NAME": tag})[0]), (tag, code))
 
 
 def test_own_address():

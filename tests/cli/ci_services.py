@@ -52,6 +52,20 @@ def run(arguments, folder, environment):
     return result.returncode, result.stdout, result.stderr
 
 
+def step_runs(condition, known, has_failed):
+    """Evaluates an `if`. GitHub adds success() to a condition that calls no status function."""
+    terms = condition.removeprefix("${{ ").removesuffix(" }}").split(" && ")
+    statuses = {"success()": not has_failed, "!cancelled()": True}
+
+    def holds(term):
+        if term in statuses:
+            return statuses[term]
+        name, operator, text = re.fullmatch(r"(\S+) ([!=]=) '(.*)'", term).groups()
+        return (known[name] == text) == (operator == "==")
+
+    return all(map(holds, terms if statuses.keys() & terms else ["success()", *terms]))
+
+
 class GitHub:
     """One job on a runner. Steps end with (exit code, standard output, standard error)."""
 
@@ -79,7 +93,7 @@ class GitHub:
         return run([shell, "-e", script], self.checkout, {**self.environment, "PATH": path, **environment})
 
     def uses(self, given, repository="owner/fencepost"):
-        """The steps of action.yml with these inputs, up to the first that fails."""
+        """The steps of action.yml with these inputs. The first step that fails gives the exit code."""
         action = yaml.load(source("action.yml"), yaml.BaseLoader)
         if not set(given) <= set(action["inputs"]):
             raise ValueError(f"no inputs of the action: {set(given) - set(action['inputs'])}")
@@ -87,18 +101,19 @@ class GitHub:
         for name, row in action["inputs"].items():
             known["inputs." + name] = given.get(name, row["default"])
         out = err = ""
+        first_code = 0
         for step in action["runs"]["steps"]:
-            condition = re.fullmatch(r"(\S+) != ''", step["if"]) if "if" in step else None
-            if "if" in step and known[condition.group(1)] == "":
+            if not step_runs(step.get("if", "success()"), known, first_code != 0):
                 continue
             environment = {name: re.sub(r"\$\{\{ (\S+) \}\}", lambda match: known[match.group(1)], text)
                            for name, text in step["env"].items()}
             code, more_out, more_err = self.step(step["run"], step["shell"],
                                                  {**environment, "GITHUB_ACTION_PATH": ROOT})
             out, err = out + more_out, err + more_err
-            if code != 0:
-                return code, out, err
-        return 0, out, err
+            if "id" in step:
+                known[f"steps.{step['id']}.outcome"] = "failure" if code else "success"
+            first_code = first_code or code
+        return first_code, out, err
 
     def job(self, steps):
         """The steps of a workflow's job, up to the first that fails."""
