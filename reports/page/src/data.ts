@@ -66,6 +66,11 @@ export interface RunData {
   until: number;
   verdict: string;
   found: string[];
+  /** Lines of the text report: why the run failed, each client's totals, the losses, and the count of invariants. */
+  complaints: string[];
+  clients: string[];
+  losses: string;
+  score: string;
   nodes: NodeInfo[];
   partitions: string[];
   faults: AppliedFault[];
