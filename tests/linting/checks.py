@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
-from linting import cpp_tools, history, javascript_tools, kinds, python_tools, rotation, shell_tools
+from linting import additions, cpp_tools, history, javascript_tools, kinds, python_tools, rotation, shell_tools
 from linting.project import Project, UnavailableError
 from linting.results import Result, attempt, unavailable
 
@@ -31,6 +31,7 @@ TOOLS = (
     Tool("mypy", "python", python_tools.mypy, checks_types=True),
     Tool("shellcheck", "shell", shell_tools.shellcheck),
     Tool("ESLint", "javascript", javascript_tools.eslint),
+    Tool("Stylelint", "css", javascript_tools.stylelint),
     Tool("tsc", "javascript", javascript_tools.tsc, checks_types=True),
     Tool("clang-tidy", "c++", cpp_tools.clang_tidy),
 )
@@ -50,14 +51,19 @@ def check_new_files(project: Project, tool: Tool, found: history.History, takes_
         print(f"no new files for {tool.name}")
 
 
-def results(project: Project, base: str, takes_all: bool) -> Iterator[Result]:
+def results(project: Project, base: str, additions_base: str, takes_all: bool) -> Iterator[Result]:
     for tool in TOOLS:
         if tool.language == "python":
             yield attempt(f"{tool.name}, the files that pyproject.toml lists", partial(tool.check, project, []))
     try:
         found = history.read(project, base)
+        added = [] if takes_all else additions.unrecorded(project, additions_base)
     except UnavailableError as reason:
         yield unavailable("new files", reason)
         return
+    others = replace(found, new=[path for path in found.new if path not in added])
     for tool in TOOLS:
-        yield from check_new_files(project, tool, found, takes_all)
+        yield from check_new_files(project, tool, others, takes_all)
+    if added:
+        name = f"clang-tidy, every added file ({len(added)})"
+        yield attempt(name, partial(additions.check, project, added, cpp_tools.clang_tidy))

@@ -67,21 +67,21 @@ def require_history(project: Project, base: str) -> None:
         raise UnavailableError(f"the git history does not reach back to {base[:7]}; try git fetch --unshallow")
 
 
-def read(project: Project, base: str) -> History:
-    """Follows the files of `base` through each rename. Every other file is new."""
+def read(project: Project, base: str, exempt: frozenset[str] = frozenset()) -> History:
+    """Follows the files of `base` and the exempt files through each rename. Every other file is new."""
     require_history(project, base)
     pending = uncommitted(project)
     old = set(git(project, "ls-tree", "-r", "-z", "--name-only", base).split("\0"))
     # A path stays old after a rename or a deletion, because a parallel branch may still have the file there.
     for change in committed(project, base) + pending:
-        if change.status == "R" and change.source in old:
+        if change.status == "R" and (change.source in old or change.source in exempt):
             old.add(change.path)
         elif change.status in "AR":
             old.discard(change.path)
     present = set(git(project, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0"))
     latest = reversed(committed(project, base, f"--max-count={RECENT_COMMITS}") + pending)
     return History(
-        new=sorted(path for path in present - old if (project.root / path).is_file()),
+        new=sorted(path for path in present - old - exempt if (project.root / path).is_file()),
         recent=list(dict.fromkeys(change.path for change in latest)),
         turn=int(git(project, "rev-parse", "HEAD"), 16),
     )

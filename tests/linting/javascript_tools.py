@@ -1,4 +1,4 @@
-"""Runs ESLint and tsc, and installs their packages on first use."""
+"""Runs ESLint, Stylelint and tsc, and installs their packages on first use."""
 
 from __future__ import annotations
 
@@ -41,6 +41,12 @@ def eslint(project: Project, files: list[str]) -> str:
     folder = tools(project)
     program = folder / "node_modules/eslint/bin/eslint.js"
     return project.findings("node", program, "--config", folder / ESLINT_CONFIGURATION, "--max-warnings=0", *files)
+
+
+def stylelint(project: Project, files: list[str]) -> str:
+    folder = tools(project)
+    options = ("--config", CONFIGURATION / "stylelint.yml", "--config-basedir", folder, "--formatter=unix")
+    return project.findings("node", folder / "node_modules/stylelint/bin/stylelint.mjs", *options, *files)
 
 
 def is_about_other_file(diagnostic: str, files: list[str]) -> bool:

@@ -10,6 +10,7 @@ from pathlib import Path
 NOT_LINTED = re.compile(r"^(tests/released|reports/page/dist)/|(^|/)recordings/")
 EXTENSIONS = {
     "c++": (".cpp", ".h"),
+    "css": (".css",),
     "javascript": (".js", ".jsx", ".mjs", ".cjs", ".ts", ".tsx", ".mts", ".cts"),
     "python": (".py", ".pyi"),
     "shell": (".sh", ".bash"),

@@ -87,6 +87,7 @@ SAMPLES = (
     Sample("shellcheck", "tools/{}-script", SHELL, ('"$1"', "$1"), "SC2086"),
     Sample("ESLint", "reports/page/src/{}.tsx", COMPONENT, ("number", "any"), "no-explicit-any", USES_COMPONENT),
     Sample("ESLint", "tools/{}.mjs", SCRIPT, ("count * 2", "count * amount"), "no-undef"),
+    Sample("Stylelint", "tools/{}.css", "p {\n  color: red;\n}\n", ("color", "colour"), "property-no-unknown"),
     Sample("tsc", "reports/page/src/{}.tsx", COMPONENT, ("count + 1", "'1'"), "TS2345", USES_COMPONENT),
     Sample("tsc", "tools/{}.mjs", SCRIPT, ("{number} ", ""), "TS7006", USES_SCRIPT),
 )

@@ -9,10 +9,10 @@ from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 
-from linting import history, kinds, rotation
+from linting import additions, history, kinds, rotation
 from linting.checks import TOOLS, Tool
 from linting.history import git
-from linting.javascript_tools import PACKAGE_FILES
+from linting.javascript_tools import PACKAGE_FILES, tsc
 from linting.project import SOURCES, Project, UnavailableError
 from linting.results import Result, attempt
 from linting.samples import SAMPLES
@@ -63,7 +63,7 @@ def check_tool(build: Path, tool: Tool) -> str:
             change(project, "mv", sample.path.format("unmoved"), sample.path.format("moved"))
         commit(project)
         for sample in samples:
-            comment = "# An edit.\n" if tool.language in ("python", "shell") else "// An edit.\n"
+            comment = "# An edit.\n" if tool.language in ("python", "shell") else "/* An edit. */\n"
             write(project, sample.path.format("moved"), sample.faulty + comment * 50)
             write(project, sample.path.format("clean"), sample.clean)
             if sample.uses_old:
@@ -159,10 +159,52 @@ def check_rotation() -> str:
     )
 
 
+def check_additions(build: Path) -> str:
+    def refuse(_: Project, files: list[str]) -> str:
+        return " ".join(files)
+
+    with repository(build) as project:
+        write(project, additions.LIST, "# A comment.\n")
+        write(project, "old.h", "old")
+        base = commit(project)
+        write(project, "early.h", "early")
+        change(project, "mv", "old.h", "moved.h")
+        for number in range(history.RECENT_COMMITS + 1):
+            write(project, "notes", str(number))
+            commit(project)
+        additions.record(project, base, refuse)
+        early = additions.check(project, additions.unrecorded(project, base), refuse)
+        additions.record(project, base, lambda *_: "")
+        change(project, "mv", "early.h", "recorded-and-moved.h")
+        many = [f"{number:03}.h" for number in range(additions.MOST_FILES + 1)]
+        for path in many:
+            write(project, path, path)
+        commit(project)
+        return (
+            difference("checked many commits later", early, "early.h")
+            + difference("left after --record", additions.unrecorded(project, base), many)
+            + difference("checked at the limit", additions.check(project, many[1:], refuse).split(), many[1:])
+            + difference("too many files fail", "--record" in additions.check(project, many, lambda *_: ""), True)
+        )
+
+
+def check_run_types(build: Path) -> str:
+    path = "reports/page/src/lanes/steps.tsx"
+    with repository(build) as project:
+        unneeded = shutil.ignore_patterns("node_modules")
+        shutil.copytree(SOURCES / "reports/page", project.root / "reports/page", ignore=unneeded)
+        text = (SOURCES / path).read_text()
+        write(project, path, text.replace("data.until", "data.untill").replace("story.map", "story.mapp"))
+        findings = tsc(project, [path])
+    return difference("typos that pass", [typo for typo in ("'untill'", "'mapp'") if typo not in findings], [])
+
+
 def results(build: Path) -> Iterator[Result]:
     yield attempt("added files are new and moved files are not", partial(check_history, build))
     yield attempt("a missing history is noticed", partial(check_missing_history, build))
     yield attempt("data is not linted and test code needs no types", check_kinds)
     yield attempt("the rotation prefers recent files and reaches every file", check_rotation)
+    yield attempt("clang-tidy gets each added file until it has passed", partial(check_additions, build))
+    yield attempt("tsc knows the members of the page's Run class", partial(check_run_types, build))
     for tool in TOOLS:
         yield attempt(f"{tool.name} reports mistakes in new files only", partial(check_tool, build, tool))
