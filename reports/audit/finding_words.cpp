@@ -1,6 +1,7 @@
 #include "reports/audit/finding_words.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,11 @@
 #include "reports/text/escape.h"
 
 #include <fmt/format.h>
+#if __has_include(<utf8cpp/utf8.h>)
 #include <utf8cpp/utf8.h>
+#else
+#include <utf8.h>
+#endif
 
 #include <algorithm>
 

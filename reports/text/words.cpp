@@ -1,6 +1,7 @@
 #include "reports/text/words.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "model/text.h"
 

@@ -1,6 +1,7 @@
 #include "scenarios/audit/cases.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

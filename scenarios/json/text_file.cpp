@@ -1,6 +1,10 @@
 #include "scenarios/json/text_file.h"
 
+#if __has_include(<utf8cpp/utf8.h>)
 #include <utf8cpp/utf8.h>
+#else
+#include <utf8.h>
+#endif
 
 #include <array>
 #include <cerrno>

@@ -1,6 +1,7 @@
 #include "scenarios/write/random_cluster.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

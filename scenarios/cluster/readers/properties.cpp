@@ -1,6 +1,10 @@
 #include "scenarios/cluster/readers/properties.h"
 
+#if __has_include(<utf8cpp/utf8.h>)
 #include <utf8cpp/utf8.h>
+#else
+#include <utf8.h>
+#endif
 
 #include <algorithm>
 #include <cstdint>
