@@ -133,7 +133,7 @@ model_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   # Smaller groups: these files change most often.
-  override_options: ['unity_size=8'],
+  override_options: ['unity_size=16'],
   dependencies: fmt_dep,
 )
 model_dep = declare_dependency(

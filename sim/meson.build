@@ -1,15 +1,33 @@
 subdir('kernel')
 
-# These include model/rules/rules.h. They share their unity groups, so that a new rule recompiles few others.
-with_rules = files(
-  'audit/risks.cpp',
+# These files handle the events and facts of every run.
+run_sources = files(
+  'run/alike.cpp',
+  'run/blame.cpp',
+  'run/client_tallier.cpp',
+  'run/expect.cpp',
+  'run/fates.cpp',
+  'run/fault_spans.cpp',
+  'run/figures.cpp',
+  'run/milestones.cpp',
+  'run/node_digests.cpp',
   'run/outage_tallier.cpp',
+  'run/outages.cpp',
+  'run/processes.cpp',
+  'run/quiet.cpp',
   'run/recorder.cpp',
-  'why/repairs.cpp',
+  'run/run.cpp',
+  'run/story_facts.cpp',
+  'run/tally.cpp',
+  'search/futures.cpp',
+  'search/goal.cpp',
+  'search/scout.cpp',
 )
+# These files prepare runs and read their results, so they need less optimisation.
 sim_sources = files(
   'audit/loss_causes.cpp',
   'audit/loss_sizes.cpp',
+  'audit/risks.cpp',
   'audit/worst.cpp',
   'rehearse/rehearsal.cpp',
   'rehearse/robustness.cpp',
@@ -24,21 +42,6 @@ sim_sources = files(
   'replay/readers.cpp',
   'replay/replay.cpp',
   'replay/replay_plan.cpp',
-  'run/alike.cpp',
-  'run/blame.cpp',
-  'run/client_tallier.cpp',
-  'run/expect.cpp',
-  'run/fates.cpp',
-  'run/fault_spans.cpp',
-  'run/figures.cpp',
-  'run/milestones.cpp',
-  'run/node_digests.cpp',
-  'run/outages.cpp',
-  'run/processes.cpp',
-  'run/quiet.cpp',
-  'run/run.cpp',
-  'run/story_facts.cpp',
-  'run/tally.cpp',
   'search/aim.cpp',
   'search/cluster_search.cpp',
   'search/draw.cpp',
@@ -46,12 +49,9 @@ sim_sources = files(
   'search/exhaustive.cpp',
   'search/failures.cpp',
   'search/fitting_fault.cpp',
-  'search/futures.cpp',
-  'search/goal.cpp',
   'search/moments.cpp',
   'search/reactive_faults.cpp',
   'search/record.cpp',
-  'search/scout.cpp',
   'search/search.cpp',
   'search/space.cpp',
   'why/causes.cpp',
@@ -60,27 +60,27 @@ sim_sources = files(
   'why/hindrance.cpp',
   'why/needs.cpp',
   'why/refutation.cpp',
+  'why/repairs.cpp',
   'why/slice.cpp',
   'why/time_machine.cpp',
   'why/wrong_step.cpp',
   'why/wrong_value.cpp',
 )
 
-# They are too few to fill a group.
-sim_with_rules = static_library(
-  'sim_with_rules',
-  with_rules,
+sim_run_lib = static_library(
+  'sim_run',
+  run_sources,
   include_directories: root,
   implicit_include_directories: false,
-  dependencies: sim_kernel_dep,
+  dependencies: [sim_kernel_dep, threads_dep],
 )
 sim_lib = static_library(
   'sim',
   sim_sources,
-  link_whole: sim_with_rules,
-  cpp_pch: 'precompiled/precompiled.h',
+  link_whole: sim_run_lib,
   include_directories: root,
   implicit_include_directories: false,
+  override_options: not_hot,
   dependencies: [sim_kernel_dep, threads_dep],
 )
 sim_dep = declare_dependency(

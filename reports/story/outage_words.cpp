@@ -104,8 +104,8 @@ void write_names(JsonWriter& json, std::string_view key, const std::vector<std::
   json.end_array();
 }
 
-std::vector<std::string> names_of(const std::vector<model::PartitionId>& partitions,
-                                  const model::ClusterConfig& config) {
+std::vector<std::string> partition_names(const std::vector<model::PartitionId>& partitions,
+                                         const model::ClusterConfig& config) {
   std::vector<std::string> names;
   for (const model::PartitionId partition : partitions) names.push_back(config.name_of(partition));
   return names;
@@ -228,9 +228,9 @@ void write_outages(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
     moving.push_back(config.name_of(partition.partition));
   }
   write_names(json, "down", down);
-  write_names(json, "leaderless", names_of(outcome.ending.leaderless, config));
-  write_names(json, "below_min_isr", names_of(outcome.ending.below_min_isr, config));
-  write_names(json, "under_replicated", names_of(outcome.ending.under_replicated, config));
+  write_names(json, "leaderless", partition_names(outcome.ending.leaderless, config));
+  write_names(json, "below_min_isr", partition_names(outcome.ending.below_min_isr, config));
+  write_names(json, "under_replicated", partition_names(outcome.ending.under_replicated, config));
   write_names(json, "moving", moving);
   json.key("behind");
   json.begin_array();

@@ -6,6 +6,13 @@
 #include "model/text.h"
 
 namespace sim {
+
+Plan::Plan() = default;
+Plan::Plan(const Plan&) = default;
+Plan::Plan(Plan&&) noexcept = default;
+Plan& Plan::operator=(const Plan&) = default;
+Plan& Plan::operator=(Plan&&) noexcept = default;
+Plan::~Plan() = default;
 namespace {
 
 // Facts in which "broker" is somebody else than their teller have a field of that name.

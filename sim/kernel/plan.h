@@ -170,6 +170,14 @@ struct ClientVersion {
 };
 
 struct Plan {
+  // These are defined in plan.cpp, so that they are compiled once.
+  Plan();
+  Plan(const Plan&);
+  Plan(Plan&&) noexcept;
+  Plan& operator=(const Plan&);
+  Plan& operator=(Plan&&) noexcept;
+  ~Plan();
+
   std::string title, story;
   std::string file;                  // name of the scenario, without folders
   std::string mode = "zookeeper";    // where the cluster keeps its metadata, as the scenario says

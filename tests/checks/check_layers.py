@@ -20,7 +20,6 @@ ROOMS = {
     "sim/why": ["model", "sim/kernel", "sim/run"],
     "sim/search": ["model", "sim/kernel", "sim/run"],
     "sim/audit": ["model", "sim/run", "sim/search"],
-    "sim/precompiled": ["sim/run"],
 
     "scenarios/json": ["model"],
     "scenarios/yaml": ["model", "scenarios/json"],
@@ -32,7 +31,7 @@ ROOMS = {
     "scenarios/write": ["model", "sim/kernel", "sim/search", "scenarios/json", "scenarios/plan", "scenarios"],
     "scenarios/rehearse": ["sim/kernel", "sim/replay", "sim/rehearse", "scenarios/json", "scenarios/plan", "scenarios/write"],
     "scenarios/audit": ["model", "sim/kernel", "sim/run", "sim/search", "sim/audit", "scenarios/json", "scenarios/plan",
-                        "scenarios/write"],
+                        "scenarios", "scenarios/write"],
     "scenarios/precompiled": ["sim/run"],
 
     "reports/text": ["model", "sim/kernel"],

@@ -20,6 +20,7 @@ SCRIPTS = (".py", ".sh", ".build")
 TEXT = CODE + SCRIPTS + (".md", ".txt", ".yml", ".json", ".html", ".css", ".js", ".jsx")
 SCRIPT_NAMES = {"fencepost", "fetch", "run", "install-packages", "set-up-build", "set-up-python", "ccache", "lint"}
 SKIP = re.compile(r"^(\.git|build[^/]*|\.cache|subprojects)(/|$)|(^|/)(__pycache__|node_modules)(/|$)"
+                  r"|^tests/released/[^/]+/collected/"
                   r"|^(reports/page|playground)/dist(/|$)"  # built
                   r"|^tests/(recordings|zookeeper)/.*\.(json|txt)$")
 
@@ -192,7 +193,7 @@ def listed(root, paths):
             area = os.path.basename(name)[:-len("_test.cpp")] if is_area else name
             if f"'{name}'" not in build and f"'{area}'" not in build:
                 yield path, 1, f"not listed in {folder}/meson.build"
-            elif not path.startswith("tests/") and '#include "model/rules/rules.h"' in read(root, path):
+            elif "with_rules" in build and '#include "model/rules/rules.h"' in read(root, path):
                 if f"'{name}'" not in build.partition("with_rules = files(")[2].partition(")")[0]:
                     yield path, 1, f"includes model/rules/rules.h, but is not among with_rules in {folder}/meson.build"
         elif path.startswith("scenarios/library/") and path.endswith(".json"):

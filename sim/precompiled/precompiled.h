@@ -1,4 +1,0 @@
-// See model/precompiled/precompiled.h.
-#include <algorithm>
-
-#include "sim/run/run.h"
