@@ -35,6 +35,7 @@ scenarios_sources = with_rules + files(
   'cluster/deployments/foreign_file.cpp',
   'cluster/deployments/kafka_images.cpp',
   'cluster/deployments/strimzi.cpp',
+  'cluster/merging/assumed_values.cpp',
   'cluster/merging/assumptions.cpp',
   'cluster/merging/cluster_nodes.cpp',
   'cluster/merging/cluster_state.cpp',

@@ -27,6 +27,10 @@ std::optional<scenarios::AuditInput> input_of_scenario(const AuditArguments& arg
   }
   scenarios::AuditInput input;
   input.is_scenario = true;
+  // `new --from` leaves the key out if no file states it.
+  const scenarios::Value* cluster = searched->scenario.find("cluster");
+  const scenarios::Value* config = cluster == nullptr ? nullptr : cluster->find("config");
+  input.assumed.default_min_insync_replicas = config == nullptr || config->find("min.insync.replicas") == nullptr;
   if (!searched->names_version) input.release_doubt = "the default of a scenario; set --kafka-version";
   input.releases.push_back(scenarios::audited_cluster(std::move(searched->plan), std::move(searched->scenario), false));
   return input;
@@ -69,6 +73,7 @@ std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& argume
   scenarios::AuditInput input;
   input.release_doubt = described->release_doubt;
   input.assumptions = described->assumptions;
+  input.assumed = described->assumed;
   input.placed_topics = {described->placed_topics.begin(), described->placed_topics.end()};
   input.topic_bytes = {described->topic_bytes.begin(), described->topic_bytes.end()};
   input.has_producer = described->has_producer;

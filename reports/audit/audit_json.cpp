@@ -86,9 +86,10 @@ void write_audit_finding(JsonWriter& json, const sim::AuditFinding& finding, con
   json.member("machines", finding.machines);
   text_or_null("largest_loss", losses_text(finding.losses));
   std::vector<std::string> fix = finding.fix ? steps_of(*finding.fix, audit, context) : commands;
-  if (finding.fix) fix.insert(fix.begin(), summary_of(*finding.fix));
+  if (finding.fix) fix.insert(fix.begin(), advice_of(*finding.fix));
   text_or_null("fix", joined(fix, "\n"));
   json.list("commands", commands);
+  json.list("needs", finding.fix ? inputs_needed_by(*finding.fix) : std::vector<std::string>());
   text_or_null("cost", finding.fix ? cost_of(*finding.fix) : "");
   json.member("scenario", context.folder + finding.file);
   json.end_object();

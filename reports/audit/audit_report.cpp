@@ -51,7 +51,7 @@ FindingBlock block_of(const sim::AuditFinding& finding, const sim::Audit& audit,
     block.how = finding.failures + (is_plain ? "." : " (" + counted(finding.machines, "machine") + ").");
   }
   if (!finding.losses.empty()) block.how += " " + losses_text(finding.losses);
-  block.fix = finding.fix ? summary_of(*finding.fix) : "None found: the usual changes did not remove this finding.";
+  block.fix = finding.fix ? advice_of(*finding.fix) : "None found: the usual changes did not remove this finding.";
   if (finding.fix) {
     block.commands = steps_of(*finding.fix, audit, context);
     block.cost = cost_of(*finding.fix);

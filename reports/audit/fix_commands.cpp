@@ -52,6 +52,7 @@ std::string reassignment_json(const sim::Fix& fix) {
 }  // namespace
 
 std::vector<std::string> commands_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context) {
+  if (!fix.needs.empty()) return {};
   // Kafka's tools would take a value that begins with a dash for an option.
   const auto option = [&](const char* name, const std::string& value) {
     return fmt::format("--{}{}{}", name, value.starts_with('-') ? "=" : " ", context.shell_word(value));
@@ -83,12 +84,31 @@ std::vector<std::string> commands_of(const sim::Fix& fix, const sim::Audit& audi
 
 std::vector<std::string> steps_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context) {
   std::vector<std::string> steps = commands_of(fix, audit, context);
+  if (steps.empty()) return steps;
   // A higher min.insync.replicas would refuse writes until the new replicas have caught up.
   if (!fix.reassignments.empty() && steps.size() > 1)
     steps.insert(steps.begin() + 1, "# Wait until that command with --verify reports every partition as complete.");
   if (fix.remedies.contains(sim::Remedy::newer_kafka) && fix.remedies.contains(sim::Remedy::eligible_leader_replicas))
     steps.insert(steps.end() - 1, "# Upgrade all servers and their metadata.version first.");
   return steps;
+}
+
+std::vector<std::string> inputs_needed_by(const sim::Fix& fix) {
+  using enum sim::NeededInput;
+  std::vector<std::string> of_brokers, inputs;
+  if (fix.needs.contains(placement)) of_brokers.emplace_back("rack");
+  if (fix.needs.contains(default_min_insync_replicas)) of_brokers.emplace_back("min.insync.replicas");
+  if (!of_brokers.empty())
+    inputs.push_back("each broker's " + listed(of_brokers) + " (kafka-configs.sh --describe --all)");
+  if (fix.needs.contains(topics))
+    inputs.emplace_back("the topics' state (kafka-topics.sh --describe, while no reassignment runs)");
+  if (fix.needs.contains(release)) inputs.emplace_back("the release (--kafka-version, kafka-features.sh describe)");
+  return inputs;
+}
+
+std::string advice_of(const sim::Fix& fix) {
+  return summary_of(fix) +
+         (fix.needs.empty() ? "" : " To get the commands, add " + listed(inputs_needed_by(fix)) + ".");
 }
 
 bool is_fix_file(std::string_view name) {
@@ -104,7 +124,7 @@ std::string command_file_of(const sim::Fix& fix, const sim::Audit& audit) {
 std::vector<FixFile> fix_files_of(const sim::Audit& audit, const AuditContext& context) {
   std::vector<FixFile> files;
   for (const sim::AuditFinding& finding : audit.findings) {
-    if (!finding.fix) continue;
+    if (!finding.fix || !finding.fix->needs.empty()) continue;
     const sim::Fix& fix = *finding.fix;
     if (!fix.reassignments.empty()) files.push_back({reassignment_file_of(fix, audit), reassignment_json(fix)});
     const std::vector<std::string> steps = steps_of(fix, audit, context);

@@ -10,11 +10,17 @@
 namespace reports {
 
 // `fix` is that of one of the audit's findings. The commands are quoted for a shell, and are in the order of their use.
+// There are none if one of them would depend on an assumed value.
 std::vector<std::string> commands_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context);
 // The same, with a comment wherever the operator has to wait or to act between two commands.
 std::vector<std::string> steps_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context);
 // Returns the name of the file that lists these steps. Only a fix with several commands has that file.
 std::string command_file_of(const sim::Fix& fix, const sim::Audit& audit);
+
+// Returns the inputs that the audit lacks for the commands, each with the tool that prints it.
+std::vector<std::string> inputs_needed_by(const sim::Fix& fix);
+// Returns the fix in words, followed by a request for those inputs.
+std::string advice_of(const sim::Fix& fix);
 
 bool is_fix_file(std::string_view name);  // "fix-3.json"
 

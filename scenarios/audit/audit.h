@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "scenarios/assumed_values.h"
 #include "scenarios/audit/survey.h"
 #include "sim/audit/audit.h"
 
@@ -22,6 +23,7 @@ struct AuditInput {
   std::set<std::string> placed_topics{};    // their replicas are unknown, so Kafka's own placement stands for them
   std::set<std::string> accepted_topics{};  // their risks are known to the operator
   std::map<std::string, std::int64_t> topic_bytes{};
+  AssumedValues assumed{};
   // A scenario defines its cluster completely. Controllers that it puts in no rack are varied only for single failures.
   bool is_scenario = false;
   bool has_producer = false;  // the probes use the settings of the operator's producer

@@ -238,6 +238,25 @@ void change_quorum(const std::set<Remedy>& remedies, AuditedCluster& cluster, si
   fix.remedies.insert(fix.controllers > voters ? Remedy::more_controllers : Remedy::spread_controllers);
 }
 
+std::set<sim::NeededInput> inputs_needed_for(const sim::Fix& fix, const AuditInput& input) {
+  using enum sim::NeededInput;
+  const AssumedValues& assumed = input.assumed;
+  std::set<sim::NeededInput> needs;
+  for (const sim::Reassignment& move : fix.reassignments) {
+    if (assumed.placement) needs.insert(placement);
+    if (assumed.topics.contains(move.topic)) needs.insert(topics);
+  }
+  for (const auto& [topic, configs] : fix.topic_configs) {
+    if (assumed.topics.contains(topic)) needs.insert(topics);
+  }
+  if (!fix.remedies.contains(Remedy::eligible_leader_replicas)) return needs;
+  if (assumed.default_min_insync_replicas) needs.insert(default_min_insync_replicas);
+  if (!input.release_doubt.empty()) needs.insert(release);
+  // Without a command for a topic, the operator may raise the brokers' value, which the old default would override.
+  if (fix.remedies.contains(Remedy::min_insync_replicas) && !input.placed_topics.empty()) needs.insert(topics);
+  return needs;
+}
+
 }  // namespace
 
 sim::Fix apply_remedies(const std::set<Remedy>& remedies, const std::vector<bool>& partitions, bool prefers_writes,
@@ -261,6 +280,7 @@ sim::Fix apply_remedies(const std::set<Remedy>& remedies, const std::vector<bool
   const bool changes_quorum =
       remedies.contains(Remedy::more_controllers) || remedies.contains(Remedy::spread_controllers);
   if (changes_quorum && cluster.plan.config.is_kraft()) change_quorum(remedies, cluster, fix);
+  fix.needs = inputs_needed_for(fix, input);
   return fix;
 }
 

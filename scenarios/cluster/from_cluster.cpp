@@ -6,6 +6,7 @@
 #include <set>
 #include <string_view>
 
+#include "scenarios/cluster/merging/assumed_values.h"
 #include "scenarios/cluster/merging/assumptions.h"
 #include "scenarios/cluster/merging/cluster_nodes.h"
 #include "scenarios/cluster/merging/cluster_settings.h"
@@ -61,6 +62,7 @@ class Builder {
     const std::vector<std::string> of_settings = merge_settings(nodes_, *decision, topics, sketch_);
     tell_missing_settings(nodes_, sketch_, assumed, topics, input_);
     add_assumptions(of_settings);
+    cluster_.assumed = assumed_values_of(nodes_, sketch_, topics, input_);
     assume_topics(nodes_, topics, input_);
     cluster_.placed_topics = place_topics(nodes_, sketch_, topics, input_);
     if (input_.has_errors()) return;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "scenarios/assumed_values.h"
 #include "scenarios/json/result.h"
 
 namespace scenarios {
@@ -66,6 +67,7 @@ struct DescribedCluster {
   std::vector<std::string> placed_topics{};  // the files do not name their replicas, so Kafka's own placement is used
   bool has_producer = false;                 // the files hold a producer's settings
   std::vector<std::pair<std::string, std::int64_t>> topic_bytes{};  // one copy of each topic, where the files say it
+  AssumedValues assumed{};
 };
 // Returns the cluster, or everything that is wrong with the files. Warnings name what the scenario leaves out. Neither
 // repeats the value of a key that the model does not know, since that value may be a password.

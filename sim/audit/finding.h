@@ -31,6 +31,9 @@ enum class Remedy : std::uint8_t {
   acks_all,
 };
 
+// A value that the commands of a fix depend on, and that the audit has only assumed.
+enum class NeededInput : std::uint8_t { placement, default_min_insync_replicas, topics, release };
+
 struct Reassignment {
   std::string topic;
   std::int32_t partition = 0;
@@ -50,6 +53,9 @@ struct Fix {
   std::vector<Reassignment> reassignments;
   std::map<std::string, std::map<std::string, std::string>> topic_configs;  // by topic, then by key
   std::int64_t copied_replicas = 0, copied_bytes = 0;                       // no bytes: the sizes are unknown
+  // Unless this is empty, the fix has no commands at all. A part of a fix can do harm: min.insync.replicas=2 without
+  // the reassignment stops the writes to a topic with one replica.
+  std::set<NeededInput> needs;
   // How many of the changed partitions have each risk.
   std::map<Risk, std::int64_t> before, after;
 };

@@ -91,8 +91,8 @@ class ComposeReader {
     }
     std::erase_if(kafka_, is_optional);
     if (names.empty()) return;
-    draft_.assume("Services with profiles do not run (" + shown_names(names) +
-                  "); remove their profiles to include them.");
+    draft_.assume_placement("Services with profiles do not run (" + shown_names(names) +
+                            "); remove their profiles to include them.");
   }
 
   void check_includes() {
@@ -104,7 +104,7 @@ class ComposeReader {
                     "this Compose file has no Kafka broker, and the files that it includes are not read",
                     std::string(kResolveHint));
       }
-      draft_.assume("The files under include add no brokers; " + std::string(kResolveHint) + ".");
+      draft_.assume_placement("The files under include add no brokers; " + std::string(kResolveHint) + ".");
     }
   }
 
@@ -312,20 +312,21 @@ class ComposeReader {
       if (!kafka.hidden_settings.empty()) hidden[kafka.hidden_settings].insert(kafka.service->name);
     }
     for (const auto& [where, names] : hidden) {
-      draft_.assume("Further settings of " + shown_names(names) + " are in " + where +
-                    ", and have their default values; " +
-                    (has_text(where, "properties") ? "give that file instead" : std::string(kResolveHint)) + ".");
+      draft_.assume_settings(
+          "Further settings of " + shown_names(names) + " are in " + where + ", and have their default values; " +
+          (has_text(where, "properties") ? "give that file instead" : std::string(kResolveHint)) + ".");
     }
     if (!unset_.empty()) {
-      draft_.assume("The file gives no value for " + shown_names(unset_) + ", so the dependent settings are unset; " +
-                    std::string(kResolveHint) + ".");
+      draft_.assume_settings("The file gives no value for " + shown_names(unset_) +
+                             ", so the dependent settings are unset; " + std::string(kResolveHint) + ".");
     }
     if (!defaulted_.empty()) {
-      draft_.assume("The file's defaults apply to " + shown_names(defaulted_) + "; " + std::string(kResolveHint) + ".");
+      draft_.assume_settings("The file's defaults apply to " + shown_names(defaulted_) + "; " +
+                             std::string(kResolveHint) + ".");
     }
     if (!numbered_.empty() && ids_.size() > 1) {
-      draft_.assume("The file gives no id to " + shown_names(numbered_) +
-                    ", so ids follow the order of the services; set node.id or broker.id.");
+      draft_.assume_placement("The file gives no id to " + shown_names(numbered_) +
+                              ", so ids follow the order of the services; set node.id or broker.id.");
     }
   }
 

@@ -38,7 +38,8 @@ struct Deployment {
   std::vector<DeployedTopic> topics;
   // Kafka's version by the image tag or spec.kafka.version, such as "3.9" or "3.6.1". Empty: the files do not say.
   std::string version;
-  std::vector<std::string> assumptions;  // as in DescribedCluster
+  std::vector<std::string> assumptions;                      // as in DescribedCluster
+  bool assumes_placement = false, assumes_settings = false;  // as in ClusterInput
 };
 
 // Returns whether the text is a Compose file or holds Strimzi resources. It does not check that the text is valid.

@@ -50,6 +50,16 @@ void DeploymentDraft::warn(const YamlPlace& at, std::string_view code, std::stri
   warnings.back().severity = Problem::Severity::warning;
 }
 
+void DeploymentDraft::assume_placement(std::string sentence) {
+  deployment_.assumes_placement = true;
+  assume(std::move(sentence));
+}
+
+void DeploymentDraft::assume_settings(std::string sentence) {
+  deployment_.assumes_settings = true;
+  assume_placement(std::move(sentence));
+}
+
 void DeploymentDraft::assume(std::string sentence) {
   if (assumed_.insert(sentence).second) deployment_.assumptions.push_back(std::move(sentence));
 }

@@ -38,6 +38,9 @@ class DeploymentDraft {
   void fail(const YamlPlace& at, std::string_view code, std::string message, std::string hint);
   void warn(const YamlPlace& at, std::string_view code, std::string message, std::string hint);
   void assume(std::string sentence);  // a repeated sentence is kept once
+  // These also note what the assumption is about. An unknown setting may be the broker's rack.
+  void assume_placement(std::string sentence);
+  void assume_settings(std::string sentence);
 
   // Counts one copied value of that size. `extends` and replicas multiply a small file, so their total is limited.
   // Returns false if the draft has failed.

@@ -243,7 +243,7 @@ class StrimziReader {
       std::sort(pool.ids.begin(), pool.ids.end());
     }
     if (pools_numbered_in_turn > 1) {
-      draft_.assume(
+      draft_.assume_placement(
           "Node ids follow the alphabetical order of the node pools; kubectl get kafkanodepool -o yaml "
           "shows the real ids.");
     }
@@ -281,8 +281,9 @@ class StrimziReader {
       }
     }
     if (brokers > 1) {
-      draft_.assume("Kubernetes spreads the brokers evenly over " + std::to_string(std::min(brokers, kAssumedZones)) +
-                    " zones; the output of kafka-configs.sh --describe --all shows the real racks.");
+      draft_.assume_placement("Kubernetes spreads the brokers evenly over " +
+                              std::to_string(std::min(brokers, kAssumedZones)) +
+                              " zones; the output of kafka-configs.sh --describe --all shows the real racks.");
     }
   }
 

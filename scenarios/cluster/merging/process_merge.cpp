@@ -117,6 +117,7 @@ class ProcessMerger {
         part->node.place.error("missing-key", "with several files, each file must name its node", "add " + key);
         continue;
       }
+      input_.assumes_placement = true;
       guessed.push_back(free_id(part->node));
       by_id_[guessed.back()].push_back(part);
       if (part->part->is_deployed) continue;

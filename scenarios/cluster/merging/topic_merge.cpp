@@ -107,6 +107,7 @@ class TopicMerger {
   void reassign(DescribedPartition& partition, const std::vector<std::int32_t>& replicas) {
     if (partition.replicas == replicas) return;
     ++moved_;
+    partition.is_reassigned = true;
     std::vector<std::int32_t> isr = replicas;
     std::erase_if(isr, [&](std::int32_t id) {
       return partition.has_isr && contains(partition.replicas, id) && !contains(partition.isr, id) &&

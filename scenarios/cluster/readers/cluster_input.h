@@ -67,6 +67,7 @@ struct ProcessPart {
   std::optional<std::int32_t> id{};       // if the file names the process outside of its settings
   std::string logged_at{};                // the start of the log line, which sorts by time
   bool has_open_id = false;               // its id is a placeholder
+  bool has_open_rack = false;             // its rack is a placeholder
   bool is_partial = false;                // only the dynamic settings are listed
   bool is_deployed = false, is_ephemeral = false;
 };
@@ -114,6 +115,8 @@ struct ClusterInput {
   std::optional<std::int32_t> kraft_version;
   std::vector<ProcessPart> producers;
   std::vector<std::string> assumptions;
+  bool assumes_placement = false;          // the files may hide a broker, or the real id or rack of a broker
+  bool assumes_settings = false;           // the files may hide the real value of a broker's setting
   const Reading* topics_option = nullptr;  // the file of --topics, if it is the output of kafka-topics.sh
   std::vector<Problem> errors, warnings;   // those that belong to no Reading
 

@@ -40,6 +40,7 @@ ProcessPart part_of_properties(std::vector<Property> properties, Reading& file, 
       continue;
     }
     part.has_open_id = part.has_open_id || key == "broker.id" || key == "node.id";
+    part.has_open_rack = part.has_open_rack || key == "broker.rack";
     setting.value_place().warning("placeholder",
                                   "this placeholder is not filled in; \"" + key + "\" is taken as not set",
                                   "write its value, or take the file as the process gets it");
@@ -98,6 +99,8 @@ void read_deployment_files(const std::vector<ClusterFile>& files, ClusterInput& 
   Reading* versioned = readings[deployment.processes.empty() ? 0 : deployment.processes.front().file];
   add_software_clue({versioned}, deployment.version, input.clues);
   input.assumptions.insert(input.assumptions.end(), deployment.assumptions.begin(), deployment.assumptions.end());
+  input.assumes_placement = input.assumes_placement || deployment.assumes_placement;
+  input.assumes_settings = input.assumes_settings || deployment.assumes_settings;
 }
 
 struct GivenFile {

@@ -232,6 +232,7 @@ class ServerLogReader {
     const std::string assumption = "The settings in " + file_name_of(file_.name) +
                                    " are cut off, so the missing keys have their defaults unless the input sets them "
                                    "elsewhere; give the whole block.";
+    input_.assumes_placement = true;
     if (input_.assumptions.empty() || input_.assumptions.back() != assumption) input_.assumptions.push_back(assumption);
   }
 

@@ -30,6 +30,7 @@ struct DescribedPartition {
   std::size_t end = 0;
   ElrColumn elr_column = ElrColumn::missing;
   std::vector<std::int32_t> eligible{};  // Elr, or LastKnownElr if Elr is empty
+  bool is_reassigned = false;            // the replicas are those of a reassignment that is taken as complete
 };
 struct DescribedConfig {
   std::string key, value;

@@ -1,0 +1,85 @@
+#!/usr/bin/env python3
+"""No command of `audit` rests on an assumed value. `audit_commands_test.py PROGRAM`; speaks TAP."""
+
+import glob
+import itertools
+import sys
+
+import tap
+from audited import audit, found, write_nodes, write_topics
+from place import Place
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+NUMBERS = itertools.count()
+TWO = "min.insync.replicas=2"
+SINGLE = write_topics(PLACE, "single.txt", {"t": ("", ["1"]), "u": ("", ["2", "3"])})
+TEXTBOOK = write_topics(PLACE, "textbook.txt", {"t": (TWO, ["1,2,3"])})
+STRIMZI = """apiVersion: kafka.strimzi.io/v1beta2
+kind: Kafka
+metadata: {name: k}
+spec:
+  kafka: {replicas: 4, rack: {topologyKey: zone}, storage: {type: persistent-claim}}
+  zookeeper: {replicas: 3}
+"""
+
+
+def nodes(racks=("", "", ""), settings=""):
+    return write_nodes(PLACE, f"nodes-{next(NUMBERS)}", racks, settings)
+
+
+def fix_of(words, pairs, *files):
+    """Returns the finding with these words, and the fix files of its audit."""
+    out = f"out-{next(NUMBERS)}"
+    result = audit(PLACE, "--from", *files, "--kafka-version", "3.9", "--repair", "2m", "--pairs", pairs, "--out", out)
+    return found(result, words), glob.glob("fix-*", root_dir=PLACE.path(out))
+
+
+def of_one_replica(*files):
+    return fix_of("DATA LOSS after one failure", "1", *files)
+
+
+def of_last_member(*files):
+    return fix_of("The last member of an ISR", "12", *files)
+
+
+def check_withheld(result, needed):
+    finding, files = result
+    same((finding["commands"], files), ([], []))
+    has(" ".join(finding["needs"]), needed)
+    has(finding["fix"], "To get the commands, add", needed)
+
+
+def test_known_racks():
+    """The files of all brokers are enough for a reassignment"""
+    finding, files = of_one_replica(nodes(), SINGLE)
+    has(finding["commands"][0], "kafka-reassign-partitions.sh")
+    same((finding["needs"], "fix-1.json" in files), ([], True))
+
+
+def test_assumed_racks():
+    """An assumed rack withholds the reassignment, and the setting that would stop writes without it"""
+    for files in [[], [nodes(["", ""])], [nodes(["${RACK}"] * 3)], [PLACE.write("kafka.yaml", STRIMZI)]]:
+        check_withheld(of_one_replica(*files, SINGLE), "each broker's rack")
+
+
+def test_known_default():
+    """The cluster's default is written if every broker states it"""
+    finding, _ = of_last_member(nodes(settings=TWO), TEXTBOOK)
+    has(finding["commands"][0], "--entity-default --add-config " + TWO)
+
+
+def test_assumed_default():
+    """No default is written that could lower the value that the topics inherit"""
+    for files in [[], [nodes()], [nodes(settings="min.insync.replicas=1")], [nodes(["", ""], TWO)]]:
+        check_withheld(of_last_member(*files, TEXTBOOK), "each broker's min.insync.replicas")
+
+
+def test_running_reassignment():
+    """A topic gets no command while the audit only assumes that its new replicas are in sync"""
+    adding = write_topics(PLACE, "adding.txt", {"t": ("", ["1,2,3/1"])}, "\tAdding Replicas: 2,3")
+    check_withheld(fix_of("alone in its ISR", "12", nodes(), adding), "no reassignment runs")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
