@@ -1,354 +1,165 @@
 // What a trace tells of the contents of messages and facts.
+#include <array>
 #include <charconv>
+#include <optional>
 #include <type_traits>
+#include <utility>
 
 #include "model/invariants/view.h"
 #include "model/text.h"
 #include "reports/export/trace_line.h"
+#include "reports/text/enumerators.h"
 
 namespace reports {
 namespace {
 
-std::string_view op_name(model::ZkOpType type) {
-  switch (type) {
-    case model::ZkOpType::create:
-      return "create";
-    case model::ZkOpType::remove:
-      return "delete";
-    case model::ZkOpType::exists:
-      return "exists";
-    case model::ZkOpType::get:
-      return "get";
-    case model::ZkOpType::set:
-      return "set";
-    case model::ZkOpType::children:
-      return "children";
-    case model::ZkOpType::check:
-      return "check";
-    case model::ZkOpType::close_session:
-      return "close_session";
-    case model::ZkOpType::set_watches:
-      return "set_watches";
+// These fields have another name in a trace than in the source. Programs read the names, so they cannot change.
+constexpr std::string_view traced_name(std::string_view field) {
+  constexpr auto kNames = std::to_array<std::pair<std::string_view, std::string_view>>({
+      {"base_offset", "offset"},
+      {"count", "records"},
+      {"current_leader_epoch", "leader_epoch"},
+      {"current_metadata_offset", "metadata_offset"},
+      {"delete_partition", "delete"},
+      {"fetch_offset", "offset"},
+      {"kind", "fetch_kind"},
+      {"max_wait", "max_wait_ms"},
+      {"new_isr", "isr"},
+      {"timeout", "timeout_ms"},
+  });
+  for (const auto& [source, traced] : kNames) {
+    if (source == field) return traced;
   }
-  return "";
-}
-std::string_view event_name(model::ZkEventType type) {
-  switch (type) {
-    case model::ZkEventType::node_created:
-      return "node_created";
-    case model::ZkEventType::node_deleted:
-      return "node_deleted";
-    case model::ZkEventType::node_data_changed:
-      return "node_data_changed";
-    case model::ZkEventType::node_children_changed:
-      return "node_children_changed";
-  }
-  return "";
+  return field;
 }
 
-// Members of each kind of body.
-struct Members {
+template <typename T>
+constexpr auto kTracedNames = [] {
+  auto names = model::kNamesOfFields<T>;
+  for (std::string_view& name : names) name = traced_name(name);
+  return names;
+}();
+
+// Writes every field that FIELDS lists, so a new field needs no change here. Only payloads are summarised: records by
+// their number and first offset, and a snapshot by its position.
+struct BodyWriter {
   TraceLine& line;
 
-  template <typename Items, typename Each>
-  void array(std::string_view name, const Items& items, Each each) const {
-    line.key(name);
-    line.put("[");
-    bool first = true;
-    for (const auto& item : items) {
-      if (!first) line.put(",");
-      line.begin_object();
-      each(item);
-      line.put("}");
-      first = false;
-    }
-    line.put("]");
-  }
-  static std::int64_t records(const model::SmallVec<model::Batch, 1>& batches) {
-    std::int64_t count = 0;
-    for (const model::Batch& batch : batches) count += batch.count;
-    return count;
-  }
-
-  void operator()(const model::FetchRequest& body) const {
-    line.member("replica", body.replica);
-    array("partitions", body.partitions, [&](const model::FetchPartition& item) {
-      line.member("partition", item.partition);
-      line.member("offset", item.fetch_offset);
-      line.member("leader_epoch", item.current_leader_epoch);
-      line.member("last_fetched_epoch", item.last_fetched_epoch);
+  template <typename T>
+  void fields(const T& value) const {
+    value.with_fields([&](const auto&... member) {
+      [[maybe_unused]] const std::string_view* name = kTracedNames<T>.data();
+      (field_of(value, *name++, member), ...);
     });
   }
-  void operator()(const model::FetchResponse& body) const {
-    array("partitions", body.partitions, [&](const model::FetchData& item) {
-      line.member("partition", item.partition);
-      if (item.error != model::ErrorCode::none) line.member("error", item.error);
-      line.member("records", records(item.records));
-      if (!item.records.empty()) line.member("offset", item.records.front().base_offset);
-      line.member("high_watermark", item.high_watermark);
-      if (item.diverging.epoch != model::kNoEpoch) {
-        line.member("diverging_epoch", item.diverging.epoch);
-        line.member("diverging_end", item.diverging.end);
+  void fields(std::monostate) const {}
+
+  // A few fields have a form that depends on their message.
+  template <typename Owner, typename T>
+  void field_of(const Owner&, std::string_view name, const T& value) const {
+    field(name, value);
+  }
+  void field_of(const model::FetchData&, std::string_view name, model::ErrorCode error) const {
+    if (error != model::ErrorCode::none) line.member(name, error);
+  }
+  void field_of(const model::FetchData&, std::string_view name, const model::EpochEnd& end) const {
+    if (end.epoch != model::kNoEpoch) field(name, std::optional(model::OffsetAndEpoch{end.epoch, end.end}));
+  }
+  // The turn can lie behind the last partition. The answer then begins with the first partition.
+  void field_of(const model::FetchRequest&, std::string_view name, model::PartitionId turn) const {
+    line.member(name, model::index(turn) < line.config().partitions.size() ? turn : model::PartitionId{});
+  }
+  void field_of(const model::ZkOp&, std::string_view name, std::int32_t version) const {
+    if (version >= 0) line.member(name, version);
+  }
+  void field_of(const model::ControlledShutdownResponse&, std::string_view name,
+                const model::SmallVec<model::PartitionId, 4>& remaining) const {
+    line.member(name, remaining.size());
+    field("remaining_partitions", remaining);
+  }
+
+  template <typename T>
+  void field(std::string_view name, const T& value) const {
+    if constexpr (requires { line.member(name, value); }) {
+      line.member(name, value);
+    } else if constexpr (model::HasFields<T>) {
+      line.key(name);
+      item(value);
+    } else {
+      line.key(name);
+      line.put("[");
+      for (std::size_t i = 0; i < value.size(); ++i) {
+        if (i > 0) line.put(",");
+        item(value[i]);
       }
-    });
+      line.put("]");
+    }
   }
-  void operator()(const model::ProduceRequest& body) const {
-    line.member("acks", static_cast<int>(body.acks));
-    array("partitions", body.partitions, [&](const model::ProduceData& item) {
-      line.member("partition", item.partition);
-      line.member("first_value", item.batch.first_value);
-      line.member("records", item.batch.count);
-    });
+  void field(std::string_view name, model::SessionId number) const {
+    name == "session" ? line.session(name, number) : line.member(name, number);
   }
-  void operator()(const model::ProduceResponse& body) const {
-    array("partitions", body.partitions, [&](const model::ProduceResult& item) {
-      line.member("partition", item.partition);
-      line.member("error", item.error);
-      line.member("offset", item.base_offset);
-    });
+  void field(std::string_view name, model::Acks acks) const { line.member(name, static_cast<int>(acks)); }
+  void field(std::string_view name, model::FetchKind kind) const { line.member(name, enumerator_of(kind)); }
+  void field(std::string_view, model::ZkEventType type) const { line.member("change", enumerator_of(type)); }
+  void field(std::string_view, model::ZkOpType type) const {
+    line.member("op", type == model::ZkOpType::remove ? "delete" : enumerator_of(type));
   }
-  void session(model::SessionId id) const { line.session("session", id); }
-  void operator()(const model::ZkConnectRequest& body) const {
-    session(body.session);
-    line.member("timeout_ms", body.timeout);
+  void field(std::string_view name, model::RackId rack) const {
+    if (rack == model::kNoRack) return line.member(name, "none");
+    if (rack == model::kForeignRack) return line.member(name, "a rack without brokers");
+    line.key(name);
+    line.put_json_string(line.config().racks[static_cast<std::size_t>(rack)]);
   }
-  void operator()(const model::ZkConnectResponse& body) const {
-    session(body.session);
-    line.member("timeout_ms", body.timeout);
+  void field(std::string_view name, const model::ReplicaKey& key) const {
+    line.member(name, key.node);
+    line.member(std::string(name) + "_directory", key.directory);
   }
-  void operator()(const model::ZkPing&) const {}
-  void operator()(const model::ZkPong&) const {}
-  void operator()(const model::ZkRequest& body) const {
-    line.member("xid", body.xid);
-    line.member("multi", body.multi);
-    array("ops", body.ops, [&](const model::ZkOp& op) {
-      line.member("op", op_name(op.type));
-      line.member("path", op.path);
-      if (op.version >= 0) line.member("version", op.version);
-    });
+  void field(std::string_view, const model::OffsetAndEpoch& position) const {
+    line.member("offset", position.offset);
+    line.member("offset_epoch", position.epoch);
   }
-  void operator()(const model::ZkResponse& body) const {
-    line.member("xid", body.xid);
-    line.member("code", model::name_of(body.code));
-    line.member("zxid", body.zxid);
+  void field(std::string_view name, const std::optional<model::OffsetAndEpoch>& position) const {
+    if (!position) return;
+    line.member(std::string(name) + "_epoch", position->epoch);
+    line.member(std::string(name) + "_end", position->offset);
   }
-  void operator()(const model::ZkEvent& body) const {
-    line.member("change", event_name(body.type));
-    line.member("path", body.path);
+  void field(std::string_view, const model::EpochEnd& end) const { fields(end); }
+  void field(std::string_view, const model::Batch& batch) const { fields(batch); }
+  void field(std::string_view name, const model::ZnodeData& data) const {
+    if (std::holds_alternative<std::monostate>(data)) return;
+    line.key(name);
+    std::visit([&](const auto& held) { item(held); }, data);
   }
-  template <typename Request>
-  void controller(const Request& body) const {
-    line.member("controller", body.controller);
-    line.member("controller_epoch", body.controller_epoch);
-    line.member("broker_epoch", body.broker_epoch);
+  void field(std::string_view, const model::SmallVec<model::Batch, 1>& batches) const { records(batches); }
+  void field(std::string_view, const std::vector<model::MetadataBatch>& batches) const { records(batches); }
+  void field(std::string_view name, const std::vector<model::Snapshot>& snapshot) const {
+    if (!snapshot.empty()) field(name, snapshot.front().id);
   }
-  void operator()(const model::LeaderAndIsrRequest& body) const {
-    controller(body);
-    array("partitions", body.partitions, [&](const model::LeaderAndIsrPartition& item) {
-      line.member("partition", item.partition);
-      line.member("leader", item.leader);
-      line.member("leader_epoch", item.leader_epoch);
-      line.member("partition_epoch", item.partition_epoch);
-      line.member("isr", item.isr);
-    });
-  }
-  void operator()(const model::UpdateMetadataRequest& body) const {
-    controller(body);
-    line.member("live_brokers", body.live_brokers);
-    array("partitions", body.partitions, [&](const model::UpdateMetadataPartition& item) {
-      line.member("partition", item.partition);
-      line.member("leader", item.leader);
-      line.member("leader_epoch", item.leader_epoch);
-      line.member("isr", item.isr);
-    });
-  }
-  void operator()(const model::StopReplicaRequest& body) const {
-    controller(body);
-    array("partitions", body.partitions, [&](const model::StopReplicaPartition& item) {
-      line.member("partition", item.partition);
-      line.member("leader_epoch", item.leader_epoch);
-      line.member("delete", item.delete_partition);
-    });
-  }
-  void operator()(const model::ControlResponse& body) const { line.member("error", body.error); }
-  void operator()(const model::AlterPartitionRequest& body) const {
-    line.member("broker", body.broker);
-    line.member("broker_epoch", body.broker_epoch);
-    array("partitions", body.partitions, [&](const model::AlterPartitionItem& item) {
-      line.member("partition", item.partition);
-      line.member("leader_epoch", item.leader_epoch);
-      line.member("partition_epoch", item.partition_epoch);
-      line.member("isr", item.new_isr);
-    });
-  }
-  void operator()(const model::AlterPartitionResponse& body) const {
-    line.member("error", body.error);
-    array("partitions", body.partitions, [&](const model::AlterPartitionResult& item) {
-      line.member("partition", item.partition);
-      line.member("error", item.error);
-      line.member("leader_epoch", item.leader_epoch);
-      line.member("partition_epoch", item.partition_epoch);
-      line.member("isr", item.isr);
-    });
-  }
-  void operator()(const model::ControlledShutdownRequest& body) const {
-    line.member("broker", body.broker);
-    line.member("broker_epoch", body.broker_epoch);
-  }
-  void operator()(const model::ControlledShutdownResponse& body) const {
-    line.member("error", body.error);
-    line.member("remaining", body.remaining.size());
-  }
-  void operator()(const model::OffsetsForLeaderEpochRequest& body) const {
-    line.member("replica", body.replica);
-    array("partitions", body.partitions, [&](const model::EpochQuery& item) {
-      line.member("partition", item.partition);
-      line.member("leader_epoch", item.current_leader_epoch);
-      line.member("epoch", item.epoch);
-    });
-  }
-  void operator()(const model::OffsetsForLeaderEpochResponse& body) const {
-    array("partitions", body.partitions, [&](const model::EpochAnswer& item) {
-      line.member("partition", item.partition);
-      line.member("error", item.error);
-      line.member("epoch", item.end.epoch);
-      line.member("end", item.end.end);
-    });
-  }
-  void operator()(const model::ListOffsetsRequest& body) const {
-    line.member("partition", body.partition);
-    line.member("leader_epoch", body.current_leader_epoch);
-  }
-  void operator()(const model::ListOffsetsResponse& body) const {
-    line.member("partition", body.partition);
-    line.member("error", body.error);
-    line.member("log_start", body.log_start);
-    line.member("log_end", body.log_end);
-  }
-  void operator()(const model::MetadataRequest& body) const { line.member("topic", body.topic); }
-  void operator()(const model::MetadataResponse& body) const {
-    line.member("error", body.error);
-    line.member("brokers", body.brokers);
-    array("partitions", body.partitions, [&](const model::MetadataPartition& item) {
-      line.member("partition", item.partition);
-      line.member("error", item.error);
-      line.member("leader", item.leader);
-      line.member("leader_epoch", item.leader_epoch);
-    });
-  }
-  void operator()(const model::FindCoordinatorRequest& body) const { line.member("offsets", body.offsets); }
-  void operator()(const model::FindCoordinatorResponse& body) const {
-    line.member("error", body.error);
-    line.member("coordinator", body.coordinator);
-  }
-  void operator()(const model::JoinGroupRequest& body) const { line.member("offsets", body.offsets); }
-  void operator()(const model::JoinGroupResponse& body) const { line.member("error", body.error); }
-  void operator()(const model::OffsetCommitRequest& body) const { line.member("offsets", body.offsets); }
-  void operator()(const model::OffsetCommitResponse& body) const { line.member("error", body.error); }
-  void operator()(const model::InitProducerIdRequest&) const {}
-  void operator()(const model::ApiVersionsRequest&) const {}
-  void operator()(const model::ApiVersionsResponse&) const {}
-  void operator()(const model::InitProducerIdResponse& body) const { line.member("error", body.error); }
 
-  // The answers of the quorum name the leader and the epoch that their sender knows.
-  template <typename Answer>
-  void known_leader(const Answer& body) const {
-    line.member("error", body.error);
-    line.member("leader", body.leader);
-    line.member("epoch", body.epoch);
-  }
-  void position(const model::OffsetAndEpoch& at) const {
-    line.member("offset", at.offset);
-    line.member("offset_epoch", at.epoch);
-  }
-  void operator()(const model::VoteRequest& body) const {
-    line.member("candidate", body.candidate.node);
-    line.member("epoch", body.epoch);
-    line.member("pre_vote", body.pre_vote);
-    position(body.last);
-  }
-  void operator()(const model::VoteResponse& body) const {
-    known_leader(body);
-    line.member("granted", body.granted);
-  }
-  void operator()(const model::BeginQuorumEpochRequest& body) const {
-    line.member("leader", body.leader);
-    line.member("epoch", body.epoch);
-  }
-  void operator()(const model::BeginQuorumEpochResponse& body) const { known_leader(body); }
-  void operator()(const model::EndQuorumEpochRequest& body) const {
-    line.member("leader", body.leader);
-    line.member("epoch", body.epoch);
-    model::Replicas preferred;
-    for (const model::NodeId node : body.preferred) preferred.push_back(node);
-    line.member("preferred", preferred);
-  }
-  void operator()(const model::EndQuorumEpochResponse& body) const { known_leader(body); }
-  void operator()(const model::QuorumFetchRequest& body) const {
-    line.member("replica", body.replica.node);
-    line.member("leader_epoch", body.current_leader_epoch);
-    line.member("offset", body.fetch_offset);
-    line.member("last_fetched_epoch", body.last_fetched_epoch);
-    line.member("high_watermark", body.high_watermark);
-  }
-  void operator()(const model::QuorumFetchResponse& body) const {
-    known_leader(body);
-    std::size_t count = 0;
-    for (const model::MetadataBatch& batch : body.records) count += batch.records.size();
+  template <typename Batches>
+  void records(const Batches& batches) const {
+    std::int64_t count = 0;
+    for (const auto& batch : batches) count += batch.end() - batch.base_offset;
     line.member("records", count);
-    if (!body.records.empty()) line.member("offset", body.records.front().base_offset);
-    line.member("high_watermark", body.high_watermark);
-    if (body.diverging) {
-      line.member("diverging_epoch", body.diverging->epoch);
-      line.member("diverging_end", body.diverging->offset);
-    }
-    if (body.snapshot) {
-      line.member("snapshot_epoch", body.snapshot->epoch);
-      line.member("snapshot_end", body.snapshot->offset);
-    }
+    if (!batches.empty()) line.member("offset", batches.front().base_offset);
   }
-  void operator()(const model::FetchSnapshotRequest& body) const {
-    line.member("replica", body.replica.node);
-    line.member("leader_epoch", body.current_leader_epoch);
-    position(body.id);
+
+  template <typename T>
+  void item(const T& value) const {
+    line.begin_object();
+    fields(value);
+    line.put("}");
   }
-  void operator()(const model::FetchSnapshotResponse& body) const {
-    known_leader(body);
-    if (!body.snapshot.empty()) position(body.snapshot.front().id);
-  }
-  void operator()(const model::BrokerRegistrationRequest& body) const {
-    line.member("broker", body.broker);
-    line.member("incarnation", body.incarnation);
-    line.member("previous_broker_epoch", body.previous_broker_epoch);
-  }
-  void operator()(const model::BrokerRegistrationResponse& body) const {
-    line.member("error", body.error);
-    line.member("broker_epoch", body.broker_epoch);
-  }
-  void operator()(const model::AssignReplicasToDirsRequest& body) const {
-    line.member("broker", body.broker);
-    line.member("broker_epoch", body.broker_epoch);
-    line.member("directory", body.directory);
-  }
-  void operator()(const model::AssignReplicasToDirsResponse& body) const { line.member("error", body.error); }
-  void operator()(const model::BrokerHeartbeatRequest& body) const {
-    line.member("broker", body.broker);
-    line.member("broker_epoch", body.broker_epoch);
-    line.member("metadata_offset", body.current_metadata_offset);
-    line.member("want_fence", body.want_fence);
-    line.member("want_shut_down", body.want_shut_down);
-  }
-  void operator()(const model::BrokerHeartbeatResponse& body) const {
-    line.member("error", body.error);
-    line.member("is_caught_up", body.is_caught_up);
-    line.member("is_fenced", body.is_fenced);
-    line.member("should_shut_down", body.should_shut_down);
-  }
+  void item(std::int64_t number) const { line.put_number(number); }
+  void item(model::PartitionId partition) const { line.put_json_string(line.config().name_of(partition)); }
+  void item(const model::Path& path) const { line.put_json_string(model::text_of(path, line.config())); }
 };
 
 }  // namespace
 
-void TraceLine::body(const model::Body& body) { std::visit(Members{*this}, body); }
+void TraceLine::body(const model::Body& body) {
+  std::visit([&](const auto& held) { BodyWriter{*this}.fields(held); }, body);
+}
 
 void TraceLine::session(std::string_view name, model::SessionId id) {
   char hex[16];

@@ -88,7 +88,7 @@ class TraceLine {
     used_ += static_cast<std::size_t>(at - begin);
   }
 
-  // What a message carries: the fields that say what it is about.
+  // Writes every field of a message.
   void body(const model::Body& body);
   // Every field of a fact, named as model::fields_of names them.
   void fact(const model::Fact& fact);

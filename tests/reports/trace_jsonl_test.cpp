@@ -91,6 +91,22 @@ TEST_CASE("a trace follows every message") {
   }
 }
 
+TEST_CASE("a traced message has a member of its own for each of its fields") {
+  constexpr std::size_t kMembersOfEvent = 7;
+  const sim::Plan plan = zombie_plan();
+  for (model::Body& body : one_of_each_body()) {
+    // An absent value has no member.
+    if (auto* fetched = std::get_if<model::QuorumFetchResponse>(&body))
+      fetched->diverging = fetched->snapshot.emplace();
+    if (auto* fetched = std::get_if<model::FetchSnapshotResponse>(&body)) fetched->snapshot.emplace_back();
+    const std::string line = traced(plan, [&](reports::TraceWriter& writer) { writer.on_event(message(1, body)); })[0];
+    INFO(line);
+    const std::size_t fields = std::visit([]<typename T>(const T&) { return model::kFieldCount<T>; }, body);
+    CHECK(Json::parse(line).size() >= kMembersOfEvent + fields);
+    CHECK(Json::parse(line).size() == static_cast<std::size_t>(std::count(line.begin(), line.end(), ':')));
+  }
+}
+
 TEST_CASE("a trace tells what a fetch asks for and what it gets") {
   const sim::Plan plan = zombie_plan();
   const model::Body request = model::FetchRequest{kB3, model::milliseconds(500), 1, {{kT0, 4, 3, 172}, {kT1, 2, 2, 9}}};
@@ -104,10 +120,19 @@ TEST_CASE("a trace tells what a fetch asks for and what it gets") {
   });
   CHECK(lines[0] ==
         R"({"n":8,"t_us":10000000,"node":"b2","event":"message","peer":"b1","via":"b1>b2/fetch.1#3","type":"Fetch",)"
-        R"("replica":"b3","partitions":[{"partition":"t-0","offset":172,"leader_epoch":4,"last_fetched_epoch":3},)"
-        R"({"partition":"t-1","offset":9,"leader_epoch":2,"last_fetched_epoch":2}]})");
+        R"("replica":"b3","max_wait_ms":500,"min_bytes":1,"partitions":[)"
+        R"({"partition":"t-0","leader_epoch":4,"last_fetched_epoch":3,"offset":172},)"
+        R"({"partition":"t-1","leader_epoch":2,"last_fetched_epoch":2,"offset":9}],)"
+        R"("replica_epoch":-1,"client":"none","rack":"none","partition_max_bytes":0,"max_bytes":2147483647,)"
+        R"("turn":"t-0","fetch_kind":"sessionless","only_leader":false})");
   const Json got = Json::parse(lines[1])["partitions"];
-  CHECK(got[0] == Json{{"partition", "t-0"}, {"records", 20}, {"offset", 172}, {"high_watermark", 171}});
+  CHECK(got[0] == Json{{"partition", "t-0"},
+                       {"high_watermark", 171},
+                       {"log_start", 0},
+                       {"records", 20},
+                       {"offset", 172},
+                       {"preferred_read_replica", "none"},
+                       {"rests", false}});
   CHECK(got[1]["error"] == "fenced_leader_epoch");
   CHECK(got[1]["diverging_end"] == 7);
 }
