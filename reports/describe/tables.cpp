@@ -9,7 +9,7 @@
 #include "model/facts/facts.h"
 #include "model/invariants/invariant.h"
 #include "model/invariants/sightings.h"
-#include "model/rules/rules.h"
+#include "model/rules/changes.h"
 #include "reports/run/settings.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
@@ -18,30 +18,22 @@
 namespace reports {
 namespace {
 
-std::string rule_text(const model::Rules& rules) {
-  const std::array<std::string_view, 4> truncation{
-      "the fetch answer says where logs diverge (KIP-595)", "followers ask OffsetsForLeaderEpoch (KIP-101, KIP-279)",
-      "followers truncate their logs to their high watermarks", "followers never truncate"};
-  const std::array<std::string_view, 2> isr{"leaders ask the controller for ISR changes (AlterPartition, KIP-497)",
-                                            "leaders write ISR changes to ZooKeeper themselves"};
-  std::string text = fmt::format("{}; {}", truncation[static_cast<std::size_t>(rules.truncation)],
-                                 isr[static_cast<std::size_t>(rules.isr_channel)]);
-  const auto add = [&](bool holds, std::string_view yes, std::string_view no) {
-    text += fmt::format("; {}", holds ? yes : no);
-  };
-  add(rules.fetch_names_leader_epoch, "fetches name the leader epoch (KIP-320)", "fetches name no leader epoch");
-  add(rules.min_isr_capped_by_replicas, "min.insync.replicas is capped by the number of replicas",
-      "min.insync.replicas may exceed the number of replicas");
-  add(rules.controller_writes_are_guarded, "a controller's writes check /controller_epoch (KAFKA-6082)",
-      "a controller's writes are not guarded");
-  add(rules.requests_name_broker_epoch, "requests carry broker epochs (KIP-380)", "no broker epochs");
-  if (!rules.consumers_read_from_followers) return text + "; consumers read from leaders only";
-  add(rules.preferred_replica_is_in_isr,
-      "consumers read from nearby replicas (KIP-392) that are in the ISR (KAFKA-14372)",
-      "consumers read from nearby replicas (KIP-392), in the ISR or not");
-  add(rules.followers_wake_fetches, "followers answer them when their high watermark moves (KAFKA-14334)",
-      "followers answer them up to fetch.max.wait.ms late");
-  return text;
+// Says how a release differs from the release in the row above. `previous` is null for the oldest release.
+std::string rule_text(const model::Profile& profile, const model::Profile* previous) {
+  std::string text = !profile.kraft ? "ZooKeeper mode." : profile.zookeeper ? "Both modes." : "KRaft mode.";
+  if (previous == nullptr) return text + " This release has none of the changes below.";
+  const model::Release release = model::release_of(profile.version).value();
+  const model::Release before = model::release_of(previous->version).value();
+  std::string added;
+  for (const model::Change& change : model::changes()) {
+    if (!model::has(release, change) || model::has(before, change)) continue;
+    const std::string_view mode = change.modes == model::Modes::both    ? ""
+                                  : change.modes == model::Modes::kraft ? " (KRaft)"
+                                                                        : " (ZooKeeper)";
+    added += fmt::format(" {}{}: {}", change.id, mode, change.what);
+  }
+  return fmt::format("{} The rules of {} apply{}.{}", text, previous->version,
+                     added.empty() ? "" : ", with these changes", added);
 }
 
 std::string defaults_text(const model::Profile& profile) {
@@ -105,8 +97,10 @@ Table rules_table() {
               "The rules that a cluster can follow: each Kafka version (\"version\" in a scenario), oldest first, and "
               "the wrong rules that --defect NAME plants.",
               {}};
+  const model::Profile* previous = nullptr;
   for (const model::Profile& profile : model::profiles()) {
-    table.rows.push_back({std::string(profile.version), rule_text(profile.rules), defaults_text(profile)});
+    table.rows.push_back({std::string(profile.version), rule_text(profile, previous), defaults_text(profile)});
+    previous = &profile;
   }
   for (TableRow& row : defects_table().rows) table.rows.push_back(std::move(row));
   return table;

@@ -19,7 +19,7 @@ struct Table {
 };
 
 Table facts_table();    // model::fact_rows()
-Table rules_table();    // model::profiles(): how the versions differ; then model::defects()
+Table rules_table();    // model::changes() by version; then model::defects()
 Table defects_table();  // model::defects(), and the invariants that each breaks by model::sightings()
 Table faults_table();
 Table targets_table();     // sim::FaultKind

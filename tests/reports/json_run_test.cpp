@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "model/rules/changes.h"
 #include "reports/describe/fidelity.h"
 #include "reports/describe/tables.h"
 #include "tests/support/golden.h"
@@ -96,6 +97,18 @@ TEST_CASE("tables hold a row for everything that the code knows") {
   for (const Json& row : invariants["invariants"]) {
     CHECK_FALSE(row["broken_by"].empty());
     for (const Json& defect : row["broken_by"]) CHECK(names.count(defect.text()) == 1);
+  }
+}
+
+TEST_CASE("the table of rules names each change under the first version that has it") {
+  const reports::Table table = reports::rules_table();
+  for (const model::Change& change : model::changes()) {
+    INFO(change.id);
+    const auto first = std::find_if(table.rows.begin(), table.rows.end(), [&](const reports::TableRow& row) {
+      return row.what.find(change.what) != std::string::npos;
+    });
+    REQUIRE(first != table.rows.end());
+    CHECK(change.since.front().starts_with(first->name + "."));
   }
 }
 
