@@ -74,9 +74,6 @@ std::string text_of_row(const ConformedRecording& row, std::size_t width, bool c
   for (const std::string& deviation : row.recording->deviations) {
     text += "    not played as written: " + one_line(deviation) + "\n";
   }
-  if (sim::nothing_comes_up(row.recording->setup)) {
-    text += "    note: in this recording no process starts before the end, so there is nothing to replay\n";
-  }
   return text;
 }
 

@@ -189,6 +189,10 @@ Conformance conform(const Recording& recording, const ConformOptions& options) {
     result.reason = recording.not_supported;
     return result;
   }
+  if (!recording.setup.starts.empty() && nothing_comes_up(recording.setup)) {
+    result.reason = "no process starts before the end of this recording, so there is nothing to compare";
+    return result;
+  }
   const Plan plan = replay_plan(recording.setup);
   result.has_run = true;
   if (!recording.has_observations) {

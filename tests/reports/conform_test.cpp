@@ -39,7 +39,6 @@ const std::vector<std::string> kNames = {
     "z01-controller-crash",
     "z20-preferred-after-crash",
     "z10-rolling-restart",
-    "z26-move-controller",
     "k01-controller-crash",
     "k03-leader-crash",
     "k04-follower-pause",
@@ -429,8 +428,9 @@ TEST_CASE("the answer does not depend on the number of threads") {
 }
 
 TEST_CASE("a recording that cannot be replayed is not supported, never reproduced") {
-  sim::Recording recording = load("z26-move-controller");
-  recording.not_supported = "there is no profile of Kafka 3.8";
+  sim::Recording recording = load("z03-leader-crash");
+  SUBCASE("the model lacks its release") { recording.not_supported = "there is no profile of Kafka 3.8"; }
+  SUBCASE("its clock was set back") { recording = load("z26-move-controller"); }
   const sim::Conformance found = sim::conform(recording, {});
   CHECK(found.status == sim::ConformStatus::not_supported);
   const auto json = tests::Json::parse(reports::json_of_conformance({{&recording, &found}}));
