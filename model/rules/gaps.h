@@ -1,6 +1,7 @@
 // The table of gaps: situations in which Kafka itself does not keep an invariant, because of a bug or by design.
 //
-// The predicates of the invariants do not know about gaps. A node opens a gap when it takes Kafka's flawed decision
+// A predicate reports a breach whether or not a gap is open, although the history of elections asks for open gaps
+// (model/invariants/history/elections.cpp). A node opens a gap when it takes Kafka's flawed decision
 // (enters_gap). The judge opens the gaps whose precondition no single node can know
 // (model/invariants/gaps/gap_causes.h). An open gap suspends only the invariants of its row, and only in its scope. It
 // closes when that scope is healthy again (model/invariants/gaps/recovery.h). A gap whose precondition is a lasting

@@ -83,6 +83,7 @@ Gap new_disk_gap() {
 Gap cleared_eligible_gap() {
   return {.id = GapId::cleared_eligible,
           .name = "gap-cleared-eligible",
+          .kind = GapKind::by_design,
           .modes = Modes::kraft,
           .is_present = has_eligible_replicas,
           .what =

@@ -65,6 +65,7 @@ Gap power_loss_gap() {
 Gap eligible_but_dead_gap() {
   return {.id = GapId::eligible_but_dead,
           .name = "gap-eligible-but-dead",
+          .kind = GapKind::by_design,
           .modes = Modes::kraft,
           .is_present = has_eligible_replicas,
           .what =
