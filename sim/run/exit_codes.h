@@ -1,4 +1,4 @@
-// How the program ends. `--help` prints this table; a test compares README.md, docs/guide/ci.md and the manual with it.
+// How the program ends. `--help` prints this table; a test compares docs/reference/commands.md with it.
 #pragma once
 
 #include <array>

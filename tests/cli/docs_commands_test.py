@@ -19,7 +19,6 @@ PROGRAM, BUILD = (os.path.abspath(path) for path in sys.argv[1:3])
 PAGES = ["README.md", *sorted(str(page.relative_to(ROOT)) for page in Path(ROOT, "docs").rglob("*.md"))]
 TESTED_ELSEWHERE = {
     "docs/guide/ci.md": "ci_docs_test.py runs its jobs and commands as printed",
-    "docs/reference/library.md": "tests/checks/library_page.py generates it and runs its commands, of which there are about 200",
     "docs/guide/live-cluster.md": "collect_test.py runs its commands with stand-ins for Kafka's tools",
 }
 VERDICTS = {0, 10, 11, 12, 14}  # Any other exit code means that the command could not do its work.

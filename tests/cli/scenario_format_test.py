@@ -89,7 +89,7 @@ def test_loader():
 
 def test_examples():
     """The page's faults, expectations and states load as printed"""
-    blocks = re.findall(r"```json\n(.*?)```", PAGE, re.S)
+    blocks = re.findall(r"```jsonl\n(.*?)```", PAGE, re.S)
     faults, expectations = ([json.loads(line) for line in block.splitlines()] for block in blocks)
     values = {"list": ["b1"], "holder": "b1", "count": ">= 1", "leader": "leader", "boolean": True}
     states = re.findall(r"(?m)^\| `(.*?)` \| \W*(\w+)", PAGE.split("## States")[1].split("\n#")[0])

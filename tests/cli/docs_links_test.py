@@ -1,0 +1,80 @@
+#!/usr/bin/env python3
+"""No link or path in the docs or in the program's texts is dead. `docs_links_test.py`; speaks TAP."""
+
+import os
+import re
+import sys
+from pathlib import Path
+
+import tap
+from place import ROOT
+from tap import same
+
+TOP = Path(ROOT)
+PRODUCT = ("cli", "model", "packaging", "playground", "python", "reports", "scenarios", "sim")
+FOLDERS = (*PRODUCT, "docs", "tests", ".ci")
+# A path from the top of the repository. A word in capitals is a placeholder, and is treated like a wildcard.
+PATH = re.compile(rf"(?<![\w/.$}}-])(?:{'|'.join(map(re.escape, FOLDERS))})/[\w./*-]*[\w*]")
+# These are a file of the reader, a prefix of file names, and two results of builds.
+EXAMPLES = {"scenarios/mine.json", "scenarios/schema", "tests/fuzz/fuzz_scenario", "tests/oracle/build"}
+
+
+def files_below(folders, suffixes):
+    for folder in folders:
+        for where, inner, names in os.walk(TOP / folder):
+            inner[:] = [name for name in inner if name not in ("node_modules", "released") and name[0] != "."]
+            yield from (Path(where, name) for name in names if name.endswith(suffixes))
+
+
+def without_code(text):
+    return re.sub(r"^ *```.*?^ *```$", "", text, flags=re.M | re.S)
+
+
+def anchors_of(page):
+    headings = re.findall(r"^#+ (.*)$", without_code(page.read_text()), re.M)
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+def dead_links(page, text):
+    for link in re.findall(r"\]\((?!https?:)([^)\s]+)\)", without_code(text)):
+        name, _, anchor = link.partition("#")
+        target = page.parent / name if name else page
+        if not target.exists() or (anchor and anchor not in anchors_of(target)):
+            yield link
+
+
+def dead_paths(text):
+    for path in sorted(set(PATH.findall(text)) - EXAMPLES):
+        if not (TOP / path).exists() and not any(TOP.glob(re.sub(r"(?<![a-zA-Z])[A-Z]+(?![a-zA-Z])", "*", path))):
+            yield path
+
+
+PAGES = [*TOP.glob("*.md"), *files_below(FOLDERS, ".md")]
+
+
+def test_links():
+    """Every link of a page leads to a file and a heading that exist"""
+    same([(page.name, link) for page in PAGES for link in dead_links(page, page.read_text())], [])
+
+
+def test_paths_in_pages():
+    """Every path that a page names exists"""
+    same([(page.name, path) for page in PAGES for path in dead_paths(page.read_text())], [])
+
+
+def test_paths_in_sources():
+    """Every path in the program's messages, comments and scenarios exists"""
+    sources = files_below(PRODUCT, (".cpp", ".h", ".inc", ".json", ".py", ".ts", ".tsx"))
+    sources = [file for file in sources if "tests" not in file.relative_to(TOP).parts]
+    same([(file.name, path) for file in sources for path in dead_paths(file.read_text())], [])
+
+
+def test_notices():
+    """A missing file, a missing heading and a missing path are noticed"""
+    text = "[a](LICENSE) [b](gone.md) [c](#fencepost) [d](README.md#gone) `model/step.h`, `model/NAME.h`, sim/gone.h."
+    same(list(dead_links(TOP / "README.md", text)), ["gone.md", "README.md#gone"])
+    same(list(dead_paths(text)), ["sim/gone.h"])
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
