@@ -94,6 +94,13 @@ def test_checked_sheets():
     same(scores[1], scores[0])
 
 
+def test_genuine_runs():
+    """The runs in the checked sheets of a12ec77 still count as genuine"""
+    graded = output_of("lab", "grade", "a12ec77/sheets/checked")["sheets"]
+    same(len(graded), len(json.loads(PLACE.read("a12ec77/answers.json"))))
+    same([sheet["lesson"] for sheet in graded if not sheet["proved"] or sheet["now"] != sheet["of"]], [])
+
+
 def test_blank_sheets():
     """The blank sheet of every lesson accepts the answers that were right"""
     for blank, checked in zip(sheets("blank"), sheets("checked")):
