@@ -126,7 +126,7 @@ struct ProducerConfig {
   bool enable_idempotence = true;
   std::int32_t retries = 2'147'483'647;
   std::int32_t max_in_flight = 5;      // requests per connection
-  std::int32_t batch_records = 1'489;  // batch.size over ClusterConfig::record_bytes
+  std::int32_t batch_records = 1'483;  // batch.size, less the header, over ClusterConfig::record_bytes
   Duration linger = milliseconds(0);
   Duration request_timeout = milliseconds(30'000);
   Duration delivery_timeout = milliseconds(120'000);

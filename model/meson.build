@@ -82,6 +82,7 @@ model_sources = with_rules + files(
   'data/backoff.cpp',
   'data/log.cpp',
   'data/path.cpp',
+  'data/record_numbers.cpp',
   'data/sizes.cpp',
   'data/throttles.cpp',
   'data/znode.cpp',

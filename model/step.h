@@ -98,6 +98,10 @@ enum class TimerKind : std::uint8_t {
   kinds,
 };
 std::string_view name_of(TimerKind kind);
+// Whether the thread of a quorum member handles the timer.
+constexpr bool is_of_raft_thread(TimerKind kind) {
+  return kind > TimerKind::quorum_start && kind < TimerKind::quorum_commit;
+}
 
 struct TimerKey {
   TimerKind kind{};
@@ -207,6 +211,7 @@ struct Effects {
   Facts facts;
   SmallVec<GapOpened, 1> gaps;   // only for the judge; they are not part of the fingerprint (enters_gap)
   bool stops_listening = false;  // from now on connection attempts are refused
+  bool writes_election = false;  // the step has written and synced the quorum-state file
   bool exits = false;            // the process ends by its own will
   void clear() {
     sends.clear();
@@ -217,6 +222,7 @@ struct Effects {
     facts.clear();
     gaps.clear();
     stops_listening = false;
+    writes_election = false;
     exits = false;
   }
 };

@@ -17,14 +17,28 @@ class Queue {
   using value_type = T;
 
   std::size_t size() const { return items_.size() - taken_; }
-  bool empty() const { return size() == 0; }
+  bool empty() const { return items_.empty(); }
   T* begin() { return items_.begin() + taken_; }
   T* end() { return items_.end(); }
   const T* begin() const { return items_.begin() + taken_; }
   const T* end() const { return items_.end(); }
   const T& operator[](std::size_t i) const { return items_[taken_ + i]; }
+  T& front() { return items_[taken_]; }
+  const T& front() const { return items_[taken_]; }
+  T& back() { return items_.back(); }
 
   T& push_back(T value) { return items_.emplace_back(std::move(value)); }
+  // Inserts the value behind `older` elements. The time grows with their number if an element has been taken since the
+  // queue was last compacted, and otherwise with the size.
+  void insert(std::size_t older, T value) {
+    if (taken_ == 0) {
+      push_back(std::move(value));
+      std::rotate(begin() + older, end() - 1, end());
+      return;
+    }
+    --taken_;
+    *std::move(begin() + 1, begin() + 1 + older, begin()) = std::move(value);
+  }
 
   // Removes the element and returns it. The time grows with the number of older elements.
   T take(T* at) {

@@ -181,13 +181,24 @@ constexpr std::array<std::string_view, kFieldCount<T>> split_field_names() {
 template <HasFields T>
 inline constexpr std::array<std::string_view, kFieldCount<T>> kNamesOfFields = split_field_names<T>();
 
-// Calls visit(name, member) for every field, in order.
+// A field of such a type is the simulator's own bookkeeping. It is hashed, but never shown to a user.
+template <typename T>
+concept IsInternal = T::kIsInternal;
+
+namespace detail {
+template <typename Visit, typename Member>
+void visit_shown(Visit& visit, [[maybe_unused]] std::string_view name, const Member& member) {
+  if constexpr (!IsInternal<Member>) visit(name, member);
+}
+}  // namespace detail
+
+// Calls visit(name, member) for every field that is not internal, in order.
 template <HasFields T, typename Visit>
 void for_each_field(const T& value, Visit&& visit) {
   require_every_member_is_listed<T>();
   value.with_fields([&](const auto&... member) {
     [[maybe_unused]] const std::string_view* name = kNamesOfFields<T>.data();
-    (visit(*name++, member), ...);
+    (detail::visit_shown(visit, *name++, member), ...);
   });
 }
 

@@ -35,11 +35,12 @@ struct Read {
     const std::int64_t each = record_bytes(config, data.partition, batch.producer);
     if (batch.is_held())
       batch.count = static_cast<std::int32_t>(std::clamp<Offset>((bytes_max - bytes) / each, 1, batch.count));
-    if (bytes > 0 && bytes + batch.count * each > bytes_max) {
+    const std::int64_t size = header_bytes(batch) + batch.count * each;
+    if (bytes > 0 && bytes + size > bytes_max) {
       data.records.pop_back();
       break;
     }
-    bytes += batch.count * each;
+    bytes += size;
     if (batch.end() < log.batches[i].end()) break;
   }
   return bytes;
@@ -122,7 +123,7 @@ using EpochCheck = ErrorCode (*)(LeaderEpoch requested, LeaderEpoch local);
   if (data.preferred_read_replica != kNoNode) [[unlikely]] {
     read.at_once = context.rules.refers_consumers_at_once;
     const Offset ready = context.rules.consumer_bound(partition, log) - asked.fetch_offset;
-    read.bytes += record_bytes(context.config, asked.partition, kNoNode) * std::max<Offset>(ready, 0);
+    if (ready > 0) read.bytes += kBatchHeaderBytes + record_bytes(context.config, asked.partition, kNoNode) * ready;
     return;
   }
   if (is_held_back(context, broker, asked.partition, request.replica) || asked.fetch_offset == log_end) return;

@@ -22,16 +22,16 @@ bool is_muted(const Client& client, PartitionId partition) {
 }
 
 std::int16_t free_slot(const ProducerMemory& memory) {
-  for (std::int16_t slot = 0;; ++slot) {
-    const bool taken =
-        has_any(memory.accumulated, [&](const ProducerBatch& batch) { return batch.retry_slot == slot; });
-    if (!taken) return slot;
+  SmallVec<bool, 64> taken;
+  for (const ProducerPartition& partition : memory.partitions) {
+    for_each_retried_batch(partition, [&](const ProducerBatch& batch) {
+      if (batch.retry_slot < 0) return;
+      const auto slot = static_cast<std::size_t>(batch.retry_slot);
+      while (taken.size() <= slot) taken.push_back(false);
+      taken[slot] = true;
+    });
   }
-}
-
-void insert(SmallVec<ProducerBatch, 2>& batches, std::size_t at, const ProducerBatch& batch) {
-  batches.push_back(batch);
-  std::rotate(batches.begin() + at, batches.end() - 1, batches.end());
+  return static_cast<std::int16_t>(std::find(taken.begin(), taken.end(), false) - taken.begin());
 }
 
 void stop_waiting(Client& client, ProducerBatch& batch) {
@@ -40,23 +40,26 @@ void stop_waiting(Client& client, ProducerBatch& batch) {
   batch.retry_slot = -1;
 }
 
-[[gnu::noinline]] void start_batch(Client& client, PartitionId partition, std::int32_t value, bool arms_linger) {
-  ProducerBatch& batch = client.memory.accumulated.emplace_back();
+[[gnu::noinline]] void start_batch(Client& client, PartitionId partition, std::int32_t value) {
+  ProducerPartition& state = state_of(client, partition);
+  end_linger(state);
+  ProducerBatch& batch = state.accumulated.push_back({});
   batch.partition = partition;
   batch.first_value = value;
   batch.count = burst_at(client, value);
+  batch.elsewhere = client.numbers.add(number_of(client, partition), value, batch.count);
   batch.created = client.context.clock.now();
   batch.queued = batch.created;
   batch.lingering = client.config.linger > Duration{} && !is_full(client, batch);
-  if (batch.lingering && arms_linger) {
+  if (batch.lingering) {
     const auto about = static_cast<std::uint32_t>(number_of(client, partition));
     client.context.arm({TimerKind::produce_linger, about}, client.config.linger);
   }
 }
 
 // The partitions that a broker leads, by number.
-SmallVec<std::size_t, 8> led_by(const Client& client, NodeId broker) {
-  SmallVec<std::size_t, 8> led;
+SmallVec<std::size_t, 32> led_by(const Client& client, NodeId broker) {
+  SmallVec<std::size_t, 32> led;
   for (std::size_t number = 0; number != client.memory.partitions.size(); ++number) {
     if (client.memory.partitions[number].leader == broker) led.push_back(number);
   }
@@ -71,70 +74,75 @@ std::int32_t& drain_turn(Client& client, NodeId broker) {
   return turns[at];
 }
 
-void take(Client& client, ProducerBatch* batch, SmallVec<ProducerBatch, 1>& drained) {
-  assign_sequence(client, *batch);
-  batch->lingering = false;
-  batch->sequence_was_reset = false;
-  batch->leader_epoch = state_of(client, batch->partition).leader_epoch;
-  drained.push_back(*batch);
-  client.memory.accumulated.erase(batch);
+ProducerBatch take_first(Client& client, ProducerPartition& partition) {
+  ProducerBatch& batch = partition.accumulated.front();
+  assign_sequence(client, batch);
+  batch.lingering = false;
+  batch.sequence_was_reset = false;
+  batch.leader_epoch = partition.leader_epoch;
+  return partition.accumulated.take(&batch);
 }
 
 }  // namespace
 
 bool append(Client& client, PartitionId partition, std::int32_t value) {
-  if (ProducerBatch* open = open_batch(client, partition, value)) return append_to(client, *open, value);
-  // A batch of the model holds records that follow one another. One that would join a lingering batch in Kafka begins
-  // its own, which waits no longer than that one.
-  const ProducerBatch* last = last_batch(client.memory, partition);
-  const bool waits_with_last = last != nullptr && last->lingering;
-  if (!waits_with_last) end_linger(client, number_of(client, partition));
-  start_batch(client, partition, value, !waits_with_last);
-  return !waits_with_last;
+  if (ProducerBatch* open = open_batch(client, partition)) return append_to(client, *open, value);
+  start_batch(client, partition, value);
+  return true;
 }
 
 SmallVec<TimerKey, 1> ready_timers(const Client& client) {
   SmallVec<TimerKey, 1> timers;
-  for (const ProducerBatch& batch : client.memory.accumulated) {
-    const PartitionId p = batch.partition;
-    if (first_batch(client.memory, p) != &batch || state_of(client, p).leader == kNoNode || is_muted(client, p))
-      continue;
+  for (const ProducerPartition& partition : client.memory.partitions) {
+    if (partition.accumulated.empty() || partition.leader == kNoNode) continue;
+    const ProducerBatch& batch = partition.accumulated.front();
+    if (is_muted(client, batch.partition)) continue;
     if (batch.retry_slot >= 0)
       timers.push_back({TimerKind::produce_retry, static_cast<std::uint32_t>(batch.retry_slot)});
     if (batch.lingering)
-      timers.push_back({TimerKind::produce_linger, static_cast<std::uint32_t>(number_of(client, p))});
+      timers.push_back({TimerKind::produce_linger, static_cast<std::uint32_t>(number_of(client, batch.partition))});
   }
   return timers;
 }
 
-bool has_ready_batch(const Client& client, NodeId broker) {
-  for (const ProducerBatch& batch : client.memory.accumulated) {
-    const PartitionId p = batch.partition;
-    if (state_of(client, p).leader != broker || first_batch(client.memory, p) != &batch) continue;
-    if (is_done_waiting(batch) && !is_muted(client, p)) return true;
+SmallVec<NodeId, 8> ready_brokers(Client& client) {
+  SmallVec<NodeId, 8> ready;
+  for (ProducerPartition& partition : client.memory.partitions) {
+    if (partition.accumulated.empty()) {
+      partition.queued_batches = std::min(partition.queued_batches, 0);
+      continue;
+    }
+    partition.queued_batches = static_cast<std::int32_t>(partition.accumulated.size());
+    const ProducerBatch& first = partition.accumulated.front();
+    if (partition.leader == kNoNode) {
+      client.memory.metadata_needed = true;
+    } else if (first.retry_slot < 0 && !first.lingering && !ready.contains(partition.leader) &&
+               !is_muted(client, first.partition)) {
+      ready.push_back(partition.leader);
+    }
   }
-  return false;
+  if (ready.size() > 1) std::sort(ready.begin(), ready.end());
+  return ready;
 }
 
 // RecordAccumulator.drainBatchesForOneNode. A partition that must wait for its sequences ends the round. With a turn
 // for each broker the next round begins with that partition again, so it holds up those behind it.
 SmallVec<ProducerBatch, 1> drain(Client& client, NodeId broker) {
   SmallVec<ProducerBatch, 1> drained;
-  const SmallVec<std::size_t, 8> led = led_by(client, broker);
+  const SmallVec<std::size_t, 32> led = led_by(client, broker);
   std::int32_t& turn = drain_turn(client, broker);
   const std::size_t start = static_cast<std::size_t>(turn) % led.size();
   std::size_t at = start;
   do {
-    const auto number = static_cast<std::int32_t>(led[at]);
-    const PartitionId partition = client.context.config.partition_of(client.config.topic, number);
+    ProducerPartition& partition = client.memory.partitions[led[at]];
     const std::size_t next = at + 1 == led.size() ? 0 : at + 1;
     turn = static_cast<std::int32_t>(client.context.rules.drain_turns_by_broker ? at : next);
     at = next;
-    auto& queue = client.memory.accumulated;
-    const ProducerBatch* first = first_batch(client.memory, partition);
-    if (first == nullptr || first->retry_slot >= 0 || is_muted(client, partition)) continue;
-    if (waits_for_sequences(client, *first)) break;
-    take(client, queue.begin() + (first - queue.begin()), drained);
+    if (partition.accumulated.empty()) continue;
+    const ProducerBatch& first = partition.accumulated.front();
+    if (first.retry_slot >= 0 || is_muted(client, first.partition)) continue;
+    if (waits_for_sequences(client, first)) break;
+    drained.push_back(take_first(client, partition));
   } while (at != start);
   return drained;
 }
@@ -153,31 +161,26 @@ void queue_again(Client& client, ProducerBatch batch) {
     client.context.arm({TimerKind::produce_retry, static_cast<std::uint32_t>(batch.retry_slot)}, wait.shortest,
                        wait.longest);
   }
-  auto& queue = client.memory.accumulated;
+  auto& queue = state_of(client, batch.partition).accumulated;
   std::size_t at = 0;
-  for (; at != queue.size(); ++at) {
-    if (queue[at].partition != batch.partition) continue;
-    if (queue[at].first_sequence < 0 || queue[at].first_sequence >= batch.first_sequence) break;
-  }
-  insert(queue, at, batch);
+  while (at != queue.size() && queue[at].first_sequence >= 0 && queue[at].first_sequence < batch.first_sequence) ++at;
+  queue.insert(at, batch);
 }
 
 void end_retry_backoff(Client& client, std::int16_t slot) {
-  for (ProducerBatch& batch : client.memory.accumulated) {
-    if (batch.retry_slot == slot) batch.retry_slot = -1;
+  for (ProducerPartition& partition : client.memory.partitions) {
+    for_each_retried_batch(partition, [&](ProducerBatch& batch) {
+      if (batch.retry_slot == slot) batch.retry_slot = -1;
+    });
   }
 }
 
 void end_retry_backoffs(Client& client, PartitionId partition) {
-  for (ProducerBatch& batch : client.memory.accumulated) {
-    if (batch.partition == partition) stop_waiting(client, batch);
-  }
+  for_each_retried_batch(state_of(client, partition), [&](ProducerBatch& batch) { stop_waiting(client, batch); });
 }
 
-void end_linger(Client& client, std::int32_t partition_number) {
-  for (ProducerBatch& batch : client.memory.accumulated) {
-    if (number_of(client, batch.partition) == partition_number) batch.lingering = false;
-  }
+void end_linger(ProducerPartition& partition) {
+  if (!partition.accumulated.empty()) partition.accumulated.back().lingering = false;
 }
 
 }  // namespace model

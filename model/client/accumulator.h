@@ -17,6 +17,7 @@ struct Client {
   const ProducerConfig& config;
   NodeId id;
   ProducerMemory& memory;
+  RecordNumbers& numbers;
 };
 
 // The number of a partition within its topic.
@@ -31,14 +32,29 @@ inline const ProducerPartition& state_of(const Client& client, PartitionId parti
   return client.memory.partitions[static_cast<std::size_t>(number_of(client, partition))];
 }
 
-// Visits every batch whose outcome the application has not been told: first those that wait.
 template <typename Memory, typename Visit>
-void for_each_batch(Memory& memory, Visit visit) {
-  for (auto& batch : memory.accumulated) visit(batch);
+void for_each_batch_in_flight(Memory& memory, Visit visit) {
   for (auto& link : memory.links) {
     for (auto& request : link.in_flight) {
       for (auto& batch : request.batches) visit(batch);
     }
+  }
+}
+// Visits every batch whose outcome the application has not been told: first those that wait. The time grows with the
+// backlog, so a step of the producer must not use this.
+template <typename Memory, typename Visit>
+void for_each_batch(Memory& memory, Visit visit) {
+  for (auto& partition : memory.partitions) {
+    for (auto& batch : partition.accumulated) visit(batch);
+  }
+  for_each_batch_in_flight(memory, visit);
+}
+// Visits the waiting batches of a partition that have been sent before.
+template <typename Partition, typename Visit>
+void for_each_retried_batch(Partition& partition, Visit visit) {
+  for (auto& batch : partition.accumulated) {
+    if (batch.attempts == 0) return;
+    visit(batch);
   }
 }
 
@@ -47,6 +63,7 @@ inline std::int32_t burst_at(const Client& client, std::int32_t value) {
   return std::clamp(client.config.count - value, 1, client.config.burst);
 }
 inline std::int32_t next_burst(const Client& client) { return burst_at(client, client.memory.next_value); }
+// The bytes that batch.size leaves for records.
 inline std::int64_t batch_size(const Client& client) {
   return std::int64_t{client.config.batch_records} * client.context.config.record_bytes;
 }
@@ -54,58 +71,35 @@ inline std::int64_t batch_size(const Client& client) {
 inline bool is_full(const Client& client, const ProducerBatch& batch) {
   return (batch.count + client.config.burst) * record_bytes(client.context.config, client.config) > batch_size(client);
 }
-// The first and the last of those that wait; nullptr: there is none.
-inline const ProducerBatch* first_batch(const ProducerMemory& memory, PartitionId partition) {
-  for (const ProducerBatch& batch : memory.accumulated) {
-    if (batch.partition == partition) return &batch;
-  }
-  return nullptr;
-}
-inline ProducerBatch* last_batch(ProducerMemory& memory, PartitionId partition) {
-  for (ProducerBatch* batch = memory.accumulated.end(); batch != memory.accumulated.begin();) {
-    if ((--batch)->partition == partition) return batch;
-  }
-  return nullptr;
-}
 
 // A burst joins the last batch of its partition or begins a new one. Returns whether that wakes the sending thread,
 // which is not told of a record in a batch that waits anyway (KafkaProducer.doSend).
 bool append(Client& client, PartitionId partition, std::int32_t value);
 // The batch that the next record can join; nullptr: there is none.
-[[gnu::always_inline]] inline ProducerBatch* open_batch(Client& client, PartitionId partition, std::int32_t value) {
-  ProducerBatch* last = last_batch(client.memory, partition);
-  if (last == nullptr || last->attempts != 0 || is_full(client, *last)) return nullptr;
-  return last->first_value + last->count == value ? last : nullptr;
+[[gnu::always_inline]] inline ProducerBatch* open_batch(Client& client, PartitionId partition) {
+  auto& queue = state_of(client, partition).accumulated;
+  if (queue.empty()) return nullptr;
+  ProducerBatch& last = queue.back();
+  if (last.attempts != 0 || is_full(client, last)) return nullptr;
+  // A record that send() has refused (max.block.ms) has taken an index too.
+  return end_index(last) == client.numbers.next_index(number_of(client, partition)) ? &last : nullptr;
 }
 // The same as append, for the batch that open_batch has returned.
 [[gnu::always_inline]] inline bool append_to(Client& client, ProducerBatch& batch, std::int32_t value) {
-  batch.count += burst_at(client, value);
-  if (!is_full(client, batch)) return first_batch(client.memory, batch.partition) != &batch;
+  const std::int32_t count = burst_at(client, value);
+  client.numbers.add(number_of(client, batch.partition), value, count);
+  batch.count += count;
+  if (!is_full(client, batch)) return &state_of(client, batch.partition).accumulated.front() != &batch;
   batch.lingering = false;
   return true;
 }
 
-// A batch waits whose partition has no known leader.
-inline bool has_leaderless_batch(const Client& client) {
-  const auto& queue = client.memory.accumulated;
-  return has_any(queue,
-                 [&](const ProducerBatch& batch) { return state_of(client, batch.partition).leader == kNoNode; });
-}
-// Counts the batches of each partition, for the partitioner.
-inline void note_queues(Client& client) {
-  for (ProducerPartition& partition : client.memory.partitions) {
-    partition.queued_batches = std::min(partition.queued_batches, 0);
-  }
-  for (const ProducerBatch& batch : client.memory.accumulated) {
-    std::int32_t& queued = state_of(client, batch.partition).queued_batches;
-    queued = std::max(queued, 0) + 1;
-  }
-}
 // The timers after which a partition's first batch can be sent (ReadyCheckResult.nextReadyCheckDelayMs).
 SmallVec<TimerKey, 1> ready_timers(const Client& client);
-inline bool is_done_waiting(const ProducerBatch& batch) { return batch.retry_slot < 0 && !batch.lingering; }
-// Is there a batch that `broker` should have by now? It may have to wait for its sequence all the same.
-bool has_ready_batch(const Client& client, NodeId broker);
+// RecordAccumulator.ready. Returns the brokers that should have a batch by now, in ascending order. Such a batch may
+// still have to wait for its sequence. Also counts the batches for the partitioner, and asks for metadata if a batch
+// has no leader.
+SmallVec<NodeId, 8> ready_brokers(Client& client);
 // Takes the first batch of every partition that `broker` leads, as far as they can be sent.
 SmallVec<ProducerBatch, 1> drain(Client& client, NodeId broker);
 
@@ -114,6 +108,6 @@ void queue_again(Client& client, ProducerBatch batch);
 // A timer or a new leader ends the back-off.
 void end_retry_backoff(Client& client, std::int16_t slot);
 void end_retry_backoffs(Client& client, PartitionId partition);
-void end_linger(Client& client, std::int32_t partition_number);
+void end_linger(ProducerPartition& partition);
 
 }  // namespace model

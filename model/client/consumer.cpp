@@ -21,6 +21,7 @@ Network network_of(Reader& reader) {
           reader.config.reconnect_backoff,
           reader.config.reconnect_backoff_max,
           reader.config.request_timeout,
+          reader.context.rules.connects_time_out,
           reader.memory.connections};
 }
 
@@ -381,7 +382,8 @@ void fire(Reader& reader, const TimerKey& key) {
   ConsumerLink* link = find_link(memory.links, key.about);
   if (link == nullptr) return;
   if (key.kind == TimerKind::client_backoff && link->state == LinkState::backing_off) link->state = LinkState::closed;
-  if (key.kind == TimerKind::client_connect_timeout && is_preparing(*link)) close_link(reader, *link);
+  if (key.kind == TimerKind::client_connect_timeout && gives_up_attempt(network_of(reader), *link))
+    close_link(reader, *link);
 }
 
 // The application has ended. Its client closes all connections.

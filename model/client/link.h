@@ -12,6 +12,7 @@
 #include "model/base/value.h"
 #include "model/data/backoff.h"
 #include "model/ids.h"
+#include "model/rules/gaps.h"
 #include "model/step.h"
 
 namespace model {
@@ -26,9 +27,11 @@ struct ClientLink {
   std::int32_t failures = 0;          // in a row; raises the reconnect back-off
   std::int32_t failed_connects = 0;   // in a row; raises the connect time-out
   bool is_bootstrap = false;          // the client connected when it knew only its bootstrap list
+  bool is_left_to_tcp = false;        // its latest attempt to connect has outlasted kConnectTimeout
   std::uint32_t idle_connection = 0;  // the number of a bootstrap connection that is no longer used; 0: none
   SmallVec<Request, 1> in_flight;     // in order
-  FIELDS(broker, state, connection, failures, failed_connects, is_bootstrap, idle_connection, in_flight);
+  FIELDS(broker, state, connection, failures, failed_connects, is_bootstrap, is_left_to_tcp, idle_connection,
+         in_flight);
 };
 
 // What all links of one client share, for the length of one step.
@@ -36,6 +39,7 @@ struct Network {
   const Context& context;
   NodeId self;
   Duration reconnect_backoff, reconnect_backoff_max, request_timeout;
+  bool connects_time_out;      // as in Rules
   std::uint32_t& connections;  // counts the connections to all brokers, so that no number is used twice
 };
 
@@ -79,8 +83,22 @@ void connect(const Network& network, Link& link) {
   link.state = LinkState::connecting;
   link.connection = ++network.connections;
   network.context.out.connects.push_back(connection_of(network.self, link));
-  const Backoff timeout = connect_timeout(link.failed_connects);
+  link.is_left_to_tcp = false;
+  const Backoff timeout =
+      network.connects_time_out ? connect_timeout(link.failed_connects) : Backoff{kConnectTimeout, kConnectTimeout};
   network.context.arm(of_broker(TimerKind::client_connect_timeout, link.broker), timeout.shortest, timeout.longest);
+}
+
+// The timer of the attempt has fired. Returns whether the client gives the attempt up. Before KIP-601, it leaves an
+// unanswered attempt to the operating system.
+template <typename Link>
+bool gives_up_attempt(const Network& network, Link& link) {
+  if (network.connects_time_out || link.state != LinkState::connecting || link.is_left_to_tcp)
+    return is_preparing(link);
+  link.is_left_to_tcp = true;
+  enters_gap(network.context, gap_of(GapId::no_connect_timeout));
+  network.context.arm(of_broker(TimerKind::client_connect_timeout, link.broker), kTcpConnectTimeout - kConnectTimeout);
+  return false;
 }
 
 // From now on the timer of the attempt limits the wait for the answer to ApiVersions.

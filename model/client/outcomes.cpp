@@ -62,7 +62,8 @@ bool may_try_again(const Client& client, const ProducerBatch& batch) {
 
 void tell_failure(Client& client, const ProducerBatch& batch, ErrorCode error) {
   client.memory.done_records += batch.count;
-  client.context.tell(RecordsFailed{batch.partition, batch.first_value, batch.count, error, batch.maybe_appended});
+  client.context.tell(
+      RecordsFailed{batch.partition, batch.first_value, batch.count, error, batch.maybe_appended, batch.elsewhere});
 }
 
 void expire(Client& client, ProducerBatch batch, bool in_flight) {
@@ -72,26 +73,32 @@ void expire(Client& client, ProducerBatch batch, bool in_flight) {
   if (batch.attempts > 0) note_unresolved(client, batch);
 }
 
+// Visits the batches that are too old, and all that may be the next to become too old. A partition's new batches are
+// ordered by age, so the rest of a backlog is skipped.
+template <typename Visit>
+void for_each_oldest_batch(const Client& client, Visit visit) {
+  for (const ProducerPartition& partition : client.memory.partitions) {
+    for (const ProducerBatch& batch : partition.accumulated) {
+      visit(batch);
+      if (batch.attempts == 0 && !is_too_old(client, batch)) break;
+    }
+  }
+  for_each_batch_in_flight(client.memory, visit);
+}
+
 void look_for_overdue(Client& client) {
   client.memory.has_overdue_batch = false;
-  for_each_batch(client.memory, [&](const ProducerBatch& batch) {
+  for_each_oldest_batch(client, [&](const ProducerBatch& batch) {
     if (is_too_old(client, batch)) client.memory.has_overdue_batch = true;
   });
 }
 
 // The batches of a partition expire in order. The first that is not too old protects those behind it.
 bool expire_waiting(Client& client, PartitionId partition) {
-  auto& queue = client.memory.accumulated;
+  auto& queue = state_of(client, partition).accumulated;
   bool any = false;
-  for (ProducerBatch* at = queue.begin(); at != queue.end();) {
-    if (at->partition != partition) {
-      ++at;
-      continue;
-    }
-    if (!is_too_old(client, *at)) break;
-    const ProducerBatch batch = *at;
-    at = queue.erase(at);
-    expire(client, batch, false);
+  while (!queue.empty() && is_too_old(client, queue.front())) {
+    expire(client, queue.take(queue.begin()), false);
     any = true;
   }
   return any;
@@ -138,7 +145,7 @@ void complete(Client& client, ProducerBatch batch, ErrorCode error, Offset base_
     note_appended(client, batch);
     const Offset offset = error == ErrorCode::none ? base_offset : kUnknownOffset;
     client.memory.done_records += batch.count;
-    client.context.tell(RecordsAcknowledged{batch.partition, batch.first_value, batch.count, offset});
+    client.context.tell(RecordsAcknowledged{batch.partition, batch.first_value, batch.count, offset, batch.elsewhere});
     return;
   }
   batch.maybe_appended |= may_have_appended(client.config, error);
@@ -182,11 +189,11 @@ bool expire_batches(Client& client) {
 
 bool is_first_overdue(Client& client) {
   bool found = false;
-  for_each_batch(client.memory, [&](const ProducerBatch& batch) {
+  for_each_oldest_batch(client, [&](const ProducerBatch& batch) {
     if (found || !is_too_old(client, batch)) return;
     const ProducerRequest* request = first_request(client, batch.partition);
     const auto is_it = [&](const ProducerBatch& other) { return &other == &batch; };
-    found = first_batch(client.memory, batch.partition) == &batch ||
+    found = state_of(client, batch.partition).accumulated.begin() == &batch ||
             (request != nullptr && std::any_of(request->batches.begin(), request->batches.end(), is_it));
   });
   return found;
@@ -195,7 +202,7 @@ bool is_first_overdue(Client& client) {
 void await_expiry(Client& client) {
   if (client.memory.delivery_timer_armed || !client.context.rules.deliveries_time_out) return;
   std::int64_t next = std::numeric_limits<std::int64_t>::max();
-  for_each_batch(client.memory, [&](const ProducerBatch& batch) {
+  for_each_oldest_batch(client, [&](const ProducerBatch& batch) {
     const Age age = longest_age(client, batch);
     const std::int64_t at = age.since.us + age.limit.us + 1;
     if (at > client.context.clock.now().us) next = std::min(next, at);

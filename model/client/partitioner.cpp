@@ -12,7 +12,6 @@ namespace {
 // and a few bytes for each record. If every record has a batch of its own, about 230 small records are enough. If
 // records share batches, because they wait behind a slow request, it takes more of them.
 constexpr std::int32_t kBatchSize = 16'384;
-constexpr std::int32_t kBatchHeader = 61;
 constexpr std::int32_t kSmallRecord = 10;
 
 using Numbers = SmallVec<std::int32_t, 8>;
@@ -60,7 +59,7 @@ void choose_another(Client& client) {
 // KIP-480. A record that needs a new batch takes it to another partition, where an older one may be open still.
 [[gnu::noinline]] bool hand_over_by_batch(Client& client, std::int32_t value) {
   const bool stays =
-      client.memory.chosen >= 0 && open_batch(client, partition_at(client, client.memory.chosen), value) != nullptr;
+      client.memory.chosen >= 0 && open_batch(client, partition_at(client, client.memory.chosen)) != nullptr;
   if (!stays) choose_another(client);
   return append(client, partition_at(client, client.memory.chosen), value);
 }
@@ -74,13 +73,16 @@ void choose_by_queues(Client& client) {
   };
   std::int32_t longest = 0;
   for (const std::int32_t number : numbers) longest = std::max(longest, queued(number));
-  Numbers tickets;
-  for (const std::int32_t number : numbers) {
-    for (std::int32_t i = queued(number); i <= longest; ++i) tickets.push_back(number);
-  }
   const bool each_had_one = std::none_of(client.memory.partitions.begin(), client.memory.partitions.end(),
                                          [](const ProducerPartition& each) { return each.queued_batches < 0; });
-  client.memory.chosen = draw(client, each_had_one ? tickets : numbers);
+  const auto weight = [&](std::int32_t number) {
+    return static_cast<std::uint32_t>(each_had_one ? longest + 1 - queued(number) : 1);
+  };
+  std::uint32_t total = 0;
+  for (const std::int32_t number : numbers) total += weight(number);
+  const std::int32_t* chosen = numbers.begin();
+  for (std::uint32_t drawn = client.context.choices.below(total); drawn >= weight(*chosen);) drawn -= weight(*chosen++);
+  client.memory.chosen = *chosen;
   client.memory.chosen_bytes = 0;
 }
 
@@ -90,16 +92,16 @@ bool hand_over_by_bytes(Client& client, std::int32_t value) {
   const bool has_size = client.config.record_bytes > 0;
   const std::int64_t bytes =
       has_size ? std::int64_t{client.config.record_bytes} * burst_at(client, value) : kSmallRecord;
-  const std::int64_t stays_for = has_size ? batch_size(client) : kBatchSize;
+  const std::int64_t stays_for = has_size ? kBatchHeaderBytes + batch_size(client) : kBatchSize;
   if (memory.chosen < 0 || memory.chosen_bytes >= 2 * stays_for) [[unlikely]]
     choose_by_queues(client);
-  if (ProducerBatch* open = open_batch(client, partition_at(client, memory.chosen), value)) [[likely]] {
+  if (ProducerBatch* open = open_batch(client, partition_at(client, memory.chosen))) [[likely]] {
     memory.chosen_bytes += bytes;
     return append_to(client, *open, value);
   }
   // It changes the partition only when a batch is full, so that it leaves no half-filled batch.
   if (memory.chosen_bytes >= stays_for) choose_by_queues(client);
-  memory.chosen_bytes += kBatchHeader + bytes;
+  memory.chosen_bytes += kBatchHeaderBytes + bytes;
   return append(client, partition_at(client, memory.chosen), value);
 }
 

@@ -37,7 +37,7 @@ bool can_be_validated(const Reader& reader, const ConsumerPartition& partition) 
 void hand_over(Reader& reader, ConsumerPartition& partition, NodeId from, const FetchData& data) {
   for (const Batch& batch : data.records) {
     reader.context.tell(RecordsConsumed{data.partition, from, batch.base_offset, batch.count, batch.epoch,
-                                        batch.producer, batch.first_value});
+                                        batch.producer, batch.first_value, batch.elsewhere});
     partition.position = batch.end();
     if (reader.context.rules.recovery.position_epoch_follows_records || partition.position_epoch == kNoEpoch) {
       partition.position_epoch = batch.epoch;

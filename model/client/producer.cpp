@@ -27,6 +27,7 @@ Network network_of(Client& client) {
           client.config.reconnect_backoff,
           client.config.reconnect_backoff_max,
           client.config.request_timeout,
+          client.context.rules.connects_time_out,
           client.memory.connections};
 }
 
@@ -70,6 +71,7 @@ bool send_batches(Client& client, ProducerLink& link) {
     Batch& records = data.batch;
     records.count = batch.count;
     records.first_value = batch.first_value;
+    records.elsewhere = batch.elsewhere;
     records.first_sequence = batch.first_sequence;
     records.producer_epoch = batch.producer_epoch;
     records.producer = client.id;
@@ -128,7 +130,7 @@ inline bool hand_over_due_records(Client& client) {
       if (std::exchange(memory.buffer_is_full, true)) break;
       client.context.arm(kBlocked, client.config.max_block);
       // No batch lingers while the application waits for room (RecordAccumulator.batchReady).
-      for (ProducerBatch& batch : memory.accumulated) batch.lingering = false;
+      for (ProducerPartition& partition : memory.partitions) end_linger(partition);
       return true;
     }
     memory.buffer_is_full = false;
@@ -152,12 +154,9 @@ bool send_and_expire(Client& client, std::size_t& in_vain) {
     expire_batches(client);
     return false;
   }
-  note_queues(client);
-  if (has_leaderless_batch(client)) memory.metadata_needed = true;
   bool is_ready = false, has_sent = false;
-  for (ProducerLink& link : memory.links) {
-    if (!has_any(memory.accumulated, is_done_waiting)) break;
-    if (!has_ready_batch(client, link.broker)) continue;
+  for (const NodeId broker : ready_brokers(client)) {
+    ProducerLink& link = memory.links[static_cast<std::size_t>(broker) - 1];
     if (link.state == LinkState::closed) connect(network_of(client), link);
     if (!has_room(client, link)) continue;
     is_ready = true;
@@ -185,6 +184,7 @@ void start(Client& client) {
   ProducerMemory& memory = client.memory;
   if (memory.started) return;
   memory.started = true;
+  client.numbers.restart();
   client.context.tell(ProducerStarted{});
   add_links(client.context, memory.links);
   if (client.config.count == 0) return;
@@ -302,9 +302,10 @@ void fail_blocked_record(Client& client) {
   ProducerMemory& memory = client.memory;
   if (memory.next_value >= memory.due_records) return;
   const std::int32_t count = next_burst(client);
-  client.context.tell(
-      RecordsFailed{client.context.config.partition_of(client.config.topic, tied_partition(client).value_or(0)),
-                    memory.next_value, count, ErrorCode::request_timed_out, false});
+  const std::int32_t number = tied_partition(client).value_or(0);
+  client.context.tell(RecordsFailed{client.context.config.partition_of(client.config.topic, number), memory.next_value,
+                                    count, ErrorCode::request_timed_out, false,
+                                    client.numbers.add(number, memory.next_value, count)});
   memory.next_value += count;
   memory.done_records += count;
   memory.buffer_is_full = false;
@@ -329,7 +330,7 @@ void fire_of_broker(Client& client, const TimerKey& key) {
   if (key.kind == TimerKind::client_backoff && state == LinkState::backing_off) {
     link->state = LinkState::closed;
   }
-  if (key.kind == TimerKind::client_connect_timeout && is_preparing(*link)) {
+  if (key.kind == TimerKind::client_connect_timeout && gives_up_attempt(network_of(client), *link)) {
     close_link(client, *link, ErrorCode::network_exception);
   }
 }
@@ -342,7 +343,8 @@ void fire(Client& client, const TimerKey& key) {
   if (key == kMetadataAge) note_metadata_age(client);
   if (key == kProducerIdRetry) memory.producer_id_backing_off = false;
   if (key.kind == TimerKind::produce_retry) end_retry_backoff(client, static_cast<std::int16_t>(key.about));
-  if (key.kind == TimerKind::produce_linger) end_linger(client, static_cast<std::int32_t>(key.about));
+  if (key.kind == TimerKind::produce_linger && key.about < memory.partitions.size())
+    end_linger(memory.partitions[key.about]);
   fire_of_broker(client, key);
 }
 
@@ -377,14 +379,15 @@ bool sleeps_through(Client& client, const TimerKey& key) {
   }
   if (has_requests_in_flight(client)) return context.arm(kSenderPoll, client.config.request_timeout + milliseconds(1));
   // No sleep is longer (NetworkClient.poll).
-  if (client.memory.oversleeps && !client.memory.accumulated.empty())
+  const auto has_batches = [](const ProducerPartition& partition) { return !partition.accumulated.empty(); };
+  if (client.memory.oversleeps && has_any(client.memory.partitions, has_batches))
     context.arm(kSenderPoll, client.config.request_timeout);
 }
 
 }  // namespace
 
 void step(const Context& context, Producer& producer, const Input& input) {
-  Client client{context, context.config.producer(producer.id), producer.id, producer.memory};
+  Client client{context, context.config.producer(producer.id), producer.id, producer.memory, producer.numbers};
   const TimerFired* fired = std::get_if<TimerFired>(&input);
   if (fired != nullptr && fired->key.kind == kPace.kind) [[likely]] {
     next_record(client);

@@ -5,9 +5,11 @@
 
 #include <cstdint>
 
+#include "model/base/queue.h"
 #include "model/base/small_vec.h"
 #include "model/client/link.h"
 #include "model/config.h"
+#include "model/data/record_numbers.h"
 #include "model/ids.h"
 #include "model/message.h"
 #include "model/step.h"
@@ -26,10 +28,11 @@ struct ProducerBatch {
   bool maybe_appended = false;          // an earlier attempt ended without a definite refusal
   bool sequence_was_reset = false;      // since it was last sent
   LeaderEpoch leader_epoch = kNoEpoch;  // of its partition, when it was last sent
-  Instant created;                      // delivery.timeout.ms counts from here
-  Instant queued;                       // for the first time, or again after a failure
+  Elsewhere elsewhere{};
+  Instant created;  // delivery.timeout.ms counts from here
+  Instant queued;   // for the first time, or again after a failure
   FIELDS(partition, first_value, count, first_sequence, producer_epoch, attempts, retry_slot, lingering, maybe_appended,
-         sequence_was_reset, leader_epoch, created, queued);
+         sequence_was_reset, leader_epoch, elsewhere, created, queued);
 };
 
 // The batches of a produce request may expire while it is in flight. The application has been told their outcome then,
@@ -58,8 +61,11 @@ struct ProducerPartition {
   std::int32_t queued_batches = -1;   // when the sending thread last looked; -1: it never had one
   // Sequences below this one may have been written by a batch that the producer gave up. Only the judge learns of it.
   std::int32_t doubtful_end = 0;
+  // The batches that wait. Those that are retried come first, and the others follow in the order of their creation.
+  // Only the last batch can grow or linger.
+  Queue<ProducerBatch, 1> accumulated;
   FIELDS(leader, leader_epoch, producer_epoch, next_sequence, last_acked_sequence, unresolved, after_unresolved,
-         wants_producer_epoch, queued_batches, doubtful_end);
+         wants_producer_epoch, queued_batches, doubtful_end, accumulated);
 };
 
 struct ProducerMemory {
@@ -83,7 +89,6 @@ struct ProducerMemory {
   std::int64_t chosen_bytes = 0;              // bytes for that partition since it was chosen
   Brokers brokers;                            // in the last metadata; empty: it only knows the bootstrap list
   SmallVec<ProducerPartition, 2> partitions;  // by number; empty before the first metadata: send() blocks
-  SmallVec<ProducerBatch, 2> accumulated;     // in order per partition; the last of a partition may grow
   SmallVec<ProducerLink, 2> links;            // by broker, from broker 1
   SmallVec<std::int32_t, 2> drain_turns;      // by broker: with which of its partitions the next request begins
   // Batches expired when the sending thread last looked. It had chosen before that how long it sleeps: of the timers of
@@ -92,14 +97,15 @@ struct ProducerMemory {
   SmallVec<TimerKey, 1> awaited;
   FIELDS(started, has_producer_id, producer_id_backing_off, producer_epoch, metadata_needed, metadata_backing_off,
          equal_metadata, delivery_timer_armed, has_overdue_batch, connections, requests, due_records, next_value,
-         done_records, buffer_is_full, turn, chosen, chosen_bytes, brokers, partitions, accumulated, links, drain_turns,
-         oversleeps, awaited);
+         done_records, buffer_is_full, turn, chosen, chosen_bytes, brokers, partitions, links, drain_turns, oversleeps,
+         awaited);
 };
 
 struct Producer {
   NodeId id{};
   ProducerMemory memory;
-  FIELDS(id, memory);
+  RecordNumbers numbers{};  // outlives the process, as its records do
+  FIELDS(id, memory, numbers);
 };
 
 // A record may fail before the producer knows the partitions of its topic, or has room for it (max.block.ms). Its fact

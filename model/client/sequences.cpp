@@ -26,6 +26,16 @@ bool is_outstanding(const Client& client, const ProducerBatch& batch, PartitionI
   return !takes_new_ids(client) || is_of_present_epoch(client, batch);
 }
 
+template <typename Visit>
+void for_each_outstanding(const Client& client, PartitionId partition, Visit visit) {
+  const auto visit_outstanding = [&](ProducerBatch& batch) {
+    if (is_outstanding(client, batch, partition)) visit(batch);
+  };
+  for_each_retried_batch(client.memory.partitions[static_cast<std::size_t>(number_of(client, partition))],
+                         visit_outstanding);
+  for_each_batch_in_flight(client.memory, visit_outstanding);
+}
+
 auto order_of(const ProducerBatch& batch) {
   return std::tuple(batch.producer_epoch, batch.first_sequence, batch.first_value);
 }
@@ -33,8 +43,7 @@ auto order_of(const ProducerBatch& batch) {
 // The first of the batches that are in flight or queued again; nullptr: there is none.
 const ProducerBatch* first_outstanding(const Client& client, PartitionId partition) {
   const ProducerBatch* first = nullptr;
-  for_each_batch(client.memory, [&](const ProducerBatch& batch) {
-    if (!is_outstanding(client, batch, partition)) return;
+  for_each_outstanding(client, partition, [&](const ProducerBatch& batch) {
     if (first == nullptr || order_of(batch) < order_of(*first)) first = &batch;
   });
   return first;
@@ -46,9 +55,7 @@ const ProducerBatch* first_outstanding(const Client& client, PartitionId partiti
 void start_at_beginning(Client& client, PartitionId partition, ProducerBatch* refused = nullptr) {
   SmallVec<ProducerBatch*, 8> outstanding;
   if (refused != nullptr) outstanding.push_back(refused);
-  for_each_batch(client.memory, [&](ProducerBatch& batch) {
-    if (is_outstanding(client, batch, partition)) outstanding.push_back(&batch);
-  });
+  for_each_outstanding(client, partition, [&](ProducerBatch& batch) { outstanding.push_back(&batch); });
   std::sort(outstanding.begin(), outstanding.end(),
             [](const ProducerBatch* a, const ProducerBatch* b) { return order_of(*a) < order_of(*b); });
   ProducerPartition& state = state_of(client, partition);
@@ -112,8 +119,8 @@ void close_up(Client& client, const ProducerBatch& refused) {
     enters_gap(client.context, gap_of(GapId::reused_sequence, refused.partition));
   }
   partition.next_sequence -= refused.count;
-  for_each_batch(client.memory, [&](ProducerBatch& batch) {
-    if (!is_outstanding(client, batch, refused.partition) || batch.first_sequence < refused.first_sequence) return;
+  for_each_outstanding(client, refused.partition, [&](ProducerBatch& batch) {
+    if (batch.first_sequence < refused.first_sequence) return;
     batch.first_sequence = std::max(batch.first_sequence - refused.count, 0);
     batch.sequence_was_reset = true;
   });
@@ -136,6 +143,8 @@ void settle_sequences(Client& client) {
 bool waits_for_sequences(const Client& client, const ProducerBatch& first) {
   if (!client.config.enable_idempotence) return false;
   const ProducerPartition& partition = state_of(client, first.partition);
+  // No batch can be from an earlier epoch than the first, so the batches in flight need not be searched.
+  if (first.first_sequence < 0 && client.memory.producer_epoch == 0) return partition.unresolved;
   const ProducerBatch* outstanding = first_outstanding(client, first.partition);
   // A batch that is retried waits until all batches before it are done. So retries go one at a time, in order.
   if (first.first_sequence >= 0) {

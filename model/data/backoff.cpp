@@ -9,7 +9,6 @@ namespace {
 // their states should be equal too.
 constexpr std::int32_t kCountedMax = 8;
 
-constexpr Duration kConnectTimeout = seconds(10);     // socket.connection.setup.timeout.ms
 constexpr Duration kConnectTimeoutMax = seconds(30);  // socket.connection.setup.timeout.max.ms
 
 }  // namespace

@@ -20,6 +20,9 @@ Backoff backoff(Duration base, Duration max, std::int32_t failures);
 // The time that an attempt to connect is given after `failed_connects` attempts in a row that got nowhere, by the
 // defaults of socket.connection.setup.timeout.ms and socket.connection.setup.timeout.max.ms.
 Backoff connect_timeout(std::int32_t failed_connects);
+inline constexpr Duration kConnectTimeout = seconds(10);  // socket.connection.setup.timeout.ms
+// Without that setting, Linux gives up after about 127 s (tcp_syn_retries in tcp(7)).
+inline constexpr Duration kTcpConnectTimeout = seconds(127);
 
 // What ClusterConnectionStates does with the two counts that a NetworkClient keeps for each node. `Connection` has
 // them: `failures` raises the reconnect back-off, `failed_connects` the time-out above.

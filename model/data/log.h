@@ -9,12 +9,14 @@
 
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
+#include "model/data/record_numbers.h"
 #include "model/ids.h"
 
 namespace model {
 
-// Records that were appended together. A record is identified by (producer, value): the producer's
-// client node and the running number of the record there, consecutive within a batch.
+// Records that were appended together. Within a partition, a record is identified by its producer and its index
+// (record_numbers.h). To drop the first records of a batch, raise first_value. That keeps the indexes exact, but
+// first_value is then only a lower bound of the first record's value.
 struct Batch {
   Offset base_offset = 0;
   std::int32_t count = 0;
@@ -23,11 +25,12 @@ struct Batch {
   std::int32_t first_sequence = -1;  // negative: not idempotent
   std::int16_t producer_epoch = -1;
   NodeId producer = kNoNode;
+  Elsewhere elsewhere{};
   Offset end() const { return base_offset + count; }
   // The log had these records when the run began. No producer wrote them, and a fetch may take any part of them.
   bool is_held() const { return first_sequence == kHeld; }
   static constexpr std::int32_t kHeld = -2;
-  FIELDS(base_offset, count, epoch, first_value, first_sequence, producer_epoch, producer);
+  FIELDS(base_offset, count, epoch, first_value, first_sequence, producer_epoch, producer, elsewhere);
   bool operator==(const Batch&) const = default;
 };
 

@@ -11,6 +11,10 @@
 
 namespace model {
 
+// DefaultRecordBatch.RECORD_BATCH_OVERHEAD. The size of held records includes their headers.
+inline constexpr std::int64_t kBatchHeaderBytes = 61;
+inline std::int64_t header_bytes(const Batch& batch) { return batch.is_held() ? 0 : kBatchHeaderBytes; }
+
 inline std::int64_t record_bytes(const ClusterConfig& config, const ProducerConfig& producer) {
   return producer.record_bytes > 0 ? producer.record_bytes : config.record_bytes;
 }
@@ -20,7 +24,7 @@ inline std::int64_t record_bytes(const ClusterConfig& config, PartitionId p, Nod
   const std::int32_t of_topic = config.topic_of(p).record_bytes;
   return of_topic > 0 ? of_topic : config.record_bytes;
 }
-// Of the records at and beyond `from`.
+// Counts the records at and beyond `from`, and the headers of their batches.
 std::int64_t bytes_of(const ClusterConfig& config, PartitionId p, std::span<const Batch> batches, Offset from = 0);
 
 // "11 B", "1.5 kB", "40 MB": in thousands, rounded to a tenth.

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "model/base/value.h"
+#include "model/data/record_numbers.h"
 #include "model/errors.h"
 #include "model/ids.h"
 
@@ -18,7 +19,8 @@ struct RecordsAcknowledged {
   std::int32_t first_value = 0;
   std::int32_t count = 0;
   Offset base_offset = kUnknownOffset;  // unknown with acks=0 and for duplicates
-  FIELDS(partition, first_value, count, base_offset);
+  Elsewhere elsewhere{};
+  FIELDS(partition, first_value, count, base_offset, elsewhere);
 };
 // The client gave up on these records. `outcome_unknown`: a leader may have appended them.
 struct RecordsFailed {
@@ -27,7 +29,8 @@ struct RecordsFailed {
   std::int32_t count = 0;
   ErrorCode error = ErrorCode::none;
   bool outcome_unknown = false;
-  FIELDS(partition, first_value, count, error, outcome_unknown);
+  Elsewhere elsewhere{};
+  FIELDS(partition, first_value, count, error, outcome_unknown, elsewhere);
 };
 
 struct ConsumerStarted {
@@ -56,7 +59,8 @@ struct RecordsConsumed {
   LeaderEpoch epoch = 0;
   NodeId producer = kNoNode;
   std::int32_t first_value = 0;
-  FIELDS(partition, broker, base_offset, count, epoch, producer, first_value);
+  Elsewhere elsewhere{};
+  FIELDS(partition, broker, base_offset, count, epoch, producer, first_value, elsewhere);
 };
 // Why a consumer continues at another offset than its position.
 enum class ResetReason : std::uint8_t {

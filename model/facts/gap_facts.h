@@ -64,6 +64,7 @@ enum class GapId : std::uint8_t {
   removed_leader,
   vacancy_missed,
   rebalance_waits,
+  no_connect_timeout,
   count,
 };
 // "gap-skipped-epoch", or "none".

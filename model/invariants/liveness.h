@@ -26,7 +26,9 @@ bool all_open_batches(const View& view, std::size_t producer, const Visit& visit
   const auto all = [&](const auto& batches) { return std::all_of(batches.begin(), batches.end(), visit); };
   const Node& node = view.nodes[static_cast<std::size_t>(view.config.producer_id(producer))];
   const ProducerMemory& memory = std::get<Producer>(node).memory;
-  if (!all(memory.accumulated)) return false;
+  for (const ProducerPartition& partition : memory.partitions) {
+    if (!all(partition.accumulated)) return false;
+  }
   for (const ProducerLink& link : memory.links) {
     for (const ProducerRequest& request : link.in_flight) {
       if (!all(request.batches)) return false;

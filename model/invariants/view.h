@@ -74,6 +74,11 @@ bool is_known_to_cluster(const View& view, NodeId broker);
   const Partition* leader = leader_at(view, p, stored.leader);
   return leader != nullptr && leader->leader_epoch == stored.leader_epoch ? stored.leader : kNoNode;
 }
+// The value of the producer's record with that index in the partition (record_numbers.h).
+inline std::int32_t value_at(const View& view, PartitionId p, NodeId producer, std::int32_t record) {
+  const Producer& sender = std::get<Producer>(view.nodes[static_cast<std::size_t>(producer)]);
+  return sender.numbers.value_at(view.config.partitions[index(p)].number, record);
+}
 // The partition that a fact is about.
 const PartitionId* partition_of_any(const Fact& fact);
 [[gnu::always_inline]] inline const PartitionId* partition_of(const Fact& fact) {

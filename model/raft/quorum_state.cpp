@@ -15,6 +15,7 @@ void write_election(const Context& context, Raft raft) {
   if (!context.rules.quorum.election_state_is_durable) return;
   const RaftMemory& memory = raft.memory;
   const bool keeps_vote = context.rules.quorum.votes_are_durable;
+  context.out.writes_election = true;
   raft.disk.election = {memory.epoch, leader_of(memory), keeps_vote ? voted_of(memory) : kNobody};
 }
 

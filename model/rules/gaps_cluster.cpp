@@ -257,6 +257,22 @@ Gap rebalance_waits_gap() {
           .nearby_defect = "no-preferred-election"};
 }
 
+Gap no_connect_timeout_gap() {
+  return {.id = GapId::no_connect_timeout,
+          .name = "gap-no-connect-timeout",
+          .kind = GapKind::by_design,
+          .is_present = [](const Rules& rules) { return !rules.connects_time_out; },
+          .what =
+              "A client's attempt to connect has had no answer for 10 s, and the client waits for the operating "
+              "system. The client's version counts, not the broker's.",
+          .harm = "The client connects to no other broker for metadata, for about two minutes.",
+          .evidence = "NetworkClient.leastLoadedNode and isAnyNodeConnecting, KIP-601",
+          .scope = GapScope::node,
+          .suspends = {"writes-answered", "reads-progress"},
+          .repair = [](Rules& rules) { rules.connects_time_out = true; },
+          .nearby_defect = "metadata-keeps-old-leader-epoch"};
+}
+
 }  // namespace
 
 std::vector<Gap> cluster_gaps() {
@@ -264,7 +280,8 @@ std::vector<Gap> cluster_gaps() {
           restart_keeps_leadership_gap(), unfenced_while_stopping_gap(), unseen_restart_gap(),
           early_control_request_gap(),    late_metadata_gap(),           voter_disk_gap(),
           no_rebootstrap_gap(),           no_delivery_timeout_gap(),     no_controller_gap(),
-          removed_leader_gap(),           vacancy_missed_gap(),          rebalance_waits_gap()};
+          removed_leader_gap(),           vacancy_missed_gap(),          rebalance_waits_gap(),
+          no_connect_timeout_gap()};
 }
 
 }  // namespace model

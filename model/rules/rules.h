@@ -186,6 +186,7 @@ struct Rules {
   // --- clients ---
   // What happens to a producer's requests when one of them has timed out (KAFKA-14317)
   ErrorCode error_of_timed_out_request = ErrorCode::request_timed_out;
+  bool connects_time_out = true;    // socket.connection.setup.timeout.ms (KIP-601)
   bool requests_time_out = true;    // request.timeout.ms
   bool deliveries_time_out = true;  // delivery.timeout.ms
   bool retries_keep_sequence = true;

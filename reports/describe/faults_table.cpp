@@ -37,9 +37,11 @@ constexpr std::array<FaultRow, sim::kFaultKinds> kFaults{{
     {FaultKind::stop,
      "SIGTERM: a broker hands its leaderships over (controlled shutdown, with retries), flushes its logs, closes its "
      "session and exits in its own time. A paused broker begins when it resumes.",
-     "starts the process again, if it has ended by then", "no process was running", R"j({"at": "10s", "stop": "b2"})j"},
+     "starts the process again, but not before it has exited", "no process was running",
+     R"j({"at": "10s", "stop": "b2"})j"},
     {FaultKind::start,
-     "Starts a process that is not running. A broker whose id is still registered by the session of its killed "
+     "Starts a process that is not running, or waits until a stopping process has exited. A broker whose id is still "
+     "registered by the session of its killed "
      "predecessor fails to start and exits.",
      "", "it was already running", R"j({"at": "20s", "start": "b2"})j"},
     {FaultKind::pause,

@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 
 #include "model/config.h"
+#include "model/data/backoff.h"
+#include "model/data/sizes.h"
 #include "reports/describe/gap_row.h"
 #include "reports/text/words.h"
+#include "sim/kernel/delays.h"
 #include "sim/kernel/plan.h"
 #include "sim/kernel/writeback.h"
 
@@ -52,10 +55,13 @@ void add_network(std::vector<TableRow>& rows) {
                   "A producer hands over its first record when its process starts; a real producer waits for classes "
                   "to load and then catches up with about ten records at once.",
                   "A producer behaves differently in its first half second."});
-  rows.push_back({"records-in-turn",
-                  "Before Kafka 2.4 each record without a key goes to the next partition, and in all versions keys "
-                  "take turns. If several records wait for the same partition, each travels in a batch of its own.",
-                  "A producer with more than one partition then sends more and smaller batches than Kafka's."});
+  rows.push_back({"records-in-turn", "A producer uses its keys in turn, at a steady rate.",
+                  "No key is more frequent than another, unless the list of keys repeats it."});
+  rows.push_back({"connect-before-2.7",
+                  fmt::format("A client without KIP-601 gives up a connection attempt after {}, as Linux does. Brokers "
+                              "use socket.connection.setup.timeout.ms in every version.",
+                              short_seconds(model::kTcpConnectTimeout)),
+                  "An old broker repeats an attempt earlier than a real one, which waits for its socket timeout."});
 }
 
 void add_disturbances(std::vector<TableRow>& rows) {
@@ -63,7 +69,9 @@ void add_disturbances(std::vector<TableRow>& rows) {
                   "A message is one packet, lost as a whole; its sender repeats it after its retransmission time-out. "
                   "Linux often notices earlier, from the packets that arrive after it.",
                   "Loss costs more time here than on a busy connection."});
-  rows.push_back({"slow-disk", "A slow disk delays each write independently; writes of different connections overlap.",
+  rows.push_back({"slow-disk",
+                  "A slow disk delays each write independently; writes of different connections overlap. A quorum "
+                  "member that changes its state by itself, as a candidate does, waits for that write.",
                   "A single flusher's queue cannot build up."});
   rows.push_back(
       {"page-cache",
@@ -95,6 +103,16 @@ void add_machines(std::vector<TableRow>& rows) {
                    range(links.request_min, links.request_max), range(links.control_min, links.control_max),
                    range(links.zk_write_min, links.zk_write_max)),
        "Measured on an idle cluster of three brokers; load does not slow them down."});
+  rows.push_back(
+      {"timing-tail",
+       fmt::format(
+           "Peers learn of a killed process up to {} late. Once in every {}, a leader's answers to a follower stall "
+           "for up to {}, and die with the leader. Both times are drawn uniformly. No other message has a tail.",
+           short_seconds(links.exit_max), short_seconds(model::microseconds(sim::kStallPeriodUs)),
+           short_seconds(links.stall_max)),
+       "A leader's crash can reorder or lose records with acks=1. Real producers on a machine with two cores saw the "
+       "disconnect after 16 to 35 ms. The stalls are an estimate, so the share of seeds with a loss predicts no real "
+       "rate."});
   rows.push_back(
       {"other-partitions",
        fmt::format(
@@ -166,9 +184,10 @@ void add_cluster(std::vector<TableRow>& rows) {
                   "ZooKeeper mode: an ensemble's leader elections and lagging followers cannot be studied."});
   rows.push_back(
       {"records",
-       fmt::format("A record is its producer and a running number; it has no payload, and sizes count {} bytes "
-                   "for each unless its topic has a \"record_size\".",
-                   config.record_bytes),
+       fmt::format(
+           "A record is its producer and a running number; it has no payload, and sizes count {} bytes "
+           "for each unless its topic has a \"record_size\". A batch adds a header of {} bytes in every version.",
+           config.record_bytes, model::kBatchHeaderBytes),
        "Corruption, compression and message formats cannot be studied."});
   rows.push_back({"fetch-sessions",
                   "A follower leaves idle partitions out of its fetches (KIP-227), in every version. Sessions are "

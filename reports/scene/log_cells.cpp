@@ -110,7 +110,7 @@ class LogPainter {
       std::string label;
       if (offsets.to - offsets.from == 1 && batch->producer != model::kNoNode) {
         label = record_name(config_, batch->producer,
-                            batch->first_value + static_cast<std::int32_t>(offsets.from - batch->base_offset));
+                            first_index(*batch) + static_cast<std::int32_t>(offsets.from - batch->base_offset));
       } else if (offsets.to - offsets.from == 1 && name_at) {
         label = name_at(offsets.from);
       }
@@ -273,10 +273,10 @@ std::string record_name(const model::ClusterConfig& config, model::NodeId produc
 std::string records_name(const model::ClusterConfig& config, const model::Batch& batch) {
   constexpr std::int32_t kNamedMax = 12;
   if (batch.producer == model::kNoNode || batch.count > kNamedMax) return counted(batch.count, "record");
-  const std::string first = record_name(config, batch.producer, batch.first_value);
+  const std::string first = record_name(config, batch.producer, first_index(batch));
   if (batch.count == 1) return "record " + first;
   return fmt::format("records {} {} {}", first, batch.count == 2 ? "and" : "to",
-                     record_name(config, batch.producer, batch.first_value + batch.count - 1));
+                     record_name(config, batch.producer, end_index(batch) - 1));
 }
 
 void draw_logs(const model::ClusterConfig& config, const std::vector<DrawnLog>& logs, const RecordFates& fates,

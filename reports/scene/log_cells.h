@@ -19,7 +19,7 @@ std::vector<model::Offset> fold_columns(std::vector<model::Offset> needed, const
 std::size_t column_at(const std::vector<model::Offset>& edges, model::Offset offset);
 
 // "C" for the third record of a topic's first producer, "c" for that of the second, and "4.3" for that of the
-// fourth. An alphabet repeats as "A2", "B2".
+// fourth. An alphabet repeats as "A2", "B2". Each partition counts its own records.
 std::string record_name(const model::ClusterConfig& config, model::NodeId producer, std::int32_t value);
 // "record C", "records C to F" or "40 records"
 std::string records_name(const model::ClusterConfig& config, const model::Batch& batch);

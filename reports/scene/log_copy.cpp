@@ -77,22 +77,22 @@ void RecordSet::add(model::NodeId producer, std::int32_t first, std::int32_t cou
 }
 
 void RecordSet::remove(const Batch& batch) {
-  auto range = ends_.upper_bound({batch.producer, batch.first_value});
+  auto range = ends_.upper_bound({batch.producer, first_index(batch)});
   if (range == ends_.begin() || (--range)->first.first != batch.producer) return;
   const std::int32_t end = range->second;
-  range->second = std::min(end, batch.first_value);
+  range->second = std::min(end, first_index(batch));
   if (range->second == range->first.second) ends_.erase(range);
-  if (end > batch.first_value + batch.count) ends_[{batch.producer, batch.first_value + batch.count}] = end;
+  if (end > end_index(batch)) ends_[{batch.producer, end_index(batch)}] = end;
 }
 
 void RecordSet::find(const Batch& batch, Stretches& found) const {
-  const std::int32_t end = batch.first_value + batch.count;
-  auto range = ends_.upper_bound({batch.producer, batch.first_value});
+  const std::int32_t end = end_index(batch);
+  auto range = ends_.upper_bound({batch.producer, first_index(batch)});
   if (range != ends_.begin()) --range;
   for (; range != ends_.end() && range->first < std::pair(batch.producer, end); ++range) {
-    const std::int32_t from = std::max(range->first.second, batch.first_value), to = std::min(range->second, end);
+    const std::int32_t from = std::max(range->first.second, first_index(batch)), to = std::min(range->second, end);
     if (range->first.first != batch.producer || from >= to) continue;
-    found.add({batch.base_offset + from - batch.first_value, batch.base_offset + to - batch.first_value});
+    found.add({batch.base_offset + from - first_index(batch), batch.base_offset + to - first_index(batch)});
   }
 }
 
@@ -108,7 +108,7 @@ bool agree_at(const Records& a, const Records& b, Offset offset) {
     return false;
   }
   return one->producer == model::kNoNode ||
-         one->first_value - one->base_offset == other->first_value - other->base_offset;
+         first_index(*one) - one->base_offset == first_index(*other) - other->base_offset;
 }
 
 void LogCopy::append(const Batch& batch) {
@@ -116,7 +116,7 @@ void LogCopy::append(const Batch& batch) {
   records_.batches.push_back(batch);
   if (batch.producer == model::kNoNode) return;
   held_.find(batch, twice_);
-  held_.add(batch.producer, batch.first_value, batch.count);
+  held_.add(batch.producer, first_index(batch), batch.count);
 }
 
 void LogCopy::follow(const model::Log& log) {

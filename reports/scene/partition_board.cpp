@@ -84,8 +84,8 @@ void add_waiting_writes(const Sight& sight, model::PartitionId partition, const 
     for (const model::ProducerRequest& request : link.in_flight) {
       for (const model::ProducerBatch& batch : request.batches) {
         if (batch.partition != partition) continue;
-        if (sent.count == 0) sent.first_value = batch.first_value;
-        is_consecutive &= batch.first_value == sent.first_value + sent.count;
+        if (sent.count == 0) sent.first_value = first_index(batch);
+        is_consecutive &= first_index(batch) == sent.first_value + sent.count;
         sent.count += batch.count;
       }
     }
@@ -107,9 +107,10 @@ void add_client_states(const std::vector<ServerView>& processes, RowView& row) {
 std::string records_at(const model::ClusterConfig& config, const Records& records, Offset from, Offset count) {
   const model::Batch* batch = records.batch_at(from);
   if (batch == nullptr || batch->end() < from + count) return counted(count, "record");
-  return records_name(config, {.count = static_cast<std::int32_t>(count),
-                               .first_value = batch->first_value + static_cast<std::int32_t>(from - batch->base_offset),
-                               .producer = batch->producer});
+  return records_name(config,
+                      {.count = static_cast<std::int32_t>(count),
+                       .first_value = first_index(*batch) + static_cast<std::int32_t>(from - batch->base_offset),
+                       .producer = batch->producer});
 }
 
 }  // namespace
@@ -170,18 +171,19 @@ void PartitionBoard::on_produce(NodeId broker, const model::Batch& batch) {
 void PartitionBoard::on_client_fact(NodeId node, const model::Fact& fact) {
   if (const auto* done = std::get_if<model::RecordsAcknowledged>(&fact)) {
     tallies_[node].done += done->count;
-    if (config_.producer(node).acks != model::Acks::none) fates_.acknowledged.add(node, done->first_value, done->count);
+    if (config_.producer(node).acks != model::Acks::none)
+      fates_.acknowledged.add(node, first_index(*done), done->count);
   } else if (const auto* read = std::get_if<model::RecordsConsumed>(&fact)) {
     tallies_[node].done += read->count;
   } else if (const auto* failed = std::get_if<model::RecordsFailed>(&fact)) {
     tallies_[node].failed += failed->count;
     if (!failed->outcome_unknown) return;
-    fates_.failed.add(node, failed->first_value, failed->count);
+    fates_.failed.add(node, first_index(*failed), failed->count);
     ++fates_.failures;
   } else if (const auto* lost = std::get_if<model::RecordLost>(&fact)) {
     tallies_[lost->producer].lost += lost->count;
     losses_[lost->reason] += lost->count;
-    fates_.lost.add(lost->producer, lost->first_value, lost->count);
+    fates_.lost.add(lost->producer, first_index(*lost), lost->count);
     ++fates_.losses;
   }
 }
@@ -435,7 +437,7 @@ std::string PartitionBoard::repair_words(const Sight& sight, NodeId follower, co
 }
 
 std::string PartitionBoard::read_words(const Sight& sight, NodeId reader, const model::RecordsConsumed& read) const {
-  const model::Batch batch{.count = read.count, .first_value = read.first_value, .producer = read.producer};
+  const model::Batch batch{.count = read.count, .first_value = first_index(read), .producer = read.producer};
   const std::string_view here = sight.plan.place_of(reader), there = sight.plan.place_of(read.broker);
   std::string remark;
   if (!here.empty() && !there.empty()) remark = here == there ? ", in its own rack" : ", in another rack";
@@ -462,7 +464,7 @@ std::string PartitionBoard::says(const Sight& sight, NodeId node, const model::F
   }
   if (const auto* done = std::get_if<RecordsAcknowledged>(&fact)) {
     const std::string what =
-        records_name(config_, {.count = done->count, .first_value = done->first_value, .producer = node});
+        records_name(config_, {.count = done->count, .first_value = first_index(*done), .producer = node});
     return config_.producer(node).acks == Acks::none ? fmt::format("{} sends {} and expects no answer.", who, what)
                                                      : fmt::format("{} gets the acknowledgement of {}.", who, what);
   }

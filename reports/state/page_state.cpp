@@ -278,7 +278,9 @@ void PageState::quorum_member(const model::QuorumMember& member) {
 void PageState::producer(const model::Producer& producer) {
   const model::ProducerMemory& memory = producer.memory;
   std::int64_t waiting = 0, requests = 0;
-  for (const model::ProducerBatch& batch : memory.accumulated) waiting += batch.count;
+  for (const model::ProducerPartition& partition : memory.partitions) {
+    for (const model::ProducerBatch& batch : partition.accumulated) waiting += batch.count;
+  }
   for (const model::ProducerLink& link : memory.links) requests += static_cast<std::int64_t>(link.in_flight.size());
   number("records made", memory.next_value);
   number("records waiting", waiting);

@@ -21,7 +21,7 @@ inline constexpr std::size_t kProducersMax = 500;
 inline constexpr std::size_t kConsumersMax = 500;
 // A request about more of them would take a broker longer than the controller waits for its answer.
 inline constexpr std::int64_t kOtherPartitionsMax = 500'000;
-inline constexpr std::int64_t kRecordsMax = 1'000'000;  // per producer, if it sends them one by one
+inline constexpr std::int64_t kRecordsMax = 20'000'000;  // per producer, if it sends them one by one
 
 std::span<const std::string_view> modes();  // "zookeeper", "kraft"
 

@@ -4,6 +4,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "model/data/sizes.h"
 #include "scenarios/plan/settings.h"
 
 namespace scenarios {
@@ -152,12 +153,14 @@ constexpr Setting<ProducerConfig> batch_size() {
           0,
           kInt,
           [](ProducerConfig& producer, std::int64_t bytes) {
-            producer.batch_records = static_cast<std::int32_t>(std::max<std::int64_t>(1, bytes / kRecordBytes));
+            producer.batch_records =
+                static_cast<std::int32_t>(std::max<std::int64_t>(1, (bytes - model::kBatchHeaderBytes) / kRecordBytes));
           },
           [](const ProducerConfig& producer) {
             // Several values hold this number of records. People write this one.
             constexpr std::int64_t kKilobyte = 1'024;
-            const std::int64_t least = producer.batch_records * kRecordBytes, most = least + kRecordBytes - 1;
+            const std::int64_t least = model::kBatchHeaderBytes + producer.batch_records * kRecordBytes;
+            const std::int64_t most = least + kRecordBytes - 1;
             const std::int64_t round = most / kKilobyte * kKilobyte;
             return round >= least ? round : least;
           }};

@@ -121,7 +121,7 @@ void read_load(const Value& row, sim::Millis ended, sim::RecordingSetup& setup, 
                          ended};
   if (load.began < 0 || load.began > std::max<sim::Millis>(ended, 0))
     reader.problems().error("out-of-range", *row.find("began"), "a load begins between 0 and its \"t\"");
-  load.records = static_cast<std::int32_t>(need_number(row, "records", 100 * kRecordsMax, reader));
+  load.records = static_cast<std::int32_t>(need_number(row, "records", 100'000'000, reader));
   load.size = static_cast<std::int32_t>(need_number(row, "size", kRecordBytesMax, reader));
   setup.config.producers[setup.producers.size() + setup.loads.size()].name =
       "load-" + std::to_string(setup.loads.size() + 1);

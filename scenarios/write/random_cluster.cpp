@@ -44,7 +44,7 @@ constexpr auto kRandomBrokerSettings = std::to_array<RandomSetting>({
     {"controlled.shutdown.enable", 8, {"false"}},
     {"controlled.shutdown.retry.backoff.ms", 50, {"500"}, kZooKeeperOnly},
     {"num.replica.fetchers", 10, {"2"}},
-    {"replica.fetch.max.bytes", 30, {"1", "1", "40"}},
+    {"replica.fetch.max.bytes", 30, {"1", "1", "220"}},
     {"replica.fetch.response.max.bytes", 5, {"1"}},
     {"replica.fetch.wait.max.ms", 50, {"1000"}},
     {"replica.fetch.backoff.ms", 20, {"200"}},
@@ -63,11 +63,11 @@ constexpr auto kRandomProducerSettings = std::to_array<RandomSetting>({
     {"request.timeout.ms", 100, {"2000", "4000"}},
     {"delivery.timeout.ms", 100, {"6000", "15000", "15000"}},
     {"linger.ms", 15, {"0", "300"}},
-    {"batch.size", 10, {"30"}},
+    {"batch.size", 10, {"91"}},
     {"metadata.max.age.ms", 20, {"3000"}},
 });
 constexpr auto kSmallBuffer = std::to_array<RandomSetting>({
-    {"batch.size", 100, {"100"}},
+    {"batch.size", 100, {"161"}},
     {"buffer.memory", 100, {"300"}},
     {"max.block.ms", 70, {"2000"}},
 });
@@ -86,7 +86,7 @@ constexpr auto kRandomConsumerSettings = std::to_array<RandomSetting>({
     {"auto.offset.reset", 65, {R"("earliest")"}},
     {"metadata.max.age.ms", 50, {"2000", "5000"}},
     {"max.partition.fetch.bytes", 20, {"1"}},
-    {"fetch.min.bytes", 8, {"30"}},
+    {"fetch.min.bytes", 8, {"200"}},
     {"fetch.max.wait.ms", 40, {"1000"}},
 });
 
@@ -174,7 +174,8 @@ class ClusterDraw {
     draw_settings(kRandomBrokerSettings, "", release_, config());
     if (chance(3)) {
       // Each write with acks=all now takes a whole fetch wait. A longer wait would overload the cluster.
-      put_json(config(), "replica.fetch.min.bytes", "30");
+      // A fetch waits for three small batches, unless its own limit allows fewer.
+      put_json(config(), "replica.fetch.min.bytes", config().find("replica.fetch.max.bytes") == nullptr ? "200" : "30");
       put_json(config(), "replica.fetch.wait.max.ms", "200");
     }
     if (chance(45)) draw_settings(kFrequentSnapshots, "", release_, config());

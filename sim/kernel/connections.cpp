@@ -10,7 +10,6 @@
 namespace sim {
 namespace {
 
-constexpr std::size_t kClient = 0, kServer = 1;
 constexpr std::size_t kChannelKinds = static_cast<std::size_t>(model::ChannelKind::client) + 1;
 
 // A ConnectionId in one word, for one of its ends: the other end, whether that is the client, and the rest.
@@ -95,6 +94,10 @@ std::uint32_t Connections::new_connection(const model::ConnectionId& id) {
   connections_[slot].id = id;
   connections_[slot].dice = find_dice(id);
   connections_[slot].used = true;
+  if (id.kind == model::ChannelKind::fetch) {
+    const std::size_t link = static_cast<std::size_t>(id.client) * nodes_ + static_cast<std::size_t>(id.server);
+    connections_[slot].stall_key = stream_key(seed_, StreamKind::stall, link);
+  }
   return slot;
 }
 
@@ -195,10 +198,22 @@ void Connections::stall(std::uint32_t packet) {
   std::int64_t processing = draw_processing_us(links_, body, link);
   if (disturbances_.any()) [[unlikely]] {
     if (is_written(body)) processing += disturbances_.draw_write_us(node_of(c, 1 - side), processing);
+    if (id.kind == model::ChannelKind::quorum) processing += disturbances_.quorum_write_left_us(from, now_us);
   }
   const std::uint32_t packet = new_packet(now_us, connection, PacketType::data, side, latency + processing);
   packets_.put(packet, std::move(body));
+  if (id.kind == model::ChannelKind::fetch && side == kServer) delay_by_stall(now_us, packet);
   dispatch(now_us, packet);
+}
+
+void Connections::delay_by_stall(std::int64_t now_us, std::uint32_t packet) {
+  Connection& c = connections_[packets_[packet].connection];
+  const std::int64_t left_us = stall_left_us(links_, c.stall_key, now_us);
+  if (left_us == 0) [[likely]]
+    return;
+  packets_[packet].delay_us += left_us;
+  c.late_answer = packet;
+  c.late_answer_leaves_us = now_us + left_us;
 }
 
 // Always one draw, so that the link does not change what is drawn later.
@@ -291,75 +306,6 @@ void Connections::wait_for_heal(Connection& c) {
   const std::int64_t latency = draw_latency_us(c, kServer, dice(c, kServer));
   dispatch(now_us,
            new_packet(now_us, connection, accepts ? PacketType::accepted : PacketType::refused, kServer, latency));
-}
-
-// --- the end of a process --------------------------------------------------------------------------
-
-void Connections::end_process(std::int64_t now_us, model::NodeId node, std::int32_t row) {
-  host(node) = Host::off;
-  // In the order of names: that of the table depends on who talked last.
-  std::vector<Socket> sockets = sockets_[static_cast<std::size_t>(node)];
-  std::sort(sockets.begin(), sockets.end(), [&](const Socket& a, const Socket& b) {
-    return connections_[a.connection].id < connections_[b.connection].id;
-  });
-  for (const Socket& socket : sockets) {
-    Connection& c = connections_[socket.connection];
-    if (row != kNoRow) ++effects_[static_cast<std::size_t>(row)].reset;
-    for (const std::size_t side : {kClient, kServer}) {
-      if (node_of(c, side) == node) c.sides[side].died_by = row;
-    }
-    if (c.id.client == c.id.server) c.sides[kServer].open = false;  // nobody is left to be told
-    close_side(now_us, socket.connection, c.id.client == node ? kClient : kServer);
-  }
-}
-
-void Connections::lose_power(model::NodeId node, std::int32_t row) {
-  host(node) = Host::dark;
-  const std::vector<Socket> sockets = std::exchange(sockets_[static_cast<std::size_t>(node)], {});
-  for (const Socket& socket : sockets) {
-    Connection& c = connections_[socket.connection];
-    if (row != kNoRow) ++effects_[static_cast<std::size_t>(row)].reset;
-    c.attempt_waits = false;
-    for (const std::size_t side : {kClient, kServer}) {
-      if (node_of(c, side) != node) continue;
-      c.sides[side] = Side{false, true, row};
-      // What it had sent into a cut was in its memory only.
-      drop_stalled(c.directions[side]);
-    }
-    free_if_unused(socket.connection);
-  }
-  // So was what it still repeated for connections that it had closed.
-  for (Connection& c : connections_) {
-    for (const std::size_t side : {kClient, kServer}) {
-      if (!c.used || node_of(c, side) != node || c.directions[side].first_stalled == kNoSlot) continue;
-      c.sides[side] = Side{false, true, row};
-      drop_stalled(c.directions[side]);
-    }
-  }
-}
-
-void Connections::reset(std::int64_t now_us, std::size_t row, model::NodeId a, model::NodeId b) {
-  if (a == b) return;
-  for (std::uint32_t i = 0; i < connections_.size(); ++i) {
-    const Connection& c = connections_[i];
-    const bool is_between = (c.id.client == a && c.id.server == b) || (c.id.client == b && c.id.server == a);
-    if (!c.used || !is_between || c.torn || !c.sides[kClient].open || !c.sides[kServer].open) continue;
-    connections_[i].torn = true;
-    ++effects_[row].reset;
-    for (const std::size_t direction : {kClient, kServer}) {
-      queue_.push(now_us, Wake::packet, new_packet(now_us, i, PacketType::torn, direction, 0));
-      drop_stalled(connections_[i].directions[direction]);
-    }
-  }
-}
-
-void Connections::drop(std::uint32_t packet) {
-  const Packet& dropped = packets_[packet];
-  const Side& side = connections_[dropped.connection].sides[1U - dropped.direction];
-  if (dropped.type == PacketType::data && side.died_by != kNoRow) {
-    ++effects_[static_cast<std::size_t>(side.died_by)].lost;
-  }
-  release(packet);
 }
 
 // --- arrivals --------------------------------------------------------------------------------------
@@ -476,6 +422,8 @@ Arrival Connections::arrive(std::int64_t now_us, std::uint32_t packet) {
       return arrival;
     case PacketType::retransmit:
       retransmit(now_us, connection, direction);
+      return arrival;
+    case PacketType::unsent:
       return arrival;
   }
   return arrival;

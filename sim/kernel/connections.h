@@ -54,11 +54,12 @@ class Connections {
   void start(std::int64_t now_us, model::NodeId node);  // it listens from now on
   // The process keeps running but accepts no new connections: attempts are refused.
   void stop_listening(model::NodeId node) { host(node) = Host::off; }
-  // The process ends; the machine closes its connections. `row`: the fault that did it.
-  void end_process(std::int64_t now_us, model::NodeId node, std::int32_t row);
+  // The process ends; the machine closes its connections. `row`: the fault that did it. No peer learns of the end
+  // before `exit_us` have passed.
+  void end_process(std::int64_t now_us, model::NodeId node, std::int32_t row, std::int64_t exit_us = 0);
   // The machine disappears without a word to its peers. They find out by their own time-outs, or by the reset that
   // answers their next packet after the machine is back.
-  void lose_power(model::NodeId node, std::int32_t row);
+  void lose_power(std::int64_t now_us, model::NodeId node, std::int32_t row);
   bool has_power(model::NodeId node) const { return hosts_[static_cast<std::size_t>(node)] != Host::dark; }
 
   // --- effects of a process ---
@@ -120,6 +121,7 @@ class Connections {
   void prefetch_dice(model::NodeId node, const model::ConnectionId& id) const;
 
  private:
+  static constexpr std::size_t kClient = 0, kServer = 1;
   enum class Host : std::uint8_t { off, listening, dark };
 
   struct Side {
@@ -146,11 +148,14 @@ class Connections {
     bool established = false;    // for the client
     bool attempt_waits = false;  // for a heal, to repeat the attempt
     bool retry_queued = false;
-    bool torn = false;              // by a reset: what is on its way is lost
-    bool counted_stalled = false;   // the attempt
-    std::int64_t attempted_us = 0;  // first
-    std::uint32_t packets = 0;      // that refer to it
-    std::uint32_t dice = 0;         // of dice_: the client's; the server's is behind it
+    bool torn = false;                    // by a reset: what is on its way is lost
+    bool counted_stalled = false;         // the attempt
+    std::int64_t attempted_us = 0;        // first
+    std::uint32_t packets = 0;            // that refer to it
+    std::uint32_t dice = 0;               // of dice_: the client's; the server's is behind it
+    std::uint64_t stall_key = 0;          // of a follower's connection
+    std::uint32_t late_answer = kNoSlot;  // the last packet that a stall has held up
+    std::int64_t late_answer_leaves_us = INT64_MIN;
     std::array<Side, 2> sides;
     std::array<Direction, 2> directions;
   };
@@ -182,6 +187,8 @@ class Connections {
                            std::int64_t delay_us);
   void dispatch(std::int64_t now_us, std::uint32_t packet);
   void dispatch_under_faults(std::int64_t now_us, std::uint32_t packet);
+  void delay_by_stall(std::int64_t now_us, std::uint32_t packet);
+  void lose_late_answer(std::int64_t now_us, model::NodeId node, const Connection& c);
   void stall(std::uint32_t packet);
   std::int64_t takes_us(const Packet& packet);
   bool is_lost(const Connection& c, std::size_t direction) {

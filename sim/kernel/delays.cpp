@@ -118,4 +118,15 @@ std::int64_t draw_processing_us(const LinkSettings& links, const model::Body& bo
   return work == Work::none ? 0 : draw_work_us(links, body, dice);
 }
 
+std::int64_t stall_left_us(const LinkSettings& links, std::uint64_t key, std::int64_t now_us) {
+  const std::uint64_t shifted = static_cast<std::uint64_t>(now_us) + key;
+  constexpr auto kPeriod = static_cast<std::uint64_t>(kStallPeriodUs);
+  Dice dice(mix(shifted / kPeriod));
+  const std::int64_t begins = dice.range(0, kStallPeriodUs - links.stall_max.us);
+  const std::int64_t elapsed = static_cast<std::int64_t>(shifted % kPeriod) - begins;
+  if (elapsed < 0 || elapsed >= links.stall_max.us) [[likely]]
+    return 0;
+  return std::max<std::int64_t>(dice.range(0, links.stall_max.us) - elapsed, 0);
+}
+
 }  // namespace sim

@@ -27,7 +27,9 @@ enum class StreamKind : std::uint64_t {
   faults = 6,
   disturbance = 7,
   writeback = 8,
-  coordinator = 9
+  coordinator = 9,
+  exit = 10,
+  stall = 11
 };
 
 // `name` packs what tells two streams of a kind apart: nodes, channel, direction, timer.

@@ -86,4 +86,18 @@ bool Disturbances::draw_loss(model::NodeId from, model::NodeId to) {
   return added;
 }
 
+std::int64_t Disturbances::begin_quorum_write(model::NodeId node, std::int64_t now_us) {
+  const auto disk = std::find_if(disks_.begin(), disks_.end(), [&](const Disk& one) { return one.node == node; });
+  if (disk == disks_.end()) return now_us;
+  const std::int64_t usual_us = dice(node, node).range(links_.zk_write_min.us, links_.zk_write_max.us);
+  return disk->quorum_write_ends_us = now_us + draw_write_us(node, usual_us);
+}
+
+std::int64_t Disturbances::quorum_write_left_us(model::NodeId node, std::int64_t now_us) const {
+  for (const Disk& disk : disks_) {
+    if (disk.node == node && disk.quorum_write_ends_us > now_us) return disk.quorum_write_ends_us - now_us;
+  }
+  return 0;
+}
+
 }  // namespace sim

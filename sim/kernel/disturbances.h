@@ -37,6 +37,9 @@ class Disturbances {
   // What the receiver takes longer to write a message to its disk. `own_us`: how long it takes usually, 0 if
   // that was not drawn.
   std::int64_t draw_write_us(model::NodeId node, std::int64_t own_us);
+  // A member of the quorum writes its state file, and sends nothing until the write is complete. Returns that time.
+  std::int64_t begin_quorum_write(model::NodeId node, std::int64_t now_us);
+  std::int64_t quorum_write_left_us(model::NodeId node, std::int64_t now_us) const;
 
  private:
   struct Way {
@@ -52,6 +55,7 @@ class Disturbances {
     model::NodeId node;
     std::int64_t by_us, jitter_us;
     std::int32_t per_mille;
+    std::int64_t quorum_write_ends_us = INT64_MIN;
   };
   Dice& dice(model::NodeId from, model::NodeId to);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/kernel/delays.h"
 #include "sim/kernel/faults.h"
 #include "sim/kernel/prefetch.h"
 #include "sim/kernel/trace_ring.h"
@@ -40,6 +41,7 @@ Engine::Engine(const Plan& run, Observer* watcher)
     processes[i].rules = &rules_of(run, model::node_id(i));
     processes[i].choices = Dice(stream_key(seed, StreamKind::choices, i));
     processes[i].resume = Dice(stream_key(seed, StreamKind::resume, i));
+    processes[i].exit = Dice(stream_key(seed, StreamKind::exit, i));
   }
   if (wants_causes) {
     connections.note_origins(origins);
@@ -102,7 +104,8 @@ void Engine::begin_message(const Arrival& arrival, Delivery& delivery) {
 bool Engine::begin_packet(const Event& event, Delivery& delivery) {
   delivery.packet = event.slot();
   const Arrival arrival = connections.plain_arrival(event.slot());
-  if (arrival.body == nullptr || transfers || wants_causes || process(arrival.node).paused) [[unlikely]]
+  if (arrival.body == nullptr || transfers || wants_causes || process(arrival.node).paused ||
+      process(arrival.node).raft_waits_until_us > now_us) [[unlikely]]
     return begin_unusual_packet(event, delivery);
   begin_message(arrival, delivery);
   return true;
@@ -117,6 +120,11 @@ bool Engine::begin_packet(const Event& event, Delivery& delivery) {
     if (there.paused) {
       connections.hold(packet);
       hold(there, event);
+      return false;
+    }
+    if (there.raft_waits_until_us > now_us && connections.connection_of(packet).kind == model::ChannelKind::quorum) {
+      connections.hold(packet);
+      connections.redeliver(packet, there.raft_waits_until_us);
       return false;
     }
     if (connections.must_wait(now_us, packet)) return false;
@@ -152,6 +160,10 @@ bool Engine::begin_timer(const Event& event, Delivery& delivery) {
   Process& there = process(node);
   if (there.paused) {
     hold(there, event);
+    return false;
+  }
+  if (there.raft_waits_until_us > now_us && model::is_of_raft_thread(timers.key(event.slot()).kind)) [[unlikely]] {
+    timers.postpone(event.slot(), there.raft_waits_until_us);
     return false;
   }
   if (wants_causes) [[unlikely]]
@@ -212,6 +224,25 @@ void Engine::take_step(model::NodeId node, const model::Input& input) {
   if (&context->rules != there.rules) [[unlikely]]
     renew_context(*there.rules);
   model::step(*context, nodes[static_cast<std::size_t>(node)], input);
+  if (effects.writes_election) [[unlikely]]
+    wait_for_election_write(node, input);
+}
+
+// The member's only thread syncs the file before it continues (QuorumState.durableTransitionTo).
+[[gnu::noinline, gnu::cold]] void Engine::wait_for_election_write(model::NodeId node, const model::Input& input) {
+  const auto* received = std::get_if<model::Received>(&input);
+  if (received != nullptr && is_written(*received->body)) return;  // the delay of the message has included the write
+  process(node).raft_waits_until_us = connections.disturbances().begin_quorum_write(node, now_us);
+}
+
+// A fetch can begin within a batch. A real consumer then finds the first value in the record's payload.
+[[gnu::noinline]] void Engine::read_first_value(model::RecordsConsumed& consumed) const {
+  if (consumed.producer == model::kNoNode) return;
+  const auto& numbers = std::get<model::Producer>(nodes[static_cast<std::size_t>(consumed.producer)]).numbers;
+  if (numbers.has_restarted()) return;
+  const std::int32_t first = first_index(consumed);
+  consumed.first_value = numbers.value_at(plan.config.partitions[index(consumed.partition)].number, first);
+  consumed.elsewhere = {consumed.first_value - first};
 }
 
 [[gnu::noinline]] void Engine::note_committed(model::NodeId node) {
@@ -238,7 +269,7 @@ void Engine::carry_out(model::NodeId node) {
   if (effects.stops_listening) [[unlikely]]
     connections.stop_listening(node);
   if (effects.exits) [[unlikely]]
-    end_process(node, process(node).stopped_by, false);
+    end_process(node, process(node).stopped_by, ProcessEnd::exit);
 }
 
 [[gnu::noinline, gnu::cold]] void Engine::open_and_close(model::NodeId node) {
@@ -278,7 +309,10 @@ void Engine::tell(model::NodeId node, const model::Fact& fact) {
 
 void Engine::tell_facts(model::NodeId node) {
   if (!effects.gaps.empty()) tell_gaps(node);
-  for (const model::Fact& fact : effects.facts) tell(node, fact);
+  for (model::Fact& fact : effects.facts) {
+    if (auto* consumed = std::get_if<model::RecordsConsumed>(&fact)) read_first_value(*consumed);
+    tell(node, fact);
+  }
   if (observer != nullptr) [[likely]]
     observer->on_step_over(now());
   const auto is_awaited = [&](const model::Fact& fact) { return model::contains(state_facts, fact.index()); };

@@ -30,18 +30,22 @@ struct Pins {
   bool any() const { return connect || registration || isr_check; }
 };
 
+enum class ProcessEnd : std::uint8_t { exit, kill, power_loss };
+
 struct Process {
   bool running = false;
   bool paused = false;
   bool has_plain_timers = true;                   // no pins are left, and its clock runs as usual
   std::int32_t paused_by = Connections::kNoRow;   // fault row
   std::int32_t stopped_by = Connections::kNoRow;  // fault row that asked it to end
+  std::int64_t raft_waits_until_us = INT64_MIN;   // its quorum member waits for a slow disk
+  std::optional<std::uint32_t> restart;  // the slot of a Control that starts it again when its shutdown is complete
   Pins pins;
   LocalClock clock;                              // of its machine
   std::int32_t skewed_by = Connections::kNoRow;  // fault row that set its rate...
   std::uint32_t skewed_in = 0;                   // ...and which application of it
   std::vector<Event> waiting;                    // what came up while it was paused, in order
-  Dice choices, resume;
+  Dice choices, resume, exit;
   const model::Rules* rules = nullptr;
   void note_timers() { has_plain_timers = clock.is_as_usual() && !pins.any(); }
 };
@@ -53,7 +57,7 @@ struct Control {
   What what = What::fault;
   std::size_t row = 0;            // of Plan::starts or Plan::faults
   std::uint32_t application = 0;  // undo: which one
-  AppliedFault applied;           // undo, power_on: whom it had hit; retry: when it was tried first
+  AppliedFault applied;           // undo, power_on, a deferred start: its nodes; retry: its first time
 };
 
 struct WaitingAct {
@@ -114,7 +118,7 @@ struct Engine {
 
   // Each returns whether anything changed.
   bool start_process(model::NodeId node, const Pins& pins);
-  bool end_process(model::NodeId node, std::int32_t row, bool power_loss);
+  bool end_process(model::NodeId node, std::int32_t row, ProcessEnd how);
   bool pause(model::NodeId node, std::int32_t row);
   bool resume(model::NodeId node);
   // False: no process is there. A paused one gets it when it wakes.
@@ -146,6 +150,8 @@ struct Engine {
   void begin(const EventView& view);
   void show(EventView view);
   void take_step(model::NodeId node, const model::Input& input);
+  void wait_for_election_write(model::NodeId node, const model::Input& input);
+  void read_first_value(model::RecordsConsumed& consumed) const;
   void carry_out(model::NodeId node);
   void open_and_close(model::NodeId node);
   void note_unusual(model::NodeId node, const model::Fact& fact);

@@ -55,7 +55,7 @@ Pins pins_of(const Fault& fault) { return {fault.pin_connect, fault.pin_register
 // SIGTERM. A broker or controller shuts down step by step; the other processes end at once.
 bool stop(Engine& engine, model::NodeId node, std::int32_t row) {
   const model::ClusterConfig& config = engine.plan.config;
-  if (!config.is_broker(node) && !config.is_controller(node)) return engine.end_process(node, row, false);
+  if (!config.is_broker(node) && !config.is_controller(node)) return engine.end_process(node, row, ProcessEnd::exit);
   if (!engine.process(node).running) return false;
   engine.process(node).stopped_by = row;
   return engine.act(node, model::Stop{});
@@ -63,7 +63,7 @@ bool stop(Engine& engine, model::NodeId node, std::int32_t row) {
 
 // The process first, if there is one: no disk goes from under a running process.
 bool wipe(Engine& engine, model::NodeId node, std::int32_t row) {
-  const bool ended = engine.end_process(node, row, false);
+  const bool ended = engine.end_process(node, row, ProcessEnd::kill);
   engine.fault_effects[static_cast<std::size_t>(row)].wiped += engine.wipe(node);
   return ended;
 }
@@ -71,9 +71,9 @@ bool wipe(Engine& engine, model::NodeId node, std::int32_t row) {
 // A machine keeps the page cache of a process that has ended, so a power loss hurts it too. Returns whether a process
 // ended: only that one is started again when the power returns.
 bool lose_power(Engine& engine, const Fault& fault, model::NodeId node, std::int32_t row) {
-  if (engine.process(node).running) return engine.end_process(node, row, true);
+  if (engine.process(node).running) return engine.end_process(node, row, ProcessEnd::power_loss);
   if (!engine.connections.has_power(node)) return false;
-  engine.connections.lose_power(node, row);
+  engine.connections.lose_power(engine.now_us, node, row);
   engine.fault_effects[static_cast<std::size_t>(row)].wiped += engine.cut_to_flushed(node);
   judge_states(engine);
   if (fault.lasts) {
@@ -88,7 +88,7 @@ bool lose_power(Engine& engine, const Fault& fault, model::NodeId node, std::int
 bool hit(Engine& engine, const Fault& fault, model::NodeId node, std::int32_t row) {
   switch (fault.kind) {
     case FaultKind::crash:
-      return engine.end_process(node, row, false);
+      return engine.end_process(node, row, ProcessEnd::kill);
     case FaultKind::power_loss:
       return lose_power(engine, fault, node, row);
     case FaultKind::wipe:
@@ -334,10 +334,27 @@ void attempt(Engine& engine, std::size_t row, const AppliedFault& applied) {
   schedule(engine, engine.now_us + kAskAgain, {Control::What::retry, row, 0, applied});
 }
 
-void apply(Engine& engine, std::size_t row, Cause cause) {
+// A process that is still shutting down is started when it has exited, as a service manager would do. Takes such
+// processes out of `who`, and returns whether that has left nobody.
+bool defer_starts(Engine& engine, Control control, Nodes& who) {
+  const std::size_t deferred = std::erase_if(who, [&](model::NodeId node) {
+    Process& there = engine.process(node);
+    if (!there.running || there.stopped_by == Connections::kNoRow) return false;
+    control.applied.who = {node};
+    there.restart = static_cast<std::uint32_t>(engine.controls.size());
+    engine.controls.push_back(control);
+    return true;
+  });
+  return deferred > 0 && who.empty();
+}
+
+void apply(Engine& engine, const Control& control) {
+  const std::size_t row = control.row;
   const Fault& fault = engine.plan.faults[row];
   AppliedFault applied = resolved(engine, row);
-  applied.cause = cause;
+  applied.cause = control.applied.cause;
+  if (!control.applied.who.empty()) applied.who = control.applied.who;
+  if (fault.kind == FaultKind::start && defer_starts(engine, control, applied.who)) return;
   announce(engine, applied);
   const std::uint32_t application = ++engine.applications;
   disturb(engine, row, application, applied);
@@ -349,7 +366,8 @@ void apply(Engine& engine, std::size_t row, Cause cause) {
 
 void undo(Engine& engine, const Control& control) {
   const Fault& fault = engine.plan.faults[control.row];
-  const Nodes& who = control.applied.who;
+  Nodes who = control.applied.who;
+  if (fault.kind == FaultKind::stop && defer_starts(engine, control, who)) return;
   AppliedFault ending{engine.now(), control.row, true, who, control.applied.from, control.applied.to, {}};
   ending.cause = Cause::fault(control.applied.number);
   announce(engine, ending);
@@ -432,7 +450,7 @@ void schedule_plan(Engine& engine) {
       return;
     }
     case Control::What::fault:
-      apply(engine, control.row, control.applied.cause);
+      apply(engine, control);
       return;
     case Control::What::undo:
       undo(engine, control);

@@ -54,17 +54,23 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
   return true;
 }
 
-[[gnu::noinline]] bool Engine::end_process(model::NodeId node, std::int32_t row, bool power_loss) {
+[[gnu::noinline]] bool Engine::end_process(model::NodeId node, std::int32_t row, ProcessEnd how) {
   Process& ending = process(node);
   if (!ending.running) return false;
   ending.running = ending.paused = false;
   ending.pins = {};
+  ending.raft_waits_until_us = INT64_MIN;
+  // If another fault ends the shutdown, that fault decides when the process returns.
+  const std::optional<std::uint32_t> restart = std::exchange(ending.restart, std::nullopt);
+  if (restart && how == ProcessEnd::exit) queue.push(now_us, Wake::control, *restart);
+  const bool power_loss = how == ProcessEnd::power_loss;
   timers.disarm_all(node);
   model::Node& state = nodes[static_cast<std::size_t>(node)];
   if (power_loss) {
-    connections.lose_power(node, row);
+    connections.lose_power(now_us, node, row);
   } else {
-    connections.end_process(now_us, node, row);
+    connections.end_process(now_us, node, row,
+                            how == ProcessEnd::kill ? ending.exit.range(0, plan.links.exit_max.us) : 0);
   }
   model::crash(plan.config, state);
   for (const Event& event : std::exchange(ending.waiting, {})) {

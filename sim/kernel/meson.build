@@ -2,6 +2,7 @@ sim_kernel_sources = files(
   'calendar.cpp',
   'committed_metadata.cpp',
   'condition.cpp',
+  'connection_ends.cpp',
   'connections.cpp',
   'delays.cpp',
   'disturbances.cpp',

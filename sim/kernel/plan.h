@@ -153,7 +153,10 @@ struct LinkSettings {
   model::Duration control_per_partition = model::microseconds(45);  // of those that are not modelled
   model::Duration zk_write_min = model::milliseconds(1),
                   zk_write_max = model::milliseconds(9);  // fsync, the quorum's too
-  std::vector<Bandwidth> bandwidths{};                    // by NodeId; empty: bytes take no time
+  // The tail of the timing. A killed process keeps its sockets open for up to exit_max, while Linux frees its memory.
+  // A leader's answers to a follower are sometimes held up, for at most stall_max (delays.h).
+  model::Duration exit_max = model::milliseconds(35), stall_max = model::milliseconds(16);
+  std::vector<Bandwidth> bandwidths{};  // by NodeId; empty: bytes take no time
 };
 
 struct Start {

@@ -51,11 +51,12 @@ std::string exception_name(model::ErrorCode error) {
 }
 
 void count_misplaced(const model::Log& log, model::NodeId producer, model::NodeId replica, ClientPartition& partition) {
-  std::vector<bool> is_seen;  // by value, up to the highest so far
+  std::vector<bool> is_seen;  // by index, up to the highest so far
   std::int64_t duplicated = 0, reordered = 0;
   for (const model::Batch& batch : log.batches) {
     if (batch.producer != producer) continue;
-    const auto first = static_cast<std::size_t>(batch.first_value), end = first + static_cast<std::size_t>(batch.count);
+    const auto first = static_cast<std::size_t>(first_index(batch)),
+               end = first + static_cast<std::size_t>(batch.count);
     for (std::size_t value = first; value < std::min(end, is_seen.size()); ++value) {
       ++(is_seen[value] ? duplicated : reordered);
       is_seen[value] = true;
@@ -96,7 +97,7 @@ class ReplayObserver final : public Observer {
   struct Acknowledged {
     Millis t = 0;
     model::PartitionId partition{};
-    std::int32_t first_value = 0;
+    std::int32_t first_index = 0;
     std::int32_t count = 0;
   };
 
@@ -189,7 +190,7 @@ class ReplayObserver final : public Observer {
 
   void acknowledged(Millis t, model::NodeId node, const model::RecordsAcknowledged& told) {
     const std::size_t producer = producer_index(node);
-    acks_[producer].push_back({t, told.partition, told.first_value, told.count});
+    acks_[producer].push_back({t, told.partition, first_index(told), told.count});
     std::vector<ClientPartition>& partitions = simulated_.observed.clients[producer].partitions;
     const std::int32_t number = setup_.config.partitions[model::index(told.partition)].number;
     auto found = std::find_if(partitions.begin(), partitions.end(),
@@ -266,7 +267,7 @@ class ReplayObserver final : public Observer {
     for (const model::Batch& batch : log.batches) {
       if (batch.producer != node) continue;
       for (std::int32_t i = 0; i < batch.count; ++i) {
-        const auto value = static_cast<std::size_t>(batch.first_value + i);
+        const auto value = static_cast<std::size_t>(first_index(batch) + i);
         if (value >= present.size()) present.resize(value + 1, false);
         present[value] = true;
       }
@@ -275,7 +276,7 @@ class ReplayObserver final : public Observer {
     for (const Acknowledged& ack : acks_[producer]) {
       if (ack.partition != partition || ack.t > setup_.end - kCutOff) continue;
       for (std::int32_t i = 0; i < ack.count; ++i) {
-        const auto value = static_cast<std::size_t>(ack.first_value + i);
+        const auto value = static_cast<std::size_t>(ack.first_index + i);
         if (value >= present.size() || !present[value]) ++missing;
       }
     }

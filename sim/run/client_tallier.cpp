@@ -1,6 +1,7 @@
 #include "sim/run/client_tallier.h"
 
 #include <algorithm>
+#include <span>
 
 #include "model/client/accumulator.h"
 #include "model/data/sizes.h"
@@ -8,31 +9,30 @@
 namespace sim {
 namespace {
 
-// The smallest latency that `per_mille` of the records do not exceed. Sorted.
-model::Duration quantile(const std::vector<Latencies>& latencies, std::int64_t per_mille) {
-  std::int64_t records = 0;
-  for (const Latencies& some : latencies) records += some.records;
-  std::int64_t rank = (records * per_mille + 999) / 1000;
-  for (const Latencies& some : latencies) {
-    rank -= some.records;
-    if (rank <= 0) return some.took;
+// The smallest latency that `per_mille` of the records do not exceed. Selection takes linear time, and reorders the
+// list.
+model::Duration quantile(std::span<Latencies> latencies, std::int64_t per_mille) {
+  const auto records_in = [](std::span<const Latencies> part) {
+    std::int64_t records = 0;
+    for (const Latencies& some : part) records += some.records;
+    return records;
+  };
+  std::int64_t rank = (records_in(latencies) * per_mille + 999) / 1000;
+  while (latencies.size() > 1) {
+    const std::span<Latencies> lower = latencies.first(latencies.size() / 2);
+    std::nth_element(latencies.begin(), latencies.begin() + std::ssize(lower), latencies.end(),
+                     [](const Latencies& a, const Latencies& b) { return a.took < b.took; });
+    const std::int64_t below = records_in(lower);
+    latencies = rank <= below ? lower : latencies.subspan(lower.size());
+    if (rank > below) rank -= below;
   }
-  return {};
-}
-
-// visit(number of the burst, its records), for values that begin with a burst.
-template <typename Visit>
-void for_each_burst(const model::ProducerConfig& producer, std::int32_t first_value, std::int32_t count,
-                    Visit&& visit) {
-  auto burst = static_cast<std::size_t>(first_value / producer.burst);
-  for (; count > 0; count -= producer.burst) visit(burst++, std::min(count, producer.burst));
+  return latencies.empty() ? model::Duration{} : latencies.front().took;
 }
 
 template <typename Figures>
 void conclude(Figures& figures, std::vector<Latencies>& latencies, Stopwatch& unheard, Time end) {
   unheard.set(false, end);
   figures.silence = {unheard.outage().longest, unheard.from(), kNoFault};
-  std::sort(latencies.begin(), latencies.end(), [](const Latencies& a, const Latencies& b) { return a.took < b.took; });
   figures.median = quantile(latencies, 500);
   figures.p99 = quantile(latencies, 990);
 }
@@ -51,6 +51,20 @@ ClientTallier::ClientTallier(const Plan& plan)
     committed_[p].ever = committed_[p].end = config_.topic_of(model::partition_id(p)).held_records;
   }
   for (Reader& reader : consumers_) reader.reading.resize(config_.partitions.size());
+}
+
+template <typename Records, typename Visit>
+void ClientTallier::for_each_burst(model::NodeId producer, model::PartitionId partition, const Records& records,
+                                   Visit visit) const {
+  const std::int32_t burst = config_.producer(producer).burst;
+  for (std::int32_t i = 0; i < records.count; i += burst) {
+    std::int32_t value = records.first_value + i;
+    if (i > 0 && nodes_ != nullptr) {
+      const model::Producer& sender = std::get<model::Producer>((*nodes_)[static_cast<std::size_t>(producer)]);
+      value = sender.numbers.value_at(config_.partitions[index(partition)].number, first_index(records) + i);
+    }
+    visit(static_cast<std::size_t>(value / burst), std::min(records.count - i, burst));
+  }
 }
 
 ClientTallier::Sending& ClientTallier::sending(model::NodeId producer) {
@@ -90,9 +104,9 @@ void ClientTallier::told(Time at, model::NodeId node, const model::RecordsAcknow
   producer.figures.bytes_across_racks += bytes_between(node, committed_[index(fact.partition)].leader,
                                                        fact.count * model::record_bytes(config_, fact.partition, node));
   note_partition(at, node, fact.partition, fact.first_value, fact.count, &PartitionWrites::acknowledged);
-  note_latencies(producer.latencies, at, node, fact.first_value, fact.count);
+  note_latencies(producer.latencies, at, node, fact);
   if (config_.producer(node).acks == model::Acks::none && plan_.until - at > kStillOnTheWay) {
-    producer.unanswered.push_back({fact.first_value, fact.count});
+    producer.unanswered.push_back(fact);
   }
 }
 
@@ -163,7 +177,7 @@ void ClientTallier::told(Time at, model::NodeId node, const model::RecordsConsum
   reader.unheard.set(false, at);
   look_for_more(at, reader, fact.partition);
   reader.unheard.set(reader.acts && reader.with_more > 0, at);
-  note_latencies(reader.latencies, at, fact.producer, fact.first_value, fact.count);
+  note_latencies(reader.latencies, at, fact.producer, fact);
 }
 
 // Committed records that the new leader lacks are gone. No reader can be behind with them, and the records that take
@@ -210,12 +224,11 @@ void ClientTallier::on_log(model::PartitionId partition, const model::Log& log) 
     if (batch.is_held() || config_.partitions[index(partition)].topic != config_.producer(batch.producer).topic)
       continue;
     Sending& producer = sending(batch.producer);
-    for_each_burst(config_.producer(batch.producer), batch.first_value, batch.count,
-                   [&](std::size_t burst, std::int32_t records) {
-                     if (burst >= producer.in_log.size()) producer.in_log.resize(burst + 1, false);
-                     if (!producer.in_log[burst]) producer.figures.in_log += records;
-                     producer.in_log[burst] = true;
-                   });
+    for_each_burst(batch.producer, partition, batch, [&](std::size_t burst, std::int32_t records) {
+      if (burst >= producer.in_log.size()) producer.in_log.resize(burst + 1, false);
+      if (!producer.in_log[burst]) producer.figures.in_log += records;
+      producer.in_log[burst] = true;
+    });
   }
 }
 
@@ -233,8 +246,8 @@ std::vector<ProducerFigures> ClientTallier::producers(Time end) {
     ProducerFigures& figures = producer.figures;
     conclude(figures, producer.latencies, producer.unheard, end);
     figures.open = figures.sent - figures.acknowledged - figures.failed;
-    for (const Sending::Sent& sent : producer.unanswered) {
-      for_each_burst(config_.producers[all.size()], sent.first_value, sent.count,
+    for (const model::RecordsAcknowledged& sent : producer.unanswered) {
+      for_each_burst(config_.producer_id(all.size()), sent.partition, sent,
                      [&](std::size_t burst, std::int32_t records) {
                        if (burst >= producer.in_log.size() || !producer.in_log[burst]) figures.lost += records;
                      });
@@ -263,12 +276,13 @@ std::vector<ConsumerFigures> ClientTallier::consumers(Time end) {
   return all;
 }
 
+template <typename Records>
 void ClientTallier::note_latencies(std::vector<Latencies>& latencies, Time at, model::NodeId producer,
-                                   std::int32_t first_value, std::int32_t count) const {
+                                   const Records& fact) const {
   if (producer == model::kNoNode) return;  // they were there before the run
   const Time start = starts_[static_cast<std::size_t>(producer)];
   const model::ProducerConfig& config = config_.producer(producer);
-  for_each_burst(config, first_value, count, [&](std::size_t burst, std::int32_t records) {
+  for_each_burst(producer, fact.partition, fact, [&](std::size_t burst, std::int32_t records) {
     latencies.push_back({at - (start + config.interval * static_cast<std::int64_t>(burst)), records});
   });
 }

@@ -7,6 +7,7 @@
 
 #include "model/client/producer.h"
 #include "model/data/log.h"
+#include "model/node.h"
 #include "sim/kernel/plan.h"
 #include "sim/run/client_figures.h"
 #include "sim/run/stopwatch.h"
@@ -25,6 +26,8 @@ struct Latencies {
 class ClientTallier {
  public:
   explicit ClientTallier(const Plan& plan);  // outlives it
+  // The producers among the nodes know the value of each record. Without them, a batch has consecutive values.
+  void watch(const std::vector<model::Node>& nodes) { nodes_ = &nodes; }
 
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
   // A client's process has ended, fallen asleep or woken up.
@@ -49,10 +52,7 @@ class ClientTallier {
     std::vector<Latencies> latencies;
     std::vector<bool> in_log;                                  // by burst
     std::map<model::PartitionId, PartitionWrites> partitions;  // if it has keys
-    struct Sent {
-      std::int32_t first_value = 0, count = 0;
-    };
-    std::vector<Sent> unanswered;  // with acks=0, long enough before the end to have arrived
+    std::vector<model::RecordsAcknowledged> unanswered;  // with acks=0, long enough before the end to have arrived
   };
   struct Reading {                                   // of one partition
     model::Offset next = model::kUnknownOffset;      // behind what it was given last
@@ -88,15 +88,19 @@ class ClientTallier {
   // Whether a partition has records for a reader may have changed.
   void look_for_more(Time at, Reader& reader, model::PartitionId partition);
   Sending& sending(model::NodeId producer);
+  // Calls visit(number of the burst, its records), for a batch or a fact whose records begin with a burst.
+  template <typename Records, typename Visit>
+  void for_each_burst(model::NodeId producer, model::PartitionId partition, const Records& records, Visit visit) const;
   // How long after they were due at their producer.
-  void note_latencies(std::vector<Latencies>& latencies, Time at, model::NodeId producer, std::int32_t first_value,
-                      std::int32_t count) const;
+  template <typename Records>
+  void note_latencies(std::vector<Latencies>& latencies, Time at, model::NodeId producer, const Records& fact) const;
   void note_partition(Time at, model::NodeId producer, model::PartitionId partition, std::int32_t first_value,
                       std::int32_t count, std::int64_t PartitionWrites::*fate);
   std::int64_t bytes_between(model::NodeId a, model::NodeId b, std::int64_t bytes) const;  // 0 within a rack
 
   const Plan& plan_;
   const model::ClusterConfig& config_;
+  const std::vector<model::Node>* nodes_ = nullptr;
   std::vector<Time> starts_;          // by NodeId
   std::vector<Committed> committed_;  // by PartitionId
   std::vector<Sending> producers_;

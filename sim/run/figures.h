@@ -16,6 +16,7 @@ class Figures {
   explicit Figures(const Figures&) = default;
   Figures& operator=(const Figures&) = delete;
 
+  void watch(const std::vector<model::Node>& nodes) { clients_.watch(nodes); }
   void on_start(Time at, model::NodeId node);
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
   void on_fault(const AppliedFault& applied);

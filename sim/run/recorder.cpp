@@ -106,6 +106,7 @@ Recorder::Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome
 
 void Recorder::watch(const World& world) {
   world_ = &world;
+  if (figures_) figures_->watch(world.nodes());
   judge_.emplace(plan_.config, plan_.rules, world.nodes());
 }
 

@@ -231,6 +231,8 @@ Fault draw_fault(Draw& draw) {
     fault.kind = FaultKind::stop;
     fault.who = {draw.metadata_node()};
     draw_length(draw, fault, 100);
+    // Some voters stay down. If the leader always returned, a quorum that cannot replace it would go unnoticed.
+    if (*fault.lasts < draw.limits.longest / 4) fault.lasts.reset();
   } else {
     fault.kind = FaultKind::move_controller;
   }

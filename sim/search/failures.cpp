@@ -238,7 +238,7 @@ Time end_of(const Schedule& schedule) {
 }
 
 Plan with_schedule(const Plan& plan, const Schedule& schedule, Time until) {
-  constexpr std::int64_t kRecordsMost = 1'000'000;  // as a scenario allows
+  constexpr std::int64_t kRecordsMost = 1'000'000;  // keeps each run of a search short
   Plan made = plan;
   made.seed = schedule.seed;
   made.until = until;

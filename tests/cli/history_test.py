@@ -23,7 +23,6 @@ NO_UPGRADE = "a broker that runs registers again only after an upgrade of the me
 # A row that gets a scenario leaves this table.
 NOT_SHOWN = {
     "KIP-144": "one sees it only by the number of attempts to connect, and no fact tells them",
-    "KIP-601": SETTING,
     "PR-10306": "one sees it only by the longest wait for a connection that nobody answers, after four failures",
     "KAFKA-14393": "it takes days until there are 100 MiB of metadata",
     "KAFKA-5494": CHECK,

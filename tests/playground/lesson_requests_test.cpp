@@ -117,7 +117,7 @@ TEST_CASE("a sheet keeps the first answers, the last ones, the learner's words a
   CHECK(json_of(at(sheet, "1a")) == R"(["b2"])");
   CHECK(json_of(at(sheet, "2a")) == "null");
   CHECK(json_of(at(at(sheet, "checked"), "first")) == R"({"1a": [], "1b": "b3"})");
-  CHECK(json_of(at(at(sheet, "checked"), "runs")) == R"({"1": "78c957e97ae89654"})");
+  CHECK(json_of(at(at(sheet, "checked"), "runs")) == R"({"1": "9d97797666a2bc7b"})");
 }
 
 TEST_CASE("a wrong request about a lesson is answered with a problem") {

@@ -92,7 +92,7 @@ TEST_CASE("an expectation that nothing is ever lost fails a run that loses, what
 
 TEST_CASE("a producer that waits for no answer looks no safer than one that does") {
   const std::string text = text_of(cut_and_crash("0"));
-  CHECK(has(text, "\np1: 1,500 records sent with acks=0, which waits for no answer, 1,299 in the log, 201 lost\n"));
+  CHECK(has(text, "\np1: 1,500 records sent with acks=0, which waits for no answer, 1,296 in the log, 204 lost\n"));
 }
 
 TEST_CASE("how many seeds lost acknowledged records, and which of them most") {

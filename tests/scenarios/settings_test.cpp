@@ -78,8 +78,8 @@ void check_table(std::span<const Setting<Owner>> rows, std::span<const std::stri
   }
 }
 
-// Two values that differ from each other, multiples of a record as batch.size wants them: a row that sets another row's
-// member shows.
+// Two values that differ from each other, a header and whole records as batch.size wants them: a row that sets another
+// row's member shows.
 template <typename Owner>
 void check_every_row_has_a_member_of_its_own(std::span<const Setting<Owner>> rows) {
   for (const Setting<Owner>& row : rows) {
@@ -87,7 +87,7 @@ void check_every_row_has_a_member_of_its_own(std::span<const Setting<Owner>> row
     if (row.kind == SettingKind::text) continue;
     Owner owner;
     const std::int64_t before = row.get(owner);
-    const std::int64_t wanted = row.kind == SettingKind::boolean ? 1 - before : (before == 330 ? 220 : 330);
+    const std::int64_t wanted = row.kind == SettingKind::boolean ? 1 - before : (before == 325 ? 215 : 325);
     const std::int64_t value = std::min(std::max(wanted, row.min), row.max);
     row.set(owner, value);
     CHECK(row.get(owner) == value);
@@ -137,8 +137,8 @@ TEST_CASE("Values may be numbers, booleans or strings") {
 }
 
 TEST_CASE("batch.size becomes a number of records") {
-  CHECK(apply_text<ProducerConfig>(R"({"batch.size": 16384})").owner.batch_records == 1489);
-  CHECK(apply_text<ProducerConfig>(R"({"batch.size": 1600})").owner.batch_records == 145);
+  CHECK(apply_text<ProducerConfig>(R"({"batch.size": 16384})").owner.batch_records == 1483);
+  CHECK(apply_text<ProducerConfig>(R"({"batch.size": 1600})").owner.batch_records == 139);
   CHECK(apply_text<ProducerConfig>(R"({"batch.size": 0})").owner.batch_records == 1);
 }
 

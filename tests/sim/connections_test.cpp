@@ -291,7 +291,7 @@ TEST_CASE("an attempt that is given up on its way is closed at the server again"
 TEST_CASE("after a power loss the peer is told nothing until it sends to the machine that came back") {
   Net net;
   const ConnectionId id = net.open();
-  net.connections.lose_power(kB, 2);
+  net.connections.lose_power(net.now, kB, 2);
   net.connections.connect(net.now, from_a_to_b(2));  // no answer
   CHECK(net.run_until(2500 * kMs).empty());
   net.connections.start(net.now, kB);
@@ -303,7 +303,7 @@ TEST_CASE("after a power loss the peer is told nothing until it sends to the mac
 TEST_CASE("data that was sent to a machine without power is repeated, and the machine that came back resets") {
   Net net;
   const ConnectionId id = net.open();
-  net.connections.lose_power(kB, 2);
+  net.connections.lose_power(net.now, kB, 2);
   net.send(kA, id, 1);
   CHECK(net.run_until(2500 * kMs).empty());
   net.connections.start(net.now, kB);
@@ -322,7 +322,7 @@ TEST_CASE("a machine without power repeats nothing, even for a connection that i
     net.send(kA, id, 1);
     net.connections.close(net.now, kA, id);
     CHECK(net.run_until(kSecond).empty());
-    if (loses_power) net.connections.lose_power(kA, 2);
+    if (loses_power) net.connections.lose_power(net.now, kA, 2);
     net.connections.heal_all(net.now);
     CHECK(net.run_until(20 * kSecond).size() == (loses_power ? 0U : 2U));
   }

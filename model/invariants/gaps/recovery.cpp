@@ -196,7 +196,15 @@ bool is_broker_healthy(const View& view, NodeId id) {
   return has_metadata && knows_its_leaders(view, id);
 }
 
+bool waits_for_tcp(const View& view, NodeId client) {
+  const auto waits = [](const auto& link) { return link.state == LinkState::connecting && link.is_left_to_tcp; };
+  const Node& node = view.nodes[static_cast<std::size_t>(client)];
+  return view.config.is_producer(client) ? has_any(std::get<Producer>(node).memory.links, waits)
+                                         : has_any(std::get<Consumer>(node).memory.links, waits);
+}
+
 bool is_client_healthy(const View& view, NodeId id) {
+  if (waits_for_tcp(view, id)) return false;
   if (!view.config.is_producer(id)) return knows_running_broker(view, id);
   const Clock clock(view.history.writes.moment.now);
   const Duration limit = view.config.producer(id).delivery_timeout;

@@ -18,7 +18,7 @@ std::vector<AcknowledgedRange> values_in(const View& view, PartitionId p, std::s
   std::vector<AcknowledgedRange> held;
   for (const NodeId holder : holders) {
     for (const Batch& batch : log_at(view, p, holder).batches) {
-      held.push_back({batch.producer, batch.first_value, batch.first_value + batch.count});
+      held.push_back({batch.producer, first_index(batch), end_index(batch)});
     }
   }
   std::sort(held.begin(), held.end(), [](const AcknowledgedRange& a, const AcknowledgedRange& b) {
@@ -36,15 +36,15 @@ std::vector<AcknowledgedRange> values_in(const View& view, PartitionId p, std::s
   return merged;
 }
 
-// The end of the stretch from `value` on that is held, or that is missing; at most `end`.
-std::int32_t end_of_stretch(const std::vector<AcknowledgedRange>& held, NodeId producer, std::int32_t value,
+// The end of the stretch from `record` on that is held, or that is missing; at most `end`.
+std::int32_t end_of_stretch(const std::vector<AcknowledgedRange>& held, NodeId producer, std::int32_t record,
                             std::int32_t end, bool& present) {
   const auto stretch = std::partition_point(held.begin(), held.end(), [&](const AcknowledgedRange& range) {
-    return std::pair(range.producer, range.end) <= std::pair(producer, value);
+    return std::pair(range.producer, range.end) <= std::pair(producer, record);
   });
   present = false;
   if (stretch == held.end() || stretch->producer != producer) return end;
-  present = stretch->first <= value;
+  present = stretch->first <= record;
   return std::min(end, present ? stretch->end : stretch->first);
 }
 
@@ -52,7 +52,7 @@ std::int32_t end_of_stretch(const std::vector<AcknowledgedRange>& held, NodeId p
 void add_loss(std::vector<RecordLost>& lost, const RecordLost& next) {
   RecordLost* last = lost.empty() ? nullptr : &lost.back();
   if (last != nullptr && last->partition == next.partition && last->producer == next.producer &&
-      last->reason == next.reason && last->gap == next.gap && last->first_value + last->count == next.first_value) {
+      last->reason == next.reason && last->gap == next.gap && end_index(*last) == first_index(next)) {
     last->count += next.count;
   } else {
     lost.push_back(next);
@@ -68,20 +68,22 @@ void find_missing(History& history, const View& view, PartitionId p, std::span<c
   const std::vector<AcknowledgedRange> held = values_in(view, p, holders);
   std::vector<AcknowledgedRange> kept;
   for (const AcknowledgedRange& range : past.acknowledged) {
-    for (std::int32_t value = range.first; value < range.end;) {
+    for (std::int32_t record = range.first; record < range.end;) {
       bool present = false;
-      std::int32_t end = end_of_stretch(held, range.producer, value, range.end, present);
+      std::int32_t end = end_of_stretch(held, range.producer, record, range.end, present);
       if (present) {
-        kept.push_back({range.producer, value, end});
+        kept.push_back({range.producer, record, end});
       } else {
         const Acks acks = view.config.producer(range.producer).acks;
-        const bool is_owed = takes_all || acks != Acks::leader || is_committed(past, range.producer, value, end);
+        const bool is_owed = takes_all || acks != Acks::leader || is_committed(past, range.producer, record, end);
         const GapId gap = is_owed && open != nullptr ? open->what.gap : GapId::none;
         const LossReason unexplained = is_owed ? LossReason::none : LossReason::acks;
         const LossReason why = gap == GapId::none ? unexplained : row_of(gap).reason;
-        add_loss(lost, {p, range.producer, value, end - value, static_cast<std::int32_t>(acks), why, gap});
+        const std::int32_t value = value_at(view, p, range.producer, record);
+        add_loss(lost,
+                 {p, range.producer, value, end - record, static_cast<std::int32_t>(acks), why, gap, {value - record}});
       }
-      value = end;
+      record = end;
     }
   }
   past.acknowledged = std::move(kept);
@@ -115,17 +117,20 @@ void find_destroyed(History& history, const View& view, PartitionId p, std::vect
   }
 }
 
-void acknowledge(PartitionHistory& past, const ClusterConfig& config, NodeId producer,
-                 const RecordsAcknowledged& told) {
-  if (config.producer(producer).acks == Acks::none) return;
-  const std::int32_t end = told.first_value + told.count;
-  for (auto range = past.acknowledged.rbegin(); range != past.acknowledged.rend(); ++range) {
-    if (range->producer != producer) continue;
-    if (range->end != told.first_value) break;
-    range->end = end;
+void add_range(std::vector<AcknowledgedRange>& ranges, const AcknowledgedRange& next) {
+  for (auto range = ranges.rbegin(); range != ranges.rend(); ++range) {
+    if (range->producer != next.producer) continue;
+    if (range->end != next.first) break;
+    range->end = next.end;
     return;
   }
-  past.acknowledged.push_back({producer, told.first_value, end});
+  ranges.push_back(next);
+}
+
+void acknowledge(PartitionHistory& past, const ClusterConfig& config, NodeId producer,
+                 const RecordsAcknowledged& told) {
+  if (config.producer(producer).acks != Acks::none)
+    add_range(past.acknowledged, {producer, first_index(told), end_index(told)});
 }
 
 }  // namespace model

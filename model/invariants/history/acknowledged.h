@@ -21,4 +21,7 @@ void find_lost_by_election(History& history, const View& view, PartitionId p, No
 // disk. No later leader can have them.
 void find_destroyed(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost);
 
+// Extends the producer's last range if `next` continues it, and otherwise appends `next`.
+void add_range(std::vector<AcknowledgedRange>& ranges, const AcknowledgedRange& next);
+
 }  // namespace model

@@ -18,42 +18,47 @@ std::int32_t& end_of_values(PartitionHistory& past, const ClusterConfig& config,
 void note_committed_values(PartitionHistory& past, const ClusterConfig& config, const Batch& batch) {
   if (batch.is_held()) return;
   std::int32_t& end = end_of_values(past, config, batch.producer);
-  end = std::max(end, batch.first_value + batch.count);
+  end = std::max(end, end_index(batch));
 }
 
-// The earliest batch before the last committed one that holds the producer's value; null: there is none. `end` is
-// lowered to the first value for which the answer may differ.
-const Batch* find_copy(const PartitionHistory& past, NodeId producer, std::int32_t value, std::int32_t& end) {
+// The earliest batch before the last committed one that holds the producer's record; null: there is none. `end` is
+// lowered to the first record for which the answer may differ.
+const Batch* find_copy(const PartitionHistory& past, NodeId producer, std::int32_t record, std::int32_t& end) {
   const Batch* copy = nullptr;
   for (std::size_t i = past.committed.batches.size() - 1; i-- > 0;) {
     const Batch& held = past.committed.batches[i];
     if (held.producer != producer) continue;
-    const std::int32_t held_end = held.first_value + held.count;
-    if (held_end > value) end = std::min(end, held.first_value > value ? held.first_value : held_end);
-    if (held.first_value <= value && value < held_end) copy = &held;
-    // Everything before a batch that came in order has smaller values.
+    const std::int32_t held_end = end_index(held);
+    if (held_end > record) end = std::min(end, first_index(held) > record ? first_index(held) : held_end);
+    if (first_index(held) <= record && record < held_end) copy = &held;
+    // Everything before a batch that came in order has smaller indexes.
     const bool is_late = std::binary_search(past.late_batches.begin(), past.late_batches.end(), held.base_offset);
-    if (held.first_value <= value && !is_late) break;
+    if (first_index(held) <= record && !is_late) break;
   }
   return copy;
 }
 
-// The last committed batch begins below `highest`, the end of its producer's values before it.
-[[gnu::noinline, gnu::cold]] void note_misplaced(PartitionHistory& past, PartitionId p, NodeId leader,
+// The last committed batch begins below `highest`, the end of its producer's indexes before it.
+[[gnu::noinline, gnu::cold]] void note_misplaced(PartitionHistory& past, const View& view, PartitionId p, NodeId leader,
                                                  std::int32_t highest) {
   const Batch& batch = past.committed.batches.back();
-  const std::int32_t last = std::min(batch.first_value + batch.count, highest);
-  for (std::int32_t value = batch.first_value; value < last;) {
+  const std::int32_t last = std::min(end_index(batch), highest);
+  for (std::int32_t record = first_index(batch); record < last;) {
     std::int32_t end = last;
-    const Batch* copy = find_copy(past, batch.producer, value, end);
-    const Offset offset = batch.base_offset + value - batch.first_value;
+    const Batch* copy = find_copy(past, batch.producer, record, end);
+    const Offset offset = batch.base_offset + record - first_index(batch);
+    const std::int32_t value = value_at(view, p, batch.producer, record);
+    const Elsewhere elsewhere{value - record};
     if (copy != nullptr) {
-      const Offset first_offset = copy->base_offset + value - copy->first_value;
-      past.misplaced.push_back({leader, RecordDuplicated{p, batch.producer, value, end - value, offset, first_offset}});
+      const Offset first_offset = copy->base_offset + record - first_index(*copy);
+      past.misplaced.push_back(
+          {leader, RecordDuplicated{p, batch.producer, value, end - record, offset, first_offset, elsewhere}});
     } else {
-      past.misplaced.push_back({leader, RecordReordered{p, batch.producer, value, end - value, offset, highest - 1}});
+      const std::int32_t after = value_at(view, p, batch.producer, highest - 1);
+      past.misplaced.push_back(
+          {leader, RecordReordered{p, batch.producer, value, end - record, offset, after, elsewhere}});
     }
-    value = end;
+    record = end;
   }
   past.late_batches.push_back(batch.base_offset);
 }
@@ -83,8 +88,8 @@ const Batch* find_copy(const PartitionHistory& past, NodeId producer, std::int32
     batch.count = static_cast<std::int32_t>(end - batch.base_offset);
     if (batch.is_held()) continue;
     const std::int32_t highest = end_of_values(past, view.config, batch.producer);
-    if (batch.first_value < highest) [[unlikely]]
-      note_misplaced(past, p, leader, highest);
+    if (first_index(batch) < highest) [[unlikely]]
+      note_misplaced(past, view, p, leader, highest);
     note_committed_values(past, view.config, batch);
   }
   look_at_replicas(past, view, p);
@@ -100,12 +105,12 @@ void cut_committed(PartitionHistory& past, const View& view, PartitionId p, Offs
   look_at_replicas(past, view, p);
 }
 
-bool is_committed(const PartitionHistory& past, NodeId producer, std::int32_t value, std::int32_t& end) {
+bool is_committed(const PartitionHistory& past, NodeId producer, std::int32_t record, std::int32_t& end) {
   for (const Batch& batch : past.committed.batches) {
-    const std::int32_t batch_end = batch.first_value + batch.count;
-    if (batch.producer != producer || batch_end <= value) continue;
-    const bool is_there = batch.first_value <= value;
-    end = std::min(end, is_there ? batch_end : batch.first_value);
+    const std::int32_t batch_end = end_index(batch);
+    if (batch.producer != producer || batch_end <= record) continue;
+    const bool is_there = first_index(batch) <= record;
+    end = std::min(end, is_there ? batch_end : first_index(batch));
     if (is_there) return true;
   }
   return false;

@@ -12,8 +12,8 @@ void look_at_replica(PartitionHistory& past, const View& view, PartitionId p, No
 void commit(PartitionHistory& past, const View& view, PartitionId p, NodeId leader, Offset high_watermark);
 // A legitimate loss took all records from `end` on.
 void cut_committed(PartitionHistory& past, const View& view, PartitionId p, Offset end);
-// Whether the producer's value is committed. `end` is lowered to where that answer ends to be true of the values that
+// Whether the producer's record is committed. `end` is lowered to where that answer ends to be true of the indexes that
 // follow.
-bool is_committed(const PartitionHistory& past, NodeId producer, std::int32_t value, std::int32_t& end);
+bool is_committed(const PartitionHistory& past, NodeId producer, std::int32_t record, std::int32_t& end);
 
 }  // namespace model

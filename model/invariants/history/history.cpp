@@ -238,7 +238,7 @@ struct Fold {
   }
   void operator()(const RecordsAcknowledged& f) { acknowledge(past(f.partition), view.config, teller, f); }
   void operator()(const RecordsFailed& f) {
-    if (!f.outcome_unknown) past(f.partition).refused.push_back({teller, f.first_value, f.first_value + f.count});
+    if (!f.outcome_unknown) add_range(past(f.partition).refused, {teller, first_index(f), end_index(f)});
   }
   void operator()(const IsrShrinkProposed& f) {
     note_isr_proposed(past(f.partition), view, f.partition, teller, f.isr, f.to);

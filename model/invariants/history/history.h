@@ -27,7 +27,7 @@ struct Told;
 
 inline constexpr NodeId kCommitted = kZooKeeper;  // in LogPairs: ZooKeeper has no log of its own
 
-// Acknowledged values of one producer, [first, end).
+// Records of one producer in one partition, by their indexes: [first, end).
 struct AcknowledgedRange {
   NodeId producer{};
   std::int32_t first = 0;
@@ -117,7 +117,7 @@ struct PartitionHistory {
 
   // Records that their producer gave up because it had been told that they were not written.
   std::vector<AcknowledgedRange> refused;
-  // By producer: the end of the highest values that are committed.
+  // By producer: the end of the highest indexes that are committed.
   std::vector<std::int32_t> committed_values;
   // The offsets of the committed batches that began below that end, ascending.
   std::vector<Offset> late_batches;

@@ -7,7 +7,7 @@ namespace {
 
 // Equal from `offset` on, as far as both reach.
 bool same_stretch(const Batch& a, const Batch& b, Offset offset) {
-  const auto value = [&](const Batch& batch) { return batch.first_value + (offset - batch.base_offset); };
+  const auto value = [&](const Batch& batch) { return first_index(batch) + (offset - batch.base_offset); };
   const auto sequence = [&](const Batch& batch) {
     return batch.first_sequence < 0 ? -1 : batch.first_sequence + (offset - batch.base_offset);
   };

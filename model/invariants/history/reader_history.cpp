@@ -37,7 +37,7 @@ void note_shown(std::vector<Batch>& shown, const Batch& given) {
     const auto at = shown.begin() + (next - shown.begin());
     Batch* before = at == shown.begin() ? nullptr : &*(at - 1);
     const bool joins = before != nullptr && before->end() == part.base_offset && before->epoch == part.epoch &&
-                       before->producer == part.producer && before->first_value + before->count == part.first_value;
+                       before->producer == part.producer && end_index(*before) == first_index(part);
     if (joins) {
       before->count += part.count;
     } else {
@@ -74,6 +74,7 @@ Batch batch_of(const RecordsConsumed& consumed) {
   batch.epoch = consumed.epoch;
   batch.producer = consumed.producer;
   batch.first_value = consumed.first_value;
+  batch.elsewhere = consumed.elsewhere;
   return batch;
 }
 
@@ -82,7 +83,7 @@ Offset first_difference(std::span<const Batch> known, const Batch& given) {
     const Offset from = std::max(at->base_offset, given.base_offset);
     if (from >= given.end()) break;
     const bool same = at->epoch == given.epoch && at->producer == given.producer &&
-                      at->first_value - at->base_offset == given.first_value - given.base_offset;
+                      first_index(*at) - at->base_offset == first_index(given) - given.base_offset;
     if (!same) return from;
   }
   return given.end();

@@ -21,8 +21,11 @@ bool loss_was_not_promised(const View& view, const Told& told, Breach& breach) {
   return false;
 }
 
-std::string values_text(const Batch& batch) {
-  return "values " + std::to_string(batch.first_value) + " to " + std::to_string(batch.first_value + batch.count - 1);
+std::string values_text(const View& view, const Told& told, const Batch& batch) {
+  const auto text = [&](std::int32_t record) {
+    return std::to_string(value_at(view, *partition_of(told.fact), batch.producer, record));
+  };
+  return "values " + text(first_index(batch)) + " to " + text(end_index(batch) - 1);
 }
 
 // Calls visit(batch) for the records that the current leader commits by moving its high watermark, until one returns
@@ -54,20 +57,23 @@ bool is_refused(const PartitionHistory& past, NodeId producer, std::int32_t firs
   });
 }
 
+std::int32_t committed_end(const View& view, const PartitionHistory& past, NodeId producer) {
+  return past.committed_values[static_cast<std::size_t>(producer) - 1 - view.config.brokers.size()];
+}
+
 bool committed_was_sent(const View& view, const Told& told, Breach& breach) {
   const PartitionId p = *partition_of(told.fact);
   const PartitionHistory& past = history_of(view, p);
   if (const auto* failed = std::get_if<RecordsFailed>(&told.fact)) {
-    if (failed->outcome_unknown) return true;
-    const std::int32_t end = failed->first_value + failed->count;
+    if (failed->outcome_unknown || first_index(*failed) >= committed_end(view, past, told.teller)) return true;
+    const std::int32_t end = end_index(*failed);
     for (auto batch = past.committed.batches.end(); batch != past.committed.batches.begin();) {
       --batch;
-      if (batch->producer != told.teller || batch->first_value >= end ||
-          batch->first_value + batch->count <= failed->first_value) {
+      if (batch->producer != told.teller || first_index(*batch) >= end || end_index(*batch) <= first_index(*failed)) {
         continue;
       }
       return broken_at(told.teller, p, breach, [&, batch] {
-        return name_of(view, told.teller) + " is told that " + values_text(*batch) +
+        return name_of(view, told.teller) + " is told that " + values_text(view, told, *batch) +
                " were not written; they are committed at offset " + std::to_string(batch->base_offset);
       });
     }
@@ -75,28 +81,25 @@ bool committed_was_sent(const View& view, const Told& told, Breach& breach) {
   }
   return each_newly_committed(view, told, [&](const Batch& batch) {
     const auto& producer = std::get<Producer>(view.nodes[static_cast<std::size_t>(batch.producer)]);
-    if (batch.first_value + batch.count > producer.memory.next_value) {
+    if (end_index(batch) > producer.numbers.next_index(view.config.partitions[index(p)].number)) {
       return broken_at(told.teller, p, breach, [&, batch] {
-        return values_text(batch) + " are committed, which " + name_of(view, batch.producer) + " never sent";
+        return values_text(view, told, batch) + " are committed, which " + name_of(view, batch.producer) +
+               " never sent";
       });
     }
-    if (!is_refused(past, batch.producer, batch.first_value, batch.first_value + batch.count)) return true;
+    if (!is_refused(past, batch.producer, first_index(batch), end_index(batch))) return true;
     return broken_at(told.teller, p, breach, [&, batch] {
-      return values_text(batch) + " are committed at offset " + std::to_string(batch.base_offset) + ", although " +
-             name_of(view, batch.producer) + " had been told that they were not written";
+      return values_text(view, told, batch) + " are committed at offset " + std::to_string(batch.base_offset) +
+             ", although " + name_of(view, batch.producer) + " had been told that they were not written";
     });
   });
-}
-
-std::int32_t committed_end(const View& view, const PartitionHistory& past, NodeId producer) {
-  return past.committed_values[static_cast<std::size_t>(producer) - 1 - view.config.brokers.size()];
 }
 
 // The committed batch that holds one of these values already.
 const Batch* earlier_copy(const PartitionHistory& past, const Batch& batch) {
   for (const Batch& held : past.committed.batches) {
-    if (held.producer == batch.producer && held.first_value < batch.first_value + batch.count &&
-        batch.first_value < held.first_value + held.count) {
+    if (held.producer == batch.producer && first_index(held) < end_index(batch) &&
+        first_index(batch) < end_index(held)) {
       return &held;
     }
   }
@@ -108,11 +111,11 @@ bool committed_once(const View& view, const Told& told, Breach& breach) {
   const PartitionHistory& past = history_of(view, *partition_of(told.fact));
   return each_newly_committed(view, told, [&](const Batch& batch) {
     if (!view.config.producer(batch.producer).enable_idempotence) return true;
-    if (batch.first_value >= committed_end(view, past, batch.producer)) return true;
+    if (first_index(batch) >= committed_end(view, past, batch.producer)) return true;
     const Batch* copy = earlier_copy(past, batch);
     if (copy == nullptr || copy->producer_epoch != batch.producer_epoch) return true;
     return broken_at(told.teller, *partition_of(told.fact), breach, [&, batch, copy] {
-      return values_text(batch) + " of " + name_of(view, batch.producer) + " are committed at offset " +
+      return values_text(view, told, batch) + " of " + name_of(view, batch.producer) + " are committed at offset " +
              std::to_string(batch.base_offset) + " and, before, at offset " + std::to_string(copy->base_offset);
     });
   });
@@ -122,10 +125,10 @@ bool committed_in_order(const View& view, const Told& told, Breach& breach) {
   const PartitionHistory& past = history_of(view, *partition_of(told.fact));
   return each_newly_committed(view, told, [&](const Batch& batch) {
     if (!view.config.producer(batch.producer).enable_idempotence) return true;
-    if (batch.first_value >= committed_end(view, past, batch.producer)) return true;
+    if (first_index(batch) >= committed_end(view, past, batch.producer)) return true;
     if (earlier_copy(past, batch) != nullptr) return true;
     return broken_at(told.teller, *partition_of(told.fact), breach, [&, batch] {
-      return values_text(batch) + " of " + name_of(view, batch.producer) + " are committed at offset " +
+      return values_text(view, told, batch) + " of " + name_of(view, batch.producer) + " are committed at offset " +
              std::to_string(batch.base_offset) + ", after later records";
     });
   });

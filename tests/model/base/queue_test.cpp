@@ -28,12 +28,15 @@ struct Counted {
 
 }  // namespace
 
-TEST_CASE("a queue holds what a vector holds, wherever an element is taken") {
+TEST_CASE("a queue holds what a vector holds, wherever an element is taken or inserted") {
   sim::Dice dice(1);
   model::Queue<std::string, 1> queue;
   std::vector<std::string> plain;
   for (int round = 0; round < 2'000; ++round) {
-    if (plain.empty() || dice.below(100) < 52) {
+    if (dice.below(10) == 0) {
+      const std::size_t at = dice.below(plain.size() + 1);
+      queue.insert(at, *plain.insert(plain.begin() + static_cast<std::ptrdiff_t>(at), std::to_string(round)));
+    } else if (plain.empty() || dice.below(100) < 47) {
       plain.push_back(queue.push_back(std::to_string(round)));
     } else {
       const std::size_t at = dice.below(3) == 0 ? dice.below(plain.size()) : 0;

@@ -31,7 +31,8 @@ LeadingBroker with_batches() {
 
 model::FetchRequest fetch_of(NodeId replica, Offset from, std::int32_t records_max = 0) {
   model::FetchRequest request{replica, model::milliseconds(500), 1, {{kPartition0, 0, kNoEpoch, from}}};
-  request.partition_max_bytes = records_max * model::ClusterConfig{}.record_bytes;
+  const std::int32_t batches = (records_max + 3) / 4;
+  request.partition_max_bytes = batches * 61 + records_max * model::ClusterConfig{}.record_bytes;
   if (replica == kNoNode) request.client = kConsumer;
   return request;
 }
@@ -137,7 +138,7 @@ TEST_CASE("an offset beyond the leader's end is out of range, and the end itself
 // DelayedFetch: replica.fetch.min.bytes and replica.fetch.wait.max.ms.
 TEST_CASE("a fetch waits until there are as many bytes as it wants, or for as long as it may") {
   LeadingBroker leader;
-  const std::int32_t two_records = 2 * model::ClusterConfig{}.record_bytes;
+  const std::int32_t two_records = 2 * (61 + model::ClusterConfig{}.record_bytes);  // each in a batch of its own
   const model::ConnectionId via = leader.fetch(kOne, 0, two_records);
   CHECK(leader.effects().sends.empty());
   CHECK(leader.armed_ms(TimerKind::fetch_wait, 500));

@@ -24,10 +24,12 @@ struct Meter {
 };
 constexpr std::int64_t kSecond = 1'000'000;
 
-// t-0 on this broker, in both directions, at one record a second.
-Throttles throttles_of(const KraftBroker& broker) {
+constexpr std::int64_t kRateWithHeaders = 42;  // a batch of two records takes almost two seconds
+
+// t-0 on this broker, in both directions. By default the rate is one held record per second.
+Throttles throttles_of(const KraftBroker& broker, std::int64_t rate = ClusterConfig{}.record_bytes) {
   Throttles throttles = make_throttles(broker.config());
-  set_rate(throttles, kBroker, broker.config().record_bytes);
+  set_rate(throttles, kBroker, rate);
   throttles.leader.replicas[0] = throttles.follower.replicas[0] = throttled_replicas_of("0:2").value();
   return throttles;
 }
@@ -105,7 +107,7 @@ TEST_CASE("throttled replicas are all, none, or pairs of partition and broker") 
 
 TEST_CASE("a leader beyond its rate serves its ISR, and holds back the other replicas") {
   LeadingBroker leader({kBroker, kOne});
-  const Throttles throttles = throttles_of(leader);
+  const Throttles throttles = throttles_of(leader, kRateWithHeaders);
   leader.throttles = &throttles;
   leader.produce(batch_of(2));
   for (int again = 0; again < 2; ++again) {
@@ -113,7 +115,7 @@ TEST_CASE("a leader beyond its rate serves its ISR, and holds back the other rep
     CHECK(leader.fetched().records.size() == 1);
   }
   leader.fetch(kOne, 2);
-  leader.wait(milliseconds(3'999));
+  leader.wait(milliseconds(3'952));  // two answers of 83 bytes take 3,952.4 ms
   leader.fetch(kThree, 0, 0);
   CHECK(leader.fetched().records.empty());
 
@@ -139,7 +141,7 @@ TEST_CASE("only throttled partitions count against a leader's rate, and only the
 
 TEST_CASE("a follower beyond its rate leaves out the throttled partitions in which it lags") {
   FollowingBroker follower;
-  const Throttles throttles = throttles_of(follower);
+  const Throttles throttles = throttles_of(follower, kRateWithHeaders);
   follower.throttles = &throttles;
   follower.fetch_records(3, 3);
   CHECK(follower.asked() == Asked{{kPartition0, 3}, {kPartition1, 0}});
@@ -157,7 +159,7 @@ TEST_CASE("a follower beyond its rate leaves out the throttled partitions in whi
 
 TEST_CASE("a fetcher with nothing but throttled partitions sleeps for replica.fetch.backoff.ms") {
   FollowingBroker follower;
-  const Throttles throttles = throttles_of(follower);
+  const Throttles throttles = throttles_of(follower, kRateWithHeaders);
   follower.throttles = &throttles;
   follower.commit({led_by(kPartition1, kBroker)});
   follower.fetch_records(2, 9);

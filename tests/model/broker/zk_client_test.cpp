@@ -22,7 +22,7 @@ TEST_CASE("a broker's first attempt to reach ZooKeeper waits for nothing, every 
   bench.give(Disconnected{first, DisconnectReason::refused});
   CHECK(bench.out.connects.empty());
   CHECK(bench.timers.at(kReconnect) == Due{bench.now_ms + 1'000, bench.now_ms + 2'000});
-  CHECK_FALSE(bench.timers.contains(kConnectTimeout));
+  CHECK_FALSE(bench.timers.contains(kZkConnectTimeout));
   CHECK(bench.told<ZkConnectionLost>() == 0);  // there was none
   bench.fire(kReconnect);
   CHECK(bench.out.connects.size() == 1);
@@ -36,8 +36,8 @@ TEST_CASE("an attempt is given up after the session timeout, whether the connect
     bench.start();
     const ConnectionId first = bench.via;
     if (opens) bench.give(Connected{first});
-    CHECK(bench.timers.at(kConnectTimeout).from_ms == bench.now_ms + 18'000);
-    bench.fire(kConnectTimeout);
+    CHECK(bench.timers.at(kZkConnectTimeout).from_ms == bench.now_ms + 18'000);
+    bench.fire(kZkConnectTimeout);
     CHECK(bench.closed(first));
     CHECK(bench.timers.contains(kReconnect));
     bench.give(Connected{first});  // too late
@@ -58,7 +58,7 @@ TEST_CASE("the handshake asks for the configured timeout and takes the negotiate
   bench.receive(ZkConnectResponse{kSession, milliseconds(9'000)});
   CHECK(bench.broker.memory.zk.session == kSession);
   CHECK(bench.broker.memory.zk.state == ZkClient::State::connected);
-  CHECK_FALSE(bench.timers.contains(kConnectTimeout));
+  CHECK_FALSE(bench.timers.contains(kZkConnectTimeout));
   CHECK(bench.timers.at(kReadTimeout).from_ms == bench.now_ms + 6'000);
   CHECK(bench.timers.at(kPing) == Due{bench.now_ms + 3'000 + kOversleep, bench.now_ms + 3'004});
 }
@@ -189,14 +189,14 @@ TEST_CASE("a read time-out that fires although something has just been heard is 
 TEST_CASE("a timer whose reason is gone does nothing") {
   ZkBench bench;
   bench.open(18'000);
-  bench.give(TimerFired{kConnectTimeout});
+  bench.give(TimerFired{kZkConnectTimeout});
   CHECK(bench.out.closes.empty());
   bench.give(TimerFired{kReconnect});
   CHECK(bench.out.connects.empty());
   bench.give(Disconnected{bench.via, DisconnectReason::reset});
   for (const std::int64_t later_ms : {0, 60'000}) {
     bench.now_ms += later_ms;
-    for (const TimerKey key : {kPing, kEarlyPing, kReadTimeout, kConnectTimeout}) {
+    for (const TimerKey key : {kPing, kEarlyPing, kReadTimeout, kZkConnectTimeout}) {
       bench.give(TimerFired{key});
       CHECK(bench.out.sends.empty());
       CHECK(bench.out.closes.empty());
@@ -425,7 +425,7 @@ TEST_CASE("a client that is closed while it connects gives the attempt up") {
   bench.carry_out([&](const Context& context) { close_session(context, bench.broker); });
   CHECK(bench.closed(bench.via));
   CHECK(bench.out.sends.empty());
-  CHECK_FALSE(bench.timers.contains(kConnectTimeout));
+  CHECK_FALSE(bench.timers.contains(kZkConnectTimeout));
 }
 
 }  // namespace zk_client_test

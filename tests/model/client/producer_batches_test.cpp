@@ -120,7 +120,7 @@ TEST_CASE("a batch that fails again returns before those with higher sequences, 
   driven.open(kB1);
   CHECK(driven.take_batch(kB1).first_sequence == 0);
   driven.reply_produce(kB1, ErrorCode::not_enough_replicas);
-  const auto& queue = driven.producer.memory.accumulated;
+  const auto& queue = driven.producer.memory.partitions[0].accumulated;
   REQUIRE(queue.size() == 3);
   for (std::int32_t i = 0; i != 3; ++i) CHECK(queue[static_cast<std::size_t>(i)].first_value == i);
   REQUIRE(driven.take<MetadataRequest>(kB1));
@@ -142,11 +142,11 @@ TEST_CASE("a record joins the batch of its own partition, whatever returned to t
   write_to(driven, kP1);
   driven.reply_produce(kB1, ErrorCode::not_enough_replicas);
   driven.advance(seconds(1));
-  const auto& queue = driven.producer.memory.accumulated;
+  const auto& queue = waiting_batches(driven.producer);
   REQUIRE(queue.size() == 2);
-  CHECK(queue[0].partition == kP1);
-  CHECK(queue[0].count == 2);
-  CHECK(queue[1].count == 1);
+  CHECK(queue[0].count == 1);
+  CHECK(queue[1].partition == kP1);
+  CHECK(queue[1].count == 2);
 }
 
 // RecordAccumulator.append: `batchIsFull` if the partition has more than one batch.
@@ -292,33 +292,23 @@ TEST_CASE("an answer to nothing changes nothing") {
 TEST_CASE("after an expiry only the age of a partition's first batch wakes the sending thread") {
   Driven driven = to_two_partitions(seconds(10));
   ProducerMemory& memory = driven.producer.memory;
-  REQUIRE(memory.accumulated.size() == 1);
-  memory.accumulated[0].lingering = false;
-  ProducerBatch overdue = memory.accumulated[0];
+  REQUIRE(memory.partitions[0].accumulated.size() == 1);
+  memory.partitions[0].accumulated.front().lingering = false;
+  ProducerBatch overdue = memory.partitions[0].accumulated.front();
   overdue.created.us -= driven.settings().delivery_timeout.us;
-  memory.accumulated.push_back(overdue);
+  memory.partitions[0].accumulated.push_back(overdue);
   memory.oversleeps = true;
   SUBCASE("with nothing in flight") {}
   SUBCASE("with a young batch in flight") {
     ProducerRequest& request = memory.links[1].in_flight.emplace_back();
     request.sent = driven.now;
-    request.batches.push_back(memory.accumulated[0]);
+    request.batches.push_back(memory.partitions[0].accumulated.front());
   }
   driven.give(TimerFired{{TimerKind::delivery_timeout, 0}});
-  CHECK(memory.accumulated.size() == 2);
-  memory.accumulated[0].created = overdue.created;
+  CHECK(memory.partitions[0].accumulated.size() == 2);
+  memory.partitions[0].accumulated.front().created = overdue.created;
   driven.give(TimerFired{{TimerKind::delivery_timeout, 0}});
-  CHECK(memory.accumulated.empty());
-}
-
-TEST_CASE("a batch lingers no longer when a record comes behind a full one that follows it") {
-  Driven driven = to_two_partitions(seconds(10));
-  ProducerBatch full = driven.producer.memory.accumulated[0];
-  full.count = driven.settings().batch_records;
-  full.lingering = false;
-  driven.producer.memory.accumulated.push_back(full);
-  write_to(driven, kP0);
-  CHECK(take_partition(driven, kB1) == kP0);
+  CHECK(memory.partitions[0].accumulated.empty());
 }
 
 }  // namespace producer_batches_test

@@ -212,12 +212,14 @@ TEST_CASE("a record that comes to a lingering batch waits no longer than that") 
   write_to(driven, kP0);
   CHECK_FALSE(driven.take<ProduceRequest>(kB1));
   driven.advance(milliseconds(500));
-  std::vector<std::int32_t> values;
-  while (const auto request = driven.take<ProduceRequest>(kB1)) {
-    for (const ProduceData& data : request->partitions) values.push_back(data.batch.first_value);
-  }
-  std::sort(values.begin(), values.end());
-  CHECK(values == std::vector<std::int32_t>{0, 1, 2});
+  const auto request = driven.take<ProduceRequest>(kB1);
+  REQUIRE(request.has_value());
+  REQUIRE(request->partitions.size() == 2);
+  CHECK(request->partitions[0].batch.first_value == 0);
+  CHECK(request->partitions[0].batch.count == 2);
+  CHECK(driven.producer.numbers.value_at(0, 1) == 2);
+  CHECK(request->partitions[1].batch.first_value == 1);
+  CHECK_FALSE(driven.take<ProduceRequest>(kB1));
 }
 
 // Sender.sendProducerData chooses how long the thread sleeps before it looks for what has expired.
@@ -412,7 +414,7 @@ TEST_CASE("records without a key go to partitions that have a leader, if there i
   SUBCASE("none") {
     answer.partitions.push_back({kP1, ErrorCode::leader_not_available, kNoNode, 0});
     driven.reply(kB1, answer);
-    CHECK(driven.producer.memory.accumulated.size() == 1);
+    CHECK(waiting_batches(driven.producer).size() == 1);
   }
 }
 

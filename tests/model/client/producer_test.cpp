@@ -66,9 +66,9 @@ TEST_CASE("behind five requests in flight records share batches, and a full batc
   driven.advance(seconds(2));  // 41 records
   for (std::int32_t value = 0; value != 5; ++value) CHECK(driven.take_batch(kB1).first_value == value);
   CHECK_FALSE(driven.take<ProduceRequest>(kB1));
-  REQUIRE(driven.producer.memory.accumulated.size() == 2);
-  CHECK(driven.producer.memory.accumulated[0].count == 20);
-  CHECK(driven.producer.memory.accumulated[1].count == 16);
+  REQUIRE(waiting_batches(driven.producer).size() == 2);
+  CHECK(waiting_batches(driven.producer)[0].count == 20);
+  CHECK(waiting_batches(driven.producer)[1].count == 16);
   driven.reply_produce(kB1, ErrorCode::none, 0);
   const Batch next = driven.take_batch(kB1);
   CHECK(next.first_value == 5);
@@ -236,7 +236,7 @@ TEST_CASE("records that share a batch keep the sticky partitioner longer, but no
   driven.boot();  // and no answer ever: all but five records wait
   driven.choice = 1;
   driven.advance(seconds(240));
-  const auto& queue = driven.producer.memory.accumulated;
+  const auto& queue = waiting_batches(driven.producer);
   REQUIRE(queue.size() == 2);
   CHECK(queue[0].partition == kP0);
   CHECK(queue[0].count == 3'236);  // 5 * 71 + 61 + 3236 * 10 bytes: two batch sizes
@@ -256,7 +256,7 @@ TEST_CASE("one request carries a batch for each partition that the broker leads"
     batch.first_value = 500;
     batch.count = 1;
     batch.created = driven.now;
-    memory.accumulated.push_back(batch);
+    memory.partitions[index(partition)].accumulated.push_back(batch);
   }
   driven.advance(milliseconds(1));
   driven.give(TimerFired{{TimerKind::produce_linger, 0}});

@@ -256,7 +256,7 @@ TEST_CASE("before KIP-360 the sequences behind a refused batch close up, and tho
   REQUIRE(driven.failed.size() == 1);
   CHECK(driven.failed[0].first_value == 2);
   std::vector<std::int32_t> sequences;
-  for (const ProducerBatch& batch : driven.producer.memory.accumulated) sequences.push_back(batch.first_sequence);
+  for (const ProducerBatch& batch : waiting_batches(driven.producer)) sequences.push_back(batch.first_sequence);
   CHECK(sequences == std::vector<std::int32_t>{0, 1, 2});
   CHECK(driven.producer.memory.partitions[0].next_sequence == 3);
 }

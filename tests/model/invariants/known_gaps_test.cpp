@@ -33,7 +33,7 @@ constexpr auto kSightings = std::to_array<Sighting>({
     {"0.10.2", "log-matching", "one-record-fetches", 53},
     {"0.10.2", "isr-complete", "neutral", 10},
     {"0.10.2", "believed-isr-complete", "neutral", 10},
-    {"0.10.2", "high-watermark-min-isr", "neutral", 6},
+    {"0.10.2", "high-watermark-min-isr", "neutral", 16},
     {"0.10.2", "isr-entry", "one-record-fetches", 49},
     {"0.10.2", "leader-complete", "neutral", 200},
     {"0.10.2", "no-committed-rewrite", "neutral", 33},

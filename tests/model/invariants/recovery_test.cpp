@@ -81,7 +81,9 @@ std::vector<Damage> damages_of_records() {
       {"records are not committed", [](Healthy& c) { c.append_to({kB1}, 0, kAll, 10, 1); }},
       {"a producer waits for an answer",
        [](Healthy& c) {
-         std::get<Producer>(c.nodes[static_cast<std::size_t>(kAll)]).memory.accumulated.emplace_back();
+         std::get<Producer>(c.nodes[static_cast<std::size_t>(kAll)])
+             .memory.partitions.emplace_back()
+             .accumulated.push_back({});
        }},
       {"a consumer waits for an answer", [](Healthy& c) { c.consumer().links.front().in_flight.emplace_back(); }},
       {"a consumer is ahead of the leader", [](Healthy& c) { c.reader().position = 11; }},

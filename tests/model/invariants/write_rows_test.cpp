@@ -57,6 +57,11 @@ struct Written : ToldByHand {
   Breach breach;
 };
 
+void accumulate(ProducerMemory& memory, const ProducerBatch& batch) {
+  if (memory.partitions.empty()) memory.partitions.emplace_back();
+  memory.partitions.front().accumulated.push_back(batch);
+}
+
 ProducerBatch sent_at_s(std::int64_t created, std::int32_t value) {
   ProducerBatch batch;
   batch.partition = kT0;
@@ -113,7 +118,7 @@ TEST_CASE("with fewer members than min.insync.replicas nobody expects a high wat
 TEST_CASE("a member of the ISR that is dead is waited for only if nobody can take it out") {
   Written told;
   told.append_as_leader(0, 10);
-  told.memory().accumulated.push_back(sent_at_s(0, 0));
+  accumulate(told.memory(), sent_at_s(0, 0));
   told.broker(kB3).memory.phase = BrokerPhase::down;
   told.at_s(100);
   CHECK_FALSE(told.holds("writes-committed"));
@@ -267,7 +272,7 @@ TEST_CASE("a record that is acknowledged or given up too late breaks an invarian
 
 TEST_CASE("a record that still has no answer is late as well") {
   Written told;
-  told.memory().accumulated.push_back(sent_at_s(3, 30));
+  accumulate(told.memory(), sent_at_s(3, 30));
   told.at_s(9);
   CHECK(told.holds("writes-answered"));
   told.at_s(10);
@@ -306,8 +311,8 @@ TEST_CASE("nor while fewer than min.insync.replicas are in sync, with acks=1, or
 TEST_CASE("only a record older than delivery.timeout.ms lacks an outcome") {
   Written told;
   told.memory().started = true;
-  told.memory().accumulated.push_back(sent_at_s(0, 0));
-  told.memory().accumulated.push_back(sent_at_s(20, 1));
+  accumulate(told.memory(), sent_at_s(0, 0));
+  accumulate(told.memory(), sent_at_s(20, 1));
   told.at_s(120);
   CHECK(told.holds("outcome-known"));
   told.at_s(123);
@@ -317,7 +322,7 @@ TEST_CASE("only a record older than delivery.timeout.ms lacks an outcome") {
 
 TEST_CASE("a producer that does not return to its bootstrap servers opens a gap only if all its brokers are down") {
   Written told;
-  told.memory().accumulated.push_back(sent_at_s(10, 0));
+  accumulate(told.memory(), sent_at_s(10, 0));
   told.at_s(60);
   told.memory().brokers = {kB2, kB3};
   told.report(kAll, GapId::no_rebootstrap);

@@ -27,6 +27,7 @@ inline sim::LinkSettings exact_links() {
   links.timer_wheel = false;
   links.latency_min = links.latency_max = model::microseconds(100);
   links.request_min = links.request_max = model::microseconds(0);
+  links.stall_max = {};
   return links;
 }
 

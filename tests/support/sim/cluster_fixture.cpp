@@ -133,7 +133,7 @@ Plan booted(Plan plan, bool together) {
 bool holds(const model::Log& log, model::Offset offset, model::NodeId producer, std::int32_t value) {
   return std::any_of(log.batches.begin(), log.batches.end(), [&](const model::Batch& batch) {
     return batch.producer == producer && batch.base_offset <= offset && offset < batch.end() &&
-           batch.first_value + static_cast<std::int32_t>(offset - batch.base_offset) == value;
+           first_index(batch) + static_cast<std::int32_t>(offset - batch.base_offset) == value;
   });
 }
 
@@ -202,8 +202,8 @@ void check_duplicates(const Cluster& cluster, model::PartitionId p, std::vector<
   std::set<std::pair<model::NodeId, std::int32_t>> seen;
   for (const model::Batch& batch : cluster.log(cluster.state(p).leader, p).batches) {
     for (std::int32_t i = 0; i < batch.count && batch.first_sequence >= 0; ++i) {
-      if (!seen.insert({batch.producer, batch.first_value + i}).second) {
-        missing.push_back(cluster.plan().config.name_of(p) + " holds record " + std::to_string(batch.first_value + i) +
+      if (!seen.insert({batch.producer, first_index(batch) + i}).second) {
+        missing.push_back(cluster.plan().config.name_of(p) + " holds record " + std::to_string(first_index(batch) + i) +
                           " twice");
       }
     }
@@ -241,9 +241,9 @@ std::vector<std::string> Cluster::lost_records() const {
     if (plan_.config.producer(ack.node).acks != model::Acks::all) continue;
     const model::NodeId leader = state(ack.fact.partition).leader;
     for (std::int32_t i = 0; i < ack.fact.count && leader != model::kNoNode; ++i) {
-      if (holds(log(leader, ack.fact.partition), ack.fact.base_offset + i, ack.node, ack.fact.first_value + i))
+      if (holds(log(leader, ack.fact.partition), ack.fact.base_offset + i, ack.node, first_index(ack.fact) + i))
         continue;
-      lost.push_back("record " + std::to_string(ack.fact.first_value + i) + ", acknowledged at " + at_text(ack.at) +
+      lost.push_back("record " + std::to_string(first_index(ack.fact) + i) + ", acknowledged at " + at_text(ack.at) +
                      plan_.config.name_of(ack.fact.partition) + " offset " + std::to_string(ack.fact.base_offset + i) +
                      ", is not there");
     }

@@ -18,7 +18,7 @@ namespace model::test {
 inline constexpr TimerKey kPing{TimerKind::zk_ping, 0};
 inline constexpr TimerKey kEarlyPing{TimerKind::zk_ping, 1};
 inline constexpr TimerKey kReadTimeout{TimerKind::zk_read_timeout, 0};
-inline constexpr TimerKey kConnectTimeout{TimerKind::zk_connect_timeout, 0};
+inline constexpr TimerKey kZkConnectTimeout{TimerKind::zk_connect_timeout, 0};
 inline constexpr TimerKey kReconnect{TimerKind::zk_reconnect, 0};
 inline constexpr std::int64_t kOversleep = 1;  // ms, of the sending thread: at least
 inline constexpr SessionId kSession = 5;

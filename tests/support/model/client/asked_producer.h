@@ -30,7 +30,6 @@ using tests::Json;
 
 inline const Replicas kBrokers{kB1, kB2, NodeId{3}};    // of the history
 inline const Brokers kElsewhere{NodeId{4}, NodeId{5}};  // they answer what is not about records
-inline constexpr std::int32_t kSpan = 1'000'000;        // the records of partition p are counted from p * kSpan
 
 // The model has fewer errors than Kafka. These are treated alike: refused for good, or retried without new metadata.
 inline std::string known_error(const std::string& name) {
@@ -94,9 +93,7 @@ using Outcomes = std::map<std::tuple<std::int64_t, std::int64_t, std::int64_t>, 
 class AskedProducer {
  public:
   AskedProducer(const Json& line, const Rules& rules)
-      : driven_(cluster_of(line)),
-        has_new_ids_(rules.sequence_recovery == SequenceRecovery::new_producer_id),
-        records_(line["leaders"].size()) {
+      : driven_(cluster_of(line)), has_new_ids_(rules.sequence_recovery == SequenceRecovery::new_producer_id) {
     driven_.producer.id = NodeId{6};
     driven_.rules = rules;
     ProducerMemory& memory = driven_.producer.memory;
@@ -230,14 +227,15 @@ class AskedProducer {
     return milliseconds(static_cast<std::int64_t>(longest));
   }
   void note_told() {
-    for (const RecordsAcknowledged& each : driven_.acked) note(each.first_value, each.count, ErrorCode::none);
-    for (const RecordsFailed& each : driven_.failed) note(each.first_value, each.count, each.error);
+    for (const RecordsAcknowledged& each : driven_.acked) note(each, ErrorCode::none);
+    for (const RecordsFailed& each : driven_.failed) note(each, each.error);
     driven_.acked.clear();
     driven_.failed.clear();
   }
-  void note(std::int32_t first, std::int32_t count, ErrorCode error) {
-    for (std::int32_t value = first; value < first + count; ++value) {
-      outcomes_[{now(), value / kSpan, value % kSpan}] = name_of(error);
+  template <typename Records>
+  void note(const Records& records, ErrorCode error) {
+    for (std::int32_t record = first_index(records); record < end_index(records); ++record) {
+      outcomes_[{now(), index(records.partition), record}] = name_of(error);
     }
   }
   void take_sent() {
@@ -254,7 +252,7 @@ class AskedProducer {
     std::map<std::int32_t, std::string> parts;
     for (const ProduceData& data : request.partitions) {
       const Batch& batch = data.batch;
-      const std::int32_t first = batch.first_value % kSpan;
+      const std::int32_t first = first_index(batch);
       std::string text = "p" + std::to_string(index(data.partition)) + " " + std::to_string(first) + ".." +
                          std::to_string(first + batch.count - 1);
       if (batch.first_sequence >= 0) {
@@ -281,17 +279,14 @@ class AskedProducer {
     Json::Items chosen;
     for (const Json& partition : to) {
       const auto wanted = static_cast<std::int32_t>(partition.integer());
-      driven_.producer.memory.next_value = driven_.producer.memory.due_records =
-          wanted * kSpan + records_[partition.index()];
       const Driven before = driven_;
-      for (std::uint32_t draw = 0; draw < records_.size(); ++draw) {
+      for (std::uint32_t draw = 0; draw < driven_.config.partitions.size(); ++draw) {
         driven_ = before;
         driven_.choice = draw;
         give(TimerFired{{TimerKind::produce_next, 0}});
         if (driven_.producer.memory.chosen == wanted) break;
       }
       driven_.choice = 0;
-      ++records_[partition.index()];
       chosen.emplace_back(driven_.producer.memory.chosen);
     }
     chosen_ = chosen;
@@ -307,9 +302,7 @@ class AskedProducer {
     ProducerMemory& memory = driven_.producer.memory;
     memory.chosen = static_cast<std::int32_t>(partition);
     memory.chosen_bytes = std::numeric_limits<std::int32_t>::min() / 2;  // it keeps to this partition
-    memory.next_value = memory.chosen * kSpan + records_[partition];
     memory.due_records = memory.next_value + count - 1;
-    records_[partition] += count;
     const Partitioner own = std::exchange(driven_.rules.partitioner, Partitioner::by_bytes);
     give(TimerFired{{TimerKind::produce_next, 0}});
     driven_.rules.partitioner = own;
@@ -380,10 +373,12 @@ class AskedProducer {
     const Clock clock(driven_.now);
     const Choices choices;
     const Context context{driven_.rules, driven_.config, clock, choices, driven_.out};
-    const Client client{context, driven_.settings(), driven_.producer.id, driven_.producer.memory};
+    Producer copy = driven_.producer;
+    Client client{context, driven_.settings(), copy.id, copy.memory, copy.numbers};
     return std::any_of(kBrokers.begin(), kBrokers.end(), [&](NodeId id) {
       return link(id).state == LinkState::open &&
-             std::cmp_less(link(id).in_flight.size(), client.config.max_in_flight) && has_ready_batch(client, id);
+             std::cmp_less(link(id).in_flight.size(), client.config.max_in_flight) &&
+             ready_brokers(client).contains(id);
     });
   }
 
@@ -461,11 +456,11 @@ class AskedProducer {
         driven_.producer.memory.has_overdue_batch = true;
         driven_.producer.memory.delivery_timer_armed = false;
       }
-      for (ProducerBatch& batch : driven_.producer.memory.accumulated) {
+      for_each_batch(driven_.producer.memory, [&](ProducerBatch& batch) {
         if (key.kind == TimerKind::produce_retry && static_cast<std::uint32_t>(batch.retry_slot) == key.about)
           batch.retry_slot = -1;
         if (key.kind == TimerKind::produce_linger && index(batch.partition) == key.about) batch.lingering = false;
-      }
+      });
     }
   }
   // The one of them that wakes the thread, if any does.
@@ -482,7 +477,6 @@ class AskedProducer {
   bool has_new_ids_;
   std::int64_t sleeps_until_ = 0;
   bool mistakes_batches_ = false;
-  std::vector<std::int32_t> records_;
   std::size_t led_ = 0;
   std::set<NodeId> down_;
   std::vector<Sent> sent_;

@@ -19,6 +19,14 @@ namespace model::test::producing {
 inline constexpr NodeId kB1{1}, kB2{2};
 inline constexpr PartitionId kP0{0}, kP1{1};
 
+// In the order of the partitions.
+inline std::vector<ProducerBatch> waiting_batches(const Producer& producer) {
+  std::vector<ProducerBatch> all;
+  for (const ProducerPartition& partition : producer.memory.partitions)
+    all.insert(all.end(), partition.accumulated.begin(), partition.accumulated.end());
+  return all;
+}
+
 inline ClusterConfig two_brokers(std::size_t partitions) {
   ClusterConfig config;
   config.brokers.resize(2);

@@ -29,7 +29,7 @@ void derive_fetched(const model::Rules& rules, const model::FetchData& data, con
   }
   for (const model::Batch& batch : data.records) {
     facts.push_back(model::RecordsConsumed{data.partition, from, batch.base_offset, batch.count, batch.epoch,
-                                           batch.producer, batch.first_value});
+                                           batch.producer, batch.first_value, batch.elsewhere});
   }
 }
 

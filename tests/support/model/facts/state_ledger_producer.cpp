@@ -12,9 +12,18 @@ std::string values_text(std::int32_t first, std::int32_t count) {
 
 }  // namespace
 
-void ProducerLedger::settle(model::PartitionId p, std::int32_t first, std::int32_t count, std::string_view what,
-                            Wrongs& wrong) {
-  for (std::int32_t value = first; value < first + count; ++value) {
+template <typename Records>
+std::int32_t ProducerLedger::value_in(const Records& records, std::int32_t place) const {
+  if (place == 0 || index(records.partition) >= config_.partitions.size()) return records.first_value;
+  return numbers_->value_at(config_.partitions[index(records.partition)].number, first_index(records) + place);
+}
+
+template <typename Records>
+void ProducerLedger::settle(const Records& records, std::string_view what, Wrongs& wrong) {
+  const model::PartitionId p = records.partition;
+  const std::int32_t first = records.first_value, count = records.count;
+  for (std::int32_t place = 0; place < count; ++place) {
+    const std::int32_t value = value_in(records, place);
     const auto at = static_cast<std::size_t>(value);
     if (value < 0 || at >= fates_.size() || !fates_[at].open || (fates_[at].placed && fates_[at].partition != p)) {
       wrong.push_back(config_.name_of(id_) + ": " + std::string(what) + " told of " + values_text(first, count) +
@@ -59,7 +68,8 @@ void ProducerLedger::compare_open(const model::ProducerMemory& now, Wrongs& wron
   std::int64_t held = 0;
   const auto look_at = [&](const model::ProducerBatch& batch) {
     held += batch.count;
-    for (std::int32_t value = batch.first_value; value < batch.first_value + batch.count; ++value) {
+    for (std::int32_t place = 0; place < batch.count; ++place) {
+      const std::int32_t value = value_in(batch, place);
       Fate& fate = fates_[static_cast<std::size_t>(value)];
       const bool as_told = fate.open && (!fate.placed || fate.partition == batch.partition);
       if (!as_told) {
@@ -71,7 +81,9 @@ void ProducerLedger::compare_open(const model::ProducerMemory& now, Wrongs& wron
       fate.partition = batch.partition;
     }
   };
-  for (const model::ProducerBatch& batch : now.accumulated) look_at(batch);
+  for (const model::ProducerPartition& partition : now.partitions) {
+    for (const model::ProducerBatch& batch : partition.accumulated) look_at(batch);
+  }
   next_answered_.assign(now.links.size(), {});
   for (std::size_t i = 0; i < now.links.size(); ++i) {
     for (const model::ProducerRequest& request : now.links[i].in_flight) {
@@ -97,16 +109,17 @@ void ProducerLedger::check(const model::Producer& now, bool running, const model
     open_ = 0;
     return;
   }
+  numbers_ = &now.numbers;
   const std::size_t taken_on = static_cast<std::size_t>(now.memory.next_value);
   if (taken_on > fates_.size()) open_ += static_cast<std::int64_t>(taken_on - fates_.size());
   fates_.resize(taken_on);
   Facts begun, derived;
   for (const model::Fact& fact : told) {
     if (const auto* f = std::get_if<model::RecordsAcknowledged>(&fact)) {
-      settle(f->partition, f->first_value, f->count, "an acknowledgement", wrong);
+      settle(*f, "an acknowledgement", wrong);
       check_acknowledged(*f, entry_for(answer, from, f->partition, f->first_value), wrong);
     } else if (const auto* g = std::get_if<model::RecordsFailed>(&fact)) {
-      settle(g->partition, g->first_value, g->count, "a failure", wrong);
+      settle(*g, "a failure", wrong);
       check_failed(*g, entry_for(answer, from, g->partition, g->first_value), wrong);
     } else {
       begun.push_back(fact);

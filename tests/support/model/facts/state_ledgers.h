@@ -133,7 +133,10 @@ class ProducerLedger {
     bool placed = false;
     model::PartitionId partition{};  // if it is placed
   };
-  void settle(model::PartitionId p, std::int32_t first, std::int32_t count, std::string_view what, Wrongs& wrong);
+  template <typename Records>
+  std::int32_t value_in(const Records& records, std::int32_t place) const;
+  template <typename Records>
+  void settle(const Records& records, std::string_view what, Wrongs& wrong);
   void check_acknowledged(const model::RecordsAcknowledged& fact, const model::ProduceResult* entry,
                           Wrongs& wrong) const;
   void check_failed(const model::RecordsFailed& fact, const model::ProduceResult* entry, Wrongs& wrong) const;
@@ -145,7 +148,8 @@ class ProducerLedger {
   const model::ClusterConfig& config_;
   model::NodeId id_;
   bool started_ = false;
-  std::vector<Fate> fates_;  // by value
+  const model::RecordNumbers* numbers_ = nullptr;  // during a check
+  std::vector<Fate> fates_;                        // by value
   // By broker from 1 on: the first value of each batch in the oldest request that it has still to answer.
   std::vector<std::vector<std::pair<model::PartitionId, std::int32_t>>> next_answered_;
   std::int64_t open_ = 0;

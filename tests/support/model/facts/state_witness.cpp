@@ -39,7 +39,7 @@ void alter_field(model::Fact& fact, std::size_t wanted) {
         const auto alter_if_wanted = [&](const auto& field) {
           if (i++ == wanted) alter(const_cast<std::remove_cvref_t<decltype(field)>&>(field));
         };
-        held.with_fields([&](const auto&... field) { (alter_if_wanted(field), ...); });
+        model::for_each_field(held, [&](std::string_view, const auto& field) { alter_if_wanted(field); });
       },
       fact);
 }

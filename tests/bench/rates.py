@@ -1,0 +1,43 @@
+#!/usr/bin/env python3
+"""Times a producer with keys at growing rates, and prints the table of docs/evidence/performance.md.
+
+Usage: rates.py PROGRAM
+"""
+
+import json
+import os
+import subprocess
+import sys
+
+CRASH = {"at": "10s", "crash": "b2", "for": "10s"}
+OUTAGE = {"at": "10s", "crash": "brokers", "for": "40s"}
+
+
+def row(program, label, fault, rate, seconds):
+    # The short timeout makes records expire during the long outage.
+    props = {"delivery.timeout.ms": 31_000} if fault is OUTAGE else {}
+    scenario = {
+        "cluster": {"mode": "kraft", "brokers": 6, "topics": {"t": {"partitions": 48, "replicas": 3}}},
+        "clients": [{"producer": "p1", "rate": rate, "keys": 1000, "props": props}, {"consumer": "r"}],
+        "faults": [fault],
+        "until": f"{seconds}s",
+    }
+    with subprocess.Popen([program, "run", "-"], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as process:
+        process.stdin.write(json.dumps(scenario).encode())
+        process.stdin.close()
+        _, status, usage = os.wait4(process.pid, 0)
+    if status != 0:
+        sys.exit(f"the run with {rate} records per second has failed")
+    time, megabytes = usage.ru_utime + usage.ru_stime, usage.ru_maxrss // 1024
+    return f"| {label} | {rate:,} | {seconds} s | {time:.1f} s | {megabytes:,} MB |"
+
+
+def main(program):
+    print("| fault | records per second | simulated | time | memory |\n|---|---:|---:|---:|---:|")
+    for label, fault in [("one broker down for 10 s", CRASH), ("all brokers down for 40 s", OUTAGE)]:
+        for rate, seconds in [(1_000, 60), (10_000, 60), (100_000, 60)] + [(100_000, 120)] * (fault is CRASH):
+            print(row(program, label, fault, rate, seconds), flush=True)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1])
