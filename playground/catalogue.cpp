@@ -8,68 +8,10 @@
 #include "model/rules/rules.h"
 #include "playground/scenario_limits.h"
 #include "playground/setting_menus.h"
-#include "scenarios/plan/fault_verbs.h"
+#include "sim/kernel/fault_kind.h"
 
 namespace playground {
 namespace {
-
-using sim::FaultKind;
-
-constexpr std::string_view kAnyNode = R"(["zookeeper","broker","controller","client"])";
-constexpr std::string_view kServers = R"(["zookeeper","broker","controller"])";
-constexpr std::string_view kKafkaServers = R"(["broker","controller"])";
-constexpr std::string_view kNoNodes = "[]";
-constexpr std::string_view kZooKeeperMode = R"(["zookeeper"])";
-constexpr std::string_view kKraftMode = R"(["kraft"])";
-
-// The loader's table has the keys of each fault, and this table adds what a menu needs. A test gives every combination
-// that the two tables offer to the loader.
-struct FaultOffer {
-  FaultKind kind{};
-  std::string_view label, meaning, subject;
-  std::string_view nodes;                               // JSON
-  std::string_view modes = R"(["zookeeper","kraft"])";  // JSON
-};
-constexpr std::array<FaultOffer, sim::kFaultKinds> kFaultOffers{{
-    {FaultKind::crash, "Crash", "The process dies at once. It loses its memory and keeps its disk.", "nodes", kAnyNode},
-    {FaultKind::power_loss, "Cut the power", "The machine goes silent and loses what it had not written to disk.",
-     "nodes", kAnyNode},
-    {FaultKind::stop, "Shut down", "The server hands over its leaderships and then exits.", "nodes", kKafkaServers},
-    {FaultKind::start, "Start", "A process that is not running starts again.", "nodes", kAnyNode},
-    {FaultKind::pause, "Pause", "The process freezes, as in a long garbage collection. Its connections stay open.",
-     "nodes", kAnyNode},
-    {FaultKind::resume, "Resume", "A paused process continues where it stopped.", "nodes", kAnyNode},
-    {FaultKind::cut, "Cut the network", "No packet gets through between the two sides.", "sides", kAnyNode},
-    {FaultKind::heal, "Heal the network", "Every cut, delay and packet loss between the two sides ends.", "sides",
-     kAnyNode},
-    {FaultKind::delay, "Delay packets", "Every packet between the two sides takes longer.", "sides", kAnyNode},
-    {FaultKind::lose, "Lose packets", "Some packets between the two sides are lost, and TCP sends them again.", "sides",
-     kAnyNode},
-    {FaultKind::reset, "Reset connections", "The connections between the two sides close and lose their messages.",
-     "sides", kAnyNode},
-    {FaultKind::wipe, "Wipe the disk", "The server crashes and gets an empty disk.", "nodes", kKafkaServers},
-    {FaultKind::slow_disk, "Slow the disk", "Every write to the disk takes longer.", "nodes", kServers},
-    {FaultKind::clock_rate, "Skew the clock", "The machine's clock runs fast or slow, and so do its timers.", "nodes",
-     kAnyNode},
-    {FaultKind::expire_session, "Expire the session",
-     "ZooKeeper ends the broker's session and deletes its ephemeral nodes.", "nodes", R"(["broker"])", kZooKeeperMode},
-    {FaultKind::elect, "Elect a leader", "An operator asks the controller to elect the partition's leader.",
-     "partition", kNoNodes},
-    {FaultKind::move_controller, "Move the controller",
-     "An operator deletes /controller, so the brokers elect a controller again.", "flag", kNoNodes, kZooKeeperMode},
-    {FaultKind::create_topic, "Create the topic late", "The topic is created at this time instead of during the boot.",
-     "topic", kNoNodes},
-    {FaultKind::alter_config, "Change a topic setting",
-     "An operator changes a setting of the topic while the cluster runs.", "topic", kNoNodes},
-    {FaultKind::reassign, "Reassign", "An operator moves the partition to other brokers.", "partition", kNoNodes},
-    {FaultKind::add_voter, "Add as a voter", "The controller joins the quorum's voters. This needs kraft.version 1.",
-     "nodes", R"(["controller"])", kKraftMode},
-    {FaultKind::remove_voter, "Remove as a voter",
-     "The controller leaves the quorum's voters. This needs kraft.version 1.", "nodes", R"(["controller"])",
-     kKraftMode},
-    {FaultKind::throttle, "Throttle replication", "An operator limits how fast throttled replicas are copied.", "rate",
-     kNoNodes},
-}};
 
 struct FieldOffer {
   std::string_view key, label;
@@ -91,19 +33,15 @@ constexpr auto kFieldOffers = std::to_array<FieldOffer>({
     {"type", "Type of election", false, R"(["preferred","unclean"])"},
 });
 
-// "create_topic" takes the topic out of the boot. With "alter_config", brokers watch ZooKeeper for changed settings
-// from their start.
-bool changes_the_boot(FaultKind kind) { return kind == FaultKind::create_topic || kind == FaultKind::alter_config; }
-
 void write_raw_member(reports::JsonWriter& json, std::string_view key, std::string_view value) {
   json.key(key);
   json.raw(value);
 }
 
-void write_fault_fields(reports::JsonWriter& json, const scenarios::FaultVerb& verb) {
+void write_fault_fields(reports::JsonWriter& json, const sim::FaultTraits& fault) {
   json.key("fields");
   json.begin_array();
-  for (const std::string_view key : verb.also) {
+  for (const std::string_view key : fault.members) {
     if (key.empty()) continue;
     const auto field = std::ranges::find(kFieldOffers, key, &FieldOffer::key);
     ENSURE(field != kFieldOffers.end());
@@ -118,23 +56,37 @@ void write_fault_fields(reports::JsonWriter& json, const scenarios::FaultVerb& v
   json.end_array();
 }
 
+void write_fault_scope(reports::JsonWriter& json, const sim::FaultTraits& fault) {
+  constexpr auto kSubjects = std::to_array<std::string_view>({"nodes", "sides", "partition", "topic", "flag", "rate"});
+  json.member("subject", kSubjects.at(static_cast<std::size_t>(fault.subject)));
+  json.key("nodes");
+  json.begin_array();
+  if (fault.nodes.zookeeper) json.value("zookeeper");
+  if (fault.nodes.brokers) json.value("broker");
+  if (fault.nodes.controllers) json.value("controller");
+  if (fault.nodes.clients) json.value("client");
+  json.end_array();
+  json.key("modes");
+  json.begin_array();
+  for (const std::string_view mode : {"zookeeper", "kraft"}) {
+    if (fault.only_mode.empty() || fault.only_mode == mode) json.value(mode);
+  }
+  json.end_array();
+}
+
 void write_fault_kinds(reports::JsonWriter& json) {
   json.key("faults");
   json.begin_array();
-  for (const scenarios::FaultVerb& verb : scenarios::fault_verbs()) {
-    const FaultOffer& offer = kFaultOffers.at(static_cast<std::size_t>(verb.kind));
-    ENSURE(offer.kind == verb.kind);
+  for (const sim::FaultTraits& fault : sim::fault_table()) {
     json.begin_object();
-    json.member("kind", verb.key);
-    json.member("label", offer.label);
-    json.member("meaning", offer.meaning);
-    json.member("subject", offer.subject);
-    write_raw_member(json, "nodes", offer.nodes);
-    write_raw_member(json, "modes", offer.modes);
-    json.member("can_last", verb.can_last);
-    json.member("act", sim::traits_of(verb.kind).is_act);
-    json.member("restarts", changes_the_boot(verb.kind));
-    write_fault_fields(json, verb);
+    json.member("kind", fault.name);
+    json.member("label", fault.label);
+    json.member("meaning", fault.summary);
+    write_fault_scope(json, fault);
+    json.member("can_last", fault.can_last());
+    json.member("act", fault.is_act);
+    json.member("restarts", fault.changes_boot);
+    write_fault_fields(json, fault);
     json.end_object();
   }
   json.end_array();

@@ -62,7 +62,7 @@ reports_sources = with_rules + files(
   'scene/quorum_board.cpp',
   'scene/scene.cpp',
   'scene/servers.cpp',
-  'scene/troubles.cpp',
+  'scene/sight.cpp',
   'search/search_report.cpp',
   'state/page_columns.cpp',
   'state/page_state.cpp',

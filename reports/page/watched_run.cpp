@@ -19,6 +19,8 @@ class BothWatchers final : public sim::Observer {
 
   bool wants_events() const override { return true; }
   bool wants_causes() const override { return true; }
+  bool wants_impairments() const override { return true; }
+  void on_impairments(std::span<const sim::ImpairmentChange> changes) override { scene_.on_impairments(changes); }
   void on_start(sim::Time at, model::NodeId node) override { scene_.on_start(at, node); }
   void on_step_over(sim::Time at) override { trace_.on_step_over(at); }
   void on_event(const sim::EventView& event) override {

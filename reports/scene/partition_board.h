@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "reports/scene/log_copy.h"
-#include "reports/scene/troubles.h"
+#include "reports/scene/sight.h"
 #include "reports/scene/views.h"
 
 namespace reports::scene {

@@ -58,7 +58,7 @@ Scene::Scene(const sim::Plan& plan, const sim::CausalRun& run, const std::vector
       boards_(plan, run.outcome, lines, std::move(focus)),
       moments_(choose_moments(plan, run, lines, boards_, times)),
       causes_(moments_.size()),
-      troubles_(plan),
+      impairments_(plan.config.node_count()),
       past_{std::vector<ServerPast::Life>(plan.config.node_count())},
       servers_(plan.config.node_count()),
       is_outdated_(boards_.last(), true),
@@ -107,10 +107,15 @@ void Scene::on_event(const sim::EventView& event) {
   }
 }
 
+void Scene::on_impairments(std::span<const sim::ImpairmentChange> changes) {
+  for (const sim::ImpairmentChange& change : changes) {
+    impairments_.apply(change);
+    if (change.what.is_of_link()) links_.reset();
+  }
+}
+
 void Scene::on_fault(const sim::AppliedFault& applied) {
   ++steps_;
-  troubles_.on_fault(applied);
-  past_.on_fault(plan_, applied);
   if (!plan_.faults[applied.row].is_old_topic) is_outdated_.assign(is_outdated_.size(), true);
 }
 
@@ -223,7 +228,7 @@ void Scene::explain_repair(const Sight& sight, Moment& moment) {
 
 void Scene::take_picture(std::size_t index) {
   Moment& moment = moments_[index];
-  const Sight sight{plan_, *world_, troubles_, std::max(moment.at, world_->now())};
+  const Sight sight{plan_, *world_, impairments_, std::max(moment.at, world_->now())};
   take_findings(moment);
   std::vector<ServerView> servers = server_views(sight, past_);
   show_fencing_told_by(moment, servers);
@@ -238,7 +243,8 @@ void Scene::take_picture(std::size_t index) {
   frame_.board = moment.board;
   if (moment.board != boards_.last()) frame_.partition = moment.board;
   frame_.registry = plan_.config.is_kraft() ? world_->controller() : model::kZooKeeper;
-  frame_.links = troubles_.links();
+  if (!links_) links_ = impaired_links(plan_, run_.outcome.faults, impairments_);
+  frame_.links = *links_;
   frame_.messages.clear();
   if (const std::optional<MessageView>& cause = causes_[index]) frame_.messages.push_back(*cause);
   if (moment.fact) {

@@ -23,6 +23,8 @@ class Scene final : public sim::Observer {
   void record(sim::World& world);
 
   bool wants_events() const override { return true; }
+  bool wants_impairments() const override { return true; }
+  void on_impairments(std::span<const sim::ImpairmentChange> changes) override;
   void on_start(sim::Time, model::NodeId node) override { past_.on_start(node); }
   void on_event(const sim::EventView& event) override;
   void on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) override;
@@ -57,7 +59,8 @@ class Scene final : public sim::Observer {
   std::map<std::uint64_t, RefusedWrite> refused_writes_;  // by Moment::refused_write
   const sim::World* world_ = nullptr;
   std::size_t steps_ = 0, next_cause_ = 0, next_finding_ = 0;
-  Troubles troubles_;
+  sim::Impairments impairments_;
+  std::optional<std::vector<LinkView>> links_;  // empty after a change of a link
   ServerPast past_;
   std::vector<ServerView> servers_;  // as the last picture has them
   std::vector<PartitionBoard> partitions_;

@@ -29,10 +29,12 @@ ServerView process_view(const Sight& sight, const ServerPast& past, NodeId node)
   if (!sight.world.is_running(node)) {
     view.look = "down";
     view.state = past.of(node).has_started ? past.of(node).ending : "not started";
+    if (sight.impairments.has(node, sim::Impairment::Kind::empty_disk)) view.state = "disk replaced";
+    if (sight.impairments.has(node, sim::Impairment::Kind::no_power)) view.state = "power is off";
   } else if (sight.world.is_paused(node)) {
     view.look = view.state = "paused";
   }
-  view.marks = sight.troubles.marks_of(node);
+  view.marks = sight.marks_of(node);
   return view;
 }
 
@@ -58,8 +60,8 @@ void add_session_ring(const Sight& sight, NodeId broker, NodeId registry, Ring r
 void add_zookeeper_rings(const Sight& sight, const model::ZooKeeper& server, std::vector<ServerView>& views) {
   const std::optional<sim::Time> tick = sight.world.due(model::kZooKeeper, {model::TimerKind::zk_expire, 0});
   if (!tick || !sight.is_awake(model::kZooKeeper) || server.memory.live.size() != server.disk.sessions.size()) return;
-  const std::int64_t period = std::max<std::int64_t>(
-      sight.troubles.clock_of(model::kZooKeeper).takes_us(sight.plan.config.zookeeper_tick.us), 1);
+  const std::int64_t period =
+      std::max<std::int64_t>(sight.world.clock_of(model::kZooKeeper).takes_us(sight.plan.config.zookeeper_tick.us), 1);
   for (std::size_t i = 0; i < server.disk.sessions.size(); ++i) {
     const model::ZkSession& session = server.disk.sessions[i];
     const model::Znode* znode = model::find(server.disk.tree, model::paths::broker_id(session.owner));
@@ -123,14 +125,6 @@ void ServerPast::on_start(NodeId node) {
   Life& life = lives[static_cast<std::size_t>(node)];
   life.has_started = true;
   life.ending = "down";
-}
-
-void ServerPast::on_fault(const sim::Plan& plan, const sim::AppliedFault& applied) {
-  const sim::FaultKind kind = plan.faults[applied.row].kind;
-  if (applied.undo || (kind != sim::FaultKind::power_loss && kind != sim::FaultKind::wipe)) return;
-  for (const NodeId node : applied.who) {
-    lives[static_cast<std::size_t>(node)].ending = kind == sim::FaultKind::wipe ? "disk replaced" : "power is off";
-  }
 }
 
 void ServerPast::on_fact(NodeId node, const model::Fact& fact) {

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "reports/scene/troubles.h"
+#include "reports/scene/sight.h"
 #include "reports/scene/views.h"
 
 namespace reports::scene {
@@ -23,7 +23,6 @@ struct ServerPast {
 
   const Life& of(model::NodeId node) const { return lives[static_cast<std::size_t>(node)]; }
   void on_start(model::NodeId node);
-  void on_fault(const sim::Plan& plan, const sim::AppliedFault& applied);
   void on_fact(model::NodeId node, const model::Fact& fact);
 };
 

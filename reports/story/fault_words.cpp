@@ -133,54 +133,10 @@ std::string ending(const sim::Plan& plan, const sim::AppliedFault& applied) {
   if (fault.kind == FaultKind::lose) return "end the loss of packets " + ways(fault, applied, config, "");
   if (fault.kind == FaultKind::slow_disk) return "return the disk of " + who + " to its normal speed";
   if (fault.kind == FaultKind::clock_rate) return fmt::format("run the clock of {} at 100%", who);
-  if (fault.kind != FaultKind::cut) return "start " + who;
+  if (sim::traits_of(fault.kind).ends_process) return "start " + who;
+  ENSURE(fault.kind == FaultKind::cut);
   return fmt::format("heal {} {} {}", names_of(applied.from, config), fault.one_way ? "towards" : "from",
                      other_side(fault, applied, config));
-}
-
-// The noun for a fault: "crash", "loss". The nodes follow behind it.
-std::string_view noun_of(FaultKind kind) {
-  switch (kind) {
-    case FaultKind::power_loss:
-      return "power loss";
-    case FaultKind::stop:
-      return "shutdown";
-    case FaultKind::resume:
-      return "resume";
-    case FaultKind::lose:
-      return "loss";
-    case FaultKind::slow_disk:
-      return "slow disk";
-    case FaultKind::clock_rate:
-      return "clock";
-    case FaultKind::expire_session:
-      return "expired session";
-    case FaultKind::elect:
-      return "election";
-    case FaultKind::move_controller:
-      return "move of the controller";
-    case FaultKind::create_topic:
-      return "new topic";
-    case FaultKind::alter_config:
-      return "new config";
-    case FaultKind::reassign:
-      return "reassignment";
-    case FaultKind::add_voter:
-      return "new voter";
-    case FaultKind::remove_voter:
-      return "removed voter";
-    case FaultKind::crash:
-    case FaultKind::start:
-    case FaultKind::pause:
-    case FaultKind::cut:
-    case FaultKind::heal:
-    case FaultKind::delay:
-    case FaultKind::reset:
-    case FaultKind::throttle:
-    case FaultKind::wipe:
-      return sim::name_of(kind);
-  }
-  return "";
 }
 
 std::vector<std::string> deeds(const sim::FaultEffect& effect, FaultKind kind) {
@@ -242,7 +198,7 @@ std::string cause_text(const sim::Plan& plan, const sim::AppliedFault& applied) 
   } else if (!applied.who.empty()) {
     whom = " of " + listed_names(applied.who, plan.config);
   }
-  return fmt::format("the {}{}", noun_of(fault.kind), whom);
+  return fmt::format("the {}{}", sim::traits_of(fault.kind).noun, whom);
 }
 
 std::string effect_text(const sim::Plan& plan, const sim::RecordedFault& recorded) {

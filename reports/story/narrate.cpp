@@ -20,16 +20,25 @@ bool comes_first(const sim::RecordedFault& fault, const sim::Outcome& outcome, s
 
 std::vector<Line> narrate(const sim::Plan& plan, const sim::Outcome& outcome, Telling telling) {
   Narrator narrator(plan, outcome);
-  std::size_t fault = 0;
+  std::size_t fault = 0, change = 0;
+  const auto impairments_before = [&](std::size_t fact) {
+    for (; change < outcome.impairments.size(); ++change) {
+      const sim::RecordedImpairment& next = outcome.impairments[change];
+      if (next.faults_before > fault || next.facts_before > fact) break;
+      narrator.impairment(next.change);
+    }
+  };
   const auto faults_before = [&](auto wanted) {
     while (fault < outcome.faults.size() && wanted(outcome.faults[fault])) {
       if (outcome.faults[fault].applied.at >= sim::Time{0}) narrator.boot_ends();
+      impairments_before(outcome.facts.size());
       narrator.fault(outcome.faults[fault++]);
     }
   };
   for (std::size_t i = 0; i < outcome.facts.size(); ++i) {
     faults_before([&](const sim::RecordedFault& recorded) { return comes_first(recorded, outcome, i); });
     if (outcome.facts[i].at >= sim::Time{0}) narrator.boot_ends();
+    impairments_before(i);
     narrator.fact(i);
   }
   faults_before([](const sim::RecordedFault&) { return true; });

@@ -43,41 +43,15 @@ std::string Narrator::fate_of(const sim::RecordedFault& recorded) const {
   return is_answered ? "" : "it is never committed";
 }
 
-void Narrator::note_processes(const sim::AppliedFault& applied) {
-  using sim::FaultKind;
-  const sim::Fault& fault = plan_.faults[applied.row];
-  const FaultKind kind = fault.kind;
-  for (const NodeId node : applied.who) {
-    ProcessStory& known = process(node);
-    const bool ends = sim::traits_of(kind).ends_process && !applied.undo;
-    const bool stops_gently = kind == FaultKind::stop && (config_.is_broker(node) || config_.is_controller(node));
-    if (ends && kind == FaultKind::stop) stopping_.insert(node);
-    if (ends && !stops_gently) known = {.is_down = true, .leads = {}};
-    if (kind == FaultKind::pause || kind == FaultKind::resume) {
-      known.is_paused = kind == FaultKind::pause && !applied.undo && !known.is_down;
-    }
-    const bool is_new_process = kind == FaultKind::start || (sim::traits_of(kind).ends_process && applied.undo);
-    if (!is_new_process || !std::exchange(known.is_down, false)) continue;
-    members_[static_cast<std::size_t>(node)] = {};
-    if (config_.is_controller(node)) stopping_.erase(node);
-  }
-  if (kind != FaultKind::cut && kind != FaultKind::heal) return;
-  if (applied.from.empty() && fault.from.empty()) cut_voters_.clear();
-  const auto note_way = [&](NodeId from, NodeId to) {
-    if (kind == FaultKind::cut && !applied.undo) {
-      cut_voters_.insert({from, to});
-    } else {
-      cut_voters_.erase({from, to});
-    }
-  };
-  for (const NodeId from : applied.from) {
-    if (!voters_.contains(from)) continue;
-    for (const NodeId to : applied.to) {
-      if (!voters_.contains(to)) continue;
-      note_way(from, to);
-      if (!fault.one_way) note_way(to, from);
-    }
-  }
+void Narrator::impairment(const sim::ImpairmentChange& change) {
+  impairments_.apply(change);
+  const NodeId node = change.what.node;
+  if (change.begins && change.what.kind == sim::Impairment::Kind::stopping) stopping_.insert(node);
+  if (change.what.kind != sim::Impairment::Kind::down) return;
+  process(node) = {};
+  if (change.begins) return;
+  members_[static_cast<std::size_t>(node)] = {};
+  if (config_.is_controller(node)) stopping_.erase(node);
 }
 
 // "the controller and the leader of t-1". Empty: the node has no role that a reader needs to know.
@@ -136,26 +110,27 @@ Wording Narrator::plain_fault(const sim::RecordedFault& recorded) const {
   const sim::AppliedFault& applied = recorded.applied;
   const sim::Fault& fault = plan_.faults[applied.row];
   const std::vector<NodeId>& targets = targets_of(applied);
-  const auto all_are = [&](bool ProcessStory::*state, bool value) {
-    return !targets.empty() && std::ranges::all_of(targets, [&](NodeId node) { return process(node).*state == value; });
+  const auto all_are = [&](sim::Impairment::Kind kind, bool value) {
+    return !targets.empty() &&
+           std::ranges::all_of(targets, [&](NodeId node) { return impairments_.has(node, kind) == value; });
   };
   const bool resumes = fault.kind == FaultKind::resume || (fault.kind == FaultKind::pause && applied.undo);
   const bool needs_process =
       fault.kind == FaultKind::crash || fault.kind == FaultKind::stop || fault.kind == FaultKind::pause;
-  if (resumes && all_are(&ProcessStory::is_paused, false)) {
+  if (resumes && all_are(sim::Impairment::Kind::paused, false)) {
     return {"nothing changes", "A pause is due to end, but <nodes> [n:is|are] not paused, so nothing changes."};
   }
   if (fault.kind == FaultKind::heal && !recorded.effect.acted) {
     return {"nothing changes", "A cut is due to heal, but there is no such cut, so nothing changes."};
   }
-  if (needs_process && !applied.undo && all_are(&ProcessStory::is_down, true)) {
+  if (needs_process && !applied.undo && all_are(sim::Impairment::Kind::down, true)) {
     return {"nothing changes", fmt::format("<nodes> [n:is|are] already down, so the {} changes nothing.",
                                            fault.kind == FaultKind::stop ? "shutdown" : sim::name_of(fault.kind))};
   }
   if (resumes && targets.size() == 1) {
     if (std::optional<Wording> zombie = awakening(targets.front())) return *std::move(zombie);
   }
-  const bool has_role = targets.size() == 1 && !applied.undo && !process(targets.front()).is_down;
+  const bool has_role = targets.size() == 1 && !applied.undo && !is_down(targets.front());
   Wording wording = fault_wording(plan_, applied, has_role ? role_of(targets.front()) : "");
   const std::string needless = applied.undo ? "" : needlessness(fault);
   if (!needless.empty()) {
@@ -172,7 +147,7 @@ void Narrator::fault(const sim::RecordedFault& recorded) {
   const sim::Fault& fault = plan_.faults[applied.row];
   const bool is_boot =
       applied.at < sim::Time{0} && (fault.kind == sim::FaultKind::create_topic || fault.kind == sim::FaultKind::start);
-  if (is_boot) return note_processes(applied);
+  if (is_boot) return;
   const std::string_view actor = actor_of(plan_, applied);
   std::string why;
   if (actor == kAct) why = applied.undo ? "" : needlessness(fault);
@@ -186,7 +161,6 @@ void Narrator::fault(const sim::RecordedFault& recorded) {
                .plain = plain_fault(recorded)},
               fault_cast(plan_, applied));
   since_fault_ = story_.size();
-  note_processes(applied);
 }
 
 // Lists of places make it cheap to look ahead, also with many partitions.
@@ -221,9 +195,6 @@ void Narrator::note_beliefs() {
     known.believes_controller = true;
   } else if (std::holds_alternative<model::ControllerResigned>(fact)) {
     known.believes_controller = false;
-  } else if (std::holds_alternative<model::Stopped>(fact) || std::holds_alternative<model::StartFailed>(fact) ||
-             std::holds_alternative<model::QuorumFailed>(fact)) {
-    known = {.is_down = true, .leads = {}};
   }
 }
 

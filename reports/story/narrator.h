@@ -103,9 +103,8 @@ struct MemberStory {
   // The lines about candidates that it refuses to vote for, while they are still growing.
   std::vector<RefusedVotes> refused;
 };
-// What faults have done to a process, and what the process believes.
+// What a process believes.
 struct ProcessStory {
-  bool is_down = false, is_paused = false;
   bool believes_controller = false;
   std::set<model::PartitionId> leads;
 };
@@ -136,12 +135,12 @@ class Narrator {
         voters_(plan.config.voters),
         partitions_(plan.config.partitions.size()),
         processes_(plan.config.node_count()),
+        impairments_(plan.config.node_count()),
         members_(plan.config.node_count()),
         registrations_(plan.config.node_count()),
         producers_(plan.config.producers.size()),
         consumers_(plan.config.consumers.size(), {std::nullopt, std::vector<ReadingStory>(partitions_.size()), {}}) {
     find_places();
-    for (const model::NodeId node : plan.down) process(node).is_down = true;
     for (std::size_t i = 0; i < partitions_.size(); ++i) {
       const auto number = static_cast<std::size_t>(config_.partitions[i].number);
       const model::PartitionId id = model::partition_id(i);
@@ -149,6 +148,7 @@ class Narrator {
     }
   }
 
+  void impairment(const sim::ImpairmentChange& change);
   void fault(const sim::RecordedFault& recorded);
   void fact(std::size_t i);
   void boot_ends();
@@ -232,7 +232,8 @@ class Narrator {
 
  private:
   void find_places();
-  void note_processes(const sim::AppliedFault& applied);
+  bool is_down(model::NodeId node) const { return impairments_.has(node, sim::Impairment::Kind::down); }
+  bool is_paused(model::NodeId node) const { return impairments_.has(node, sim::Impairment::Kind::paused); }
   void note_beliefs();
   ProcessStory& process(model::NodeId node) { return processes_[static_cast<std::size_t>(node)]; }
   const ProcessStory& process(model::NodeId node) const { return processes_[static_cast<std::size_t>(node)]; }
@@ -344,11 +345,11 @@ class Narrator {
   std::array<std::vector<std::size_t>, model::kFactKinds> places_;  // by kind of fact
   model::Replicas voters_;                                          // of the metadata quorum
   std::vector<PartitionStory> partitions_;
-  std::vector<ProcessStory> processes_;                           // by node
-  std::set<std::pair<model::NodeId, model::NodeId>> cut_voters_;  // from, to
-  std::size_t since_fault_ = 0;                                   // the first line after the last fault or act
-  std::vector<MemberStory> members_;                              // by node
-  std::vector<RegistrationStory> registrations_;                  // by node
+  std::vector<ProcessStory> processes_;  // by node
+  sim::Impairments impairments_;
+  std::size_t since_fault_ = 0;                   // the first line after the last fault or act
+  std::vector<MemberStory> members_;              // by node
+  std::vector<RegistrationStory> registrations_;  // by node
   std::vector<ProducerStory> producers_;
   std::vector<ConsumerStory> consumers_;
   std::map<model::ControllerEpoch, model::NodeId> controllers_;  // who won which epoch, in KRaft mode of the quorum

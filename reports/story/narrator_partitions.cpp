@@ -34,11 +34,10 @@ std::string Narrator::lag_text(const model::Replicas& lagging, NodeId leader) co
 // Why the controller does not count a broker as alive. A broker without a session may well be running.
 Departure Narrator::absence_of(NodeId broker) const {
   if (config_.is_kraft()) return {"is fenced", "is fenced", "are fenced"};
-  if (stopping_.contains(broker) && !process(broker).is_paused)
-    return {"has shut down", "has shut down", "have shut down"};
-  if (process(broker).is_down) return {"is dead", "is down", "are down"};
-  return {process(broker).is_paused ? "is paused and lost its session" : "lost its session",
-          "has lost its ZooKeeper session", "have lost their ZooKeeper sessions"};
+  if (stopping_.contains(broker) && !is_paused(broker)) return {"has shut down", "has shut down", "have shut down"};
+  if (is_down(broker)) return {"is dead", "is down", "are down"};
+  return {is_paused(broker) ? "is paused and lost its session" : "lost its session", "has lost its ZooKeeper session",
+          "have lost their ZooKeeper sessions"};
 }
 
 bool Narrator::is_to_go(PartitionId partition, NodeId node) const {
@@ -374,7 +373,7 @@ void Narrator::operator()(const model::ElectionFailed& f) {
     return;
   }
   // A member that is paused or cut off is alive, but the controller cannot use it.
-  const bool are_dead = state && std::ranges::all_of(state->isr, [&](NodeId node) { return process(node).is_down; });
+  const bool are_dead = state && std::ranges::all_of(state->isr, [&](NodeId node) { return is_down(node); });
   const std::string_view usable = are_dead ? "alive" : "available";
   const model::Replicas passed =
       state ? passed_over(f.partition, *state, {model::kNoNode, 0, state->isr, 0}) : model::Replicas();

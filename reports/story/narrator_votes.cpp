@@ -84,7 +84,7 @@ Grounds Narrator::why_standing(const MemberStory& before) const {
       const std::optional<model::QuorumRoleChanged>& theirs = members_[static_cast<std::size_t>(was.leader)].role;
       const std::string leader = name(was.leader);
       if (theirs && theirs->role == QuorumRole::resigned && theirs->epoch == was.epoch &&
-          !cut_voters_.contains({was.leader, now_->node}) &&
+          !impairments_.has(was.leader, sim::Impairment::Kind::cut, now_->node) &&
           now_->at - members_[static_cast<std::size_t>(was.leader)].since <=
               config_.quorum.controller_quorum_election_backoff_max + kSilence) {
         return {leader + " has resigned", fmt::format("the leader {} has resigned", leader)};

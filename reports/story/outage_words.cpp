@@ -162,7 +162,11 @@ std::string ending_line(const sim::Plan& plan, const sim::Outcome& outcome) {
     parts.emplace_back("there is no controller");
   }
   for (const std::int32_t fault : ending.at_work) {
-    parts.push_back(cause_text(plan, outcome.faults[static_cast<std::size_t>(fault)].applied) + " is still active");
+    const sim::AppliedFault& applied = outcome.faults[static_cast<std::size_t>(fault)].applied;
+    const bool is_partial = std::ranges::any_of(outcome.impairments, [&](const sim::RecordedImpairment& recorded) {
+      return !recorded.change.begins && recorded.change.what.fault == applied.number;
+    });
+    parts.push_back(cause_text(plan, applied) + (is_partial ? " is still partly active" : " is still active"));
   }
   const auto add = [&](const std::vector<model::PartitionId>& partitions, const char* one, const char* several) {
     if (partitions.empty()) return;

@@ -207,6 +207,7 @@ Wording undo_wording(const FaultParts& parts) {
     return {"the disk is fast again", "The [n:disk|disks] of <nodes> [n:works|work] *at normal speed* again."};
   }
   if (kind == FaultKind::clock_rate) return clock_wording(1'000);
+  ENSURE(sim::traits_of(kind).ends_process);
   const bool is_empty = kind == FaultKind::wipe || parts.has_ephemeral_disks();
   return {"<nodes> [n:starts|start] again",
           fmt::format("*<nodes> [n:starts|start] again*{}.", is_empty ? ", with [n:an empty disk|empty disks]" : "")};

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/fault_actions.h"
-#include "scenarios/plan/fault_verbs.h"
 #include "scenarios/plan/pins.h"
 #include "scenarios/plan/state_words.h"
 
@@ -18,75 +18,8 @@ namespace {
 using sim::Fault;
 using sim::FaultKind;
 
-constexpr std::array<FaultVerb, sim::kFaultKinds> kVerbs{{
-    {"crash", FaultKind::crash, true},
-    {"power_loss", FaultKind::power_loss, true},
-    {"stop", FaultKind::stop, true},
-    {"start", FaultKind::start, false},
-    {"pause", FaultKind::pause, true},
-    {"resume", FaultKind::resume, false},
-    {"cut", FaultKind::cut, true, {"one_way"}},
-    {"heal", FaultKind::heal, false, {"one_way"}},
-    {"delay", FaultKind::delay, true, {"by", "jitter", "one_way"}},
-    {"lose", FaultKind::lose, true, {"one_way", "ratio"}},
-    {"reset", FaultKind::reset, false},
-    {"wipe", FaultKind::wipe, true},
-    {"slow_disk", FaultKind::slow_disk, true, {"by", "factor", "jitter"}},
-    {"clock_rate", FaultKind::clock_rate, true, {"rate"}},
-    {"expire_session", FaultKind::expire_session, false},
-    {"elect", FaultKind::elect, false, {"type"}},
-    {"move_controller", FaultKind::move_controller, false},
-    {"create_topic", FaultKind::create_topic, false},
-    {"alter_config", FaultKind::alter_config, false, {"config"}},
-    {"reassign", FaultKind::reassign, false, {"throttle", "to"}},
-    {"add_voter", FaultKind::add_voter, false},
-    {"remove_voter", FaultKind::remove_voter, false},
-    {"throttle", FaultKind::throttle, false},
-}};
 // These may stand in a fault of any kind.
 constexpr auto kCommonKeys = std::to_array<std::string_view>({"after", "at", "note", "since", "times", "when"});
-constexpr auto kFaultKeys = std::to_array<std::string_view>({
-    "add_voter",
-    "after",
-    "alter_config",
-    "at",
-    "by",
-    "clock_rate",
-    "config",
-    "crash",
-    "create_topic",
-    "cut",
-    "delay",
-    "elect",
-    "expire_session",
-    "factor",
-    "for",
-    "heal",
-    "jitter",
-    "lose",
-    "move_controller",
-    "note",
-    "one_way",
-    "pause",
-    "pins",
-    "power_loss",
-    "rate",
-    "ratio",
-    "reassign",
-    "remove_voter",
-    "reset",
-    "resume",
-    "since",
-    "slow_disk",
-    "start",
-    "stop",
-    "throttle",
-    "times",
-    "to",
-    "type",
-    "when",
-    "wipe",
-});
 constexpr DurationRange kLater{{0}, model::seconds(86'400)};
 
 // People look for some failures that the model does not have. A list of all keys would not tell them so.
@@ -107,19 +40,18 @@ std::string hint_for_unknown_fault(const std::string& key) {
       {"migrate", "the migration to KRaft is not modelled; the nearest is the same scenario run once in each --mode"},
   });
   const auto row = std::ranges::find(kUnmodelled, key, &Unmodelled::key);
-  return row == kUnmodelled.end() ? did_you_mean_or_list(key, kFaultKeys, "known") : std::string(row->hint);
+  return row == kUnmodelled.end() ? did_you_mean_or_list(key, fault_keys(), "known") : std::string(row->hint);
 }
 
 // Which of the members says what happens; null after a report.
-const Member* find_verb(const Value& object, const FaultVerb*& verb, Problems& problems) {
+const Member* find_verb(const Value& object, const sim::FaultTraits*& verb, Problems& problems) {
   const Member* found = nullptr;
   bool has_guess = false;
   for (const Member& member : object.members) {
     if (member.key == "throttle" && object.find("reassign") != nullptr) continue;  // it is the tool's option there
-    const auto row =
-        std::find_if(kVerbs.begin(), kVerbs.end(), [&](const FaultVerb& v) { return v.key == member.key; });
-    if (row == kVerbs.end()) {
-      if (std::find(kFaultKeys.begin(), kFaultKeys.end(), member.key) == kFaultKeys.end()) {
+    const sim::FaultTraits* row = sim::find_fault_kind(member.key);
+    if (row == nullptr) {
+      if (!std::ranges::binary_search(fault_keys(), std::string_view(member.key))) {
         problems.error_at_key("unknown-key", member, "\"" + member.key + "\" is not a fault or a member of one",
                               hint_for_unknown_fault(member.key));
         has_guess = true;
@@ -129,7 +61,7 @@ const Member* find_verb(const Value& object, const FaultVerb*& verb, Problems& p
                             "make it two entries");
     } else {
       found = &member;
-      verb = &*row;
+      verb = row;
     }
   }
   if (found == nullptr && !has_guess) {
@@ -139,19 +71,19 @@ const Member* find_verb(const Value& object, const FaultVerb*& verb, Problems& p
   return found;
 }
 
-void check_members(const Value& object, const FaultVerb& verb, Problems& problems) {
+void check_members(const Value& object, const sim::FaultTraits& verb, Problems& problems) {
   const auto has = [](const auto& keys, std::string_view key) {
     return std::find(keys.begin(), keys.end(), key) != keys.end();
   };
   for (const Member& member : object.members) {
-    const bool is_verb =
-        std::any_of(kVerbs.begin(), kVerbs.end(), [&](const FaultVerb& v) { return v.key == member.key; });
+    const bool is_verb = sim::find_fault_kind(member.key) != nullptr;
     // Another verb, or no key of a fault at all, has been reported.
-    if (is_verb || !has(kFaultKeys, member.key) || has(kCommonKeys, member.key) || has(verb.also, member.key)) continue;
-    if (member.key == "for" && verb.can_last) continue;
-    if (member.key == "pins" && (verb.kind == FaultKind::start || sim::traits_of(verb.kind).ends_process)) continue;
+    if (is_verb || !has(fault_keys(), member.key) || has(kCommonKeys, member.key) || has(verb.members, member.key))
+      continue;
+    if (member.key == "for" && verb.can_last()) continue;
+    if (member.key == "pins" && (verb.kind == FaultKind::start || verb.ends_process)) continue;
     problems.error_at_key("unknown-key", member,
-                          "\"" + member.key + "\" has no meaning for \"" + std::string(verb.key) + "\"");
+                          "\"" + member.key + "\" has no meaning for \"" + std::string(verb.name) + "\"");
   }
 }
 
@@ -232,7 +164,7 @@ void read_fault(const Value& object, const FaultContext& context, std::vector<Fa
   }
   Fault fault;
   fault.line = object.at.line;
-  const FaultVerb* verb = nullptr;
+  const sim::FaultTraits* verb = nullptr;
   const Member* member = find_verb(object, verb, context.problems);
   read_trigger(object, fault, context);
   if (member == nullptr) return;
@@ -241,7 +173,7 @@ void read_fault(const Value& object, const FaultContext& context, std::vector<Fa
   read_action(*member, object, fault, context);
   if (const Value* pins = object.find("pins")) read_fault_pins(*pins, fault, context.problems);
   const Value* lasts = object.find("for");
-  if (lasts != nullptr && verb->can_last) {
+  if (lasts != nullptr && verb->can_last()) {
     fault.lasts = read_duration(*lasts, "\"for\"", {{1}, kLater.max}, context.problems);
     if (fault.lasts) fault.text += " for " + text_of(*fault.lasts);
   }
@@ -250,8 +182,16 @@ void read_fault(const Value& object, const FaultContext& context, std::vector<Fa
 
 }  // namespace
 
-std::span<const FaultVerb> fault_verbs() { return kVerbs; }
-std::span<const std::string_view> fault_keys() { return kFaultKeys; }
+std::vector<std::string_view> fault_keys() {
+  std::set<std::string_view> keys{"for", "pins"};
+  keys.insert(kCommonKeys.begin(), kCommonKeys.end());
+  for (const sim::FaultTraits& row : sim::fault_table()) {
+    keys.insert(row.name);
+    keys.insert(row.members.begin(), row.members.end());
+  }
+  keys.erase("");
+  return {keys.begin(), keys.end()};
+}
 
 void read_faults(const Value& list, const Names& names, sim::Plan& plan, Problems& problems) {
   if (!list.is_array()) {

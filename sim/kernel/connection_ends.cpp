@@ -35,6 +35,8 @@ void Connections::end_process(std::int64_t now_us, model::NodeId node, std::int3
 
 void Connections::lose_power(std::int64_t now_us, model::NodeId node, std::int32_t row) {
   host(node) = Host::dark;
+  dark_by_.resize(hosts_.size(), kNoRow);
+  dark_by_[static_cast<std::size_t>(node)] = row;
   const std::vector<Socket> sockets = std::exchange(sockets_[static_cast<std::size_t>(node)], {});
   for (const Socket& socket : sockets) {
     Connection& c = connections_[socket.connection];

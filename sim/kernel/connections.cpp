@@ -270,6 +270,8 @@ void Connections::wait_for_heal(Connection& c) {
   c.attempt_waits = true;
   if (c.counted_stalled) return;
   c.counted_stalled = true;
+  const std::int32_t power_loss = has_power(c.id.server) ? kNoRow : dark_by_[static_cast<std::size_t>(c.id.server)];
+  if (power_loss != kNoRow) ++effects_[static_cast<std::size_t>(power_loss)].stalled;
   cuts_.count_stalled(c.id.client, c.id.server, effects_);
   if (!is_cut(c, kClient)) cuts_.count_stalled(c.id.server, c.id.client, effects_);
 }

@@ -224,6 +224,7 @@ class Connections {
   Disturbances disturbances_;
   PacketPool packets_;
   std::vector<Host> hosts_;
+  std::vector<std::int32_t> dark_by_;  // by NodeId: the fault row of the last power loss; empty before the first
   std::vector<Connection> connections_;
   std::vector<std::uint32_t> unused_;
   std::vector<std::vector<Socket>> sockets_;  // by node, most recently used last

@@ -18,7 +18,11 @@ class Cuts {
 
   bool any() const { return !active_.empty(); }
 
-  // `id` names one application of fault `row`. A node is never cut from itself.
+  void list(std::vector<Impairment>& all) const {
+    for (const Active& cut : active_) all.push_back({cut.from, cut.to, Impairment::Kind::cut, cut.id});
+  }
+
+  // `id` is the AppliedFault::number of fault `row`. A node is never cut from itself.
   void add(std::uint32_t id, std::size_t row, model::NodeId from, model::NodeId to) {
     if (from == to) return;
     active_.push_back({id, row, from, to});

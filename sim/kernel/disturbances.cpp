@@ -26,6 +26,17 @@ void Disturbances::add_disk(std::uint32_t id, std::size_t row, const Fault& faul
   disks_.push_back({id, row, node, fault.by.us, fault.jitter.us, fault.per_mille == 0 ? kAsUsual : fault.per_mille});
 }
 
+void Disturbances::list_ways(std::vector<Impairment>& all) const {
+  for (const Way& way : ways_) {
+    all.push_back(
+        {way.from, way.to, way.lost_per_mille > 0 ? Impairment::Kind::lossy : Impairment::Kind::delayed, way.id});
+  }
+}
+
+void Disturbances::list_disks(std::vector<Impairment>& all) const {
+  for (const Disk& disk : disks_) all.push_back({disk.node, model::kNoNode, Impairment::Kind::slow_disk, disk.id});
+}
+
 bool Disturbances::end(std::uint32_t id) {
   const std::size_t ways = std::erase_if(ways_, [id](const Way& way) { return way.id == id; });
   return ways + std::erase_if(disks_, [id](const Disk& disk) { return disk.id == id; }) > 0;

@@ -20,8 +20,10 @@ class Disturbances {
 
   bool any() const { return !ways_.empty() || !disks_.empty(); }
   bool any_way() const { return !ways_.empty(); }
+  void list_ways(std::vector<Impairment>& all) const;
+  void list_disks(std::vector<Impairment>& all) const;
 
-  // `id` names one application of fault `row`, whose by, jitter and per_mille count. A node's way to itself is
+  // `id` is the AppliedFault::number of fault `row`, whose by, jitter and per_mille count. A node's way to itself is
   // never disturbed.
   void add_way(std::uint32_t id, std::size_t row, const Fault& fault, model::NodeId from, model::NodeId to);
   void add_disk(std::uint32_t id, std::size_t row, const Fault& fault, model::NodeId node);

@@ -17,6 +17,7 @@
 #include "sim/kernel/observer.h"
 #include "sim/kernel/origins.h"
 #include "sim/kernel/plan.h"
+#include "sim/kernel/publication.h"
 #include "sim/kernel/roles.h"
 #include "sim/kernel/timers.h"
 #include "sim/kernel/transfers.h"
@@ -32,8 +33,13 @@ struct Pins {
 
 enum class ProcessEnd : std::uint8_t { exit, kill, power_loss };
 
+// The AppliedFault::number that last caused each impairment of a machine, or 0.
+struct ImpairmentCauses {
+  std::uint32_t down = 0, stopping = 0, paused = 0, no_power = 0, empty_disk = 0, skewed_clock = 0;
+};
+
 struct Process {
-  bool running = false;
+  bool running = false, has_run = false;
   bool paused = false;
   bool has_plain_timers = true;                   // no pins are left, and its clock runs as usual
   std::int32_t paused_by = Connections::kNoRow;   // fault row
@@ -42,11 +48,11 @@ struct Process {
   std::optional<std::uint32_t> restart;  // the slot of a Control that starts it again when its shutdown is complete
   Pins pins;
   LocalClock clock;                              // of its machine
-  std::int32_t skewed_by = Connections::kNoRow;  // fault row that set its rate...
-  std::uint32_t skewed_in = 0;                   // ...and which application of it
+  std::int32_t skewed_by = Connections::kNoRow;  // fault row that set its rate
   std::vector<Event> waiting;                    // what came up while it was paused, in order
   Dice choices, resume, exit;
   const model::Rules* rules = nullptr;
+  ImpairmentCauses causes;
   void note_timers() { has_plain_timers = clock.is_as_usual() && !pins.any(); }
 };
 
@@ -55,9 +61,8 @@ struct Process {
 struct Control {
   enum class What : std::uint8_t { start, fault, undo, retry, power_on };
   What what = What::fault;
-  std::size_t row = 0;            // of Plan::starts or Plan::faults
-  std::uint32_t application = 0;  // undo: which one
-  AppliedFault applied;           // undo, power_on, a deferred start: its nodes; retry: its first time
+  std::size_t row = 0;   // of Plan::starts or Plan::faults
+  AppliedFault applied;  // undo, power_on, a deferred start: its nodes; retry: its first time
 };
 
 struct WaitingAct {
@@ -107,7 +112,8 @@ struct Engine {
   model::FactSet state_facts = 0;        // bit i: a state that a fault waits for may come with such a fact
   std::vector<std::int32_t> times_left;  // of triggers, by fault row
   std::vector<char> held_before;         // of states that faults wait for, by fault row
-  std::uint32_t applications = 0;
+  std::uint32_t current_fault = 0;       // the number of the fault that is being applied or undone, or 0
+  std::optional<Published> published;    // if the observer wants impairments
 
   Process& process(model::NodeId node) { return processes[static_cast<std::size_t>(node)]; }
   Time now() const { return {now_us}; }
@@ -127,7 +133,7 @@ struct Engine {
   std::int64_t cut_to_flushed(model::NodeId node);
   std::int64_t wipe(model::NodeId node);
   // `row`: the fault that sets it.
-  void set_clock_rate(model::NodeId node, std::int32_t per_mille, std::int32_t row, std::uint32_t application);
+  void set_clock_rate(model::NodeId node, std::int32_t per_mille, std::int32_t row);
   // A fact of the kernel's own.
   void tell(model::NodeId node, const model::Fact& fact);
 

@@ -1,8 +1,10 @@
 // The kinds of faults and operator acts, and what holds for every fault of a kind.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 namespace sim {
@@ -34,15 +36,35 @@ enum class FaultKind : std::uint8_t {
 };
 inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::throttle) + 1;
 
-struct FaultTraits {
-  std::string_view name;  // its key in a scenario
-  enum class Disturbs : std::uint8_t { nobody, processes, ways };
-  Disturbs disturbs = Disturbs::nobody;  // ways: packets between processes
-  bool ends_process = false;             // or tells it to end
-  bool is_moment = false;                // it disturbs, and is over at once
-  bool is_asked = false;                 // an operator's tool asks the controller for it
-  bool is_act = false;                   // an operator does it: no fault
+// What the fault's key has as its value in a scenario.
+enum class FaultSubject : std::uint8_t { nodes, sides, partition, topic, flag, rate };
+
+struct NodeKinds {
+  bool zookeeper = false, brokers = false, controllers = false, clients = false;
 };
+
+// The loader, `describe faults`, the reports and the playground's menu all read this row.
+struct FaultTraits {
+  FaultKind kind{};
+  std::string_view name;  // the key in a scenario
+  std::string_view noun;  // completes "the ... of b1"
+  FaultSubject subject{};
+  NodeKinds nodes{};                          // for which a menu offers the fault
+  std::string_view only_mode{};               // empty if both modes have the fault
+  std::array<std::string_view, 3> members{};  // further keys of the fault; unused entries are empty
+  bool ends_process = false;                  // or tells it to end
+  bool is_asked = false;                      // an operator's tool asks the controller for it
+  bool is_act = false;                        // an operator does it on purpose
+  bool changes_boot = false;                  // a scenario that has the fault boots differently
+  std::string_view label, summary;            // for a menu
+  std::string_view description;
+  std::string_view undoing{};  // what "for" does; empty if the fault takes no "for"
+  std::string_view vacuous_if, example;
+
+  bool can_last() const { return !undoing.empty(); }
+};
+std::span<const FaultTraits> fault_table();                 // in the order of FaultKind
+const FaultTraits* find_fault_kind(std::string_view name);  // null if there is none
 const FaultTraits& traits_of(FaultKind kind);
 inline std::string_view name_of(FaultKind kind) { return traits_of(kind).name; }
 

@@ -15,7 +15,7 @@ namespace {
 using Nodes = std::vector<model::NodeId>;
 
 void schedule_planned(Engine& engine, Time at, Control::What what, std::size_t row) {
-  engine.controls.push_back({what, row, 0, {}});
+  engine.controls.push_back({what, row, {}});
   engine.queue.push_planned(at.us, static_cast<std::uint32_t>(engine.controls.size() - 1));
 }
 
@@ -39,7 +39,7 @@ void fold(Engine& engine, const AppliedFault& applied) {
 // What follows has begun with it.
 void announce(Engine& engine, AppliedFault& announced) {
   fold(engine, announced);
-  announced.number = ++engine.faults_told;
+  announced.number = engine.current_fault = ++engine.faults_told;
   engine.origins.now = Cause::fault(announced.number);
   if (engine.observer == nullptr) return;
   AppliedFault applied = announced;
@@ -55,15 +55,20 @@ Pins pins_of(const Fault& fault) { return {fault.pin_connect, fault.pin_register
 // SIGTERM. A broker or controller shuts down step by step; the other processes end at once.
 bool stop(Engine& engine, model::NodeId node, std::int32_t row) {
   const model::ClusterConfig& config = engine.plan.config;
+  Process& there = engine.process(node);
+  if (!there.running) return false;
+  if (there.causes.stopping == 0) there.causes.stopping = engine.current_fault;
   if (!config.is_broker(node) && !config.is_controller(node)) return engine.end_process(node, row, ProcessEnd::exit);
-  if (!engine.process(node).running) return false;
-  engine.process(node).stopped_by = row;
+  there.stopped_by = row;
+  publish_machines(engine);
   return engine.act(node, model::Stop{});
 }
 
 // The process first, if there is one: no disk goes from under a running process.
 bool wipe(Engine& engine, model::NodeId node, std::int32_t row) {
   const bool ended = engine.end_process(node, row, ProcessEnd::kill);
+  engine.process(node).causes.empty_disk = engine.current_fault;
+  publish_machines(engine);
   engine.fault_effects[static_cast<std::size_t>(row)].wiped += engine.wipe(node);
   return ended;
 }
@@ -74,10 +79,12 @@ bool lose_power(Engine& engine, const Fault& fault, model::NodeId node, std::int
   if (engine.process(node).running) return engine.end_process(node, row, ProcessEnd::power_loss);
   if (!engine.connections.has_power(node)) return false;
   engine.connections.lose_power(engine.now_us, node, row);
+  engine.process(node).causes.no_power = engine.current_fault;
+  publish_machines(engine);
   engine.fault_effects[static_cast<std::size_t>(row)].wiped += engine.cut_to_flushed(node);
   judge_states(engine);
   if (fault.lasts) {
-    Control power_on{Control::What::power_on, static_cast<std::size_t>(row), 0, {}};
+    Control power_on{Control::What::power_on, static_cast<std::size_t>(row), {}};
     power_on.applied.who = {node};
     schedule(engine, engine.now_us + fault.lasts->us, std::move(power_on));
   }
@@ -144,7 +151,11 @@ bool heal(Engine& engine, const Fault& fault, const AppliedFault& sides) {
 
 void reset(Engine& engine, std::size_t row, const AppliedFault& sides) {
   for (const model::NodeId a : sides.from) {
-    for (const model::NodeId b : sides.to) engine.connections.reset(engine.now_us, row, a, b);
+    for (const model::NodeId b : sides.to) {
+      const std::int64_t before = engine.fault_effects[row].reset;
+      engine.connections.reset(engine.now_us, row, a, b);
+      if (engine.fault_effects[row].reset > before) publish_moment(engine, Impairment::Kind::reset, a, b);
+    }
   }
 }
 
@@ -152,7 +163,9 @@ void reset(Engine& engine, std::size_t row, const AppliedFault& sides) {
 bool expire_sessions(Engine& engine, const Nodes& owners) {
   bool any = false;
   for (const model::NodeId owner : owners) {
-    if (has_session(engine.view(), owner)) any |= engine.act(model::kZooKeeper, model::ExpireSession{owner});
+    if (!has_session(engine.view(), owner)) continue;
+    publish_moment(engine, Impairment::Kind::session_expired, owner);
+    any |= engine.act(model::kZooKeeper, model::ExpireSession{owner});
   }
   return any;
 }
@@ -276,7 +289,7 @@ bool act(Engine& engine, const Fault& fault, const AppliedFault& applied) {
 }
 
 // What lasts, or hits processes.
-void disturb(Engine& engine, std::size_t row, std::uint32_t application, AppliedFault& applied) {
+void disturb(Engine& engine, std::size_t row, AppliedFault& applied) {
   const Fault& fault = engine.plan.faults[row];
   switch (fault.kind) {
     case FaultKind::crash:
@@ -290,22 +303,22 @@ void disturb(Engine& engine, std::size_t row, std::uint32_t application, Applied
       return;
     case FaultKind::cut:
       return for_each_way(fault, applied,
-                          [&](model::NodeId a, model::NodeId b) { engine.connections.cut(application, row, a, b); });
+                          [&](model::NodeId a, model::NodeId b) { engine.connections.cut(applied.number, row, a, b); });
     case FaultKind::delay:
     case FaultKind::lose:
       return for_each_way(fault, applied, [&](model::NodeId a, model::NodeId b) {
-        engine.connections.disturbances().add_way(application, row, fault, a, b);
+        engine.connections.disturbances().add_way(applied.number, row, fault, a, b);
       });
     case FaultKind::reset:
       return reset(engine, row, applied);
     case FaultKind::slow_disk:
       for (const model::NodeId node : applied.who) {
-        engine.connections.disturbances().add_disk(application, row, fault, node);
+        engine.connections.disturbances().add_disk(applied.number, row, fault, node);
       }
       return;
     case FaultKind::clock_rate:
       for (const model::NodeId node : applied.who) {
-        engine.set_clock_rate(node, fault.per_mille, static_cast<std::int32_t>(row), application);
+        engine.set_clock_rate(node, fault.per_mille, static_cast<std::int32_t>(row));
       }
       return;
     case FaultKind::heal:
@@ -331,7 +344,7 @@ void attempt(Engine& engine, std::size_t row, const AppliedFault& applied) {
   engine.fault_effects[row].acted |= acted;
   if (acted || !engine.committed || !traits_of(fault.kind).is_asked) return;
   if (engine.now_us + kAskAgain > applied.at.us + kGiveUp) return;
-  schedule(engine, engine.now_us + kAskAgain, {Control::What::retry, row, 0, applied});
+  schedule(engine, engine.now_us + kAskAgain, {Control::What::retry, row, applied});
 }
 
 // A process that is still shutting down is started when it has exited, as a service manager would do. Takes such
@@ -356,11 +369,10 @@ void apply(Engine& engine, const Control& control) {
   if (!control.applied.who.empty()) applied.who = control.applied.who;
   if (fault.kind == FaultKind::start && defer_starts(engine, control, applied.who)) return;
   announce(engine, applied);
-  const std::uint32_t application = ++engine.applications;
-  disturb(engine, row, application, applied);
+  disturb(engine, row, applied);
   attempt(engine, row, applied);
   if (fault.lasts && !(applied.who.empty() && applied.from.empty())) {
-    schedule(engine, engine.now_us + fault.lasts->us, {Control::What::undo, row, application, std::move(applied)});
+    schedule(engine, engine.now_us + fault.lasts->us, {Control::What::undo, row, std::move(applied)});
   }
 }
 
@@ -385,13 +397,13 @@ void undo(Engine& engine, const Control& control) {
     case FaultKind::delay:
     case FaultKind::lose:
     case FaultKind::slow_disk:
-      engine.connections.heal_application(engine.now_us, control.application);
+      engine.connections.heal_application(engine.now_us, control.applied.number);
       return;
     case FaultKind::clock_rate:
       for (const model::NodeId node : who) {
         // A later fault may have set another rate since.
-        if (engine.process(node).skewed_in != control.application) continue;
-        engine.set_clock_rate(node, LocalClock::kAsUsual, Connections::kNoRow, 0);
+        if (engine.process(node).causes.skewed_clock != control.applied.number) continue;
+        engine.set_clock_rate(node, LocalClock::kAsUsual, Connections::kNoRow);
       }
       return;
     case FaultKind::start:
@@ -411,10 +423,17 @@ void undo(Engine& engine, const Control& control) {
   }
 }
 
+void finish_fault(Engine& engine, std::size_t row) {
+  const FaultSubject subject = traits_of(engine.plan.faults[row].kind).subject;
+  if (subject == FaultSubject::nodes) publish_machines(engine);
+  if (subject == FaultSubject::sides) publish_links(engine);
+  engine.current_fault = 0;
+}
+
 }  // namespace
 
 void schedule_fault(Engine& engine, std::int64_t at_us, std::size_t row) {
-  schedule(engine, at_us, {Control::What::fault, row, 0, {}});
+  schedule(engine, at_us, {Control::What::fault, row, {}});
 }
 
 void schedule_added_fault(Engine& engine) {
@@ -451,10 +470,10 @@ void schedule_plan(Engine& engine) {
     }
     case Control::What::fault:
       apply(engine, control);
-      return;
+      return finish_fault(engine, control.row);
     case Control::What::undo:
       undo(engine, control);
-      return;
+      return finish_fault(engine, control.row);
     case Control::What::retry:
       engine.origins.now = Cause::fault(control.applied.number);
       attempt(engine, control.row, control.applied);
@@ -464,6 +483,7 @@ void schedule_plan(Engine& engine) {
         engine.origins.now = control.applied.cause;
         engine.connections.start(engine.now_us, node);
         engine.connections.stop_listening(node);
+        publish_machines(engine);
       }
       return;
   }

@@ -36,7 +36,8 @@ const Waking& waking_of(const model::ClusterConfig& config, model::NodeId node) 
 bool Engine::start_process(model::NodeId node, const Pins& pins) {
   Process& starting = process(node);
   if (starting.running) return false;
-  starting.running = true;
+  starting.running = starting.has_run = true;
+  starting.causes.stopping = starting.causes.empty_disk = 0;
   starting.stopped_by = Connections::kNoRow;
   starting.pins = pins;
   starting.note_timers();
@@ -45,6 +46,7 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
   }
   const Cause cause = origins.now;  // a fault may have more to do
   connections.start(now_us, node);
+  publish_machines(*this);
   if (observer != nullptr) observer->on_start(now(), node);
   begin({{now_us}, 0, EventKind::started, node, model::kNoNode, {}, nullptr, {}});
   take_step(node, model::Started{});
@@ -58,6 +60,7 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
   Process& ending = process(node);
   if (!ending.running) return false;
   ending.running = ending.paused = false;
+  ending.causes.down = how == ProcessEnd::exit ? ending.causes.stopping : current_fault;
   ending.pins = {};
   ending.raft_waits_until_us = INT64_MIN;
   // If another fault ends the shutdown, that fault decides when the process returns.
@@ -67,11 +70,13 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
   timers.disarm_all(node);
   model::Node& state = nodes[static_cast<std::size_t>(node)];
   if (power_loss) {
+    ending.causes.no_power = current_fault;
     connections.lose_power(now_us, node, row);
   } else {
     connections.end_process(now_us, node, row,
                             how == ProcessEnd::kill ? ending.exit.range(0, plan.links.exit_max.us) : 0);
   }
+  publish_machines(*this);  // the observer can still read the memory of the process
   model::crash(plan.config, state);
   for (const Event& event : std::exchange(ending.waiting, {})) {
     if (event.wake() == Wake::packet) connections.drop(event.slot());
@@ -142,13 +147,13 @@ std::int64_t Engine::wipe(model::NodeId node) {
   return records;
 }
 
-void Engine::set_clock_rate(model::NodeId node, std::int32_t per_mille, std::int32_t row, std::uint32_t application) {
+void Engine::set_clock_rate(model::NodeId node, std::int32_t per_mille, std::int32_t row) {
   Process& there = process(node);
   const std::int32_t before = there.clock.per_mille();
   there.clock.set_rate(now_us, per_mille);
   there.note_timers();
   there.skewed_by = row;
-  there.skewed_in = application;
+  there.causes.skewed_clock = current_fault;
   const std::int64_t moved = timers.rescale(now_us, node, before, per_mille);
   if (row != Connections::kNoRow) fault_effects[static_cast<std::size_t>(row)].skewed += moved;
 }
@@ -158,6 +163,7 @@ bool Engine::pause(model::NodeId node, std::int32_t row) {
   if (!pausing.running || pausing.paused) return false;
   pausing.paused = true;
   pausing.paused_by = row;
+  pausing.causes.paused = current_fault;
   return true;
 }
 

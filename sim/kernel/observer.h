@@ -2,9 +2,12 @@
 // and without one.
 #pragma once
 
+#include <span>
+
 #include "model/facts/facts.h"
 #include "model/message.h"
 #include "model/step.h"
+#include "sim/kernel/impairments.h"
 #include "sim/kernel/plan.h"
 
 namespace sim {
@@ -12,7 +15,7 @@ namespace sim {
 // What a fault did, counted until the run ends.
 struct FaultEffect {
   std::int64_t held = 0;     // messages and timers that waited for a paused process
-  std::int64_t stalled = 0;  // messages and connection attempts that a cut kept back
+  std::int64_t stalled = 0;  // messages and connection attempts that a cut or a power loss kept back
   std::int64_t lost = 0;     // messages that died with a process
   std::int64_t reset = 0;    // connections torn down
   bool acted = false;        // an operator's act reached somebody; a process started or stopped
@@ -94,6 +97,9 @@ class Observer {
   // Every fact of a step has been told; only after steps that told facts or gaps.
   virtual void on_step_over(Time) {}
   virtual void on_fault(const AppliedFault&) {}
+  // The kernel asks once, at the start. It reports changes after their fault, and before what follows from them.
+  virtual bool wants_impairments() const { return false; }
+  virtual void on_impairments(std::span<const ImpairmentChange>) {}
   virtual bool wants_events() const { return false; }
   // That EventView::cause is filled in, which takes memory for each message and timer. Asked once, at the start.
   virtual bool wants_causes() const { return false; }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "model/node.h"
+#include "sim/kernel/local_clock.h"
 #include "sim/kernel/observer.h"
 #include "sim/kernel/plan.h"
 #include "sim/kernel/roles.h"
@@ -36,6 +37,7 @@ class World {
   bool is_running(model::NodeId node) const;  // paused included
   bool is_paused(model::NodeId node) const;
   bool is_cut(model::NodeId from, model::NodeId to) const;  // every packet in this direction is lost now
+  const LocalClock& clock_of(model::NodeId node) const;
   // When the timer fires, or is empty if it is not armed. The time is in the past if the timer waits for a paused node.
   std::optional<Time> due(model::NodeId node, model::TimerKey timer) const;
 

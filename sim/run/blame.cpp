@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/run/processes.h"
-
 namespace sim {
 namespace {
 
@@ -12,18 +10,18 @@ using model::NodeId;
 // A shorter outage needs no fault to explain it.
 constexpr model::Duration kShort = model::seconds(1);
 
-std::int32_t index_of(const FaultSpan& span) { return static_cast<std::int32_t>(span.index); }
+std::int32_t index_of(const ImpairmentSpan& span) { return static_cast<std::int32_t>(span.what.fault) - 1; }
 
-bool can_make(FaultKind kind, Absence how) {
+bool can_make(Impairment::Kind kind, Absence how) {
   switch (how) {
     case Absence::dead:
-      return traits_of(kind).ends_process;
+      return kind == Impairment::Kind::down;
     case Absence::paused:
-      return kind == FaultKind::pause;
+      return kind == Impairment::Kind::paused;
     case Absence::stopping:
-      return kind == FaultKind::stop;
+      return kind == Impairment::Kind::stopping;
     case Absence::cut_off:
-      return kind == FaultKind::cut;
+      return kind == Impairment::Kind::cut;
     case Absence::behind:
       return true;
   }
@@ -36,15 +34,16 @@ bool is_act(FaultKind kind) {
 
 }  // namespace
 
-Blame::Blame(const Plan& plan, const std::vector<RecordedFault>& faults)
-    : plan_(plan), faults_(faults), spans_(fault_spans(plan, faults)), by_node_(plan.config.node_count()) {
+Blame::Blame(const Plan& plan, const Outcome& outcome)
+    : plan_(plan), faults_(outcome.faults), spans_(spans_of(outcome.impairments)), by_node_(plan.config.node_count()) {
+  std::erase_if(spans_, [](const ImpairmentSpan& span) { return span.what.fault == 0; });
   for (std::size_t i = 0; i < spans_.size(); ++i) {
-    for (const auto* nodes : {&spans_[i].applied->who, &spans_[i].applied->from, &spans_[i].applied->to}) {
-      for (const NodeId node : *nodes) by_node_[static_cast<std::size_t>(node)].push_back(i);
+    for (const NodeId node : {spans_[i].what.node, spans_[i].what.peer}) {
+      if (node != model::kNoNode) by_node_[static_cast<std::size_t>(node)].push_back(i);
     }
   }
-  for (std::size_t i = 0; i < faults.size(); ++i) {
-    if (is_act(plan.faults[faults[i].applied.row].kind)) acts_.push_back(i);
+  for (std::size_t i = 0; i < faults_.size(); ++i) {
+    if (is_act(plan.faults[faults_[i].applied.row].kind)) acts_.push_back(i);
   }
   // The time in which the cluster notices that a broker is gone, and that it is back.
   for (const model::BrokerSettings& broker : plan.config.brokers) {
@@ -54,13 +53,13 @@ Blame::Blame(const Plan& plan, const std::vector<RecordedFault>& faults)
   }
 }
 
-const FaultSpan* Blame::latest_of(const AbsentBroker& absent, Time at) const {
+const ImpairmentSpan* Blame::latest_of(const AbsentBroker& absent, Time at) const {
   const std::vector<std::size_t>& hits = by_node_[static_cast<std::size_t>(absent.broker)];
   auto next = std::upper_bound(hits.begin(), hits.end(), at, [&](Time t, std::size_t i) { return t < spans_[i].from; });
   while (next != hits.begin()) {
-    const FaultSpan& span = spans_[*--next];
-    const bool shows = span.to >= at || at - span.to <= aftermath_;
-    if (shows && can_make(span.kind, absent.how)) return &span;
+    const ImpairmentSpan& span = spans_[*--next];
+    const bool shows = span.until >= at || at - span.until <= aftermath_;
+    if (shows && can_make(span.what.kind, absent.how)) return &span;
   }
   return nullptr;
 }
@@ -73,42 +72,29 @@ std::int32_t Blame::act_before(Time at) const {
   return static_cast<std::int32_t>(*(next - 1));
 }
 
-std::vector<std::int32_t> Blame::at_work() const {
-  std::vector<std::int32_t> found;
-  for (const FaultSpan& span : spans_) {
-    const bool is_process = traits_of(span.kind).ends_process || span.kind == FaultKind::pause;
-    if (!is_process && span.to == Time{INT64_MAX}) found.push_back(index_of(span));
-  }
-  return found;
-}
-
 std::int32_t Blame::of(const PartitionOutage& outage) const {
-  const FaultSpan* latest = nullptr;
+  const ImpairmentSpan* latest = nullptr;
   for (const AbsentBroker& absent : outage.why.brokers) {
-    const FaultSpan* span = latest_of(absent, outage.from);
-    if (span != nullptr && (latest == nullptr || span->index > latest->index)) latest = span;
+    const ImpairmentSpan* span = latest_of(absent, outage.from);
+    if (span != nullptr && (latest == nullptr || span->what.fault > latest->what.fault)) latest = span;
   }
   return latest != nullptr ? index_of(*latest) : act_before(outage.from);
 }
 
-// The first fault that came when the silence began; or the last one before; or the first one in it.
+// The longest fault that came when the silence began; or the last one before; or the first one in it.
 std::int32_t Blame::around(const Silence& silence, NodeId client) const {
   const model::ClusterConfig& config = plan_.config;
   const Time end = silence.from + silence.lasted;
-  const FaultSpan *before = nullptr, *within = nullptr;
-  for (const FaultSpan& span : spans_) {
+  const ImpairmentSpan *before = nullptr, *within = nullptr;
+  for (const ImpairmentSpan& span : spans_) {
     if (span.from > end) break;
     const auto concerns = [&](NodeId node) {
       return node == client || (!config.is_producer(node) && !config.is_consumer(node));
     };
-    const AppliedFault& applied = *span.applied;
-    const auto any = [&](const std::vector<NodeId>& nodes) {
-      return std::any_of(nodes.begin(), nodes.end(), concerns);
-    };
-    if (!any(applied.who) && !(any(applied.from) && any(applied.to))) continue;
+    if (!concerns(span.what.node) || (span.what.is_of_link() && !concerns(span.what.peer))) continue;
     if (span.from >= silence.from) {
-      if (within == nullptr) within = &span;
-    } else if (span.to >= silence.from || silence.from - span.to <= aftermath_) {
+      if (within == nullptr || (span.from - silence.from <= kShort && span.until > within->until)) within = &span;
+    } else if (span.until >= silence.from || silence.from - span.until <= aftermath_) {
       before = &span;
     }
   }

@@ -8,12 +8,11 @@ using model::NodeId;
 
 namespace {
 
-// Most facts come with each record. Only these are looked at: by processes and outages...
+// Most facts come with each record. Only these are looked at: by outages...
 constexpr model::FactSet kOfTheCluster =
-    model::facts_of<model::Stopped, model::StartFailed, model::QuorumFailed, model::BelievesController,
-                    model::ControlRequestApplied, model::ControllerResigned, model::ControllerVacated,
-                    model::QuorumRoleChanged, model::PartitionStateChanged, model::TopicConfigChanged,
-                    model::BecameLeader, model::BecameFollower, model::AssignmentChanged>();
+    model::facts_of<model::BelievesController, model::ControlRequestApplied, model::ControllerResigned,
+                    model::ControllerVacated, model::QuorumRoleChanged, model::PartitionStateChanged,
+                    model::TopicConfigChanged, model::BecameLeader, model::BecameFollower, model::AssignmentChanged>();
 // ...and by clients.
 constexpr model::FactSet kOfClients =
     model::facts_of<model::RecordsConsumed, model::RecordsAcknowledged, model::HighWatermarkMoved, model::BecameLeader,
@@ -22,33 +21,24 @@ constexpr model::FactSet kOfClients =
 
 }  // namespace
 
-Figures::Figures(const Plan& plan) : plan_(plan), processes_(plan), outages_(plan, processes_), clients_(plan) {}
-
-void Figures::on_start(Time at, NodeId node) {
-  processes_.on_start(node);
-  outages_.on_end(at, node);  // it may have been any kind of process
-  clients_.on_process(at, node, false);
-}
+Figures::Figures(const Plan& plan)
+    : plan_(plan), impairments_(plan.config.node_count()), outages_(plan, impairments_), clients_(plan) {}
 
 void Figures::on_fact(Time at, NodeId node, const model::Fact& fact) {
-  if (model::contains(kOfTheCluster, fact.index())) {
-    if (processes_.on_fact(node, fact)) {
-      outages_.on_end(at, node);
-    } else {
-      outages_.on_fact(at, node, fact);
-    }
-  }
+  if (model::contains(kOfTheCluster, fact.index())) outages_.on_fact(at, node, fact);
   if (model::contains(kOfClients, fact.index())) clients_.on_fact(at, node, fact);
 }
 
-void Figures::on_fault(const AppliedFault& applied) {
-  processes_.on_fault(applied);
-  if (plan_.faults[applied.row].kind == FaultKind::create_topic) return;  // thousands of them, and none hits anybody
-  for (const NodeId node : applied.who) {
-    if (!processes_.lives(node)) outages_.on_end(applied.at, node);
-    clients_.on_process(applied.at, node, processes_.acts(node));
+void Figures::on_impairments(std::span<const ImpairmentChange> changes) {
+  if (changes.empty()) return;
+  for (const ImpairmentChange& change : changes) impairments_.apply(change);
+  for (const auto& [at, what, begins, by] : changes) {
+    const bool is_end = begins && what.kind == Impairment::Kind::down;
+    if (is_end) outages_.on_end(what.node);
+    if (is_end || what.kind == Impairment::Kind::paused)
+      clients_.on_process(at, what.node, impairments_.acts(what.node));
   }
-  outages_.on_pause(applied.at);
+  if (changes.front().what.kind != Impairment::Kind::reset) outages_.measure_all(changes.front().at);
 }
 
 void Figures::conclude(Time end, Outcome& outcome) {
@@ -60,8 +50,7 @@ void Figures::conclude(Time end, Outcome& outcome) {
   outcome.producers = clients_.producers(end);
   outcome.consumers = clients_.consumers(end);
 
-  const Blame blame(plan_, outcome.faults);
-  outcome.ending.at_work = blame.at_work();
+  const Blame blame(plan_, outcome);
   for (PartitionOutage& outage : outcome.outages) outage.why.fault = blame.of(outage);
   const model::ClusterConfig& config = plan_.config;
   const auto look = [&](Silence& silence, std::size_t node, model::TopicId topic, model::Duration usual) {

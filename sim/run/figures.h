@@ -4,7 +4,6 @@
 #include "model/data/log.h"
 #include "sim/run/client_tallier.h"
 #include "sim/run/outage_tallier.h"
-#include "sim/run/processes.h"
 #include "sim/run/run.h"
 
 namespace sim {
@@ -17,9 +16,8 @@ class Figures {
   Figures& operator=(const Figures&) = delete;
 
   void watch(const std::vector<model::Node>& nodes) { clients_.watch(nodes); }
-  void on_start(Time at, model::NodeId node);
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
-  void on_fault(const AppliedFault& applied);
+  void on_impairments(std::span<const ImpairmentChange> changes);
   // A producer's process is about to end, or the run is over. `records`: how many its application had handed to it.
   void on_sent(model::NodeId producer, std::int64_t records) { clients_.on_sent(producer, records); }
   // The run is over: the log of a partition's leader, once for each partition.
@@ -31,7 +29,7 @@ class Figures {
 
  private:
   const Plan& plan_;
-  Processes processes_;
+  Impairments impairments_;
   OutageTallier outages_;
   ClientTallier clients_;
 };

@@ -11,8 +11,8 @@ using model::Fact;
 using model::NodeId;
 using model::PartitionId;
 
-OutageTallier::OutageTallier(const Plan& plan, const Processes& processes)
-    : plan_(plan), config_(plan.config), processes_(processes), partitions_(plan.config.partitions.size()) {
+OutageTallier::OutageTallier(const Plan& plan, const Impairments& impairments)
+    : plan_(plan), config_(plan.config), impairments_(impairments), partitions_(plan.config.partitions.size()) {
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const auto id = model::partition_id(i);
     const model::TopicConfig& topic = config_.topic_of(id);
@@ -24,12 +24,20 @@ OutageTallier::OutageTallier(const Plan& plan, const Processes& processes)
 
 // --- what is missing -----------------------------------------------------------------------------
 
+AbsentBroker OutageTallier::absence(NodeId node, NodeId other) const {
+  if (!impairments_.lives(node)) return {node, Absence::dead};
+  if (impairments_.has(node, Impairment::Kind::paused)) return {node, Absence::paused};
+  if (impairments_.has(node, Impairment::Kind::stopping)) return {node, Absence::stopping};
+  const bool is_cut = other == model::kNoNode ? impairments_.is_cut_off(node) : impairments_.is_cut_off(node, other);
+  return {node, is_cut ? Absence::cut_off : Absence::behind};
+}
+
 // Until the next leader has taken the role, the previous one still leads if it is alive and can be reached.
 bool OutageTallier::is_led(const Partition& partition) const {
   if (partition.leader == model::kNoNode) return false;
-  if (partition.has_taken_role && processes_.acts(partition.leader)) return true;
-  if (!processes_.acts(partition.outgoing)) return false;
-  return processes_.absence(partition.outgoing, model::kNoNode).how != Absence::cut_off;
+  if (partition.has_taken_role && impairments_.acts(partition.leader)) return true;
+  if (!impairments_.acts(partition.outgoing)) return false;
+  return absence(partition.outgoing, model::kNoNode).how != Absence::cut_off;
 }
 
 // As the leader counts it.
@@ -45,7 +53,7 @@ std::vector<AbsentBroker> OutageTallier::missing_leaders(const Partition& partit
   std::vector<AbsentBroker> missing;
   const auto note = [&](NodeId broker) {
     if (broker == model::kNoNode) return;
-    const AbsentBroker absent = processes_.absence(broker, model::kNoNode);
+    const AbsentBroker absent = absence(broker, model::kNoNode);
     if (absent.how != Absence::behind) missing.push_back(absent);
   };
   note(before);
@@ -57,7 +65,7 @@ std::vector<AbsentBroker> OutageTallier::missing_leaders(const Partition& partit
 std::vector<AbsentBroker> OutageTallier::missing_replicas(const Partition& partition) const {
   std::vector<AbsentBroker> missing;
   for (const NodeId replica : partition.assignment.replicas) {
-    if (!partition.isr.contains(replica)) missing.push_back(processes_.absence(replica, partition.leader));
+    if (!partition.isr.contains(replica)) missing.push_back(absence(replica, partition.leader));
   }
   std::sort(missing.begin(), missing.end());
   return missing;
@@ -83,7 +91,7 @@ void OutageTallier::measure(Time at, Partition& partition, NodeId before) {
 
 // A fault gives no broker a role, so an outage lasts until a fact says that a broker has taken over.
 void OutageTallier::measure_all(Time at) {
-  without_controller_.set(!has_taken_over_ || !processes_.acts(in_office_), at);
+  without_controller_.set(!has_taken_over_ || !impairments_.acts(in_office_), at);
   if (!has_partitions_) return;
   for (Partition& partition : partitions_) measure(at, partition, partition.leader);
 }
@@ -96,17 +104,13 @@ void OutageTallier::office_ends(NodeId holder) {
   has_taken_over_ = false;
 }
 
-void OutageTallier::on_end(Time at, NodeId node) {
+void OutageTallier::on_end(NodeId node) {
   office_ends(node);
-  if (!has_partitions_) return measure_all(at);
   for (Partition& partition : partitions_) {
     if (partition.leader == node) partition.has_taken_role = false;
     if (partition.outgoing == node) partition.outgoing = model::kNoNode;
   }
-  measure_all(at);
 }
-
-void OutageTallier::on_pause(Time at) { measure_all(at); }
 
 // --- what they tell ------------------------------------------------------------------------------
 
@@ -173,7 +177,7 @@ void OutageTallier::partition_told(Time at, NodeId node, const Fact& fact) {
 
 void OutageTallier::on_fact(Time at, NodeId node, const Fact& fact) {
   if (controller_told(node, fact)) {
-    without_controller_.set(!has_taken_over_ || !processes_.acts(in_office_), at);
+    without_controller_.set(!has_taken_over_ || !impairments_.acts(in_office_), at);
   } else {
     partition_told(at, node, fact);
   }
@@ -187,21 +191,26 @@ MovingPartition OutageTallier::moving(PartitionId id) const {
   const bool needs_all =
       !config_.is_kraft() || model::needs_all_targets(plan_.rules->kraft.reassignment_needs, partition.assignment);
   for (const NodeId replica : needs_all ? moving.to : partition.assignment.adding) {
-    if (!partition.isr.contains(replica)) moving.waits_for.push_back(processes_.absence(replica, partition.leader));
+    if (!partition.isr.contains(replica)) moving.waits_for.push_back(absence(replica, partition.leader));
   }
   return moving;
 }
 
 Ending OutageTallier::ending() const {
   Ending ending;
-  if (has_taken_over_ && processes_.acts(in_office_)) ending.controller = in_office_;
+  if (has_taken_over_ && impairments_.acts(in_office_)) ending.controller = in_office_;
   for (std::size_t i = config_.is_kraft() ? 1 : 0; i < config_.first_consumer(); ++i) {
     const auto node = model::node_id(i);
-    const bool belongs =
-        processes_.has_ever_lived(node) || std::binary_search(plan_.down.begin(), plan_.down.end(), node);
-    if (config_.is_producer(node) || !belongs || processes_.acts(node)) continue;
-    ending.down.push_back(processes_.absence(node, model::kNoNode));
+    const bool belongs = !impairments_.has(node, Impairment::Kind::not_started);
+    if (config_.is_producer(node) || !belongs || impairments_.acts(node)) continue;
+    ending.down.push_back(absence(node, model::kNoNode));
   }
+  std::set<std::int32_t> at_work;
+  for (const Impairment& one : impairments_.all()) {
+    if (one.is_of_link() || one.kind == Impairment::Kind::slow_disk || one.kind == Impairment::Kind::skewed_clock)
+      at_work.insert(static_cast<std::int32_t>(one.fault) - 1);
+  }
+  ending.at_work.assign(at_work.begin(), at_work.end());
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const Partition& partition = partitions_[i];
     if (!partition.exists) continue;

@@ -9,21 +9,21 @@
 
 #include "model/data/znode.h"
 #include "model/facts/facts.h"
+#include "sim/kernel/impairments.h"
 #include "sim/kernel/plan.h"
 #include "sim/run/outages.h"
-#include "sim/run/processes.h"
 #include "sim/run/stopwatch.h"
 
 namespace sim {
 
 class OutageTallier {
  public:
-  // Both outlive it. `processes` has been told of an event before this is.
-  OutageTallier(const Plan& plan, const Processes& processes);
+  // Both outlive it. The owner keeps `impairments` up to date.
+  OutageTallier(const Plan& plan, const Impairments& impairments);
 
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
-  void on_end(Time at, model::NodeId node);  // of a process
-  void on_pause(Time at);                    // a process fell asleep or woke up
+  void on_end(model::NodeId node);  // of a process
+  void measure_all(Time at);        // the impairments have changed
 
   Ending ending() const;    // what is wrong now; before conclude()
   void conclude(Time end);  // the run is over
@@ -59,6 +59,8 @@ class OutageTallier {
   void state_changes(Time at, const model::PartitionStateChanged& changed);
   void topic_changes(Time at, const model::TopicConfigChanged& changed);
 
+  // Why `node` does not do its part towards `other`, or towards anybody if `other` is kNoNode.
+  AbsentBroker absence(model::NodeId node, model::NodeId other) const;
   bool is_led(const Partition& partition) const;
   bool is_below_min_isr(const Partition& partition) const;
   // `begins`: who was absent, asked only if a time begins.
@@ -69,11 +71,10 @@ class OutageTallier {
   MovingPartition moving(model::PartitionId id) const;
   // `before`: who led until now.
   void measure(Time at, Partition& partition, model::NodeId before);
-  void measure_all(Time at);
 
   const Plan& plan_;
   const model::ClusterConfig& config_;
-  const Processes& processes_;
+  const Impairments& impairments_;
   model::NodeId in_office_ = model::kNoNode;
   std::int64_t epoch_ = 0;  // the highest of any controller
   bool has_taken_over_ = false;

@@ -112,7 +112,6 @@ void Recorder::watch(const World& world) {
 
 void Recorder::on_start(Time at, model::NodeId node) {
   judge_->on_start(node);
-  if (figures_) figures_->on_start(at, node);
   if (options_.observer != nullptr) options_.observer->on_start(at, node);
 }
 
@@ -149,15 +148,17 @@ void Recorder::on_fault(const AppliedFault& applied) {
   tell(*judge_, plan_, applied);
   quiet_.on_fault(plan_, applied);
   outcome_.faults.push_back({applied, {}, outcome_.facts.size(), world_->events()});
-  if (figures_) {
-    const FaultKind kind = plan_.faults[applied.row].kind;
-    // It is told before it happens: a process that it ends still has its memory.
-    for (const model::NodeId node : applied.who) {
-      if (traits_of(kind).ends_process && !applied.undo && plan_.config.is_producer(node)) note_sent(node);
-    }
-    figures_->on_fault(applied);
-  }
   if (options_.observer != nullptr) options_.observer->on_fault(applied);
+}
+
+void Recorder::on_impairments(std::span<const ImpairmentChange> changes) {
+  for (const ImpairmentChange& change : changes) {
+    outcome_.impairments.push_back({change, outcome_.facts.size(), outcome_.faults.size()});
+    const bool is_end = change.begins && change.what.kind == Impairment::Kind::down;
+    if (is_end && plan_.config.is_producer(change.what.node)) note_sent(change.what.node);
+  }
+  figures_->on_impairments(changes);
+  if (options_.observer != nullptr) options_.observer->on_impairments(changes);
 }
 
 bool Recorder::has_recovered() {

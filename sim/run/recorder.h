@@ -34,6 +34,8 @@ class Recorder final : public Observer {
   void on_gap(Time at, model::NodeId node, const model::GapOpened& gap) override;
   void on_step_over(Time at) override;
   void on_fault(const AppliedFault& applied) override;
+  bool wants_impairments() const override { return figures_.has_value(); }
+  void on_impairments(std::span<const ImpairmentChange> changes) override;
   bool wants_events() const override { return options_.observer != nullptr && options_.observer->wants_events(); }
   bool wants_causes() const override { return options_.observer != nullptr && options_.observer->wants_causes(); }
   void on_event(const EventView& event) override { options_.observer->on_event(event); }

@@ -11,6 +11,7 @@
 #include "sim/kernel/trace_ring.h"
 #include "sim/kernel/world.h"
 #include "sim/run/client_figures.h"
+#include "sim/run/impairment_spans.h"
 #include "sim/run/outages.h"
 
 namespace sim {
@@ -65,6 +66,7 @@ struct Outcome {
   bool losses_are_expected = false;
   // If facts or figures were asked for, has_figures:
   bool has_figures = false;
+  std::vector<RecordedImpairment> impairments;
   std::vector<ProducerFigures> producers;  // by ClusterConfig::producers
   std::vector<ConsumerFigures> consumers;  // by ClusterConfig::consumers
   Outage controller;                       // nobody acted as controller

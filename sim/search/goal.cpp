@@ -60,11 +60,13 @@ std::optional<Reached> first_misplaced(const Plan& plan, const Outcome& outcome,
 }
 
 // When the last of the faults ended that began before `end`. A fault that nothing undoes counts as its moment.
-Time end_of_faults(const Plan& plan, const Outcome& outcome, Time end) {
+Time end_of_faults(const Outcome& outcome, Time end) {
   Time last;
   for (const RecordedFault& fault : outcome.faults) {
-    if (fault.applied.undo || fault.applied.at >= end) continue;
-    last = std::max(last, fault.applied.at + plan.faults[fault.applied.row].lasts.value_or(model::Duration{}));
+    if (fault.applied.at < end) last = std::max(last, fault.applied.at);
+  }
+  for (const ImpairmentSpan& span : spans_of(outcome.impairments)) {
+    if (span.from < end && span.ended_by != 0) last = std::max(last, span.until);
   }
   return last;
 }
@@ -80,7 +82,7 @@ Stretch longest_stretch(const Goal& goal, const Plan& plan, const Outcome& outco
     const Silence& silence = outcome.producers[i].silence;
     const Time end = silence.from + silence.lasted;
     if (is_broken && (is_stuck || end >= plan.until)) continue;
-    const model::Duration lasted = end - std::max(silence.from, end_of_faults(plan, outcome, end));
+    const model::Duration lasted = end - std::max(silence.from, end_of_faults(outcome, end));
     if (lasted > longest.lasted) longest = {lasted, end, plan.config.producers[i].name};
   }
   for (const PartitionOutage& outage : outcome.outages) {

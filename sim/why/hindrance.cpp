@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "model/base/small_vec.h"
 
@@ -53,23 +54,18 @@ std::vector<model::NodeId> silent_ones(const model::Fact& fact) {
   return gone;
 }
 
-Hindrances::Hindrances(const Plan& plan, const CausalRun& run) : spans_(fault_spans(plan, run.outcome.faults)) {}
+Hindrances::Hindrances(const CausalRun& run) : spans_(spans_of(run.outcome.impairments)) {}
 
 std::vector<Hindrance> Hindrances::between(model::NodeId speaker, model::NodeId listener, Time from, Time to) const {
-  std::vector<Hindrance> found;
-  for (const FaultSpan& span : spans_) {
-    if (span.from > to || span.to <= from) continue;
-    const AppliedFault& a = *span.applied;
-    const FaultTraits::Disturbs disturbs = traits_of(span.kind).disturbs;
-    const bool is_one = disturbs == FaultTraits::Disturbs::processes &&
-                        (model::is_among(a.who, speaker) || model::is_among(a.who, listener));
-    // Without acknowledgements a sender stops, so a cut of one direction blocks both.
-    const bool is_way = disturbs == FaultTraits::Disturbs::ways &&
-                        ((model::is_among(a.from, speaker) && model::is_among(a.to, listener)) ||
-                         (model::is_among(a.from, listener) && model::is_among(a.to, speaker)));
-    if (!is_one && !is_way) continue;
-    found.push_back({span.number, span.to <= to ? span.ended_by : 0});
+  std::map<std::uint32_t, const ImpairmentSpan*> longest;  // by fault
+  for (const ImpairmentSpan& span : spans_) {
+    if (span.from > to || span.until <= from || span.what.fault == 0) continue;
+    if (span.what.kind == Impairment::Kind::session_expired || !span.what.separates(speaker, listener)) continue;
+    const ImpairmentSpan*& known = longest[span.what.fault];
+    if (known == nullptr || span.until > known->until) known = &span;
   }
+  std::vector<Hindrance> found;
+  for (const auto& [fault, span] : longest) found.push_back({fault, span->until <= to ? span->ended_by : 0});
   return found;
 }
 

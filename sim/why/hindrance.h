@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/run/fault_spans.h"
+#include "sim/run/impairment_spans.h"
 #include "sim/why/causes.h"
 
 namespace sim {
@@ -21,14 +21,14 @@ struct Hindrance {
 
 class Hindrances {
  public:
-  Hindrances(const Plan& plan, const CausalRun& run);
+  explicit Hindrances(const CausalRun& run);
 
   // Faults that were at work within (from, to] and kept `speaker` from being heard by `listener`: one of the two
   // processes, or the way between them. In order.
   std::vector<Hindrance> between(model::NodeId speaker, model::NodeId listener, Time from, Time to) const;
 
  private:
-  std::vector<FaultSpan> spans_;
+  std::vector<ImpairmentSpan> spans_;
 };
 
 }  // namespace sim

@@ -51,7 +51,7 @@ Subject subject_of(const model::Fact& fact) {
 
 class Slicer {
  public:
-  Slicer(const Plan& plan, const CausalRun& run) : plan_(plan), run_(run), hindrances_(plan, run) { read_events(); }
+  Slicer(const Plan& plan, const CausalRun& run) : plan_(plan), run_(run), hindrances_(run) { read_events(); }
 
   Slice slice(const std::vector<Cause>& targets, std::optional<model::PartitionId> partition) {
     partitions_.clear();

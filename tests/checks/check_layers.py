@@ -38,7 +38,7 @@ ROOMS = {
     "reports/state": ["model", "sim/kernel", "reports/text"],
     "reports/story": ["model", "sim/kernel", "sim/run", "sim/why", "reports/text"],
     "reports/run": ["model", "sim/kernel", "sim/run", "sim/why", "reports/text", "reports/story"],
-    "reports/scene": ["model", "sim/kernel", "sim/why", "reports/text", "reports/state", "reports/story"],
+    "reports/scene": ["model", "sim/kernel", "sim/run", "sim/why", "reports/text", "reports/state", "reports/story"],
     "reports/test": ["model", "sim/kernel", "sim/run", "reports/text", "reports/story", "reports/run"],
     "reports/export": ["model", "sim/kernel", "sim/why", "reports/text", "reports/story"],
     "reports/why": ["model", "sim/kernel", "sim/why", "reports/text", "reports/state", "reports/story", "reports/run",

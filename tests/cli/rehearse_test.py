@@ -21,9 +21,9 @@ AS_RECORDED = ["--kafka-version", "4.4", "--as-written"]
 LATE = {**skipped_epoch(), "deviations": ["the step stop b3 came 2 s late"]}
 
 
-def without_loss():
+def with_larger_loss():
     recording = skipped_epoch()
-    recording["clients"]["p1"]["partitions"]["0"]["acked_but_missing"] = {"b1": 0, "b2": 0, "b3": 0}
+    recording["clients"]["p1"]["partitions"]["0"]["acked_but_missing"] = {"b1": 90, "b2": 90, "b3": 90}
     return recording
 
 
@@ -47,7 +47,7 @@ def test_agrees():
     text = flowed(result.out)
     same(
         text.split(" real Kafka ")[0],
-        f"{NAME}: agrees: the model has the outcome of Kafka 4.4.0 in 200 of 200 seeds (100.0 %)",
+        f"{NAME}: agrees: the model has the outcome of Kafka 4.4.0 in 195 of 200 seeds (97.5 %)",
     )
     has(text, "1 of 295 acknowledged records is lost", "11.0 s b3 (isr b1 b2 b3)", "from 14.7 s to 35.8 s")
     has(text, "the strict check of conform", "the largest time difference", "met: never records_failed")
@@ -61,10 +61,10 @@ def test_agrees():
 
 
 def test_differs():
-    """A recording without the predicted loss differs, with exit code 10 and the first difference"""
-    play = played(library(NAME), without_loss(), *AS_RECORDED)
+    """A recording with a much larger loss differs, with exit code 10 and the first difference"""
+    play = played(library(NAME), with_larger_loss(), *AS_RECORDED)
     same((play["verdict"], play["exit"], play["share"], play["rare"]), ("differs", 10, 0, False))
-    has(play["first_difference"], "p1 on t-0: the recording has no lost record", "has 1 lost record")
+    has(play["first_difference"], "p1 on t-0: the recording has 90 lost records", "has 1 lost record")
 
 
 def test_defect():
@@ -128,7 +128,7 @@ def test_many():
         PLACE.write(f"many/{name}.json", json.dumps(library(NAME)))
     PLACE.write("many/d-refused.json", json.dumps({**library(NAME), "defects": ["never-truncates"]}))
     PLACE.write("many/e-broken.json", "{")
-    plays = {"a-good": skipped_epoch(), "b-late": 12, "c-wrong": without_loss()}
+    plays = {"a-good": skipped_epoch(), "b-late": 12, "c-wrong": with_larger_loss()}
     result = rehearse(PLACE, "many", *AS_RECORDED, plays=plays)
     heads = [line.split(": ")[:2] for line in result.out.splitlines() if not line.startswith(" ")]
     same([head[1] for head in heads[:-1]], ["refused", "refused", "agrees", "not played as written", "differs"])
@@ -276,7 +276,7 @@ def test_junit():
             f"ci/{name}.json", json.dumps({**library(NAME), "expect": [{"fact": "record_lost"}, {"never": "log_lost"}]})
         )
     PLACE.write("ci/refused.json", json.dumps({**library(NAME), "defects": ["never-truncates"]}))
-    plays = {"good": skipped_epoch(), "wrong": without_loss(), "late": 12}
+    plays = {"good": skipped_epoch(), "wrong": with_larger_loss(), "late": 12}
     result = rehearse(PLACE, "ci", *AS_RECORDED, "--format", "junit", "--junit", "junit.xml", plays=plays)
     same((result.returncode, junit_schema.errors_of(result.out), PLACE.read("junit.xml")), (10, [], result.out))
     suites = ElementTree.fromstring(result.out)

@@ -150,6 +150,7 @@ TEST_CASE("an election that finds nobody is told by what is the case: the leader
   outcome.facts.push_back(alone);
   outcome.facts.push_back(failed);
   outcome.faults = {stop.recorded};
+  outcome.impairments = {{{{}, {kB2, model::kNoNode, sim::Impairment::Kind::stopping, 1}, true, 1}, 0, 1}};
   CHECK(last_line(story_of(stop.plan, outcome)) ==
         "b1: t-0 leader stays b2, which is stopping: no other member of isr b2 could lead\n");
 }

@@ -7,6 +7,7 @@
 #include "reports/run/text_run.h"
 #include "reports/story/narrate.h"
 #include "tests/support/reports/zombie_outcome.h"
+#include "tests/support/sim/written_impairments.h"
 
 namespace narrate_quorum_test {
 
@@ -53,6 +54,7 @@ struct Story {
     row.text = std::string(sim::name_of(kind));
     plan.faults.push_back(row);
     outcome.faults.push_back({{at_ms(ms), plan.faults.size() - 1, undo, {node}, {}, {}, ""}, {}, outcome.facts.size()});
+    sim::test::impair(outcome, at_ms(ms), node, sim::test::left_by(kind, undo));
   }
   // "c2 leads the metadata quorum, epoch 2 (was c1, epoch 1)", a line each; `why` behind " -- ".
   std::vector<std::string> lines(sim::Time from = at_ms(0)) const {
@@ -148,6 +150,7 @@ TEST_CASE("a candidate stands because its leader has resigned only if the news c
     if (is_cut) {
       story.fault(sim::FaultKind::cut, 1'000, kC1);
       story.outcome.faults.back().applied = {at_ms(1'000), 0, false, {}, {kC1}, {kC2}, ""};
+      sim::test::impair(story.outcome, at_ms(1'000), kC1, {sim::Impairment::Kind::cut}, kC2);
     }
     story.tell(5'000, kC1, QuorumRoleChanged{QuorumRole::resigned, 1, kC1, kNoNode});
     story.tell(5'010, kC2, QuorumRoleChanged{QuorumRole::candidate, 2, kNoNode, kC2});

@@ -175,26 +175,28 @@ TEST_CASE("the longest silence of a client is told with its beginning and its ca
 
 namespace {
 
-// Compares what the facts and faults of a run tell of its processes with what they are.
+// Compares the published impairments with the state of the world.
 class Comparer final : public sim::Observer {
  public:
-  explicit Comparer(const sim::Plan& plan) : config_(plan.config), processes_(plan) {}
-  void on_start(sim::Time, NodeId node) override { processes_.on_start(node); }
-  void on_fact(sim::Time, NodeId node, const Fact& fact) override { processes_.on_fact(node, fact); }
-  void on_fault(const sim::AppliedFault& applied) override { processes_.on_fault(applied); }
+  explicit Comparer(const sim::Plan& plan) : config_(plan.config), impairments_(plan.config.node_count()) {}
+  bool wants_impairments() const override { return true; }
+  void on_impairments(std::span<const sim::ImpairmentChange> changes) override {
+    for (const sim::ImpairmentChange& change : changes) impairments_.apply(change);
+  }
   void compare(const sim::World& world) const {
-    for (std::size_t i = 0; i < config_.node_count(); ++i) {
+    for (std::size_t i = config_.is_kraft() ? 1 : 0; i < config_.node_count(); ++i) {
       const auto node = model::node_id(i);
       CAPTURE(config_.name_of(node));
       CAPTURE(world.now().us);
-      CHECK(processes_.lives(node) == world.is_running(node));
-      CHECK(processes_.acts(node) == (world.is_running(node) && !world.is_paused(node)));
+      CHECK(impairments_.lives(node) == world.is_running(node));
+      CHECK(impairments_.acts(node) == (world.is_running(node) && !world.is_paused(node)));
+      CHECK(impairments_.has(NodeId{1}, sim::Impairment::Kind::cut, node) == world.is_cut(NodeId{1}, node));
     }
   }
 
  private:
   const ClusterConfig& config_;
-  sim::Processes processes_;
+  sim::Impairments impairments_;
 };
 
 }  // namespace
@@ -208,6 +210,8 @@ TEST_CASE("who lives and who sleeps follows from what an observer is told") {
         "topics": {"t": {"partitions": [[1, 2, 3]]}}}, "clients": [{"producer": "p1", "rate": "20/s"}],
       "faults": [{"at": "3s", "stop": "b1"}, {"at": "9s", "start": "b1"}, {"at": "11s", "pause": "b2", "for": "20s"},
                  {"at": "12s", "crash": "b2"}, {"at": "13s", "pause": ["b3", "p1"]}, {"at": "20s", "resume": "b3"},
+                 {"at": "5s", "cut": [["b1"], ["b2", "b3"]], "for": "25s"}, {"at": "15s", "heal": [["b1"], ["b3"]]},
+                 {"at": "6s", "cut": [["b2"], ["b1"]], "for": "2s"},
                  {"at": "22s", "power_loss": "b1", "for": "2s"}, {"at": "23s", "crash": "p1", "for": "4s"})e" +
                                    more + R"e(], "until": "40s"})e");
     Comparer comparer(plan);

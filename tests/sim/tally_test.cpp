@@ -7,6 +7,7 @@
 #include "sim/run/figures.h"
 #include "tests/support/json.h"
 #include "tests/support/sim/cluster_fixture.h"
+#include "tests/support/sim/written_impairments.h"
 
 namespace tally_test {
 
@@ -37,12 +38,11 @@ struct Tallied {
   sim::Figures figures{told.plan};
   sim::Outcome outcome;
 
-  explicit Tallied(Scene& cluster) : told(cluster) {
-    for (std::size_t node = 0; node < told.plan.config.node_count(); ++node)
-      figures.on_start(at_s(-10), model::node_id(node));
-  }
+  explicit Tallied(Scene& cluster) : told(cluster) {}
   void tell(std::int64_t ms, NodeId node, const Fact& fact) {
     figures.on_fact(at_ms(ms), node, fact);
+    if (std::holds_alternative<Stopped>(fact) || std::holds_alternative<QuorumFailed>(fact))
+      figures.on_impairments(impair(outcome, at_ms(ms), node, {sim::Impairment::Kind::down}));
     if (std::holds_alternative<RecordLost>(fact)) outcome.losses.push_back({at_ms(ms), node, fact});
   }
   void fault(sim::FaultKind kind, std::int64_t ms, NodeId node, bool undo = false) {
@@ -51,7 +51,7 @@ struct Tallied {
     told.plan.faults.push_back(row);
     const sim::AppliedFault applied{at_ms(ms), told.plan.faults.size() - 1, undo, {node}, {}, {}, ""};
     outcome.faults.push_back({applied, {}});
-    figures.on_fault(applied);
+    figures.on_impairments(impair(outcome, at_ms(ms), node, left_by(kind, undo)));
   }
   void cut(std::int64_t ms, NodeId from, NodeId to) {
     sim::Fault row;
@@ -59,7 +59,7 @@ struct Tallied {
     told.plan.faults.push_back(row);
     const sim::AppliedFault applied{at_ms(ms), told.plan.faults.size() - 1, false, {}, {from}, {to}, ""};
     outcome.faults.push_back({applied, {}});
-    figures.on_fault(applied);
+    figures.on_impairments(impair(outcome, at_ms(ms), from, {sim::Impairment::Kind::cut}, to));
   }
   // `node` is elected and its first order is obeyed 30 ms later.
   void controller(std::int64_t ms, NodeId node, ControllerEpoch epoch) {

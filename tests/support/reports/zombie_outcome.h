@@ -145,12 +145,10 @@ inline void tell_what_follows(sim::Figures& figures, const sim::RecordedFact& to
 inline void add_figures(sim::Outcome& outcome) {
   const sim::Plan plan = zombie_plan();
   sim::Figures figures(plan);
-  for (std::size_t i = 0; i < plan.config.node_count(); ++i) {
-    figures.on_start(plan.begins, model::node_id(i));
-  }
-  auto fault = outcome.faults.begin();
+  auto next = outcome.impairments.begin();
   for (const sim::RecordedFact& told : outcome.facts) {
-    for (; fault != outcome.faults.end() && fault->applied.at <= told.at; ++fault) figures.on_fault(fault->applied);
+    for (; next != outcome.impairments.end() && next->change.at <= told.at; ++next)
+      figures.on_impairments({&next->change, 1});
     figures.on_fact(told.at, told.node, told.fact);
     tell_what_follows(figures, told);
   }
@@ -171,6 +169,8 @@ inline sim::Outcome zombie_outcome() {
   sim::AppliedFault resume{at_ms(35'000), 0, true, {kB1}, {}, {}, ""};
   const sim::FaultEffect effect{31, 0, 2, 0, false};
   outcome.faults = {{pause, effect}, {resume, effect}};
+  const sim::Impairment paused{kB1, model::kNoNode, sim::Impairment::Kind::paused, 1};
+  outcome.impairments = {{{pause.at, paused, true, 1}, 0, 1}, {{resume.at, paused, false, 2}, 0, 2}};
   outcome.expectations = {{true, true, at_ms(15'019), ""}, {true, false, at_ms(30'000), "36.205 b1"}, {}};
   outcome.invariants = judged();
   outcome.verdict = sim::Verdict::not_met;

@@ -1,0 +1,106 @@
+#include "reports/scene/sight.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "reports/story/fault_words.h"
+#include "reports/text/words.h"
+
+namespace reports::scene {
+namespace {
+
+using Nodes = std::vector<model::NodeId>;
+
+std::string node_name(const model::ClusterConfig& config, model::NodeId node) {
+  return node == model::kZooKeeper ? "ZooKeeper" : config.name_of(node);
+}
+
+std::string side_name(const model::ClusterConfig& config, const Nodes& nodes, const Nodes& other_side) {
+  constexpr std::size_t kNamedMax = 4;
+  if (nodes.size() > 2 && nodes.size() + other_side.size() >= nodes_of(config).size() &&
+      nodes.size() > other_side.size()) {
+    return "all other nodes";
+  }
+  if (nodes.size() > kNamedMax) {
+    return fmt::format("{} + {} more", node_name(config, nodes.front()), nodes.size() - 1);
+  }
+  std::vector<std::string> names;
+  for (const model::NodeId node : nodes) names.push_back(node_name(config, node));
+  return joined(names, " + ");
+}
+
+// Senders with the same receivers form one side. Each link comes with its row of Plan::faults.
+std::vector<std::pair<std::size_t, LinkView>> joined_links(const std::vector<sim::RecordedFault>& faults,
+                                                           const sim::Impairments& impairments) {
+  std::map<std::tuple<std::uint32_t, bool, model::NodeId>, Nodes> receivers;
+  for (const sim::Impairment& one : impairments.all()) {
+    if (!one.is_of_link()) continue;
+    const sim::AppliedFault& applied = faults[one.fault - 1].applied;
+    const auto is_as_written = [&](model::NodeId from, model::NodeId to) {
+      return model::is_among(applied.from, from) && model::is_among(applied.to, to);
+    };
+    const bool is_one_way = !impairments.all().contains({one.peer, one.node, one.kind, one.fault});
+    const bool is_way_back =
+        !is_as_written(one.node, one.peer) || (is_as_written(one.peer, one.node) && one.peer < one.node);
+    if (is_one_way || !is_way_back) receivers[{one.fault, is_one_way, one.node}].push_back(one.peer);
+  }
+  std::map<std::tuple<std::uint32_t, bool, Nodes>, Nodes> senders;
+  for (const auto& [key, to] : receivers) senders[{std::get<0>(key), std::get<1>(key), to}].push_back(std::get<2>(key));
+  std::vector<std::pair<std::size_t, LinkView>> links;
+  for (const auto& [key, from] : senders) {
+    const auto& [fault, is_one_way, to] = key;
+    links.emplace_back(faults[fault - 1].applied.row, LinkView{from, to, false, is_one_way});
+  }
+  return links;
+}
+
+}  // namespace
+
+std::vector<LinkView> impaired_links(const sim::Plan& plan, const std::vector<sim::RecordedFault>& faults,
+                                     const sim::Impairments& impairments) {
+  std::vector<LinkView> links;
+  for (auto& entry : joined_links(faults, impairments)) {
+    const sim::Fault& fault = plan.faults[entry.first];
+    LinkView& link = entry.second;
+    link.is_cut = fault.kind == sim::FaultKind::cut;
+    const std::string from = side_name(plan.config, link.from, link.to);
+    const std::string to = side_name(plan.config, link.to, link.from);
+    const std::string where =
+        link.is_one_way ? fmt::format("from {} to {}", from, to) : fmt::format("between {} and {}", from, to);
+    if (link.is_cut) {
+      link.text = (link.is_one_way ? "One-way cut " : "Cut ") + where;
+    } else if (fault.kind == sim::FaultKind::delay) {
+      link.text = fmt::format("{} delay {}", short_seconds(fault.by), where);
+    } else {
+      link.text = fmt::format("{} packet loss {}", per_mille_text(fault.per_mille), where);
+    }
+    const auto is_same = [&](const LinkView& other) { return other.text == link.text; };
+    if (std::none_of(links.begin(), links.end(), is_same)) links.push_back(std::move(link));
+  }
+  return links;
+}
+
+std::vector<std::string> Sight::marks_of(model::NodeId node) const {
+  std::vector<std::string> marks;
+  if (impairments.has(node, sim::Impairment::Kind::slow_disk)) marks.emplace_back("slow disk");
+  const sim::LocalClock& clock = world.clock_of(node);
+  if (!clock.is_as_usual()) marks.push_back("clock at " + per_mille_text(clock.per_mille()));
+  return marks;
+}
+
+std::string Sight::name(model::NodeId node) const { return node_name(plan.config, node); }
+
+bool Sight::can_talk(model::NodeId a, model::NodeId b) const {
+  return is_awake(a) && is_awake(b) && !world.is_cut(a, b) && !world.is_cut(b, a);
+}
+
+sim::Time Sight::after(model::NodeId node, model::Instant since, model::Duration limit) const {
+  if (since == model::kNever) return now;
+  const sim::LocalClock& clock = world.clock_of(node);
+  return {now.us + clock.takes_us(since.us + limit.us - clock.shows_us(now.us))};
+}
+
+}  // namespace reports::scene
