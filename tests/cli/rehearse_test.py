@@ -277,6 +277,9 @@ def test_junit():
         )
     PLACE.write("ci/refused.json", json.dumps({**library(NAME), "defects": ["never-truncates"]}))
     plays = {"good": skipped_epoch(), "wrong": with_larger_loss(), "late": 12}
+    PLACE.write(
+        "ci/wrong.json", json.dumps({**library(NAME), "expect": [{"never": "record_lost"}, {"never": "log_lost"}]})
+    )
     result = rehearse(PLACE, "ci", *AS_RECORDED, "--format", "junit", "--junit", "junit.xml", plays=plays)
     same((result.returncode, junit_schema.errors_of(result.out), PLACE.read("junit.xml")), (10, [], result.out))
     suites = ElementTree.fromstring(result.out)
