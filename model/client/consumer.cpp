@@ -78,14 +78,25 @@ ConsumerLink* link_to(Reader& reader, NodeId broker) {
   return link == nullptr || link->state == LinkState::backing_off ? nullptr : link;
 }
 
-void ask_about_position(Reader& reader, ConsumerPartition& partition, PartitionId id, ConsumerRequest::Kind kind) {
+// The partitions for which a request of one kind is in flight, by partition number. It is filled on first use.
+using AskedPartitions = std::vector<bool>;
+
+void ask_about_position(Reader& reader, ConsumerPartition& partition, PartitionId id, ConsumerRequest::Kind kind,
+                        AskedPartitions& asked) {
   if (partition.waits) return;
   if (partition.leader == kNoNode) reader.memory.metadata_needed = true;
-  for (const ConsumerLink& link : reader.memory.links) {
-    for (const ConsumerRequest& request : link.in_flight) {
-      if (request.kind == kind && request.partitions.front().partition == id) return;
+  const auto number = [&](PartitionId one) {
+    return static_cast<std::size_t>(reader.context.config.partitions[index(one)].number);
+  };
+  if (asked.empty()) {
+    asked.resize(reader.memory.partitions.size());
+    for (const ConsumerLink& link : reader.memory.links) {
+      for (const ConsumerRequest& request : link.in_flight) {
+        if (request.kind == kind) asked[number(request.partitions.front().partition)] = true;
+      }
     }
   }
+  if (asked[number(id)]) return;
   ConsumerLink* link = link_to(reader, partition.leader);
   if (link == nullptr) return;
   ConsumerRequest request;
@@ -208,15 +219,16 @@ void poll(Reader& reader) {
     turn_to_coordinator(reader);
     return ask_for_metadata(reader);
   }
+  AskedPartitions resetting, validating;
   for (std::size_t i = 0; i < memory.partitions.size(); ++i) {
     ConsumerPartition& partition = memory.partitions[i];
     const PartitionId id = reader.context.config.partition_of(reader.config.topic, static_cast<std::int32_t>(i));
     follow_leader(reader, partition, id);
     if (memory.failed) return;
     if (partition.state == PositionState::awaits_reset) {
-      ask_about_position(reader, partition, id, ConsumerRequest::Kind::list_offsets);
+      ask_about_position(reader, partition, id, ConsumerRequest::Kind::list_offsets, resetting);
     } else if (partition.state == PositionState::awaits_validation) {
-      ask_about_position(reader, partition, id, ConsumerRequest::Kind::offsets_for_leader_epoch);
+      ask_about_position(reader, partition, id, ConsumerRequest::Kind::offsets_for_leader_epoch, validating);
     }
   }
   send_fetches(reader);
