@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/time.h"
+#include "scenarios/plan/scenario_edits.h"
 #include "sim/run/exit_codes.h"
 
 namespace cli {
@@ -30,6 +31,7 @@ struct RunArguments {
   std::vector<std::string> never;     // facts that no run may tell, "record_lost producer=p1"; of run and test
   std::string mode, version;          // in place of the file's; empty: as the file says
   std::vector<std::string> without;   // changes of Kafka that are put back, by id
+  scenarios::ScenarioEdits edits;     // with them, an empty name in `files` is the default scenario
   // Of diff's B: how many of its settings and defects are A's as well. The others come from --set-b and --defect-b.
   std::string suffix;
   std::size_t shared_settings = 0, shared_defects = 0;
@@ -74,6 +76,7 @@ struct NewArguments {
   std::string version;                    // of known_versions(); empty: what the files say
   std::string story;                      // of cluster_stories(); empty: a crash and an attack
   std::optional<std::string> story_text;  // as typed; --story without a name lists the stories
+  scenarios::ScenarioEdits edits;
   bool list = false;
   bool list_stories = false;
 };

@@ -144,6 +144,17 @@ void print_problems(const std::vector<scenarios::Problem>& problems) {
 }
 
 scenarios::Result<sim::Plan> load_plan(const std::string& path, const scenarios::LoadOptions& options) {
+  if (path.empty() && options.edits.any()) {
+    auto result =
+        scenarios::load_scenario(shown_name(path), scenarios::default_scenario(options.edits, options.mode), options);
+    for (auto* problems : {&result.errors, &result.warnings}) {
+      for (scenarios::Problem& problem : *problems) {
+        problem.line = 0;  // nobody has seen that text
+        if (problem.message.find("KRaft mode") != std::string::npos) problem.hint = "add --mode zookeeper";
+      }
+    }
+    return result;
+  }
   scenarios::Result<std::string> text = read_input(path, scenarios::kTextBytesMax);
   if (text.ok()) return scenarios::load_scenario(shown_name(path), *text.value, options);
   explain_missing(path, text.errors);
@@ -169,7 +180,7 @@ std::string shell_word(const std::string& word) {
 }
 
 scenarios::LoadOptions load_options(const RunArguments& arguments) {
-  return {arguments.mode, arguments.version, arguments.without, false, arguments.settings};
+  return {arguments.mode, arguments.version, arguments.without, false, arguments.settings, arguments.edits};
 }
 
 LoadedPlans load_plans(const RunArguments& arguments, bool without_expectations) {
@@ -182,6 +193,13 @@ LoadedPlans load_plans(const RunArguments& arguments, bool without_expectations)
     print_problems(result.warnings);
     if (!result.ok()) {
       loaded.exit = kBadScenario;
+      scenarios::LoadOptions unedited = options;
+      unedited.edits = {};
+      if (options.edits.any() && (path.empty() || load_plan(path, unedited).ok())) {
+        if (!path.empty())
+          print_error("fencepost: the file is valid, but not with" + reports::one_line(changes_of(arguments)) + "\n");
+        loaded.exit = kUsage;
+      }
       continue;
     }
     sim::Plan& plan = *result.value;
@@ -200,6 +218,11 @@ LoadedPlans load_plans(const RunArguments& arguments, bool without_expectations)
 std::string changes_of(const RunArguments& arguments) {
   std::string text = arguments.mode.empty() ? "" : " --mode " + arguments.mode;
   if (!arguments.version.empty()) text += " --kafka-version " + arguments.version;
+  for (const scenarios::EditOption& row : scenarios::kEditOptions) {
+    const std::string& value = arguments.edits.*row.member;
+    if (!value.empty()) text += " " + std::string(row.name) + " " + shell_word(value);
+  }
+  for (const std::string& fault : arguments.edits.faults) text += " --fault " + shell_word(fault);
   for (const std::string& change : arguments.without) text += " --without " + change;
   for (const std::string& setting : arguments.settings) text += " --set " + shell_word(setting);
   for (const std::string& defect : arguments.defects) text += " --defect " + shell_word(defect);
@@ -210,8 +233,8 @@ std::string repeat_command(const RunArguments& arguments, std::string_view comma
                            std::uint64_t seed) {
   // A name that begins with a dash would be taken for an option.
   const bool is_like_option = path.starts_with('-') && path != kStandardInput;
-  const std::string file = is_like_option ? "./" + path : call_of(path);
-  std::string text = shell_word(arguments.program) + " " + std::string(command) + " " + shell_word(file) + " --seed " +
+  const std::string file = path.empty() ? "" : " " + shell_word(is_like_option ? "./" + path : call_of(path));
+  std::string text = shell_word(arguments.program) + " " + std::string(command) + file + " --seed " +
                      std::to_string(seed) + changes_of(arguments);
   // The others judge no expectation.
   if (command != "run") return text;

@@ -10,6 +10,9 @@ scenarios::Result<std::string> read_input(const std::string& path, std::size_t m
   return kRead;
 }
 
-std::string shown_name(const std::string& path) { return path == kStandardInput ? "standard input" : path; }
+std::string shown_name(const std::string& path) {
+  if (path.empty()) return "command line";
+  return path == kStandardInput ? "standard input" : path;
+}
 
 }  // namespace cli

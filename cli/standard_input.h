@@ -16,7 +16,7 @@ inline constexpr std::string_view kStandardInput = "-";
 scenarios::Result<std::string> read_input(const std::string& path, std::size_t most,
                                           scenarios::Unmarked unmarked = scenarios::Unmarked::refused);
 
-// What messages call it: "standard input", or the path.
+// What messages call it: "standard input", the path, or "command line" if there is no file.
 std::string shown_name(const std::string& path);
 
 }  // namespace cli

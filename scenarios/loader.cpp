@@ -19,8 +19,9 @@ Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view tex
   const Source source(file_name, text);
   Problems problems(source);
   sim::Plan plan;
-  const auto root = parse_json(problems);
+  auto root = parse_json(problems);
   if (root && !refuse_other_kind(*root, FileKind::scenario, problems)) {
+    apply_edits(asked.edits, *root, problems);
     LoadOptions options = asked;
     if (is_other_mode(*root, asked.mode)) options.without_expectations = true;
     plan = read_plan(*root, file_name, problems, options);

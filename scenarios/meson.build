@@ -85,6 +85,8 @@ scenarios_sources = with_rules + files(
   'plan/pins.cpp',
   'plan/placement.cpp',
   'plan/places.cpp',
+  'plan/rolling_restart.cpp',
+  'plan/scenario_edits.cpp',
   'plan/setting_tables.cpp',
   'plan/spoken.cpp',
   'plan/start_state.cpp',

@@ -85,7 +85,7 @@ void resolve_names(const Option& option) {
   if (option.file != FileKind::scenario && option.file != FileKind::recording) return;
   const auto resolve = option.file == FileKind::scenario ? scenario_named : recording_named;
   if (auto* const* one = std::get_if<std::string*>(&option.into)) {
-    **one = resolve(**one);
+    if (!(*one)->empty()) **one = resolve(**one);
     return;
   }
   for (std::string& name : *std::get<std::vector<std::string>*>(option.into)) name = resolve(name);

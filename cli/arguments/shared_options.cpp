@@ -87,6 +87,23 @@ void add_one_run(Options& options, RunArguments& run) {
   add_changes(options, run);
 }
 
+void add_edits(Options& options, scenarios::ScenarioEdits& edits) {
+  for (Option& option : options.all) {
+    if (option.names == "FILE") option.is_required = false;
+  }
+  options.add({"--fault", &edits.faults, "WORDS", "add a fault, such as 'crash b1 at 10s for 20s'; can be repeated"});
+  for (const scenarios::EditOption& row : scenarios::kEditOptions) {
+    options.add({std::string(row.name), &(edits.*row.member), std::string(row.value), std::string(row.about)});
+  }
+}
+
+Wrong read_edited_runs(const Texts& texts, RunArguments& run) {
+  if (run.files.empty()) run.files.emplace_back();
+  if (run.files.front().empty() && !run.edits.any())
+    return "FILE is required, unless you give --fault, --brokers or another option that describes a scenario";
+  return read_runs(texts, run);
+}
+
 void add_goal(Options& options, GoalArguments& goal) {
   Texts& texts = options.texts;
   options.add({"--lost", &goal.lost, "", "goal: acknowledged records are lost"});

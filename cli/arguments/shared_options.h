@@ -31,6 +31,10 @@ void add_runs(Options& options, RunArguments& run, const char* files, const char
 // Adds the file, the seed and the changes of a command that looks into one run.
 void add_one_run(Options& options, RunArguments& run);
 
+// Adds --brokers, --fault and the other options that reshape a scenario. With them, FILE may be left out.
+void add_edits(Options& options, scenarios::ScenarioEdits& edits);
+// Like read_runs(), for a command with those options.
+Wrong read_edited_runs(const Texts& texts, RunArguments& run);
 // Adds the goals of find and shrink.
 void add_goal(Options& options, GoalArguments& goal);
 

@@ -109,6 +109,7 @@ Wrong read_length(const std::string& option, const std::string& text, std::optio
 
 void share(const RunArguments& a, RunArguments& b) {
   b.program = a.program;
+  b.edits = a.edits;
   b.suffix = "-b";
   b.shared_settings = a.settings.size();
   b.shared_defects = a.defects.size();

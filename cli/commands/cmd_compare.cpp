@@ -9,6 +9,7 @@
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/progress.h"
+#include "cli/standard_input.h"
 #include "reports/run/compare.h"
 #include "scenarios/loader.h"
 #include "sim/run/tally.h"
@@ -20,9 +21,10 @@ struct CompareArguments {
   RunArguments run;  // trace is unused
   std::string modes_text = "zookeeper,kraft";
   std::vector<std::string> modes;  // each once
-  // Where something was said of B alone: `run` and `b` stand side by side instead, each in the mode of its file.
-  RunArguments b;
-  bool has_b = false;
+  RunArguments b;                  // what the options that end in "-b" say
+  std::string vary, with;
+  // If there are variants, they stand side by side instead of the modes, each in the mode of its file.
+  std::vector<RunArguments> variants;
 };
 
 // Seeds are run in blocks of this size, to limit memory.
@@ -37,7 +39,7 @@ struct Sides {
 
 // Why the file's version of Kafka does not run in that mode; empty: it does, or the file has other errors.
 std::string why_not_in_mode(const RunArguments& arguments, const std::string& path) {
-  const auto result = scenarios::load_scenario_file(path, load_options(arguments));
+  const auto result = load_plan(path, load_options(arguments));
   const auto is_of_mode = [](const scenarios::Problem& problem) { return problem.code == "wrong-mode"; };
   const auto& errors = result.errors;
   return !errors.empty() && std::all_of(errors.begin(), errors.end(), is_of_mode) ? errors.front().message : "";
@@ -69,12 +71,12 @@ int load_modes(const CompareArguments& arguments, std::vector<Sides>& files) {
 }
 
 int load_sides(const CompareArguments& arguments, std::vector<Sides>& files) {
-  for (const RunArguments* side : {&arguments.run, &arguments.b}) {
-    LoadedPlans loaded = load_plans(*side, true);
+  for (const RunArguments& side : arguments.variants) {
+    LoadedPlans loaded = load_plans(side, true);
     if (loaded.exit != kGood) return loaded.exit;
     for (std::size_t i = 0; i < files.size(); ++i) {
       files[i].plans.push_back(std::move(loaded.plans[i]));
-      files[i].changes.push_back(changes_of(*side));
+      files[i].changes.push_back((arguments.with.empty() ? "" : " " + shown_name(side.files[i])) + changes_of(side));
     }
   }
   return kGood;
@@ -96,7 +98,8 @@ reports::ComparedMode run_side(const RunArguments& arguments, const sim::Plan& p
 int compare_command(const CompareArguments& arguments) {
   const RunArguments& run = arguments.run;
   std::vector<Sides> files(run.files.size());
-  const int exit = arguments.has_b ? load_sides(arguments, files) : load_modes(arguments, files);
+  const bool has_variants = !arguments.variants.empty();
+  const int exit = has_variants ? load_sides(arguments, files) : load_modes(arguments, files);
   if (exit != kGood) return exit;
   std::uint64_t runs = 0;
   for (const Sides& sides : files) runs += sides.plans.size();
@@ -105,11 +108,12 @@ int compare_command(const CompareArguments& arguments) {
   for (std::size_t i = 0; i < files.size(); ++i) {
     const Sides& sides = files[i];
     const std::uint64_t seed = sides.plans.front().plan.seed;
-    reports::Comparison comparison{run.files[i], seed, seed, {}, sides.left_out, arguments.has_b};
+    reports::Comparison comparison{
+        run.files[i].empty() ? shown_name("") : run.files[i], seed, seed, {}, sides.left_out, has_variants};
     if (run.seeds) std::tie(comparison.first_seed, comparison.last_seed) = *run.seeds;
     for (std::size_t side = 0; side < sides.plans.size(); ++side) {
       comparison.modes.push_back(run_side(run, sides.plans[side].plan, comparison, progress));
-      if (arguments.has_b) comparison.modes.back().changes = sides.changes[side];
+      if (has_variants) comparison.modes.back().changes = sides.changes[side];
     }
     comparisons.push_back(std::move(comparison));
   }
@@ -123,44 +127,84 @@ int compare_command(const CompareArguments& arguments) {
 
 constexpr const char* kCompareHelp = R"(
 Runs each scenario with ZooKeeper and with KRaft, and shows side by side what the faults cost. It
-compares the time without a controller, without a leader and without an acknowledged write, the lost
-records, and the number of messages. A mode that the Kafka version lacks is left out.
+compares every harm that `run` reports, the latencies and the number of messages. A mode that the
+Kafka version lacks is left out.
 
 With --set-b, --defect-b, --without-b or --kafka-version-b, the command compares two variants
 instead. A is the scenario as written, and B has these changes. Options without "-b" change both
-variants.
+variants. --with takes B from another file. --vary makes a variant for each value of a Kafka
+setting, or of brokers, partitions, replicas, racks, rate, until, fault or kafka-version.
 
 The command does not check the scenario's expectations. With --seeds, each metric is the median of
 all seeds. If the worst seed is far from the median, its value appears too.
 
 Examples:
   fencepost compare controller-crash
+  fencepost compare --fault 'crash b1 at 10s for 20s' --vary replicas=1,2,3
   fencepost compare leader-crash --set-b zookeeper.session.timeout.ms=18000
   fencepost compare controller-crash --seeds 1:100 --jobs 0 --format json)";
 
 void add_compare_options(Options& options, CompareArguments& compare) {
   add_runs(options, compare.run, "FILE", "scenarios");
+  add_edits(options, compare.run.edits);
   options.add(
       {"--modes", &compare.modes_text, "MODE,...", "the modes to compare, in this order (default zookeeper,kraft)"});
   add_version(options, "--kafka-version-b", compare.b.version, "use this Kafka version in B").excludes = "--modes";
   add_without(options, "--without-b", compare.b, "B").excludes = "--modes";
   add_set(options, "--set-b", compare.b, "B").excludes = "--modes";
   add_defect(options, "--defect-b", compare.b, "B").excludes = "--modes";
+  options.add({"--with", &compare.with, "FILE", "use this scenario as B", FileKind::scenario}).excludes = "--modes";
+  options.add({"--vary", &compare.vary, "KEY=A,B,C", "one variant for each value of a setting or an option"}).excludes =
+      "--modes";
   add_format(options);
 }
 
+Wrong read_sweep(CompareArguments& compare) {
+  constexpr std::size_t kVariantsMax = 12;
+  const std::string& text = compare.vary;
+  const std::size_t equals = std::min(text.find('='), text.size());
+  const std::string key = text.substr(0, equals), option = key.starts_with("--") ? key : "--" + key;
+  const auto edit = std::ranges::find(scenarios::kEditOptions, option, &scenarios::EditOption::name);
+  for (std::size_t begin = equals + 1; begin <= text.size() && compare.variants.size() <= kVariantsMax;) {
+    const std::size_t end = std::min(text.find(',', begin), text.size());
+    const std::string value = text.substr(begin, end - begin);
+    if (value.empty()) return "--vary has an empty value";
+    RunArguments& variant = compare.variants.emplace_back(compare.run);
+    if (edit != scenarios::kEditOptions.end()) {
+      variant.edits.*edit->member = value;
+    } else if (option == "--fault") {
+      variant.edits.faults.push_back(value);
+    } else if (option == "--kafka-version") {
+      if (auto wrong = read_version("--vary", variant.version = value)) return wrong;
+    } else {
+      variant.settings.push_back(key + "=" + value);
+    }
+    begin = end + 1;
+  }
+  if (compare.variants.size() < 2 || compare.variants.size() > kVariantsMax)
+    return "--vary takes 2 to 12 values, as in replicas=2,3 or linger.ms=0,5,50";
+  return std::nullopt;
+}
+
 Wrong read_compare(const Texts& texts, CompareArguments& compare) {
-  if (auto wrong = read_runs(texts, compare.run)) return wrong;
+  // --vary alone sweeps the default cluster.
+  if (!compare.vary.empty() && compare.run.files.empty() && !compare.run.edits.any()) compare.run.edits.brokers = "3";
+  if (auto wrong = read_edited_runs(texts, compare.run)) return wrong;
   if (auto wrong = read_format(texts, formats(), compare.run.format)) return wrong;
   RunArguments& b = compare.b;
   if (auto wrong = read_version("--kafka-version-b", b.version)) return wrong;
   if (auto wrong = read_without("--without-b", b.without)) return wrong;
-  compare.has_b = !b.version.empty() || !b.without.empty() || !b.settings.empty() || !b.defects.empty();
-  if (compare.has_b) {
+  const bool has_b =
+      !b.version.empty() || !b.without.empty() || !b.settings.empty() || !b.defects.empty() || !compare.with.empty();
+  if (!compare.vary.empty())
+    return has_b ? Wrong("--vary excludes --with and the options that end in -b") : read_sweep(compare);
+  if (!compare.with.empty() && compare.run.files.size() > 1) return "--with compares two scenarios, so give one FILE";
+  if (has_b) {
     share(compare.run, b);
-    b.files = compare.run.files;
+    b.files = compare.with.empty() ? compare.run.files : std::vector{compare.with};
     b.seed = compare.run.seed;
     if (b.version.empty()) b.version = compare.run.version;
+    compare.variants = {compare.run, b};
     return std::nullopt;
   }
   for (std::size_t begin = 0; begin <= compare.modes_text.size();) {

@@ -4,6 +4,7 @@
 #include "cli/output.h"
 #include "cli/targets.h"
 #include "reports/export/export.h"
+#include "reports/export/series.h"
 
 namespace cli {
 namespace {
@@ -15,30 +16,38 @@ struct ExportArguments {
 };
 
 const std::vector<std::string>& export_formats() {
-  static const std::vector<std::string> kWords{"shiviz", "perfetto", "mermaid", "csv"};
+  static const std::vector<std::string> kWords{"shiviz", "perfetto", "mermaid", "csv", "series-csv", "promtool"};
   return kWords;
+}
+
+std::string exported(const sim::Plan& plan, const std::string& format) {
+  if (format == "series-csv" || format == "promtool") {
+    const sim::Series series = sim::run(plan, {.keep_figures = true, .keep_metrics = true}).impact.series;
+    return format == "promtool" ? reports::promtool_of_series(plan.config, series)
+                                : reports::csv_of_series(plan.config, series);
+  }
+  const sim::CausalRun run = sim::run_with_causes(plan);
+  if (format == "shiviz") return reports::shiviz_of_run(plan, run);
+  if (format == "perfetto") return reports::perfetto_of_run(plan, run);
+  return format == "mermaid" ? reports::mermaid_of_run(plan, run) : reports::csv_of_run(plan, run);
 }
 
 int export_command(const ExportArguments& arguments) {
   if (!may_write("export", arguments.out, arguments.run.files)) return kUsage;
   const LoadedPlans loaded = load_plans(arguments.run);
   if (loaded.exit != kGood) return loaded.exit;
-  const sim::Plan& plan = loaded.plans.front().plan;
-  const sim::CausalRun run = sim::run_with_causes(plan);
-  const std::string& format = arguments.format;
-  const std::string text = format == "shiviz"     ? reports::shiviz_of_run(plan, run)
-                           : format == "perfetto" ? reports::perfetto_of_run(plan, run)
-                           : format == "mermaid"  ? reports::mermaid_of_run(plan, run)
-                                                  : reports::csv_of_run(plan, run);
+  const std::string text = exported(loaded.plans.front().plan, arguments.format);
   return (arguments.out.empty() ? print(text) : write_file(arguments.out, text)) ? kGood : kInternal;
 }
 
 constexpr const char* kExportHelp = R"(
 Runs a scenario and writes the run in the format of another program.
-  shiviz    a log with vector clocks (https://bestchai.bitbucket.io/shiviz/)
-  perfetto  roles, epochs, messages and faults on a timeline (https://ui.perfetto.dev)
-  mermaid   a sequence diagram of the important steps
-  csv       every fact
+  shiviz      a log with vector clocks (https://bestchai.bitbucket.io/shiviz/)
+  perfetto    roles, epochs, messages and faults on a timeline (https://ui.perfetto.dev)
+  mermaid     a sequence diagram of the important steps
+  csv         every fact
+  series-csv  throughput, latency, lag and each server's metrics over time
+  promtool    each server's metrics as input for `promtool test rules`, to test your alerts
 
 Examples:
   fencepost export zombie-controller --format perfetto -o zombie.perfetto.json
@@ -46,21 +55,22 @@ Examples:
 
 void add_export_options(Options& options, ExportArguments& to) {
   add_one_run(options, to.run);
+  add_edits(options, to.run.edits);
   options
-      .add({"--format", &to.format, alternatives(export_formats()), "the format to write", FileKind::none,
+      .add({"--format", &to.format, "FORMAT", "one of the formats that are listed here", FileKind::none,
             export_formats()})
       .is_required = true;
   options.add({"--out,-o", &to.out, "FILE", "write to this file instead of standard output", FileKind::any});
 }
 
 Wrong read_export(const Texts& texts, ExportArguments& arguments) {
-  if (auto wrong = read_runs(texts, arguments.run)) return wrong;
+  if (auto wrong = read_edited_runs(texts, arguments.run)) return wrong;
   return choose("--format", arguments.format, export_formats());
 }
 
 }  // namespace
 
 constexpr Command kExportCommand = make_command<ExportArguments, add_export_options, read_export, export_command>(
-    {"export", Task::investigate, "write a run for ShiViz, Perfetto or Mermaid, or as CSV", kExportHelp});
+    {"export", Task::investigate, "write a run for ShiViz, Perfetto, Mermaid or promtool, or as CSV", kExportHelp});
 
 }  // namespace cli

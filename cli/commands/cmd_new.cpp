@@ -16,6 +16,7 @@
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
 #include "scenarios/json/suggest.h"
+#include "scenarios/json/value_tree.h"
 
 namespace cli {
 namespace {
@@ -101,6 +102,21 @@ int write_cluster(const NewArguments& arguments, const std::string& stem) {
   return print(text + put_schema_beside("new", path, scenario) + made->assumed) ? kGood : kInternal;
 }
 
+// Returns the scenario with the changes of the options, or nothing after it has printed their problems.
+std::optional<std::string> edited_text(const std::string& name, const std::string& text,
+                                       const scenarios::ScenarioEdits& edits) {
+  scenarios::LoadOptions options;
+  options.edits = edits;
+  const auto plan = name.empty() ? load_plan("", options) : scenarios::load_scenario(name, text, options);
+  print_problems(plan.errors);
+  const scenarios::Source source(name, text);
+  scenarios::Problems problems(source);
+  std::optional<scenarios::Value> root = scenarios::parse_json(problems);
+  if (!plan.ok() || !root) return std::nullopt;
+  scenarios::apply_edits(edits, *root, problems);
+  return scenarios::json_text_of(*root) + "\n";
+}
+
 int new_command(const NewArguments& arguments) {
   if (arguments.list) return show_list();
   if (arguments.list_stories) return show_stories();
@@ -109,8 +125,11 @@ int new_command(const NewArguments& arguments) {
       arguments.name.ends_with(".json") ? arguments.name.substr(0, arguments.name.size() - 5) : arguments.name;
   if (is_cluster_file(name) || !arguments.topics.empty()) return write_cluster(arguments, stem);
   int exit = kGood;
-  const std::optional<std::string> text = text_of_name(name, exit);
+  std::optional<std::string> text = text_of_name(name, exit);
   if (!text) return exit;
+  if (arguments.edits.any())
+    text = edited_text(name, name.empty() ? scenarios::default_scenario(arguments.edits, "") : *text, arguments.edits);
+  if (!text) return kUsage;
   const std::string path = stem + ".json", scenario = with_schema_from(path, *text);
   if (!create_file("new", path, scenario)) return kUsage;
   return print(next_step(arguments, path, "") + put_schema_beside("new", path, scenario)) ? kGood : kInternal;
@@ -135,6 +154,7 @@ NAME-attack.json reproduces the loss. `fencepost audit` searches longer, and can
 Examples:
   fencepost new mine && fencepost run mine.json
   fencepost new --list
+  fencepost new outage --brokers 6 --racks 3 --fault 'crash rack(b) at 10s for 20s'
   fencepost new my-zombie --from zombie-controller
   kafka-topics.sh --bootstrap-server HOST:9092 --describe > topics.txt
   fencepost new ours --from server.properties --topics topics.txt
@@ -156,6 +176,7 @@ void add_new_options(Options& options, NewArguments& create) {
             "with a cluster's files: what happens; without NAME, list the stories"})
       .choices = story_names();
   options.add({"--list", &create.list, "", "list the templates"});
+  add_edits(options, create.edits);
 }
 
 // A shell makes several words of *.properties, so --from takes all that follow, and a NAME behind them too.
@@ -183,6 +204,8 @@ Wrong read_new(const Texts& /*texts*/, NewArguments& arguments) {
   if (!has_files && !(arguments.topics.empty() && arguments.version.empty())) {
     return "--topics and --kafka-version go with --from server.properties";
   }
+  if (has_files && arguments.edits.any())
+    return "--fault, --brokers and the like do not go with a cluster's files; give them to run";
   if (!arguments.story.empty()) {
     if (auto wrong = choose("--story", arguments.story, story_names())) return wrong;
     if (!has_files) return "--story goes with --from server.properties";

@@ -24,7 +24,9 @@ int report_command(const ReportArguments& arguments) {
   if (loaded.exit != kGood) return loaded.exit;
   const LoadedPlan& one = loaded.plans.front();
   // In the working directory, not beside the scenario: a library may be read-only.
-  const std::string name = one.path == kStandardInput ? "standard-input" : name_of(one.plan.file);
+  const std::string name = one.path.empty()             ? "scenario"
+                           : one.path == kStandardInput ? "standard-input"
+                                                        : name_of(one.plan.file);
   const std::string out = arguments.out.empty() ? name + ".html" : arguments.out;
   if (!may_write("report", out, arguments.run.files)) return kUsage;
   const std::string repeat = repeat_command(arguments.run, "run", one.path, one.plan.seed);
@@ -54,10 +56,11 @@ Examples:
 
 void add_report_options(Options& options, ReportArguments& report) {
   add_one_run(options, report.run);
+  add_edits(options, report.run.edits);
   options.add({"--out,-o", &report.out, "FILE", "the page (default NAME.html); - is standard output", FileKind::any});
 }
 
-Wrong read_report(const Texts& texts, ReportArguments& report) { return read_runs(texts, report.run); }
+Wrong read_report(const Texts& texts, ReportArguments& report) { return read_edited_runs(texts, report.run); }
 
 }  // namespace
 

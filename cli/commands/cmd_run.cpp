@@ -77,7 +77,7 @@ struct Runs {
     return options;
   }
   std::string why_lost(const LoadedPlan& loaded, std::uint64_t seed) const {
-    return repeat_command(arguments, "why", loaded.path, seed) + " record_lost";
+    return repeat_command(arguments, "why", loaded.path, seed);
   }
   bool print_text(const std::string& text) {
     progress.clear();
@@ -166,12 +166,12 @@ constexpr std::uint64_t kSeedsAtOnce = 200;
 
 bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded) {
   const auto [first, last] = *runs.arguments.seeds;
-  if (!runs.print_text(loaded.path + "\n")) return false;
+  if (!runs.print_text((loaded.path.empty() ? loaded.plan.file : loaded.path) + "\n")) return false;
   std::optional<std::uint64_t> first_failing;
   reports::SeedTally tally;
   reports::WorstOfSeeds worst;
   sim::RunOptions options;
-  options.keep_figures = true;
+  options.keep_figures = options.totals_only = true;
   for (std::uint64_t from = first;; from += kSeedsAtOnce) {
     const std::uint64_t to = last - from < kSeedsAtOnce ? last : from + kSeedsAtOnce - 1;
     std::string text;
@@ -283,8 +283,8 @@ int run_command(const RunArguments& arguments) {
 }
 
 constexpr const char* kRunHelp = R"(
-Runs each scenario and prints its setup, one line for each change in the cluster, the verdict, and
-the command that repeats the run. docs/guide/reading-a-run.md explains each line. LOST means
+Runs each scenario and prints its setup, one line for each change in the cluster, what the clients
+suffered and why, and the verdict. docs/guide/reading-a-run.md explains each line. LOST means
 that every invariant held, but acknowledged records were lost and the scenario does not expect that.
 
 With --seeds the command prints one line for each seed and shows the first failing run in full. It
@@ -296,8 +296,12 @@ line for each run. docs/reference/json.md lists the members.
 FILE may be the name of a library scenario, or - for standard input. Every command that takes a
 scenario accepts both.
 
+--fault and the options after it change the scenario. Without FILE they change a default cluster:
+Kafka 3.9 with KRaft, 3 brokers, a topic t with 3 partitions, a producer p1 and a consumer app.
+
 Examples:
   fencepost run zombie-controller
+  fencepost run --brokers 6 --partitions 48 --fault 'crash leader(t-0) at 10s for 20s'
   fencepost run zombie-controller --seeds 1:100 --jobs 2
   fencepost run zombie-controller --set replica.lag.time.max.ms=5000
   fencepost run zombie-controller --format json --trace run.jsonl
@@ -311,16 +315,18 @@ const std::vector<std::string>& run_formats() {
 void add_run_options(Options& options, RunArguments& run) {
   add_runs(options, run, "FILE", "scenarios");
   add_never(options, run);
+  add_edits(options, run.edits);
   add_mode(options, run);
   add_format(options, run_formats(), "text for people, json or jsonl for programs");
   add_colour(options);
-  options.add({"--verbose,-v", &run.verbose, "", "list the invariants that were not exercised, and print the speed"});
+  options.add(
+      {"--verbose,-v", &run.verbose, "", "show every episode, violation and unexercised invariant, and the speed"});
   options.add({"--trace", &run.trace, "FILE", "write every event, fact and fault as JSON Lines; - is standard output",
                FileKind::any});
 }
 
 Wrong read_run(const Texts& texts, RunArguments& run) {
-  if (auto wrong = read_runs(texts, run)) return wrong;
+  if (auto wrong = read_edited_runs(texts, run)) return wrong;
   if (auto wrong = read_format(texts, run_formats(), run.format)) return wrong;
   if (run.trace.empty()) return std::nullopt;
   if (run.seeds || run.files.size() > 1) return "--trace takes one run: one FILE and one seed";

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <filesystem>
 #include <optional>
 
 #include "cli/arguments/shared_options.h"
@@ -7,8 +8,11 @@
 #include "cli/known_words.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "reports/run/invariants.h"
+#include "reports/run/text_run.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "reports/why/episode_history.h"
 #include "reports/why/why.h"
 #include "sim/why/explain.h"
 #include "sim/why/wrong_step.h"
@@ -34,21 +38,80 @@ int refuse_question(const std::string& sentence) {
   return kUsage;
 }
 
+// Returns the name of the first broken invariant, or "". A known gap of the release decides no verdict, so it is
+// skipped.
+std::string deciding_violation(const sim::Plan& plan, const sim::Outcome& outcome) {
+  std::optional<std::size_t> first;
+  bool has_known_gap = false;
+  for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
+    const sim::InvariantResult& result = outcome.invariants[i];
+    if (reports::is_known_gap(plan, result, i)) {
+      has_known_gap = true;
+    } else if (result.broken && (!first || result.at < outcome.invariants[*first].at)) {
+      first = i;
+    }
+  }
+  if (!first) return "";
+  return has_known_gap ? std::string(model::invariants()[*first].name) : "violation";
+}
+
 // What went wrong: a broken invariant, or records that were lost, duplicated or reordered.
-std::string default_event(const sim::CausalRun& run) {
-  const auto& invariants = run.outcome.invariants;
-  const bool is_broken = std::any_of(invariants.begin(), invariants.end(), [](const auto& row) { return row.broken; });
-  if (is_broken) return "violation";
-  if (!run.outcome.losses.empty()) return "record_lost";
-  return run.outcome.misplaced.empty() ? "" : std::string(model::name_of(run.outcome.misplaced.front().fact));
+std::string default_event(const sim::Plan& plan, const sim::Outcome& outcome) {
+  if (std::string violation = deciding_violation(plan, outcome); !violation.empty()) return violation;
+  if (!outcome.impact.losses.empty()) return "record_lost";
+  if (!outcome.impact.misplaced.empty()) return std::string(model::name_of(outcome.impact.misplaced.front().fact));
+  return std::ranges::any_of(outcome.invariants, &sim::InvariantResult::broken) ? "violation" : "";
+}
+
+// Returns the explanation of the worst episode, or of the worst one of the kind that `event` names. Returns "" if there
+// is no such episode, or if a broken invariant needs the chain of events.
+std::string episode_answer(const LoadedPlan& loaded, const std::string& event) {
+  const sim::Plan& plan = loaded.plan;
+  sim::Outcome outcome = sim::run(plan, {.keep_facts = true});
+  std::vector<sim::Episode> episodes = outcome.impact.episodes;
+  std::erase_if(episodes, [&](const sim::Episode& one) { return !event.empty() && sim::name_of(one.kind) != event; });
+  // The verdict counts acknowledged records, and acks=0 has none.
+  std::erase_if(episodes, [&](const sim::Episode& one) {
+    const auto has_no_acks = [&](model::NodeId client) {
+      return plan.config.producer(client).acks == model::Acks::none;
+    };
+    return one.kind == sim::EpisodeKind::records_lost && !outcome.impact.losses.empty() &&
+           std::ranges::all_of(one.clients, has_no_acks);
+  });
+  const auto worst = std::ranges::min_element(episodes, sim::is_worse);
+  const bool has_lost_disks =
+      worst != episodes.end() && worst->kind == sim::EpisodeKind::metadata_lost && !worst->faults.empty();
+  if (event.empty() && !has_lost_disks && !deciding_violation(plan, outcome).empty()) return "";
+  std::string text;
+  if (const auto complaints = reports::complaints_of(plan, outcome, loaded.path);
+      event.empty() && !complaints.empty()) {
+    reports::append_wrapped(text, "The run does not pass: " + complaints.front(), 0, columns());
+  }
+  if (worst == episodes.end()) return text;
+  if (sim::counts_records(worst->kind)) outcome = sim::run(plan, {.keep_facts = true, .keep_record_facts = true});
+  return reports::text_of_episode(plan, outcome, *worst, columns(), text);
+}
+
+// "records_failed" is also the name of a fact, which comes first.
+bool names_episode(const std::string& event) {
+  for (std::size_t i = 0; i < sim::kEpisodeKinds; ++i) {
+    const auto kind = static_cast<sim::EpisodeKind>(i);
+    if (sim::name_of(kind) == event) return kind != sim::EpisodeKind::records_failed;
+  }
+  return false;
 }
 
 int why_command(const WhyArguments& arguments) {
   LoadedPlans loaded = load_plans(arguments.run);
   if (loaded.exit != kGood) return loaded.exit;
   const sim::Plan& plan = loaded.plans.front().plan;
+  if (arguments.format == "text" && (arguments.event.empty() || names_episode(arguments.event))) {
+    if (const std::string text = episode_answer(loaded.plans.front(), arguments.event); !text.empty())
+      return print(text) ? kGood : kInternal;
+    if (!arguments.event.empty()) return refuse_question("this run has no episode of the kind " + arguments.event);
+  }
   const sim::CausalRun run = sim::run_with_causes(plan);
-  const std::string event = arguments.event.empty() ? default_event(run) : arguments.event;
+  const std::string event = arguments.event.empty() ? default_event(plan, run.outcome) : arguments.event;
   if (event.empty()) {
     return refuse_question("which EVENT? Every invariant held and no record was lost; the facts of this run are: " +
                            reports::joined(told_facts(run), ", "));
@@ -74,14 +137,16 @@ Explains one event of a run, step by step from the faults to the event. To find 
 necessary, the command runs the scenario again without each of them. For a broken safety invariant,
 the command first shows the step that made the state wrong.
 
-EVENT has one of five forms.
+EVENT has one of six forms.
   3130                the number of an event, as --trace prints it
   controller_elected  the last fact with this name; controller_elected:2 is the second one
   leader-complete     a broken invariant (fencepost describe invariants)
   violation           the first broken invariant
   'isr(t-0) at 12s'   a state at a given time
+  writes_stopped      the worst episode of this kind (docs/guide/reading-a-run.md); text only
 
-Without EVENT, the command explains the first broken invariant, or else the loss of records.
+Without EVENT, the command explains the first broken invariant, or else the worst episode: the
+history of a harmed record, or what the clients waited for.
 
 Examples:
   fencepost why zombie-controller controller_elected
@@ -95,10 +160,16 @@ void add_why_options(Options& options, WhyArguments& why) {
       event_names();
   add_format(options, why_formats(), "text for people, mermaid or dot for a diagram, json for programs");
   add_colour(options);
+  add_edits(options, why.run.edits);
 }
 
 Wrong read_why(const Texts& texts, WhyArguments& why) {
-  if (auto wrong = read_runs(texts, why.run)) return wrong;
+  // Without a file, the parser has taken the event for one.
+  std::string& file = why.run.files.front();
+  std::error_code error;
+  const bool is_file = file == "-" || file.ends_with(".json") || std::filesystem::exists(file, error);
+  if (why.run.edits.any() && why.event.empty() && !is_file) why.event.swap(file);
+  if (auto wrong = read_edited_runs(texts, why.run)) return wrong;
   why.format = texts.format;
   return choose("--format", why.format, why_formats());
 }

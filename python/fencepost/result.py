@@ -69,6 +69,11 @@ class Run(dict[str, Any]):
         """Acknowledged records that a later leader lacked, of all producers."""
         return sum(producer["lost"] for producer in self["producers"])
 
+    @property
+    def episodes(self) -> list[dict[str, Any]]:
+        """What the clients suffered, when and why, in the order of time."""
+        return list(self["impact"]["episodes"])
+
     def text(self) -> str:
         """The run as `fencepost run` tells it, line by line, with the command that repeats it."""
         return self._again("run", "--color", "never")

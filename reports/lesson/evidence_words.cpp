@@ -9,6 +9,7 @@
 #include "model/facts/facts.h"
 #include "model/invariants/view.h"
 #include "reports/story/narrate.h"
+#include "reports/story/step_words.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -104,7 +105,7 @@ std::string deciding_sentence(const sim::Plan& plan, const sim::CausalRun& run, 
   for (const Line& line : narrate(plan, run.outcome, Telling::in_full)) {
     if (std::ranges::any_of(line.facts, is_deciding) && !line.plain.sentence.empty()) return line.plain.sentence;
   }
-  return is_state || !evidence.fact ? "" : untold_fact_sentence(run.outcome.facts[*evidence.fact], plan.config);
+  return is_state || !evidence.fact ? "" : untold_fact_sentence(whole_fact(run, *evidence.fact), plan.config);
 }
 
 std::string absence_sentence(const sim::Plan& plan, const sim::Expectation& row) {

@@ -19,7 +19,9 @@ constexpr auto kGlossary = std::to_array<Term>({
     {"control request", "A message in which the controller tells a broker its roles."},
     {"controller", "The server that elects the leaders of partitions."},
     {"ephemeral node", "An entry in ZooKeeper that belongs to one client's session."},
-    {"epoch", "A number that grows with each new leader or controller. Raft calls it a term."},
+    {"epoch",
+     "A number that grows with each new leader or controller, and sometimes when the ISR shrinks. Raft calls it a "
+     "term."},
     {"fetch", "The request with which a follower or a consumer asks for records.", "fetch|fetches"},
     {"high watermark", "The offset below which records are committed. Consumers read only up to it."},
     {"ISR", "The in-sync replicas: those that the cluster counts as up to date with the leader.",

@@ -74,7 +74,7 @@ void write_head(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& out
   json.member("repeat", repeat);
   write_texts(json, "complaints", complaints_of(plan, outcome, plan.file));
   write_texts(json, "proofs", proofs_of(plan, outcome));
-  write_texts(json, "clients", closing_lines(plan, outcome));
+  write_texts(json, "clients", closing_lines(plan, outcome, false));
   json.member("losses", losses_text(plan, outcome));
   json.member("score", invariants_text(plan, outcome));
 }

@@ -65,9 +65,9 @@ std::string silence_text(const sim::Plan& plan, const sim::Outcome& outcome, con
                             reason_text(plan, outcome, {silence.fault, {}}));
 }
 
-std::string text_of_producer(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t i) {
+std::string text_of_producer(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t i, bool with_silence) {
   const model::ProducerConfig& producer = plan.config.producers[i];
-  const sim::ProducerFigures& figures = outcome.producers[i];
+  const sim::ProducerFigures& figures = outcome.impact.producers[i];
   std::string text = producer.name + ": ";
   text += producer.acks == model::Acks::none ? unanswered_text(figures) : answered_text(producer, figures);
   if (figures.duplicated > 0) text += fmt::format(", {} duplicated", number(figures.duplicated));
@@ -77,7 +77,7 @@ std::string text_of_producer(const sim::Plan& plan, const sim::Outcome& outcome,
   const std::int64_t rest = producer.count - figures.sent - figures.blocked;
   if (rest > 0) text += fmt::format(", {} still to come", number(rest));
   text += across_racks(plan, producer_node(plan.config, i), figures.bytes_across_racks);
-  if (producer.acks == model::Acks::none || figures.silence.lasted.us == 0) return text;
+  if (!with_silence || producer.acks == model::Acks::none || figures.silence.lasted.us == 0) return text;
   return text + silence_text(plan, outcome, figures.silence, "an acknowledgement");
 }
 
@@ -94,7 +94,7 @@ std::vector<std::string> keys_of(const model::ClusterConfig& config, const model
 
 // Which writes failed or waited for a second and more. Empty: none did, or the producer has no keys.
 std::string text_of_keys(const model::ClusterConfig& config, const model::ProducerConfig& producer,
-                         const sim::ProducerFigures& figures) {
+                         const sim::ProducerFigures& figures, bool even_if_all) {
   constexpr std::size_t kNamed = 8;
   std::vector<model::PartitionId> hit;
   sim::PartitionWrites sum;
@@ -108,6 +108,7 @@ std::string text_of_keys(const model::ClusterConfig& config, const model::Produc
   if (hit.empty()) return {};
   std::vector<std::string> keys = keys_of(config, producer, hit);
   const std::size_t count = keys.size();
+  if (count == producer.keys.size() && !even_if_all) return {};
   if (count > kNamed) {
     keys.resize(kNamed);
     keys.back() = "…";
@@ -140,17 +141,18 @@ void write_partitions(JsonWriter& json, const model::ClusterConfig& config, cons
   json.end_array();
 }
 
-std::string text_of_consumer(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t i) {
-  const sim::ConsumerFigures& figures = outcome.consumers[i];
+std::string text_of_consumer(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t i, bool with_silence) {
+  const sim::ConsumerFigures& figures = outcome.impact.consumers[i];
   std::string text = fmt::format("{}: {} of {} read", plan.config.consumers[i].name, number(figures.read),
                                  counted(figures.committed, "record"));
   if (figures.read_again > 0) text += fmt::format(", {} of them again", number(figures.read_again));
   if (figures.read > 0) {
-    text += fmt::format(", end to end {} (median) and {} (p99), at most {} behind", short_seconds(figures.median),
-                        short_seconds(figures.p99), number(figures.most_behind));
+    text += fmt::format(", end to end {} (median) and {} (p99), at most {} behind{}", short_seconds(figures.median),
+                        short_seconds(figures.p99), number(figures.most_behind),
+                        plan.config.partitions.size() > 1 ? " in one partition" : "");
   }
   text += across_racks(plan, consumer_node(plan.config, i), figures.bytes_across_racks);
-  if (figures.silence.fault == sim::kNoFault) return text;
+  if (!with_silence || figures.silence.fault == sim::kNoFault) return text;
   return text + silence_text(plan, outcome, figures.silence, "a record that was there to read");
 }
 
@@ -186,15 +188,15 @@ void write_silence(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
 
 }  // namespace
 
-std::vector<std::string> client_summaries(const sim::Plan& plan, const sim::Outcome& outcome) {
+std::vector<std::string> client_summaries(const sim::Plan& plan, const sim::Outcome& outcome, bool with_silences) {
   std::vector<std::string> texts;
-  for (std::size_t i = 0; i < outcome.producers.size(); ++i) {
-    texts.push_back(text_of_producer(plan, outcome, i));
-    std::string keys = text_of_keys(plan.config, plan.config.producers[i], outcome.producers[i]);
+  for (std::size_t i = 0; i < outcome.impact.producers.size(); ++i) {
+    texts.push_back(text_of_producer(plan, outcome, i, with_silences));
+    std::string keys = text_of_keys(plan.config, plan.config.producers[i], outcome.impact.producers[i], with_silences);
     if (!keys.empty()) texts.push_back(std::move(keys));
   }
-  for (std::size_t i = 0; i < outcome.consumers.size(); ++i) {
-    texts.push_back(text_of_consumer(plan, outcome, i));
+  for (std::size_t i = 0; i < outcome.impact.consumers.size(); ++i) {
+    texts.push_back(text_of_consumer(plan, outcome, i, with_silences));
   }
   return texts;
 }
@@ -202,8 +204,8 @@ std::vector<std::string> client_summaries(const sim::Plan& plan, const sim::Outc
 void write_clients(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
   json.key("producers");
   json.begin_array();
-  for (std::size_t i = 0; i < outcome.producers.size(); ++i) {
-    const sim::ProducerFigures& figures = outcome.producers[i];
+  for (std::size_t i = 0; i < outcome.impact.producers.size(); ++i) {
+    const sim::ProducerFigures& figures = outcome.impact.producers[i];
     json.begin_object();
     json.member("name", plan.config.producers[i].name);
     json.member("records", plan.config.producers[i].count);
@@ -224,8 +226,8 @@ void write_clients(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
   json.end_array();
   json.key("consumers");
   json.begin_array();
-  for (std::size_t i = 0; i < outcome.consumers.size(); ++i) {
-    const sim::ConsumerFigures& figures = outcome.consumers[i];
+  for (std::size_t i = 0; i < outcome.impact.consumers.size(); ++i) {
+    const sim::ConsumerFigures& figures = outcome.impact.consumers[i];
     json.begin_object();
     json.member("name", plan.config.consumers[i].name);
     json.member("records", figures.committed);

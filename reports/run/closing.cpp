@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "reports/run/client_summary.h"
+#include "reports/run/impact_words.h"
 #include "reports/story/lost_disks.h"
 #include "reports/story/outage_words.h"
 #include "reports/text/words.h"
@@ -15,7 +16,7 @@ namespace {
 // The model has no consumer groups, so its consumers read on where a real group would not. Empty: no group would stop.
 std::string groups_line(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::vector<model::PartitionId> partitions;
-  for (const sim::PartitionOutage& outage : outcome.outages) {
+  for (const sim::PartitionOutage& outage : outcome.impact.outages) {
     if (outage.longest() < kNoticed || plan.config.topic_of(outage.partition).name != "__consumer_offsets") continue;
     partitions.push_back(outage.partition);
   }
@@ -28,26 +29,29 @@ std::string groups_line(const sim::Plan& plan, const sim::Outcome& outcome) {
 
 }  // namespace
 
-std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome& outcome) {
+std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool with_details,
+                                       std::size_t chart_columns) {
   if (!outcome.has_figures) return {};
-  std::vector<std::string> lines = outage_lines(plan, outcome);
-  for (const std::string& line : {new_disk_line(plan, outcome), groups_line(plan, outcome)}) {
-    if (!line.empty()) lines.push_back(line);
-  }
-  for (std::string& client : client_summaries(plan, outcome)) lines.push_back(std::move(client));
-  lines.push_back(ending_line(plan, outcome));
+  std::vector<std::string> lines = impact_lines(plan, outcome, with_details);
+  const auto add = [&](const std::vector<std::string>& more) { lines.insert(lines.end(), more.begin(), more.end()); };
+  add(chart_lines(plan, outcome.impact, chart_columns));
+  if (with_details) add(outage_lines(plan, outcome));
+  add({new_disk_line(plan, outcome), groups_line(plan, outcome)});
+  add(client_summaries(plan, outcome, with_details));
+  lines.push_back(recovery_line(plan, outcome));
+  std::erase(lines, "");
   return lines;
 }
 
 void WorstOfSeeds::add(const sim::Outcome& outcome) {
-  for (std::size_t i = 0; i < outcome.producers.size(); ++i) {
-    const model::Duration lasted = outcome.producers[i].silence.lasted;
+  for (std::size_t i = 0; i < outcome.impact.producers.size(); ++i) {
+    const model::Duration lasted = outcome.impact.producers[i].silence.lasted;
     if (lasted <= silence) continue;
     silence = lasted;
     producer = i;
     silent_seed = outcome.seed;
   }
-  for (const sim::PartitionOutage& found : outcome.outages) {
+  for (const sim::PartitionOutage& found : outcome.impact.outages) {
     if (found.longest() <= outage) continue;
     outage = found.longest();
     kind = found.kind;

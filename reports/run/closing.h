@@ -10,8 +10,10 @@
 
 namespace reports {
 
-// A line for each thing that went wrong, one for each client, one for the end. Empty if the run kept no figures.
-std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome& outcome);
+// The episodes, a chart if `chart_columns` has room for one, the state at the end, and a line for each client. The
+// details add every episode, the outages of partitions and the silences of clients. Empty if the run kept no figures.
+std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool with_details,
+                                       std::size_t chart_columns = 0);
 
 // The worst that any of many seeds did; of equal ones the first. One run shows what may happen, not how bad it gets.
 struct WorstOfSeeds {

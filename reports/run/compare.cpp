@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "reports/run/impact_json.h"
 #include "reports/run/plan_differences.h"
 #include "reports/text/escape.h"
 #include "reports/text/json_writer.h"
@@ -14,7 +15,6 @@
 namespace reports {
 namespace {
 
-constexpr std::size_t kPartitionsShown = 6;
 constexpr std::size_t kColumns = 100;
 
 struct Row {
@@ -25,98 +25,56 @@ struct Row {
 std::string seconds(model::Duration d) { return seconds_text(d.us) + " s"; }
 std::string figure_text(std::int64_t n) { return grouped(static_cast<std::uint64_t>(n)); }
 
-// Of all partitions together.
-sim::Outage summed(const std::vector<sim::Outage>& partitions) {
-  sim::Outage sum;
-  for (const sim::Outage& partition : partitions) {
-    sum.total = sum.total + partition.total;
-    sum.longest = std::max(sum.longest, partition.longest);
-  }
-  return sum;
+std::string harm_text(std::size_t harm, std::int64_t value) {
+  if (!sim::kHarmMeasures[harm].is_time()) return figure_text(value);
+  return value == 0          ? "0 s"
+         : value < 1'000'000 ? fmt::format("{}.{} ms", value / 1'000, value / 100 % 10)
+                             : seconds({value});
 }
 
-class Rows {
- public:
-  explicit Rows(const Comparison& comparison) : modes_(comparison.modes) {}
-
-  template <typename Value>
-  void add(std::string name, Value value_of) {
-    Row row{std::move(name), {}};
-    for (const ComparedMode& mode : modes_) row.values.push_back(value_of(mode.tally));
-    rows_.push_back(std::move(row));
+WorstSeed worst_of(const Comparison& comparison, const ComparedMode& mode, std::size_t harm) {
+  WorstSeed worst{0, comparison.first_seed};
+  for (std::size_t i = 0; i < mode.harms.size(); ++i) {
+    if (mode.harms[i][harm] > worst.value) worst = {mode.harms[i][harm], comparison.first_seed + i};
   }
-  template <typename Part>
-  void add_outage(const std::string& name, Part part) {
-    add(name, [&](const sim::Tally& tally) { return seconds(part(tally).total); });
-    const bool is_one = std::all_of(modes_.begin(), modes_.end(), [&](const ComparedMode& mode) {
-      return part(mode.tally).total == part(mode.tally).longest;
-    });
-    if (!is_one) add("  the longest time", [&](const sim::Tally& tally) { return seconds(part(tally).longest); });
-  }
-  // A line below a figure with the value of the worst seed, if that is much worse than the median.
-  template <typename Worst, typename Text>
-  void add_worst(Worst worst_of, Text text_of) {
-    const bool helps = std::any_of(modes_.begin(), modes_.end(), [&](const ComparedMode& mode) {
-      const auto& [worst, median] = worst_of(mode);
-      return worst.value > 2 * median;
-    });
-    if (!helps) return;
-    Row row{"  the worst seed", {}};
-    for (const ComparedMode& mode : modes_) {
-      const WorstSeed worst = worst_of(mode).first;
-      row.values.push_back(fmt::format("{} (seed {})", text_of(worst.value), worst.seed));
-    }
-    rows_.push_back(std::move(row));
-  }
-  const std::vector<Row>& all() const { return rows_; }
+  return worst;
+}
 
- private:
-  const std::vector<ComparedMode>& modes_;
-  std::vector<Row> rows_;
-};
-
+// A harm that no run suffers has no row. The worst seed gets a row if the median would hide it.
 std::vector<Row> rows_of(const Comparison& comparison) {
-  const model::ClusterConfig& config = comparison.modes.front().plan->config;
-  Rows rows(comparison);
-  rows.add_outage("without a controller", [](const sim::Tally& tally) { return tally.controller; });
-  const std::size_t partitions = config.partitions.size();
-  for (std::size_t i = 0; i < partitions && partitions <= kPartitionsShown; ++i) {
-    const std::string name = config.name_of(model::partition_id(i));
-    rows.add_outage(name + " without a leader", [i](const sim::Tally& tally) { return tally.partitions[i]; });
-  }
-  if (partitions > 1) {
-    rows.add_outage(fmt::format("all {} partitions, summed", partitions),
-                    [](const sim::Tally& tally) { return summed(tally.partitions); });
-  }
-  const bool any_below = std::any_of(comparison.modes.begin(), comparison.modes.end(), [](const ComparedMode& mode) {
-    return summed(mode.tally.below_min_isr).total.us > 0;
+  std::vector<Row> rows;
+  const auto add = [&](std::string_view name, const auto& text_of) {
+    rows.push_back({std::string(name), {}});
+    for (const ComparedMode& mode : comparison.modes) rows.back().values.push_back(text_of(mode));
+  };
+  const auto any = [&](const auto& holds) { return std::ranges::any_of(comparison.modes, holds); };
+  const bool has_records = any([](const ComparedMode& mode) { return !mode.plan->config.producers.empty(); });
+  const bool has_acks_0 = any([](const ComparedMode& mode) {
+    return std::ranges::count(mode.plan->config.producers, model::Acks::none, &model::ProducerConfig::acks) > 0;
   });
-  if (any_below) {
-    rows.add_outage(partitions > 1 ? "below min.insync.replicas, summed" : "below min.insync.replicas",
-                    [](const sim::Tally& tally) { return summed(tally.below_min_isr); });
+  if (has_records)
+    add(has_acks_0 ? "records acknowledged, or sent with acks=0" : "records acknowledged",
+        [](const ComparedMode& mode) { return figure_text(mode.tally.acknowledged); });
+  for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
+    const bool hides_worst =
+        any([&](const ComparedMode& mode) { return worst_of(comparison, mode, i).value > 2 * mode.tally.harms[i]; });
+    const bool is_always_shown = has_records && i == static_cast<std::size_t>(sim::EpisodeKind::records_lost);
+    if (!hides_worst && !is_always_shown && !any([&](const ComparedMode& mode) { return mode.tally.harms[i] > 0; }))
+      continue;
+    add(sim::kHarmMeasures[i].label, [&](const ComparedMode& mode) { return harm_text(i, mode.tally.harms[i]); });
+    if (!hides_worst) continue;
+    add("  the worst seed", [&](const ComparedMode& mode) {
+      const WorstSeed worst = worst_of(comparison, mode, i);
+      return fmt::format("{} (seed {})", harm_text(i, worst.value), worst.seed);
+    });
   }
-  for (std::size_t i = 0; i < config.producers.size(); ++i) {
-    rows.add(config.producers[i].name + " without an acknowledged write",
-             [i](const sim::Tally& tally) { return seconds(tally.silences[i]); });
-    rows.add_worst(
-        [i](const ComparedMode& mode) {
-          return std::pair(i < mode.silences.size() ? mode.silences[i] : WorstSeed{}, mode.tally.silences[i].us);
-        },
-        [](std::int64_t us) { return seconds(model::microseconds(us)); });
-  }
-  if (!config.producers.empty()) {
-    rows.add("records acknowledged", [](const sim::Tally& tally) { return figure_text(tally.acknowledged); });
-    rows.add("records given up", [](const sim::Tally& tally) { return figure_text(tally.failed); });
-    rows.add("records lost", [](const sim::Tally& tally) { return figure_text(tally.lost); });
-    rows.add_worst([](const ComparedMode& mode) { return std::pair(mode.lost, mode.tally.lost); }, figure_text);
-  }
-  if (comparison.is_of_sides) return rows.all();
+  if (comparison.is_of_sides) return rows;
   for (std::size_t i = 0; i < sim::kMessageGroups; ++i) {
-    rows.add(fmt::format("messages, {}", sim::name_of(static_cast<sim::MessageGroup>(i))),
-             [i](const sim::Tally& tally) { return figure_text(tally.messages[i]); });
+    add(fmt::format("messages, {}", sim::name_of(static_cast<sim::MessageGroup>(i))),
+        [i](const ComparedMode& mode) { return figure_text(mode.tally.messages[i]); });
   }
-  rows.add("events", [](const sim::Tally& tally) { return grouped(tally.events); });
-  return rows.all();
+  add("events", [](const ComparedMode& mode) { return grouped(mode.tally.events); });
+  return rows;
 }
 
 std::string seeds_text(const Comparison& comparison) {
@@ -125,66 +83,48 @@ std::string seeds_text(const Comparison& comparison) {
              : fmt::format("medians of seeds {} to {}", comparison.first_seed, comparison.last_seed);
 }
 
-// What the change costs or gives users: one line for each figure that differs in B.
-class Contrast {
- public:
-  explicit Contrast(const Comparison& comparison)
-      : in_a_(comparison.modes[0]), in_b_(comparison.modes[1]), a_(in_a_.tally), b_(in_b_.tally) {}
+std::string name_of_column(const Comparison& comparison, std::size_t i) {
+  return comparison.is_of_sides ? std::string(1, static_cast<char>('A' + i)) : comparison.modes[i].plan->mode;
+}
 
-  std::vector<std::string> lines() {
-    count("records lost", lost(in_a_), lost(in_b_));
-    count("records given up", some(a_.failed), some(b_.failed));
-    time("the longest time without an acknowledged write", longest(a_.silences), longest(b_.silences));
-    time("the longest time of a partition without a leader", summed(a_.partitions).longest,
-         summed(b_.partitions).longest);
-    time("the longest time of a partition below min.insync.replicas", summed(a_.below_min_isr).longest,
-         summed(b_.below_min_isr).longest);
-    if (lines_.empty()) lines_.push_back("B changes nothing that users notice");
-    return lines_;
+// What the change costs or gives users: one line for each harm that differs in B, in the median or in the worst seed.
+std::vector<std::string> contrast(const Comparison& comparison) {
+  const ComparedMode &a = comparison.modes[0], &b = comparison.modes[1];
+  if (a.harms == b.harms) return {"B changes nothing that users notice"};
+  std::vector<std::string> lines;
+  for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
+    const auto differs = [&](std::int64_t in_a, std::int64_t in_b, std::string_view where) {
+      const std::int64_t more = std::max(in_a, in_b), apart = more - std::min(in_a, in_b);
+      if (apart == 0 || (sim::kHarmMeasures[i].is_time() && (apart < 1'000 || apart * 10 < more))) return false;
+      const auto text = [&](std::int64_t value) { return value == 0 ? "none" : harm_text(i, value); };
+      lines.push_back(
+          fmt::format("{}{}: {} in B, {} in A", sim::kHarmMeasures[i].label, where, text(in_b), text(in_a)));
+      return true;
+    };
+    if (!differs(a.tally.harms[i], b.tally.harms[i], ""))
+      differs(worst_of(comparison, a, i).value, worst_of(comparison, b, i).value, ", in the worst seed");
   }
+  if (lines.empty()) lines.emplace_back("B differs only slightly: no time in the table changes by both 10 % and 1 ms");
+  return lines;
+}
 
- private:
-  static model::Duration longest(const std::vector<model::Duration>& silences) {
-    return silences.empty() ? model::Duration{} : *std::max_element(silences.begin(), silences.end());
-  }
-  static std::string some(std::int64_t n) { return n == 0 ? "none" : figure_text(n); }
-  // A median of 0 would hide that some seeds lose records.
-  static std::string lost(const ComparedMode& side) {
-    const std::string usual = some(side.tally.lost);
-    return side.lost.value > side.tally.lost
-               ? fmt::format("{} ({} with seed {})", usual, figure_text(side.lost.value), side.lost.seed)
-               : usual;
-  }
-  void count(std::string_view what, const std::string& in_a, const std::string& in_b) {
-    if (in_a != in_b) lines_.push_back(fmt::format("{}: {} in B, {} in A", what, in_b, in_a));
-  }
-  // Latencies alone make differences of milliseconds.
-  void time(std::string_view what, model::Duration in_a, model::Duration in_b) {
-    const model::Duration more = std::max(in_a, in_b), less = std::min(in_a, in_b);
-    if (more - less < model::milliseconds(100) || (more - less) * 10 < more) return;
-    lines_.push_back(fmt::format("{}: {} in B, {} in A", what, seconds(in_b), seconds(in_a)));
-  }
-
-  const ComparedMode &in_a_, &in_b_;
-  const sim::Tally &a_, &b_;
-  std::vector<std::string> lines_;
-};
-
-// Who is A and who is B.
+// Says what each letter stands for.
 std::string sides_text(const Comparison& comparison) {
+  constexpr std::size_t kClausesShown = 8;
   std::string text;
   for (std::size_t i = 0; i < comparison.modes.size(); ++i) {
     const std::string& changes = comparison.modes[i].changes;
-    text += fmt::format("{}  {}\n", i == 0 ? "A" : "B", changes.empty() ? "as the file says" : changes.substr(1));
+    text += fmt::format("{}  {}\n", name_of_column(comparison, i),
+                        changes.empty() ? "as the file says" : one_line(changes.substr(1)));
   }
-  const std::vector<std::string> clauses = plan_differences(*comparison.modes[0].plan, *comparison.modes[1].plan);
+  if (comparison.modes.size() != 2) return text;
+  std::vector<std::string> clauses = plan_differences(*comparison.modes[0].plan, *comparison.modes[1].plan);
+  if (const std::size_t all = clauses.size(); all > kClausesShown) {
+    clauses.resize(kClausesShown);
+    clauses.back() = fmt::format("{} more differences", all + 1 - kClausesShown);
+  }
   append_wrapped(text, clauses.empty() ? "A and B are the same" : joined(clauses, "; "), 0, kColumns);
   return text;
-}
-
-std::string name_of_column(const Comparison& comparison, std::size_t i) {
-  if (comparison.is_of_sides) return i == 0 ? "A" : "B";
-  return comparison.modes[i].plan->mode;
 }
 
 void write_outage(JsonWriter& json, std::string_view key, const sim::Outage& outage) {
@@ -209,7 +149,7 @@ void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t colu
   const sim::Tally& tally = mode.tally;
   json.begin_object();
   if (comparison.is_of_sides) {
-    json.member("side", column == 0 ? "a" : "b");
+    json.member("side", std::string(1, static_cast<char>('a' + column)));
     json.member("changes", mode.changes.empty() ? "" : mode.changes.substr(1));
   }
   json.member("mode", mode.plan->mode);
@@ -232,6 +172,7 @@ void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t colu
   json.member("records_acknowledged", tally.acknowledged);
   json.member("records_given_up", tally.failed);
   json.member("records_lost", tally.lost);
+  write_harms(json, tally.harms);
   json.key("worst_seed");
   json.begin_object();
   write_worst(json, "records_lost", "records", mode.lost);
@@ -258,6 +199,7 @@ ComparedMode compared(const sim::Plan& plan, const std::vector<sim::Tally>& tall
   mode.silences.assign(plan.config.producers.size(), {0, first_seed});
   for (std::size_t i = 0; i < tallies.size(); ++i) {
     const std::uint64_t seed = first_seed + i;
+    mode.harms.push_back(tallies[i].harms);
     if (tallies[i].lost > mode.lost.value) mode.lost = {tallies[i].lost, seed};
     for (std::size_t p = 0; p < mode.silences.size(); ++p) {
       const std::int64_t silence = tallies[i].silences[p].us;
@@ -289,7 +231,7 @@ std::string text_of_comparison(const Comparison& comparison) {
   if (comparison.is_of_sides) text += "\n" + sides_text(comparison);
   text += "\n" + line("", [&](std::size_t i) { return name_of_column(comparison, i); });
   for (const Row& row : rows) text += line(row.name, [&](std::size_t i) { return row.values[i]; });
-  if (comparison.is_of_sides) text += "\n" + joined(Contrast(comparison).lines(), "\n") + "\n";
+  if (comparison.is_of_sides && comparison.modes.size() == 2) text += "\n" + joined(contrast(comparison), "\n") + "\n";
   return text;
 }
 

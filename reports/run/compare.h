@@ -16,13 +16,14 @@ struct WorstSeed {
   std::uint64_t seed = 0;  // the first that has it
 };
 struct ComparedMode {
-  const sim::Plan* plan = nullptr;  // the columns of one scenario have the same partitions and producers
-  sim::Tally tally;                 // the median of the seeds
+  const sim::Plan* plan = nullptr;
+  sim::Tally tally;  // the median of the seeds
   // Of the seed that fared worst: records lost, and by producer the time without an acknowledged write, in
   // microseconds.
   WorstSeed lost = {};
   std::vector<WorstSeed> silences = {};
-  std::string changes = {};  // of two sides: " --set acks=1", what the command line changes in this one
+  std::string changes = {};            // of two sides: " --set acks=1", what the command line changes in this one
+  std::vector<sim::Harms> harms = {};  // by seed
 };
 // Not empty: a tally for each seed from `first_seed` on.
 ComparedMode compared(const sim::Plan& plan, const std::vector<sim::Tally>& tallies, std::uint64_t first_seed);
@@ -35,7 +36,7 @@ struct Comparison {
   std::uint64_t first_seed = 0, last_seed = 0;
   std::vector<ComparedMode> modes;
   std::vector<LeftOutMode> left_out = {};
-  bool is_of_sides = false;  // `modes` are A and B, which differ in what the command line says of B
+  bool is_of_sides = false;  // `modes` are the variants A, B, C, ... that the command line names
 };
 
 // A column for each mode or side; times in seconds. Of two sides also in words what B changes.

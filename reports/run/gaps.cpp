@@ -20,15 +20,6 @@ std::vector<std::string> invariant_names(model::RowSet invariants) {
   return names;
 }
 
-std::vector<std::string> gaps_that_suspend(const sim::Outcome& outcome) {
-  std::vector<std::string> names;
-  for (const model::OpenGap& gap : outcome.gaps) {
-    const std::string name(model::name_of(gap.what.gap));
-    if (gap.suspended != 0 && std::ranges::count(names, name) == 0) names.push_back(name);
-  }
-  return names;
-}
-
 // "for t-0 on b2 from 10.000 s to 14.250 s"
 std::string opening_text(const sim::Plan& plan, const model::OpenGap& gap) {
   std::string text;
@@ -39,14 +30,6 @@ std::string opening_text(const sim::Plan& plan, const model::OpenGap& gap) {
 }
 
 }  // namespace
-
-std::string gaps_in_brief(const sim::Outcome& outcome) {
-  model::RowSet suspended = 0;
-  for (const model::OpenGap& gap : outcome.gaps) suspended |= gap.suspended;
-  if (suspended == 0) return "";
-  return fmt::format("not checked: {}, suspended by {} (-v names them)\n",
-                     counted(std::ssize(invariant_names(suspended)), "invariant"), listed(gaps_that_suspend(outcome)));
-}
 
 std::string gaps_in_detail(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::map<model::GapId, std::vector<const model::OpenGap*>> openings;

@@ -9,9 +9,6 @@
 
 namespace reports {
 
-// "not checked: 5 invariants, suspended by gap-unclean-election (-v names them)", with a line break. Empty if no gap
-// has suspended an invariant.
-std::string gaps_in_brief(const sim::Outcome& outcome);
 // One line for each gap that opened: where, when, and the invariants that it suspended. Openings of the same gap share
 // a line.
 std::string gaps_in_detail(const sim::Plan& plan, const sim::Outcome& outcome);

@@ -159,14 +159,38 @@ std::string unexposed_text(const sim::Plan& plan, const sim::Outcome& outcome) {
   return names.empty() ? "" : "not exercised: " + joined(names, ", ");
 }
 
+std::string invariants_in_brief(const sim::Outcome& outcome) {
+  const auto& all = outcome.invariants;
+  const auto broken =
+      std::ranges::count_if(all, [](const sim::InvariantResult& one) { return one.broken && one.promised; });
+  if (broken > 0) return counted(broken, "invariant") + " broken";
+  const auto excused =
+      std::ranges::count_if(all, [](const sim::InvariantResult& one) { return one.broken || one.suspended; });
+  if (excused == 0) return "the protocol's invariants held";
+  return fmt::format("the protocol's invariants held, except {} that Kafka does not keep here (see -v)", excused);
+}
+
 std::vector<std::string> proofs_of(const sim::Plan& plan, const sim::Outcome& outcome,
-                                   const std::vector<std::string>& whys) {
-  std::vector<std::string> proofs;
+                                   const std::vector<std::string>& whys, bool folds) {
+  std::vector<std::string> proofs, folded;
+  const auto rank = [&](std::size_t i) {
+    const sim::InvariantResult& result = outcome.invariants[i];
+    return std::tuple(!result.broken || is_known_gap(plan, result, i), is_expected(plan, i),
+                      model::invariants()[i].kind != InvariantKind::safety, result.at);
+  };
+  std::size_t first = 0;
+  for (std::size_t i = 1; i < outcome.invariants.size(); ++i) {
+    if (rank(i) < rank(first)) first = i;
+  }
   for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
     const sim::InvariantResult& result = outcome.invariants[i];
     if (!result.broken) continue;
     if (is_known_gap(plan, result, i)) {
       proofs.push_back(known_gap(plan, i, result));
+      continue;
+    }
+    if (folds && i != first) {
+      folded.emplace_back(model::invariants()[i].name);
       continue;
     }
     proofs.push_back(proof(plan, outcome, i));
@@ -176,6 +200,7 @@ std::vector<std::string> proofs_of(const sim::Plan& plan, const sim::Outcome& ou
       at = end;
     }
   }
+  if (!folded.empty()) proofs.push_back(fmt::format("also broken: {} (-v shows each)\n", joined(folded, ", ")));
   return proofs;
 }
 

@@ -4,6 +4,7 @@
 #include "model/text.h"
 #include "reports/run/client_summary.h"
 #include "reports/run/gaps.h"
+#include "reports/run/impact_json.h"
 #include "reports/run/invariants.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/outage_words.h"
@@ -135,6 +136,7 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   write_gaps(json, plan, outcome);
   write_clients(json, plan, outcome);
   write_outages(json, plan, outcome);
+  write_impact(json, plan.config, outcome.impact);
   json.key("faults");
   json.begin_array();
   for (const sim::RecordedFault& fault : outcome.faults) write_fault(json, fault, plan);

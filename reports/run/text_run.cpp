@@ -247,17 +247,22 @@ void SeedTally::add(const sim::Outcome& outcome) {
 
 std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
   std::string text = header(plan, outcome, options) + "\n" + body(narrate(plan, outcome), options) + "\n";
+  const bool is_verbose = options.lists_unexposed;
+  for (const std::string& line : closing_lines(plan, outcome, is_verbose, options.columns))
+    text += with_broken_lines(one_line(line) + "\n", options.columns);
+  if (outcome.has_figures) text += "\n";
   std::vector<std::string> parts = findings_of(outcome);
-  parts.push_back(invariants_text(plan, outcome));
+  if (outcome.expectations.empty()) parts.pop_back();
+  parts.push_back(is_verbose ? invariants_text(plan, outcome) : invariants_in_brief(outcome));
   // One effect ends the line of the verdict; several have lines of their own.
-  std::vector<std::string> did = effects(plan, outcome);
+  std::vector<std::string> did = is_verbose ? effects(plan, outcome) : std::vector<std::string>();
   if (did.size() == 1) parts.push_back(std::move(did.front()));
   const std::string_view word = word_of(outcome);
   text += paint(word, ink_of_word(word), options.colour) + "  ";
   append_wrapped(text, joined(parts, " · "), word.size() + 2, options.columns);
   std::string rest;
   for (std::size_t i = 0; did.size() > 1 && i < did.size(); ++i) rest += "  " + one_line(did[i]) + "\n";
-  for (const std::string& proof : proofs_of(plan, outcome, options.whys)) rest += indented(proof);
+  for (const std::string& proof : proofs_of(plan, outcome, options.whys, !is_verbose)) rest += indented(proof);
   for (const std::string& complaint : complaints_of(plan, outcome, options.path)) {
     rest += "  " + one_line(complaint) + "\n";
   }
@@ -268,12 +273,12 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
     rest += losses + "\n";
     if (!options.why_lost.empty()) rest += "why: " + options.why_lost + "\n";
   }
-  rest += options.lists_unexposed ? gaps_in_detail(plan, outcome) : gaps_in_brief(outcome);
-  if (const std::string unjudged = unjudged_text(plan, outcome); !unjudged.empty()) rest += unjudged + "\n";
+  if (is_verbose) rest += gaps_in_detail(plan, outcome);
+  if (const std::string unjudged = unjudged_text(plan, outcome); is_verbose && !unjudged.empty())
+    rest += unjudged + "\n";
   if (const std::string unexposed = unexposed_text(plan, outcome); options.lists_unexposed && !unexposed.empty()) {
     rest += unexposed + "\n";
   }
-  for (const std::string& line : closing_lines(plan, outcome)) rest += line + "\n";
   rest += fmt::format("fingerprint {} · {} events · {} s simulated\n", hex16(outcome.fingerprint),
                       grouped(outcome.events), seconds_text(outcome.simulated.us));
   if (!options.repeat.empty()) rest += "again: " + options.repeat + "\n";

@@ -45,7 +45,7 @@ bool is_left_to_data(const model::Invariant& row, const sim::Plan& plan) {
 
 std::int64_t lost_with_reason(const sim::Outcome& outcome) {
   std::int64_t lost = 0;
-  for (const sim::RecordedFact& told : outcome.losses) {
+  for (const sim::RecordedFact& told : outcome.impact.losses) {
     if (has_reason(told)) lost += std::get<model::RecordLost>(told.fact).count;
   }
   return lost;
@@ -53,7 +53,7 @@ std::int64_t lost_with_reason(const sim::Outcome& outcome) {
 
 std::int64_t lost_to_bugs(const sim::Outcome& outcome) {
   std::int64_t lost = 0;
-  for (const sim::RecordedFact& told : outcome.losses) {
+  for (const sim::RecordedFact& told : outcome.impact.losses) {
     const auto& fact = std::get<model::RecordLost>(told.fact);
     if (model::is_kafka_bug(fact)) lost += fact.count;
   }
@@ -61,7 +61,7 @@ std::int64_t lost_to_bugs(const sim::Outcome& outcome) {
 }
 
 bool settings_allow_losses(const sim::Outcome& outcome) {
-  return std::all_of(outcome.losses.begin(), outcome.losses.end(), [](const sim::RecordedFact& told) {
+  return std::all_of(outcome.impact.losses.begin(), outcome.impact.losses.end(), [](const sim::RecordedFact& told) {
     const model::LossReason reason = std::get<model::RecordLost>(told.fact).reason;
     return reason == model::LossReason::acks || reason == model::LossReason::unclean_election;
   });
@@ -116,7 +116,7 @@ std::vector<std::string> findings_of(const sim::Outcome& outcome) {
 
 std::string losses_text(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::map<std::tuple<model::LossReason, model::NodeId, std::string, bool>, std::int64_t> lost;
-  for (const sim::RecordedFact& told : outcome.losses) {
+  for (const sim::RecordedFact& told : outcome.impact.losses) {
     const auto& fact = std::get<model::RecordLost>(told.fact);
     if (has_reason(told))
       lost[{fact.reason, fact.producer, loss_text_of(plan, outcome.faults, told), model::is_kafka_bug(fact)}] +=
@@ -145,7 +145,7 @@ std::string unjudged_text(const sim::Plan& plan, const sim::Outcome& outcome) {
     longest = std::max(longest, needed);
   }
   if (unjudged == 0) return "";
-  const std::string text = "not checked: " + counted(unjudged, "liveness invariant") + " (-v names them)";
+  const std::string text = "not checked: " + counted(unjudged, "liveness invariant");
   if (outcome.quiet.us < 0) return text + ", because a fault was still active at the end";
   return fmt::format(R"({}; they need "until": "{}")", text, until_text(plan, outcome, longest));
 }

@@ -271,7 +271,7 @@ Boards::Boards(const sim::Plan& plan, const sim::Outcome& outcome, const std::ve
       if (partition == nullptr || partitions_.size() == kPartitionsMax) return;
       if (std::exchange(places_[model::index(*partition)], 0) < 0) partitions_.push_back(*partition);
     };
-    for (const sim::RecordedFact& loss : outcome.losses) add(model::partition_of(loss.fact));
+    for (const sim::RecordedFact& loss : outcome.impact.losses) add(model::partition_of(loss.fact));
     for (const Line& line : lines) {
       if (!line.facts.empty()) add(model::partition_of(outcome.facts[line.facts.front()].fact));
     }

@@ -65,7 +65,7 @@ class MemberPainter {
     });
     add_ring(model::TimerKind::quorum_check, settings_.controller_quorum_fetch_timeout * 3 / 2, reachable < majority(),
              reachable < majority() ? "resigns in" : "check-quorum timer",
-             "{} gets no fetches from a majority, and will resign.");
+             "{} gets no fetches from a majority, and resigns if that lasts.");
   }
   void operator()(const model::Follower& follower) {
     row_.role = "follows " + sight_.name(follower.leader);
@@ -113,7 +113,9 @@ class MemberPainter {
 
   void add_election_ring() {
     add_ring(model::TimerKind::quorum_election, settings_.controller_quorum_election_timeout * 2, true, "election in",
-             "{} knows no leader, and waits for its election timer.");
+             std::holds_alternative<model::Unattached>(member_.memory->state)
+                 ? "{} knows no leader, and waits for its election timer."
+                 : "{} is not a leader, and waits for votes or for the next election.");
   }
 
   void add_vote() {

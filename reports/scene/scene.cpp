@@ -7,6 +7,7 @@
 #include "model/invariants/view.h"
 #include "reports/scene/log_cells.h"
 #include "reports/scene/message_words.h"
+#include "reports/story/step_words.h"
 
 namespace reports::scene {
 namespace {
@@ -201,7 +202,7 @@ BoardView Scene::take_boards(const Sight& sight, std::size_t moment) {
 
 std::string Scene::says(const Sight& sight, const Moment& moment, const BoardView& subject) {
   if (moment.fact) {
-    const sim::RecordedFact& told = run_.outcome.facts[*moment.fact];
+    const sim::RecordedFact told = whole_fact(run_, *moment.fact);
     std::string sentence = moment.board == boards_.last() ? quorum_says(sight, told.node, told.fact)
                                                           : partitions_[moment.board].says(sight, told.node, told.fact);
     if (!sentence.empty()) return sentence;

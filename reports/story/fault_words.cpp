@@ -195,6 +195,8 @@ std::string cause_text(const sim::Plan& plan, const sim::AppliedFault& applied) 
     whom = " of " + plan.config.name_of(fault.partition);  // a controller was asked, it is not about that
   } else if (!applied.from.empty()) {
     whom = " " + ways(fault, applied, plan.config, "");
+  } else if (fault.who.size() == 1 && fault.who.front().form == sim::Target::Form::rack) {
+    whom = " of rack " + fault.who.front().rack;
   } else if (!applied.who.empty()) {
     whom = " of " + listed_names(applied.who, plan.config);
   }

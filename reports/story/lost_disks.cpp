@@ -36,7 +36,7 @@ std::string loss_text_of(const sim::Plan& plan, const std::vector<sim::RecordedF
 }
 
 std::string new_disk_line(const sim::Plan& plan, const sim::Outcome& outcome) {
-  const sim::Ending& ending = outcome.ending;
+  const sim::Ending& ending = outcome.impact.ending;
   const bool knows_disks = plan.config.is_kraft() && plan.rules->kraft.leads_only_from_known_disk;
   if (!knows_disks || ending.leaderless.empty() || ending.controller == model::kNoNode) return "";
   std::map<model::PartitionId, model::Replicas> last_isr;  // the last one that had a member

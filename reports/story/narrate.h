@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,13 @@ struct PlainLine {
   std::string label = {};     // for the time bar: "b2 truncates its log"
 };
 
+// The names and figures from which a line's text is made.
+struct Claims {
+  std::set<std::string> tellers = {}, partitions = {}, nodes = {};
+  std::int64_t records = 0;    // in all
+  sim::Time until{INT64_MIN};  // the time of the last event that has joined the line
+};
+
 struct Line {
   sim::Time at;
   std::string who;   // "FAULT", "CLEAR", "ACT", "zk", "b2", "p1"
@@ -30,6 +38,7 @@ struct Line {
   Ink ink = Ink::plain;
   std::vector<std::size_t> facts = {};  // of Outcome::facts: what it tells; of a fault none
   PlainLine plain = {};
+  Claims claims = {};
 };
 
 // In short, many lines that differ only in details become one without them: of a hundred partitions that their

@@ -91,6 +91,7 @@ struct RefusedVotes {  // to one candidate for one reason
   std::int64_t times = 0;
   sim::Time last;
   std::size_t line = 0;
+  std::string grounds;
 };
 // What a member of the metadata quorum told of itself, and of a broker what the metadata log says.
 struct MemberStory {

@@ -234,9 +234,10 @@ void Narrator::refuses_vote(const model::VoteAnswered& f) {
   const auto same = std::find_if(refused.begin(), refused.end(), [&](const RefusedVotes& before) {
     return before.candidate == f.candidate && before.pre_vote == f.pre_vote && before.reason == f.reason;
   });
-  const bool continues = same != refused.end() && now_->at - same->last <= model::seconds(10);
-  RefusedVotes now = continues ? *same : RefusedVotes{f.candidate, f.pre_vote, f.reason, f.epoch, 0, {}, 0};
   const Grounds why = why_refused(f);
+  const bool continues =
+      same != refused.end() && same->grounds == why.terse && now_->at - same->last <= model::seconds(10);
+  RefusedVotes now = continues ? *same : RefusedVotes{f.candidate, f.pre_vote, f.reason, f.epoch, 0, {}, 0, why.terse};
   const char* vote = f.pre_vote ? "pre-vote" : "vote";
   if (!continues) {
     now.line =

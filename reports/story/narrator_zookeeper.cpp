@@ -185,6 +185,14 @@ void Narrator::operator()(const model::Stopped&) {
         {"<who> [has|have] stopped", "*<who> [exits|exit]* without a controlled shutdown."});
     return;
   }
+  // The controller does not try to move a partition with a single replica (KafkaController.doControlledShutdown).
+  const bool still_leads = std::ranges::any_of(
+      process(now_->node).leads, [&](model::PartitionId partition) { return assignment_of(partition).size() > 1; });
+  if (still_leads && !config_.is_kraft()) {
+    say(teller(), "stopped while still a leader: the controlled shutdown has failed",
+        {"<who> [has|have] stopped", "*<who> [exits|exit]* without having handed over every partition."});
+    return;
+  }
   say(teller(), "stopped after a controlled shutdown",
       {"<who> [has|have] stopped", "*<who> [exits|exit]* at the end of [its|their] controlled shutdown."});
 }

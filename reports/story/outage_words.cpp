@@ -135,7 +135,7 @@ std::string reason_text(const sim::Plan& plan, const sim::Outcome& outcome, cons
 }
 
 std::vector<std::string> outage_lines(const sim::Plan& plan, const sim::Outcome& outcome) {
-  std::vector<sim::Fate> fates = sim::fates_of(outcome.outages);
+  std::vector<sim::Fate> fates = sim::fates_of(outcome.impact.outages);
   while (!fates.empty() && fates.back().longest < kNoticed) fates.pop_back();
   const std::size_t told = fates.size() <= kLines ? fates.size() : kLines - 1;
   std::vector<std::string> lines;
@@ -153,7 +153,7 @@ std::vector<std::string> outage_lines(const sim::Plan& plan, const sim::Outcome&
 
 std::string ending_line(const sim::Plan& plan, const sim::Outcome& outcome) {
   const model::ClusterConfig& config = plan.config;
-  const sim::Ending& ending = outcome.ending;
+  const sim::Ending& ending = outcome.impact.ending;
   std::vector<std::string> parts;
   if (!ending.down.empty()) parts.push_back(absences_text(ending.down, config, false));
   if (ending.lacks_majority) {
@@ -187,14 +187,14 @@ std::string ending_line(const sim::Plan& plan, const sim::Outcome& outcome) {
 
 void write_outages(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
   const model::ClusterConfig& config = plan.config;
-  const std::vector<sim::Fate> fates = sim::fates_of(outcome.outages);
+  const std::vector<sim::Fate> fates = sim::fates_of(outcome.impact.outages);
   std::vector<std::size_t> groups(config.partitions.size());  // by PartitionId
   for (std::size_t i = 0; i < fates.size(); ++i) {
     for (const model::PartitionId partition : fates[i].partitions) groups[model::index(partition)] = i;
   }
   json.key("outages");
   json.begin_array();
-  for (const sim::PartitionOutage& outage : outcome.outages) {
+  for (const sim::PartitionOutage& outage : outcome.impact.outages) {
     json.begin_object();
     json.member("partition", config.name_of(outage.partition));
     json.member("leaderless_us", outage.leaderless.longest.us);
@@ -221,24 +221,24 @@ void write_outages(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
   json.key("end");
   json.begin_object();
   json.key("controller");
-  if (outcome.ending.controller == model::kNoNode) {
+  if (outcome.impact.ending.controller == model::kNoNode) {
     json.null();
   } else {
-    json.value(config.name_of(outcome.ending.controller));
+    json.value(config.name_of(outcome.impact.ending.controller));
   }
   std::vector<std::string> down, moving;
-  for (const sim::AbsentBroker& broker : outcome.ending.down) down.push_back(config.name_of(broker.broker));
-  for (const sim::MovingPartition& partition : outcome.ending.moving) {
+  for (const sim::AbsentBroker& broker : outcome.impact.ending.down) down.push_back(config.name_of(broker.broker));
+  for (const sim::MovingPartition& partition : outcome.impact.ending.moving) {
     moving.push_back(config.name_of(partition.partition));
   }
   write_names(json, "down", down);
-  write_names(json, "leaderless", partition_names(outcome.ending.leaderless, config));
-  write_names(json, "below_min_isr", partition_names(outcome.ending.below_min_isr, config));
-  write_names(json, "under_replicated", partition_names(outcome.ending.under_replicated, config));
+  write_names(json, "leaderless", partition_names(outcome.impact.ending.leaderless, config));
+  write_names(json, "below_min_isr", partition_names(outcome.impact.ending.below_min_isr, config));
+  write_names(json, "under_replicated", partition_names(outcome.impact.ending.under_replicated, config));
   write_names(json, "moving", moving);
   json.key("behind");
   json.begin_array();
-  for (const sim::BrokerBehind& behind : outcome.ending.behind) {
+  for (const sim::BrokerBehind& behind : outcome.impact.ending.behind) {
     json.begin_object();
     json.member("broker", config.name_of(behind.broker));
     json.member("bytes", behind.bytes);

@@ -12,8 +12,7 @@
 
 namespace reports {
 
-// An outage that is shorter nobody notices: a role goes from one broker to another.
-inline constexpr model::Duration kNoticed = model::milliseconds(100);
+using sim::kNoticed;
 
 // "orders-0, orders-3 and orders-7"; of more than six "orders-0, orders-3 and 40 more".
 std::string partitions_text(const std::vector<model::PartitionId>& partitions, const model::ClusterConfig& config);

@@ -114,4 +114,19 @@ std::string StepWords::beginning(const sim::CausalEvent& event) const {
   return "";
 }
 
+sim::RecordedFact whole_fact(const sim::CausalRun& run, std::size_t fact) {
+  sim::RecordedFact told = run.outcome.facts[fact];
+  auto* whole = std::get_if<model::RecordsAppended>(&told.fact);
+  if (whole == nullptr) return told;
+  std::size_t i = fact;
+  while (i > 0 && run.told_by[i - 1] == run.told_by[fact]) --i;
+  for (; i < run.told_by.size() && run.told_by[i] == run.told_by[fact]; ++i) {
+    const auto* batch = std::get_if<model::RecordsAppended>(&run.outcome.facts[i].fact);
+    if (i == fact || batch == nullptr || batch->partition != whole->partition) continue;
+    whole->base_offset = std::min(whole->base_offset, batch->base_offset);
+    whole->count += batch->count;
+  }
+  return told;
+}
+
 }  // namespace reports

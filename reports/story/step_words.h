@@ -44,4 +44,7 @@ class StepWords {
   std::vector<bool> is_in_line_;                    // by fact
 };
 
+// Returns a fact of the run. A step reports each batch that it appends, so an append is widened to all of them.
+sim::RecordedFact whole_fact(const sim::CausalRun& run, std::size_t fact);
+
 }  // namespace reports

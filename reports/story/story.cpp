@@ -38,6 +38,11 @@ void add_new(std::vector<std::string>& names, const std::vector<std::string>& mo
   }
 }
 
+// How long a line accepts others. A line that lists nodes or counts records has to be complete in its plain form too.
+model::Duration span_of(const Draft& draft, bool lists_nodes) {
+  return lists_nodes || draft.records > 0 ? kPresent : kMoment;
+}
+
 Cast cast_of(const Draft& draft) {
   return {{draft.who},
           {draft.nodes.begin(), draft.nodes.end()},
@@ -99,12 +104,14 @@ std::string Story::sentence(const Told& told) {
   replace(text, kNodes,
           nodes.size() <= kNodesNamed ? joined(nodes, " ")
                                       : fmt::format("{} {} and {} more", nodes[0], nodes[1], nodes.size() - 2));
-  replace(text, kRecords, counted(draft.records, draft.noun));
+  replace(text, kRecords, counted(draft.records, draft.noun) + (told.is_sum ? " in all" : ""));
+  const bool is_spread = told.times == 1 && told.last - draft.at > kPresent;
   if (told.others.size() > kNamesShown) {
     text += fmt::format(" ({} others too)", told.others.size());
   } else if (!told.others.empty()) {
     text += fmt::format(" ({} too)", joined(told.others, " "));
   }
+  if (is_spread) text += fmt::format("  (until {})", seconds_text(told.last.us));
   if (told.times > 1)
     text +=
         fmt::format("  (× {}, until {})", grouped(static_cast<std::uint64_t>(told.times)), seconds_text(told.last.us));
@@ -114,7 +121,7 @@ std::string Story::sentence(const Told& told) {
 bool Story::may_join(std::size_t line, const Draft& draft, Side side) const {
   const Told& told = told_[line];
   if (line < since_act_ || (told.differs != Side::none && told.differs != side)) return false;
-  if (draft.at - told.draft.at > (side == Side::subject ? kDecision : kMoment)) return false;
+  if (draft.at - told.draft.at > (side == Side::subject ? kDecision : span_of(draft, side == Side::node))) return false;
   if (side == Side::who && (told.draft.who == draft.who || contains(told.others, draft.who))) return false;
   if (side == Side::node && contains(told.draft.nodes, draft.nodes.front())) return false;
   // A later line about the same partition stands between: joining would swap their order.
@@ -184,7 +191,7 @@ void Story::add(Told& to, const Told& more) {
   std::erase(tellers, to.draft.who);
   add_new(to.others, tellers);
   if (to.draft.why != more.draft.why) to.draft.why.clear();
-  to.draft.records += more.draft.records * more.subject_groups;
+  to.draft.records += more.draft.records * more.subject_groups * (1 + std::ssize(more.others));
   to.times = std::max(to.times, more.times);
   to.last = std::max(to.last, more.last);
   to.facts.insert(to.facts.end(), more.facts.begin(), more.facts.end());
@@ -198,7 +205,11 @@ std::vector<Story::Told> Story::gathered() const {
     const Draft& draft = told_[i].draft;
     if (draft.alike.empty()) continue;
     const auto [group, is_new] = open.emplace(draft.alike, groups.size());
-    if (is_new || draft.at - told_[groups[group->second].front()].draft.at > kMoment) {
+    const auto is_too_late = [&](const Draft& first) {
+      const bool is_one_decision = draft.who == first.who && !draft.subjects.empty();
+      return draft.at - first.at > (is_one_decision ? kMoment : span_of(draft, draft.subjects.empty()));
+    };
+    if (is_new || is_too_late(told_[groups[group->second].front()].draft)) {
       group->second = groups.size();
       groups.emplace_back();
     }
@@ -212,7 +223,7 @@ std::vector<Story::Told> Story::gathered() const {
     if (group.size() == 1 || (group.size() <= kLinesAlike && partitions <= kNamesShown)) continue;
     Told& all = lines[group.front()];
     all.draft.what = all.draft.alike;
-    all.draft.records *= all.subject_groups;
+    all.draft.records *= all.subject_groups * (1 + std::ssize(all.others));
     all.is_sum = true;
     for (std::size_t i = 1; i < group.size(); ++i) {
       add(all, told_[group[i]]);
@@ -231,6 +242,11 @@ std::vector<Line> Story::lines(Telling telling, const model::ClusterConfig& conf
   for (const Told& told : telling == Telling::in_short ? gathered() : told_) {
     lines.push_back({told.draft.at, told.draft.who, sentence(told), told.draft.why, told.draft.ink, told.facts,
                      plain_line(told.draft.plain, told.cast, config)});
+    Cast all = cast_of(told.draft);
+    all.tellers.insert(told.others.begin(), told.others.end());
+    const std::int64_t repeats = told.is_sum ? 1 : told.subject_groups * std::ssize(all.tellers);
+    lines.back().claims = {std::move(all.tellers), std::move(all.subjects), std::move(all.nodes), all.records * repeats,
+                           told.last};
   }
   return lines;
 }

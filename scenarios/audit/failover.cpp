@@ -47,7 +47,7 @@ std::optional<model::Duration> longest_stop(const Survey& survey, sim::FaultKind
   const sim::Plan plan =
       sim::plan_of(plan_of_tree(scenario).value(), *longest.attempt, surveyor.options().repair, false);
   surveyor.count(1);
-  return sim::run(plan, {.keep_figures = true}).producers.front().silence.lasted;
+  return sim::run(plan, {.keep_figures = true, .totals_only = true}).impact.producers.front().silence.lasted;
 }
 
 struct Failovers {

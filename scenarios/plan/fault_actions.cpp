@@ -132,9 +132,8 @@ void read_who(const Member& verb, Fault& fault, const FaultContext& context) {
 // Whether Kafka has this act only in the other mode.
 bool is_of_other_mode(const Member& verb, const Fault& fault, const FaultContext& context) {
   const bool is_kraft = context.plan.config.is_kraft();
-  const bool needs_zookeeper = fault.kind == FaultKind::expire_session || fault.kind == FaultKind::move_controller;
-  const bool needs_quorum = fault.kind == FaultKind::add_voter || fault.kind == FaultKind::remove_voter;
-  if (is_kraft ? !needs_zookeeper : !needs_quorum) return false;
+  const std::string_view only_mode = sim::traits_of(fault.kind).only_mode;
+  if (only_mode.empty() || (only_mode == "kraft") == is_kraft) return false;
   std::string hint;
   if (fault.kind == FaultKind::move_controller) hint = "pause the controller, or cut it from the others";
   if (fault.kind == FaultKind::expire_session) hint = "pause the broker, or cut it from the controllers";
@@ -187,8 +186,7 @@ bool read_both_sides(const Member& verb, Fault& fault, bool one_is_enough, const
 }
 
 void read_sides(const Member& verb, const Value& object, Fault& fault, const FaultContext& context) {
-  const bool one_is_enough =
-      fault.kind == FaultKind::delay || fault.kind == FaultKind::lose || fault.kind == FaultKind::reset;
+  const bool one_is_enough = fault.kind != FaultKind::heal;
   if (!read_both_sides(verb, fault, one_is_enough, context)) return;
   if (const Value* one_way = object.find("one_way")) {
     fault.one_way = read_boolean(*one_way, "\"one_way\"", context.problems).value_or(false);

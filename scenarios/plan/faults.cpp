@@ -10,6 +10,7 @@
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/fault_actions.h"
 #include "scenarios/plan/pins.h"
+#include "scenarios/plan/rolling_restart.h"
 #include "scenarios/plan/state_words.h"
 
 namespace scenarios {
@@ -183,7 +184,7 @@ void read_fault(const Value& object, const FaultContext& context, std::vector<Fa
 }  // namespace
 
 std::vector<std::string_view> fault_keys() {
-  std::set<std::string_view> keys{"for", "pins"};
+  std::set<std::string_view> keys{"every", "for", "pins", kRollingRestart};
   keys.insert(kCommonKeys.begin(), kCommonKeys.end());
   for (const sim::FaultTraits& row : sim::fault_table()) {
     keys.insert(row.name);
@@ -203,7 +204,18 @@ void read_faults(const Value& list, const Names& names, sim::Plan& plan, Problem
     return;
   }
   std::vector<Fault> faults;
-  for (const Value& item : list.items) read_fault(item, {names, plan, problems}, faults);
+  for (const Value& item : list.items) {
+    const FaultContext context{names, plan, problems};
+    if (item.find(kRollingRestart) == nullptr) {
+      read_fault(item, context, faults);
+    } else {
+      for (const Value& stop : stops_of_rolling_restart(item, context)) read_fault(stop, context, faults);
+    }
+    if (faults.size() > kFaultsMax)
+      return problems.error(
+          "out-of-range", item,
+          "at most " + std::to_string(kFaultsMax) + " faults, counting each server of a rolling restart");
+  }
   plan.config.topic_configs_change = std::any_of(
       faults.begin(), faults.end(), [](const Fault& fault) { return fault.kind == FaultKind::alter_config; });
   plan.faults = std::move(faults);

@@ -9,6 +9,7 @@
 #include "model/time.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/result.h"
+#include "scenarios/plan/scenario_edits.h"
 #include "sim/kernel/plan.h"
 
 namespace scenarios {
@@ -24,6 +25,7 @@ struct LoadOptions {
   // The "key=value" of each `--set`. The loader takes only the feature level from them, because the rules and the
   // defaults depend on it. The caller gives all of them to apply_setting() afterwards, which reports their mistakes.
   std::vector<std::string> settings = {};
+  ScenarioEdits edits = {};  // load_scenario() applies them
 };
 // `file_name` is for messages; Plan::file gets its last component. With errors among `problems` the plan is of no use.
 // "lesson" is not looked into.

@@ -114,8 +114,8 @@ std::string json_of_value(const StateWord& word, const Comparison& asked) {
 // --- faults ------------------------------------------------------------------------------------------
 
 constexpr auto kTwoSided = std::to_array<std::string_view>({"cut", "delay", "heal", "lose", "reset"});
-constexpr auto kMembers =
-    std::to_array<std::string_view>({"by", "factor", "for", "jitter", "one_way", "rate", "ratio", "type"});
+constexpr auto kMembers = std::to_array<std::string_view>(
+    {"at", "by", "every", "factor", "for", "jitter", "one_way", "rate", "ratio", "type"});
 
 template <typename Words>
 bool is_in(const Words& words, std::string_view word) {
@@ -167,8 +167,10 @@ std::string json_of_fault(std::string_view words) {
     const std::string_view word = parts[i];
     const bool is_between = word == "from" || word == "and" || word == "to";
     if (word == "to" && verb == "reassign") {
-      members += ", \"to\": " + side_of({parts.begin() + static_cast<std::ptrdiff_t>(i) + 1, parts.end()});
-      break;
+      std::vector<std::string_view> replicas;
+      while (i + 1 < parts.size() && !is_in(kMembers, parts[i + 1])) replicas.push_back(parts[++i]);
+      members += ", \"to\": " + side_of(replicas);
+      continue;
     }
     if (is_between && is_in(kTwoSided, verb)) {
       if (!sides.front().empty()) sides.emplace_back();
@@ -260,6 +262,11 @@ Result<sim::FactPattern> spoken_fact(std::string_view words, const sim::Plan& pl
   return read_json<sim::FactPattern>(json + "}", [&](const Value& object, Problems& problems) {
     return read_pattern(object, object.members.front(), kFact, names, problems);
   });
+}
+
+std::string json_of_timed_fault(std::string_view words) {
+  words = bare(words);
+  return split(words, " ,{}").empty() || words.front() == '{' ? std::string(words) : "{" + json_of_fault(words) + "}";
 }
 
 Result<std::string> spoken_fault(std::string_view words, sim::Time at, const sim::Plan& plan) {

@@ -22,6 +22,8 @@ Result<sim::Condition> spoken_state(std::string_view words, const sim::Plan& pla
 Result<sim::Condition> spoken_condition(std::string_view words, const sim::Plan& plan);
 Result<sim::FactPattern> spoken_fact(std::string_view words, const sim::Plan& plan);
 
+// The JSON of a fault whose words include its time: "crash b1 at 10s". It is not checked.
+std::string json_of_timed_fault(std::string_view words);
 // The JSON of a fault at that time, as it stands in a scenario's "faults". Checked, but for its time.
 Result<std::string> spoken_fault(std::string_view words, sim::Time at, const sim::Plan& plan);
 

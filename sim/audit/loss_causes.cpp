@@ -46,7 +46,7 @@ std::set<RiskCause> loss_causes(const Plan& probe, const std::vector<Failure>& f
                                 const std::vector<Acknowledgement>& acknowledgements, const Outcome& outcome) {
   std::set<RiskCause> causes;
   bool is_lost = false;
-  for (const RecordedFact& told : outcome.losses) {
+  for (const RecordedFact& told : outcome.impact.losses) {
     const auto& lost = std::get<model::RecordLost>(told.fact);
     if (lost.producer != probe.config.producer_id(0)) continue;
     is_lost = true;

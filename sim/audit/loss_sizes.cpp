@@ -49,7 +49,7 @@ void measure_size(SizeRun& one, Harm harm, model::Duration repair) {
     const auto& lost = std::get<model::RecordLost>(told.fact);
     return plan.config.producer(lost.producer).acks == acks && lost.first_value == 0;
   };
-  if (one.later.us > 0 && model::has_any(outcome.losses, has_first)) {
+  if (one.later.us > 0 && model::has_any(outcome.impact.losses, has_first)) {
     one.size.extent = LossSize::Extent::whole_log;
   } else if (one.gap.us > 0 && one.size.time > one.gap * 2 / 3) {
     one.size.extent = LossSize::Extent::since_first_failure;

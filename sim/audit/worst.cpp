@@ -72,19 +72,19 @@ ByHarm<Damage> damage_in(const Plan& plan, const Attempt& attempt, const Outcome
   damage[Harm::records_lost].amount = records_lost(plan, outcome, model::Acks::all);
   damage[Harm::acks1_records_lost].amount = records_lost(plan, outcome, model::Acks::leader);
   const std::optional<Time> repair = first_repair(plan, attempt);
-  const Silence& silence = outcome.producers.front().silence;
+  const Silence& silence = outcome.impact.producers.front().silence;
   const Time heard = silence.from + silence.lasted;
   // The time between two records is no refusal.
   if (silence.lasted <= plan.config.producers.front().interval * 2) return damage;
   const bool waits = repair && silence.from < *repair && *repair <= heard;
   damage[Harm::writes_refused] = {silence.lasted.us, waits, heard >= plan.until};
-  if (outcome.outages.empty()) return damage;
-  const model::Duration leaderless = outcome.outages.front().leaderless.longest;
+  if (outcome.impact.outages.empty()) return damage;
+  const model::Duration leaderless = outcome.impact.outages.front().leaderless.longest;
   // A controller that hears no broker takes all leaders away on paper. They do not learn of it, and take writes.
   if (leaderless > silence.lasted + kAWhile) return damage;
   // A leader that is cut off counts as leader until its session is over.
   const bool is_unled = waits && leaderless >= (*repair - attempt.failures.back().fault.at) / 2;
-  damage[Harm::leaderless] = {leaderless.us, is_unled, !outcome.ending.leaderless.empty()};
+  damage[Harm::leaderless] = {leaderless.us, is_unled, !outcome.impact.ending.leaderless.empty()};
   return damage;
 }
 
@@ -110,11 +110,11 @@ Weakened try_out(const Plan& probe, Attempt& attempt, const WorstOptions& option
   const Fault& last = plan.faults.back();
   Weakening weakening(first_repair(plan, attempt).value_or(last.lasts ? last.at + *last.lasts : plan.until),
                       plan.config.producer_id(0));
-  const Outcome outcome = run(plan, {.keep_figures = true, .observer = &weakening});
+  const Outcome outcome = run(plan, {.keep_figures = true, .observer = &weakening, .totals_only = true});
   attempt.damage = damage_in(plan, attempt, outcome);
   attempt.loss_causes = loss_causes(plan, attempt.failures, weakening.acknowledgements, outcome);
-  attempt.without_controller = outcome.controller.longest;
-  weakening.found.lacks_controller = outcome.controller.longest > pace_of(probe.config).notice;
+  attempt.without_controller = outcome.impact.controller.longest;
+  weakening.found.lacks_controller = outcome.impact.controller.longest > pace_of(probe.config).notice;
   // A producer may need longer than an early repair takes. Only the whole time tells whether it waits for the repair.
   const model::PartitionState& state = weakening.found.state;
   const bool is_stuck = state.leader == model::kNoNode ||
@@ -346,7 +346,7 @@ Plan plan_of(const Plan& probe, const Attempt& attempt, model::Duration repair, 
 }
 
 ByHarm<Damage> damage_of(const Plan& plan, const Attempt& attempt) {
-  return damage_in(plan, attempt, run(plan, {.keep_figures = true}));
+  return damage_in(plan, attempt, run(plan, {.keep_figures = true, .totals_only = true}));
 }
 
 std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options) {

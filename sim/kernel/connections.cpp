@@ -266,6 +266,12 @@ bool Connections::attempt_is_blocked(const Connection& c) {
   return is_cut(c, kClient) || is_cut(c, kServer) || host(c.id.server) == Host::dark;
 }
 
+bool Connections::is_unanswered(const model::ConnectionId& id) const {
+  return std::ranges::any_of(sockets_[static_cast<std::size_t>(id.client)], [&](const Socket& socket) {
+    return connections_[socket.connection].id == id && connections_[socket.connection].attempt_waits;
+  });
+}
+
 void Connections::wait_for_heal(Connection& c) {
   c.attempt_waits = true;
   if (c.counted_stalled) return;

@@ -62,6 +62,9 @@ class Connections {
   void lose_power(std::int64_t now_us, model::NodeId node, std::int32_t row);
   bool has_power(model::NodeId node) const { return hosts_[static_cast<std::size_t>(node)] != Host::dark; }
 
+  // Whether a cut or a machine without power keeps this attempt to connect waiting.
+  bool is_unanswered(const model::ConnectionId& id) const;
+
   // --- effects of a process ---
   // One round trip later the client is told Connected, or Disconnected{refused}. While a direction is cut
   // the attempt is repeated, until it goes through or the client closes it.

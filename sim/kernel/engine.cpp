@@ -274,7 +274,12 @@ void Engine::carry_out(model::NodeId node) {
 }
 
 [[gnu::noinline, gnu::cold]] void Engine::open_and_close(model::NodeId node) {
-  for (const model::ConnectionId& id : effects.closes) connections.close(now_us, node, id);
+  for (const model::ConnectionId& id : effects.closes) {
+    if (published && id.kind == model::ChannelKind::client && id.client == node && !effects.exits) {
+      observer->on_timeout({now(), node, id.server, connections.is_unanswered(id)});
+    }
+    connections.close(now_us, node, id);
+  }
   for (const model::ConnectionId& id : effects.connects) connections.connect(now_us, id);
 }
 

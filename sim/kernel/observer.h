@@ -83,6 +83,13 @@ inline void hash_append(model::Hasher& hasher, const EventView& event) {
   if (event.body != nullptr) model::hash_append(hasher, *event.body);
 }
 
+// A client has closed a connection on which it had waited in vain.
+struct ClientTimeout {
+  Time at;
+  model::NodeId client{}, broker{};
+  bool is_connecting = false;  // the broker's machine had not answered the attempt to connect
+};
+
 class TraceRing;
 
 class Observer {
@@ -100,6 +107,7 @@ class Observer {
   // The kernel asks once, at the start. It reports changes after their fault, and before what follows from them.
   virtual bool wants_impairments() const { return false; }
   virtual void on_impairments(std::span<const ImpairmentChange>) {}
+  virtual void on_timeout(const ClientTimeout&) {}  // if it wants impairments
   virtual bool wants_events() const { return false; }
   // That EventView::cause is filled in, which takes memory for each message and timer. Asked once, at the start.
   virtual bool wants_causes() const { return false; }

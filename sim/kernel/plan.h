@@ -77,7 +77,7 @@ struct Fault {
   std::vector<Target> who;  // crash, power_loss, stop, start, pause, resume, wipe, slow_disk, clock_rate,
                             // expire_session, add_voter, remove_voter
   // cut, heal, delay, lose, reset: packets from one side to the other, and back unless one way. Without a second
-  // side (delay, lose, reset): everybody else.
+  // side (all but heal): everybody else.
   std::vector<Target> from, to;
   bool one_way = false;
   std::optional<model::Duration> lasts;  // then undone: pause by resume, cut by heal, crash by start

@@ -29,6 +29,19 @@ model::Duration quantile(std::span<Latencies> latencies, std::int64_t per_mille)
   return latencies.empty() ? model::Duration{} : latencies.front().took;
 }
 
+// Returns when the log first included the offset, or `otherwise`.
+Time time_of(const OffsetTimes& ends, model::Offset offset, Time otherwise) {
+  // Most readers keep up, and want the latest entry.
+  const bool is_latest = ends.size() > 1 && ends[ends.size() - 2].first <= offset;
+  const auto entry =
+      std::upper_bound(is_latest ? ends.end() - 1 : ends.begin(), ends.end(), std::pair(offset, Time{INT64_MAX}));
+  return entry == ends.end() ? otherwise : entry->second;
+}
+
+void truncate_times(OffsetTimes& ends, model::Offset to) {
+  for (auto end = ends.rbegin(); end != ends.rend() && end->first > to; ++end) end->first = to;
+}
+
 template <typename Figures>
 void conclude(Figures& figures, std::vector<Latencies>& latencies, Stopwatch& unheard, Time end) {
   unheard.set(false, end);
@@ -39,16 +52,20 @@ void conclude(Figures& figures, std::vector<Latencies>& latencies, Stopwatch& un
 
 }  // namespace
 
-ClientTallier::ClientTallier(const Plan& plan)
+ClientTallier::ClientTallier(const Plan& plan, Evidence* evidence)
     : plan_(plan),
       config_(plan.config),
-      starts_(config_.node_count()),
+      evidence_(evidence),
+      starts_(config_.node_count(), {Time{0}}),
       committed_(config_.partitions.size()),
       producers_(config_.producers.size()),
       consumers_(config_.consumers.size()) {
-  for (const Start& start : plan.starts) starts_[static_cast<std::size_t>(start.node)] = start.at;
+  for (const Start& start : plan.starts) starts_[static_cast<std::size_t>(start.node)] = {start.at};
   for (std::size_t p = 0; p < committed_.size(); ++p) {
     committed_[p].ever = committed_[p].end = config_.topic_of(model::partition_id(p)).held_records;
+    committed_[p].has_reader = evidence != nullptr && std::ranges::count(config_.consumers, config_.partitions[p].topic,
+                                                                         &model::ConsumerConfig::topic) > 0;
+    if (committed_[p].has_reader) committed_[p].ends.emplace_back(committed_[p].end, Time{0});
   }
   for (Reader& reader : consumers_) reader.reading.resize(config_.partitions.size());
 }
@@ -67,6 +84,86 @@ void ClientTallier::for_each_burst(model::NodeId producer, model::PartitionId pa
   }
 }
 
+Time ClientTallier::due(model::NodeId producer, std::int32_t value, Time at) const {
+  const std::vector<Time>& starts = starts_[static_cast<std::size_t>(producer)];
+  const model::Duration after = config_.producer(producer).due_after(value);
+  std::size_t process = starts.size() - 1;
+  while (process > 0 && starts[process] + after > at) --process;
+  return std::min(starts[process] + after, at);
+}
+
+void ClientTallier::note_read(Time at, model::NodeId consumer, model::PartitionId partition, model::Offset offset,
+                              Evidence::Fate fate) {
+  const Committed& committed = committed_[index(partition)];
+  const Time commit = time_of(committed.ends, offset, at),
+             first = std::min(commit, time_of(committed.promised, offset, at));
+  const Time since = std::max(first, consumers_[config_.consumer_index(consumer)].reading[index(partition)].since);
+  evidence_->on_wait(consumer, partition, since, at, fate, commit - since >= kLate / 2);
+}
+
+// The offsets that a deposed leader acknowledges do not count, because no consumer will get them.
+void ClientTallier::note_promise(Time at, const model::RecordsAcknowledged& fact) {
+  Committed& committed = committed_[index(fact.partition)];
+  const model::Offset end = fact.base_offset + fact.count;
+  if (!committed.has_reader || fact.base_offset < 0 || end <= committed.end || nodes_ == nullptr ||
+      committed.leader == model::kNoNode)
+    return;
+  const auto& leader = std::get<model::Broker>((*nodes_)[static_cast<std::size_t>(committed.leader)]);
+  const bool is_new = committed.promised.empty() || committed.promised.back().first < end;
+  if (is_new && end <= leader.log(fact.partition).end()) committed.promised.emplace_back(end, at);
+}
+
+template <typename Records>
+void ClientTallier::note_harm(EpisodeKind kind, Time at, model::NodeId producer, const Records& records) {
+  if (evidence_ == nullptr) return;
+  evidence_->add({kind, producer, records.partition, due(producer, records.first_value, at), at, true, records.count});
+}
+
+void ClientTallier::end_waits(Time at, model::NodeId client, Evidence::Fate fate) {
+  if (evidence_ == nullptr) return;
+  if (config_.is_consumer(client)) {
+    Reader& reader = consumers_[config_.consumer_index(client)];
+    for (std::size_t i = 0; reader.has_started && i < reader.reading.size(); ++i) {
+      const model::Offset position = reader.reading[i].position;
+      if (position != model::kUnknownOffset) note_read(at, client, model::partition_id(i), position, fate);
+    }
+  }
+  if (!config_.is_producer(client) || nodes_ == nullptr) return;
+  const model::ProducerMemory& memory = std::get<model::Producer>((*nodes_)[static_cast<std::size_t>(client)]).memory;
+  model::for_each_batch(memory, [&](const model::ProducerBatch& batch) {
+    evidence_->on_wait(client, batch.partition, due(client, batch.first_value, at), at, fate);
+  });
+  // Without metadata, send() blocks before it has chosen a partition.
+  if (memory.done_records == memory.next_value && memory.next_value < memory.due_records) {
+    evidence_->on_wait(client, config_.partition_of(config_.producer(client).topic, 0),
+                       due(client, memory.next_value, at), at, fate);
+  }
+}
+
+std::int64_t ClientTallier::count_waiting() {
+  std::int64_t waiting = 0;
+  for (std::size_t i = 0; nodes_ != nullptr && i < producers_.size(); ++i) {
+    const auto& producer = std::get<model::Producer>((*nodes_)[static_cast<std::size_t>(config_.producer_id(i))]);
+    if (producer.memory.started) waiting += producer.memory.due_records - producers_[i].done;
+  }
+  sample_.peak_waiting = std::max(sample_.peak_waiting, waiting);
+  return waiting;
+}
+
+Sample ClientTallier::take_sample() {
+  sample_.waiting = count_waiting();
+  for (std::size_t i = 0; i < consumers_.size(); ++i) {
+    const Reader& reader = consumers_[i];
+    std::int64_t lag = 0;
+    for (std::size_t p = 0; reader.has_started && reader.with_more > 0 && p < committed_.size(); ++p) {
+      if (reader.reading[p].has_more) lag += committed_[p].end - reader.reading[p].position;
+    }
+    evidence_->of(config_.consumer_id(i)).lags.push_back(lag);
+    sample_.lag += lag;
+  }
+  return std::exchange(sample_, {});
+}
+
 ClientTallier::Sending& ClientTallier::sending(model::NodeId producer) {
   return producers_[static_cast<std::size_t>(producer) - 1 - config_.brokers.size()];
 }
@@ -81,23 +178,27 @@ void ClientTallier::on_fact(Time at, model::NodeId node, const model::Fact& fact
   if (const auto* started = std::get_if<model::ConsumerStarted>(&fact)) return told(at, node, *started);
   if (std::holds_alternative<model::ProducerStarted>(fact)) {
     Sending& producer = sending(node);
-    producer.started = true;
+    if (std::exchange(producer.started, true)) starts_[static_cast<std::size_t>(node)].push_back(at);
     producer.done = 0;
     producer.unheard.set(config_.producer(node).count > 0, at);
   }
   if (std::holds_alternative<model::ConsumerFailed>(fact)) on_process(at, node, false);
   if (const auto* lost = std::get_if<model::RecordLost>(&fact)) {
     sending(lost->producer).figures.lost += lost->count;
+    note_harm(EpisodeKind::records_lost, at, lost->producer, *lost);
   }
   if (const auto* twice = std::get_if<model::RecordDuplicated>(&fact)) {
     sending(twice->producer).figures.duplicated += twice->count;
+    note_harm(EpisodeKind::records_duplicated, at, twice->producer, *twice);
   }
   if (const auto* late = std::get_if<model::RecordReordered>(&fact)) {
     sending(late->producer).figures.reordered += late->count;
+    note_harm(EpisodeKind::records_reordered, at, late->producer, *late);
   }
 }
 
 void ClientTallier::told(Time at, model::NodeId node, const model::RecordsAcknowledged& fact) {
+  if (evidence_ != nullptr && at - due(node, fact.first_value, at) >= kLate) count_waiting();
   Sending& producer = sending(node);
   heard(at, node, fact.count);
   producer.figures.acknowledged += fact.count;
@@ -105,16 +206,27 @@ void ClientTallier::told(Time at, model::NodeId node, const model::RecordsAcknow
                                                        fact.count * model::record_bytes(config_, fact.partition, node));
   note_partition(at, node, fact.partition, fact.first_value, fact.count, &PartitionWrites::acknowledged);
   note_latencies(producer.latencies, at, node, fact);
+  if (evidence_ != nullptr) {
+    const Time since = due(node, fact.first_value, at);
+    evidence_->on_wait(node, fact.partition, since, at, Evidence::Fate::served);
+    note_promise(at, fact);
+    sample_.acknowledged += fact.count;
+    sample_.write_latency_us = std::max(sample_.write_latency_us, (at - since).us);
+  }
   if (config_.producer(node).acks == model::Acks::none && plan_.until - at > kStillOnTheWay) {
     producer.unanswered.push_back(fact);
   }
 }
 
 void ClientTallier::told(Time at, model::NodeId node, const model::RecordsFailed& fact) {
+  if (evidence_ != nullptr && at - due(node, fact.first_value, at) >= kLate) count_waiting();
   Sending& producer = sending(node);
   producer.figures.failed += fact.count;
   producer.done += fact.count;
   note_partition(at, node, fact.partition, fact.first_value, fact.count, &PartitionWrites::failed);
+  note_harm(EpisodeKind::records_failed, at, node, fact);
+  if (evidence_ != nullptr)
+    evidence_->on_wait(node, fact.partition, due(node, fact.first_value, at), at, Evidence::Fate::given_up);
   // Records that were given up had no answer.
   if (producer.done >= config_.producer(node).count) producer.unheard.set(false, at);
 }
@@ -154,11 +266,13 @@ void ClientTallier::look_for_more(Time at, Reader& reader, model::PartitionId pa
 void ClientTallier::told(Time at, model::NodeId node, const model::ConsumerStarted&) {
   const model::ConsumerConfig& config = config_.consumer(node);
   Reader& reader = consumers_[config_.consumer_index(node)];
-  reader.acts = true;
+  end_waits(at, node, Evidence::Fate::given_up);
+  reader.acts = reader.has_started = true;
   const model::Offset first = config.auto_offset_reset == model::OffsetReset::earliest ? 0 : model::kUnknownOffset;
   for (std::size_t i = 0; i < committed_.size(); ++i) {
     if (config_.partitions[i].topic != config.topic) continue;
     reader.reading[i].position = config.seek.value_or(first);
+    reader.reading[i].since = at + config.group_join;
     look_for_more(at, reader, model::partition_id(i));
   }
 }
@@ -178,6 +292,12 @@ void ClientTallier::told(Time at, model::NodeId node, const model::RecordsConsum
   look_for_more(at, reader, fact.partition);
   reader.unheard.set(reader.acts && reader.with_more > 0, at);
   note_latencies(reader.latencies, at, fact.producer, fact);
+  if (evidence_ == nullptr) return;
+  note_read(at, node, fact.partition, fact.base_offset, Evidence::Fate::served);
+  reading.last_read = at;
+  sample_.read += fact.count;
+  if (fact.producer == model::kNoNode) return;
+  sample_.read_latency_us = std::max(sample_.read_latency_us, (at - due(fact.producer, fact.first_value, at)).us);
 }
 
 // Committed records that the new leader lacks are gone. No reader can be behind with them, and the records that take
@@ -188,6 +308,8 @@ void ClientTallier::told(Time at, model::NodeId node, const model::BecameLeader&
   committed.leader = node;
   committed.epoch = fact.leader_epoch;
   committed.end = std::min(committed.end, fact.log_end_offset);
+  truncate_times(committed.ends, committed.end);
+  truncate_times(committed.promised, fact.log_end_offset);
   for (Reader& reader : consumers_) {
     Reading& reading = reader.reading[index(fact.partition)];
     reading.seen = std::min(reading.seen, committed.end);
@@ -201,6 +323,7 @@ void ClientTallier::told(Time at, model::NodeId node, const model::HighWatermark
   if (!fact.as_leader || is_deposed || fact.to <= committed.end) return;
   committed.ever += fact.to - committed.end;
   committed.end = fact.to;
+  if (committed.has_reader) committed.ends.emplace_back(fact.to, at);
   for (Reader& reader : consumers_) {
     look_for_more(at, reader, fact.partition);
     const model::Offset next = reader.reading[index(fact.partition)].next;
@@ -215,6 +338,9 @@ void ClientTallier::told(Time at, model::NodeId node, const model::PositionReset
   const Committed& committed = committed_[index(fact.partition)];
   if (!reading.before) reading.before = committed.ever - (committed.end - fact.to);
   if (reading.next != model::kUnknownOffset) reading.next = fact.to;
+  // Records that are read again have not waited since their commit.
+  if (fact.reason != model::ResetReason::no_position && time_of(committed.ends, fact.to, at) <= reading.last_read)
+    reading.since = at;
   reading.position = fact.to;
   look_for_more(at, reader, fact.partition);
 }
@@ -247,10 +373,14 @@ std::vector<ProducerFigures> ClientTallier::producers(Time end) {
     conclude(figures, producer.latencies, producer.unheard, end);
     figures.open = figures.sent - figures.acknowledged - figures.failed;
     for (const model::RecordsAcknowledged& sent : producer.unanswered) {
-      for_each_burst(config_.producer_id(all.size()), sent.partition, sent,
-                     [&](std::size_t burst, std::int32_t records) {
-                       if (burst >= producer.in_log.size() || !producer.in_log[burst]) figures.lost += records;
-                     });
+      const model::NodeId id = config_.producer_id(all.size());
+      model::RecordsAcknowledged missing = sent;
+      missing.count = 0;
+      for_each_burst(id, sent.partition, sent, [&](std::size_t burst, std::int32_t records) {
+        if (burst >= producer.in_log.size() || !producer.in_log[burst]) missing.count += records;
+      });
+      figures.lost += missing.count;
+      if (missing.count > 0) note_harm(EpisodeKind::records_lost, due(id, sent.first_value, end), id, missing);
     }
     for (const auto& entry : producer.partitions) figures.partitions.push_back(entry.second);
     all.push_back(figures);
@@ -280,8 +410,8 @@ template <typename Records>
 void ClientTallier::note_latencies(std::vector<Latencies>& latencies, Time at, model::NodeId producer,
                                    const Records& fact) const {
   if (producer == model::kNoNode) return;  // they were there before the run
-  const Time start = starts_[static_cast<std::size_t>(producer)];
   const model::ProducerConfig& config = config_.producer(producer);
+  const Time start = due(producer, fact.first_value, at) - config.due_after(fact.first_value);
   for_each_burst(producer, fact.partition, fact, [&](std::size_t burst, std::int32_t records) {
     latencies.push_back({at - (start + config.interval * static_cast<std::int64_t>(burst)), records});
   });
@@ -294,8 +424,7 @@ void ClientTallier::note_partition(Time at, model::NodeId producer, model::Parti
   PartitionWrites& writes = sending(producer).partitions[partition];
   writes.partition = partition;
   writes.*fate += count;
-  writes.slowest =
-      std::max(writes.slowest, at - (starts_[static_cast<std::size_t>(producer)] + config.due_after(first_value)));
+  writes.slowest = std::max(writes.slowest, at - due(producer, first_value, at));
 }
 
 std::int64_t ClientTallier::bytes_between(model::NodeId a, model::NodeId b, std::int64_t bytes) const {

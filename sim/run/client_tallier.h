@@ -10,6 +10,7 @@
 #include "model/node.h"
 #include "sim/kernel/plan.h"
 #include "sim/run/client_figures.h"
+#include "sim/run/impact/evidence.h"
 #include "sim/run/stopwatch.h"
 
 namespace sim {
@@ -23,9 +24,12 @@ struct Latencies {
   std::int32_t records = 0;
 };
 
+// When a log reached each end offset, ascending.
+using OffsetTimes = std::vector<std::pair<model::Offset, Time>>;
+
 class ClientTallier {
  public:
-  explicit ClientTallier(const Plan& plan);  // outlives it
+  explicit ClientTallier(const Plan& plan, Evidence* evidence = nullptr);  // both outlive it
   // The producers among the nodes know the value of each record. Without them, a batch has consecutive values.
   void watch(const std::vector<model::Node>& nodes) { nodes_ = &nodes; }
 
@@ -38,6 +42,12 @@ class ClientTallier {
   void on_end(Time at, const model::Producer& producer);
   // The run is over: the log of a partition's leader, once for each partition.
   void on_log(model::PartitionId partition, const model::Log& log);
+
+  // Ends the wait of every record that is left: a producer has died, a consumer starts again, or the run is over.
+  void end_waits(Time at, model::NodeId client, Evidence::Fate fate);
+  // Returns the clients' part of a sample, and begins the next one. Needs the nodes and the evidence.
+  Sample take_sample();
+  std::int64_t committed(model::PartitionId partition) const { return committed_[index(partition)].end; }
 
   // When all logs have been seen. Silence::fault is left open.
   std::vector<ProducerFigures> producers(Time end);  // by ClusterConfig::producers
@@ -60,12 +70,14 @@ class ClientTallier {
     std::optional<std::int64_t> before;              // records that were committed below the offset where it began
     model::Offset position = model::kUnknownOffset;  // of the next record that it wants
     bool has_more = false;                           // there is one
+    Time since;                                      // no record has waited for the reader from before this time
+    Time last_read;
   };
   struct Reader {
     ConsumerFigures figures;
     std::vector<Latencies> latencies;
     std::vector<Reading> reading;  // by PartitionId
-    bool acts = false;
+    bool acts = false, has_started = false;
     std::int32_t with_more = 0;  // partitions that have a record for it
     Stopwatch unheard;
   };
@@ -74,6 +86,9 @@ class ClientTallier {
     model::LeaderEpoch epoch = model::kNoEpoch;
     model::Offset end = 0;  // beyond what the leader has shown...
     std::int64_t ever = 0;  // ...and how many records that were in all
+    bool has_reader = false;
+    // If there is a reader and evidence: when `end` grew, and when acks=1 acknowledged records beyond it.
+    OffsetTimes ends, promised;
   };
 
   void told(Time at, model::NodeId node, const model::RecordsAcknowledged& fact);
@@ -91,6 +106,16 @@ class ClientTallier {
   // Calls visit(number of the burst, its records), for a batch or a fact whose records begin with a burst.
   template <typename Records, typename Visit>
   void for_each_burst(model::NodeId producer, model::PartitionId partition, const Records& records, Visit visit) const;
+  // When the record was due. After a restart values repeat, and the latest process that can have sent it by `at`
+  // counts.
+  Time due(model::NodeId producer, std::int32_t value, Time at) const;
+  std::int64_t count_waiting();  // over all producers; notes the peak
+  // The consumer has waited for that offset until `at`.
+  void note_read(Time at, model::NodeId consumer, model::PartitionId partition, model::Offset offset,
+                 Evidence::Fate fate);
+  void note_promise(Time at, const model::RecordsAcknowledged& fact);
+  template <typename Records>
+  void note_harm(EpisodeKind kind, Time at, model::NodeId producer, const Records& records);
   // How long after they were due at their producer.
   template <typename Records>
   void note_latencies(std::vector<Latencies>& latencies, Time at, model::NodeId producer, const Records& fact) const;
@@ -101,8 +126,10 @@ class ClientTallier {
   const Plan& plan_;
   const model::ClusterConfig& config_;
   const std::vector<model::Node>* nodes_ = nullptr;
-  std::vector<Time> starts_;          // by NodeId
-  std::vector<Committed> committed_;  // by PartitionId
+  Evidence* evidence_;
+  Sample sample_;
+  std::vector<std::vector<Time>> starts_;  // by NodeId
+  std::vector<Committed> committed_;       // by PartitionId
   std::vector<Sending> producers_;
   std::vector<Reader> consumers_;
 };

@@ -123,18 +123,18 @@ bool Expectations::is_watching(Time at) const {
   return false;
 }
 
-void Expectations::run(World& world) {
-  Time at = plan_.begins - model::microseconds(1);
-  while (const auto next = next_look(at)) {
-    while (is_watching(at) && world.step_until(*next)) {
-      at = world.now();
-      judge_states(at, false, world);
+void Expectations::run_until(World& world, Time end) {
+  while (const auto next = next_look(looked_)) {
+    while (is_watching(looked_) && world.step_until(std::min(*next, end))) {
+      looked_ = world.now();
+      judge_states(looked_, false, world);
     }
+    if (*next > end && end < plan_.until) break;
     world.run_until(*next);
-    at = *next;
-    judge_states(at, true, world);
+    looked_ = *next;
+    judge_states(looked_, true, world);
   }
-  world.run();
+  world.run_until(end);
 }
 
 // While an instant is under way, only open windows look: a window begins, and a single time is judged, when all of

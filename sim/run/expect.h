@@ -19,7 +19,8 @@ class Expectations {
   void on_fact(Time at, model::NodeId teller, const model::Fact& fact);
   // Runs the world to its end and looks at states on the way: at single times, and after every event while the
   // window of some expectation is open.
-  void run(World& world);
+  void run(World& world) { run_until(world, plan_.until); }
+  void run_until(World& world, Time end);
   // The run is over.
   std::vector<ExpectationResult> conclude();
 
@@ -42,6 +43,7 @@ class Expectations {
   void decide(std::size_t i, bool met, Time at);
 
   const Plan& plan_;
+  Time looked_ = plan_.begins - model::microseconds(1);  // states are judged up to this time
   std::vector<ExpectationResult> results_;
   std::vector<Progress> progress_;
   model::FactSet facts_ = 0;          // bit i: some expectation is about the i-th kind

@@ -1,8 +1,10 @@
-// Measures, during a run, all figures of its Outcome: outages, clients, and the state at the end.
+// Measures the Impact of a run while the run is under way.
 #pragma once
 
 #include "model/data/log.h"
 #include "sim/run/client_tallier.h"
+#include "sim/run/impact/episodes.h"
+#include "sim/run/impact/node_metrics.h"
 #include "sim/run/outage_tallier.h"
 #include "sim/run/run.h"
 
@@ -10,7 +12,7 @@ namespace sim {
 
 class Figures {
  public:
-  explicit Figures(const Plan& plan);  // outlives it
+  explicit Figures(const Plan& plan, const RunOptions& options = {});  // the plan outlives it
   // A copy still refers to members of the original. It may only be kept, and copied back to that address.
   explicit Figures(const Figures&) = default;
   Figures& operator=(const Figures&) = delete;
@@ -18,11 +20,16 @@ class Figures {
   void watch(const std::vector<model::Node>& nodes) { clients_.watch(nodes); }
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
   void on_impairments(std::span<const ImpairmentChange> changes);
+  void on_gap(Time at, model::NodeId node, model::GapId gap);
+  void on_timeout(const ClientTimeout& timeout);
+  std::optional<Time> next_sample() const;
+  void take_sample(const World& world);
   // A producer's process is about to end, or the run is over. `records`: how many its application had handed to it.
   void on_sent(model::NodeId producer, std::int64_t records) { clients_.on_sent(producer, records); }
   // The run is over: the log of a partition's leader, once for each partition.
   void on_end(Time at, const model::Producer& producer) { clients_.on_end(at, producer); }
   void on_log(model::PartitionId partition, const model::Log& log) { clients_.on_log(partition, log); }
+  void on_last_metadata(const World& world);
 
   // Fills in the figures of an outcome that has its faults already.
   void conclude(Time end, Outcome& outcome);
@@ -30,6 +37,10 @@ class Figures {
  private:
   const Plan& plan_;
   Impairments impairments_;
+  std::optional<Evidence> evidence_;  // unless only totals are wanted
+  std::optional<MetricScraper> scraper_;
+  Series series_;
+  Forgotten forgotten_;
   OutageTallier outages_;
   ClientTallier clients_;
 };

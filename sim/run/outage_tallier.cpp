@@ -11,15 +11,19 @@ using model::Fact;
 using model::NodeId;
 using model::PartitionId;
 
-OutageTallier::OutageTallier(const Plan& plan, const Impairments& impairments)
-    : plan_(plan), config_(plan.config), impairments_(impairments), partitions_(plan.config.partitions.size()) {
+OutageTallier::OutageTallier(const Plan& plan, const Impairments& impairments, Evidence* evidence)
+    : plan_(plan),
+      config_(plan.config),
+      impairments_(impairments),
+      evidence_(evidence),
+      partitions_(plan.config.partitions.size()) {
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const auto id = model::partition_id(i);
     const model::TopicConfig& topic = config_.topic_of(id);
     partitions_[i].assignment.replicas = topic.assignment[static_cast<std::size_t>(config_.partitions[i].number)];
     partitions_[i].min_insync_replicas = topic.min_insync_replicas;
   }
-  without_controller_.set(true, Time{0});
+  measure_controller(Time{0});
 }
 
 // --- what is missing -----------------------------------------------------------------------------
@@ -32,11 +36,57 @@ AbsentBroker OutageTallier::absence(NodeId node, NodeId other) const {
   return {node, is_cut ? Absence::cut_off : Absence::behind};
 }
 
+void OutageTallier::measure_controller(Time at) {
+  const bool is_vacant = !has_taken_over_ || !impairments_.acts(in_office_);
+  if (!is_vacant) last_controller_ = in_office_;
+  if (is_vacant == without_controller_.is_running()) return;
+  without_controller_.set(is_vacant, at);
+  if (evidence_ == nullptr) return;
+  at = std::max(at, Time{0});
+  if (is_vacant)
+    return evidence_->vacancies.push_back({EpisodeKind::no_controller, last_controller_, {}, at, plan_.until, false});
+  evidence_->vacancies.back().until = at;
+  evidence_->vacancies.back().ended = true;
+}
+
+// A client that is cut off alone does not make the leader unreachable, so the other brokers count too.
+bool OutageTallier::is_unreachable(NodeId leader, model::TopicId topic) const {
+  if (!impairments_.is_cut_off(leader)) return false;
+  const auto [known, is_new] = unreachable_.try_emplace({leader, topic}, false);
+  if (!is_new) return known->second;
+  std::size_t brokers = 0, clients = 0;
+  for (std::size_t i = 1; i < config_.node_count(); ++i) {
+    const NodeId node = model::node_id(i);
+    const bool is_cut = impairments_.is_cut_off(leader, node);
+    const bool is_user = (config_.is_producer(node) && config_.producer(node).topic == topic) ||
+                         (config_.is_consumer(node) && config_.consumer(node).topic == topic);
+    if (is_user && !is_cut) return false;
+    if (is_user) ++clients;
+    if (config_.is_broker(node) && is_cut) ++brokers;
+  }
+  // Without a client as a witness, the leader must be cut off from most brokers.
+  return known->second = brokers > 0 && 2 * brokers >= config_.brokers.size() - (clients > 0 ? 1 : 0);
+}
+
+// Replicas that a reassignment adds are not missed yet.
+bool OutageTallier::is_under_replicated(const Partition& partition) {
+  return partition.isr.size() + partition.assignment.adding.size() < partition.assignment.replicas.size();
+}
+
+void OutageTallier::count_partitions(Sample& sample) const {
+  for (const Partition& partition : partitions_) {
+    if (partition.exists && is_under_replicated(partition)) ++sample.under_replicated;
+    if (partition.leaderless.watch.is_running()) ++sample.leaderless;
+  }
+}
+
 // Until the next leader has taken the role, the previous one still leads if it is alive and can be reached.
 bool OutageTallier::is_led(const Partition& partition) const {
   if (partition.leader == model::kNoNode) return false;
-  if (partition.has_taken_role && impairments_.acts(partition.leader)) return true;
-  if (!impairments_.acts(partition.outgoing)) return false;
+  if (partition.has_taken_role && !unregistered_.contains(partition.leader) && impairments_.acts(partition.leader)) {
+    return !is_unreachable(partition.leader, config_.partitions[model::index(id_of(partition))].topic);
+  }
+  if (!impairments_.acts(partition.outgoing) || unregistered_.contains(partition.outgoing)) return false;
   return absence(partition.outgoing, model::kNoNode).how != Absence::cut_off;
 }
 
@@ -87,11 +137,16 @@ void OutageTallier::measure(Time at, Partition& partition, NodeId before) {
   if (!partition.exists) return;
   set(partition.leaderless, !is_led(partition), at, [&] { return missing_leaders(partition, before); });
   set(partition.below_min_isr, is_below_min_isr(partition), at, [&] { return missing_replicas(partition); });
+  if (evidence_ == nullptr) return;
+  evidence_->on_status(id_of(partition),
+                       {at, partition.leader, partition.has_taken_role, !partition.leaderless.watch.is_running(),
+                        partition.below_min_isr.watch.is_running(), is_under_replicated(partition),
+                        partition.min_insync_replicas, partition.isr, partition.assignment.replicas});
 }
 
 // A fault gives no broker a role, so an outage lasts until a fact says that a broker has taken over.
 void OutageTallier::measure_all(Time at) {
-  without_controller_.set(!has_taken_over_ || !impairments_.acts(in_office_), at);
+  measure_controller(at);
   if (!has_partitions_) return;
   for (Partition& partition : partitions_) measure(at, partition, partition.leader);
 }
@@ -106,6 +161,7 @@ void OutageTallier::office_ends(NodeId holder) {
 
 void OutageTallier::on_end(NodeId node) {
   office_ends(node);
+  unregistered_.insert(node);
   for (Partition& partition : partitions_) {
     if (partition.leader == node) partition.has_taken_role = false;
     if (partition.outgoing == node) partition.outgoing = model::kNoNode;
@@ -176,8 +232,10 @@ void OutageTallier::partition_told(Time at, NodeId node, const Fact& fact) {
 }
 
 void OutageTallier::on_fact(Time at, NodeId node, const Fact& fact) {
+  const auto* registered = std::get_if<model::BrokerRegistered>(&fact);
+  if (registered != nullptr && unregistered_.erase(registered->broker) > 0) measure_all(at);
   if (controller_told(node, fact)) {
-    without_controller_.set(!has_taken_over_ || !impairments_.acts(in_office_), at);
+    measure_controller(at);
   } else {
     partition_told(at, node, fact);
   }
@@ -217,9 +275,7 @@ Ending OutageTallier::ending() const {
     const auto id = model::partition_id(i);
     if (!is_led(partition)) ending.leaderless.push_back(id);
     if (is_below_min_isr(partition)) ending.below_min_isr.push_back(id);
-    // Those that a reassignment adds are not missed yet.
-    const std::size_t replicas = model::origin_of(partition.assignment).size();
-    if (partition.isr.size() < replicas) ending.under_replicated.push_back(id);
+    if (is_under_replicated(partition)) ending.under_replicated.push_back(id);
     if (model::is_being_reassigned(partition.assignment)) ending.moving.push_back(moving(id));
   }
   return ending;

@@ -1,7 +1,6 @@
 // Measures during a run how long the cluster had no controller, a partition had no leader, or its ISR was below
-// min.insync.replicas. It learns this from facts, and from ends and pauses of processes. A process that is cut off
-// keeps its role until the cluster has replaced it. A leader that hands its role over keeps it until it hears of its
-// successor.
+// min.insync.replicas. It learns this from facts and impairments. A controller that is cut off keeps its role until the
+// cluster has replaced it. A leader that hands its role over keeps it until it hears of its successor.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +10,7 @@
 #include "model/facts/facts.h"
 #include "sim/kernel/impairments.h"
 #include "sim/kernel/plan.h"
+#include "sim/run/impact/evidence.h"
 #include "sim/run/outages.h"
 #include "sim/run/stopwatch.h"
 
@@ -18,12 +18,14 @@ namespace sim {
 
 class OutageTallier {
  public:
-  // Both outlive it. The owner keeps `impairments` up to date.
-  OutageTallier(const Plan& plan, const Impairments& impairments);
+  // All outlive it. The owner keeps `impairments` up to date. `evidence` may be null.
+  OutageTallier(const Plan& plan, const Impairments& impairments, Evidence* evidence);
 
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
   void on_end(model::NodeId node);  // of a process
   void measure_all(Time at);        // the impairments have changed
+  void on_cut_changed() { unreachable_.clear(); }
+  void count_partitions(Sample& sample) const;
 
   Ending ending() const;    // what is wrong now; before conclude()
   void conclude(Time end);  // the run is over
@@ -61,6 +63,12 @@ class OutageTallier {
 
   // Why `node` does not do its part towards `other`, or towards anybody if `other` is kNoNode.
   AbsentBroker absence(model::NodeId node, model::NodeId other) const;
+  model::PartitionId id_of(const Partition& partition) const {
+    return model::partition_id(&partition - partitions_.data());
+  }
+  void measure_controller(Time at);
+  bool is_unreachable(model::NodeId leader, model::TopicId topic) const;
+  static bool is_under_replicated(const Partition& partition);
   bool is_led(const Partition& partition) const;
   bool is_below_min_isr(const Partition& partition) const;
   // `begins`: who was absent, asked only if a time begins.
@@ -75,7 +83,12 @@ class OutageTallier {
   const Plan& plan_;
   const model::ClusterConfig& config_;
   const Impairments& impairments_;
-  model::NodeId in_office_ = model::kNoNode;
+  Evidence* evidence_;
+  // A restarted broker can take a role from old metadata, but it serves no client before it has registered.
+  std::set<model::NodeId> unregistered_;
+  mutable std::map<std::pair<model::NodeId, model::TopicId>, bool>
+      unreachable_;  // known since the last change of a cut
+  model::NodeId in_office_ = model::kNoNode, last_controller_ = model::kNoNode;
   std::int64_t epoch_ = 0;  // the highest of any controller
   bool has_taken_over_ = false;
   bool has_partitions_ = false;  // one exists; until then hundreds of brokers start without a look at each partition

@@ -99,7 +99,7 @@ void name_aftermaths(std::vector<InvariantResult>& results) {
 Recorder::Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome, StoryFacts* story)
     : plan_(plan), options_(options), outcome_(outcome), story_(story), expectations_(plan) {
   outcome_.invariants.resize(model::invariants().size());
-  if (options.keep_facts || options.keep_figures) figures_.emplace(plan);
+  if (options.keep_facts || options.keep_figures) figures_.emplace(plan, options);
   takes_facts_ = !plan.expectations.empty() || figures_ || story != nullptr || options.keep_record_facts ||
                  options.observer != nullptr;
 }
@@ -135,6 +135,7 @@ void Recorder::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
 void Recorder::on_gap(Time at, model::NodeId node, const model::GapOpened& gap) {
   judge_->on_time(quiet_.at(at, *world_));
   judge_->on_gap(node, gap);
+  if (figures_) figures_->on_gap(at, node, gap.gap);
 }
 
 void Recorder::on_step_over(Time at) {
@@ -206,9 +207,10 @@ void Recorder::sum_up() {
     note_sent(id);
     figures_->on_end(plan_.until, std::get<model::Producer>(world_->nodes()[static_cast<std::size_t>(id)]));
   }
+  figures_->on_last_metadata(*world_);
   figures_->conclude(plan_.until, outcome_);
-  note_frozen_metadata(plan_.config, *world_, judge_->history().quorum.voters, outcome_.ending);
-  if (plan_.config.data_takes_time) outcome_.ending.behind = brokers_behind(plan_.config, *world_);
+  note_frozen_metadata(plan_.config, *world_, judge_->history().quorum.voters, outcome_.impact.ending);
+  if (plan_.config.data_takes_time) outcome_.impact.ending.behind = brokers_behind(plan_.config, *world_);
 }
 
 inline void Recorder::take(Time at, model::NodeId node, const model::Fact& fact) {
@@ -244,13 +246,13 @@ void Recorder::take_news(Time at) {
       leader = last_holder(judge_->history().partitions[model::index(lost.partition)]);
     }
     judge_->on_fact({leader, lost});
-    outcome_.losses.push_back({at, leader, lost});
+    outcome_.impact.losses.push_back({at, leader, lost});
     take(at, leader, lost);
   }
   take_gap_news(at);
   for (const model::Misplaced& found : judge_->take_misplaced()) {
     const model::Fact fact = std::visit([](const auto& held) { return model::Fact(held); }, found.fact);
-    outcome_.misplaced.push_back({at, found.leader, fact});
+    outcome_.impact.misplaced.push_back({at, found.leader, fact});
     take(at, found.leader, fact);
   }
   for (const model::InvariantId id : judge_->take_broken()) {

@@ -24,6 +24,9 @@ class Recorder final : public Observer {
   void watch(const World& world);
   // Between two events: no fault is at work, and nothing is left of any (Judge::has_recovered).
   bool has_recovered();
+  // The time of the next sample of the impact's series, if there is one. The caller runs the world up to that time.
+  std::optional<Time> next_sample() const { return figures_ ? figures_->next_sample() : std::nullopt; }
+  void take_sample() { figures_->take_sample(*world_); }
   // The run is over.
   void conclude();
   Expectations& expectations() { return expectations_; }
@@ -36,6 +39,7 @@ class Recorder final : public Observer {
   void on_fault(const AppliedFault& applied) override;
   bool wants_impairments() const override { return figures_.has_value(); }
   void on_impairments(std::span<const ImpairmentChange> changes) override;
+  void on_timeout(const ClientTimeout& timeout) override { figures_->on_timeout(timeout); }
   bool wants_events() const override { return options_.observer != nullptr && options_.observer->wants_events(); }
   bool wants_causes() const override { return options_.observer != nullptr && options_.observer->wants_causes(); }
   void on_event(const EventView& event) override { options_.observer->on_event(event); }

@@ -81,6 +81,10 @@ int exit_code(Verdict verdict) {
 }
 
 void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& outcome) {
+  while (const std::optional<Time> at = recorder.next_sample()) {
+    recorder.expectations().run_until(world, *at);
+    recorder.take_sample();
+  }
   recorder.expectations().run(world);
   recorder.conclude();
 
@@ -92,8 +96,8 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   for (RecordedFault& fault : outcome.faults) fault.effect = world.fault_effects()[fault.applied.row];
   outcome.verdict = judge(plan, outcome, world.fault_effects());
   outcome.losses_are_expected =
-      !outcome.losses.empty() && std::all_of(outcome.losses.begin(), outcome.losses.end(),
-                                             [&](const RecordedFact& loss) { return expects_loss(plan, loss); });
+      !outcome.impact.losses.empty() && std::all_of(outcome.impact.losses.begin(), outcome.impact.losses.end(),
+                                                    [&](const RecordedFact& loss) { return expects_loss(plan, loss); });
 }
 
 namespace {

@@ -10,17 +10,11 @@
 #include "sim/kernel/plan.h"
 #include "sim/kernel/trace_ring.h"
 #include "sim/kernel/world.h"
-#include "sim/run/client_figures.h"
+#include "sim/run/impact/impact.h"
 #include "sim/run/impairment_spans.h"
-#include "sim/run/outages.h"
 
 namespace sim {
 
-struct RecordedFact {
-  Time at;
-  model::NodeId node{};
-  model::Fact fact;
-};
 struct RecordedFault {
   AppliedFault applied;
   FaultEffect effect;
@@ -59,19 +53,13 @@ struct Outcome {
   std::vector<RecordedFault> faults;
   std::vector<ExpectationResult> expectations;  // by Plan::expectations
   std::vector<InvariantResult> invariants;
-  std::vector<model::OpenGap> gaps;     // in the order of their opening
-  std::vector<RecordedFact> losses;     // record_lost facts, by design or not
-  std::vector<RecordedFact> misplaced;  // record_duplicated and record_reordered facts
+  std::vector<model::OpenGap> gaps;  // in the order of their opening
+  Impact impact;
   // Each loss is one that an expectation {"fact": "record_lost", ...} names.
   bool losses_are_expected = false;
   // If facts or figures were asked for, has_figures:
   bool has_figures = false;
   std::vector<RecordedImpairment> impairments;
-  std::vector<ProducerFigures> producers;  // by ClusterConfig::producers
-  std::vector<ConsumerFigures> consumers;  // by ClusterConfig::consumers
-  Outage controller;                       // nobody acted as controller
-  std::vector<PartitionOutage> outages;    // by PartitionId, of those that had one
-  Ending ending;
   // From the end of the last fault to the end of the run; negative: one was still at work. What must come back when the
   // faults are over is judged if that was long enough (Invariant::settles).
   model::Duration quiet{-1};
@@ -83,6 +71,8 @@ struct RunOptions {
   bool keep_record_facts = false;  // those too: high_watermark, records_appended, records_acknowledged, ...
   bool keep_figures = false;       // outages, clients, how it ends; with facts they are always there
   Observer* observer = nullptr;    // told everything as well
+  bool totals_only = false;        // the figures need no episodes, causes or series, as in a search
+  bool keep_metrics = false;       // the series include Kafka's own metrics
 };
 Outcome run(const Plan& plan, const RunOptions& options);
 

@@ -51,20 +51,21 @@ void MessageCounter::on_event(const EventView& event) {
 
 Tally tally_of(const Plan& plan, const Outcome& outcome) {
   Tally tally;
-  tally.controller = outcome.controller;
+  tally.controller = outcome.impact.controller;
   tally.partitions.resize(plan.config.partitions.size());
   tally.below_min_isr.resize(plan.config.partitions.size());
-  for (const PartitionOutage& outage : outcome.outages) {
+  for (const PartitionOutage& outage : outcome.impact.outages) {
     tally.partitions[model::index(outage.partition)] = outage.leaderless;
     tally.below_min_isr[model::index(outage.partition)] = outage.below_min_isr;
   }
-  for (const ProducerFigures& producer : outcome.producers) {
+  for (const ProducerFigures& producer : outcome.impact.producers) {
     tally.silences.push_back(producer.silence.lasted);
     tally.acknowledged += producer.acknowledged;
     tally.failed += producer.failed;
+    tally.lost += producer.lost;
   }
-  for (const RecordedFact& loss : outcome.losses) tally.lost += std::get<model::RecordLost>(loss.fact).count;
   tally.events = outcome.events;
+  tally.harms = harms_of(outcome.impact);
   return tally;
 }
 
@@ -128,6 +129,8 @@ Tally median_of(const std::vector<Tally>& tallies) {
   for (std::size_t i = 0; i < kMessageGroups; ++i)
     middle.messages[i] = median(tallies, [i](const Tally& tally) { return tally.messages[i]; });
   middle.events = median(tallies, [](const Tally& tally) { return tally.events; });
+  for (std::size_t i = 0; i < middle.harms.size(); ++i)
+    middle.harms[i] = median(tallies, [i](const Tally& tally) { return tally.harms[i]; });
   return middle;
 }
 

@@ -10,6 +10,7 @@
 
 #include "sim/kernel/observer.h"
 #include "sim/kernel/plan.h"
+#include "sim/run/impact/harms.h"
 #include "sim/run/outages.h"
 #include "sim/run/run.h"
 
@@ -36,6 +37,7 @@ struct Tally {
   std::int64_t lost = 0;                                // of those acknowledged, by design or not
   std::array<std::int64_t, kMessageGroups> messages{};  // that arrived
   std::uint64_t events = 0;
+  Harms harms{};
   bool operator==(const Tally&) const = default;
 };
 

@@ -35,7 +35,7 @@ std::optional<Reached> first_breach(const Goal& goal, const Outcome& outcome) {
 }
 
 std::optional<Reached> first_loss(const Goal& goal, const Plan& plan, const Outcome& outcome) {
-  for (const RecordedFact& told : outcome.losses) {
+  for (const RecordedFact& told : outcome.impact.losses) {
     const auto& lost = std::get<model::RecordLost>(told.fact);
     if (plan.config.producer(lost.producer).acks != goal.acks) continue;
     const std::string sentence =
@@ -48,7 +48,7 @@ std::optional<Reached> first_loss(const Goal& goal, const Plan& plan, const Outc
 
 template <typename Misplaced>
 std::optional<Reached> first_misplaced(const Plan& plan, const Outcome& outcome, const std::string& how) {
-  for (const RecordedFact& told : outcome.misplaced) {
+  for (const RecordedFact& told : outcome.impact.misplaced) {
     const auto* found = std::get_if<Misplaced>(&told.fact);
     if (found == nullptr) continue;
     const model::ClusterConfig& config = plan.config;
@@ -74,18 +74,18 @@ Time end_of_faults(const Outcome& outcome, Time end) {
 Stretch longest_stretch(const Goal& goal, const Plan& plan, const Outcome& outcome) {
   Stretch longest;
   // A machine that never came back is a fault that has not ended.
-  const Ending& ending = outcome.ending;
+  const Ending& ending = outcome.impact.ending;
   const bool is_broken = !ending.down.empty() || !ending.at_work.empty();
   const bool is_stuck =
       !ending.leaderless.empty() || !ending.below_min_isr.empty() || ending.controller == model::kNoNode;
-  for (std::size_t i = 0; goal.kind == Goal::Kind::silent && i < outcome.producers.size(); ++i) {
-    const Silence& silence = outcome.producers[i].silence;
+  for (std::size_t i = 0; goal.kind == Goal::Kind::silent && i < outcome.impact.producers.size(); ++i) {
+    const Silence& silence = outcome.impact.producers[i].silence;
     const Time end = silence.from + silence.lasted;
     if (is_broken && (is_stuck || end >= plan.until)) continue;
     const model::Duration lasted = end - std::max(silence.from, end_of_faults(outcome, end));
     if (lasted > longest.lasted) longest = {lasted, end, plan.config.producers[i].name};
   }
-  for (const PartitionOutage& outage : outcome.outages) {
+  for (const PartitionOutage& outage : outcome.impact.outages) {
     if (goal.kind != Goal::Kind::offline || outage.leaderless.longest <= longest.lasted) continue;
     longest = {outage.leaderless.longest, outage.from + outage.longest(), plan.config.name_of(outage.partition)};
   }
@@ -120,7 +120,7 @@ std::optional<Reached> decided_expectation(const Goal& goal, const Plan& plan, c
 }  // namespace
 
 RunOptions options_for(const Goal& goal) {
-  return {.keep_figures = goal.kind == Goal::Kind::silent || goal.kind == Goal::Kind::offline};
+  return {.keep_figures = goal.kind == Goal::Kind::silent || goal.kind == Goal::Kind::offline, .totals_only = true};
 }
 
 std::optional<Reached> reached_by(const Goal& goal, const Plan& plan, const Outcome& outcome) {
@@ -162,7 +162,7 @@ std::optional<Goal> goal_shown_by(const Plan& plan, const Outcome& outcome) {
 
 std::int64_t records_lost(const Plan& plan, const Outcome& outcome, model::Acks acks) {
   std::int64_t count = 0;
-  for (const RecordedFact& told : outcome.losses) {
+  for (const RecordedFact& told : outcome.impact.losses) {
     const auto& lost = std::get<model::RecordLost>(told.fact);
     if (plan.config.producer(lost.producer).acks == acks) count += lost.count;
   }

@@ -58,7 +58,7 @@ void part_from_last_event(const Plan& plan, CausalRun& run) {
 // copy.
 void trace_destroyed(const Plan& plan, CausalRun& run) {
   const std::vector<RecordedFact>& facts = run.outcome.facts;
-  if (run.outcome.losses.empty() || run.outcome.losses.back().at != plan.until) return;
+  if (run.outcome.impact.losses.empty() || run.outcome.impact.losses.back().at != plan.until) return;
   std::map<model::PartitionId, Cause> last_loss;
   for (std::size_t i = 0; i < facts.size(); ++i) {
     if (const auto* cut = std::get_if<model::LogLost>(&facts[i].fact)) last_loss[cut->partition] = run.told_by[i];

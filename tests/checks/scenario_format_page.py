@@ -162,12 +162,15 @@ class Tables:
         keys = self._at("fault/properties")
         rows = [
             (f"`{name}`", self._type(keys[name]), ", ".join(self._options(name)), self._meaning(keys[name]))
-            for name in self._describe("faults")
+            for name in self._actions()
         ]
         return table(("action", "type", "other keys (bold: required)", "meaning"), rows)
 
+    def _actions(self) -> list[str]:
+        return [*self._describe("faults"), "rolling_restart"]
+
     def fault_options(self) -> str:
-        return self.keys("fault", without=self._describe("faults"))
+        return self.keys("fault", without=self._actions())
 
     def targets(self) -> str:
         return table(

@@ -296,7 +296,7 @@ def test_compare():
     result = run("compare", "s/red.json", "--modes", "zookeeper")
     same(result.returncode, 0)
     rows = dict(re.split("   +", line) for line in result.out.splitlines()[4:])
-    same(rows["without a controller"], "0.000 s")
+    same(("time without a leader" in rows, "time without a controller" in rows), (True, False))
     same(rows["records lost"], "0")
     found = json.loads(run("compare", "s/red.json", "good/one.json", "--modes", "zookeeper", "--seeds", "1:9", "--jobs",
                            "2", "--format", "json").out)
@@ -327,7 +327,7 @@ def test_compare_sides():
         raise AssertionError((a, b))
     text = run("compare", *slow, "--set", "linger.ms=5").out
     has(text, "\nA  --set linger.ms=5\nB  --set linger.ms=5 --set zookeeper.session.timeout.ms=18000\n")
-    has(text, "the longest time of a partition without a leader: ")
+    has(text, "time without a leader: ")
     has(run("compare", "s/red.json", "--kafka-version-b", "3.7").out, "A uses the rules of 3.9 and B the rules of 3.7\n")
     has(run("compare", "s/red.json", "--defect-b", "commits-alone").out, "\nB  --defect commits-alone\n")
     for wrong in (["--set-b", "nix=1"], ["--defect-b", "nix"], ["--kafka-version-b", "0"]):

@@ -44,7 +44,7 @@ def test_rolling():
         "faults": [{"at": "2s", "stop": "b1"}, {"at": "22s", "start": "b1"}, {"at": "28s", "stop": "b2"}],
         "until": "70s",
     }
-    has(told(scenario), "the shutdown of b2 while b1 was behind")
+    has(told(scenario), "because of the shutdown of b1 and the shutdown of b2", "waiting for enough in-sync replicas")
     scenario["faults"][2] = {"when": {"in_sync(b1)": True}, "after": "1s", "stop": "b2"}
     waited = figures(scenario)
     same((waited["outages"], waited["end"]["down"]), ([], ["b2"]))

@@ -51,10 +51,10 @@ def test_loss():
     """A run that expects nothing and loses records says LOST, and names a command that tells why"""
     result = run("run", "losing.json")
     same(result.returncode, 0)
-    has(result.out, "\nLOST  200 acknowledged records, as these settings allow · no expectations · ")
+    has(result.out, "\nLOST  200 acknowledged records, as these settings allow · ")
     why = why_of(result.out)
     same(why.returncode, 0)
-    has(why.out, "why record_lost")
+    has(why.out, "200 acknowledged records of p1 were lost")
 
 
 def test_loss_of_seeds():

@@ -47,7 +47,7 @@ def test_why():
                                    ([zombie, "record_lost"], 64, "this run has no fact record_lost"),
                                    ([zombie, "999999"], 64, "there is no event 999999"),
                                    ([zombie, "violation"], 64, "every invariant held"),
-                                   ([zombie], 64, "which EVENT?"), (["bad.json", "1"], 65, "crsh"),
+                                   (["--until", "1s"], 64, "which EVENT?"), (["bad.json", "1"], 65, "crsh"),
                                    ([zombie, "1", "--format", "svg"], 64, "--format takes")]:
         wrong = run("why", *arguments)
         same((wrong.returncode, wrong.out), (code, ""))
@@ -57,8 +57,8 @@ def test_why():
 def test_why_of_a_loss():
     """Without EVENT, why tells of records that were lost by design, and names every fault that it took"""
     lost = os.path.join(LIBRARY, "acks-compared.json")
-    result = run("why", lost)
-    same((result.returncode, result.out), (0, run("why", lost, "record_lost").out))
+    has(run("why", lost).out, "acknowledged records of p1 were lost", "cut b2", "crash b2", "(acks=1)")
+    result = run("why", lost, "record_lost")
     has(result.out, "  cut b2 (leader of zero-0, one-0, all-0) from b1 b3 for 2.5 s\n")
     has(result.out, "  crash b2 (leader of zero-0, one-0, all-0)\n")
     has(result.out, "\nwithout 1 or 2 it does not happen")

@@ -17,7 +17,8 @@ sim::Tally tally_of(std::int64_t lost, std::int64_t silence_ms) {
   tally.partitions = {{model::milliseconds(6'000), model::milliseconds(6'000)}};
   tally.silences = {model::milliseconds(silence_ms)};
   tally.acknowledged = 1'000;
-  tally.lost = lost;
+  tally.lost = tally.harms[static_cast<std::size_t>(sim::EpisodeKind::records_lost)] = lost;
+  tally.harms[static_cast<std::size_t>(sim::EpisodeKind::writes_stopped)] = silence_ms * 1'000;
   return tally;
 }
 
@@ -34,12 +35,13 @@ TEST_CASE("two sides of a scenario stand side by side, and what B changes for us
   const std::string text = reports::text_of_comparison(comparison);
   CHECK(text.find("\nA  as the file says\nB  --set linger.ms=5\np1 has linger.ms=0 in A and linger.ms=5 in B\n") !=
         std::string::npos);
-  CHECK(text.find("p1 without an acknowledged write           1.000 s           1.000 s\n"
-                  "  the worst seed                  9.000 s (seed 3)  1.000 s (seed 1)\n") != std::string::npos);
-  CHECK(text.find("records lost                                     7                 0\n"
-                  "  the worst seed                       30 (seed 3)        2 (seed 3)\n") != std::string::npos);
+  CHECK(text.find("time with stopped writes           1.000 s           1.000 s\n"
+                  "  the worst seed          9.000 s (seed 3)  1.000 s (seed 1)\n") != std::string::npos);
+  CHECK(text.find("records lost                             7                 0\n"
+                  "  the worst seed               30 (seed 3)        2 (seed 3)\n") != std::string::npos);
   CHECK(text.find("messages") == std::string::npos);
-  CHECK(text.ends_with("\nrecords lost: none (2 with seed 3) in B, 7 (30 with seed 3) in A\n"));
+  CHECK(text.ends_with(
+      "\nrecords lost: none in B, 7 in A\ntime with stopped writes, in the worst seed: 1.000 s in B, 9.000 s in A\n"));
   const auto json = tests::Json::parse(reports::json_of_comparisons({comparison}))["comparisons"][0];
   CHECK(json["modes"][1]["side"] == "b");
   CHECK(json["modes"][1]["changes"] == "--set linger.ms=5");
@@ -47,17 +49,16 @@ TEST_CASE("two sides of a scenario stand side by side, and what B changes for us
   CHECK(json["modes"][0]["worst_seed"]["without_acknowledged_write"]["p1"]["seed"] == 3);
 }
 
-TEST_CASE("what differs by latencies alone is no difference that users feel") {
+TEST_CASE("a small difference of times is called small") {
   const sim::Plan plan = tests::quiet_plan(1, 20);
   reports::Comparison comparison{"x.json", 1, 1, {}, {}, true};
   comparison.modes = {reports::compared(plan, {tally_of(0, 6'000)}, 1),
                       reports::compared(plan, {tally_of(0, 6'050)}, 1)};
   const std::string text = reports::text_of_comparison(comparison);
   CHECK(text.find("\nA and B are the same\n") != std::string::npos);
-  CHECK(text.ends_with("\nB changes nothing that users notice\n"));
+  CHECK(text.find("\nB differs only slightly") != std::string::npos);
   comparison.modes[1] = reports::compared(plan, {tally_of(0, 15'000)}, 1);
-  CHECK(reports::text_of_comparison(comparison)
-            .ends_with("\nthe longest time without an acknowledged write: 15.000 s in B, 6.000 s in A\n"));
+  CHECK(reports::text_of_comparison(comparison).ends_with("\ntime with stopped writes: 15.000 s in B, 6.000 s in A\n"));
 }
 
 }  // namespace compare_test

@@ -128,6 +128,10 @@ TEST_CASE("a passed run has nothing to complain about") {
   // Wide enough for one line.
   reports::TextOptions wide = plain();
   wide.columns = 200;
+  CHECK(
+      reports::text_of_run(plan, outcome, wide).find("\nPASS  1 of 1 expectation · the protocol's invariants held\n") !=
+      std::string::npos);
+  wide.lists_unexposed = true;
   const std::string text = reports::text_of_run(plan, outcome, wide);
   CHECK(text.find("PASS  1 of 1 expectation · 2 invariants exercised, all held (") != std::string::npos);
   CHECK(text.find(" not exercised) · the pause of b1 held back 31 messages and timers and lost 2 messages\n") !=

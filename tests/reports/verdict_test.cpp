@@ -65,7 +65,7 @@ const sim::InvariantResult& result_of(const sim::Outcome& outcome, std::string_v
 TEST_CASE("a run that expects nothing and loses acknowledged records says so instead of PASS") {
   const std::string text = text_of(cut_and_crash("1"));
   CHECK_FALSE(has(text, "PASS"));
-  CHECK(has(text, "\nLOST  200 acknowledged records, as these settings allow · no expectations · "));
+  CHECK(has(text, "\nLOST  200 acknowledged records, as these settings allow · the protocol"));
   CHECK(has(text, "\nlost by design: 200 records of p1: acks=1"));
   CHECK(has(text, "\nwhy: fencepost why loss.json record_lost\n"));
   CHECK(has(text, "\np1: 1,500 records sent, all acknowledged after "));
@@ -73,7 +73,7 @@ TEST_CASE("a run that expects nothing and loses acknowledged records says so ins
 }
 
 TEST_CASE("a run that loses acknowledged records never reads PASS alone") {
-  CHECK(has(text_of(cut_and_crash(R"("all")")), "\nPASS  no expectations · "));
+  CHECK(has(text_of(cut_and_crash(R"("all")")), "\nPASS  the protocol"));
   const std::string expected = text_of(cut_and_crash("1", R"(, "expect": [{"fact": "record_lost"}])"));
   CHECK(has(expected, "\nPASS WITH LOSS  200 acknowledged records, as the scenario expects · 1 of 1 expectation · "));
   CHECK(has(expected, "\nlost by design: 200 records of p1"));
@@ -100,7 +100,7 @@ TEST_CASE("how many seeds lost acknowledged records, and which of them most") {
   sim::Outcome outcome = told(cut_and_crash("1"));
   outcome.seed = 7;
   tally.add(outcome);
-  outcome.losses.clear();
+  outcome.impact.losses.clear();
   outcome.seed = 8;
   tally.add(outcome);
   CHECK(reports::text_of_tally(tally) ==
@@ -125,8 +125,8 @@ TEST_CASE("an invariant that a gap has suspended is not checked, and is never co
   CHECK_FALSE(sim::is_checked(outcome, row));
   CHECK(sim::is_checked(outcome, static_cast<std::size_t>(model::id_of(*model::find_invariant("clean-election")))));
   const std::string text = text_of(plan);
-  CHECK_FALSE(has(text, "all held"));
-  CHECK(has(text, " invariants, suspended by gap-skipped-epoch (-v names them)\n"));
+  CHECK_FALSE(has(text, "invariants held\n"));
+  CHECK(has(text, "except "));
   const std::string detail = reports::gaps_in_detail(plan, outcome);
   CHECK(has(detail, "gap-skipped-epoch (a Kafka bug) was open for t-0 "));
   CHECK(has(detail, "acked-record-not-lost"));
@@ -137,7 +137,7 @@ TEST_CASE("a loss to a Kafka bug is never called by design") {
   CHECK(has(text_of(plan), "\nPASS WITH LOSS  1 acknowledged record lost to a Kafka bug, as the scenario expects · "));
   plan.expectations.clear();
   const std::string text = text_of(plan);
-  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug · no expectations · "));
+  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug · the protocol"));
   CHECK(has(text, " lacks 1 acknowledged record of p1: lost to a Kafka bug, the leader"));
   CHECK(has(text, "\nlost to a Kafka bug: 1 record of p1: the leader skipped an epoch and trusted stale follower"));
   CHECK_FALSE(has(text, "by design"));
@@ -156,12 +156,12 @@ TEST_CASE("a larger loss by design does not hide a loss to a Kafka bug") {
   by_design.seed = 7;
   sim::Outcome to_bug = by_design, both = by_design;
   to_bug.seed = 8;
-  to_bug.losses.resize(1);
-  auto& lost = std::get<model::RecordLost>(to_bug.losses.front().fact);
+  to_bug.impact.losses.resize(1);
+  auto& lost = std::get<model::RecordLost>(to_bug.impact.losses.front().fact);
   lost.reason = model::LossReason::skipped_leader_epoch;
   lost.gap = model::GapId::skipped_epoch;
   lost.count = 2;
-  both.losses.push_back(to_bug.losses.front());
+  both.impact.losses.push_back(to_bug.impact.losses.front());
 
   CHECK(reports::findings_of(both).front() == "202 acknowledged records, 2 of them lost to a Kafka bug");
   CHECK(reports::losses_text(plan, both).starts_with("lost to a Kafka bug: 2 records of p1: "));

@@ -117,7 +117,7 @@ TEST_CASE("without a majority of the voters the loader warns, and the cluster ha
   REQUIRE(loaded.warnings.size() == 1);
   CHECK(loaded.warnings.front().code == "no-controller");
   const sim::Outcome outcome = sim::run(plan_of_text(text), {.keep_figures = true});
-  CHECK(outcome.ending.controller == model::kNoNode);
+  CHECK(outcome.impact.ending.controller == model::kNoNode);
   CHECK(sim::test::broken_in(outcome) == "");
 }
 

@@ -50,6 +50,7 @@ std::string report_of(const std::string& scenario) {
   const sim::Plan plan = sim::test::plan_of_text(scenario);
   reports::TextOptions options;
   options.columns = 400;
+  options.lists_unexposed = true;
   return reports::text_of_run(plan, sim::run(plan, {.keep_facts = true}), options);
 }
 
@@ -126,13 +127,13 @@ TEST_CASE("without a leader, only the records that no replica holds are lost, an
     "clients": [{"producer": "p1", "acks": "all", "rate": "1/s", "start": "500ms"}],
     "faults": [{"at": "5s", "stop": "b1"}, {"at": "20s", "wipe": "b2"}], "until": "40s"})");
   const sim::CausalRun run = sim::run_with_causes(plan);
-  REQUIRE(run.outcome.losses.size() == 1);
-  const auto& lost = std::get<model::RecordLost>(run.outcome.losses.front().fact);
+  REQUIRE(run.outcome.impact.losses.size() == 1);
+  const auto& lost = std::get<model::RecordLost>(run.outcome.impact.losses.front().fact);
   CHECK(lost.first_value >= 5);
   CHECK(lost.first_value <= 7);  // b1 may copy two more records while it shuts down
   CHECK(lost.first_value + lost.count == 20);
-  CHECK(run.outcome.losses.front().node == model::NodeId{2});
-  CHECK(run.outcome.producers.front().lost == lost.count);
+  CHECK(run.outcome.impact.losses.front().node == model::NodeId{2});
+  CHECK(run.outcome.impact.producers.front().lost == lost.count);
   std::size_t loss = 0;
   while (!std::holds_alternative<model::RecordLost>(run.outcome.facts.at(loss).fact)) ++loss;
   REQUIRE(run.told_by[loss].is_fault());

@@ -87,7 +87,7 @@ TEST_CASE("a lossy way to everybody drops packets, and nothing acknowledged is l
   const sim::Plan plan = plan_of(R"j({"at": "5s", "lose": "b2", "ratio": "5%", "for": "15s"})j");
   const sim::Outcome outcome = run_of(plan);
   CHECK(effect_of(outcome, sim::FaultKind::lose, plan).dropped > 10);
-  CHECK(outcome.losses.empty());
+  CHECK(outcome.impact.losses.empty());
   CHECK(outcome.verdict == sim::Verdict::passed);
 }
 

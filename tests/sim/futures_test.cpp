@@ -18,13 +18,13 @@ namespace {
 constexpr RunOptions kWithFigures{.keep_figures = true};
 
 std::vector<std::int64_t> numbers_in(const Outcome& outcome, const Scout& scout) {
-  std::vector<std::int64_t> numbers{exit_code(outcome.verdict), outcome.quiet.us, std::ssize(outcome.losses)};
+  std::vector<std::int64_t> numbers{exit_code(outcome.verdict), outcome.quiet.us, std::ssize(outcome.impact.losses)};
   for (const InvariantResult& row : outcome.invariants)
     numbers.insert(numbers.end(), {row.exposures, row.broken, row.at.us});
   for (const RecordedFault& fault : outcome.faults) numbers.push_back(fault.effect.count());
-  for (const ProducerFigures& one : outcome.producers)
+  for (const ProducerFigures& one : outcome.impact.producers)
     numbers.insert(numbers.end(), {one.acknowledged, one.silence.lasted.us});
-  for (const PartitionOutage& outage : outcome.outages) numbers.push_back(outage.longest().us);
+  for (const PartitionOutage& outage : outcome.impact.outages) numbers.push_back(outage.longest().us);
   for (const Opening& opening : scout.openings) numbers.push_back(opening.at.us);
   return numbers;
 }

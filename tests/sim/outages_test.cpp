@@ -41,7 +41,7 @@ sim::Outcome run(const sim::Plan& plan) {
 
 std::string closing_of(const std::string& scenario) {
   const sim::Plan plan = plan_of(scenario);
-  return reports::joined(reports::closing_lines(plan, run(plan)), "\n");
+  return reports::joined(reports::closing_lines(plan, run(plan), true), "\n");
 }
 
 std::vector<std::string> names_of(const std::vector<PartitionId>& partitions, const sim::Plan& plan) {
@@ -75,7 +75,7 @@ TEST_CASE("partitions without a leader or below min.insync.replicas are named, w
     const sim::Outcome outcome = run(plan);
     CAPTURE(seed);
     std::vector<PartitionId> below, leaderless;
-    for (const PartitionOutage& found : outcome.outages) {
+    for (const PartitionOutage& found : outcome.impact.outages) {
       if (found.longest() < seconds(20)) continue;
       (found.kind == OutageKind::leaderless ? leaderless : below).push_back(found.partition);
       CHECK(reports::reason_text(plan, outcome, found.why) == "the power loss of b1 and b2");
@@ -94,7 +94,7 @@ TEST_CASE("who is absent is named where no single fault explains an outage") {
     "faults": [{"at": "10s", "crash": "b1"}, {"at": "40s", "pause": "b2", "for": "200s"}],
     "until": "120s"})e");
   CAPTURE(text);
-  CHECK(text.find("t-0: below min.insync.replicas for ") == 0);
+  CHECK(text.find("t-0 was below min.insync.replicas for ") == 0);
   CHECK(text.find(" to the end: the pause of b2 while b1 was dead\n") != std::string::npos);
   CHECK(text.find("at the end: b1 is dead, b2 is paused; t-0 is below min.insync.replicas") != std::string::npos);
 }
@@ -120,9 +120,9 @@ TEST_CASE("each record that a producer sent is acknowledged, failed or open, wha
   const sim::Plan plan = plan_of(R"e({"cluster": {"topics": {"t": {"partitions": [[1, 2, 3], [2, 3, 1]]}}}, )e" +
                                  clients + ", " + faults + R"e(, "until": "30s"})e");
   const sim::Outcome outcome = run(plan);
-  REQUIRE(outcome.producers.size() == 3);
+  REQUIRE(outcome.impact.producers.size() == 3);
   std::int64_t open = 0;
-  for (const sim::ProducerFigures& producer : outcome.producers) {
+  for (const sim::ProducerFigures& producer : outcome.impact.producers) {
     CHECK(producer.sent == producer.acknowledged + producer.failed + producer.open);
     CHECK(producer.acknowledged > 0);
     CHECK(producer.open >= 0);
@@ -130,10 +130,10 @@ TEST_CASE("each record that a producer sent is acknowledged, failed or open, wha
   }
   CHECK(open > 0);
   // 29 s at 50/s, of which it slept 5.
-  CHECK(outcome.producers[0].sent >= 1'200);
-  CHECK(outcome.producers[0].sent < 1'460);
+  CHECK(outcome.impact.producers[0].sent >= 1'200);
+  CHECK(outcome.impact.producers[0].sent < 1'460);
   // It began again from the first record on.
-  CHECK(outcome.producers[1].sent > 600);
+  CHECK(outcome.impact.producers[1].sent > 600);
 }
 
 TEST_CASE("what was never due is not missing") {
@@ -141,10 +141,9 @@ TEST_CASE("what was never due is not missing") {
     "cluster": {"topics": {"t": {"partitions": [[1, 2, 3]]}}},
     "clients": [{"producer": "p1", "rate": "20/s", "start": "1s", "count": 600}], "until": "30s"})e");
   CAPTURE(text);
-  CHECK(text.find("p1: 581 records sent, 580 acknowledged after ") == 0);
+  CHECK(text.find("\np1: 581 records sent, 580 acknowledged after ") != std::string::npos);
   CHECK(text.find(", none lost, 1 in flight, 19 still to come; at most 0.0") != std::string::npos);
-  CHECK(text.find("\nat the end: every broker is up, every partition has a leader and a full isr") !=
-        std::string::npos);
+  CHECK(text.find("\nThe cluster is healthy throughout.") != std::string::npos);
 }
 
 TEST_CASE("the longest silence of a client is told with its beginning and its cause, a slow pace has none") {
@@ -156,8 +155,8 @@ TEST_CASE("the longest silence of a client is told with its beginning and its ca
     "faults": [{"at": "10s", "pause": "b1", "for": "40s"}, {"at": "60s", "cut": ["r", "brokers"], "for": "20s"}],
     "until": "90s"})e");
   const sim::Outcome outcome = run(plan);
-  const sim::Silence &writes = outcome.producers[0].silence, &slow = outcome.producers[1].silence,
-                     &reads = outcome.consumers[0].silence;
+  const sim::Silence &writes = outcome.impact.producers[0].silence, &slow = outcome.impact.producers[1].silence,
+                     &reads = outcome.impact.consumers[0].silence;
   const auto is_told = [&](const sim::Silence& silence, std::int64_t from_s, const char* why) {
     CHECK(silence.lasted > seconds(10));
     CHECK(silence.from > sim::Time{from_s * 1'000'000 - 100'000});
@@ -242,11 +241,11 @@ TEST_CASE("of many seeds the worst is told, with the first seed that came to it"
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     sim::Outcome outcome;
     outcome.seed = seed;
-    outcome.producers.resize(2);
-    outcome.producers[0].silence.lasted = milliseconds(50);
-    outcome.producers[1].silence.lasted = seconds(seed == 1 ? 2 : 7);
-    if (seed == 3) outcome.outages = {outage(0, OutageKind::leaderless, seconds(4), 0)};
-    if (seed == 4) outcome.outages = {outage(1, OutageKind::below_min_isr, seconds(5), 0)};
+    outcome.impact.producers.resize(2);
+    outcome.impact.producers[0].silence.lasted = milliseconds(50);
+    outcome.impact.producers[1].silence.lasted = seconds(seed == 1 ? 2 : 7);
+    if (seed == 3) outcome.impact.outages = {outage(0, OutageKind::leaderless, seconds(4), 0)};
+    if (seed == 4) outcome.impact.outages = {outage(1, OutageKind::below_min_isr, seconds(5), 0)};
     worst.add(outcome);
   }
   CHECK(reports::worst_text(plan, worst) ==

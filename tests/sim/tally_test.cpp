@@ -43,7 +43,7 @@ struct Tallied {
     figures.on_fact(at_ms(ms), node, fact);
     if (std::holds_alternative<Stopped>(fact) || std::holds_alternative<QuorumFailed>(fact))
       figures.on_impairments(impair(outcome, at_ms(ms), node, {sim::Impairment::Kind::down}));
-    if (std::holds_alternative<RecordLost>(fact)) outcome.losses.push_back({at_ms(ms), node, fact});
+    if (std::holds_alternative<RecordLost>(fact)) outcome.impact.losses.push_back({at_ms(ms), node, fact});
   }
   void fault(sim::FaultKind kind, std::int64_t ms, NodeId node, bool undo = false) {
     sim::Fault row;
@@ -248,7 +248,7 @@ TEST_CASE("the runs of several seeds do not depend on the number of threads") {
   }
 }
 
-TEST_CASE("modes stand side by side, with a longest time only where there were several") {
+TEST_CASE("modes stand side by side, with the harms that any of them suffers") {
   Scene cluster;
   sim::Plan kraft = cluster.plan;
   cluster.plan.mode = "zookeeper";
@@ -259,16 +259,15 @@ TEST_CASE("modes stand side by side, with a longest time only where there were s
   slow.silences = {seconds(6)};
   slow.acknowledged = 1'234;
   Tally fast = slow;
+  slow.harms[static_cast<std::size_t>(sim::EpisodeKind::no_controller)] = 8'000'000;
   fast.controller = {milliseconds(2'345), milliseconds(2'345)};
   const reports::Comparison comparison{"x.json", 1, 9, {{&cluster.plan, slow}, {&kraft, fast}}};
   const std::string text = reports::text_of_comparison(comparison);
   CHECK(text.find("x.json  medians of seeds 1 to 9  Kafka 3.9 rules") == 0);
-  CHECK(text.find("\n                                  zookeeper    kraft\n"
-                  "without a controller                8.000 s  2.345 s\n"
-                  "  the longest time                  7.000 s  2.345 s\n"
-                  "t-0 without a leader                6.220 s  6.220 s\n"
-                  "p1 without an acknowledged write    6.000 s  6.000 s\n"
-                  "records acknowledged                  1,234    1,234\n") != std::string::npos);
+  CHECK(text.find("\n                           zookeeper  kraft\n"
+                  "records acknowledged           1,234  1,234\n"
+                  "records lost                       0      0\n"
+                  "time without a controller    8.000 s    0 s\n") != std::string::npos);
   const auto json = tests::Json::parse(reports::json_of_comparisons({comparison}));
   CHECK(json["version"] == 1);
   const auto& row = json["comparisons"][0];

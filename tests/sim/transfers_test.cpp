@@ -23,7 +23,7 @@ std::int64_t seconds_to_move(const std::string& limits, const std::string& repli
                                       replicas + R"(}], "until": "70s"})");
   const sim::Outcome outcome = sim::run(plan, {.keep_facts = true});
   CHECK(broken_in(outcome) == "");
-  CHECK(outcome.ending.moving.empty());
+  CHECK(outcome.impact.ending.moving.empty());
   sim::Time last;
   for (const sim::RecordedFact& told : outcome.facts) {
     if (std::holds_alternative<model::PartitionStateChanged>(told.fact)) last = told.at;

@@ -119,7 +119,7 @@ TEST_CASE("a repair names the acknowledgement of a record that is lost, and not 
     const auto& lost = std::get<model::RecordLost>(told.fact);
     return lost.partition == written.partition && lost.first_value == written.batch.first_value;
   };
-  CHECK(std::ranges::any_of(violation.run.outcome.losses, is_that_record));
+  CHECK(std::ranges::any_of(violation.run.outcome.impact.losses, is_that_record));
 }
 
 TEST_CASE("without a repair, the trace starts at the earliest violation") {

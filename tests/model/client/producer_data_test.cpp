@@ -53,7 +53,7 @@ TEST_CASE("the writes of a key fail with its partition, and those of other keys 
   const sim::Outcome outcome = run_with(R"("keys": ["alice", "bob", "carol"], "count": 30,
     "props": {"delivery.timeout.ms": 5000, "request.timeout.ms": 2000})",
                                         kOffline);
-  CHECK(outcome.producers[0].failed == 10);
+  CHECK(outcome.impact.producers[0].failed == 10);
   CHECK(appended_to(outcome, 6) == 10);
   CHECK(appended_to(outcome, 2) == 10);
 }
@@ -74,16 +74,17 @@ TEST_CASE("bursts without a key spread over all partitions") {
 TEST_CASE("one offline partition fills buffer.memory, and then holds up every key") {
   const std::string producer =
       R"("keys": ["alice", "bob"], "rate": "10/s", "count": 100, "props": {"buffer.memory": 20000)";
-  const sim::ProducerFigures held = run_with(producer + "}", kOffline).producers[0];
+  const sim::ProducerFigures held = run_with(producer + "}", kOffline).impact.producers[0];
   CHECK(held.acknowledged == 19);
   CHECK(held.open == 20);
   CHECK(held.blocked == 61);
   // The buffer is full from 4.9 s on, and send() gives up one record each time.
-  CHECK(run_with(producer + R"(, "max.block.ms": 4000})", kOffline).producers[0].failed == 6);
+  CHECK(run_with(producer + R"(, "max.block.ms": 4000})", kOffline).impact.producers[0].failed == 6);
   // Records that expire make room, and so does a partition that returns.
   const std::string expires = R"(, "delivery.timeout.ms": 6000, "request.timeout.ms": 2000})";
-  CHECK(run_with(producer + expires, kOffline).producers[0].acknowledged == 50);
-  CHECK(run_with(producer + "}", R"({"at": "0s", "pause": "b2", "for": "12s"})").producers[0].acknowledged == 100);
+  CHECK(run_with(producer + expires, kOffline).impact.producers[0].acknowledged == 50);
+  CHECK(run_with(producer + "}", R"({"at": "0s", "pause": "b2", "for": "12s"})").impact.producers[0].acknowledged ==
+        100);
 }
 
 TEST_CASE("no batch lingers while the application waits for room") {

@@ -31,7 +31,7 @@ sim::Ending ending_of(const std::string& version, std::uint64_t seed) {
                                       props + R"(], "until": "75s"})");
   const sim::Outcome outcome = sim::run(sim::campaign_plan({plan}, seed, {}), {.keep_figures = true});
   CHECK(broken_in(outcome) == "");
-  return outcome.ending;
+  return outcome.impact.ending;
 }
 
 }  // namespace
@@ -60,7 +60,7 @@ TEST_CASE("the last member of an ISR does not lead from a new disk") {
     "faults": [{"at": "10s", "crash": "b3"}, {"at": "25s", "wipe": "b2", "for": "20s"}], "until": "500s"})");
   const sim::Outcome outcome = sim::run(plan, {.keep_figures = true});
   CHECK(broken_in(outcome) == "");
-  CHECK(outcome.ending.leaderless.size() == 1);
+  CHECK(outcome.impact.ending.leaderless.size() == 1);
 }
 
 }  // namespace stranded_test

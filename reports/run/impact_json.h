@@ -1,0 +1,12 @@
+// The member "impact" of a run. docs/reference/json.md lists its members.
+#pragma once
+
+#include "reports/text/json_writer.h"
+#include "sim/run/impact/harms.h"
+
+namespace reports {
+
+void write_impact(JsonWriter& json, const model::ClusterConfig& config, const sim::Impact& impact);
+void write_harms(JsonWriter& json, const sim::Harms& harms);  // the member "harms"
+
+}  // namespace reports

@@ -1,0 +1,165 @@
+#include "scenarios/plan/scenario_edits.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "scenarios/json/decode.h"
+#include "scenarios/json/text_parts.h"
+#include "scenarios/json/value_tree.h"
+#include "scenarios/plan/plan_reader.h"
+#include "scenarios/plan/rolling_restart.h"
+#include "scenarios/plan/spoken.h"
+
+namespace scenarios {
+namespace {
+
+constexpr std::int64_t kDefaultBrokers = 3, kLetters = 26, kLargestCount = 1'000'000;
+
+Value without_place(Value tree) {
+  Value nowhere;
+  nowhere.at.line = nowhere.at.column = 0;
+  move_to(tree, nowhere);
+  return tree;
+}
+
+Value typed_value(const std::string& text) {
+  Value value;
+  const auto number = whole_number<std::int64_t>(text);
+  value.kind = number ? Value::Kind::integer : Value::Kind::string;
+  value.integer = number.value_or(0);
+  value.number = static_cast<double>(value.integer);
+  value.text = number ? std::to_string(*number) : text;
+  return without_place(std::move(value));
+}
+
+std::int64_t count_or(const std::string& text, std::int64_t otherwise) {
+  return std::clamp<std::int64_t>(whole_number<std::int64_t>(text).value_or(otherwise), 1, kLargestCount);
+}
+
+std::optional<Value> typed_fault(const std::string& words) {
+  const std::string json = json_of_timed_fault(words);
+  const Source source("", json);
+  Problems ignored(source);
+  std::optional<Value> fault = parse_json(ignored);
+  if (!fault || ignored.has_errors()) return std::nullopt;
+  return without_place(*std::move(fault));
+}
+
+void edit_topics(const ScenarioEdits& edits, Value& cluster, Problems& problems) {
+  if (edits.partitions.empty() && edits.replicas.empty()) return;
+  const std::string option = edits.partitions.empty() ? "--replicas" : "--partitions";
+  Value& topics = member_in(cluster, "topics");
+  if (topics.members.empty()) problems.error("conflict", cluster, option + " needs a topic, and the scenario has none");
+  for (Member& topic : topics.members) {
+    const Value* partitions = topic.value.find("partitions");
+    if (partitions == nullptr) continue;
+    if (partitions->is_array()) {
+      problems.error("conflict", *partitions,
+                     option + " conflicts with the replicas that the file lists for " + topic.key,
+                     R"(write numbers instead: "partitions": 3, "replicas": 3)");
+      continue;
+    }
+    if (!edits.partitions.empty()) member_in(topic.value, "partitions") = typed_value(edits.partitions);
+    if (!edits.replicas.empty()) member_in(topic.value, "replicas") = typed_value(edits.replicas);
+  }
+}
+
+void edit_brokers(const ScenarioEdits& edits, Value& cluster, Problems& problems) {
+  if (edits.brokers.empty() && edits.racks.empty()) return;
+  const std::string option = edits.racks.empty() ? "--brokers" : "--racks";
+  if (const Value* racks = cluster.find("racks")) {
+    return problems.error("conflict", *racks, option + " conflicts with the racks that the file lists",
+                          R"(change "racks" in the file, or remove it and use --racks)");
+  }
+  if (const Value* ids = cluster.find("brokers"); ids != nullptr && ids->is_array()) {
+    return problems.error("conflict", *ids, option + " conflicts with the broker ids that the file lists",
+                          "change the file instead");
+  }
+  if (!edits.brokers.empty()) member_in(cluster, "brokers") = typed_value(edits.brokers);
+  if (edits.racks.empty()) return;
+  const Value* given = cluster.find("brokers");
+  if (given != nullptr && (given->integer < 1 || given->integer > static_cast<std::int64_t>(kMembersMax)))
+    return;  // the loader reports it
+  const std::int64_t brokers = given == nullptr ? kDefaultBrokers : given->integer;
+  const auto count = read_integer(typed_value(edits.racks), "--racks", 1, std::min(brokers, kLetters), problems);
+  if (!count) return;
+  Value racks = tree_of_json("{}");
+  for (std::int64_t id = 1; id <= brokers; ++id) {
+    Value& rack = member_in(racks, std::string(1, static_cast<char>('a' + (id - 1) % *count)));
+    rack.kind = Value::Kind::array;
+    rack.items.push_back(typed_value(std::to_string(id)));
+  }
+  member_in(cluster, "racks") = without_place(std::move(racks));
+}
+
+Value& list_in(Value& root, std::string_view key) {
+  if (root.find(key) == nullptr) member_in(root, key).kind = Value::Kind::array;
+  return member_in(root, key);
+}
+
+void edit_rate(const std::string& rate, Value& root, Problems& problems) {
+  bool has_producer = false;
+  for (Value& client : list_in(root, "clients").items) {
+    if (client.find("producer") == nullptr) continue;
+    has_producer = true;
+    member_in(client, "rate") = typed_value(rate);
+  }
+  if (!has_producer)
+    problems.error("conflict", typed_value(rate), "--rate needs a producer, and the scenario has none");
+}
+
+// The run leaves half a minute for the recovery from the last fault.
+std::int64_t default_seconds(const ScenarioEdits& edits) {
+  model::Duration last = model::seconds(30);
+  const Source source("", "");
+  Problems ignored(source);
+  for (const std::string& words : edits.faults) {
+    const Value fault = typed_fault(words).value_or(Value{});
+    const auto length = [&](std::string_view key, model::Duration otherwise) {
+      const Value* value = fault.find(key);
+      return value == nullptr ? otherwise : read_duration(*value, key, {{0}, kUntilMax}, ignored).value_or(otherwise);
+    };
+    const std::int64_t turns =
+        fault.find(kRollingRestart) == nullptr ? 0 : std::max(count_or(edits.brokers, 1), kDefaultBrokers) - 1;
+    last = std::max(last, length("at", {}) + length("for", turns > 0 ? kRestartDowntime : model::Duration{}) +
+                              length("every", kRestartInterval) * turns);
+  }
+  return std::min(last + model::seconds(30), kUntilMax).us / 1'000'000;
+}
+
+}  // namespace
+
+void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems) {
+  const Value* cluster = root.find("cluster");
+  if (!edits.any() || cluster == nullptr || !cluster->is_object()) return;
+  erase_member(root, "lesson");  // its answers belong to another run
+  edit_brokers(edits, member_in(root, "cluster"), problems);
+  edit_topics(edits, member_in(root, "cluster"), problems);
+  if (!edits.rate.empty()) edit_rate(edits.rate, root, problems);
+  if (!edits.until.empty()) member_in(root, "until") = typed_value(edits.until);
+  for (const std::string& words : edits.faults) {
+    std::optional<Value> fault = typed_fault(words);
+    if (fault && (fault->find("at") != nullptr || fault->find("when") != nullptr)) {
+      list_in(root, "faults").items.push_back(*std::move(fault));
+    } else {
+      problems.error("bad-value", typed_value(words),
+                     "--fault '" + words + (fault ? "' has no time" : "' is not one fault"),
+                     "write 'crash b1 at 10s for 20s'");
+    }
+  }
+}
+
+std::string default_scenario(const ScenarioEdits& edits, std::string_view mode) {
+  const std::int64_t replicas =
+      count_or(edits.replicas, std::min(count_or(edits.brokers, kDefaultBrokers), kDefaultBrokers));
+  const std::string release = mode == "zookeeper" ? R"("mode": "zookeeper")" : R"("mode": "kraft")";
+  return R"({"cluster": {)" + release +
+         R"(, "version": "3.9", "brokers": 3, "topics": {"t": {"partitions": 3, "replicas": )" +
+         std::to_string(replicas) + R"(, "config": {"min.insync.replicas": )" + (replicas > 2 ? "2" : "1") + "}}}}," +
+         R"("clients": [{"producer": "p1", "acks": "all", "rate": "100/s", "keys": 1000},)" +
+         R"({"consumer": "app", "config": {"auto.offset.reset": "earliest"}}], "faults": [], "until": ")" +
+         std::to_string(default_seconds(edits)) + "s\"}";
+}
+
+}  // namespace scenarios

@@ -1,0 +1,43 @@
+// The options that reshape a scenario, such as --brokers and --fault. They change the scenario's JSON before it is
+// read, so they have the meanings, limits and messages of the keys in a file.
+#pragma once
+
+#include <array>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "scenarios/json/json_value.h"
+
+namespace scenarios {
+
+// Each value is the text that the user typed. An empty text changes nothing.
+struct ScenarioEdits {
+  std::string brokers{}, partitions{}, replicas{}, racks{}, rate{}, until{};
+  std::vector<std::string> faults{};  // "crash leader(t-0) at 10s for 20s"
+  bool operator==(const ScenarioEdits&) const = default;
+  bool any() const { return *this != ScenarioEdits{}; }
+};
+
+struct EditOption {
+  std::string_view name, value, about;
+  std::string ScenarioEdits::*member;
+};
+inline constexpr auto kEditOptions = std::to_array<EditOption>({
+    {"--brokers", "N", "the number of brokers", &ScenarioEdits::brokers},
+    {"--partitions", "N", "the number of partitions of each topic", &ScenarioEdits::partitions},
+    {"--replicas", "N", "the number of replicas of each partition", &ScenarioEdits::replicas},
+    {"--racks", "N", "spread the brokers over the racks a, b, c, ...", &ScenarioEdits::racks},
+    {"--rate", "RATE", "the rate of each producer, such as 500/s or 5MB/s", &ScenarioEdits::rate},
+    {"--until", "TIME", "when the run ends, such as 5m", &ScenarioEdits::until},
+});
+
+// The values that it adds have no place in the file, so their problems have line 0. An option that contradicts the
+// file is the problem "conflict".
+void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems);
+
+// Returns the scenario that the options edit if there is no file: a KRaft cluster with one topic, a producer with keys
+// and a consumer. Its replication and its end fit the options.
+std::string default_scenario(const ScenarioEdits& edits, std::string_view mode);
+
+}  // namespace scenarios

@@ -1,0 +1,98 @@
+// An episode is one period in which the users of a cluster suffered one kind of harm. This header defines the kinds and
+// their thresholds; docs/guide/reading-a-run.md says the same for users. The boot, before second 0, does not count.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "sim/kernel/impairments.h"
+
+namespace sim {
+
+// A record is late if it waits this long: a write from its scheduled time until its outcome, and a read from the commit
+// or an earlier acknowledgement until the consumer has the record. A wait that the client has asked for (linger.ms,
+// fetch.min.bytes) is added.
+inline constexpr model::Duration kLate = model::seconds(1);
+// A shorter time without a leader or a controller is an ordinary handover.
+inline constexpr model::Duration kNoticed = model::milliseconds(100);
+// A new client may take this long to connect, if no fault is in its way.
+inline constexpr model::Duration kWarmUp = model::seconds(5);
+
+// The kinds are ordered by severity, the worst first.
+enum class EpisodeKind : std::uint8_t {
+  metadata_lost,  // a leader of the quorum lacks committed metadata
+  records_lost,
+  records_failed,
+  records_duplicated,
+  records_reordered,
+  writes_stopped,  // records were late, and one partition acknowledged nothing for at least half of the episode
+  reads_stopped,
+  lag_growing,  // reads are slow until the end, and the lag has grown by a tenth in each third of the episode
+  writes_slow,  // records were late, but they kept moving, or only a slow disk or network held them up
+  reads_slow,
+  no_leader,  // no broker acts as leader, or the leader is cut off from the topic's clients and half of the brokers
+  below_min_isr,
+  no_controller,
+};
+inline constexpr std::size_t kEpisodeKinds = static_cast<std::size_t>(EpisodeKind::no_controller) + 1;
+std::string_view name_of(EpisodeKind kind);
+// Whether records measure the harm. Time measures the other kinds.
+constexpr bool counts_records(EpisodeKind kind) {
+  return EpisodeKind::records_lost <= kind && kind <= EpisodeKind::records_reordered;
+}
+
+// What was waited for.
+enum class PhaseKind : std::uint8_t {
+  session_expiry,
+  controller_election,
+  leader_election,
+  isr_eviction,
+  eligible_replica,  // no replica that may lead is available
+  isr_growth,        // the ISR is smaller than min.insync.replicas
+  request_timeout,
+  connection_timeout,
+  quorum_majority,
+  link_repair,  // the cluster did not work around a cut
+  fault_end,    // the cluster did not work around an absent process
+  slow_path,    // a slow disk, a slow or lossy link, or a skewed clock
+  catch_up,     // the client's next retry, and its backlog
+  other,
+};
+std::string_view name_of(PhaseKind kind);
+
+struct Phase {
+  PhaseKind kind{};
+  Time from{}, until{};
+  model::NodeId node = model::kNoNode;  // the absent or slow node, or the client whose timeout ran
+  std::string_view setting{};           // the Kafka setting that governs the wait; may be empty
+  std::int64_t value = 0;               // of the setting, in the setting's own unit
+  bool operator==(const Phase&) const = default;
+};
+
+using Causes = std::set<Impairment>;
+
+struct Episode {
+  EpisodeKind kind{};
+  Time from, until;   // for harmed records: from the time when the first was sent until the last harm was done
+  bool ended = true;  // false if the episode lasts until the end of the run
+  std::vector<model::NodeId> clients{};          // ascending
+  std::vector<model::PartitionId> partitions{};  // ascending
+  std::int64_t records = 0;                      // the harmed records; 0 for a wait
+  model::Duration longest_wait{};                // of a single record
+  // Both are empty if the cause is unknown. An operator's act has no impairment, and a process may be down without a
+  // fault.
+  Causes impairments{};
+  std::vector<std::int32_t> faults{};           // ascending indexes into Outcome::faults
+  std::vector<Phase> phases{};                  // they cover a wait without gaps; empty for harmed records
+  std::vector<model::PartitionId> worst_hit{};  // those of `partitions` that suffered for at least half of the episode
+
+  model::Duration length() const { return until - from; }
+  bool operator==(const Episode&) const = default;
+};
+
+// Orders by kind, and then by the number of records or the length.
+bool is_worse(const Episode& a, const Episode& b);
+
+}  // namespace sim

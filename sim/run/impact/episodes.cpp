@@ -1,0 +1,360 @@
+#include "sim/run/impact/episodes.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "sim/run/impact/diagnosis.h"
+
+namespace sim {
+namespace {
+
+// Visits each period in which a partition's status has a property.
+template <typename Has, typename Visit>
+void for_each_period(const std::vector<PartitionStatus>& past, Time end, Has has, Visit visit) {
+  for (auto first = std::find_if(past.begin(), past.end(), has); first != past.end();) {
+    const auto next = std::find_if_not(first, past.end(), has);
+    visit(first->at, next == past.end() ? end : next->at, next != past.end());
+    first = std::find_if(next, past.end(), has);
+  }
+}
+
+std::vector<Harmed> cluster_harms(const Evidence& evidence, Time end) {
+  std::vector<Harmed> all = evidence.vacancies;
+  for (std::size_t i = 0; i < evidence.statuses.size(); ++i) {
+    for (const EpisodeKind kind : {EpisodeKind::no_leader, EpisodeKind::below_min_isr}) {
+      const auto has = [&](const PartitionStatus& status) {
+        return kind == EpisodeKind::no_leader ? !status.is_led : status.is_below_min_isr;
+      };
+      for_each_period(evidence.statuses[i], end, has, [&](Time from, Time until, bool ended) {
+        all.push_back({kind, model::kNoNode, model::partition_id(i), from, until, ended});
+      });
+    }
+  }
+  std::erase_if(all, [](const Harmed& one) { return one.until - one.from < kNoticed; });
+  return all;
+}
+
+// Appends what the phases of an overlapping period add at the end.
+void continue_phases(std::vector<Phase>& phases, const std::vector<Phase>& more) {
+  for (Phase phase : more) {
+    if (!phases.empty()) phase.from = std::max(phase.from, phases.back().until);
+    if (phase.from < phase.until) append_phase(phases, phase);
+  }
+}
+
+// Partitions wait for different things at once, and hold each other up on a shared connection. At each time a known
+// obstacle counts before an unknown one, and then the longer wait counts.
+std::vector<Phase> overlaid(std::vector<std::vector<Phase>> waits) {
+  std::ranges::stable_sort(waits, {},
+                           [](const std::vector<Phase>& wait) { return wait.front().from - wait.back().until; });
+  std::vector<Phase> ranked;
+  for (const std::vector<Phase>& wait : waits) ranked.insert(ranked.end(), wait.begin(), wait.end());
+  std::ranges::stable_sort(ranked, {}, [](const Phase& phase) { return std::max(phase.kind, PhaseKind::fault_end); });
+  std::map<Time, Phase> by_end;
+  for (const Phase& phase : ranked) {
+    for (Phase part = phase; part.from < phase.until;) {
+      const auto next = by_end.upper_bound(part.from);
+      part.until = next == by_end.end() ? phase.until : std::min(phase.until, next->second.from);
+      if (part.from < part.until) by_end.emplace(part.until, part);
+      part.from = next == by_end.end() ? phase.until : next->first;
+    }
+  }
+  std::vector<Phase> phases;
+  for (const auto& entry : by_end) append_phase(phases, entry.second);
+  return phases;
+}
+
+// A record is on its way for a moment before a fault stops it, and news takes a moment to arrive.
+std::vector<Phase> without_slivers(std::vector<Phase> phases) {
+  std::vector<Phase> kept;
+  for (std::size_t i = 0; i < phases.size(); ++i) {
+    const bool is_sliver = phases[i].kind >= PhaseKind::catch_up && phases[i].until - phases[i].from < kNoticed;
+    if (is_sliver && i + 1 < phases.size()) {
+      phases[i + 1].from = phases[i].from;
+    } else {
+      append_phase(kept, phases[i]);
+    }
+  }
+  return kept;
+}
+
+// Beside a blocked path, a slow one is no cause unless it takes longer than a client's ordinary back-off.
+void acquit_slowness(Episode& episode) {
+  model::Duration slowed;
+  for (const Phase& phase : episode.phases) {
+    if (phase.kind == PhaseKind::slow_path) slowed = slowed + (phase.until - phase.from);
+  }
+  if (slowed >= kLate * 2 || std::ranges::none_of(episode.impairments, blocks)) return;
+  std::erase_if(episode.impairments, slows);
+  for (Phase& phase : episode.phases) {
+    if (phase.kind == PhaseKind::slow_path) phase = {PhaseKind::other, phase.from, phase.until};
+  }
+}
+
+template <typename Id>
+void sort_unique(std::vector<Id>& ids) {
+  std::sort(ids.begin(), ids.end());
+  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
+}
+
+// Clients or partitions that suffer the same harm for the same reason at about the same time share an episode.
+std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::vector<RecordedFault>& faults) {
+  // Faults of one instant are one reason, however the scenario has divided them into entries.
+  const auto reason = [&](const Episode& episode) {
+    std::set<Time> times;
+    for (const std::int32_t fault : episode.faults) times.insert(faults[static_cast<std::size_t>(fault)].applied.at);
+    return times;
+  };
+  std::ranges::stable_sort(episodes, {}, &Episode::from);
+  std::vector<Episode> joined;
+  std::vector<Time> first_ends;
+  for (Episode& next : episodes) {
+    Episode* same = nullptr;
+    for (std::size_t i = joined.size(); i-- > 0 && next.from - joined[i].from <= kLate && same == nullptr;) {
+      const Episode& known = joined[i];
+      const model::Duration apart = std::max(next.until - first_ends[i], first_ends[i] - next.until);
+      const bool is_together = next.from <= known.until && apart <= std::min(kLate, next.length() / 4);
+      if (is_together && known.kind == next.kind && known.ended == next.ended && reason(known) == reason(next))
+        same = &joined[i];
+    }
+    if (same == nullptr) {
+      first_ends.push_back(next.until);
+      joined.push_back(std::move(next));
+      continue;
+    }
+    same->until = std::max(same->until, next.until);
+    same->clients.insert(same->clients.end(), next.clients.begin(), next.clients.end());
+    same->partitions.insert(same->partitions.end(), next.partitions.begin(), next.partitions.end());
+    same->faults.insert(same->faults.end(), next.faults.begin(), next.faults.end());
+    sort_unique(same->faults);
+    same->worst_hit.insert(same->worst_hit.end(), next.worst_hit.begin(), next.worst_hit.end());
+    same->records += next.records;
+    same->longest_wait = std::max(same->longest_wait, next.longest_wait);
+    same->impairments.merge(next.impairments);
+    continue_phases(same->phases, next.phases);
+  }
+  for (Episode& episode : joined) {
+    sort_unique(episode.clients);
+    sort_unique(episode.partitions);
+    sort_unique(episode.worst_hit);
+    episode.phases = without_slivers(std::move(episode.phases));
+  }
+  return joined;
+}
+
+bool keeps_growing(const std::vector<std::int64_t>& lags, std::size_t first) {
+  if (first + 3 > lags.size()) return false;
+  std::array<std::int64_t, 3> peaks{};
+  for (std::size_t i = first; i < lags.size(); ++i) {
+    std::int64_t& peak = peaks[3 * (i - first) / (lags.size() - first)];
+    peak = std::max(peak, lags[i]);
+  }
+  return 10 * peaks[1] > 11 * peaks[0] && 10 * peaks[2] > 11 * peaks[1];
+}
+
+class EpisodeFinder {
+ public:
+  EpisodeFinder(const Plan& plan, const Evidence& evidence, const Outcome& outcome,
+                const std::vector<ImpairmentSpan>& spans)
+      : plan_(plan), evidence_(evidence), outcome_(outcome), diagnosis_(plan, evidence, spans) {
+    for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
+      const AppliedFault& applied = outcome.faults[i].applied;
+      const FaultKind kind = plan.faults[applied.row].kind;
+      if (applied.at >= Time{0} && (traits_of(kind).is_asked || kind == FaultKind::move_controller)) acts_.push_back(i);
+    }
+  }
+
+  // The periods overlap, have one kind and one node, and are ordered by their beginnings.
+  Episode episode_of(std::span<const Harmed> periods) const {
+    const Harmed& first = periods.front();
+    Episode episode{first.kind, first.from, first.until};
+    if (first.kind < EpisodeKind::no_leader) episode.clients = {first.node};
+    for (const Harmed& one : periods) {
+      episode.until = std::max(episode.until, one.until);
+      episode.ended = episode.ended && one.ended;
+      episode.records += one.records;
+      episode.longest_wait = std::max(episode.longest_wait, one.longest_wait);
+      if (one.kind != EpisodeKind::no_controller) episode.partitions.push_back(one.partition);
+    }
+    for (const Harmed& one : periods) {
+      if (!episode.clients.empty() && (one.until - one.from) * 2 >= episode.length())
+        episode.worst_hit.push_back(one.partition);
+    }
+    explain(periods, episode);
+    if (first.kind == EpisodeKind::writes_slow || first.kind == EpisodeKind::reads_slow) classify(periods, episode);
+    return episode;
+  }
+
+  std::vector<Episode> of_clients() const {
+    std::vector<Harmed> all = evidence_.harmed;
+    std::ranges::stable_sort(all, {}, [](const Harmed& one) { return std::tuple(one.kind, one.node, one.from); });
+    std::vector<Episode> episodes;
+    for (auto first = all.begin(), next = first; first != all.end(); first = next) {
+      const model::Duration pause = counts_records(first->kind) ? kLate : model::Duration{};
+      Time until = first->until;
+      for (; next != all.end() && next->kind == first->kind && next->node == first->node && next->from <= until + pause;
+           ++next) {
+        until = std::max(until, next->until);
+      }
+      Episode episode = episode_of({first, next});
+      if (!is_warm_up(episode)) episodes.push_back(std::move(episode));
+    }
+    return episodes;
+  }
+
+  Episode of_metadata(Time at, const Forgotten& forgotten) const {
+    Episode episode{EpisodeKind::metadata_lost, at, plan_.until, false, {}, forgotten.partitions, forgotten.records};
+    episode.impairments = diagnosis_.of_lost_metadata(at);
+    name_faults(episode);
+    return episode;
+  }
+
+  // The fault that started a harm is the last one that had come by then.
+  std::int32_t trigger_of(const Episode& episode, Time from) const {
+    std::int32_t trigger = kNoFault;
+    for (const std::int32_t fault : episode.faults) {
+      if (trigger == kNoFault || outcome_.faults[static_cast<std::size_t>(fault)].applied.at <= from) trigger = fault;
+    }
+    return trigger;
+  }
+
+ private:
+  static void name_faults(Episode& episode) {
+    for (const Impairment& cause : episode.impairments) {
+      if (cause.fault != 0) episode.faults.push_back(static_cast<std::int32_t>(cause.fault) - 1);
+    }
+    sort_unique(episode.faults);
+  }
+
+  void explain(std::span<const Harmed> periods, Episode& episode) const {
+    std::vector<std::vector<Phase>> waits;
+    for (const Harmed& one : periods) {
+      // A loss needs no obstacle, and may follow the write by minutes.
+      if (one.kind == EpisodeKind::records_lost) break;
+      Diagnosed found = diagnosis_.of(one);
+      episode.impairments.merge(found.causes);
+      if (!counts_records(one.kind) && !found.phases.empty()) waits.push_back(std::move(found.phases));
+    }
+    episode.phases = overlaid(std::move(waits));
+    acquit_slowness(episode);
+    const bool has_obstacle = !episode.impairments.empty();
+    for (const Harmed& one : periods) {
+      if (!has_obstacle && (counts_records(one.kind) || one.from <= episode.from + kLate || one.until == episode.until))
+        episode.impairments.merge(diagnosis_.around(one));
+      add_acts(one, has_obstacle, episode.faults);
+    }
+    name_faults(episode);
+  }
+
+  // An operator's act is a cause if it concerns the partition and the harm begins or ends with it.
+  void add_acts(const Harmed& harmed, bool has_obstacle, std::vector<std::int32_t>& faults) const {
+    for (const std::size_t act : acts_) {
+      const AppliedFault& applied = outcome_.faults[act].applied;
+      const Fault& fault = plan_.faults[applied.row];
+      const bool starts_it = harmed.from - kLate <= applied.at && applied.at <= harmed.from + kNoticed;
+      const bool is_within = harmed.from <= applied.at && applied.at <= harmed.until;
+      bool is_cause = false;
+      if (harmed.kind == EpisodeKind::no_controller) {
+        is_cause = starts_it && (fault.kind == FaultKind::move_controller || fault.kind == FaultKind::remove_voter);
+      } else if (fault.kind == FaultKind::alter_config) {
+        is_cause = (starts_it || (is_within && harmed.kind == EpisodeKind::records_lost)) &&
+                   fault.alteration.topic == plan_.config.partitions[model::index(harmed.partition)].topic;
+      } else if (fault.kind == FaultKind::elect || fault.kind == FaultKind::reassign) {
+        const bool loses = is_within && harmed.kind == EpisodeKind::records_lost && fault.unclean;
+        is_cause = fault.partition == harmed.partition && (loses || (starts_it && !has_obstacle));
+      }
+      if (is_cause) faults.push_back(static_cast<std::int32_t>(act));
+    }
+  }
+
+  void classify(std::span<const Harmed> periods, Episode& episode) const {
+    const bool is_read = episode.kind == EpisodeKind::reads_slow;
+    const bool stalls = std::ranges::any_of(
+        periods, [&](const Harmed& one) { return (one.stall_until - one.stall_from) * 2 >= episode.length(); });
+    const bool is_only_slowed = std::ranges::any_of(episode.phases, [&](const Phase& phase) {
+      return phase.kind == PhaseKind::slow_path && (phase.until - phase.from) * 2 >= episode.length();
+    });
+    const std::int64_t step = outcome_.impact.series.step.us;
+    if (stalls && !is_only_slowed) {
+      episode.kind = is_read ? EpisodeKind::reads_stopped : EpisodeKind::writes_stopped;
+    } else if (is_read && !episode.ended &&
+               keeps_growing(evidence_.of(periods.front().node).lags,
+                             static_cast<std::size_t>(episode.from.us / step))) {
+      episode.kind = EpisodeKind::lag_growing;
+    }
+  }
+
+  bool is_warm_up(const Episode& episode) const {
+    if (counts_records(episode.kind) || !episode.impairments.empty() || !episode.faults.empty()) return false;
+    return episode.ended && std::ranges::any_of(evidence_.of(episode.clients.front()).starts, [&](Time start) {
+             return start <= episode.from && episode.until <= start + kWarmUp;
+           });
+  }
+
+  const Plan& plan_;
+  const Evidence& evidence_;
+  const Outcome& outcome_;
+  Diagnosis diagnosis_;
+  std::vector<std::size_t> acts_;  // of Outcome::faults
+};
+
+void blame_silence(const EpisodeFinder& finder, const std::vector<Episode>& episodes, model::NodeId client,
+                   Silence& silence) {
+  if (silence.lasted <= kLate) return;
+  model::Duration most = silence.lasted / 2;
+  for (const Episode& episode : episodes) {
+    const bool is_wait = !counts_records(episode.kind) || episode.kind == EpisodeKind::records_failed;
+    const model::Duration shared =
+        std::min(episode.until, silence.from + silence.lasted) - std::max(episode.from, silence.from);
+    if (!is_wait || shared <= most || !std::ranges::binary_search(episode.clients, client)) continue;
+    most = shared;
+    silence.fault = finder.trigger_of(episode, silence.from + kLate);
+  }
+}
+
+std::optional<Time> time_of_recovery(const Plan& plan, const Evidence& evidence,
+                                     const std::vector<ImpairmentSpan>& spans, const Impact& impact) {
+  Time last;
+  const auto note = [&](Time, Time until, bool ended) { last = std::max(last, ended ? until : kNoEnd); };
+  for (const Episode& episode : impact.episodes) note(episode.from, episode.until, episode.ended);
+  for (const ImpairmentSpan& span : spans) {
+    const bool is_client = plan.config.is_producer(span.what.node) || plan.config.is_consumer(span.what.node);
+    if (!is_client || span.what.is_of_link()) note(span.from, span.until, true);
+  }
+  const auto is_degraded = [](const PartitionStatus& status) { return !status.is_led || status.is_under_replicated; };
+  for (const auto& past : evidence.statuses) for_each_period(past, plan.until, is_degraded, note);
+  if (last == kNoEnd || !impact.ending.moving.empty()) return std::nullopt;
+  return last;
+}
+
+}  // namespace
+
+void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& forgotten, Outcome& outcome) {
+  const std::vector<ImpairmentSpan> spans = spans_of(outcome.impairments);
+  const EpisodeFinder finder(plan, evidence, outcome, spans);
+  std::vector<Episode> episodes = finder.of_clients();
+  for (const Harmed& harmed : cluster_harms(evidence, plan.until)) episodes.push_back(finder.episode_of({&harmed, 1}));
+  if (evidence.metadata_lost) episodes.push_back(finder.of_metadata(*evidence.metadata_lost, forgotten));
+
+  Impact& impact = outcome.impact;
+  impact.episodes = joined_episodes(std::move(episodes), outcome.faults);
+  impact.timeouts = evidence.timeouts;
+  impact.healthy_from = time_of_recovery(plan, evidence, spans, impact);
+  for (PartitionOutage& outage : impact.outages) {
+    const EpisodeKind kind =
+        outage.kind == OutageKind::leaderless ? EpisodeKind::no_leader : EpisodeKind::below_min_isr;
+    const Harmed harmed{kind, model::kNoNode, outage.partition, outage.from, outage.from + outage.longest()};
+    outage.why.fault = finder.trigger_of(finder.episode_of({&harmed, 1}), outage.from);
+  }
+  for (std::size_t i = 0; i < impact.producers.size(); ++i) {
+    blame_silence(finder, impact.episodes, plan.config.producer_id(i), impact.producers[i].silence);
+  }
+  for (std::size_t i = 0; i < impact.consumers.size(); ++i) {
+    blame_silence(finder, impact.episodes, plan.config.consumer_id(i), impact.consumers[i].silence);
+  }
+}
+
+}  // namespace sim

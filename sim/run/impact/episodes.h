@@ -1,0 +1,19 @@
+// Joins the periods of harm that a run has recorded into episodes.
+#pragma once
+
+#include "sim/run/impact/evidence.h"
+#include "sim/run/run.h"
+
+namespace sim {
+
+// The partitions that the last controller does not know, and their committed records.
+struct Forgotten {
+  std::vector<model::PartitionId> partitions;
+  std::int64_t records = 0;
+};
+
+// Adds the episodes, the time of recovery and the faults behind outages and silences. The outcome must have its
+// faults, impairments, totals and series.
+void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& forgotten, Outcome& outcome);
+
+}  // namespace sim

@@ -1,0 +1,75 @@
+// What a run records so that its episodes can be found and explained afterwards.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <tuple>
+#include <vector>
+
+#include "sim/run/impact/impact.h"
+
+namespace sim {
+
+// A period of harm for one client in one partition, for one partition, or for the controller.
+struct Harmed {
+  EpisodeKind kind{};                   // late records count as slow, until their episode is classified
+  model::NodeId node = model::kNoNode;  // the client; for no_controller the former controller
+  model::PartitionId partition{};
+  Time from, until;
+  bool ended = true;
+  std::int64_t records = 0;
+  model::Duration longest_wait{};
+  Time stall_from{}, stall_until{};  // the longest time without progress
+  bool awaits_commit = false;        // a consumer has waited for records that were acknowledged but not committed
+};
+
+// The committed state of a partition from `at` until its next status.
+struct PartitionStatus {
+  Time at;
+  model::NodeId leader = model::kNoNode;
+  bool has_taken_role = false, is_led = false, is_below_min_isr = false, is_under_replicated = false;
+  std::int32_t min_insync_replicas = 0;
+  model::Replicas isr, replicas;
+  bool operator==(const PartitionStatus&) const = default;
+};
+
+// When something happened to a node, ascending.
+struct NodeEvents {
+  std::vector<Time> starts, registrations, session_ends, metadata_losses;
+  std::vector<Time> hanging_connects;  // a client before KIP-601 keeps waiting for a connection
+  std::vector<std::int64_t> lags;      // of a consumer, one for each sample
+};
+
+class Evidence {
+ public:
+  explicit Evidence(const model::ClusterConfig& config);  // outlives it
+
+  void on_fact(Time at, model::NodeId node, const model::Fact& fact);
+  void on_status(model::PartitionId partition, PartitionStatus status);
+  enum class Fate : std::uint8_t { served, given_up, open };
+  // The oldest record of a batch, or of a backlog, has waited from `since` until `at`.
+  void on_wait(model::NodeId client, model::PartitionId partition, Time since, Time at, Fate fate,
+               bool awaits_commit = false);
+  // Adds a period, or extends the last one of the same kind, node and partition if the two overlap.
+  Harmed& add(const Harmed& more);
+
+  NodeEvents& of(model::NodeId node) { return nodes[static_cast<std::size_t>(node)]; }
+  const NodeEvents& of(model::NodeId node) const { return nodes[static_cast<std::size_t>(node)]; }
+
+  std::vector<Harmed> harmed;
+  std::vector<Harmed> vacancies;                       // every time without a controller, ascending
+  std::vector<std::vector<PartitionStatus>> statuses;  // by PartitionId
+  std::map<model::PartitionId, std::vector<Time>> shrink_proposals;
+  // The broker from which a consumer reads a partition, from each time on.
+  std::map<std::pair<model::NodeId, model::PartitionId>, std::map<Time, model::NodeId>> sources;
+  std::vector<NodeEvents> nodes;
+  std::vector<ClientTimeout> timeouts;
+  std::optional<Time> metadata_lost;
+
+ private:
+  const model::ClusterConfig& config_;
+  std::vector<std::vector<Time>> last_served_;  // by NodeId and partition number
+  std::map<std::tuple<EpisodeKind, model::NodeId, model::PartitionId>, std::size_t> latest_;
+};
+
+}  // namespace sim

@@ -1,0 +1,50 @@
+#include "sim/run/impact/harms.h"
+
+#include <algorithm>
+#include <set>
+
+namespace sim {
+namespace {
+
+consteval std::size_t harm_index(std::string_view key) {
+  std::size_t i = 0;
+  while (kHarmMeasures.at(i).key != key) ++i;
+  return i;
+}
+static_assert(harm_index("partitions_harmed") == kEpisodeKinds);
+
+}  // namespace
+
+Harms harms_of(const Impact& impact) {
+  Harms harms{};
+  std::array<Time, kEpisodeKinds> covered{};
+  std::set<model::PartitionId> partitions;
+  for (const Episode& episode : impact.episodes) {
+    const auto kind = static_cast<std::size_t>(episode.kind);
+    const Time from = std::max(episode.from, covered[kind]);
+    covered[kind] = std::max(episode.until, from);
+    harms[kind] += counts_records(episode.kind) ? episode.records : (covered[kind] - from).us;
+    partitions.insert(episode.partitions.begin(), episode.partitions.end());
+  }
+  harms[harm_index("partitions_harmed")] = std::ssize(partitions);
+  const auto raise = [&](std::size_t harm, model::Duration to) { harms[harm] = std::max(harms[harm], to.us); };
+  bool is_stuck = false;
+  for (const Episode& episode : impact.episodes) {
+    raise(harm_index("longest_wait_us"), episode.longest_wait);
+    if (episode.kind == EpisodeKind::writes_stopped || episode.kind == EpisodeKind::writes_slow)
+      is_stuck |= !episode.ended;
+  }
+  for (const ProducerFigures& producer : impact.producers) {
+    if (is_stuck) harms[harm_index("records_stuck")] += producer.open + producer.blocked;
+    raise(harm_index("write_median_us"), producer.median);
+    raise(harm_index("write_p99_us"), producer.p99);
+  }
+  for (const ConsumerFigures& consumer : impact.consumers) {
+    harms[harm_index("records_read_again")] += consumer.read_again;
+    raise(harm_index("read_median_us"), consumer.median);
+    raise(harm_index("read_p99_us"), consumer.p99);
+  }
+  return harms;
+}
+
+}  // namespace sim

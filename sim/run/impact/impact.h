@@ -1,0 +1,82 @@
+// What a run did to the users of the cluster, and why. sim/run/figures.h computes it. Every command, the page and the
+// JSON output read it, and none of them measures a harm again.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <vector>
+
+#include "sim/kernel/observer.h"
+#include "sim/run/client_figures.h"
+#include "sim/run/impact/episode.h"
+#include "sim/run/outages.h"
+
+namespace sim {
+
+struct RecordedFact {
+  Time at;
+  model::NodeId node{};
+  model::Fact fact;
+};
+
+// The whole cluster at one time.
+struct Sample {
+  // These cover the time since the previous sample.
+  std::int64_t acknowledged = 0, read = 0;                 // records
+  std::int64_t write_latency_us = 0, read_latency_us = 0;  // the highest, from the record's scheduled time
+  std::int64_t peak_waiting = 0;  // the highest `waiting`, at the sample or when a late record got its outcome
+  // These are true at the time of the sample.
+  std::int64_t waiting = 0;                           // records that are due and have no outcome
+  std::int64_t lag = 0;                               // committed records that running consumers have not read, summed
+  std::int64_t under_replicated = 0, leaderless = 0;  // partitions
+};
+struct SampleColumn {
+  std::string_view name;
+  std::int64_t Sample::*member;
+};
+inline constexpr auto kSampleColumns = std::to_array<SampleColumn>({
+    {"acknowledged", &Sample::acknowledged},
+    {"read", &Sample::read},
+    {"write_latency_us", &Sample::write_latency_us},
+    {"read_latency_us", &Sample::read_latency_us},
+    {"waiting", &Sample::waiting},
+    {"peak_waiting", &Sample::peak_waiting},
+    {"lag", &Sample::lag},
+    {"under_replicated", &Sample::under_replicated},
+    {"leaderless", &Sample::leaderless},
+});
+
+// One of Kafka's metrics, as one server would report it. A dead or paused server reports nothing.
+struct NodeMetric {
+  std::string_view name;  // as the JMX exporter names it for Prometheus
+  model::NodeId node{};
+  std::vector<std::optional<std::int32_t>> values{};  // one for each sample
+};
+
+struct Series {
+  model::Duration step;  // sample i is taken at i * step
+  std::vector<Sample> samples;
+  std::vector<NodeMetric> metrics;  // if RunOptions::keep_metrics
+};
+
+struct Impact {
+  // Every run has these.
+  std::vector<RecordedFact> losses;     // record_lost facts, by design or not
+  std::vector<RecordedFact> misplaced;  // record_duplicated and record_reordered facts
+
+  // A run that keeps facts or figures has these.
+  std::vector<ProducerFigures> producers;  // by ClusterConfig::producers
+  std::vector<ConsumerFigures> consumers;  // by ClusterConfig::consumers
+  Outage controller;                       // no node acted as controller
+  std::vector<PartitionOutage> outages;    // by PartitionId, of those that had one
+  Ending ending;
+
+  // Such a run also has these, and the faults behind outages and silences, unless RunOptions::totals_only is set.
+  std::vector<Episode> episodes;  // in the order of their beginnings
+  std::vector<ClientTimeout> timeouts;
+  Series series;
+  // From this time on there is no episode and no impaired server or link, and every ISR is full. Empty: never.
+  std::optional<Time> healthy_from;
+};
+
+}  // namespace sim

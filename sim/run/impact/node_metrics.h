@@ -1,0 +1,43 @@
+// Scrapes Kafka's metrics. Each server reports what it believes, so a zombie still counts its leaderships. The
+// definitions follow ReplicaManager, KafkaController.updateMetrics and ControllerMetadataMetricsPublisher.
+#pragma once
+
+#include <map>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "sim/kernel/world.h"
+#include "sim/run/impact/impact.h"
+
+namespace sim {
+
+class MetricScraper {
+ public:
+  explicit MetricScraper(const Plan& plan)
+      : plan_(plan), counters_(plan.config.node_count()) {}  // the plan outlives it
+
+  void on_fact(model::NodeId node, const model::Fact& fact);
+  // Counters restart with the process.
+  void on_end(model::NodeId node) { counters_[static_cast<std::size_t>(node)] = {}; }
+  void scrape(const World& world);
+  // Returns the series, ordered by name and node.
+  std::vector<NodeMetric> metrics() const;
+
+ private:
+  struct Counters {
+    std::int32_t shrinks = 0, expands = 0, expiries = 0;
+    std::map<model::PartitionId, bool> is_shrinking;  // by the partitions with a proposal in flight
+  };
+  void report(std::string_view name, model::NodeId node, std::int64_t value);
+  void scrape_replicas(const model::Broker& broker);
+  void scrape_controller(model::NodeId node, const model::Node& state);
+
+  const Plan& plan_;
+  std::vector<Counters> counters_;                        // by NodeId
+  std::map<model::PartitionId, model::Replicas> adding_;  // by reassignments; such replicas are not missed
+  std::size_t scrapes_ = 0;
+  std::map<std::pair<std::string_view, model::NodeId>, std::vector<std::optional<std::int32_t>>> values_;
+};
+
+}  // namespace sim

@@ -1,0 +1,191 @@
+#!/usr/bin/env python3
+"""The conclusions about a run, on drawn scenarios. `impact_test.py PROGRAM`; speaks TAP."""
+
+import bisect
+import collections
+import copy
+import functools
+import json
+import random
+import re
+import sys
+
+import drawn
+import tap
+from place import Place
+from tap import same
+
+PLACE = Place(sys.argv[1])
+SECOND = 1_000_000
+FACTS = re.compile('"fact":"(records?_(acknowledged|failed|consumed|lost|duplicated|reordered)|high_watermark)"')
+
+
+def ask(command, scenario, *options):
+    ended = PLACE.run(command, PLACE.write("s.json", json.dumps(scenario)), *options)
+    assert ended.out, ended.err
+    return ended.out
+
+
+def run(scenario, *options):
+    return json.loads(ask("run", scenario, "--format", "json", *options))
+
+
+@functools.cache
+def result_of(seed):
+    return run(drawn.with_faults(seed))
+
+
+def union(periods):
+    joined = []
+    for start, end in sorted(periods):
+        if joined and start <= joined[-1][1]:
+            joined[-1][1] = max(joined[-1][1], end)
+        else:
+            joined.append([start, end])
+    return joined
+
+
+def periods(result, *kinds):
+    return [[one["from_us"], one["until_us"]] for one in result["impact"]["episodes"] if one["kind"] in kinds]
+
+
+def test_no_fault():
+    """A cluster without faults has no episode"""
+    for seed in drawn.seeds(4):
+        impact = run(drawn.cluster(seed))["impact"]
+        same((seed, impact["episodes"], impact["healthy_from_us"]), (seed, [], 0))
+
+
+def late_reads(facts):
+    commits, waits = collections.defaultdict(lambda: [(0, 0)]), []
+    for fact in facts:
+        known = commits[fact["partition"]]
+        if fact["fact"] == "high_watermark" and fact["as_leader"] in (True, "true") and fact["to"] > known[-1][0]:
+            known.append((fact["to"], fact["t_us"]))
+        elif fact["fact"] == "records_consumed":
+            first = bisect.bisect(known, (fact["base_offset"] + 1, 0))
+            waits += [(at, fact["t_us"]) for _, at in known[first : first + 1]]
+    return union(wait for wait in waits if wait[1] - wait[0] >= SECOND)
+
+
+def test_against_trace():
+    """The records, the periods and the series of the impact equal a count from the trace"""
+    seen = collections.Counter()
+    for seed in drawn.seeds(8):
+        scenario = drawn.with_faults(seed)
+        scenario["clients"][0]["props"]["linger.ms"] = 0
+        scenario["faults"].append({"at": "1s", "cut": ["r", "leader(t-0)"], "for": f"{500 * (1 + seed % 5)}ms"})
+        result = run(scenario, "--trace", "trace.jsonl")
+        facts = [json.loads(line) for line in PLACE.read("trace.jsonl").splitlines() if FACTS.search(line)]
+        for harm in ("lost", "failed", "duplicated", "reordered"):
+            counted = sum(fact["count"] for fact in facts if fact["fact"].endswith(harm))
+            episodes = [one for one in result["impact"]["episodes"] if one["kind"] == f"records_{harm}"]
+            same((seed, harm, sum(one["records"] for one in episodes)), (seed, harm, counted))
+            seen["records"] += counted
+        producer, series = scenario["clients"][0], result["impact"]["series"]
+        interval = SECOND // producer["rate"]
+        outcomes = [fact for fact in facts if fact["fact"] in ("records_acknowledged", "records_failed")]
+        for i, waiting in enumerate(series["waiting"]):
+            due = min(i * series["step_us"] // interval + 1, producer["count"])
+            done = sum(fact["count"] for fact in outcomes if fact["t_us"] <= i * series["step_us"])
+            same((seed, i, waiting), (seed, i, due - done))
+        # The trace does not show the records that still wait at the end.
+        if series["waiting"][-1] == 0:
+            waits = [(fact["first_value"] * interval, fact["t_us"]) for fact in outcomes]
+            late = union(wait for wait in waits if wait[1] - wait[0] >= SECOND)
+            same((seed, periods(result, "writes_stopped", "writes_slow")), (seed, late))
+            seen["writes"] += len(late)
+        if series["lag"][-1] == 0 and producer["acks"] == "all":
+            same((seed, periods(result, "reads_stopped", "reads_slow")), (seed, late_reads(facts)))
+            seen["reads"] += len(late_reads(facts))
+    same(sorted(+seen), ["reads", "records", "writes"])
+
+
+def test_phases_add_up():
+    """The phases of a wait cover it without a gap, and no blamed fault comes after its episode"""
+    for seed in drawn.seeds(8):
+        result = result_of(seed)
+        for one in result["impact"]["episodes"]:
+            assert all(result["faults"][fault]["t_us"] <= one["until_us"] for fault in one["faults"]), (seed, one)
+            if not one["kind"].startswith("records_"):
+                starts, ends = ([phase[key] for phase in one["phases"]] for key in ("from_us", "until_us"))
+                same((seed, [*starts, one["until_us"]]), (seed, [one["from_us"], *ends]))
+
+
+def respelt(scenario):
+    """Ends each fault with a separate entry, and cuts each link separately."""
+    other = {**scenario, "faults": []}
+    for fault in scenario["faults"]:
+        (kind,) = set(fault) - {"at", "for"}
+        if kind == "cut":
+            other["faults"] += [{**fault, "cut": [[peer], fault["cut"][0]]} for peer in fault["cut"][1]]
+        else:
+            end = f"{int(fault['at'][:-2]) + int(fault['for'][:-2])}ms"
+            undo = "resume" if kind == "pause" else "start"
+            other["faults"] += [{"at": fault["at"], kind: fault[kind]}, {"at": end, undo: fault[kind]}]
+    return other
+
+
+def without_numbering(result):
+    impact = copy.deepcopy(result["impact"])
+    for one in impact["episodes"]:
+        one["faults"] = sorted({(result["faults"][i]["t_us"], result["faults"][i]["kind"]) for i in one["faults"]})
+    return impact
+
+
+def test_spellings():
+    """Two spellings of the same faults have the same impact"""
+    for seed in drawn.seeds(8):
+        first, second = without_numbering(result_of(seed)), without_numbering(run(respelt(drawn.with_faults(seed))))
+        for member in first:
+            same((seed, first[member]), (seed, second[member]))
+
+
+def test_compare():
+    """compare says that nothing changes only if the runs have the same harms, and names each count that differs"""
+    changes = ["metadata.max.age.ms=400000", "enable.idempotence=false", "linger.ms=30", "request.timeout.ms=1000"]
+    labels = {"lost": "lost", "failed": "given up", "duplicated": "duplicated", "reordered": "out of order"}
+    conclusions = set()
+    for seed in drawn.seeds(4):
+        scenario, change = drawn.with_faults(seed), changes[seed % 4]
+        a, b = result_of(seed), run(scenario, "--set", change)
+        conclusion = ask("compare", scenario, "--set-b", change).split("\n\n")[-1]
+        conclusions.add("changes nothing" in conclusion)
+        if "changes nothing" in conclusion:
+            same((seed, a["impact"]["episodes"]), (seed, b["impact"]["episodes"]))
+            for member in ("producers", "consumers"):
+                same(*((seed, {**one[member][0], "partitions": None}) for one in (a, b)))
+        for harm, label in labels.items():
+            same((seed, f"records {label}:" in conclusion), (seed, a["producers"][0][harm] != b["producers"][0][harm]))
+    same(conclusions, {False, True})
+
+
+def test_settings():
+    """Raising the setting of a phase lengthens that phase"""
+    for mode, fault, setting in [
+        ("kraft", "crash b1", "broker.session.timeout.ms"),
+        ("zookeeper", "crash b2", "zookeeper.session.timeout.ms"),
+        ("kraft", "cut b1 from b2", "replica.lag.time.max.ms"),
+        ("kraft", "power_loss b1", "producer.request.timeout.ms"),
+        ("kraft", "crash controller", "controller.quorum.fetch.timeout.ms"),
+    ]:
+        lengths = []
+        for value in (12_000, 24_000):
+            options = ["--mode", mode, "--rate", "5", "--fault", f"{fault} at 5s", "--set", f"{setting}={value}"]
+            episodes = json.loads(PLACE.run("run", *options, "--format", "json").out)["impact"]["episodes"]
+            phases = [phase for one in episodes for phase in one["phases"] if phase["setting"] == setting]
+            same((setting, {phase["value"] for phase in phases}), (setting, {value}))
+            lengths.append(max(phase["until_us"] - phase["from_us"] for phase in phases))
+        assert lengths[1] > lengths[0] + 6 * SECOND, (setting, lengths)
+
+
+def test_why_is_short():
+    """why explains an episode in at most 25 lines"""
+    for seed in drawn.seeds(4):
+        kinds = sorted({one["kind"] for one in result_of(seed)["impact"]["episodes"]} - {"records_failed"})
+        for kind in random.Random(seed).sample(kinds, min(2, len(kinds))):
+            assert 0 < len(ask("why", drawn.with_faults(seed), kind).splitlines()) <= 25, (seed, kind)
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
