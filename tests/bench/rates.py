@@ -13,7 +13,7 @@ CRASH = {"at": "10s", "crash": "b2", "for": "10s"}
 OUTAGE = {"at": "10s", "crash": "brokers", "for": "40s"}
 
 
-def row(program, label, fault, rate, seconds):
+def row(program: str, label: str, fault: dict[str, str], rate: int, seconds: int) -> str:
     # The short timeout makes records expire during the long outage.
     props = {"delivery.timeout.ms": 31_000} if fault is OUTAGE else {}
     scenario = {
@@ -23,6 +23,7 @@ def row(program, label, fault, rate, seconds):
         "until": f"{seconds}s",
     }
     with subprocess.Popen([program, "run", "-"], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as process:
+        assert process.stdin is not None
         process.stdin.write(json.dumps(scenario).encode())
         process.stdin.close()
         _, status, usage = os.wait4(process.pid, 0)
@@ -32,7 +33,7 @@ def row(program, label, fault, rate, seconds):
     return f"| {label} | {rate:,} | {seconds} s | {time:.1f} s | {megabytes:,} MB |"
 
 
-def main(program):
+def main(program: str) -> None:
     print("| fault | records per second | simulated | time | memory |\n|---|---:|---:|---:|---:|")
     for label, fault in [("one broker down for 10 s", CRASH), ("all brokers down for 40 s", OUTAGE)]:
         for rate, seconds in [(1_000, 60), (10_000, 60), (100_000, 60)] + [(100_000, 120)] * (fault is CRASH):

@@ -2,14 +2,15 @@
 
 import os
 import random
+from typing import Any
 
 
-def seeds(count):
+def seeds(count: int) -> range:
     first, last = os.environ.get("FENCEPOST_DRAWS", f"1:{count}").split(":")
     return range(int(first), int(last) + 1)
 
 
-def cluster(seed):
+def cluster(seed: int) -> dict[str, Any]:
     """3 to 12 brokers in racks, up to 48 partitions, a producer with keys, a consumer, and no fault."""
     draw = random.Random(seed)
     brokers = draw.randint(3, 12)
@@ -38,7 +39,7 @@ def cluster(seed):
     }
 
 
-def with_faults(seed):
+def with_faults(seed: int) -> dict[str, Any]:
     """The same cluster with two or three faults, which may overlap."""
     scenario, draw = cluster(seed), random.Random(f"faults {seed}")
     brokers = [f"b{i + 1}" for i in range(scenario["cluster"]["brokers"])]
