@@ -15,8 +15,9 @@ PRODUCT = ("cli", "model", "packaging", "playground", "python", "reports", "scen
 FOLDERS = (*PRODUCT, "docs", "tests", ".ci")
 # A path from the top of the repository. A word in capitals is a placeholder, and is treated like a wildcard.
 PATH = re.compile(rf"(?<![\w/.$}}-])(?:{'|'.join(map(re.escape, FOLDERS))})/[\w./*-]*[\w*]")
-# These are a file of the reader, a prefix of file names, and two results of builds.
+# These are a file of the reader, a prefix of file names, and three results of builds.
 EXAMPLES = {"scenarios/mine.json", "scenarios/schema", "tests/fuzz/fuzz_scenario", "tests/oracle/build"}
+EXAMPLES |= {"reports/page/node_modules"}
 
 
 def files_below(folders, suffixes):
@@ -45,7 +46,9 @@ def dead_links(page, text):
 
 def dead_paths(text):
     for path in sorted(set(PATH.findall(text)) - EXAMPLES):
-        if not (TOP / path).exists() and not any(TOP.glob(re.sub(r"(?<![a-zA-Z])[A-Z]+(?![a-zA-Z])", "*", path))):
+        exists = (TOP / path).exists() or any(TOP.glob(re.sub(r"(?<![a-zA-Z])[A-Z]+(?![a-zA-Z])", "*", path)))
+        # A fresh clone lacks the packages that a build has installed in this one.
+        if not exists or "node_modules" in path:
             yield path
 
 
@@ -74,6 +77,7 @@ def test_notices():
     text = "[a](LICENSE) [b](gone.md) [c](#fencepost) [d](README.md#gone) `model/step.h`, `model/NAME.h`, sim/gone.h."
     same(list(dead_links(TOP / "README.md", text)), ["gone.md", "README.md#gone"])
     same(list(dead_paths(text)), ["sim/gone.h"])
+    same(list(dead_paths("tests/pages/node_modules")), ["tests/pages/node_modules"])
 
 
 if __name__ == "__main__":
