@@ -12,6 +12,7 @@
 #include "cli/output.h"
 #include "reports/text/escape.h"
 #include "scenarios/audit/cases.h"
+#include "scenarios/json/text_parts.h"
 #include "scenarios/plan/topics.h"
 
 namespace cli {
@@ -92,9 +93,7 @@ std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& argume
 
 // Returns what is wrong with the option, or an empty text.
 std::string place_controllers(const std::string& list, scenarios::AuditInput& input) {
-  std::vector<std::string> racks;
-  for (std::size_t begin = 0; begin <= list.size(); begin += racks.back().size() + 1)
-    racks.push_back(list.substr(begin, list.find(',', begin) - begin));
+  const std::vector<std::string> racks = scenarios::comma_separated(list);
   if (!std::all_of(racks.begin(), racks.end(), scenarios::is_name))
     return "separate the racks by commas, as in zone-a,zone-b,zone-c";
   std::vector<std::string> known;

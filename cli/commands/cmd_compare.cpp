@@ -11,6 +11,7 @@
 #include "cli/progress.h"
 #include "cli/standard_input.h"
 #include "reports/run/compare.h"
+#include "scenarios/json/text_parts.h"
 #include "scenarios/loader.h"
 #include "sim/run/tally.h"
 
@@ -165,9 +166,10 @@ Wrong read_sweep(CompareArguments& compare) {
   const std::size_t equals = std::min(text.find('='), text.size());
   const std::string key = text.substr(0, equals), option = key.starts_with("--") ? key : "--" + key;
   const auto edit = std::ranges::find(scenarios::kEditOptions, option, &scenarios::EditOption::name);
-  for (std::size_t begin = equals + 1; begin <= text.size() && compare.variants.size() <= kVariantsMax;) {
-    const std::size_t end = std::min(text.find(',', begin), text.size());
-    const std::string value = text.substr(begin, end - begin);
+  const auto values =
+      equals == text.size() ? std::vector<std::string>() : scenarios::comma_separated(text.substr(equals + 1));
+  for (const std::string& value : values) {
+    if (compare.variants.size() > kVariantsMax) break;
     if (value.empty()) return "--vary has an empty value";
     RunArguments& variant = compare.variants.emplace_back(compare.run);
     if (edit != scenarios::kEditOptions.end()) {
@@ -179,7 +181,6 @@ Wrong read_sweep(CompareArguments& compare) {
     } else {
       variant.settings.push_back(key + "=" + value);
     }
-    begin = end + 1;
   }
   if (compare.variants.size() < 2 || compare.variants.size() > kVariantsMax)
     return "--vary takes 2 to 12 values, as in replicas=2,3 or linger.ms=0,5,50";
@@ -207,15 +208,12 @@ Wrong read_compare(const Texts& texts, CompareArguments& compare) {
     compare.variants = {compare.run, b};
     return std::nullopt;
   }
-  for (std::size_t begin = 0; begin <= compare.modes_text.size();) {
-    const std::size_t end = std::min(compare.modes_text.find(',', begin), compare.modes_text.size());
-    const std::string mode = compare.modes_text.substr(begin, end - begin);
+  for (const std::string& mode : scenarios::comma_separated(compare.modes_text)) {
     if (auto wrong = choose("--modes", mode, mode_names())) return wrong;
     if (std::find(compare.modes.begin(), compare.modes.end(), mode) != compare.modes.end()) {
       return "--modes has \"" + mode + "\" twice";
     }
     compare.modes.push_back(mode);
-    begin = end + 1;
   }
   return std::nullopt;
 }

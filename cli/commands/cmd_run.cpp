@@ -73,7 +73,7 @@ struct Runs {
     reports::TextOptions options{colour, loaded.path, repeat_command(arguments, "run", loaded.path, seed)};
     options.why_lost = why_lost(loaded, seed);
     options.columns = columns();
-    options.lists_unexposed = arguments.verbose;
+    options.is_verbose = arguments.verbose;
     return options;
   }
   std::string why_lost(const LoadedPlan& loaded, std::uint64_t seed) const {

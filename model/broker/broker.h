@@ -300,7 +300,7 @@ void complete_parked_requests(const Context& context, Broker& broker, PartitionI
 // Produces can be answered after a move of the high watermark or a change of the role.
 void complete_parked_produces(const Context& context, Broker& broker, PartitionId p);
 void on_produce_wait_over(const Context& context, Broker& broker, std::uint32_t slot);
-std::int32_t effective_min_isr(const Context& context, const Broker& broker, PartitionId p);
+std::int32_t effective_min_isr(const ClusterConfig& config, const Rules& rules, const Broker& broker, PartitionId p);
 
 // --- fetch_service.cpp ---------------------------------------------------------------------------
 // Returns false if the request must wait for a frozen partition.
@@ -343,7 +343,7 @@ ErrorCode check_coordinator(Broker& broker, PartitionId offsets);
 
 // --- topic_configs.cpp ---------------------------------------------------------------------------
 // The settings that the broker goes by: those with which the topic was created, or those that it has read since.
-TopicSettings settings_of(const Context& context, const Broker& broker, TopicId topic);
+TopicSettings settings_of(const ClusterConfig& config, const Broker& broker, TopicId topic);
 void forget_topic_configs(const Context& context, Broker& broker);  // at the start
 void read_topic_configs(const Context& context, Broker& broker);    // with every session
 bool on_config_watch(const Context& context, Broker& broker, const ZkEvent& event);

@@ -58,7 +58,7 @@ Admission admit(const Rules& rules, const Log& log, const Batch& batch) {
 }
 
 ErrorCode check_min_isr(const Context& context, Broker& broker, PartitionId p, Acks acks) {
-  const std::int32_t min_isr = effective_min_isr(context, broker, p);
+  const std::int32_t min_isr = effective_min_isr(context.config, context.rules, broker, p);
   const std::int32_t isr = static_cast<std::int32_t>(broker.partition(p).isr.size());
   if (acks != Acks::all || isr >= min_isr) return ErrorCode::none;
   context.tell(NotEnoughReplicas{p, isr, min_isr});
@@ -92,8 +92,8 @@ void try_decide(const Context& context, Broker& broker, ParkedProduce::Wait& wai
     wait.decided = true;
     wait.error = ErrorCode::not_leader_or_follower;
   } else if (partition.high_watermark >= wait.required) {
-    const bool enough =
-        effective_min_isr(context, broker, wait.partition) <= static_cast<std::int32_t>(maximal_isr_size(partition));
+    const bool enough = effective_min_isr(context.config, context.rules, broker, wait.partition) <=
+                        static_cast<std::int32_t>(maximal_isr_size(partition));
     if (enough) return acknowledge(context, partition, wait);
     wait.decided = true;
     wait.error = ErrorCode::not_enough_replicas_after_append;
@@ -170,7 +170,7 @@ Appended append_as_leader(const Context& context, Broker& broker, const ProduceD
 Offset next_high_watermark(const Context& context, Broker& broker, PartitionId p) {
   const Partition& partition = broker.partition(p);
   if (partition.frozen) return partition.high_watermark;  // end_isr_write advances it when ZooKeeper has answered
-  if (!context.rules.high_watermark_may_move(partition, effective_min_isr(context, broker, p)))
+  if (!context.rules.high_watermark_may_move(partition, effective_min_isr(context.config, context.rules, broker, p)))
     return partition.high_watermark;
   const Offset leader_end = broker.log(p).end();
   const Duration lag_max = context.config.broker(broker.id).replica_lag_time_max;
@@ -187,10 +187,10 @@ Offset next_high_watermark(const Context& context, Broker& broker, PartitionId p
 
 }  // namespace
 
-std::int32_t effective_min_isr(const Context& context, const Broker& broker, PartitionId p) {
-  const PartitionConfig& row = context.config.partitions[index(p)];
-  const std::int32_t wanted = settings_of(context, broker, row.topic).min_insync_replicas;
-  if (!context.rules.min_isr_capped_by_replicas) return wanted;
+std::int32_t effective_min_isr(const ClusterConfig& config, const Rules& rules, const Broker& broker, PartitionId p) {
+  const PartitionConfig& row = config.partitions[index(p)];
+  const std::int32_t wanted = settings_of(config, broker, row.topic).min_insync_replicas;
+  if (!rules.min_isr_capped_by_replicas) return wanted;
   return std::min(wanted, static_cast<std::int32_t>(broker.memory.partitions[index(p)].replicas.size()));
 }
 

@@ -28,10 +28,10 @@ void read_all(const Context& context, Broker& broker) {
 
 }  // namespace
 
-TopicSettings settings_of(const Context& context, const Broker& broker, TopicId topic) {
+TopicSettings settings_of(const ClusterConfig& config, const Broker& broker, TopicId topic) {
   if (broker.memory.kraft) return broker.memory.kraft->image.topics[index(topic)].settings;
   if (!broker.memory.topic_settings.empty()) return broker.memory.topic_settings[index(topic)];
-  const TopicConfig& created = context.config.topics[index(topic)];
+  const TopicConfig& created = config.topics[index(topic)];
   return {created.min_insync_replicas, created.unclean_leader_election_enable};
 }
 

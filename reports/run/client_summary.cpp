@@ -157,27 +157,18 @@ std::string text_of_consumer(const sim::Plan& plan, const sim::Outcome& outcome,
 }
 
 // Writes null if `is_known` is false.
-void write_if(JsonWriter& json, std::string_view key, bool is_known, std::int64_t value) {
-  json.key(key);
-  if (is_known) {
-    json.value(value);
-  } else {
-    json.null();
-  }
-}
-
 // How long records were on their way, and what of them crossed between racks. `place`: the client's rack; empty: none.
 template <typename Figures>
 void write_way(JsonWriter& json, const Figures& figures, bool has_records, std::string_view place) {
-  write_if(json, "median_us", has_records, figures.median.us);
-  write_if(json, "p99_us", has_records, figures.p99.us);
-  write_if(json, "bytes_across_racks", !place.empty(), figures.bytes_across_racks);
+  json.member_or_null("median_us", has_records, figures.median.us);
+  json.member_or_null("p99_us", has_records, figures.p99.us);
+  json.member_or_null("bytes_across_racks", !place.empty(), figures.bytes_across_racks);
 }
 
 // When it began and why are null for a client that was never kept waiting.
 void write_silence(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome, const sim::Silence& silence) {
   json.member("longest_silence_us", silence.lasted.us);
-  write_if(json, "silent_from_us", silence.lasted.us > 0, silence.from.us);
+  json.member_or_null("silent_from_us", silence.lasted.us > 0, silence.from.us);
   json.key("why");
   if (silence.fault == sim::kNoFault) {
     json.null();

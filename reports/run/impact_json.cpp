@@ -3,30 +3,15 @@
 namespace reports {
 namespace {
 
-template <typename Id>
-void write_id_names(JsonWriter& json, std::string_view key, const model::ClusterConfig& config,
-                    const std::vector<Id>& ids) {
-  json.key(key);
-  json.begin_array();
-  for (const Id id : ids) json.value(config.name_of(id));
-  json.end_array();
-}
-
-template <typename Value>
-void write_or_null(JsonWriter& json, std::string_view key, bool is_known, const Value& value) {
-  json.key(key);
-  if (!is_known) return json.null();
-  json.value(value);
-}
-
 void write_episode(JsonWriter& json, const model::ClusterConfig& config, const sim::Episode& episode) {
+  const auto name = [&](auto id) { return config.name_of(id); };
   json.begin_object();
   json.member("kind", sim::name_of(episode.kind));
   json.member("from_us", episode.from.us);
   json.member("until_us", episode.until.us);
   json.member("ended", episode.ended);
-  write_id_names(json, "clients", config, episode.clients);
-  write_id_names(json, "partitions", config, episode.partitions);
+  json.list("clients", episode.clients, name);
+  json.list("partitions", episode.partitions, name);
   json.member("records", episode.records);
   json.member("longest_wait_us", episode.longest_wait.us);
   json.list("faults", episode.faults);
@@ -37,9 +22,9 @@ void write_episode(JsonWriter& json, const model::ClusterConfig& config, const s
     json.member("kind", sim::name_of(phase.kind));
     json.member("from_us", phase.from.us);
     json.member("until_us", phase.until.us);
-    write_or_null(json, "node", phase.node != model::kNoNode, config.name_of(phase.node));
-    write_or_null(json, "setting", !phase.setting.empty(), phase.setting);
-    write_or_null(json, "value", !phase.setting.empty(), phase.value);
+    json.member_or_null("node", phase.node != model::kNoNode, config.name_of(phase.node));
+    json.member_or_null("setting", !phase.setting.empty(), phase.setting);
+    json.member_or_null("value", !phase.setting.empty(), phase.value);
     json.end_object();
   }
   json.end_array();
@@ -63,7 +48,7 @@ void write_impact(JsonWriter& json, const model::ClusterConfig& config, const si
   for (const sim::Episode& episode : impact.episodes) write_episode(json, config, episode);
   json.end_array();
   write_harms(json, sim::harms_of(impact));
-  write_or_null(json, "healthy_from_us", impact.healthy_from.has_value(), impact.healthy_from.value_or(sim::Time{}).us);
+  json.member_or_null("healthy_from_us", impact.healthy_from.has_value(), impact.healthy_from.value_or(sim::Time{}).us);
   json.key("series");
   json.begin_object();
   json.member("step_us", impact.series.step.us);

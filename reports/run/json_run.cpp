@@ -17,10 +17,7 @@ namespace {
 
 void write_names(JsonWriter& json, std::string_view key, const std::vector<model::NodeId>& nodes,
                  const model::ClusterConfig& config) {
-  json.key(key);
-  json.begin_array();
-  for (const model::NodeId node : nodes) json.value(config.name_of(node));
-  json.end_array();
+  json.list(key, nodes, [&](model::NodeId node) { return config.name_of(node); });
 }
 
 void write_fact(JsonWriter& json, const sim::RecordedFact& told, const model::ClusterConfig& config) {

@@ -247,7 +247,7 @@ void SeedTally::add(const sim::Outcome& outcome) {
 
 std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
   std::string text = header(plan, outcome, options) + "\n" + body(narrate(plan, outcome), options) + "\n";
-  const bool is_verbose = options.lists_unexposed;
+  const bool is_verbose = options.is_verbose;
   for (const std::string& line : closing_lines(plan, outcome, is_verbose, options.columns))
     text += with_broken_lines(one_line(line) + "\n", options.columns);
   if (outcome.has_figures) text += "\n";
@@ -276,7 +276,7 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
   if (is_verbose) rest += gaps_in_detail(plan, outcome);
   if (const std::string unjudged = unjudged_text(plan, outcome); is_verbose && !unjudged.empty())
     rest += unjudged + "\n";
-  if (const std::string unexposed = unexposed_text(plan, outcome); options.lists_unexposed && !unexposed.empty()) {
+  if (const std::string unexposed = unexposed_text(plan, outcome); options.is_verbose && !unexposed.empty()) {
     rest += unexposed + "\n";
   }
   rest += fmt::format("fingerprint {} · {} events · {} s simulated\n", hex16(outcome.fingerprint),

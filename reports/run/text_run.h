@@ -19,7 +19,7 @@ struct TextOptions {
   std::string why_lost = {};           // a command that tells why records were lost; empty: no such line
   std::vector<std::string> idle = {};  // planted defects that had no effect in this run
   std::size_t columns = 100;
-  bool lists_unexposed = false;  // -v: every episode and violation, the effects of faults, and unexercised invariants
+  bool is_verbose = false;  // -v: every episode and violation, the effects of faults, and unexercised invariants
 };
 
 // A report of one run. Needs Outcome::facts, best with those of each record.

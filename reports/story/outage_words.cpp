@@ -97,13 +97,6 @@ std::vector<model::PartitionId> without(const std::vector<model::PartitionId>& a
   return rest;
 }
 
-void write_names(JsonWriter& json, std::string_view key, const std::vector<std::string>& names) {
-  json.key(key);
-  json.begin_array();
-  for (const std::string& name : names) json.value(name);
-  json.end_array();
-}
-
 std::vector<std::string> partition_names(const std::vector<model::PartitionId>& partitions,
                                          const model::ClusterConfig& config) {
   std::vector<std::string> names;
@@ -231,11 +224,11 @@ void write_outages(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
   for (const sim::MovingPartition& partition : outcome.impact.ending.moving) {
     moving.push_back(config.name_of(partition.partition));
   }
-  write_names(json, "down", down);
-  write_names(json, "leaderless", partition_names(outcome.impact.ending.leaderless, config));
-  write_names(json, "below_min_isr", partition_names(outcome.impact.ending.below_min_isr, config));
-  write_names(json, "under_replicated", partition_names(outcome.impact.ending.under_replicated, config));
-  write_names(json, "moving", moving);
+  json.list("down", down);
+  json.list("leaderless", partition_names(outcome.impact.ending.leaderless, config));
+  json.list("below_min_isr", partition_names(outcome.impact.ending.below_min_isr, config));
+  json.list("under_replicated", partition_names(outcome.impact.ending.under_replicated, config));
+  json.list("moving", moving);
   json.key("behind");
   json.begin_array();
   for (const sim::BrokerBehind& behind : outcome.impact.ending.behind) {

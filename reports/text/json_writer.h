@@ -6,6 +6,7 @@
 
 #include <concepts>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,10 +46,15 @@ class JsonWriter {
     value(held);
   }
   template <typename T>
-  void list(std::string_view name, const std::vector<T>& items) {
+  void member_or_null(std::string_view name, bool is_known, const T& held) {
+    key(name);
+    is_known ? value(held) : null();
+  }
+  template <typename T, typename Shown = std::identity>
+  void list(std::string_view name, const std::vector<T>& items, Shown shown = {}) {
     key(name);
     begin_array();
-    for (const T& item : items) value(item);
+    for (const T& item : items) value(shown(item));
     end_array();
   }
 

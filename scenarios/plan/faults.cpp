@@ -183,15 +183,18 @@ void read_fault(const Value& object, const FaultContext& context, std::vector<Fa
 
 }  // namespace
 
-std::vector<std::string_view> fault_keys() {
-  std::set<std::string_view> keys{"every", "for", "pins", kRollingRestart};
-  keys.insert(kCommonKeys.begin(), kCommonKeys.end());
-  for (const sim::FaultTraits& row : sim::fault_table()) {
-    keys.insert(row.name);
-    keys.insert(row.members.begin(), row.members.end());
-  }
-  keys.erase("");
-  return {keys.begin(), keys.end()};
+const std::vector<std::string_view>& fault_keys() {
+  static const std::vector<std::string_view> kKeys = [] {
+    std::set<std::string_view> keys{"every", "for", "pins", kRollingRestart};
+    keys.insert(kCommonKeys.begin(), kCommonKeys.end());
+    for (const sim::FaultTraits& row : sim::fault_table()) {
+      keys.insert(row.name);
+      keys.insert(row.members.begin(), row.members.end());
+    }
+    keys.erase("");
+    return std::vector(keys.begin(), keys.end());
+  }();
+  return kKeys;
 }
 
 void read_faults(const Value& list, const Names& names, sim::Plan& plan, Problems& problems) {

@@ -13,7 +13,7 @@ namespace scenarios {
 inline constexpr std::size_t kFaultsMax = 1'000;
 
 // Every key that a fault may have, alphabetically; the schema has the same.
-std::vector<std::string_view> fault_keys();
+const std::vector<std::string_view>& fault_keys();
 
 // plan.config and plan.until must be set.
 void read_faults(const Value& list, const Names& names, sim::Plan& plan, Problems& problems);

@@ -131,7 +131,7 @@ TEST_CASE("a passed run has nothing to complain about") {
   CHECK(
       reports::text_of_run(plan, outcome, wide).find("\nPASS  1 of 1 expectation · the protocol's invariants held\n") !=
       std::string::npos);
-  wide.lists_unexposed = true;
+  wide.is_verbose = true;
   const std::string text = reports::text_of_run(plan, outcome, wide);
   CHECK(text.find("PASS  1 of 1 expectation · 2 invariants exercised, all held (") != std::string::npos);
   CHECK(text.find(" not exercised) · the pause of b1 held back 31 messages and timers and lost 2 messages\n") !=

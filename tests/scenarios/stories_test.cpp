@@ -50,7 +50,7 @@ std::string report_of(const std::string& scenario) {
   const sim::Plan plan = sim::test::plan_of_text(scenario);
   reports::TextOptions options;
   options.columns = 400;
-  options.lists_unexposed = true;
+  options.is_verbose = true;
   return reports::text_of_run(plan, sim::run(plan, {.keep_facts = true}), options);
 }
 

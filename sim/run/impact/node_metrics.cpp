@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "model/rules/rules.h"
-
 namespace sim {
 namespace {
 
@@ -39,14 +37,6 @@ ControllerGauges gauges_of(const model::QuorumController& controller) {
     gauges.count(partition.leader, partition.assignment.replicas);
   }
   return gauges;
-}
-
-std::int32_t believed_min_isr(const model::ClusterConfig& config, const model::BrokerMemory& memory,
-                              std::size_t partition) {
-  const std::size_t topic = model::index(config.partitions[partition].topic);
-  if (memory.kraft) return memory.kraft->image.topics[topic].settings.min_insync_replicas;
-  return memory.topic_settings.empty() ? config.topics[topic].min_insync_replicas
-                                       : memory.topic_settings[topic].min_insync_replicas;
 }
 
 }  // namespace
@@ -85,9 +75,7 @@ void MetricScraper::scrape_replicas(const model::Broker& broker) {
                        settled = std::ranges::count_if(partition.replicas, [&](model::NodeId replica) {
                          return adding == adding_.end() || !adding->second.contains(replica);
                        });
-    std::int64_t minimum = believed_min_isr(plan_.config, broker.memory, i);
-    if (plan_.rules->min_isr_capped_by_replicas)
-      minimum = std::min<std::int64_t>(minimum, std::ssize(partition.replicas));
+    const std::int64_t minimum = model::effective_min_isr(plan_.config, plan_.rules, broker, model::partition_id(i));
     ++led;
     if (isr < settled) ++under_replicated;
     if (isr < minimum) ++under_minimum;
