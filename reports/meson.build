@@ -101,6 +101,7 @@ reports_sources = with_rules + files(
   'why/standstill.cpp',
   'why/step_changes.cpp',
   'why/step_view.cpp',
+  'why/violation_history.cpp',
   'why/why.cpp',
   'why/why_graph.cpp',
   'why/wrong_step_report.cpp',

@@ -47,6 +47,7 @@ sim_sources = files(
   'run/impact/harms.cpp',
   'run/impact/impairment_index.cpp',
   'run/impact/node_metrics.cpp',
+  'run/impact/open_path.cpp',
   'search/aim.cpp',
   'search/cluster_search.cpp',
   'search/draw.cpp',

@@ -13,6 +13,7 @@
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "reports/why/episode_history.h"
+#include "reports/why/violation_history.h"
 #include "reports/why/why.h"
 #include "sim/why/explain.h"
 #include "sim/why/wrong_step.h"
@@ -63,11 +64,9 @@ std::string default_event(const sim::Plan& plan, const sim::Outcome& outcome) {
   return std::ranges::any_of(outcome.invariants, &sim::InvariantResult::broken) ? "violation" : "";
 }
 
-// Returns the explanation of the worst episode, or of the worst one of the kind that `event` names. Returns "" if there
-// is no such episode, or if a broken invariant needs the chain of events.
-std::string episode_answer(const LoadedPlan& loaded, const std::string& event) {
-  const sim::Plan& plan = loaded.plan;
-  sim::Outcome outcome = sim::run(plan, {.keep_facts = true});
+// `event` names the kind, or is empty.
+std::optional<sim::Episode> worst_episode(const sim::Plan& plan, const sim::Outcome& outcome,
+                                          const std::string& event) {
   std::vector<sim::Episode> episodes = outcome.impact.episodes;
   std::erase_if(episodes, [&](const sim::Episode& one) { return !event.empty() && sim::name_of(one.kind) != event; });
   // The verdict counts acknowledged records, and acks=0 has none.
@@ -79,15 +78,23 @@ std::string episode_answer(const LoadedPlan& loaded, const std::string& event) {
            std::ranges::all_of(one.clients, has_no_acks);
   });
   const auto worst = std::ranges::min_element(episodes, sim::is_worse);
-  const bool has_lost_disks =
-      worst != episodes.end() && worst->kind == sim::EpisodeKind::metadata_lost && !worst->faults.empty();
+  return worst == episodes.end() ? std::nullopt : std::optional(*worst);
+}
+
+// Returns the explanation of the worst episode, or of the worst one of the kind that `event` names. Returns "" if there
+// is no such episode, or if a broken invariant needs the chain of events.
+std::string episode_answer(const LoadedPlan& loaded, const std::string& event) {
+  const sim::Plan& plan = loaded.plan;
+  sim::Outcome outcome = sim::run(plan, {.keep_facts = true});
+  const std::optional<sim::Episode> worst = worst_episode(plan, outcome, event);
+  const bool has_lost_disks = worst && worst->kind == sim::EpisodeKind::metadata_lost && !worst->faults.empty();
   if (event.empty() && !has_lost_disks && !deciding_violation(plan, outcome).empty()) return "";
   std::string text;
   if (const auto complaints = reports::complaints_of(plan, outcome, loaded.path);
       event.empty() && !complaints.empty()) {
     reports::append_wrapped(text, "The run does not pass: " + complaints.front(), 0, columns());
   }
-  if (worst == episodes.end()) return text;
+  if (!worst) return text;
   if (sim::counts_records(worst->kind)) outcome = sim::run(plan, {.keep_facts = true, .keep_record_facts = true});
   return reports::text_of_episode(plan, outcome, *worst, columns(), text);
 }
@@ -99,6 +106,13 @@ bool names_episode(const std::string& event) {
     if (sim::name_of(kind) == event) return kind != sim::EpisodeKind::records_failed;
   }
   return false;
+}
+
+// The chain of events does not show what happened to a harmed record, so the worst episode of that kind comes first.
+std::string history_of_record(const sim::Plan& plan, const sim::Outcome& outcome, std::string event) {
+  if (event.starts_with("record_")) event.replace(0, event.find('_'), "records");
+  const std::optional<sim::Episode> worst = worst_episode(plan, outcome, event);
+  return worst ? reports::text_of_episode(plan, outcome, *worst, columns(), "") + "\n" : "";
 }
 
 int why_command(const WhyArguments& arguments) {
@@ -126,9 +140,14 @@ int why_command(const WhyArguments& arguments) {
       finding.kind == sim::Finding::Kind::breach ? sim::wrong_step_of(plan, run, finding.invariant) : std::nullopt;
   const reports::WhyOptions options{is_coloured(arguments.run.colour), columns(), named.question,
                                     finding.kind == sim::Finding::Kind::state, wrong ? &*wrong : nullptr};
-  const std::string text = arguments.format == "json"
-                               ? reports::json_of_why(plan, run, explanation, named.question, options.wrong_step)
-                               : reports::text_of_why(plan, run, explanation, options);
+  std::string text;
+  if (arguments.format == "json") {
+    text = reports::json_of_why(plan, run, explanation, named.question, options.wrong_step);
+  } else if (arguments.event.empty() && finding.kind == sim::Finding::Kind::breach) {
+    text = reports::text_of_violation(plan, run, explanation, options.wrong_step, columns());
+  } else {
+    text = history_of_record(plan, run.outcome, event) + reports::text_of_why(plan, run, explanation, options);
+  }
   return print(text) ? kGood : kInternal;
 }
 
@@ -145,8 +164,8 @@ EVENT has one of six forms.
   'isr(t-0) at 12s'   a state at a given time
   writes_stopped      the worst episode of this kind (docs/guide/reading-a-run.md); text only
 
-Without EVENT, the command explains the first broken invariant, or else the worst episode: the
-history of a harmed record, or what the clients waited for.
+Without EVENT, the command briefly explains the first broken invariant, or else the worst episode:
+the history of a harmed record, or what the clients waited for.
 
 Examples:
   fencepost why zombie-controller controller_elected

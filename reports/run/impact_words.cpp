@@ -68,6 +68,10 @@ std::string because(const sim::Plan& plan, const sim::Outcome& outcome, const Ep
     if (one.fault == 0 && std::ranges::none_of(episode.impairments, has_fault))
       add("the absence of " + plan.config.name_of(one.node));
   }
+  for (const sim::PhaseKind limit : {sim::PhaseKind::network_limit, sim::PhaseKind::disk_limit}) {
+    if (episode.time_in(limit) * 2 < episode.length() || episode.phases.empty()) continue;
+    causes.insert(causes.begin(), limit == sim::PhaseKind::network_limit ? "a saturated network" : "a saturated disk");
+  }
   return causes.empty() ? " (cause unknown)" : ", because of " + first_few(causes, "faults");
 }
 
@@ -157,6 +161,16 @@ std::string awaited(const sim::Phase& phase, const std::set<std::string>& nodes)
       return fmt::format("waiting for a cut link of {} to heal", node);
     case sim::PhaseKind::fault_end:
       return fmt::format("waiting for {} to be available again", node);
+    case sim::PhaseKind::stale_broker:
+      return fmt::format("waiting for {} to learn the new leader epoch", node);
+    case sim::PhaseKind::retransmission:
+      return fmt::format("waiting for TCP to retransmit on a connection of {}", node);
+    case sim::PhaseKind::fetch_backoff:
+      return fmt::format("waiting for {} to repeat a refused fetch", node);
+    case sim::PhaseKind::network_limit:
+      return "waiting for the saturated network of " + node;
+    case sim::PhaseKind::disk_limit:
+      return "waiting for the saturated disk of " + node;
     case sim::PhaseKind::slow_path:
       return phase.node == model::kNoNode
                  ? "waiting for a slow or lossy link"
@@ -249,7 +263,7 @@ std::vector<std::string> phase_lines(const sim::Plan& plan, const Episode& episo
     known->length = known->length + (phase.until - phase.from);
   }
   std::vector<std::string> lines;
-  if (waits.size() == 1 && episode.phases.front().kind == sim::PhaseKind::other) return lines;
+  if (episode.length() - episode.time_in(sim::PhaseKind::other) < kHalfATenth) return lines;
   for (const auto& [phase, nodes, length] : waits) {
     std::string text = awaited(phase, nodes);
     if (!phase.setting.empty()) text += fmt::format(" ({}={})", phase.setting, phase.value);
@@ -262,12 +276,15 @@ std::vector<std::string> phase_lines(const sim::Plan& plan, const Episode& episo
 std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool lists_all) {
   const sim::Impact& impact = outcome.impact;
   std::vector<std::string> lines;
-  std::set<std::vector<std::int32_t>> explained;  // the faults whose phases are shown
+  // The faults and the longest waits whose phases are shown.
+  std::set<std::pair<std::vector<std::int32_t>, sim::PhaseKind>> explained;
   for (const auto& group : repeated_harms(impact.episodes, lists_all)) {
     const Episode& worst = *group.front();
     lines.push_back(episode_sentence(plan, outcome, worst) + repetitions(group));
-    const bool is_news =
-        !worst.phases.empty() && (explained.empty() || !worst.clients.empty()) && explained.insert(worst.faults).second;
+    const auto longest =
+        std::ranges::max_element(worst.phases, {}, [](const sim::Phase& one) { return one.until - one.from; });
+    const bool is_news = !worst.phases.empty() && (explained.empty() || !worst.clients.empty()) &&
+                         explained.emplace(worst.faults, longest->kind).second;
     if (!is_news && !lists_all) continue;
     for (std::string& line : phase_lines(plan, worst)) lines.push_back(std::move(line));
   }

@@ -97,8 +97,9 @@ std::string place_of(const sim::Plan& plan, const sim::InvariantResult& result) 
 
 // A known gap of this version needs only one line.
 std::string known_gap(const sim::Plan& plan, std::size_t i, const sim::InvariantResult& result) {
-  return fmt::format("known gap of Kafka {} ({}): {} does not hold, first{} at {} s\n", plan.version, result.closed_by,
-                     model::invariants()[i].name, place_of(plan, result), seconds_text(result.at.us));
+  return fmt::format("Kafka {} lacks the fix {}, so {} does not hold: {} (first{} at {} s)\n", plan.version,
+                     result.closed_by, model::invariants()[i].name, result.breach.what, place_of(plan, result),
+                     seconds_text(result.at.us));
 }
 
 std::string proof(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t i) {

@@ -63,7 +63,8 @@ class Differences {
   // What all brokers have is said once. Another version brings other defaults with it: only what is set counts then.
   void brokers() {
     const auto &in_a = a_.config.brokers, &in_b = b_.config.brokers;
-    if (in_a.size() != in_b.size()) say(fmt::format("A has {} brokers and B has {}", in_a.size(), in_b.size()));
+    if (in_a.size() != in_b.size())
+      say(fmt::format("A has {} and B has {}", counted(std::ssize(in_a), "broker"), in_b.size()));
     if (a_.version != b_.version || a_.mode != b_.mode) {
       const auto set_a = changed_settings(a_), set_b = changed_settings(b_);
       if (set_a != set_b) say(fmt::format("A sets {} and B sets {}", listed(set_a), listed(set_b)));

@@ -191,6 +191,8 @@ void Narrator::note_beliefs() {
     known.leads.erase(follows->partition);
   } else if (const auto* deleted = std::get_if<model::ReplicaDeleted>(&fact)) {
     known.leads.erase(deleted->partition);
+  } else if (const auto* closed = std::get_if<model::ZkSessionClosed>(&fact); closed != nullptr && !closed->expired) {
+    process(closed->owner).left_as_leader = keeps_a_leadership(closed->owner);
   } else if (std::holds_alternative<model::BelievesController>(fact)) {
     known.believes_controller = true;
   } else if (std::holds_alternative<model::ControllerResigned>(fact)) {

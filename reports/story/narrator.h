@@ -108,6 +108,7 @@ struct MemberStory {
 struct ProcessStory {
   bool believes_controller = false;
   std::set<model::PartitionId> leads;
+  bool left_as_leader = false;  // it closed its session before the controller had moved all its leaderships
 };
 // A reason in both forms. `plain` completes "because ...".
 struct Grounds {
@@ -130,6 +131,7 @@ class Narrator {
       : plan_(plan),
         config_(plan.config),
         facts_(outcome.facts),
+        invariants_(outcome.invariants),
         faults_(outcome.faults),
         used_(outcome.facts.size(), false),
         milestones_(plan.config),
@@ -236,6 +238,7 @@ class Narrator {
   bool is_down(model::NodeId node) const { return impairments_.has(node, sim::Impairment::Kind::down); }
   bool is_paused(model::NodeId node) const { return impairments_.has(node, sim::Impairment::Kind::paused); }
   void note_beliefs();
+  bool keeps_a_leadership(model::NodeId broker);
   ProcessStory& process(model::NodeId node) { return processes_[static_cast<std::size_t>(node)]; }
   const ProcessStory& process(model::NodeId node) const { return processes_[static_cast<std::size_t>(node)]; }
   std::string role_of(model::NodeId node) const;
@@ -339,6 +342,7 @@ class Narrator {
   const sim::Plan& plan_;
   const model::ClusterConfig& config_;
   const std::vector<sim::RecordedFact>& facts_;
+  const std::vector<sim::InvariantResult>& invariants_;
   const std::vector<sim::RecordedFault>& faults_;
   std::vector<bool> used_;
   sim::Milestones milestones_;

@@ -433,8 +433,11 @@ void Narrator::operator()(const model::InvariantViolated& f) {
   std::string statement(model::row_of(f.invariant).statement);
   statement.front() = static_cast<char>(std::tolower(static_cast<unsigned char>(statement.front())));
   const std::string where = f.has_partition ? config_.name_of(f.partition) + " " : "";
+  const auto row = static_cast<std::size_t>(f.invariant);
+  const std::string what = row < invariants_.size() ? invariants_[row].breach.what : "";
   say(f.broker == model::kNoNode ? "" : name(f.broker),
-      fmt::format("{}breaks {}", where, model::row_of(f.invariant).name),
+      fmt::format("{}breaks the invariant {}{}{}", where, model::row_of(f.invariant).name, what.empty() ? "" : ": ",
+                  what),
       {"an invariant is broken", fmt::format("The run *breaks the invariant {}*.", model::row_of(f.invariant).name),
        "It demands that " + verbatim(statement)},
       Ink::red);

@@ -179,16 +179,20 @@ void Narrator::operator()(const model::StartFailed&) {
                    config_.kafka_id(now_->node))},
       Ink::red);
 }
+// The controller does not try to move a partition with a single replica (KafkaController.doControlledShutdown).
+bool Narrator::keeps_a_leadership(model::NodeId broker) {
+  return std::ranges::any_of(process(broker).leads, [&](model::PartitionId partition) {
+    const auto& state = partitions_[model::index(partition)].state;
+    return state && state->leader == broker && assignment_of(partition).size() > 1;
+  });
+}
 void Narrator::operator()(const model::Stopped&) {
   if (config_.is_broker(now_->node) && !config_.broker(now_->node).controlled_shutdown_enable) {
     say(teller(), "stopped without a controlled shutdown",
         {"<who> [has|have] stopped", "*<who> [exits|exit]* without a controlled shutdown."});
     return;
   }
-  // The controller does not try to move a partition with a single replica (KafkaController.doControlledShutdown).
-  const bool still_leads = std::ranges::any_of(
-      process(now_->node).leads, [&](model::PartitionId partition) { return assignment_of(partition).size() > 1; });
-  if (still_leads && !config_.is_kraft()) {
+  if (!config_.is_kraft() && (process(now_->node).left_as_leader || keeps_a_leadership(now_->node))) {
     say(teller(), "stopped while still a leader: the controlled shutdown has failed",
         {"<who> [has|have] stopped", "*<who> [exits|exit]* without having handed over every partition."});
     return;

@@ -104,7 +104,8 @@ std::string Story::sentence(const Told& told) {
   replace(text, kNodes,
           nodes.size() <= kNodesNamed ? joined(nodes, " ")
                                       : fmt::format("{} {} and {} more", nodes[0], nodes[1], nodes.size() - 2));
-  replace(text, kRecords, counted(draft.records, draft.noun) + (told.is_sum ? " in all" : ""));
+  const std::int64_t records = draft.records * (told.is_sum ? 1 : told.subject_groups);
+  replace(text, kRecords, counted(records, draft.noun) + (told.is_sum || told.subject_groups > 1 ? " in all" : ""));
   const bool is_spread = told.times == 1 && told.last - draft.at > kPresent;
   if (told.others.size() > kNamesShown) {
     text += fmt::format(" ({} others too)", told.others.size());

@@ -223,10 +223,31 @@ class EpisodeHistory {
 
 }  // namespace
 
+std::string brief_history(const std::string& head, const std::multimap<sim::Time, std::string>& history,
+                          const std::string& foot, std::size_t columns) {
+  constexpr std::size_t kStepIndent = 10;
+  std::vector<std::string> steps;
+  std::int64_t lines = std::ranges::count(head + foot, '\n');
+  for (const auto& [at, sentence] : history) {
+    append_wrapped(steps.emplace_back(fmt::format("{:>8}  ", seconds_text(at.us))), sentence, kStepIndent, columns);
+    lines += std::ranges::count(steps.back(), '\n');
+  }
+  // The beginning and the end of a history say most.
+  std::int64_t omitted = 0;
+  for (; !steps.empty() && lines + std::min<std::int64_t>(omitted, 1) > kHistoryLines; ++omitted) {
+    const auto middle = steps.begin() + std::ssize(steps) / 2;
+    lines -= std::ranges::count(*middle, '\n');
+    steps.erase(middle);
+  }
+  if (omitted > 0)
+    steps.insert(steps.begin() + (std::ssize(steps) + 1) / 2,
+                 fmt::format("{:10}({} left out)\n", "", counted(omitted, "step")));
+  return head + joined(steps, "") + foot;
+}
+
 std::string text_of_episode(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode& episode,
                             std::size_t columns, std::string head) {
-  constexpr std::int64_t kMostLines = 25;
-  constexpr std::size_t kMostPhases = 8, kStepIndent = 10;
+  constexpr std::size_t kMostPhases = 8;
   const EpisodeHistory history(plan, outcome, episode);
   std::string foot;
   append_wrapped(head, episode_sentence(plan, outcome, episode), 0, columns);
@@ -238,23 +259,7 @@ std::string text_of_episode(const sim::Plan& plan, const sim::Outcome& outcome, 
   for (const std::string& line : phases) head += with_broken_lines(line + "\n", columns);
   if (!history.heading.empty()) append_wrapped(head += "\n", history.heading, 0, columns);
   if (!history.moral.empty()) append_wrapped(foot += "\n", history.moral, 0, columns);
-  std::vector<std::string> steps;
-  std::int64_t lines = std::ranges::count(head + foot, '\n');
-  for (const auto& [at, sentence] : history.steps) {
-    append_wrapped(steps.emplace_back(fmt::format("{:>8}  ", seconds_text(at.us))), sentence, kStepIndent, columns);
-    lines += std::ranges::count(steps.back(), '\n');
-  }
-  // The beginning and the end of a history say most.
-  std::int64_t omitted = 0;
-  for (; !steps.empty() && lines + std::min<std::int64_t>(omitted, 1) > kMostLines; ++omitted) {
-    const auto middle = steps.begin() + std::ssize(steps) / 2;
-    lines -= std::ranges::count(*middle, '\n');
-    steps.erase(middle);
-  }
-  if (omitted > 0)
-    steps.insert(steps.begin() + (std::ssize(steps) + 1) / 2,
-                 fmt::format("{:10}({} left out)\n", "", counted(omitted, "step")));
-  return head + joined(steps, "") + foot;
+  return brief_history(head, history.steps, foot, columns);
 }
 
 }  // namespace reports

@@ -2,11 +2,18 @@
 // waited for.
 #pragma once
 
+#include <map>
 #include <string>
 
 #include "sim/run/run.h"
 
 namespace reports {
+
+inline constexpr std::int64_t kHistoryLines = 25;
+
+// Puts timed sentences between two wrapped texts, and leaves out the middle ones to stay within kHistoryLines.
+std::string brief_history(const std::string& head, const std::multimap<sim::Time, std::string>& history,
+                          const std::string& foot, std::size_t columns);
 
 // The text begins with `head`, and has at most 25 lines at 80 columns or more. For harmed records the outcome must have
 // all facts, including those of each record.

@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "model/invariants/invariant.h"
+#include "reports/story/fault_words.h"
 #include "reports/text/words.h"
 #include "reports/why/election_obstacle.h"
 #include "sim/kernel/world.h"
@@ -206,6 +207,35 @@ std::vector<std::string> sentences_of_breach(const sim::Plan& plan, const sim::C
   return sentences;
 }
 
+// Says why the followers that a fault impairs are still in the ISR.
+std::vector<std::string> sentences_of_isr(const sim::Plan& plan, const sim::CausalRun& run, const sim::World& world,
+                                          model::PartitionId p) {
+  const model::PartitionState* state = world.partition_state(p);
+  if (state == nullptr || state->leader == model::kNoNode || !world.is_running(state->leader)) return {};
+  const auto& leader = std::get<model::Broker>(world.nodes()[static_cast<std::size_t>(state->leader)]);
+  if (leader.memory.partitions.empty() || leader.memory.partitions[model::index(p)].role != model::Role::leader)
+    return {};
+  const std::vector<sim::ImpairmentSpan> spans = sim::spans_of(run.outcome.impairments);
+  const model::Duration limit = plan.config.broker(leader.id).replica_lag_time_max;
+  std::vector<std::string> sentences;
+  for (model::Remote remote : leader.memory.partitions[model::index(p)].remotes) {
+    const auto impaired = std::ranges::find_if(spans, [&](const sim::ImpairmentSpan& span) {
+      return span.from <= world.now() && world.now() < span.until && span.what.fault != 0 &&
+             span.what.touches(remote.replica) && span.what.separates(remote.replica, leader.id);
+    });
+    if (impaired == spans.end() || !state->isr.contains(remote.replica)) continue;
+    if (remote.rest) model::note_resting_fetches(leader, remote);
+    const model::Duration ago{world.clock_of(leader.id).shows_us(world.now().us) - remote.last_caught_up.us};
+    sentences.push_back(fmt::format(
+        "{0} is in the ISR despite {1}. It last caught up with the leader {2} ago, and the leader removes it only if "
+        "it "
+        "lacks records for longer than replica.lag.time.max.ms={3}. Every write with acks=all waits for {0}.",
+        plan.config.name_of(remote.replica), cause_text(plan, run.fault(impaired->what.fault).applied),
+        short_seconds(ago), limit.us / 1'000));
+  }
+  return sentences;
+}
+
 }  // namespace
 
 std::vector<std::string> standstill_sentences(const sim::Plan& plan, const sim::CausalRun& run,
@@ -218,6 +248,10 @@ std::vector<std::string> standstill_sentences(const sim::Plan& plan, const sim::
     sim::World world(plan);
     world.run_until(finding.at);
     sentences.push_back(election_obstacle(plan, world, run, finding.condition.partition));
+  } else if (finding.kind == sim::Finding::Kind::state && finding.condition.word == sim::Condition::Word::isr) {
+    sim::World world(plan);
+    world.run_until(finding.at);
+    sentences = sentences_of_isr(plan, run, world, finding.condition.partition);
   }
   std::erase(sentences, "");
   return sentences;

@@ -11,8 +11,8 @@
 
 namespace reports {
 
-// Sentences for a broken liveness invariant, and for the leader of a partition that needs an election. They are empty
-// for every other finding. The function runs the plan again.
+// Sentences for a broken liveness invariant, for the leader of a partition that needs an election, and for an ISR with
+// an impaired follower. They are empty for every other finding. The function runs the plan again.
 std::vector<std::string> standstill_sentences(const sim::Plan& plan, const sim::CausalRun& run,
                                               const sim::Finding& finding);
 

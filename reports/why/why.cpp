@@ -65,10 +65,10 @@ class Told {
       if (link.to == step && link.kind == kind && number(link.from) != 0)
         texts.push_back(std::to_string(number(link.from)));
     }
-    return joined(texts, ", ");
+    return texts.empty() ? "" : (texts.size() == 1 ? "step " : "steps ") + listed(texts);
   }
 
-  // "no message came after 9.023 s, because of 1"
+  // "no message came after 9.023 s, because of step 1"
   std::string missing(Cause step, LinkKind kind, const char* what) const {
     std::uint64_t last = 0;
     for (const sim::Link& link : slice_.links) {
@@ -79,11 +79,11 @@ class Told {
   }
 
   static std::string way(const sim::Link& link, std::size_t from) {
-    if (link.kind == LinkKind::timer && link.through.empty()) return fmt::format("a timer that {} set", from);
-    if (link.kind == LinkKind::connection && link.through.empty()) return fmt::format("through {}", from);
-    if (link.kind == LinkKind::fault && link.through.empty()) return fmt::format("by {}", from);
-    if (link.through.empty()) return fmt::format("sent by {}", from);
-    return fmt::format("{} after {}", counted(static_cast<std::int64_t>(link.through.size() + 1), "step"), from);
+    if (link.kind == LinkKind::timer && link.through.empty()) return fmt::format("a timer that step {} set", from);
+    if (link.kind == LinkKind::connection && link.through.empty()) return fmt::format("through step {}", from);
+    if (link.kind == LinkKind::fault && link.through.empty()) return fmt::format("caused by step {}", from);
+    if (link.through.empty()) return fmt::format("sent in step {}", from);
+    return fmt::format("follows from step {}", from);
   }
 
   std::vector<const sim::Link*> ways_to(Cause step) const {
@@ -97,7 +97,7 @@ class Told {
   }
 
  public:
-  // "no message came after 9.023 s, because of 1; 4 steps after 3"
+  // "no message came after 9.023 s, because of step 1; follows from step 3"
   std::string reasons(Cause step) const {
     std::vector<std::string> parts;
     if (!numbers(step, LinkKind::not_copied).empty()) {
@@ -109,7 +109,7 @@ class Told {
     if (ways.size() > 1) {
       std::vector<std::string> numbers;
       for (const sim::Link* link : ways) numbers.push_back(std::to_string(number(link->from)));
-      parts.push_back("after " + joined(numbers, ", "));
+      parts.push_back("follows from steps " + listed(numbers));
     }
     const auto add = [&](LinkKind kind, const char* format) {
       const std::string which = numbers(step, kind);
@@ -118,7 +118,7 @@ class Told {
     add(LinkKind::held_back, "delayed by {}");
     add(LinkKind::undoing, "the end of {}");
     add(LinkKind::trigger, "triggered by {}");
-    add(LinkKind::decided, "decided by {}");
+    add(LinkKind::decided, "decided in {}");
     add(LinkKind::state, "depends on {}");
     add(LinkKind::needed, "does not happen without {}");
     return joined(parts, "; ");

@@ -2,8 +2,8 @@
 //
 //   1.  10.000  FAULT             pause b1 (controller, leader of t-1) for 25 s
 //   2.  16.205  zk     event 801  session of b1 expired: /controller and … are gone — no message came after 9.023 s,
-//   because of 1
-//   3.  16.210  zk     event 812  b3: controller, epoch 2 (was b1, epoch 1) — 6 steps after 2
+//   because of step 1
+//   3.  16.210  zk     event 812  b3: controller, epoch 2 (was b1, epoch 1) — follows from step 2
 //
 //   without 1 it does not happen (tried with the same seed)
 #pragma once
@@ -37,7 +37,7 @@ std::string text_of_why(const sim::Plan& plan, const sim::CausalRun& run, const 
 struct ReasonedStep {
   sim::Cause step;
   std::string what;
-  std::string why;  // "after 3, 6 steps later": numbers are those of the steps, from 1
+  std::string why;  // "follows from step 3": numbers are those of the steps, from 1
 };
 // Some of a slice's steps, in their order.
 std::vector<ReasonedStep> reasoned_steps(const StepWords& words, const sim::CausalRun& run, const sim::Slice& slice,

@@ -49,6 +49,7 @@ class Connections {
 
   // From now on the cause of each packet is noted there.
   void note_origins(Origins& origins) { origins_ = &origins; }
+  void report_retransmissions(Observer& observer) { observer_ = &observer; }
 
   // --- processes and machines ---
   void start(std::int64_t now_us, model::NodeId node);  // it listens from now on
@@ -209,6 +210,7 @@ class Connections {
   void wait_for_heal(Connection& c);
   void on_syn(std::int64_t now_us, std::uint32_t connection);
   void retransmit(std::int64_t now_us, std::uint32_t connection, std::size_t direction);
+  void report_retransmission(const Connection& c, std::int64_t sent_us, std::int64_t repeated_us) const;
   void path_opened(std::int64_t now_us);
   bool lacks_acknowledgements(std::int64_t now_us, Connection& c, std::size_t direction) const;
   void acknowledge(std::int64_t now_us, std::uint32_t connection, std::size_t direction);
@@ -236,6 +238,7 @@ class Connections {
   std::vector<Dice> dice_;                               // two for each (client, server, kind) that has connected
   std::map<std::uint64_t, std::uint32_t> dice_of_link_;  // places in dice_, by the name of the link
   Origins* origins_ = nullptr;
+  Observer* observer_ = nullptr;
 };
 
 // Both are measured from the first transmission; the result is after `now`.

@@ -47,7 +47,10 @@ Engine::Engine(const Plan& run, Observer* watcher)
     connections.note_origins(origins);
     timers.note_origins(origins);
   }
-  if (watcher != nullptr && watcher->wants_impairments()) published.emplace();
+  if (watcher != nullptr && watcher->wants_impairments()) {
+    published.emplace();
+    connections.report_retransmissions(*watcher);
+  }
   if (run.config.is_kraft()) committed.emplace(run.config);
   if (run.config.brokers.size() >= kBrokersForReplayCache) replays.emplace();
   if (!run.links.bandwidths.empty()) transfers.emplace(run);

@@ -90,6 +90,17 @@ struct ClientTimeout {
   bool is_connecting = false;  // the broker's machine had not answered the attempt to connect
 };
 
+// The way between two nodes is open again, but TCP waits for its timer before it repeats a packet.
+struct Retransmission {
+  Time sent, repeated;
+  model::NodeId client{}, server{};
+};
+
+// For how long a machine's network card and disk have worked at their limit so far. A part without a limit has 0.
+struct BusyTimes {
+  model::Duration sending, receiving, disk;
+};
+
 class TraceRing;
 
 class Observer {
@@ -107,7 +118,9 @@ class Observer {
   // The kernel asks once, at the start. It reports changes after their fault, and before what follows from them.
   virtual bool wants_impairments() const { return false; }
   virtual void on_impairments(std::span<const ImpairmentChange>) {}
-  virtual void on_timeout(const ClientTimeout&) {}  // if it wants impairments
+  // These two also come only if it wants impairments. A retransmission is told when its time is known.
+  virtual void on_timeout(const ClientTimeout&) {}
+  virtual void on_retransmission(const Retransmission&) {}
   virtual bool wants_events() const { return false; }
   // That EventView::cause is filled in, which takes memory for each message and timer. Asked once, at the start.
   virtual bool wants_causes() const { return false; }

@@ -113,6 +113,11 @@ bool Connections::is_held_up(const Connection& c, std::size_t direction) const {
   return c.directions[direction].unacknowledged_since != INT64_MIN && is_cut(c, 1 - direction);
 }
 
+void Connections::report_retransmission(const Connection& c, std::int64_t sent_us, std::int64_t repeated_us) const {
+  if (observer_ != nullptr && c.sides[kClient].open)
+    observer_->on_retransmission({Time{sent_us}, Time{repeated_us}, c.id.client, c.id.server});
+}
+
 void Connections::schedule_retransmission(std::int64_t now_us, std::uint32_t connection, std::size_t direction) {
   const Connection& c = connections_[connection];
   Direction& stalled = connections_[connection].directions[direction];
@@ -122,6 +127,7 @@ void Connections::schedule_retransmission(std::int64_t now_us, std::uint32_t con
   const std::int64_t since = repeats ? stalled.unacknowledged_since : packets_[stalled.first_stalled].sent_us;
   const std::uint64_t key = mix(seed_ ^ mix(name_of_stream(c.id) ^ static_cast<std::uint64_t>(since)) ^ direction);
   const std::int64_t at = next_retransmission(links_, since, now_us, key);
+  report_retransmission(c, since, at);
   queue_.push(at, Wake::packet, new_packet(now_us, connection, PacketType::retransmit, direction, 0));
 }
 
@@ -136,6 +142,7 @@ void Connections::retry_attempt(std::int64_t now_us, std::uint32_t connection) {
   c.retry_queued = true;
   const std::uint64_t key = mix(seed_ ^ mix(name_of_stream(c.id) ^ static_cast<std::uint64_t>(c.attempted_us)));
   const std::int64_t at = next_attempt(links_, c.attempted_us, now_us, key);
+  report_retransmission(c, c.attempted_us, at);
   queue_.push(at, Wake::packet, new_packet(now_us, connection, PacketType::syn_retry, 0, 0));
 }
 

@@ -39,6 +39,7 @@ void SharedRate::advance(std::int64_t now_us) {
   for (; !marks_.empty(); marks_.pop_back()) {
     const auto sharing = static_cast<Mark>(marks_.size());
     const Mark needed = (marks_.back() - served_) * sharing;
+    carried_ += std::min(needed, carried);
     if (needed > carried) {
       served_ += carried / sharing;
       return;
@@ -62,6 +63,18 @@ std::int64_t SharedRate::left_us(std::int64_t now_us, Mark mark) {
   Mark work = 0;
   for (const Mark other : marks_) work += std::min(other, mark) - served_;
   return static_cast<std::int64_t>((work + rate_ - 1) / rate_);
+}
+
+std::int64_t SharedRate::busy_us(std::int64_t now_us) const {
+  if (rate_ == 0) return 0;
+  SharedRate later = *this;  // advancing rounds, and an observer must not change the run
+  later.advance(now_us);
+  return static_cast<std::int64_t>(later.carried_ / rate_);
+}
+
+BusyTimes Transfers::busy_times(std::int64_t now_us, model::NodeId node) const {
+  const Machine& machine = machines_[static_cast<std::size_t>(node)];
+  return {{machine.out.busy_us(now_us)}, {machine.in.busy_us(now_us)}, {machine.disk.busy_us(now_us)}};
 }
 
 Transfers::Transfers(const Plan& plan) : config_(plan.config) {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "model/message.h"
+#include "sim/kernel/observer.h"
 #include "sim/kernel/plan.h"
 
 namespace sim {
@@ -25,12 +26,15 @@ class SharedRate {
   Mark begin(std::int64_t now_us, std::int64_t bytes);
   // How long it still takes, unless another one begins.
   std::int64_t left_us(std::int64_t now_us, Mark mark);
+  // For how long it has carried bytes so far.
+  std::int64_t busy_us(std::int64_t now_us) const;
 
  private:
   void advance(std::int64_t now_us);
 
   std::int64_t rate_;
   std::int64_t now_us_ = 0;
+  Mark carried_ = 0;         // for all transfers together
   Mark served_ = 0;          // what a transfer would have had that had always been there
   std::vector<Mark> marks_;  // of those that have not ended, descending
 };
@@ -44,6 +48,7 @@ class Transfers {
   std::int64_t left_us(std::int64_t now_us, std::uint32_t packet, model::NodeId from, model::NodeId to,
                        const model::Body& body);
   void forget(std::uint32_t packet) { running_.erase(packet); }
+  BusyTimes busy_times(std::int64_t now_us, model::NodeId node) const;
 
  private:
   struct Machine {

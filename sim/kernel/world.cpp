@@ -30,6 +30,9 @@ bool World::is_running(model::NodeId node) const { return engine_->process(node)
 bool World::is_paused(model::NodeId node) const { return engine_->process(node).paused; }
 bool World::is_cut(model::NodeId from, model::NodeId to) const { return engine_->connections.cuts().is_cut(from, to); }
 const LocalClock& World::clock_of(model::NodeId node) const { return engine_->process(node).clock; }
+BusyTimes World::busy_times(model::NodeId node) const {
+  return engine_->transfers ? engine_->transfers->busy_times(engine_->now_us, node) : BusyTimes{};
+}
 std::optional<Time> World::due(model::NodeId node, model::TimerKey timer) const {
   const std::optional<std::int64_t> at_us = engine_->timers.due_us(node, timer);
   return at_us ? std::optional(Time{*at_us}) : std::nullopt;

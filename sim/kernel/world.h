@@ -38,6 +38,7 @@ class World {
   bool is_paused(model::NodeId node) const;
   bool is_cut(model::NodeId from, model::NodeId to) const;  // every packet in this direction is lost now
   const LocalClock& clock_of(model::NodeId node) const;
+  BusyTimes busy_times(model::NodeId node) const;
   // When the timer fires, or is empty if it is not armed. The time is in the past if the timer waits for a paused node.
   std::optional<Time> due(model::NodeId node, model::TimerKey timer) const;
 

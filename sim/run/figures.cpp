@@ -1,5 +1,6 @@
 #include "sim/run/figures.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace sim {
@@ -50,6 +51,8 @@ std::optional<Time> Figures::next_sample() const {
 void Figures::take_sample(const World& world) {
   series_.samples.push_back(clients_.take_sample());
   outages_.count_partitions(series_.samples.back());
+  for (std::size_t i = 0; evidence_ && i < plan_.links.bandwidths.size(); ++i)
+    evidence_->on_load(model::node_id(i), world.now(), series_.step, world.busy_times(model::node_id(i)));
   if (scraper_) scraper_->scrape(world);
 }
 
@@ -59,6 +62,11 @@ void Figures::on_gap(Time at, NodeId node, model::GapId gap) {
 
 void Figures::on_timeout(const ClientTimeout& timeout) {
   if (evidence_) evidence_->timeouts.push_back(timeout);
+}
+
+void Figures::on_retransmission(const Retransmission& repetition) {
+  if (evidence_ && repetition.repeated - repetition.sent >= kLate)
+    evidence_->retransmissions[std::minmax(repetition.client, repetition.server)].push_back(repetition);
 }
 
 void Figures::on_last_metadata(const World& world) {
@@ -74,7 +82,7 @@ void Figures::on_last_metadata(const World& world) {
 
 void Figures::on_fact(Time at, NodeId node, const model::Fact& fact) {
   if (evidence_) evidence_->on_fact(at, node, fact);
-  if (scraper_) scraper_->on_fact(node, fact);
+  if (scraper_) scraper_->on_fact(at, node, fact);
   if (model::contains(kOfTheCluster, fact.index())) outages_.on_fact(at, node, fact);
   if (model::contains(kOfClients, fact.index())) clients_.on_fact(at, node, fact);
 }

@@ -22,6 +22,10 @@ class Figures {
   void on_impairments(std::span<const ImpairmentChange> changes);
   void on_gap(Time at, model::NodeId node, model::GapId gap);
   void on_timeout(const ClientTimeout& timeout);
+  void on_retransmission(const Retransmission& repetition);
+  void on_event(const EventView& event) {
+    if (scraper_) scraper_->on_event(event);
+  }
   std::optional<Time> next_sample() const;
   void take_sample(const World& world);
   // A producer's process is about to end, or the run is over. `records`: how many its application had handed to it.

@@ -141,7 +141,8 @@ void OutageTallier::measure(Time at, Partition& partition, NodeId before) {
   evidence_->on_status(id_of(partition),
                        {at, partition.leader, partition.has_taken_role, !partition.leaderless.watch.is_running(),
                         partition.below_min_isr.watch.is_running(), is_under_replicated(partition),
-                        partition.min_insync_replicas, partition.isr, partition.assignment.replicas});
+                        partition.min_insync_replicas, partition.isr, partition.assignment.replicas,
+                        partition.leader_epoch, model::is_being_reassigned(partition.assignment)});
 }
 
 // A fault gives no broker a role, so an outage lasts until a fact says that a broker has taken over.
@@ -198,6 +199,7 @@ void OutageTallier::state_changes(Time at, const model::PartitionStateChanged& c
   const NodeId before = std::exchange(partition.leader, changed.state.leader);
   if (before != partition.leader && std::exchange(partition.has_taken_role, false)) partition.outgoing = before;
   partition.isr = changed.state.isr;
+  partition.leader_epoch = changed.state.leader_epoch;
   measure(at, partition, before);
 }
 

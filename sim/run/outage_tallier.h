@@ -46,6 +46,7 @@ class OutageTallier {
   struct Partition {
     bool exists = false;
     model::NodeId leader = model::kNoNode;
+    model::LeaderEpoch leader_epoch = 0;
     bool has_taken_role = false;              // the leader
     model::NodeId outgoing = model::kNoNode;  // who led before and has not heard that somebody else is to
     model::Replicas isr;

@@ -40,12 +40,17 @@ class Recorder final : public Observer {
   bool wants_impairments() const override { return figures_.has_value(); }
   void on_impairments(std::span<const ImpairmentChange> changes) override;
   void on_timeout(const ClientTimeout& timeout) override { figures_->on_timeout(timeout); }
-  bool wants_events() const override { return options_.observer != nullptr && options_.observer->wants_events(); }
+  void on_retransmission(const Retransmission& repetition) override { figures_->on_retransmission(repetition); }
+  bool wants_events() const override { return (figures_ && options_.keep_metrics) || passes_events_on(); }
   bool wants_causes() const override { return options_.observer != nullptr && options_.observer->wants_causes(); }
-  void on_event(const EventView& event) override { options_.observer->on_event(event); }
+  void on_event(const EventView& event) override {
+    if (figures_) figures_->on_event(event);
+    if (passes_events_on()) options_.observer->on_event(event);
+  }
   TraceRing* trace_ring() override { return &ring_; }
 
  private:
+  bool passes_events_on() const { return options_.observer != nullptr && options_.observer->wants_events(); }
   void judge_and_take(Time at, model::NodeId node, const model::Fact& fact);
   void take(Time at, model::NodeId node, const model::Fact& fact);
   void keep(Time at, model::NodeId node, const model::Fact& fact);

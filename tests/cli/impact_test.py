@@ -101,6 +101,60 @@ def test_against_trace():
     same(sorted(+seen), ["reads", "records", "writes"])
 
 
+def outages_in(trace, end):
+    """Returns the periods without a working leader, without a controller and below the minimum, by their kinds."""
+    stored, holders, paused, since = {}, collections.defaultdict(set), set(), {}
+    found = collections.defaultdict(list)
+    for line in trace:
+        name, node, partition = line.get("fact"), line.get("node"), line.get("partition")
+        if line["event"] == "fault" and line["text"].startswith(("pause", "resume")):
+            paused ^= set(line["who"])
+        elif line["event"] == "fault" and line["text"].startswith("crash"):
+            for role in holders.values():
+                role -= set(line["who"])
+        elif name == "partition_state":
+            stored[partition] = line
+        elif name == "became_leader" and stored[partition]["leader"] == node:
+            holders[partition] = {node}
+        elif name == "believes_controller":
+            holders[None] = {node}
+        states = {("no_controller", None): not holders[None] - paused}
+        for partition, state in stored.items():
+            states["no_leader", partition] = state["leader"] not in holders[partition] - paused
+            states["below_min_isr", partition] = len(state["isr"].split()) < 2
+        for key, is_out in states.items():
+            if is_out:
+                since.setdefault(key, max(line["t_us"], 0))
+            elif key in since:
+                found[key[0]].append((since.pop(key), line["t_us"]))
+    for key, start in since.items():
+        found[key[0]].append((start, end))
+    return {kind: union(one for one in all_of if one[1] - one[0] >= SECOND // 10) for kind, all_of in found.items()}
+
+
+def test_outages_against_trace():
+    """The times without a leader, without a controller and below the minimum equal a count from the trace"""
+    wanted = re.compile('"event":"fault"|"fact":"(partition_state|became_leader|believes_controller)"')
+    seen = set()
+    for seed in drawn.seeds(4):
+        scenario, draw = drawn.cluster(seed), random.Random(seed)
+        victims = ["b1", "b2"] + ["controller"] * (scenario["cluster"]["mode"] == "kraft")
+        scenario["faults"] = [
+            {"at": f"{draw.randint(1000, 5000)}ms", draw.choice(["crash", "pause"]): victim, "for": "18s"}
+            for victim in victims
+        ]
+        result = run(scenario, "--rate", "5", "--trace", "trace.jsonl")
+        trace = [json.loads(line) for line in PLACE.read("trace.jsonl").splitlines() if wanted.search(line)]
+        for kind, counted in outages_in(trace, 30 * SECOND).items():
+            told = union(periods(result, kind))
+            # With ZooKeeper, a new controller counts once a broker has obeyed it, which this count ignores.
+            slack = SECOND // 10 if kind == "no_controller" else 0
+            same((seed, kind, [start for start, _ in told]), (seed, kind, [start for start, _ in counted]))
+            assert all(0 <= a[1] - b[1] <= slack for a, b in zip(told, counted, strict=True)), (seed, told, counted)
+            seen |= {kind} if told else set()
+    same(sorted(seen), ["below_min_isr", "no_controller", "no_leader"])
+
+
 def test_phases_add_up():
     """The phases of a wait cover it without a gap, and no blamed fault comes after its episode"""
     for seed in drawn.seeds(8):

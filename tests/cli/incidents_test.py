@@ -67,11 +67,26 @@ def test_bystanders():
     same(len(episodes(result("run --rate 5 --replicas 1 --fault 'crash b1 at 10s for 2s'"), "no_leader")), 1)
 
 
+def test_open_paths():
+    """A wait has a phase and a cause even if no fault lies between the client, the leader and the ISR"""
+    for options, phase, cause in [
+        ("missed-epoch", "isr_eviction", "cut"),
+        ("controller-cut-from-zookeeper", "stale_broker", "cut"),
+        ("reassign-controller-dies", "fetch_backoff", "reassign"),
+        ("--rate 5 --fault 'cut p1 from b1 at 5s for 8s'", "retransmission", "cut"),
+    ]:
+        run = result(f"run {options}")
+        stop = episodes(run, "writes_stopped")[0]
+        longest = [one["kind"] for one in stop["phases"] if one["until_us"] - one["from_us"] > 900_000]
+        same((options, longest[-1:], run["faults"][stop["faults"][0]]["kind"]), (options, [phase], cause))
+
+
 def test_results():
     """The result names growing lag, a missing controller, a failed shutdown and lost metadata"""
-    has(said("run @network-limit"), "keeps growing", "because of the crash of b3")
+    has(said("run @network-limit"), "keeps growing", "a saturated network and the crash of b3", "saturated network of b")
     has(said("run @slow-new-controller"), "The cluster had no controller")
-    has(said("run @two-stops"), "the controlled shutdown has failed", "t-1 had no reachable leader")
+    text = said("run @two-stops")
+    has(text, "b1 stopped after a controlled shutdown", "b2 stopped while still a leader", "t-1 had no reachable leader")
     text = said("run @controllers-without-volumes")
     has(text, "restarted with empty disks", "no longer knows topic t, so 100 committed records", "also broken: ")
     same(text.count("VIOLATED"), 1)
@@ -82,6 +97,20 @@ def test_why():
     has(said("why @duplicates"), "appends the record", "within its timeout", "second copy", "enable.idempotence")
     has(said("why @stale-broker-first"), "were lost", "gets the acknowledgement", "was not in the ISR")
     has(said("why @slow-disk"), "were slow", "the slow disk of b2", "replica.lag.time.max.ms")
+    has(said("why @duplicates record_duplicated"), "appends the record", "within its timeout", "second copy")
+    has(said("why @stale-broker-first record_lost"), "lacks 279 acknowledged records in all")
+    has(said("why @slow-disk 'isr(t-0) at 100s'"), "b2 is in the ISR despite the slow disk of b2")
+
+
+def test_why_violation():
+    """why explains a broken invariant in at most 25 lines"""
+    for options, sentence in [
+        ("zombie-controller-refused --defect takes-older-controller-epoch", "needs the crash of b2 and the pause of b1"),
+        ("--rate 1 --until 400s --fault 'pause b3 at 5s for 20s' --defect never-rejoins-isr", "propose it for the ISR"),
+    ]:
+        text = call(f"why {options}").out
+        has(" ".join(text.split()), "The invariant breaks: ", sentence)
+        assert len(text.splitlines()) <= 25, text
 
 
 def test_compare():
@@ -155,6 +184,21 @@ def test_metrics():
     same(scraped("crash b1", "isrshrinks_total", 30), ["", "0", "0"])
     same(scraped("cut b1 from b2", "isrshrinks_total", 54), ["1", "1", "0"])
     same(scraped("cut b1", "leadercount", 30), ["1", "2", "1"])
+
+
+def test_lags_and_elections():
+    """Only an unclean election counts, a follower reports its backlog, and a zombie's metadata grows old"""
+
+    def peaks(options, metric):
+        rows = list(csv.DictReader(io.StringIO(call(f"export {options} --format series-csv").out)))
+        return [max(int(row[key] or 0) for row in rows) for key in rows[0] if key.endswith(metric)]
+
+    same(peaks("unclean-by-hand", "uncleanleaderelections_total"), [1, 0, 0])
+    same(peaks("unclean-by-hand --mode kraft", "uncleanleaderelections_total"), [1, 1, 1])
+    stops = "--fault 'stop b1 at 1s' --fault 'stop b2 at 8s for 15s' --fault 'crash b3 at 15s'"
+    same(peaks(f"--rate 5 --kafka-version 4.4 {stops}", "uncleanleaderelections_total"), [0, 0, 0])
+    same([ms // 1000 for ms in peaks("--rate 5 --fault 'cut b1 at 30s'", "record_lag_ms")], [30, 0, 0])
+    same([lag > 1000 for lag in peaks("@network-limit --fault 'start b3 at 60s'", "maxlag")], [False, False, True])
 
 
 if __name__ == "__main__":

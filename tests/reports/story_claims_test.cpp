@@ -43,6 +43,7 @@ reports::Claims witnessed(const sim::Plan& plan, const sim::Outcome& outcome, co
     if (node != model::kZooKeeper) found.tellers.insert(plan.config.name_of(node));
     if (const auto* partition = model::partition_of(fact)) found.partitions.insert(plan.config.name_of(*partition));
     if (const auto* cut = std::get_if<model::Truncated>(&fact)) found.records += cut->from - cut->to;
+    if (const auto* gone = std::get_if<model::RecordLost>(&fact)) found.records += gone->count;
     if (const auto* lost = std::get_if<model::LogLost>(&fact)) found.records += lost->from - lost->to;
     if (const auto* changed = std::get_if<model::BrokerChanged>(&fact))
       found.nodes.insert(plan.config.name_of(changed->broker));

@@ -247,8 +247,8 @@ TEST_CASE("a known gap of an old version is one line, and the verdict does not h
   CHECK_FALSE(gap.promised);
   const std::vector<std::string> proofs = reports::proofs_of(*result.value, outcome, {});
   REQUIRE(proofs.size() == 1);
-  CHECK(proofs.front().starts_with(
-      "known gap of Kafka 2.6 (KAFKA-15583): high-watermark-min-isr does not hold, first of t-0 at "));
+  CHECK(proofs.front().starts_with("Kafka 2.6 lacks the fix KAFKA-15583, so high-watermark-min-isr does not hold: "));
+  CHECK(has(proofs.front(), "(first of t-0 at "));
   CHECK(std::count(proofs.front().begin(), proofs.front().end(), '\n') == 1);
   CHECK(reports::invariants_text(*result.value, outcome).find(", all held but 1 known gap (") != std::string::npos);
 }

@@ -26,17 +26,16 @@ bool swallows_packets(const Impairment& one) {
   return one.kind == Impairment::Kind::no_power || one.kind == Impairment::Kind::cut;
 }
 
-// A slow link does not explain a wait as long as something else blocks the way.
-void blame(const ImpairmentIndex::Spans& spans, Causes& causes) {
-  const ImpairmentIndex::Spans blocking = only(blocks, spans);
-  for (const ImpairmentSpan* span : blocking.empty() ? spans : blocking) causes.insert(span->what);
-}
-
 model::NodeId other_end(const Impairment& impairment, model::NodeId leader) {
   return impairment.is_of_link() && impairment.node == leader ? impairment.peer : impairment.node;
 }
 
 }  // namespace
+
+void blame(const ImpairmentIndex::Spans& spans, Causes& causes) {
+  const ImpairmentIndex::Spans blocking = only(blocks, spans);
+  for (const ImpairmentSpan* span : blocking.empty() ? spans : blocking) causes.insert(span->what);
+}
 
 void append_phase(std::vector<Phase>& phases, const Phase& next) {
   if (phases.empty() || phases.back().kind != next.kind || phases.back().node != next.node)
@@ -118,6 +117,11 @@ Phase Diagnosis::session_phase(model::NodeId broker, Time until) const {
                      config_.broker(broker).zookeeper_session_timeout);
 }
 
+Phase Diagnosis::eviction_phase(model::NodeId leader, model::NodeId follower, Time until) const {
+  return timed_phase(PhaseKind::isr_eviction, until, follower, "replica.lag.time.max.ms",
+                     config_.broker(leader).replica_lag_time_max);
+}
+
 std::optional<Phase> Diagnosis::without_controller(Time at, Causes& causes) const {
   Spans found;
   for (const model::NodeId decider : deciders_) of_broker(decider, model::kNoNode, at, at, found);
@@ -165,17 +169,22 @@ Phase Diagnosis::behind_obstacle(const Moment& now, const Spans& obstacles) cons
       last.what.touches(leader) && statuses_from(now.harmed.partition, end).front().leader != leader;
   const model::NodeId absent = is_replaced ? leader : other_end(last.what, leader);
   if (!config_.is_broker(absent)) return until_repair(last.what, absent);
-  if (end == last.until) return without_controller(now.at, now.causes).value_or(until_repair(last.what, absent));
+  if (end == last.until) {
+    const bool is_locked_out = last.what.kind == Impairment::Kind::down &&
+                               first_after(evidence_.of(absent).refused_registrations, last.from) < end;
+    return without_controller(now.at, now.causes)
+        .value_or(is_locked_out ? session_phase(absent, end) : until_repair(last.what, absent));
+  }
 
   // KRaft commits the fencing behind the changes of the partitions, sometimes a whole fetch later.
   const Time expiry = first_after(evidence_.of(absent).session_ends, last.from - model::microseconds(1));
   const bool expires = expiry <= end + kLate;
   const auto proposals = evidence_.shrink_proposals.find(now.harmed.partition);
-  if (expiry > end + kNoticed && !is_replaced && proposals != evidence_.shrink_proposals.end()) {
+  if (!is_replaced && proposals != evidence_.shrink_proposals.end()) {
     const Time proposal = first_after(proposals->second, last.from);
-    const Phase eviction = timed_phase(PhaseKind::isr_eviction, now.at < proposal ? proposal : end, absent,
-                                       "replica.lag.time.max.ms", config_.broker(leader).replica_lag_time_max);
-    if (proposal <= end)
+    const Phase eviction = eviction_phase(leader, absent, now.at < proposal ? proposal : end);
+    // A new controller of an old release leaves a dead broker in the ISR, so the leader may act long after the expiry.
+    if (proposal <= end && (expiry > end + kNoticed || (expiry < proposal && end - proposal < kNoticed)))
       return now.at < proposal ? eviction : without_controller(now.at, now.causes).value_or(eviction);
   }
   // ZooKeeper needs no controller to end a session, whereas a new KRaft controller starts every session anew.
@@ -264,11 +273,7 @@ Phase Diagnosis::at_client(const Moment& now) const {
     const Impairment& first = slow.front()->what;
     return open_phase(PhaseKind::slow_path, first.is_of_link() ? model::kNoNode : first.node);
   }
-  // Kafka's clients back off for about a second at most.
-  const bool is_moving = harmed.stall_until - now.at <= kLate * 2;
-  if (harmed.node == model::kNoNode || now.causes.empty() || !harmed.ended || !is_moving)
-    return open_phase(PhaseKind::other);
-  return open_phase(PhaseKind::catch_up, harmed.node);
+  return on_open_path(now);
 }
 
 Phase Diagnosis::phase_at(const Moment& now) const {
@@ -281,7 +286,8 @@ Phase Diagnosis::phase_at(const Moment& now) const {
   if (status.leader == model::kNoNode) return without_replicas(now, open_phase(PhaseKind::eligible_replica));
   if (const Spans obstacles = only(blocks, on_path(now)); !obstacles.empty()) return behind_obstacle(now, obstacles);
   if (status.has_taken_role) return at_client(now);
-  return without_controller(now.at, now.causes).value_or(open_phase(PhaseKind::leader_election));
+  if (const auto phase = without_controller(now.at, now.causes)) return *phase;
+  return until_informed(now).value_or(open_phase(PhaseKind::leader_election));
 }
 
 Diagnosed Diagnosis::of(const Harmed& harmed) const {
@@ -308,7 +314,16 @@ Diagnosed Diagnosis::of(const Harmed& harmed) const {
 
 Causes Diagnosis::around(const Harmed& harmed) const {
   Causes causes;
-  if (harmed.kind == EpisodeKind::no_controller) return causes;
+  if (harmed.kind == EpisodeKind::no_controller) {
+    // A voter that returns with a higher epoch deposes the leader with its next request.
+    const model::Duration next_request =
+        config_.quorum.controller_quorum_election_timeout * 2 + config_.quorum.controller_quorum_request_timeout;
+    Spans found;
+    for (const model::NodeId voter : config_.voters)
+      of_broker(voter, model::kNoNode, harmed.from - next_request, harmed.from, found);
+    blame(found, causes);
+    return causes;
+  }
   // A fault that comes later in a wait has not started it.
   const Time from = harmed.from - kLate, until = counts_records(harmed.kind) ? harmed.until : harmed.from + kNoticed;
   for (const PartitionStatus& status : statuses_from(harmed.partition, from)) {
@@ -322,6 +337,12 @@ Causes Diagnosis::around(const Harmed& harmed) const {
     for (const ImpairmentSpan* span : found) causes.insert(span->what);
   }
   return causes;
+}
+
+bool Diagnosis::was_moving(const Harmed& harmed) const {
+  return std::ranges::any_of(statuses_from(harmed.partition, harmed.from - kLate), [&](const PartitionStatus& status) {
+    return status.is_moving && status.at <= harmed.from;
+  });
 }
 
 Causes Diagnosis::of_lost_metadata(Time at) const {

@@ -22,6 +22,8 @@ class Diagnosis {
   Diagnosed of(const Harmed& harmed) const;
   // For a harm without an obstacle: the impairments of the partition's replicas and of their links in that period.
   Causes around(const Harmed& harmed) const;
+  // Whether the partition was being reassigned when the harm began.
+  bool was_moving(const Harmed& harmed) const;
   // What had taken the metadata log from voters before that time.
   Causes of_lost_metadata(Time at) const;
 
@@ -43,6 +45,17 @@ class Diagnosis {
   std::optional<Phase> until_timeout(const Moment& now) const;
   std::optional<Phase> without_controller(Time at, Causes& causes) const;
   Phase session_phase(model::NodeId broker, Time until) const;
+  Phase eviction_phase(model::NodeId leader, model::NodeId follower, Time until) const;
+
+  // In open_path.cpp: the waits in which no impairment lies between the client, the leader and the ISR.
+  Phase on_open_path(const Moment& now) const;
+  std::optional<Phase> until_eviction(const Moment& now) const;
+  std::optional<Phase> until_informed(const Moment& now) const;
+  std::optional<Phase> until_retransmission(const Moment& now) const;
+  // These two lower `next` to the time at which such a wait begins.
+  std::optional<Phase> until_next_fetch(const Moment& now, Time& next) const;
+  std::optional<Phase> while_saturated(const Moment& now, Time& next) const;
+  Spans towards_controller(model::NodeId broker, Time from, Time until) const;
 
   bool needs_isr(const Harmed& harmed) const;
   model::NodeId server_of(const Moment& now) const;
@@ -58,6 +71,9 @@ class Diagnosis {
   std::vector<model::NodeId> deciders_;  // ZooKeeper, or the controllers of KRaft mode
   std::vector<Time> controller_changes_;
 };
+
+// Adds the impairments that block, or else all. A slow link does not explain a wait while something blocks the way.
+void blame(const ImpairmentIndex::Spans& spans, Causes& causes);
 
 // Appends a phase, or extends the last one if it is the same wait.
 void append_phase(std::vector<Phase>& phases, const Phase& next);

@@ -16,10 +16,18 @@ std::string_view name_of(EpisodeKind kind) {
 std::string_view name_of(PhaseKind kind) {
   constexpr auto kNames = std::to_array<std::string_view>(
       {"session_expiry", "controller_election", "leader_election", "isr_eviction", "eligible_replica", "isr_growth",
-       "request_timeout", "connection_timeout", "quorum_majority", "link_repair", "fault_end", "slow_path", "catch_up",
-       "other"});
+       "request_timeout", "connection_timeout", "quorum_majority", "link_repair", "fault_end", "stale_broker",
+       "retransmission", "fetch_backoff", "slow_path", "network_limit", "disk_limit", "catch_up", "other"});
   static_assert(kNames.size() == static_cast<std::size_t>(PhaseKind::other) + 1);
   return kNames[static_cast<std::size_t>(kind)];
+}
+
+model::Duration Episode::time_in(PhaseKind wait) const {
+  model::Duration sum;
+  for (const Phase& phase : phases) {
+    if (phase.kind == wait) sum = sum + (phase.until - phase.from);
+  }
+  return sum;
 }
 
 bool is_worse(const Episode& a, const Episode& b) {

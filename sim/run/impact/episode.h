@@ -19,6 +19,8 @@ inline constexpr model::Duration kLate = model::seconds(1);
 inline constexpr model::Duration kNoticed = model::milliseconds(100);
 // A new client may take this long to connect, if no fault is in its way.
 inline constexpr model::Duration kWarmUp = model::seconds(5);
+// A network card or disk is saturated if it works for this share of the time between two samples.
+inline constexpr std::int64_t kSaturatedPercent = 90;
 
 // The kinds are ordered by severity, the worst first.
 enum class EpisodeKind : std::uint8_t {
@@ -43,7 +45,7 @@ constexpr bool counts_records(EpisodeKind kind) {
   return EpisodeKind::records_lost <= kind && kind <= EpisodeKind::records_reordered;
 }
 
-// What was waited for.
+// What was waited for. Where partitions wait for different things, the kinds after fault_end count less and less.
 enum class PhaseKind : std::uint8_t {
   session_expiry,
   controller_election,
@@ -54,10 +56,15 @@ enum class PhaseKind : std::uint8_t {
   request_timeout,
   connection_timeout,
   quorum_majority,
-  link_repair,  // the cluster did not work around a cut
-  fault_end,    // the cluster did not work around an absent process
-  slow_path,    // a slow disk, a slow or lossy link, or a skewed clock
-  catch_up,     // the client's next retry, and its backlog
+  link_repair,     // the cluster did not work around a cut
+  fault_end,       // the cluster did not work around an absent process
+  stale_broker,    // a broker had not learned the current leader epoch
+  retransmission,  // TCP's timer outlasted the fault
+  fetch_backoff,   // a follower paused after a refused fetch
+  slow_path,       // a slow disk, a slow or lossy link, or a skewed clock
+  network_limit,
+  disk_limit,
+  catch_up,  // the client's next retry, and its backlog
   other,
 };
 std::string_view name_of(PhaseKind kind);
@@ -89,6 +96,7 @@ struct Episode {
   std::vector<model::PartitionId> worst_hit{};  // those of `partitions` that suffered for at least half of the episode
 
   model::Duration length() const { return until - from; }
+  model::Duration time_in(PhaseKind wait) const;
   bool operator==(const Episode&) const = default;
 };
 

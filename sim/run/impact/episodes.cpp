@@ -83,11 +83,7 @@ std::vector<Phase> without_slivers(std::vector<Phase> phases) {
 
 // Beside a blocked path, a slow one is no cause unless it takes longer than a client's ordinary back-off.
 void acquit_slowness(Episode& episode) {
-  model::Duration slowed;
-  for (const Phase& phase : episode.phases) {
-    if (phase.kind == PhaseKind::slow_path) slowed = slowed + (phase.until - phase.from);
-  }
-  if (slowed >= kLate * 2 || std::ranges::none_of(episode.impairments, blocks)) return;
+  if (episode.time_in(PhaseKind::slow_path) >= kLate * 2 || std::ranges::none_of(episode.impairments, blocks)) return;
   std::erase_if(episode.impairments, slows);
   for (Phase& phase : episode.phases) {
     if (phase.kind == PhaseKind::slow_path) phase = {PhaseKind::other, phase.from, phase.until};
@@ -264,7 +260,10 @@ class EpisodeFinder {
                    fault.alteration.topic == plan_.config.partitions[model::index(harmed.partition)].topic;
       } else if (fault.kind == FaultKind::elect || fault.kind == FaultKind::reassign) {
         const bool loses = is_within && harmed.kind == EpisodeKind::records_lost && fault.unclean;
-        is_cause = fault.partition == harmed.partition && (loses || (starts_it && !has_obstacle));
+        if (fault.partition != harmed.partition) continue;
+        const bool moves =
+            fault.kind == FaultKind::reassign && applied.at <= harmed.from && diagnosis_.was_moving(harmed);
+        is_cause = loses || ((starts_it || moves) && !has_obstacle);
       }
       if (is_cause) faults.push_back(static_cast<std::int32_t>(act));
     }
@@ -275,7 +274,8 @@ class EpisodeFinder {
     const bool stalls = std::ranges::any_of(
         periods, [&](const Harmed& one) { return (one.stall_until - one.stall_from) * 2 >= episode.length(); });
     const bool is_only_slowed = std::ranges::any_of(episode.phases, [&](const Phase& phase) {
-      return phase.kind == PhaseKind::slow_path && (phase.until - phase.from) * 2 >= episode.length();
+      return PhaseKind::slow_path <= phase.kind && phase.kind <= PhaseKind::disk_limit &&
+             (phase.until - phase.from) * 2 >= episode.length();
     });
     const std::int64_t step = outcome_.impact.series.step.us;
     if (stalls && !is_only_slowed) {

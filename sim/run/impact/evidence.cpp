@@ -36,6 +36,17 @@ void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
     shrink_proposals[proposed->partition].push_back(at);
   } else if (const auto* source = std::get_if<model::FetchesFrom>(&fact)) {
     sources[{node, source->partition}][at] = source->broker;
+  } else if (const auto* leads = std::get_if<model::BecameLeader>(&fact)) {
+    replicas[{node, leads->partition}].roles.push_back({at, leads->leader_epoch, true});
+  } else if (const auto* follows = std::get_if<model::BecameFollower>(&fact)) {
+    replicas[{node, follows->partition}].roles.push_back({at, follows->leader_epoch, false});
+  } else if (const auto* refusal = std::get_if<model::RequestFenced>(&fact)) {
+    if (refusal->has_partition && refusal->error == model::ErrorCode::unknown_leader_epoch)
+      replicas[{refusal->sender, refusal->partition}].early_fetches.push_back(at);
+  } else if (const auto* refused = std::get_if<model::RegistrationRefused>(&fact)) {
+    if (refused->error == model::ErrorCode::duplicate_broker_registration) of(node).refused_registrations.push_back(at);
+  } else if (std::holds_alternative<model::BelievesController>(fact)) {
+    controllers[at] = node;
   } else if (std::holds_alternative<model::MetadataLogLost>(fact)) {
     of(node).metadata_losses.push_back(at);
   } else if (std::holds_alternative<model::ProducerStarted>(fact) ||
@@ -57,6 +68,17 @@ void Evidence::on_status(model::PartitionId partition, PartitionStatus status) {
   }
   status.at = at;
   past.push_back(status);
+}
+
+void Evidence::on_load(model::NodeId node, Time at, model::Duration step, const BusyTimes& busy) {
+  const BusyTimes before = std::exchange(of(node).busy, busy);
+  const model::Duration network = std::max(busy.sending - before.sending, busy.receiving - before.receiving);
+  const model::Duration disk = busy.disk - before.disk;
+  if (std::max(network, disk) * 100 < step * kSaturatedPercent) return;
+  const PhaseKind kind = network >= disk ? PhaseKind::network_limit : PhaseKind::disk_limit;
+  std::vector<Saturation>& past = of(node).saturations;
+  if (past.empty() || past.back().until != at - step || past.back().kind != kind) past.push_back({at - step, at, kind});
+  past.back().until = at;
 }
 
 Harmed& Evidence::add(const Harmed& more) {

@@ -30,12 +30,33 @@ struct PartitionStatus {
   bool has_taken_role = false, is_led = false, is_below_min_isr = false, is_under_replicated = false;
   std::int32_t min_insync_replicas = 0;
   model::Replicas isr, replicas;
+  model::LeaderEpoch leader_epoch = 0;
+  bool is_moving = false;
   bool operator==(const PartitionStatus&) const = default;
+};
+
+// A machine's network card or disk worked at its limit, as far as the samples show.
+struct Saturation {
+  Time from, until;
+  PhaseKind kind{};
+};
+
+struct ReplicaEvents {
+  struct Role {
+    Time at;
+    model::LeaderEpoch leader_epoch = 0;
+    bool leads = false;
+  };
+  std::vector<Role> roles;
+  std::vector<Time> early_fetches;  // the leader refused them, because it did not know their epoch yet
 };
 
 // When something happened to a node, ascending.
 struct NodeEvents {
   std::vector<Time> starts, registrations, session_ends, metadata_losses;
+  std::vector<Time> refused_registrations;  // the session of the previous process had not ended
+  std::vector<Saturation> saturations;
+  BusyTimes busy;                      // at the last sample
   std::vector<Time> hanging_connects;  // a client before KIP-601 keeps waiting for a connection
   std::vector<std::int64_t> lags;      // of a consumer, one for each sample
 };
@@ -46,6 +67,7 @@ class Evidence {
 
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
   void on_status(model::PartitionId partition, PartitionStatus status);
+  void on_load(model::NodeId node, Time at, model::Duration step, const BusyTimes& busy);
   enum class Fate : std::uint8_t { served, given_up, open };
   // The oldest record of a batch, or of a backlog, has waited from `since` until `at`.
   void on_wait(model::NodeId client, model::PartitionId partition, Time since, Time at, Fate fate,
@@ -62,6 +84,10 @@ class Evidence {
   std::map<model::PartitionId, std::vector<Time>> shrink_proposals;
   // The broker from which a consumer reads a partition, from each time on.
   std::map<std::pair<model::NodeId, model::PartitionId>, std::map<Time, model::NodeId>> sources;
+  std::map<std::pair<model::NodeId, model::PartitionId>, ReplicaEvents> replicas;
+  std::map<Time, model::NodeId> controllers;  // from each time on
+  // The long ones, by the two nodes in ascending order.
+  std::map<std::pair<model::NodeId, model::NodeId>, std::vector<Retransmission>> retransmissions;
   std::vector<NodeEvents> nodes;
   std::vector<ClientTimeout> timeouts;
   std::optional<Time> metadata_lost;

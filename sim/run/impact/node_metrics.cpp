@@ -41,7 +41,39 @@ ControllerGauges gauges_of(const model::QuorumController& controller) {
 
 }  // namespace
 
-void MetricScraper::on_fact(model::NodeId node, const model::Fact& fact) {
+void MetricScraper::note_election(model::NodeId node, const model::Fact& fact) {
+  if (const auto* believes = std::get_if<model::BelievesController>(&fact)) controllers_[believes->epoch] = node;
+  if (const auto* elr = std::get_if<model::ElrChanged>(&fact))
+    candidates_[elr->partition].eligible = elr->eligible_leader_replicas;
+  const auto* changed = std::get_if<model::PartitionStateChanged>(&fact);
+  if (changed == nullptr) return;
+  const model::PartitionState& state = changed->state;
+  const auto [known, is_new] = candidates_.try_emplace(changed->partition);
+  const bool is_clean = is_new || state.leader == model::kNoNode || state.isr.size() > 1 ||
+                        known->second.isr.contains(state.leader) || known->second.eligible.contains(state.leader);
+  known->second.isr = state.isr;
+  // With KRaft every controller counts the change when it replays the record.
+  for (std::size_t i = 0; !is_clean && i < counters_.size(); ++i) {
+    if (plan_.config.is_kraft() || controllers_[state.controller_epoch] == model::node_id(i))
+      ++counters_[i].unclean_elections;
+  }
+}
+
+void MetricScraper::on_event(const EventView& event) {
+  const auto* answer = std::get_if<model::FetchResponse>(event.body);
+  if (answer == nullptr || event.via.kind != model::ChannelKind::fetch) return;
+  for (const model::FetchData& data : answer->partitions) {
+    if (data.error == model::ErrorCode::none)
+      counters_[static_cast<std::size_t>(event.node)].heard_high_watermarks[data.partition] = data.high_watermark;
+  }
+}
+
+void MetricScraper::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
+  note_election(node, fact);
+  if (const auto* appended = std::get_if<model::MetadataAppended>(&fact); appended != nullptr && appended->as_leader) {
+    metadata_appends_.erase(metadata_appends_.lower_bound(appended->base_offset), metadata_appends_.end());
+    metadata_appends_.emplace(appended->base_offset, at);
+  }
   if (const auto* assigned = std::get_if<model::AssignmentChanged>(&fact))
     adding_[assigned->partition] = assigned->adding;
   if (node == model::kNoNode) return;
@@ -60,7 +92,7 @@ void MetricScraper::on_fact(model::NodeId node, const model::Fact& fact) {
 void MetricScraper::report(std::string_view name, model::NodeId node, std::int64_t value) {
   auto& values = values_[{name, node}];
   values.resize(scrapes_);
-  values.emplace_back(static_cast<std::int32_t>(value));
+  values.emplace_back(static_cast<std::int32_t>(std::min<std::int64_t>(value, INT32_MAX)));
 }
 
 void MetricScraper::scrape_replicas(const model::Broker& broker) {
@@ -92,6 +124,20 @@ void MetricScraper::scrape_replicas(const model::Broker& broker) {
     report("kafka_server_sessionexpirelistener_zookeeperexpires_total", broker.id, counters.expiries);
 }
 
+void MetricScraper::scrape_lags(Time now, const model::Broker& broker) {
+  std::int64_t most = 0;
+  for (const auto& [partition, heard] : counters_[static_cast<std::size_t>(broker.id)].heard_high_watermarks) {
+    if (broker.memory.partitions[model::index(partition)].role == model::Role::follower)
+      most = std::max<std::int64_t>(most, heard - broker.log(partition).end());
+  }
+  report("kafka_server_replicafetchermanager_maxlag", broker.id, most);
+  if (!broker.memory.kraft) return;
+  const auto next = metadata_appends_.lower_bound(broker.memory.kraft->image.offset);
+  if (next != metadata_appends_.begin())
+    report("kafka_server_brokermetadatametrics_last_applied_record_lag_ms", broker.id,
+           (now - std::prev(next)->second).us / 1'000);
+}
+
 void MetricScraper::scrape_controller(model::NodeId node, const model::Node& state) {
   const model::QuorumController* of_quorum = member_of(state).controller;
   if (plan_.config.is_kraft() && of_quorum == nullptr) return;
@@ -102,6 +148,8 @@ void MetricScraper::scrape_controller(model::NodeId node, const model::Node& sta
   report("kafka_controller_kafkacontroller_preferredreplicaimbalancecount", node, gauges.imbalanced);
   report("kafka_controller_kafkacontroller_activebrokercount", node, gauges.unfenced);
   report("kafka_controller_kafkacontroller_fencedbrokercount", node, gauges.fenced);
+  report("kafka_controller_controllerstats_uncleanleaderelections_total", node,
+         counters_[static_cast<std::size_t>(node)].unclean_elections);
 }
 
 void MetricScraper::scrape(const World& world) {
@@ -111,7 +159,10 @@ void MetricScraper::scrape(const World& world) {
     const bool is_up = world.is_running(node) && !world.is_paused(node);
     report("up", node, is_up ? 1 : 0);
     if (!is_up) continue;
-    if (const auto* broker = std::get_if<model::Broker>(&world.nodes()[i])) scrape_replicas(*broker);
+    if (const auto* broker = std::get_if<model::Broker>(&world.nodes()[i])) {
+      scrape_replicas(*broker);
+      scrape_lags(world.now(), *broker);
+    }
     scrape_controller(node, world.nodes()[i]);
   }
   ++scrapes_;

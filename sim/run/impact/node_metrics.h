@@ -17,7 +17,8 @@ class MetricScraper {
   explicit MetricScraper(const Plan& plan)
       : plan_(plan), counters_(plan.config.node_count()) {}  // the plan outlives it
 
-  void on_fact(model::NodeId node, const model::Fact& fact);
+  void on_fact(Time at, model::NodeId node, const model::Fact& fact);
+  void on_event(const EventView& event);
   // Counters restart with the process.
   void on_end(model::NodeId node) { counters_[static_cast<std::size_t>(node)] = {}; }
   void scrape(const World& world);
@@ -26,16 +27,25 @@ class MetricScraper {
 
  private:
   struct Counters {
-    std::int32_t shrinks = 0, expands = 0, expiries = 0;
-    std::map<model::PartitionId, bool> is_shrinking;  // by the partitions with a proposal in flight
+    std::int32_t shrinks = 0, expands = 0, expiries = 0, unclean_elections = 0;
+    std::map<model::PartitionId, model::Offset> heard_high_watermarks;  // in the last answers to its fetches
+    std::map<model::PartitionId, bool> is_shrinking;                    // by the partitions with a proposal in flight
   };
   void report(std::string_view name, model::NodeId node, std::int64_t value);
+  void note_election(model::NodeId node, const model::Fact& fact);
   void scrape_replicas(const model::Broker& broker);
+  void scrape_lags(Time now, const model::Broker& broker);
   void scrape_controller(model::NodeId node, const model::Node& state);
 
   const Plan& plan_;
   std::vector<Counters> counters_;                        // by NodeId
   std::map<model::PartitionId, model::Replicas> adding_;  // by reassignments; such replicas are not missed
+  struct Candidates {
+    model::Replicas isr, eligible;
+  };
+  std::map<model::PartitionId, Candidates> candidates_;
+  std::map<model::ControllerEpoch, model::NodeId> controllers_;  // with ZooKeeper
+  std::map<model::Offset, Time> metadata_appends_;               // by the first offset of each
   std::size_t scrapes_ = 0;
   std::map<std::pair<std::string_view, model::NodeId>, std::vector<std::optional<std::int32_t>>> values_;
 };

@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+"""Checks the setting of every long phase in the library by raising it. `phases_test.py PROGRAM`; speaks TAP."""
+
+import json
+import sys
+from pathlib import Path
+
+import tap
+from place import ROOT, Place
+from tap import same
+
+PLACE = Place(sys.argv[1])
+SECOND = 1_000_000
+
+
+def phases_of(file, *options):
+    ended = PLACE.run("run", str(file), "--format", "json", *options)
+    assert ended.out, ended.err
+    return [(one, phase) for one in json.loads(ended.out)["impact"]["episodes"] for phase in one["phases"]]
+
+
+def grows(file, episode, phase):
+    """Tries several values: a small raise may vanish in a timer's period, and another timeout may overtake a large one."""
+    return any(
+        (other["kind"], raised["setting"]) == (episode["kind"], phase["setting"])
+        and raised["from_us"] <= phase["until_us"] < raised["until_us"] - SECOND // 10
+        for percent in (150, 105, 175, 200)
+        for other, raised in phases_of(file, "--set", f"{phase['setting']}={phase['value'] * percent // 100}")
+    )
+
+
+def test_library():
+    """Raising the timeout of a phase lengthens the phase, in every scenario of the library"""
+    results = {}
+    for file in sorted(Path(ROOT, "scenarios", "library").glob("*.json")):
+        first = {}  # a change shifts the later phases of its setting
+        for episode, phase in sorted(phases_of(file), key=lambda pair: pair[1]["from_us"]):
+            if (phase["setting"] or "").endswith(".ms") and phase["until_us"] - phase["from_us"] >= SECOND // 2:
+                first.setdefault(phase["setting"], (episode, phase))
+        results |= {(file.stem, setting): grows(file, *found) for setting, found in first.items()}
+    print(f"# {len(results)} phases")
+    same([case for case, has_grown in results.items() if not has_grown], [])
+    assert len({setting for _, setting in results}) >= 5
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
