@@ -29,6 +29,7 @@ struct RunArguments {
   std::vector<std::string> settings;  // "key=value", Kafka's keys
   std::vector<std::string> defects;   // planted, by name
   std::vector<std::string> never;     // facts that no run may tell, "record_lost producer=p1"; of run and test
+  std::string invariants;             // a file with the user's own; empty: none
   std::string mode, version;          // in place of the file's; empty: as the file says
   std::vector<std::string> without;   // changes of Kafka that are put back, by id
   scenarios::ScenarioEdits edits;     // with them, an empty name in `files` is the default scenario
@@ -62,7 +63,8 @@ struct GoalArguments {
 struct SearchArguments {
   RunArguments run;  // has one file; of merge, records and their folders
   GoalArguments goal;
-  std::string out;  // a folder; of shrink, a file; empty: named after the scenario
+  std::string out;       // a folder; of shrink, a file; empty: named after the scenario
+  std::string baseline;  // an earlier build of the program; empty: none
   int failures = 2, runs = 10'000, shard = 1, shards = 1;
   bool finds_all = false, keeps_record = false;
 };

@@ -16,6 +16,7 @@
 #include "scenarios/json/suggest.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/fact_patterns.h"
+#include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/spoken.h"
 
@@ -161,8 +162,19 @@ scenarios::Result<sim::Plan> load_plan(const std::string& path, const scenarios:
   return {{}, std::move(text.errors), {}};
 }
 
+std::vector<scenarios::Problem> add_own_invariants(const RunArguments& arguments, sim::Plan& plan) {
+  if (arguments.invariants.empty()) return {};
+  const scenarios::Result<std::string> text = scenarios::read_file(arguments.invariants, scenarios::kTextBytesMax);
+  if (!text.value) return text.errors;
+  scenarios::Result<sim::Plan> more = scenarios::with_invariants(plan, arguments.invariants, *text.value);
+  if (more.value) plan = std::move(*more.value);
+  return more.errors;
+}
+
 bool change_plan(const RunArguments& arguments, sim::Plan& plan) {
-  return set(arguments, plan) && plant(arguments, plan) && forbid(arguments, plan);
+  const std::vector<scenarios::Problem> errors = add_own_invariants(arguments, plan);
+  print_problems(errors);
+  return errors.empty() && set(arguments, plan) && plant(arguments, plan) && forbid(arguments, plan);
 }
 
 std::string shell_word(const std::string& word) {
@@ -226,6 +238,7 @@ std::string changes_of(const RunArguments& arguments) {
   for (const std::string& change : arguments.without) text += " --without " + change;
   for (const std::string& setting : arguments.settings) text += " --set " + shell_word(setting);
   for (const std::string& defect : arguments.defects) text += " --defect " + shell_word(defect);
+  if (!arguments.invariants.empty()) text += " --invariants " + shell_word(arguments.invariants);
   return text;
 }
 

@@ -45,4 +45,7 @@ std::string changes_of(const RunArguments& arguments);
 std::string repeat_command(const RunArguments& arguments, std::string_view command, const std::string& path,
                            std::uint64_t seed);
 
+// The part of change_plan() that reads --invariants. Returns the errors without printing them.
+std::vector<scenarios::Problem> add_own_invariants(const RunArguments& arguments, sim::Plan& plan);
+
 }  // namespace cli

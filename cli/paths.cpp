@@ -171,6 +171,8 @@ Found find_scenarios(const std::vector<std::string>& paths) {
 
 std::string library_folder() { return nearest_folder(kLibrary); }
 std::string lessons_folder() { return nearest_folder(kLessons); }
+std::string findings_folder() { return nearest_folder("scenarios/findings"); }
+std::string history_folder() { return nearest_folder("scenarios/history"); }
 std::string recordings_folder() { return nearest_folder(kRecordings); }
 
 std::string program_folder() { return program_file().parent_path().generic_string(); }

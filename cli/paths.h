@@ -24,6 +24,8 @@ Found find_scenarios(const std::vector<std::string>& paths);
 // share/fencepost of one, as installed. Empty: nowhere.
 std::string library_folder();
 std::string lessons_folder();     // scenarios/lessons, found in the same places
+std::string findings_folder();    // scenarios/findings, found in the same places
+std::string history_folder();     // scenarios/history, found in the same places
 std::string recordings_folder();  // tests/recordings, found in the same places
 
 std::string program_folder();  // that holds the program's file

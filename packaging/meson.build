@@ -3,6 +3,7 @@ share = get_option('datadir') / 'fencepost'
 
 install_subdir('../scenarios/library', install_dir: share / 'scenarios')
 install_subdir('../scenarios/history', install_dir: share / 'scenarios')
+install_subdir('../scenarios/findings', install_dir: share / 'scenarios')
 install_subdir('../scenarios/lessons', install_dir: share / 'scenarios')
 install_data('../scenarios/scenario.schema.json', install_dir: share / 'scenarios')
 install_subdir('../tests/recordings', install_dir: share / 'tests', exclude_files: 'meson.build')

@@ -25,6 +25,7 @@ install_subdir(
 in_wheel = get_option('datadir') / 'share'
 install_subdir('../scenarios/library', install_dir: in_wheel / 'fencepost' / 'scenarios')
 install_subdir('../scenarios/history', install_dir: in_wheel / 'fencepost' / 'scenarios')
+install_subdir('../scenarios/findings', install_dir: in_wheel / 'fencepost' / 'scenarios')
 install_subdir('../scenarios/lessons', install_dir: in_wheel / 'fencepost' / 'scenarios')
 install_data('../scenarios/scenario.schema.json', install_dir: in_wheel / 'fencepost' / 'scenarios')
 install_subdir('../tests/recordings', install_dir: in_wheel / 'fencepost' / 'tests', exclude_files: 'meson.build')

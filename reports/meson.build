@@ -66,6 +66,7 @@ reports_sources = with_rules + files(
   'scene/scene.cpp',
   'scene/servers.cpp',
   'scene/sight.cpp',
+  'search/coverage.cpp',
   'search/search_report.cpp',
   'state/page_columns.cpp',
   'state/page_state.cpp',

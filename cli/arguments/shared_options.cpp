@@ -37,6 +37,16 @@ void add_colour(Options& options) {
 
 void add_jobs(Options& options, const char* about) { options.add({"--jobs,-j", &options.texts.jobs, "N", about}); }
 
+void add_invariants(Options& options, RunArguments& run) {
+  options.add(
+      {"--invariants", &run.invariants, "FILE", "also check your own invariants from this JSON file", FileKind::any});
+}
+
+void add_baseline(Options& options, std::string& program) {
+  options.add(
+      {"--baseline", &program, "PROGRAM", "only list what this earlier build of fencepost breaks too", FileKind::any});
+}
+
 void add_never(Options& options, RunArguments& run) {
   options.add({"--never", &run.never, "FACT", "fail if a run emits this fact, such as record_lost"}).choices =
       fact_names();

@@ -16,6 +16,8 @@ void add_format(Options& options, const std::vector<std::string>& known = format
                 const char* about = "text for people, json for programs");
 void add_colour(Options& options);
 void add_jobs(Options& options, const char* about);
+void add_invariants(Options& options, RunArguments& run);
+void add_baseline(Options& options, std::string& program);
 void add_never(Options& options, RunArguments& run);
 void add_defect(Options& options, std::vector<std::string>& defects);
 void add_mode(Options& options, RunArguments& run);

@@ -97,7 +97,7 @@ std::optional<sim::Outcome> run_one(Runs& runs, const sim::Plan& plan, bool for_
     return std::nullopt;
   }
   RunProgress progress(runs.progress, plan, trace.observer());
-  sim::RunOptions options;
+  sim::RunOptions options{.decides_liveness = true};
   options.keep_facts = true;
   options.observer = &progress;
   sim::Outcome outcome = for_story ? sim::run_for_story(plan, &progress) : sim::run(plan, options);
@@ -139,7 +139,7 @@ std::vector<std::string> idle_defects(const Runs& runs, const LoadedPlan& loaded
       if (other != name) sim::plant(*model::find_defect(other), without);
     }
     // A defect that only changes a disk leaves the fingerprint as it is, and can still break an invariant.
-    const sim::Outcome sound = sim::run(without, {});
+    const sim::Outcome sound = sim::run(without, {.decides_liveness = true});
     const auto is_broken = &sim::InvariantResult::broken;
     const bool breaks_the_same = std::ranges::equal(sound.invariants, outcome.invariants, {}, is_broken, is_broken);
     if (sound.fingerprint == outcome.fingerprint && breaks_the_same) idle.push_back(name);
@@ -170,7 +170,7 @@ bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded) {
   std::optional<std::uint64_t> first_failing;
   reports::SeedTally tally;
   reports::WorstOfSeeds worst;
-  sim::RunOptions options;
+  sim::RunOptions options{.decides_liveness = true};
   options.keep_figures = options.totals_only = true;
   for (std::uint64_t from = first;; from += kSeedsAtOnce) {
     const std::uint64_t to = last - from < kSeedsAtOnce ? last : from + kSeedsAtOnce - 1;
@@ -224,7 +224,7 @@ bool run_each(Runs& runs, const std::vector<LoadedPlan>& plans, const Take& take
       if (!take(loaded, std::move(outcomes))) return false;
       continue;
     }
-    sim::RunOptions options;
+    sim::RunOptions options{.decides_liveness = true};
     options.keep_facts = true;
     for (std::uint64_t from = seeds->first;; from += kSeedsAtOnce) {
       const std::uint64_t to = seeds->second - from < kSeedsAtOnce ? seeds->second : from + kSeedsAtOnce - 1;
@@ -315,6 +315,7 @@ const std::vector<std::string>& run_formats() {
 void add_run_options(Options& options, RunArguments& run) {
   add_runs(options, run, "FILE", "scenarios");
   add_never(options, run);
+  add_invariants(options, run);
   add_edits(options, run.edits);
   add_mode(options, run);
   add_format(options, run_formats(), "text for people, json or jsonl for programs");

@@ -5,6 +5,7 @@
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/protocol_gate.h"
 #include "cli/load.h"
 #include "cli/meter.h"
 #include "cli/output.h"
@@ -26,6 +27,8 @@ struct TestArguments {
   std::string out;      // where the report goes, the text then to standard output; empty: there
   std::string summary;  // Markdown is appended to this file; empty: none
   std::string junit;    // a report for GitLab or Jenkins beside the one of `out`; empty: none
+  bool is_gate = false;
+  std::string baseline;
 };
 
 const std::vector<std::string>& report_formats() {
@@ -46,20 +49,20 @@ reports::TestedScenario bad_scenario(const ScenarioFile& file) {
 }
 
 // False: what the command line changes in the plans is wrong, which is said.
-bool load(const TestArguments& arguments, const std::vector<std::string>& paths, Tests& tests) {
+bool load(const RunArguments& run, const std::vector<std::string>& paths, Tests& tests) {
   for (const std::string& path : paths) {
-    ScenarioFile file = load_file(path, load_options(arguments.run));
+    ScenarioFile file = load_file(path, load_options(run));
     if (file.plan) {
-      if (!change_plan(arguments.run, *file.plan)) return false;
-      if (arguments.run.seed) file.plan->seed = *arguments.run.seed;
+      if (!change_plan(run, *file.plan)) return false;
+      if (run.seed) file.plan->seed = *run.seed;
     }
     reports::TestedScenario scenario =
         file.plan ? reports::scenario_of(*file.plan, path, places_of(path)) : bad_scenario(file);
     scenario.name = file.name;
     scenario.problems = file.problems;
     if (file.plan) {
-      scenario.first_seed = arguments.run.seeds ? arguments.run.seeds->first : file.plan->seed;
-      scenario.last_seed = arguments.run.seeds ? arguments.run.seeds->second : file.plan->seed;
+      scenario.first_seed = run.seeds ? run.seeds->first : file.plan->seed;
+      scenario.last_seed = run.seeds ? run.seeds->second : file.plan->seed;
     }
     tests.files.push_back(std::move(file));
     tests.scenarios.push_back(std::move(scenario));
@@ -119,7 +122,7 @@ class Workers {
     sim::Plan plan = *tests_.files[part.scenario].plan;
     for (std::uint64_t seed = part.first;; ++seed) {
       plan.seed = seed;
-      const sim::Outcome outcome = sim::run(plan, {});
+      const sim::Outcome outcome = sim::run(plan, {.decides_liveness = true});
       const std::lock_guard<std::mutex> lock(mutex_);
       reports::add_outcome(tests_.scenarios[part.scenario], plan, outcome);
       meter_.add(outcome);
@@ -137,11 +140,11 @@ class Workers {
   std::exception_ptr failure_;
 };
 
-std::string report_of(Format format, const std::vector<reports::TestedScenario>& scenarios, bool colour) {
+std::string report_of(Format format, const std::vector<reports::TestedScenario>& scenarios) {
   switch (format) {
     case Format::text:
     case Format::markdown:
-      return reports::text_of_test(scenarios, colour);
+      return reports::text_of_test(scenarios, false);
     case Format::json:
     case Format::jsonl:
       return reports::json_of_test(scenarios);
@@ -153,13 +156,27 @@ std::string report_of(Format format, const std::vector<reports::TestedScenario>&
   return "";
 }
 
-bool deliver(const TestArguments& arguments, const std::vector<reports::TestedScenario>& scenarios) {
-  const bool colour = is_coloured(arguments.run.colour);
+bool deliver(const TestArguments& arguments, const std::vector<reports::TestedScenario>& scenarios,
+             const std::string& text) {
   if (!arguments.summary.empty() && !append_file(arguments.summary, reports::markdown_of_test(scenarios))) return false;
   if (!arguments.junit.empty() && !write_file(arguments.junit, reports::junit_of_test(scenarios))) return false;
-  if (arguments.out.empty()) return print(report_of(arguments.run.format, scenarios, colour));
-  return write_file(arguments.out, report_of(arguments.run.format, scenarios, false)) &&
-         print(reports::text_of_test(scenarios, colour));
+  if (arguments.out.empty())
+    return print(arguments.run.format == Format::text ? text : report_of(arguments.run.format, scenarios));
+  return write_file(arguments.out, report_of(arguments.run.format, scenarios)) && print(text);
+}
+
+std::optional<std::vector<reports::TestedScenario>> test_files(const RunArguments& run,
+                                                               const std::vector<std::string>& files, Meter& meter) {
+  Tests tests;
+  if (!load(run, files, tests)) return std::nullopt;
+  Workers(tests, meter).run(run.jobs);
+  for (reports::TestedScenario& scenario : tests.scenarios) {
+    if (scenario.is_bad) continue;
+    scenario.repeat = repeat_command(run, "run", scenario.file, scenario.verdict_seed);
+    if (scenario.most_lost > 0)
+      scenario.why_lost = repeat_command(run, "why", scenario.file, scenario.lost_seed) + " record_lost";
+  }
+  return std::move(tests.scenarios);
 }
 
 int test_command(const TestArguments& arguments) {
@@ -170,24 +187,19 @@ int test_command(const TestArguments& arguments) {
   for (const std::string& target : {arguments.out, arguments.summary, arguments.junit}) {
     if (!may_write("test", target, found.files)) return kUsage;
   }
-  Tests tests;
-  if (!load(arguments, found.files, tests)) return kUsage;
   Meter meter;
-  Workers(tests, meter).run(arguments.run.jobs);
-
-  int exit = kGood;
-  for (std::size_t i = 0; i < tests.files.size(); ++i) {
-    reports::TestedScenario& scenario = tests.scenarios[i];
-    if (!scenario.is_bad) {
-      scenario.repeat = repeat_command(arguments.run, "run", scenario.file, scenario.verdict_seed);
-      if (scenario.most_lost > 0) {
-        scenario.why_lost = repeat_command(arguments.run, "why", scenario.file, scenario.lost_seed) + " record_lost";
-      }
-    }
-    exit = worse_of(exit, reports::exit_of(scenario));
+  const TestFiles test = [&](const auto& run, const auto& files) { return test_files(run, files, meter); };
+  std::optional<GateResult> result;
+  if (arguments.is_gate) {
+    result = run_gate(arguments.run, arguments.baseline, found.files, test);
+  } else if (const auto tested = test(arguments.run, found.files)) {
+    result = {*tested, reports::text_of_test(*tested, is_coloured(arguments.run.colour))};
   }
-  if (!deliver(arguments, tests.scenarios)) return kInternal;
-  if (shows_wall_clock(arguments.run.verbose)) meter.report();
+  if (!result) return kUsage;
+  int exit = kGood;
+  for (const reports::TestedScenario& scenario : result->scenarios) exit = worse_of(exit, reports::exit_of(scenario));
+  if (!deliver(arguments, result->scenarios, result->text)) return kInternal;
+  if (!arguments.is_gate && shows_wall_clock(arguments.run.verbose)) meter.report();
   return exit;
 }
 
@@ -206,7 +218,12 @@ With --out FILE, the report goes to that file and the text goes to standard outp
 expects the loss. --never 'record_lost producer=p1' guards only that producer. --never accepts every
 fact that "fencepost describe facts" lists.
 
+--protocol is the regression test of the model. It runs the scenarios that come with the program,
+the given scenarios, every single fault in five elections, and a fixed random search, on all cores.
+It stops at the first failure, and writes a shrunk scenario to protocol-found/.
+
 Examples:
+  fencepost test --protocol --defect votes-twice
   fencepost test scenarios/library --jobs 0
   fencepost test scenarios/library --seeds 1:20 --junit junit.xml
   fencepost test scenarios/library --format github --summary "$GITHUB_STEP_SUMMARY"
@@ -214,7 +231,11 @@ Examples:
 
 void add_test_options(Options& options, TestArguments& test) {
   add_runs(options, test.run, "DIR|FILE", "scenarios, or folders with scenarios");
+  std::ranges::find(options.all, "DIR|FILE", &Option::names)->is_required = false;
+  options.add({"--protocol", &test.is_gate, "", "test the protocol with the library and with searches"});
+  add_baseline(options, test.baseline);
   add_never(options, test.run);
+  add_invariants(options, test.run);
   add_mode(options, test.run);
   add_format(options, report_formats(), "text for people, json for programs, junit or github for CI");
   options.add({"--out", &test.out, "FILE", "write the report of --format to this file", FileKind::any});
@@ -226,7 +247,15 @@ void add_test_options(Options& options, TestArguments& test) {
 }
 
 Wrong read_test(const Texts& texts, TestArguments& test) {
-  if (auto wrong = read_runs(texts, test.run)) return wrong;
+  RunArguments& run = test.run;
+  if (test.is_gate) run.jobs = 0;
+  if (auto wrong = read_runs(texts, run)) return wrong;
+  if (!test.is_gate && run.files.empty()) return "DIR|FILE is required, or else --protocol";
+  if (!test.is_gate && !test.baseline.empty()) return "--baseline needs --protocol";
+  const bool changes_clusters =
+      !run.mode.empty() || !run.version.empty() || !run.settings.empty() || !run.without.empty();
+  if (test.is_gate && (changes_clusters || run.seeds || !run.never.empty() || run.seed > UINT32_MAX))
+    return "--protocol chooses its own clusters; it takes --defect, --invariants and a --seed of at most 32 bits";
   return read_format(texts, report_formats(), test.run.format);
 }
 

@@ -56,9 +56,21 @@ std::string deciding_violation(const sim::Plan& plan, const sim::Outcome& outcom
   return has_known_gap ? std::string(model::invariants()[*first].name) : "violation";
 }
 
+// Returns the fact that broke the user's invariant of that name, or any of them for an empty name; else "".
+std::string culprit_of(const sim::Plan& plan, const sim::Outcome& outcome, const std::string& name) {
+  for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
+    const sim::Expectation& row = plan.expectations[i];
+    if (row.is_invariant() && !outcome.expectations[i].met && (name.empty() || name == row.name))
+      return std::string(model::fact_rows()[row.pattern.fact].name) + ":" +
+             std::to_string(outcome.expectations[i].culprit);
+  }
+  return "";
+}
+
 // What went wrong: a broken invariant, or records that were lost, duplicated or reordered.
 std::string default_event(const sim::Plan& plan, const sim::Outcome& outcome) {
   if (std::string violation = deciding_violation(plan, outcome); !violation.empty()) return violation;
+  if (std::string culprit = culprit_of(plan, outcome, ""); !culprit.empty()) return culprit;
   if (!outcome.impact.losses.empty()) return "record_lost";
   if (!outcome.impact.misplaced.empty()) return std::string(model::name_of(outcome.impact.misplaced.front().fact));
   return std::ranges::any_of(outcome.invariants, &sim::InvariantResult::broken) ? "violation" : "";
@@ -85,10 +97,11 @@ std::optional<sim::Episode> worst_episode(const sim::Plan& plan, const sim::Outc
 // is no such episode, or if a broken invariant needs the chain of events.
 std::string episode_answer(const LoadedPlan& loaded, const std::string& event) {
   const sim::Plan& plan = loaded.plan;
-  sim::Outcome outcome = sim::run(plan, {.keep_facts = true});
+  sim::Outcome outcome = sim::run(plan, {.keep_facts = true, .decides_liveness = true});
   const std::optional<sim::Episode> worst = worst_episode(plan, outcome, event);
   const bool has_lost_disks = worst && worst->kind == sim::EpisodeKind::metadata_lost && !worst->faults.empty();
   if (event.empty() && !has_lost_disks && !deciding_violation(plan, outcome).empty()) return "";
+  if (event.empty() && !culprit_of(plan, outcome, "").empty()) return "";
   std::string text;
   if (const auto complaints = reports::complaints_of(plan, outcome, loaded.path);
       event.empty() && !complaints.empty()) {
@@ -125,7 +138,11 @@ int why_command(const WhyArguments& arguments) {
     if (!arguments.event.empty()) return refuse_question("this run has no episode of the kind " + arguments.event);
   }
   const sim::CausalRun run = sim::run_with_causes(plan);
-  const std::string event = arguments.event.empty() ? default_event(plan, run.outcome) : arguments.event;
+  std::string event = arguments.event.empty() ? default_event(plan, run.outcome) : arguments.event;
+  if (!event.empty() && std::ranges::count(plan.expectations, event, &sim::Expectation::name) > 0) {
+    event = culprit_of(plan, run.outcome, event);
+    if (event.empty()) return refuse_question(arguments.event + " holds in this run");
+  }
   if (event.empty()) {
     return refuse_question("which EVENT? Every invariant held and no record was lost; the facts of this run are: " +
                            reports::joined(told_facts(run), ", "));
@@ -179,6 +196,7 @@ void add_why_options(Options& options, WhyArguments& why) {
       event_names();
   add_format(options, why_formats(), "text for people, mermaid or dot for a diagram, json for programs");
   add_colour(options);
+  add_invariants(options, why.run);
   add_edits(options, why.run.edits);
 }
 

@@ -1,5 +1,6 @@
 #include "cli/commands/random_clusters.h"
 
+#include <span>
 #include <utility>
 
 #include "cli/load.h"
@@ -32,7 +33,8 @@ std::optional<model::Modes> modes_for(const RunArguments& run, const model::Inva
     wishes.emplace_back(run.mode == "kraft" ? model::Modes::kraft : model::Modes::zookeeper, "--mode " + run.mode);
   if (!run.version.empty()) wishes.emplace_back(scenarios::modes_of(run.version), "--kafka-version " + run.version);
   if (invariant != nullptr) wishes.emplace_back(invariant->modes, "--breaks " + std::string(invariant->name));
-  for (const std::string& name : run.defects) {
+  // The gate plants a defect in every scenario, and must draw the same clusters as without it.
+  for (const std::string& name : std::span(run.defects).subspan(run.shared_defects)) {
     if (const model::Defect* defect = model::find_defect(name)) wishes.emplace_back(defect->modes, "--defect " + name);
   }
   model::Modes modes = model::Modes::both;

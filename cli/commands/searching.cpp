@@ -90,7 +90,7 @@ std::optional<Searched> searched_quietly(const std::string& text, const RunArgum
   RunArguments defects;
   defects.defects = run.defects;
   defects.shared_defects = run.defects.size();  // a shared defect is not warned about again
-  if (!change_plan(defects, *plan)) return std::nullopt;
+  if (!change_plan(defects, *plan) || !add_own_invariants(run, *plan).empty()) return std::nullopt;
   return searched_of_plan("", text, run, std::move(*plan)).value;
 }
 

@@ -6,6 +6,7 @@
 #include "model/broker/broker.h"
 #include "model/data/sizes.h"
 #include "model/data/throttles.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -254,6 +255,7 @@ bool serve_partitions(const Context& context, Broker& broker, Served& served, co
     FetchData& data = read.response.partitions[i];
     if (data.error != ErrorCode::none) continue;
     if (data.diverging.epoch != kNoEpoch && context.rules.diverged_fetches_are_ignored) continue;
+    if (data.diverging.epoch != kNoEpoch) enters_gap(context, gap_of(GapId::diverged_fetch, data.partition));
     if (is_older) {
       refuse_older_incarnation(context, broker, request, read, data);
     } else {

@@ -7,6 +7,7 @@
 #include "model/broker/broker.h"
 #include "model/data/sizes.h"
 #include "model/data/throttles.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -317,6 +318,7 @@ void begin_truncation(const Context& context, Broker& broker, PartitionId p, Nod
   Partition& partition = broker.partition(p);
   const Log& log = broker.log(p);
   const bool trusts_leader = previous_leader == partition.leader && !context.rules.truncates_for_same_leader;
+  if (trusts_leader) enters_gap(context, gap_of(GapId::same_leader, p));
   const TruncationProtocol how = trusts_leader ? TruncationProtocol::never : context.rules.truncation;
   const bool by_answer = how == TruncationProtocol::fetch_answer && log.latest_epoch() != kNoEpoch;
   if (how == TruncationProtocol::high_watermark) truncate_replica(context, broker, p, partition.high_watermark);

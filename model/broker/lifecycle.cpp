@@ -232,9 +232,10 @@ void on_registration_answer(const Context& context, Broker& broker, const Broker
 void assign_directories(const Context& context, Broker& broker) {
   const SmallVec<PartitionId, 2> partitions = logs_elsewhere(broker);
   const BrokerRegistration* registration = find_broker(broker.memory.kraft->image, broker.id);
-  if (partitions.empty() || registration == nullptr) return;
+  if (partitions.empty()) return;
   const bool is_refused =
-      context.rules.kraft.directory_reports == DirectoryReports::once_registered && !lifecycle_of(broker).registered;
+      registration == nullptr ||
+      (context.rules.kraft.directory_reports == DirectoryReports::once_registered && !lifecycle_of(broker).registered);
   if (!is_refused && lifecycle_of(broker).channel.state == LifecycleChannel::State::open) {
     context.send(
         connection_of(broker, ChannelKind::broker_lifecycle),

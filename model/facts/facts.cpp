@@ -24,6 +24,8 @@ std::string_view name_of(LossReason reason) {
       return "skipped_leader_epoch";
     case LossReason::reused_sequence:
       return "reused_sequence";
+    case LossReason::fixed_replication_bug:
+      return "fixed_replication_bug";
   }
   return "";
 }

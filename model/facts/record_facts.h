@@ -13,16 +13,17 @@ namespace model {
 
 // Why acknowledged records may be missing although no invariant is broken.
 enum class LossReason : std::uint8_t {
-  none,                  // no reason: an invariant is broken
-  acks,                  // acks=1: only the leader had to have them
-  unclean_election,      // allowed by unclean.leader.election.enable or by the operator
-  power_loss,            // every replica that could still lead had lost them in a power failure
-  lost_isr_write,        // before KIP-497: the leader's session expired before the answer to its ISR change came
-  reassignment,          // a replica that a reassignment removes led, and the leader before no longer waited for it
-  forgotten_isr_change,  // KRaft mode: new metadata made the leader forget an ISR change that was carried out
-  raised_min_isr,        // KIP-966: the controller knew of a higher min.insync.replicas before the leader did
-  skipped_leader_epoch,  // a leader never heard that another had led, and trusted what its followers had before that
-  reused_sequence,       // an old producer gave a new batch the sequence of a batch that had been written
+  none,                   // no reason: an invariant is broken
+  acks,                   // acks=1: only the leader had to have them
+  unclean_election,       // allowed by unclean.leader.election.enable or by the operator
+  power_loss,             // every replica that could still lead had lost them in a power failure
+  lost_isr_write,         // before KIP-497: the leader's session expired before the answer to its ISR change came
+  reassignment,           // a replica that a reassignment removes led, and the leader before no longer waited for it
+  forgotten_isr_change,   // KRaft mode: new metadata made the leader forget an ISR change that was carried out
+  raised_min_isr,         // KIP-966: the controller knew of a higher min.insync.replicas before the leader did
+  skipped_leader_epoch,   // a leader never heard that another had led, and trusted what its followers had before that
+  reused_sequence,        // an old producer gave a new batch the sequence of a batch that had been written
+  fixed_replication_bug,  // the gap names the bug, which later releases do not have
 };
 std::string_view name_of(LossReason reason);
 

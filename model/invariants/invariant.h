@@ -65,7 +65,7 @@ struct Invariant {
   bool (*occurs)(const View&, const Told&) = nullptr;
 
   // One of these three. Each returns false, and fills in the breach, if the invariant is broken. A liveness invariant
-  // can have `allows` as well, for a fact that comes too late. The judge reports such a breach at the end of the run.
+  // can have `allows` as well, for a fact that comes too late. The judge reports it when it next judges liveness.
   bool (*allows)(const View&, const Told&, Breach&) = nullptr;  // a change, before the history knows it
   bool (*holds)(const View&, PartitionId, Breach&) = nullptr;   // a state of one partition
   bool (*holds_everywhere)(const View&, Breach&) = nullptr;     // a state of the cluster
@@ -78,6 +78,8 @@ struct Invariant {
   bool (*was_tested)(const View&) = nullptr;
   // Liveness: a periodic task brings it about, minutes after everything else has recovered.
   bool is_periodic = false;
+  // Liveness: Moment::client_detours adds to the time that it may take.
+  bool waits_for_clients = false;
 
   // A planted defect that must break it in random runs. Which others do is measured: see sightings.h.
   std::string_view broken_by;

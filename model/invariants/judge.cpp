@@ -6,8 +6,10 @@
 
 #include "model/invariants/gaps/gap_causes.h"
 #include "model/invariants/gaps/gap_history.h"
+#include "model/invariants/gaps/old_releases.h"
 #include "model/invariants/gaps/standstill_gaps.h"
 #include "model/invariants/liveness.h"
+#include "model/rules/gaps.h"
 
 namespace model {
 
@@ -93,18 +95,25 @@ Judge::Judge(const ClusterConfig& config, const Rules& rules, const std::vector<
       concerns_(concerns()),
       verdicts_(rows_.size()),
       unbroken_((RowSet{1} << rows_.size()) - 1),
-      is_due_(config.partitions.size()) {}
+      is_due_(config.partitions.size()) {
+  history_.gaps.has_old_replication = has_old_replication(rules);
+}
 
 [[gnu::noinline, gnu::cold]] void Judge::note(std::size_t row) {
-  if (suspend(history_, view_, InvariantId(static_cast<std::uint16_t>(row)), breach_)) {
-    breach_ = {};
-    return;
-  }
-
-  unbroken_ &= ~(RowSet{1} << row);
-  verdicts_[row].breach = std::exchange(breach_, {});
+  const auto id = InvariantId(static_cast<std::uint16_t>(row));
   // A run that ends too soon after a fault gives no verdict on liveness.
-  if (rows_[row].kind == InvariantKind::safety || is_concluded_) report(row);
+  const bool is_verdict = rows_[row].kind == InvariantKind::safety || judges_liveness_;
+  Breach breach = std::exchange(breach_, {});
+  RowVerdict& verdict = verdicts_[row];
+  if (const OpenGap* gap = suspend(history_, view_, id, breach)) {
+    if (row_of(gap->what.gap).fixed_by.empty() || verdict.excused_by != GapId::none || !is_verdict) return;
+    verdict.excused_by = gap->what.gap;
+    verdict.breach = std::move(breach);
+    return broken_.push_back(id);
+  }
+  unbroken_ &= ~(RowSet{1} << row);
+  verdict.breach = std::move(breach);
+  if (is_verdict) report(row);
 }
 
 void Judge::report(std::size_t row) {
@@ -208,7 +217,8 @@ void Judge::look_at_gaps() {
   const Moment& moment = history_.writes.moment;
   next_look_.us = moment.now.us + seconds(1).us;
   if (!moment.quiet_since || *moment.quiet_since == kNever) return;
-  if (Clock(moment.now).has_elapsed(*moment.quiet_since, history_.writes.settles)) look_at_standstills(history_, view_);
+  const Duration settles = std::min(history_.writes.settles, history_.writes.settles_if_idle);
+  if (Clock(moment.now).has_elapsed(*moment.quiet_since, settles)) look_at_standstills(history_, view_);
 }
 
 inline void Judge::watch_standstills() {
@@ -254,22 +264,78 @@ void Judge::judge_all() {
   judge_due();
 }
 
+void Judge::before_control_request(NodeId broker, const Body& request) {
+  stale_request_ = stale_request(view_, broker, request);
+}
+
+void Judge::after_control_request() {
+  const std::optional<StaleRequest> stale = std::exchange(stale_request_, std::nullopt);
+  if (!stale || !contains(unbroken_, static_cast<std::size_t>(stale->invariant))) return;
+  if (!was_ignored(view_, *stale, breach_)) note(static_cast<std::size_t>(stale->invariant));
+}
+
+bool Judge::holds_now(const Invariant& row) const {
+  Breach unused;
+  bool holds = row.holds_everywhere == nullptr || row.holds_everywhere(view_, unused);
+  for (std::size_t p = 0; holds && row.holds != nullptr && p < history_.partitions.size(); ++p)
+    holds = row.holds(view_, partition_id(p), unused);
+  return holds;
+}
+
 bool Judge::has_recovered() const {
   bool holds = is_at_work(view_);
-  Breach unused;
   for_each_bit(concerns_.liveness, [&](std::size_t number) {
     const Invariant& row = rows_[number];
-    if (!holds || row.is_periodic || !applies_to(row, config_)) return;
-    if (row.holds_everywhere != nullptr) holds = row.holds_everywhere(view_, unused);
-    for (std::size_t p = 0; holds && row.holds != nullptr && p < history_.partitions.size(); ++p) {
-      holds = row.holds(view_, partition_id(p), unused);
-    }
+    holds = holds && (row.is_periodic || !applies_to(row, config_) || holds_now(row));
   });
   return holds;
 }
 
-void Judge::conclude(Duration quiet) {
-  is_concluded_ = true;
+RowSet Judge::tested_by_recovery() const {
+  RowSet tested = 0;
+  for_each_bit(concerns_.liveness, [&](std::size_t number) {
+    const Invariant& row = rows_[number];
+    if (!row.is_periodic && applies_to(row, config_) && is_tested(row)) tested |= RowSet{1} << number;
+  });
+  return tested;
+}
+
+RowSet Judge::accept_recovery(RowSet rows) {
+  for_each_bit(rows & unbroken_, [&](std::size_t row) {
+    if (is_tested(rows_[row]) && !holds_now(rows_[row])) return;
+    if (is_tested(rows_[row])) ++verdicts_[row].exposures;
+    rows &= ~(RowSet{1} << row);
+  });
+  return rows;
+}
+
+RowSet Judge::judge_liveness(Duration quiet, RowSet rows) {
+  const Moment& moment = history_.writes.moment;
+  RowSet settled = 0, unsettled = 0;
+  for_each_bit(rows & concerns_.liveness, [&](std::size_t number) {
+    const Invariant& row = rows_[number];
+    if (!applies_to(row, config_) || verdicts_[number].broken) return;
+    const Duration detours = row.waits_for_clients ? moment.client_detours : Duration{};
+    if (quiet.us < 0 || quiet < quiet_needed(row, config_, moment.quiet_since != kNever) + detours) {
+      unsettled |= RowSet{1} << number;
+    } else if (is_tested(row)) {
+      settled |= RowSet{1} << number;
+    }
+  });
+  if (settled == 0) return unsettled;
+  look_at_standstills(history_, view_);
+  judges_liveness_ = true;
+  for_each_bit(settled, [&](std::size_t row) {
+    ++verdicts_[row].exposures;
+    if (!contains(unbroken_, row)) return report(row);
+    if (rows_[row].holds_everywhere != nullptr) judge_cluster_row(row);
+  });
+  for (std::size_t p = 0; p < history_.partitions.size(); ++p) judge_partition(settled, partition_id(p));
+  judges_liveness_ = false;
+  return unsettled;
+}
+
+RowSet Judge::conclude(Duration quiet) {
   for (std::size_t row = 0; row < rows_.size(); ++row) {
     if (rows_[row].occurs != nullptr) continue;
     for_each_bit(rows_[row].exposed_by, [&](std::size_t kind) { verdicts_[row].exposures += facts_told_[kind]; });
@@ -277,19 +343,7 @@ void Judge::conclude(Duration quiet) {
   look_at_gaps();
   if (quiet.us >= 0) look_at_standstills(history_, view_);
   observe_end(history_, view_, lost_);
-  RowSet settled = 0;
-  for_each_bit(concerns_.liveness, [&](std::size_t row) {
-    const bool had_faults = history_.writes.moment.quiet_since != kNever;
-    if (!applies_to(rows_[row], config_) || quiet < quiet_needed(rows_[row], config_, had_faults)) return;
-    if (rows_[row].was_tested != nullptr && !rows_[row].was_tested(view_)) return;
-    settled |= RowSet{1} << row;
-    ++verdicts_[row].exposures;
-    if (!contains(unbroken_, row)) return report(row);
-    if (rows_[row].holds_everywhere != nullptr) judge_cluster_row(row);
-  });
-  for (std::size_t p = 0; p < history_.partitions.size(); ++p) {
-    judge_partition(settled, partition_id(p));
-  }
+  return judge_liveness(quiet);
 }
 
 std::vector<InvariantId> Judge::take_broken() { return std::exchange(broken_, {}); }

@@ -11,6 +11,7 @@
 #include "model/invariants/history/history.h"
 #include "model/invariants/history/log_pairs.h"
 #include "model/invariants/invariant.h"
+#include "model/invariants/stale_requests.h"
 #include "model/invariants/view.h"
 
 namespace model {
@@ -20,8 +21,8 @@ struct Concerns;
 struct RowVerdict {
   std::int64_t exposures = 0;  // complete only after Judge::conclude
   bool broken = false;
-
-  Breach breach;  // the first one
+  GapId excused_by = GapId::none;  // the gap of a bug that Kafka has fixed since, if it has explained a breach
+  Breach breach;                   // the first one; of a broken invariant, the first that no gap explains
 };
 
 class Judge {
@@ -36,6 +37,7 @@ class Judge {
   void on_time(Instant now) { history_.writes.moment.now = now; }  // no fault has come or gone since the last call
   // From now on the producer's clock runs too fast or too slow.
   void on_other_clock(NodeId producer) { history_.writes.other_clock[index_of_producer(config_, producer)] = true; }
+  void on_validating_consumer(NodeId consumer) { history_.readers.validating.push_back(consumer); }
   void on_start(NodeId node) { observe_start(history_, view_, node); }
   // A node has reported a gap, before the facts of its step.
   void on_gap(NodeId teller, const GapOpened& gap);
@@ -55,9 +57,20 @@ class Judge {
   // rows are not waited for. It judges nothing.
   bool has_recovered() const;
   // The run is over. `quiet`: how long ago the last fault ended; negative: one never did.
-  void conclude(Duration quiet);
+  // Returns the liveness invariants for which that is too short.
+  RowSet conclude(Duration quiet);
+  // Judges the liveness invariants among `rows` for which the quiet has been long enough, and returns the others.
+  RowSet judge_liveness(Duration quiet, RowSet rows = ~RowSet{0});
+  // The cluster has recovered, so the liveness invariants among `rows` that hold count as judged. Returns the others.
+  RowSet accept_recovery(RowSet rows);
+  // The liveness invariants that has_recovered() puts to the test.
+  RowSet tested_by_recovery() const;
 
-  // The invariants broken since the last call, in that order.
+  // A broker is about to receive a message of the controller, and has then handled it (stale_requests.h).
+  void before_control_request(NodeId broker, const Body& request);
+  void after_control_request();
+
+  // The invariants that were broken or first excused since the last call, in that order.
   std::vector<InvariantId> take_broken();
   // Acknowledged records found missing since the last call.
   std::vector<RecordLost> take_lost();
@@ -73,6 +86,8 @@ class Judge {
   const History& history() const { return history_; }
 
  private:
+  bool holds_now(const Invariant& row) const;
+  bool is_tested(const Invariant& row) const { return row.was_tested == nullptr || row.was_tested(view_); }
   void note(std::size_t row);
   void note_at(std::size_t row, PartitionId p);
   void report(std::size_t row);
@@ -108,7 +123,8 @@ class Judge {
   std::vector<std::pair<std::size_t, Breach>> forbidden_;
   Instant gaps_looked_at_;
   Instant next_look_;  // for standstills
-  bool is_concluded_ = false;
+  bool judges_liveness_ = false;
+  std::optional<StaleRequest> stale_request_;
   RowSet unbroken_;                          // invariants that still hold: the others are judged no more
   RowSet due_ = 0;                           // invariants to be judged when the step is over...
   SmallVec<PartitionId, 4> due_partitions_;  // ...for these partitions

@@ -23,6 +23,11 @@ bool undecided_grants(const Context& context, const VoteRequest& request, Replic
   return leader == kNoNode && up_to_date;
 }
 
+bool may_grant_pre_vote(const Context& context, const Follower& role) {
+  const auto& rules = context.rules.quorum;
+  return role.has_fetched ? !rules.fetching_follower_refuses_pre_vote : rules.fresh_follower_grants_pre_vote;
+}
+
 bool grants(const Context& context, const RaftMemory& memory, const VoteRequest& request, bool up_to_date) {
   const bool pre_vote = request.pre_vote && up_to_date;
   return std::visit(overloaded{
@@ -34,9 +39,7 @@ bool grants(const Context& context, const RaftMemory& memory, const VoteRequest&
                         },
                         [&](const Candidate&) { return pre_vote; },
                         [](const Leader&) { return false; },
-                        [&](const Follower& role) {
-                          return pre_vote && !role.has_fetched && context.rules.quorum.fresh_follower_grants_pre_vote;
-                        },
+                        [&](const Follower& role) { return pre_vote && may_grant_pre_vote(context, role); },
                         [&](const Resigned&) { return pre_vote; },
                     },
                     memory.state);
@@ -57,7 +60,7 @@ VoteRefusal reason_against(const Context& context, const RaftMemory& memory, con
           [&](const Candidate&) { return request.pre_vote ? VoteRefusal::shorter_log : VoteRefusal::is_candidate; },
           [](const Leader&) { return VoteRefusal::has_leader; },
           [&](const Follower& role) {
-            const bool may_grant = !role.has_fetched && context.rules.quorum.fresh_follower_grants_pre_vote;
+            const bool may_grant = may_grant_pre_vote(context, role);
             return may_grant ? bound_to_leader : VoteRefusal::has_leader;
           },
           [&](const Resigned&) { return bound_to_leader; },

@@ -191,7 +191,8 @@ constexpr auto kSince3 = std::to_array<Change>({
            before_kafka_15583(p.rules);
            p.rules.min_isr_capped_by_replicas = false;
          },
-     .mends = kMinIsr},
+     .mends = kMinIsr,
+     .guarantees = "high-watermark-min-isr"},
     {.since = {"3.7.0"},
      .id = "KIP-580",
      .what = "A client waits longer before each retry, up to retry.backoff.max.ms (1 s).",
@@ -290,7 +291,6 @@ constexpr auto kSince4 = std::to_array<Change>({
      .id = "KAFKA-18106",
      .what = "A broker that was killed and comes back within its session leaves its ISRs first.",
      .modes = Modes::kraft,
-     .gate = Gate::feature,
      .undo = [](Profile& p) { p.rules.kraft.new_incarnation_leaves_isr = false; }},
     {.since = {"4.0.0"},
      .id = "KIP-899",

@@ -30,7 +30,8 @@ struct Change {
   Gate gate = Gate::binary;
   void (*undo)(Profile&) = nullptr;
   std::span<const std::string_view> mends = {};  // invariants that Kafka could break before
-  std::span<const std::string_view> keys = {};   // settings that came with it: "producer.delivery.timeout.ms"
+  std::string_view guarantees = {};  // one of them that Kafka did not promise at all before; the others have gaps
+  std::span<const std::string_view> keys = {};  // settings that came with it: "producer.delivery.timeout.ms"
   std::string_view level = {};  // Gate::feature: the feature level that turns it on, if that is older than `since`
   std::string_view broken_since = {};  // the release that brought the bug; older ones behave as with the fix
   bool has_scenario = true;            // scenarios/history/ID.json, which fails without the change

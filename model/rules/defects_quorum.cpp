@@ -61,6 +61,9 @@ constexpr std::array kQuorumDefects{
            [](Rules& rules) { rules.quorum.drops_answers_of_older_roles = false; }},
     Defect{"pre-votes-always-refused", Modes::kraft, "A follower refuses every pre-vote (before KAFKA-17641).",
            [](Rules& rules) { rules.quorum.fresh_follower_grants_pre_vote = false; }},
+    Defect{"pre-votes-always-granted", Modes::kraft,
+           "A follower grants pre-votes although its leader answers its fetches.",
+           [](Rules& rules) { rules.quorum.fetching_follower_refuses_pre_vote = false; }},
 };
 
 }  // namespace

@@ -8,9 +8,10 @@
 
 namespace model {
 
-std::vector<Gap> record_gaps();     // scopes replica and records
-std::vector<Gap> partition_gaps();  // scope partition
-std::vector<Gap> cluster_gaps();    // scopes node and cluster
+std::vector<Gap> record_gaps();           // scopes replica and records
+std::vector<Gap> partition_gaps();        // scope partition
+std::vector<Gap> cluster_gaps();          // scopes node and cluster
+std::vector<Gap> old_replication_gaps();  // the bugs that were fixed between Kafka 0.11 and 2.8.1
 
 // The invariants that fail when a replica may lead without committed records, followed by `others`.
 std::vector<std::string_view> loss_of_records_and(std::initializer_list<std::string_view> others);

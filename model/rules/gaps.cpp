@@ -12,7 +12,7 @@ namespace {
 
 std::vector<Gap> all_gaps() {
   std::vector<Gap> rows;
-  for (const auto& some : {record_gaps(), partition_gaps(), cluster_gaps()}) {
+  for (const auto& some : {record_gaps(), partition_gaps(), cluster_gaps(), old_replication_gaps()}) {
     rows.insert(rows.end(), some.begin(), some.end());
   }
   ENSURE(rows.size() + 1 == static_cast<std::size_t>(GapId::count));

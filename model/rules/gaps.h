@@ -65,6 +65,9 @@ struct Gap {
   void (*repair)(Rules&) = nullptr;
   // A planted defect that causes the same harm by a different decision. The gap must not hide it.
   std::string_view nearby_defect;
+  // The id of the change that fixed the bug, for the bugs that scenarios of old releases are meant to show. A run
+  // reports what such a gap suspends as broken, so that "violates" can expect it, but the run does not fail.
+  std::string_view fixed_by = {};
 };
 
 // In the order of GapId, without GapId::none.

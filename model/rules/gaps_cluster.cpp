@@ -97,9 +97,10 @@ Gap unseen_restart_gap() {
               "lost (see gap-reused-epoch).",
           .evidence = "KafkaController's BrokerChange event, KAFKA-7235, fixed by KIP-380",
           .scope = GapScope::node,
-          .suspends = {"one-controller"},
+          .suspends = {"one-controller", "partition-led", "isr-recovers", "preferred-leaders", "reassignment-ends"},
           .repair = [](Rules& rules) { rules.broker_epochs = rules.requests_name_broker_epoch = true; },
-          .nearby_defect = "vacancy-ignored"};
+          .nearby_defect = "vacancy-ignored",
+          .fixed_by = "KIP-380"};
 }
 
 Gap early_control_request_gap() {
@@ -273,6 +274,34 @@ Gap no_connect_timeout_gap() {
           .nearby_defect = "metadata-keeps-old-leader-epoch"};
 }
 
+Gap fetch_outlasts_timeout_gap() {
+  return {
+      .id = GapId::fetch_outlasts_timeout,
+      .name = "gap-fetch-outlasts-timeout",
+      .kind = GapKind::by_design,
+      .what =
+          "The scenario limits the bandwidth, and a follower closes its connection while the answer to its fetch is "
+          "still being transferred.",
+      .harm = "If every answer takes longer than replica.socket.timeout.ms, the follower never catches up.",
+      .evidence = "NetworkClient.handleTimedOutRequests closes the connection however much of an answer has arrived",
+      .scope = GapScope::node,
+      .suspends = {"isr-recovers", "reassignment-ends"},
+      .nearby_defect = "never-rejoins-isr"};
+}
+
+Gap expiry_order_gap() {
+  return {.id = GapId::expiry_order,
+          .name = "gap-expiry-order",
+          .what =
+              "The retries of a producer without idempotence change the order of its queue, and only the first batch "
+              "of a queue can expire.",
+          .harm = "A batch outlives delivery.timeout.ms until the younger batch before it has gone.",
+          .evidence = "RecordAccumulator.reenqueue and expiredBatches",
+          .scope = GapScope::node,
+          .suspends = {"outcome-known"},
+          .nearby_defect = "produce-never-times-out"};
+}
+
 }  // namespace
 
 std::vector<Gap> cluster_gaps() {
@@ -281,7 +310,7 @@ std::vector<Gap> cluster_gaps() {
           early_control_request_gap(),    late_metadata_gap(),           voter_disk_gap(),
           no_rebootstrap_gap(),           no_delivery_timeout_gap(),     no_controller_gap(),
           removed_leader_gap(),           vacancy_missed_gap(),          rebalance_waits_gap(),
-          no_connect_timeout_gap()};
+          no_connect_timeout_gap(),       fetch_outlasts_timeout_gap(),  expiry_order_gap()};
 }
 
 }  // namespace model

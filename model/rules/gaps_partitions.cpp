@@ -35,7 +35,8 @@ Gap zombie_reassignment_gap() {
           .harm = "The ISR names replicas that are not assigned, and one of them can remain the stored leader.",
           .evidence = "KAFKA-6082",
           .scope = GapScope::partition,
-          .suspends = loss_of_records_and({"partition-led", "isr-assigned", "high-watermark-covered"}),
+          .suspends = loss_of_records_and(
+              {"partition-led", "isr-assigned", "high-watermark-covered", "isr-recovers", "reassignment-ends"}),
           .reason = LossReason::reassignment,
           .repair = [](Rules& rules) { rules.controller_writes_are_guarded = true; },
           .nearby_defect = "removed-replicas-stay-in-isr"};
@@ -271,6 +272,43 @@ Gap still_copying_gap() {
           .nearby_defect = "never-rejoins-isr"};
 }
 
+Gap offset_not_available_gap() {
+  return {.id = GapId::offset_not_available,
+          .name = "gap-offset-not-available",
+          .kind = GapKind::by_design,
+          .is_present = [](const Rules& rules) { return rules.min_isr_capped_by_replicas; },
+          .what =
+              "A new leader's ISR is smaller than min.insync.replicas, so its high watermark cannot reach the start of "
+              "its epoch. Until then the leader refuses to tell the latest offset.",
+          .harm = "A consumer that starts with auto.offset.reset=latest gets no position until a replica returns.",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "Partition.maybeIncrementLeaderHW and fetchOffsetForTimestamp, since KAFKA-15583; rehearsal "
+              "gap-offset-not-available (Kafka 3.9.1)",
+          .scope = GapScope::partition,
+          .suspends = {"reads-progress"},
+          .nearby_defect = "high-watermark-one-short"};
+}
+
+Gap removed_but_admitted_gap() {
+  return {
+      .id = GapId::removed_but_admitted,
+      .name = "gap-removed-but-admitted",
+      .modes = Modes::zookeeper,
+      .what =
+          "A reassignment completes while the leader is shutting down, so the leader epoch stays. The leader keeps the "
+          "old assignment, and admits a removed replica to the ISR.",
+      .harm =
+          "The ISR names a broker that is not assigned. If that broker is its last member, no replica can be elected.",
+      .grade = EvidenceGrade::real_cluster,
+      .evidence =
+          "moveReassignedPartitionLeaderIfRequired and tryProcessAlterPartition in KafkaController; rehearsal "
+          "gap-removed-but-admitted (Kafka 3.9.1)",
+      .scope = GapScope::partition,
+      .suspends = {"isr-assigned", "isr-complete", "believed-isr-complete", "high-watermark-covered"},
+      .nearby_defect = "removed-replicas-stay-in-isr"};
+}
+
 }  // namespace
 
 std::vector<Gap> partition_gaps() {
@@ -289,7 +327,9 @@ std::vector<Gap> partition_gaps() {
           reassignment_unclean_gap(),
           reassignment_replaced_gap(),
           frozen_isr_gap(),
-          still_copying_gap()};
+          still_copying_gap(),
+          offset_not_available_gap(),
+          removed_but_admitted_gap()};
 }
 
 }  // namespace model

@@ -318,10 +318,12 @@ Gap second_batch_gap() {
           .what =
               "A leader whose log has no batch of a producer accepts any sequence number. A new leader can therefore "
               "refuse the producer's first batch and accept the second.",
-          .harm = "The first batch is written later, out of order, although the producer is idempotent.",
+          .harm =
+              "The first batch is written later, out of order, although the producer is idempotent. Or the leader "
+              "refuses it until it expires.",
           .evidence = "ProducerAppendInfo.checkSequence, KAFKA-15591",
           .scope = GapScope::records,
-          .suspends = {"committed-order"},
+          .suspends = {"committed-order", "writes-answered"},
           .repair = [](Rules& rules) { rules.unknown_producers_begin_anywhere = false; },
           .nearby_defect = "sequence-gaps-taken"};
 }
@@ -337,13 +339,13 @@ Gap reused_sequence_gap() {
               "broker's.",
           .harm =
               "The leader treats a new batch as a duplicate, and acknowledges it without writing it. Batches can also "
-              "be written out of order.",
+              "be written out of order, or be refused until their retries are used up.",
           .grade = EvidenceGrade::real_cluster,
           .evidence =
               "Sender.completeBatch and adjustSequencesDueToFailedBatch in TransactionManager; rehearsal "
               "gap-reused-sequence (Kafka 2.4.1 as the producer)",
           .scope = GapScope::records,
-          .suspends = {"acked-record-not-lost", "committed-order"},
+          .suspends = {"acked-record-not-lost", "committed-order", "writes-answered"},
           .reason = LossReason::reused_sequence,
           .repair = [](Rules& rules) { rules.sequence_recovery = SequenceRecovery::new_epoch_by_partition; },
           .nearby_defect = "acknowledges-at-append"};

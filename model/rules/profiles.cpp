@@ -30,11 +30,8 @@ bool is_undone(const ReleaseChoice& choice, const Change& change) {
 }
 
 void add_gaps(Rules& rules, const Change& change) {
-  for (const std::string_view invariant : change.mends) {
-    const bool is_listed = std::any_of(rules.known_gaps.begin(), rules.known_gaps.end(),
-                                       [&](const KnownGap& gap) { return gap.invariant == invariant; });
-    if (!is_listed) rules.known_gaps.push_back({invariant, change.id});
-  }
+  if (!change.guarantees.empty() && std::ranges::count(rules.known_gaps, change.guarantees, &KnownGap::invariant) == 0)
+    rules.known_gaps.push_back({change.guarantees, change.id});
 }
 
 Profile named(const ReleaseChoice& choice, std::string name) {

@@ -78,7 +78,7 @@ struct KnownGap {
 // A value that is given here is that of the newest release.
 struct Rules {
   std::string name;                  // "3.9"
-  std::vector<KnownGap> known_gaps;  // these invariants are checked too; one row for each
+  std::vector<KnownGap> known_gaps;  // guarantees that the release does not give at all; they are checked too
   GapSet absent_gaps = 0;            // the rows of gaps.h that this release does not have
   GapSet repaired_gaps = 0;          // the model takes the right decision instead of Kafka's; only tests set it
 

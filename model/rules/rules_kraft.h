@@ -32,6 +32,7 @@ struct QuorumRules {
   bool election_state_is_durable = true;  // false: the quorum-state file is not written
   // A follower may grant pre-votes until it has fetched from its leader (KAFKA-17641); false: it never does.
   bool fresh_follower_grants_pre_vote = true;
+  bool fetching_follower_refuses_pre_vote = true;  // KIP-996: this keeps a returning voter from deposing the leader
   bool vote_outlives_transition = true;      // a member that changes its role keeps its vote in the epoch (KAFKA-17641)
   bool restarted_leader_resigns = true;      // KAFKA-10527
   bool unattached_voter_fetches = true;      // KAFKA-17030: to learn who leads

@@ -105,9 +105,12 @@ std::string known_gap(const sim::Plan& plan, std::size_t i, const sim::Invariant
 std::string proof(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t i) {
   const Invariant& row = model::invariants()[i];
   const sim::InvariantResult& result = outcome.invariants[i];
-  const std::string when = result.event == 0
-                               ? "at the end of the run"
-                               : fmt::format("at {} s, event {}", seconds_text(result.at.us), grouped(result.event));
+  std::string when = fmt::format("at {} s", seconds_text(result.at.us));
+  if (result.event != 0) {
+    when += ", event " + grouped(result.event);
+  } else if (result.at >= plan.until) {
+    when = result.at == plan.until ? "at the end of the run" : when + ", if the run goes on";
+  }
   std::string text = fmt::format("{} {}{}: {}\n  {}: {}\n", standing(plan, i), row.name, place_of(plan, result),
                                  row.statement, when, result.breach.what);
   for (const std::string& line : leading_facts(plan, outcome, row, result)) text += "  " + line + "\n";

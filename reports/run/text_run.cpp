@@ -274,8 +274,7 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
     if (!options.why_lost.empty()) rest += "why: " + options.why_lost + "\n";
   }
   if (is_verbose) rest += gaps_in_detail(plan, outcome);
-  if (const std::string unjudged = unjudged_text(plan, outcome); is_verbose && !unjudged.empty())
-    rest += unjudged + "\n";
+  if (const std::string unjudged = unjudged_text(plan, outcome); !unjudged.empty()) rest += unjudged + "\n";
   if (const std::string unexposed = unexposed_text(plan, outcome); options.is_verbose && !unexposed.empty()) {
     rest += unexposed + "\n";
   }

@@ -137,15 +137,15 @@ std::string losses_text(const sim::Plan& plan, const sim::Outcome& outcome) {
 std::string unjudged_text(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::int64_t unjudged = 0;
   model::Duration longest;
-  for (const model::Invariant& row : model::invariants()) {
-    if (row.kind != model::InvariantKind::liveness || !model::applies_to(row, plan.config)) continue;
-    const model::Duration needed = model::quiet_needed(row, plan.config, had_faults(plan, outcome));
-    if (outcome.quiet >= needed || is_left_to_data(row, plan)) continue;
+  for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
+    const model::Invariant& row = model::invariants()[i];
+    if (!outcome.invariants[i].is_undecided || is_left_to_data(row, plan)) continue;
     ++unjudged;
-    longest = std::max(longest, needed);
+    longest = std::max(longest, model::quiet_needed(row, plan.config, had_faults(plan, outcome)));
   }
   if (unjudged == 0) return "";
   const std::string text = "not checked: " + counted(unjudged, "liveness invariant");
+  if (sim::ends_with_breach(plan, outcome)) return text + ", because another invariant was broken first";
   if (outcome.quiet.us < 0) return text + ", because a fault was still active at the end";
   return fmt::format(R"({}; they need "until": "{}")", text, until_text(plan, outcome, longest));
 }
@@ -153,9 +153,11 @@ std::string unjudged_text(const sim::Plan& plan, const sim::Outcome& outcome) {
 std::string need_of(const model::Invariant& row, const sim::Plan& plan, const sim::Outcome& outcome) {
   if (!model::applies_to(row, plan.config)) return plan.config.is_kraft() ? "ZooKeeper mode" : "KRaft mode";
   if (row.kind == model::InvariantKind::safety) return std::string(row.precondition);
-  if (outcome.quiet.us < 0) return "all faults to end";
+  const bool is_undecided = outcome.invariants[static_cast<std::size_t>(model::id_of(row))].is_undecided;
+  if (is_undecided && outcome.quiet.us < 0) return "all faults to end";
   const model::Duration needed = model::quiet_needed(row, plan.config, had_faults(plan, outcome));
   if (is_left_to_data(row, plan)) return "a cluster whose data takes no time";
+  if (outcome.quiet.us < 0 || outcome.quiet >= needed) return std::string(row.precondition);
   return fmt::format(R"({}, not the {}; "until": "{}" gives it)", short_seconds(needed), quiet_text(plan, outcome),
                      until_text(plan, outcome, needed));
 }

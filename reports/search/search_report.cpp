@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "reports/search/coverage.h"
 #include "reports/text/escape.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
@@ -65,8 +66,16 @@ std::string tried_words(const sim::SearchRecord& record) {
          (record.has_random_clusters ? " on " + counted(clusters, "random cluster") : "");
 }
 
+// A search for a broken invariant does not count the breaches that Kafka has too.
+std::string missed_goal(const sim::SearchRecord& record) {
+  const auto named = record.coverage.invariants.find(record.invariant);
+  const bool is_suspended = named != record.coverage.invariants.end() && named->second.suspended > 0;
+  return one_line(record.goal) + (is_suspended ? " outside the gaps in Kafka's guarantees" : "") +
+         (record.known.empty() ? "" : ", except as the baseline does");
+}
+
 std::string random_ending(const sim::SearchRecord& record) {
-  return "NOT FOUND  None of " + tried_words(record) + " " + one_line(record.goal) + ".\n" +
+  return "NOT FOUND  None of " + tried_words(record) + " " + missed_goal(record) + ".\n" +
          (sim::exit_code(record) == sim::kGood
               ? "Each failure was tried with three durations at two moments. Not tried: other moments, and more "
                 "failures (--failures).\n"
@@ -75,7 +84,7 @@ std::string random_ending(const sim::SearchRecord& record) {
 }
 
 std::string exhaustive_ending(const sim::SearchRecord& record) {
-  const std::string all = counted(record.schedules, "schedule"), goal = one_line(record.goal);
+  const std::string all = counted(record.schedules, "schedule"), goal = missed_goal(record);
   if (sim::exit_code(record) != sim::kGood) {
     return fmt::format("UNFINISHED  The search tried only {} of {}, and none of those {}.\n{}",
                        grouped(static_cast<std::uint64_t>(record.runs)), all, goal,
@@ -107,7 +116,7 @@ std::vector<std::string> server_bounds(const sim::ExhaustiveSpace& all) {
                                     std::pair{power_loss, "a power loss"}, std::pair{wipe, "a new disk"}}) {
     std::vector<std::string> names;
     for (const sim::Fault& fault : all.faults) {
-      if (fault.kind == kind) names.push_back(fault.who.front().text);
+      if (fault.kind == kind && fault.lasts == all.lasts) names.push_back(fault.who.front().text);
     }
     if (names.empty()) continue;
     if (groups.empty() || groups.back().first != listed(names)) groups.push_back({listed(names), {}});
@@ -138,10 +147,16 @@ std::string text_of_schedule_count(const sim::ExhaustiveSpace& all) {
 std::vector<std::string> bounds_of(const sim::ExhaustiveSpace& all) {
   const sim::Plan& plan = all.space.plan;
   std::vector<std::string> bounds = server_bounds(all);
-  bounds.insert(bounds.begin(),
-                {fmt::format("Each schedule added at most {}, and each added fault lasted {}.",
-                             counted(std::ssize(all.children_until), "fault"), short_seconds(all.lasts)),
-                 window_bound(all.window.value(), plan.config)});
+  bounds.insert(bounds.begin(), {fmt::format("Each schedule added at most {}, and each added fault lasted {}. A crash "
+                                             "was also tried for {} and for ever.",
+                                             counted(std::ssize(all.children_until), "fault"), short_seconds(all.lasts),
+                                             short_seconds(sim::kShortFault)),
+                                 window_bound(all.window.value(), plan.config)});
+  if (const auto& again = all.window.value().comeback) {
+    bounds.insert(bounds.begin() + 2,
+                  fmt::format("They also began between {} s and {} s, when the deposed leader returned.",
+                              seconds_text(again->first.us), seconds_text(again->second.us)));
+  }
   if (all.servers.size() > 1) bounds.emplace_back("The search cut each link between two servers, in each direction.");
   const auto wipes_voter = [&](const sim::Fault& fault) {
     return fault.kind == sim::FaultKind::wipe && sim::may_vote(plan.config, fault.who.front().node);
@@ -208,8 +223,14 @@ std::string text_of_search(const sim::SearchRecord& record,
     }
     text += "\n";
   }
-  if (findings.empty()) {
+  text += text_of_known_hits(record);
+  if (findings.empty() && sim::is_vacuous(record)) {
+    const model::Invariant* row = model::find_invariant(record.invariant);
+    text += "VACUOUS  None of " + tried_words(record) + " exercised " + one_line(record.invariant) + "." +
+            (row == nullptr ? "" : " It needs a run in which " + std::string(row->precondition) + ".") + "\n";
+  } else if (findings.empty()) {
     text += record.schedules > 0 ? exhaustive_ending(record) : random_ending(record);
+    if (record.goal.starts_with("breaks")) text += text_of_coverage(record);
   } else {
     text += counted(std::ssize(findings), "finding") + " in " + tried_words(record) + ".\n";
   }
@@ -241,6 +262,7 @@ std::string json_of_search(const sim::SearchRecord& record, const std::string& f
   json.member("unrelated_runs", record.unrelated_runs);
   json.member("events", record.events);
   json.member("simulated_us", record.simulated_us);
+  write_coverage(json, record);
   json.key("findings");
   json.begin_array();
   for (const sim::Discovery& found : sim::findings_in(record)) write_discovery(json, found, folder, false);

@@ -41,6 +41,8 @@ std::string loss_sentence(model::LossReason reason) {
       return "By a Kafka bug, the old leader trusted outdated follower offsets.";
     case model::LossReason::reused_sequence:
       return "By a Kafka bug, the producer reused a sequence number.";
+    case model::LossReason::fixed_replication_bug:
+      return "A later Kafka release has fixed this bug.";
   }
   return "";
 }

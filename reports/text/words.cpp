@@ -98,6 +98,8 @@ std::string loss_text(model::LossReason reason) {
       return "the leader skipped an epoch and trusted stale follower offsets";
     case model::LossReason::reused_sequence:
       return "the producer reused a sequence number, so the leader took new records for a duplicate";
+    case model::LossReason::fixed_replication_bug:
+      return "a flaw in replication that a later release has fixed";
   }
   return "";
 }

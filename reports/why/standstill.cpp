@@ -191,11 +191,18 @@ std::vector<model::NodeId> suspects_of(const sim::World& world, const model::Bre
 }
 
 std::vector<std::string> sentences_of_breach(const sim::Plan& plan, const sim::CausalRun& run,
-                                             const model::Breach& breach) {
-  const model::Duration watched = std::min(kWatched, plan.until - sim::Time{0});
-  RequestCounter counter(sim::Time{plan.until.us - watched.us});
+                                             const sim::InvariantResult& result) {
+  const model::Breach& breach = result.breach;
+  // A fault at the time of the verdict came after it.
+  const sim::Time end = result.at < plan.until ? result.at - model::microseconds(1) : result.at;
+  sim::Time from = std::max(result.at - kWatched, sim::Time{0});
+  for (const sim::RecordedFault& fault : run.outcome.faults) {
+    if (fault.applied.at < end) from = std::max(from, fault.applied.at);
+  }
+  const model::Duration watched = result.at - from;
+  RequestCounter counter(from);
   sim::World world(plan, &counter);
-  world.run();
+  world.run_past_end(end);
   const auto partition = breach.has_partition ? std::optional(breach.partition) : std::nullopt;
   std::vector<std::string> sentences;
   if (partition) sentences.push_back(election_obstacle(plan, world, run, *partition));
@@ -243,7 +250,7 @@ std::vector<std::string> standstill_sentences(const sim::Plan& plan, const sim::
   std::vector<std::string> sentences;
   if (finding.kind == sim::Finding::Kind::breach &&
       model::invariants()[finding.invariant].kind == model::InvariantKind::liveness) {
-    sentences = sentences_of_breach(plan, run, run.outcome.invariants[finding.invariant].breach);
+    sentences = sentences_of_breach(plan, run, run.outcome.invariants[finding.invariant]);
   } else if (finding.kind == sim::Finding::Kind::state && finding.condition.word == sim::Condition::Word::leader) {
     sim::World world(plan);
     world.run_until(finding.at);

@@ -7,6 +7,7 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/fact_patterns.h"
+#include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/state_words.h"
 
 namespace scenarios {
@@ -188,6 +189,10 @@ void explain_missing_form(const Value& object, Problems& problems) {
 void read_expectation(const Value& object, const Context& context, std::vector<Expectation>& expectations) {
   if (!object.is_object()) {
     context.problems.error("wrong-type", object, "an expectation is an object, not " + describe(object));
+    return;
+  }
+  if (is_own_invariant(object)) {
+    if (auto row = read_own_invariant(object, context.names, context.problems)) expectations.push_back(std::move(*row));
     return;
   }
   Expectation expectation;

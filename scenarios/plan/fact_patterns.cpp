@@ -216,6 +216,30 @@ std::optional<std::string> read_field(const FactField& field, const Value& value
   return value.text;
 }
 
+bool read_comparisons(const FactField& field, const Value& object, const Names& names, sim::FactPattern& pattern,
+                      Problems& problems) {
+  constexpr auto kKeys = std::to_array<std::string_view>({"at_least", "at_most", "not"});
+  check_keys(object, kKeys, "a comparison", problems);
+  const std::size_t before = pattern.fields.size();
+  if (const Value* other = object.find("not")) {
+    if (const auto text = read_field(field, *other, names, problems))
+      pattern.fields.emplace_back(field.name, "!=" + *text);
+  }
+  for (const auto& [key, sign] : {std::pair{"at_least", ">="}, std::pair{"at_most", "<="}}) {
+    const Value* bound = object.find(key);
+    if (bound == nullptr) continue;
+    if (field.kind != FieldKind::integer && field.kind != FieldKind::nodes) {
+      problems.error("wrong-type", *bound, "\"" + std::string(field.name) + "\" is neither a number nor a list",
+                     R"(compare it with "not")");
+    } else if (const auto number = read_integer(*bound, "\"" + std::string(key) + "\"", -1, INT64_MAX, problems)) {
+      pattern.fields.emplace_back(field.name, sign + std::to_string(*number));
+    }
+  }
+  if (pattern.fields.size() == before && !problems.has_errors())
+    problems.error("missing-key", object, "the comparison is empty", R"(add "at_least", "at_most" or "not")");
+  return pattern.fields.size() > before;
+}
+
 std::optional<std::size_t> read_fact_name(const Value& value, Problems& problems) {
   const auto name = read_text(value, "a fact's name", problems);
   if (!name) return std::nullopt;
@@ -263,6 +287,10 @@ std::optional<sim::FactPattern> read_pattern(const Value& object, const Member& 
       is_good = false;
       continue;
     }
+    if (member.value.is_object()) {
+      is_good = read_comparisons(*field, member.value, names, pattern, problems) && is_good;
+      continue;
+    }
     auto text = read_field(*field, member.value, names, problems);
     if (text) pattern.fields.emplace_back(field->name, std::move(*text));
     is_good = is_good && text.has_value();
@@ -286,7 +314,7 @@ std::string text_of(const sim::FactPattern& pattern) {
   std::string text(model::fact_rows()[pattern.fact].name);
   for (const auto& [field, value] : pattern.fields) {
     const bool is_list = value.find(' ') != std::string::npos;
-    text += " " + field + "=" + (is_list ? "[" + value + "]" : value);
+    text += " " + field + (sim::is_comparison(value) ? value : is_list ? "=[" + value + "]" : "=" + value);
   }
   return text;
 }

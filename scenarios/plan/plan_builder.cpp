@@ -342,7 +342,11 @@ std::optional<model::Profile> read_client_version(const Value* version, const Cl
                                                   sim::Plan& plan, Problems& problems) {
   if (version == nullptr) return std::nullopt;
   std::optional<model::Profile> profile = read_client_release(*version, cluster.without, problems);
-  if (profile) plan.clients.push_back({node, profile->version, profile->rules});
+  if (!profile) return profile;
+  // A consumer validates positions only with a broker that supports it (hasUsableOffsetForLeaderEpochVersion).
+  model::Rules rules = profile->rules;
+  rules.consumers_validate_positions &= plan.rules->consumers_validate_positions;
+  plan.clients.push_back({node, profile->version, rules});
   return profile;
 }
 

@@ -62,6 +62,21 @@ sim::Discovery read_discovery(const RecordFields& fields) {
   return found;
 }
 
+void read_coverage(const RecordFields& fields, sim::SearchRecord& record) {
+  const RecordFields checked{fields.get("checked", Value::Kind::object), fields.problems};
+  record.invariant = fields.text("invariant");
+  record.coverage.runs = checked.number("runs");
+  record.coverage.losing_runs = checked.number("losing_runs");
+  for (const Value& item : checked.get("invariants", Value::Kind::array).items) {
+    const RecordFields row{item, fields.problems};
+    record.coverage.invariants[row.text("name")] = {row.number("exercised"), row.number("suspended")};
+  }
+  for (const Value& item : fields.get("known", Value::Kind::array).items) {
+    const RecordFields row{item, fields.problems};
+    record.known[row.text("cause")] = row.number("runs");
+  }
+}
+
 }  // namespace
 
 Result<sim::SearchRecord> read_search_record(std::string_view file_name, std::string_view text) {
@@ -84,6 +99,7 @@ Result<sim::SearchRecord> read_search_record(std::string_view file_name, std::st
     if (fields.has("schedules")) record.schedules = fields.number("schedules");
     if (fields.has("bounds")) record.bounds = fields.texts("bounds");
     if (fields.has("unrelated_runs")) record.unrelated_runs = fields.number("unrelated_runs");
+    if (fields.has("checked")) read_coverage(fields, record);
     record.blocks = fields.number("blocks");
     record.runs = fields.number("runs");
     record.events = fields.number("events");

@@ -33,7 +33,8 @@ class Shrinker {
   Shrinker(Shrunk start, const sim::Goal& goal, std::uint64_t events)
       : best_(std::move(start)), goal_(goal), events_most_(std::max(kShrinkEvents, events * kShrinkRuns)) {}
 
-  Shrunk shrink(Shrinks how_far, FaultsAre origin) {
+  Shrunk shrink(Shrinks how_far, FaultsAre origin, std::size_t fixed_faults) {
+    fixed_faults_ = fixed_faults;
     drop_items("expect", Change::of_faults);
     end_earlier();
     keep_needed_faults();
@@ -72,6 +73,7 @@ class Shrinker {
   }
 
   bool needs_fault(Value scenario, std::size_t fault) {
+    if (fault < fixed_faults_) return true;
     erase_item(faults_in(scenario), fault);
     const std::optional<sim::Plan> plan = plan_of_tree(scenario);
     return !plan || !reach(*plan);
@@ -81,6 +83,11 @@ class Shrinker {
     if (events_ > events_most_) return false;
     Value scenario = best_.scenario;
     edit(scenario);
+    // The scenario's expectations are about its own faults and its own cluster.
+    if (faults_in(scenario).size() < fixed_faults_ || (fixed_faults_ > 0 && change == Change::of_cluster)) return false;
+    for (std::size_t i = 0; i < fixed_faults_; ++i) {
+      if (!same_value(faults_in(scenario)[i], faults_in(best_.scenario)[i])) return false;
+    }
     std::optional<sim::Plan> plan = plan_of_tree(scenario);
     if (!plan) return false;
     std::optional<sim::Reached> reached = reach(*plan);
@@ -286,19 +293,22 @@ class Shrinker {
 
   Shrunk best_;
   sim::Goal goal_;
+  std::size_t fixed_faults_ = 0;
   bool keeps_faults_ = false;  // each that is left has to stay necessary
   std::uint64_t events_ = 0, events_most_;
 };
 
 }  // namespace
 
-std::optional<Shrunk> shrink(const Value& scenario, const sim::Goal& goal, Shrinks how_far, FaultsAre origin) {
+std::optional<Shrunk> shrink(const Value& scenario, const sim::Goal& goal, Shrinks how_far, FaultsAre origin,
+                             std::size_t fixed_faults) {
   std::optional<sim::Plan> plan = plan_of_tree(scenario);
   if (!plan) return std::nullopt;
   const sim::Outcome outcome = sim::run(*plan, sim::options_for(goal));
   std::optional<sim::Reached> reached = sim::reached_by(goal, *plan, outcome);
   if (!reached) return std::nullopt;
-  return Shrinker({scenario, std::move(*plan), std::move(*reached), 1}, goal, outcome.events).shrink(how_far, origin);
+  return Shrinker({scenario, std::move(*plan), std::move(*reached), 1}, goal, outcome.events)
+      .shrink(how_far, origin, fixed_faults);
 }
 
 std::string file_text(const Shrunk& shrunk) {

@@ -33,9 +33,9 @@ struct Shrunk {
 };
 
 // `scenario`: as scenario_of() writes it. nullopt: it does not reach the goal. The work is bounded by a count of
-// events.
+// events. The first `fixed_faults` faults stay as they are.
 std::optional<Shrunk> shrink(const Value& scenario, const sim::Goal& goal, Shrinks how_far,
-                             FaultsAre origin = FaultsAre::kept);
+                             FaultsAre origin = FaultsAre::kept, std::size_t fixed_faults = 0);
 
 // The text of its file, with a title and a story that say what happens.
 std::string file_text(const Shrunk& shrunk);

@@ -7,6 +7,7 @@
 
 #include "scenarios/json/quantities.h"
 #include "scenarios/loader.h"
+#include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/places.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/schema.h"
@@ -211,7 +212,13 @@ std::optional<sim::Plan> plan_of_tree(const Value& scenario) {
 Value scenario_of(const sim::Plan& plan, const Value& origin) {
   Value scenario = origin;
   for (const char* key : {"$schema", "lesson", "note", "exposes", "faults", "defects"}) erase_member(scenario, key);
-  if (plan.expectations.empty()) erase_member(scenario, "expect");
+  if (std::ranges::all_of(plan.expectations, &sim::Expectation::is_invariant)) erase_member(scenario, "expect");
+  if (scenario.find("expect") != nullptr) std::erase_if(member_in(scenario, "expect").items, is_own_invariant);
+  for (const sim::Expectation& row : plan.expectations) {
+    if (!row.is_invariant()) continue;
+    member_in(scenario, "expect").kind = Value::Kind::array;
+    member_in(scenario, "expect").items.push_back(tree_of_json(row.json));
+  }
   write_release(plan, member_in(scenario, "cluster"));
   if (scenario.find("pins") != nullptr) erase_member(member_in(scenario, "cluster"), "boots_first");
   spell_out_topics(member_in(scenario, "cluster"));
@@ -233,8 +240,9 @@ Value scenario_of(const sim::Plan& plan, const Value& origin) {
 }
 
 std::string file_text(Value scenario, const std::string& title, const std::string& story) {
-  constexpr auto kOrder = std::to_array<std::string_view>({"$schema", "title", "story", "note", "cluster", "defects",
-                                                           "clients", "faults", "until", "seed", "expect", "pins"});
+  constexpr auto kOrder =
+      std::to_array<std::string_view>({"$schema", "title", "story", "note", "cluster", "defects", "clients", "faults",
+                                       "until", "seed", "expect", "exposes", "pins"});
   member_in(scenario, "$schema") = string_value(std::string(kSchemaFile));
   member_in(scenario, "title") = string_value(title);
   member_in(scenario, "story") = string_value(story.substr(0, kStringBytesMax));

@@ -272,6 +272,13 @@ bool Connections::is_unanswered(const model::ConnectionId& id) const {
   });
 }
 
+bool Connections::is_answer_in_transfer(const model::ConnectionId& id) const {
+  return std::ranges::any_of(sockets_[static_cast<std::size_t>(id.client)], [&](const Socket& socket) {
+    const Connection& c = connections_[socket.connection];
+    return c.id == id && c.directions[kServer].first_in_transfer != kNoSlot;
+  });
+}
+
 void Connections::wait_for_heal(Connection& c) {
   c.attempt_waits = true;
   if (c.counted_stalled) return;

@@ -65,6 +65,8 @@ class Connections {
 
   // Whether a cut or a machine without power keeps this attempt to connect waiting.
   bool is_unanswered(const model::ConnectionId& id) const;
+  // Whether records from the server are still taking their time on this connection.
+  bool is_answer_in_transfer(const model::ConnectionId& id) const;
 
   // --- effects of a process ---
   // One round trip later the client is told Connected, or Disconnected{refused}. While a direction is cut

@@ -84,6 +84,8 @@ Engine::Engine(const Plan& run, Observer* watcher)
     take_step(delivery.node, delivery.input);
     if (delivery.packet != kNoSlot) connections.release(delivery.packet);
     carry_out(delivery.node);
+    if (delivery.is_watched) [[unlikely]]
+      observer->after_control_request(now());
     return true;
   }
   return false;
@@ -101,6 +103,10 @@ Engine::Engine(const Plan& run, Observer* watcher)
 
 void Engine::begin_message(const Arrival& arrival, Delivery& delivery) {
   begin({{now_us}, 0, EventKind::message, arrival.node, arrival.peer, arrival.via, arrival.body, {}});
+  if (arrival.via.kind == model::ChannelKind::control && observer != nullptr) [[unlikely]] {
+    delivery.is_watched = true;
+    observer->before_control_request(arrival.node, *arrival.body);
+  }
   delivery.node = arrival.node;
   delivery.input.emplace<model::Received>(model::Received{arrival.via, arrival.body});
 }
@@ -281,6 +287,10 @@ void Engine::carry_out(model::NodeId node) {
     if (published && id.kind == model::ChannelKind::client && id.client == node && !effects.exits) {
       observer->on_timeout({now(), node, id.server, connections.is_unanswered(id)});
     }
+    // Only the network knows that the answer was on its way.
+    if (transfers && observer != nullptr && id.kind == model::ChannelKind::fetch && id.client == node &&
+        connections.is_answer_in_transfer(id))
+      observer->on_gap(now(), node, model::gap_of(model::GapId::fetch_outlasts_timeout, node));
     connections.close(now_us, node, id);
   }
   for (const model::ConnectionId& id : effects.connects) connections.connect(now_us, id);

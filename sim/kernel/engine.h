@@ -142,6 +142,7 @@ struct Engine {
   struct Delivery {
     model::NodeId node{};
     std::uint32_t packet = kNoSlot;  // holds the body of a message until the step is over
+    bool is_watched = false;         // the observer has been told before the step
     model::Input input;
   };
 

@@ -114,6 +114,9 @@ class Observer {
   virtual void on_gap(Time, model::NodeId, const model::GapOpened&) {}
   // Every fact of a step has been told; only after steps that told facts or gaps.
   virtual void on_step_over(Time) {}
+  // These enclose the step in which a broker receives a message of the ZooKeeper controller.
+  virtual void before_control_request(model::NodeId, const model::Body&) {}
+  virtual void after_control_request(Time) {}
   virtual void on_fault(const AppliedFault&) {}
   // The kernel asks once, at the start. It reports changes after their fault, and before what follows from them.
   virtual bool wants_impairments() const { return false; }

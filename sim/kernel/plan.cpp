@@ -1,6 +1,7 @@
 #include "sim/kernel/plan.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include "model/rules/defect.h"
 #include "model/text.h"
@@ -18,7 +19,36 @@ namespace {
 // Facts in which "broker" is somebody else than their teller have a field of that name.
 bool means_teller(std::string_view field) { return field == "node" || field == "broker"; }
 
+std::int64_t magnitude_of(std::string_view text) {
+  std::int64_t number = 0;
+  if (text.empty() || text == "none") return 0;
+  const bool is_number = std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc{};
+  return is_number ? number : 1 + std::ranges::count(text, ' ');
+}
+
+bool satisfies(std::string_view text, std::string_view wanted) {
+  // Released scenarios expect "reason": "none" for the losses that have got this reason since.
+  if (wanted == "none" && text == model::name_of(model::LossReason::fixed_replication_bug)) return true;
+  if (!is_comparison(wanted)) return text == wanted;
+  const std::string_view operand = wanted.substr(2);
+  if (wanted.front() == '!') return text != operand;
+  return wanted.front() == '>' ? magnitude_of(text) >= magnitude_of(operand)
+                               : magnitude_of(text) <= magnitude_of(operand);
+}
+
 }  // namespace
+
+bool is_comparison(std::string_view wanted) {
+  return wanted.starts_with(">=") || wanted.starts_with("<=") || wanted.starts_with("!=");
+}
+
+std::string field_text(std::string_view field, const model::ClusterConfig& config, model::NodeId teller,
+                       const model::Fact& fact) {
+  for (model::FieldText& held : model::fields_of(fact, config)) {
+    if (held.name == field) return std::move(held.text);
+  }
+  return config.name_of(teller);
+}
 
 std::size_t agreeing_fields(const FactPattern& pattern, const model::ClusterConfig& config, model::NodeId teller,
                             const model::Fact& fact) {
@@ -27,8 +57,8 @@ std::size_t agreeing_fields(const FactPattern& pattern, const model::ClusterConf
   const auto agrees = [&](const auto& wanted) {
     const auto field = std::find_if(fields.begin(), fields.end(),
                                     [&](const model::FieldText& held) { return held.name == wanted.first; });
-    if (field != fields.end()) return field->text == wanted.second;
-    return means_teller(wanted.first) && config.name_of(teller) == wanted.second;
+    if (field != fields.end()) return satisfies(field->text, wanted.second);
+    return means_teller(wanted.first) && satisfies(config.name_of(teller), wanted.second);
   };
   return static_cast<std::size_t>(std::count_if(pattern.fields.begin(), pattern.fields.end(), agrees));
 }

@@ -55,11 +55,16 @@ struct Target {
 };
 
 // A fact with some of its fields given, as text: {"broker", "b2"}, {"epoch", "2"}, {"isr", "b1 b2"}.
+// A text that begins with ">=", "<=" or "!=" is a comparison. The first two compare a number, or the length of a list.
 struct FactPattern {
   std::size_t fact = 0;                                     // index of model::Fact
   std::vector<std::pair<std::string, std::string>> fields;  // "node": who told it
   bool operator==(const FactPattern&) const = default;
 };
+bool is_comparison(std::string_view wanted);
+// Returns the text of a fact's field, or the name of the teller if the fact has no such field.
+std::string field_text(std::string_view field, const model::ClusterConfig& config, model::NodeId teller,
+                       const model::Fact& fact);
 // How many of the given fields the fact has as they are given; it is one of the pattern's kind.
 std::size_t agreeing_fields(const FactPattern& pattern, const model::ClusterConfig& config, model::NodeId teller,
                             const model::Fact& fact);
@@ -110,6 +115,10 @@ struct Expectation {
     never,     // the pattern does not occur
     state,     // `condition` holds: at `from`, or at some instant of [from, to], or always within it
     violates,  // the invariant is broken: `pattern` says by which fact that is told
+    // These relate the facts of the pattern that agree in the fields `per`.
+    same,             // they also agree in `field`
+    never_decreases,  // `field` does not
+    followed_by,      // a fact of `sequel` that agrees in `per` comes within `within`
   };
   Form form = Form::fact;
   FactPattern pattern;
@@ -121,6 +130,16 @@ struct Expectation {
   std::string text;                // as in the scenario, one line
   std::string state_text;          // state: what `condition` is about, "isr(t-0)"
   std::int32_t line = 0;
+  std::vector<std::string> per{};
+  std::string field{};
+  FactPattern sequel{};
+  model::Duration within{};
+  // An expectation with a name is an invariant of the user's. It is meant to hold whatever faults a search adds.
+  std::string name{};
+  std::string json{};  // of such an invariant
+
+  bool is_relation() const { return form >= Form::same; }
+  bool is_invariant() const { return !name.empty(); }
 };
 
 // How long a packet takes from one node to another.

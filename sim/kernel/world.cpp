@@ -14,11 +14,12 @@ World::~World() = default;
 bool World::step() { return engine_->advance(engine_->plan.until.us); }
 bool World::step_until(Time t) { return engine_->advance(std::min(t, engine_->plan.until).us); }
 
-void World::run_until(Time t) {
-  const Time end = std::min(t, engine_->plan.until);
-  while (engine_->advance(end.us)) {
+void World::run_until(Time t) { run_past_end(std::min(t, engine_->plan.until)); }
+
+void World::run_past_end(Time t) {
+  while (engine_->advance(t.us)) {
   }
-  engine_->now_us = std::max(engine_->now_us, end.us);
+  engine_->now_us = std::max(engine_->now_us, t.us);
 }
 
 Time World::now() const { return engine_->now(); }
@@ -28,6 +29,7 @@ std::uint64_t World::fingerprint() const { return engine_->hasher.value(); }
 const std::vector<model::Node>& World::nodes() const { return engine_->nodes; }
 bool World::is_running(model::NodeId node) const { return engine_->process(node).running; }
 bool World::is_paused(model::NodeId node) const { return engine_->process(node).paused; }
+bool World::has_power(model::NodeId node) const { return engine_->connections.has_power(node); }
 bool World::is_cut(model::NodeId from, model::NodeId to) const { return engine_->connections.cuts().is_cut(from, to); }
 const LocalClock& World::clock_of(model::NodeId node) const { return engine_->process(node).clock; }
 BusyTimes World::busy_times(model::NodeId node) const {

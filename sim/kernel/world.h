@@ -28,6 +28,7 @@ class World {
   bool step_until(Time t);  // the same, if it comes at or before t
   void run_until(Time t);   // every event at or before t
   void run() { run_until(plan_end()); }
+  void run_past_end(Time t);  // as run_until, but Plan::until does not stop it
 
   Time now() const;
   Time plan_end() const;
@@ -36,6 +37,7 @@ class World {
   const std::vector<model::Node>& nodes() const;
   bool is_running(model::NodeId node) const;  // paused included
   bool is_paused(model::NodeId node) const;
+  bool has_power(model::NodeId node) const;
   bool is_cut(model::NodeId from, model::NodeId to) const;  // every packet in this direction is lost now
   const LocalClock& clock_of(model::NodeId node) const;
   BusyTimes busy_times(model::NodeId node) const;

@@ -154,7 +154,10 @@ std::string first_time(const OccurrenceCount& count) { return "it happened at " 
 }  // namespace
 
 CheckedExpectation check_fact(const Expectation& expectation, const Recording& recording) {
-  if (expectation.form == Expectation::Form::violates) return lacking("whether an invariant held");
+  if (expectation.form == Expectation::Form::violates || expectation.is_relation())
+    return lacking("whether an invariant held");
+  if (std::ranges::any_of(expectation.pattern.fields, [](const auto& field) { return is_comparison(field.second); }))
+    return lacking("a comparison of fields");
   const std::string_view fact = model::fact_rows()[expectation.pattern.fact].name;
   if (!is_shown(fact, recording.setup.config.is_kraft())) return lacking("this fact");
   const std::vector<Occurrence> all = occurrences_of(fact, recording);

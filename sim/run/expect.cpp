@@ -10,10 +10,7 @@
 namespace sim {
 namespace {
 
-bool is_about_facts(const Expectation& row) {
-  return row.form == Expectation::Form::fact || row.form == Expectation::Form::never ||
-         row.form == Expectation::Form::violates;
-}
+bool is_about_facts(const Expectation& row) { return row.form != Expectation::Form::state; }
 
 // "14.250 s"; negative during the boot.
 std::string seconds_text(Time at) {
@@ -42,6 +39,7 @@ Expectations::Expectations(const Plan& plan)
       counts_(plan.expectations.size()) {
   for (const Expectation& row : plan.expectations) {
     if (is_about_facts(row)) facts_ |= model::FactSet{1} << row.pattern.fact;
+    if (row.form == Expectation::Form::followed_by) facts_ |= model::FactSet{1} << row.sequel.fact;
     if (is_count(row.condition.word)) facts_ |= facts_about(row.condition.word);
   }
 }
@@ -57,10 +55,54 @@ void Expectations::on_fact(Time at, model::NodeId teller, const model::Fact& fac
   for (std::size_t i = 0; i < results_.size(); ++i) {
     const Expectation& row = plan_.expectations[i];
     counts_[i] += counted_by(row.condition, teller, fact);
-    if (is_about_facts(row) && row.pattern.fact == fact.index() && !results_[i].decided) {
+    if (!is_about_facts(row) || results_[i].decided) continue;
+    if (row.pattern.fact == fact.index()) results_[i].culprit = ++progress_[i].seen;
+    if (row.is_relation()) {
+      judge_relation(i, at, teller, fact);
+    } else if (row.pattern.fact == fact.index()) {
       judge_fact(i, at, teller, fact);
     }
   }
+}
+
+void Expectations::judge_relation(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact) {
+  const Expectation& row = plan_.expectations[i];
+  const model::ClusterConfig& config = plan_.config;
+  const bool waits = row.form == Expectation::Form::followed_by;
+  const bool is_sequel = waits && matches(row.sequel, config, teller, fact),
+             is_match = matches(row.pattern, config, teller, fact);
+  if (!is_sequel && !is_match) return;
+  std::string key;
+  for (const std::string& field : row.per) key += field_text(field, config, teller, fact) + "\n";
+  auto& sightings = progress_[i].sightings;
+  if (const auto open = sightings.find(key); is_sequel && open != sightings.end()) {
+    if (at > open->second.told.at + row.within) return look_for_overdue(i, at);
+    sightings.erase(open);
+  }
+  if (!is_match) return;
+  const Sighting now{{at, teller, fact}, progress_[i].seen};
+  const auto [known, is_first] = sightings.try_emplace(key, now);
+  if (is_first || waits) return;
+  const RecordedFact earlier = std::exchange(known->second, now).told;
+  const std::string was = field_text(row.field, config, earlier.node, earlier.fact),
+                    is = field_text(row.field, config, teller, fact);
+  if (row.form == Expectation::Form::same ? is == was : std::stoll(is) >= std::stoll(was)) return;
+  results_[i].found =
+      fact_text(config, at, teller, fact) + ", but " + row.field + " was " + was + " at " + seconds_text(earlier.at);
+  decide(i, false, at);
+}
+
+void Expectations::look_for_overdue(std::size_t i, Time now) {
+  const auto& open = progress_[i].sightings;
+  const auto oldest = std::ranges::min_element(open, {}, [](const auto& entry) { return entry.second.number; });
+  if (oldest == open.end()) return;
+  const RecordedFact& told = oldest->second.told;
+  const Time due = told.at + plan_.expectations[i].within;
+  if (now <= due) return;
+  results_[i].found =
+      "nothing until " + seconds_text(due) + " after " + fact_text(plan_.config, told.at, told.node, told.fact);
+  results_[i].culprit = oldest->second.number;
+  decide(i, false, due);
 }
 
 void Expectations::judge_fact(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact) {
@@ -165,13 +207,15 @@ void Expectations::judge_state(std::size_t i, Time at, bool is_last, const World
 std::vector<ExpectationResult> Expectations::conclude() {
   for (std::size_t i = 0; i < results_.size(); ++i) {
     const Expectation& row = plan_.expectations[i];
+    if (!results_[i].decided && row.form == Expectation::Form::followed_by) look_for_overdue(i, plan_.until);
     if (results_[i].decided || !is_about_facts(row)) continue;
     // If the run ends before the window does, the expectation stays undecided. A window without an end lasts as long as
     // the
     // run.
     const bool seen = row.from <= plan_.until && (row.to <= plan_.until || row.to.us == INT64_MAX);
     if (!seen) continue;
-    const bool met = row.form == Expectation::Form::never || (row.times != 0 && progress_[i].count == row.times);
+    const bool met = row.form == Expectation::Form::never || row.is_relation() ||
+                     (row.times != 0 && progress_[i].count == row.times);
     decide(i, met, std::min(row.to, plan_.until));
     if (!met && row.times != 0) results_[i].found = std::to_string(progress_[i].count) + " times";
   }

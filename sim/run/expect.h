@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "model/facts/facts.h"
@@ -25,7 +27,14 @@ class Expectations {
   std::vector<ExpectationResult> conclude();
 
  private:
+  struct Sighting {
+    RecordedFact told;
+    std::int64_t number = 0;  // among the facts of its kind
+  };
   struct Progress {
+    std::int64_t seen = 0;  // facts of the pattern's kind
+    // Of a relation, by the values of `per`: the last match, or the oldest one that waits for its sequel.
+    std::map<std::string, Sighting> sightings;
     std::int32_t count = 0;  // matches within the window
     // Of the fact of that name that came nearest so far: in how much it agrees, how far it is outside the window.
     std::size_t agreeing = 0;
@@ -34,6 +43,8 @@ class Expectations {
   };
 
   void judge_fact(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact);
+  void judge_relation(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact);
+  void look_for_overdue(std::size_t i, Time now);
   void note_nearest(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact);
   void judge_states(Time at, bool is_complete, const World& world);
   void judge_state(std::size_t i, Time at, bool is_last, const World& world);

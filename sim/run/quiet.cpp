@@ -1,5 +1,7 @@
 #include "sim/run/quiet.h"
 
+#include "model/data/backoff.h"
+
 namespace sim {
 
 void Quiet::on_fault(const Plan& plan, const AppliedFault& applied) {
@@ -15,12 +17,25 @@ const model::Moment& Quiet::at(Time now, const World& world) {
   is_known_ = true;
   moment_.quiet_since.reset();
   if (!world.is_disturbed()) moment_.quiet_since = last_fault_;
+  // A client may try each such machine before it asks one that answers. The timeout has doubled up to its maximum by
+  // then.
+  constexpr std::int32_t kManyAttempts = 8;
+  moment_.client_detours = {};
+  for (std::size_t id = 1; id <= world.view().config.brokers.size(); ++id) {
+    if (!world.has_power(model::node_id(id)))
+      moment_.client_detours = moment_.client_detours + model::connect_timeout(kManyAttempts).longest;
+  }
   return moment_;
 }
 
 model::Duration Quiet::lasts(Time now, const World& world) {
   is_known_ = false;
-  const std::optional<model::Instant>& since = at(now, world).quiet_since;
+  at(now, world);
+  return known_length(now);
+}
+
+model::Duration Quiet::known_length(Time now) const {
+  const std::optional<model::Instant>& since = moment_.quiet_since;
   if (!since) return model::Duration{-1};
   return *since == model::kNever ? now - Time{0} : model::Duration{now.us - since->us};
 }

@@ -17,6 +17,8 @@ class Quiet {
   bool is_known() const { return is_known_; }
   // From the end of the last fault to `now`, or from the start of the run; negative: one is still at work.
   model::Duration lasts(Time now, const World& world);
+  // The same without asking the world, which a new fault may have changed already.
+  model::Duration known_length(Time now) const;
 
  private:
   model::Moment moment_{{}, model::kNever};

@@ -1,10 +1,10 @@
 #include "sim/run/recorder.h"
 
 #include <algorithm>
-#include <array>
 #include <map>
 
 #include "model/data/sizes.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace sim {
@@ -68,36 +68,15 @@ model::NodeId last_holder(const model::PartitionHistory& past) {
   return holder;
 }
 
-// A known gap may break a second invariant later in the same run. In every other run that one has to hold.
-void name_aftermaths(std::vector<InvariantResult>& results) {
-  struct Aftermath {
-    std::string_view gap, follows;
-  };
-  constexpr std::array kAftermaths{
-      Aftermath{"believed-isr-complete", "high-watermark-covered"},  // the leader counts a member that has cut its log
-      Aftermath{"partition-led", "preferred-leaders"},  // the controller takes an idle broker for the leader
-      Aftermath{"isr-recovers", "reassignment-ends"},   // it waits for the replica that does not join
-      // Consumers read the log that has forked, even before its new records are committed.
-      Aftermath{"isr-complete", "committed-reads"},
-      Aftermath{"isr-complete", "repeatable-reads"},
-      Aftermath{"no-committed-rewrite", "committed-reads"},
-      Aftermath{"no-committed-rewrite", "repeatable-reads"},
-  };
-  const auto result_of = [&](std::string_view name) {
-    return &results[static_cast<std::size_t>(model::id_of(*model::find_invariant(name)))];
-  };
-  for (const Aftermath& row : kAftermaths) {
-    InvariantResult *gap = result_of(row.gap), *later = result_of(row.follows);
-    if (gap->promised || !gap->broken || !later->broken || later->at < gap->at) continue;
-    later->promised = false;
-    later->closed_by = gap->closed_by;
-  }
-}
-
 }  // namespace
 
 Recorder::Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome, StoryFacts* story)
-    : plan_(plan), options_(options), outcome_(outcome), story_(story), expectations_(plan) {
+    : plan_(plan),
+      options_(options),
+      observer_(options.observer),
+      outcome_(outcome),
+      story_(story),
+      expectations_(plan) {
   outcome_.invariants.resize(model::invariants().size());
   if (options.keep_facts || options.keep_figures) figures_.emplace(plan, options);
   takes_facts_ = !plan.expectations.empty() || figures_ || story != nullptr || options.keep_record_facts ||
@@ -108,11 +87,15 @@ void Recorder::watch(const World& world) {
   world_ = &world;
   if (figures_) figures_->watch(world.nodes());
   judge_.emplace(plan_.config, plan_.rules, world.nodes());
+  for (std::size_t i = 0; i < plan_.config.consumers.size(); ++i) {
+    const model::NodeId consumer = plan_.config.consumer_id(i);
+    if (rules_of(plan_, consumer).consumers_validate_positions) judge_->on_validating_consumer(consumer);
+  }
 }
 
 void Recorder::on_start(Time at, model::NodeId node) {
   judge_->on_start(node);
-  if (options_.observer != nullptr) options_.observer->on_start(at, node);
+  if (observer_ != nullptr) observer_->on_start(at, node);
 }
 
 void Recorder::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
@@ -142,24 +125,37 @@ void Recorder::on_step_over(Time at) {
   judge_->on_step_over();
   if (judge_->has_news()) [[unlikely]]
     take_news(at);
-  if (options_.observer != nullptr) options_.observer->on_step_over(at);
+  if (observer_ != nullptr) observer_->on_step_over(at);
+}
+
+void Recorder::after_control_request(Time at) {
+  judge_->after_control_request();
+  if (judge_->has_news()) take_news(at);
 }
 
 void Recorder::on_fault(const AppliedFault& applied) {
   tell(*judge_, plan_, applied);
+  // A trigger aims at the middle of a change, when liveness cannot be expected.
+  const Fault& fault = plan_.faults[applied.row];
+  if (applied.at > Time{0} && quiet_.is_known() && (applied.undo || (!fault.when && !fault.when_state))) {
+    judge_->judge_liveness(quiet_.known_length(applied.at));
+    take_verdicts(applied.at, false);
+  }
   quiet_.on_fault(plan_, applied);
+  if (is_past_end_) return;
   outcome_.faults.push_back({applied, {}, outcome_.facts.size(), world_->events()});
-  if (options_.observer != nullptr) options_.observer->on_fault(applied);
+  if (observer_ != nullptr) observer_->on_fault(applied);
 }
 
 void Recorder::on_impairments(std::span<const ImpairmentChange> changes) {
+  if (is_past_end_) return;
   for (const ImpairmentChange& change : changes) {
     outcome_.impairments.push_back({change, outcome_.facts.size(), outcome_.faults.size()});
     const bool is_end = change.begins && change.what.kind == Impairment::Kind::down;
     if (is_end && plan_.config.is_producer(change.what.node)) note_sent(change.what.node);
   }
   figures_->on_impairments(changes);
-  if (options_.observer != nullptr) options_.observer->on_impairments(changes);
+  if (observer_ != nullptr) observer_->on_impairments(changes);
 }
 
 bool Recorder::has_recovered() {
@@ -172,20 +168,55 @@ void Recorder::conclude() {
   const Time at = plan_.until;
   outcome_.quiet = quiet_.lasts(at, *world_);
   judge_->on_time(quiet_.at(at, *world_));
-  judge_->conclude(outcome_.quiet);
+  undecided_ = judge_->conclude(outcome_.quiet);
   take_news(at);
   if (figures_) sum_up();
   const auto& verdicts = judge_->verdicts();
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     outcome_.invariants[i].exposures = verdicts[i].exposures;
+    outcome_.invariants[i].is_undecided = model::contains(undecided_, i);
     for (const model::KnownGap& gap : plan_.rules->known_gaps) {
       if (gap.invariant != model::invariants()[i].name) continue;
       outcome_.invariants[i].promised = false;
       outcome_.invariants[i].closed_by = gap.closed_by;
     }
   }
-  name_aftermaths(outcome_.invariants);
   outcome_.gaps = judge_->history().gaps.all;
+}
+
+void Recorder::decide_liveness(World& world) {
+  if (!options_.decides_liveness || undecided_ == 0 || ends_with_breach(plan_, outcome_)) return;
+  is_past_end_ = true;
+  takes_facts_ = false;
+  observer_ = nullptr;
+  figures_.reset();
+  Time faults_end = plan_.until;
+  for (const RecordedFault& fault : outcome_.faults) {
+    const std::optional<model::Duration>& lasts = plan_.faults[fault.applied.row].lasts;
+    if (lasts && !fault.applied.undo) faults_end = std::max(faults_end, fault.applied.at + *lasts);
+  }
+  // The limit keeps the time of a run in proportion to its scenario. A look costs about one event for each partition.
+  const std::uint64_t limit = world.events() + std::max(world.events(), kEventsPastEnd);
+  std::uint64_t looked_at = 0;
+  int good_looks = 0;
+  for (Time at = plan_.until + kLookEvery; undecided_ != 0 && world.events() + looked_at < limit;
+       at = at + kLookEvery) {
+    if (world.now() >= faults_end && world.is_disturbed()) break;
+    world.run_past_end(at);
+    looked_at += 1 + plan_.config.partitions.size();
+    const model::Duration quiet = quiet_.lasts(at, world);
+    good_looks = has_recovered() ? good_looks + 1 : 0;
+    if (good_looks >= kLooksInARow) undecided_ = judge_->accept_recovery(undecided_);
+    judge_->look_at_gaps();
+    undecided_ = judge_->judge_liveness(quiet, undecided_);
+    take_news(at);
+  }
+  for (std::size_t i = 0; i < outcome_.invariants.size(); ++i) {
+    InvariantResult& result = outcome_.invariants[i];
+    if (!result.is_undecided) continue;
+    result.exposures = judge_->verdicts()[i].exposures;
+    result.is_undecided = model::contains(undecided_, i);
+  }
 }
 
 void Recorder::note_sent(model::NodeId producer) {
@@ -214,9 +245,10 @@ void Recorder::sum_up() {
 }
 
 inline void Recorder::take(Time at, model::NodeId node, const model::Fact& fact) {
+  if (is_past_end_) return;
   if (!plan_.expectations.empty()) expectations_.on_fact(at, node, fact);
   if (figures_ || story_ != nullptr || options_.keep_record_facts) keep(at, node, fact);
-  if (options_.observer != nullptr) options_.observer->on_fact(at, node, fact);
+  if (observer_ != nullptr) observer_->on_fact(at, node, fact);
 }
 
 void Recorder::keep(Time at, model::NodeId node, const model::Fact& fact) {
@@ -230,16 +262,21 @@ void Recorder::keep(Time at, model::NodeId node, const model::Fact& fact) {
 
 void Recorder::take_gap_news(Time at) {
   for (const auto& news : judge_->take_gap_news()) {
-    if (const auto* suspended = std::get_if<model::InvariantSuspended>(&news))
-      outcome_.invariants[static_cast<std::size_t>(suspended->invariant)].suspended = true;
+    if (const auto* suspended = std::get_if<model::InvariantSuspended>(&news)) {
+      InvariantResult& result = outcome_.invariants[static_cast<std::size_t>(suspended->invariant)];
+      if (!is_past_end_ || result.is_undecided) result.suspended = true;
+    }
     std::visit([&](const auto& fact) { take(at, fact.broker, fact); }, news);
   }
 }
 
 // The findings of the judge become facts, told by the node that they are about.
 void Recorder::take_news(Time at) {
-  constexpr std::size_t kEventsShown = 8;
   take_gap_news(at);
+  if (is_past_end_) {
+    judge_->take_lost();
+    judge_->take_misplaced();
+  }
   for (const model::RecordLost& lost : judge_->take_lost()) {
     model::NodeId leader = world_->partition_state(lost.partition)->leader;
     if (at_end_ && lost.reason == model::LossReason::power_loss) {
@@ -255,15 +292,26 @@ void Recorder::take_news(Time at) {
     outcome_.impact.misplaced.push_back({at, found.leader, fact});
     take(at, found.leader, fact);
   }
+  take_verdicts(at, !at_end_);
+}
+
+void Recorder::take_verdicts(Time at, bool is_of_step) {
+  constexpr std::size_t kEventsShown = 8;
   for (const model::InvariantId id : judge_->take_broken()) {
-    const model::Breach& breach = judge_->verdicts()[static_cast<std::size_t>(id)].breach;
+    const model::RowVerdict& verdict = judge_->verdicts()[static_cast<std::size_t>(id)];
+    const model::Breach& breach = verdict.breach;
     InvariantResult& result = outcome_.invariants[static_cast<std::size_t>(id)];
+    if (is_past_end_ && !result.is_undecided) continue;
     result.broken = true;
+    result.promised = verdict.broken;
+    result.closed_by = verdict.broken ? "" : model::row_of(verdict.excused_by).fixed_by;
     result.at = at;
-    result.event = at_end_ ? 0 : world_->events();
+    result.event = is_of_step ? world_->events() : 0;
     result.breach = breach;
-    if (!at_end_) result.before = ring_.last(breach.broker, kEventsShown);
-    take(at, breach.broker, model::InvariantViolated{id, breach.broker, breach.has_partition, breach.partition});
+    if (is_of_step) result.before = ring_.last(breach.broker, kEventsShown);
+    const model::InvariantViolated fact{id, breach.broker, breach.has_partition, breach.partition};
+    take(at, breach.broker, fact);
+    if (is_past_end_) expectations_.on_fact(at, breach.broker, fact);
   }
 }
 

@@ -15,6 +15,12 @@
 
 namespace sim {
 
+// A cluster counts as recovered if Recorder::has_recovered() says so several times in a row.
+inline constexpr model::Duration kLookEvery = model::milliseconds(500);
+inline constexpr int kLooksInARow = 3;
+// A run goes past its end for this many events at most, or for as many as it has had.
+inline constexpr std::uint64_t kEventsPastEnd = 500'000;
+
 class Recorder final : public Observer {
  public:
   // All outlive it. With `story` it decides which facts are kept.
@@ -29,6 +35,9 @@ class Recorder final : public Observer {
   void take_sample() { figures_->take_sample(*world_); }
   // The run is over.
   void conclude();
+  // Afterwards: runs the world past its end, if RunOptions::decides_liveness asks for that.
+  void decide_liveness(World& world);
+  model::RowSet tested_by_recovery() const { return judge_->tested_by_recovery(); }
   Expectations& expectations() { return expectations_; }
   const model::History& history() const { return judge_->history(); }
 
@@ -37,30 +46,40 @@ class Recorder final : public Observer {
   void on_gap(Time at, model::NodeId node, const model::GapOpened& gap) override;
   void on_step_over(Time at) override;
   void on_fault(const AppliedFault& applied) override;
+  void before_control_request(model::NodeId broker, const model::Body& request) override {
+    judge_->before_control_request(broker, request);
+  }
+  void after_control_request(Time at) override;
   bool wants_impairments() const override { return figures_.has_value(); }
   void on_impairments(std::span<const ImpairmentChange> changes) override;
-  void on_timeout(const ClientTimeout& timeout) override { figures_->on_timeout(timeout); }
-  void on_retransmission(const Retransmission& repetition) override { figures_->on_retransmission(repetition); }
+  void on_timeout(const ClientTimeout& timeout) override {
+    if (figures_) figures_->on_timeout(timeout);
+  }
+  void on_retransmission(const Retransmission& repetition) override {
+    if (figures_) figures_->on_retransmission(repetition);
+  }
   bool wants_events() const override { return (figures_ && options_.keep_metrics) || passes_events_on(); }
-  bool wants_causes() const override { return options_.observer != nullptr && options_.observer->wants_causes(); }
+  bool wants_causes() const override { return observer_ != nullptr && observer_->wants_causes(); }
   void on_event(const EventView& event) override {
     if (figures_) figures_->on_event(event);
-    if (passes_events_on()) options_.observer->on_event(event);
+    if (passes_events_on()) observer_->on_event(event);
   }
   TraceRing* trace_ring() override { return &ring_; }
 
  private:
-  bool passes_events_on() const { return options_.observer != nullptr && options_.observer->wants_events(); }
+  bool passes_events_on() const { return observer_ != nullptr && observer_->wants_events(); }
   void judge_and_take(Time at, model::NodeId node, const model::Fact& fact);
   void take(Time at, model::NodeId node, const model::Fact& fact);
   void keep(Time at, model::NodeId node, const model::Fact& fact);
   void take_news(Time at);
   void take_gap_news(Time at);
+  void take_verdicts(Time at, bool is_of_step);
   void note_sent(model::NodeId producer);
   void sum_up();
 
   const Plan& plan_;
   const RunOptions& options_;
+  Observer* observer_;  // null after the end
   Outcome& outcome_;
   StoryFacts* story_;
   Expectations expectations_;
@@ -71,6 +90,8 @@ class Recorder final : public Observer {
   Quiet quiet_;
   bool takes_facts_ = false;  // somebody besides the judge wants them
   bool at_end_ = false;
+  bool is_past_end_ = false;
+  model::RowSet undecided_ = 0;
 };
 
 }  // namespace sim

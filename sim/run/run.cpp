@@ -33,6 +33,9 @@ Verdict judge(const Plan& plan, const Outcome& outcome, const std::vector<FaultE
 
 bool expects_loss(const Plan& plan, const RecordedFact& loss) {
   return std::any_of(plan.expectations.begin(), plan.expectations.end(), [&](const Expectation& row) {
+    if (row.form == Expectation::Form::violates)
+      return model::row_of(row.invariant).name == "acked-record-not-lost" &&
+             std::get<model::RecordLost>(loss.fact).reason == model::LossReason::fixed_replication_bug;
     return row.form == Expectation::Form::fact && row.from <= loss.at && loss.at <= row.to &&
            matches(row.pattern, plan.config, loss.node, loss.fact);
   });
@@ -43,13 +46,20 @@ bool expects_loss(const Plan& plan, const RecordedFact& loss) {
 bool is_checked(const Outcome& outcome, std::size_t invariant) {
   const InvariantResult& result = outcome.invariants[invariant];
   const bool was_due = model::invariants()[invariant].kind == model::InvariantKind::safety || result.exposures > 0;
-  return result.broken || (was_due && !result.suspended);
+  return result.broken || (was_due && !result.suspended && !result.is_undecided);
 }
 
 bool is_expected(const Plan& plan, std::size_t invariant) {
   return std::any_of(plan.expectations.begin(), plan.expectations.end(), [&](const Expectation& row) {
     return row.form == Expectation::Form::violates && static_cast<std::size_t>(row.invariant) == invariant;
   });
+}
+
+bool ends_with_breach(const Plan& plan, const Outcome& outcome) {
+  for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
+    if (outcome.invariants[i].broken && (outcome.invariants[i].promised || is_expected(plan, i))) return true;
+  }
+  return false;
 }
 
 std::string_view name_of(Verdict verdict) {
@@ -92,9 +102,11 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   outcome.fingerprint = world.fingerprint();
   outcome.events = world.events();
   outcome.simulated = plan.until - plan.begins;
+  const std::vector<FaultEffect> effects = world.fault_effects();
+  for (RecordedFault& fault : outcome.faults) fault.effect = effects[fault.applied.row];
+  recorder.decide_liveness(world);
   outcome.expectations = recorder.expectations().conclude();
-  for (RecordedFault& fault : outcome.faults) fault.effect = world.fault_effects()[fault.applied.row];
-  outcome.verdict = judge(plan, outcome, world.fault_effects());
+  outcome.verdict = judge(plan, outcome, effects);
   outcome.losses_are_expected =
       !outcome.impact.losses.empty() && std::all_of(outcome.impact.losses.begin(), outcome.impact.losses.end(),
                                                     [&](const RecordedFact& loss) { return expects_loss(plan, loss); });
@@ -119,6 +131,7 @@ Outcome run_for_story(const Plan& plan, Observer* observer) {
   RunOptions options;
   options.keep_facts = true;  // and with them what is said of clients
   options.observer = observer;
+  options.decides_liveness = true;
   StoryFacts story(plan);
   return carry_out(plan, options, &story);
 }

@@ -24,8 +24,9 @@ struct RecordedFault {
 struct ExpectationResult {
   bool decided = false;  // false: the run ended before it could be judged
   bool met = false;
-  Time at;            // when it was decided
-  std::string found;  // what was there instead, or the nearest fact of that name
+  Time at;                   // when it was decided
+  std::string found;         // what was there instead, or the nearest fact of that name
+  std::int64_t culprit = 0;  // of a broken invariant: which fact of its pattern's kind broke it, from 1
 };
 
 struct InvariantResult {  // by model::InvariantId
@@ -33,9 +34,10 @@ struct InvariantResult {  // by model::InvariantId
   bool promised = true;        // false: a known gap of this version of Kafka...
   std::string_view closed_by;  // ...and the change that closed it: "KAFKA-15583"
   bool suspended = false;      // it did not hold at some time, and a gap explains that
+  bool is_undecided = false;   // liveness: the last fault has not been over for long enough
   bool broken = false;
   Time at;                  // of the first breach...
-  std::uint64_t event = 0;  // ...which this event's step was; 0: found at the end
+  std::uint64_t event = 0;  // ...which this event's step was; 0: found at the end of a quiet stretch
   model::Breach breach;
   std::vector<PastEvent> before;  // the last events at the breach's broker
 };
@@ -73,6 +75,9 @@ struct RunOptions {
   Observer* observer = nullptr;    // told everything as well
   bool totals_only = false;        // the figures need no episodes, causes or series, as in a search
   bool keep_metrics = false;       // the series include Kafka's own metrics
+  // If Plan::until comes too early to decide a liveness invariant, the run goes on unobserved until it is decided. Only
+  // Outcome::invariants and the verdict depend on that part.
+  bool decides_liveness = false;
 };
 Outcome run(const Plan& plan, const RunOptions& options);
 
@@ -86,6 +91,9 @@ std::vector<Outcome> run_seeds(const Plan& plan, std::uint64_t first, std::uint6
 
 // False if a gap has suspended the invariant, or if the run gave no chance to check a liveness invariant.
 bool is_checked(const Outcome& outcome, std::size_t invariant);
+
+// Whether an invariant is broken that fails the run or that the plan expects. Such a run does not go past its end.
+bool ends_with_breach(const Plan& plan, const Outcome& outcome);
 
 // Whether the plan expects a violation of this row of the invariants.
 bool is_expected(const Plan& plan, std::size_t invariant);

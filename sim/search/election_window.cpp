@@ -10,6 +10,8 @@
 namespace sim {
 namespace {
 
+constexpr model::Duration kComebackMost = model::seconds(3);
+
 class ElectionWatch final : public Observer {
  public:
   explicit ElectionWatch(const Plan& plan)
@@ -38,15 +40,21 @@ class ElectionWatch final : public Observer {
     }
     if (is_election && first_fault_) learns_until_ = at + session_;
     if (at < learns_until_ && (is_election || contains(kLearning, fact.index()))) learned_ = at;
+    if (first_fault_ && contains(kLearning | facts_of<ControllerResigned>(), fact.index()) &&
+        at < last_fault_ + kComebackMost)
+      returned_ = at;
   }
 
   std::optional<ElectionWindow> window() const {
     if (!first_fault_ || !learned_) return std::nullopt;
-    return ElectionWindow{*first_fault_,
+    ElectionWindow window{*first_fault_,
                           std::min(*learned_ + kAfterElection, plan_.until - model::microseconds(1)),
                           last_fault_,
                           elects_controller_,
                           {partitions_.begin(), partitions_.end()}};
+    if (last_fault_ > window.to && returned_ >= last_fault_)
+      window.comeback = {last_fault_, std::min(returned_ + kAfterElection, plan_.until - model::microseconds(1))};
+    return window;
   }
 
  private:
@@ -54,7 +62,7 @@ class ElectionWatch final : public Observer {
   model::Duration session_;
   std::vector<model::NodeId> leaders_;  // by PartitionId
   std::optional<Time> first_fault_, learned_;
-  Time last_fault_, learns_until_{INT64_MIN};
+  Time last_fault_, returned_, learns_until_{INT64_MIN};
   bool elects_controller_ = false;
   std::set<model::PartitionId> partitions_;
 };

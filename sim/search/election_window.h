@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "sim/kernel/plan.h"
@@ -18,6 +19,8 @@ struct ElectionWindow {
   Time faults_end;                 // the last time at which a fault of the scenario begins or ends
   bool elects_controller = false;  // the ZooKeeper controller, or the leader of the quorum
   std::vector<model::PartitionId> partitions;  // that get another leader, ascending
+  // From the end of the last fault until the deposed leader has learned the result, if that is after `to`.
+  std::optional<std::pair<Time, Time>> comeback{};
 };
 
 // Runs the plan once. Returns nullopt if no election follows a fault of the plan.

@@ -51,6 +51,12 @@ std::vector<Fault> faults_to_try(const ExhaustiveSpace& all) {
       if (from != to) faults.push_back(fault);
     }
   }
+  for (Fault crash : std::vector(faults)) {
+    for (const auto lasts : {std::optional(kShortFault), std::optional<model::Duration>()}) {
+      crash.lasts = lasts;
+      if (crash.kind == FaultKind::crash) faults.push_back(crash);
+    }
+  }
   return faults;
 }
 
@@ -85,6 +91,11 @@ std::vector<Injection> next_injections(const ExhaustiveSpace& all, const std::ve
   const Plan plan = plan_in(all.space, schedule_with(all, earlier), false);
   std::vector<Injection> next =
       injections_in(plan, all.faults, {all.window->from, all.window->to, all.pruning, kExhaustiveParentsMax});
+  if (const auto& again = all.window->comeback) {
+    const std::vector<Injection> more =
+        injections_in(plan, all.faults, {again->first, again->second, all.pruning, kExhaustiveParentsMax});
+    next.insert(next.end(), more.begin(), more.end());
+  }
   if (earlier.empty()) return next;
   const auto wipes_second_voter = [&](const Injection& later) {
     return all.space.goal.kind == Goal::Kind::breaks && wipes_a_voter(all.faults[later.fault], config) &&
@@ -171,9 +182,9 @@ void search(const ExhaustiveSpace& all, const SearchOptions& options, const Take
       const bool is_patient = schedule.faults.empty();
       Plan plan = plan_in(space, schedule, is_patient);
       const Future future = run_schedule(space, plan, early_end(space, schedule, is_patient), futures);
-      count_run(block, future);
+      count_run(block, space.plan, future);
       if (std::optional<Reached> reached = reached_by(space.goal, plan, future.outcome))
-        add_hit(block, {std::move(plan), std::move(*reached), i + 1, std::ssize(schedule.faults)});
+        add_hit(block, options, {std::move(plan), std::move(*reached), i + 1, std::ssize(schedule.faults)});
     }
     return block;
   };

@@ -19,13 +19,15 @@ namespace sim {
 inline constexpr std::size_t kExhaustiveServersMax = 16;
 // Counting runs every schedule that has children, so their number is limited.
 inline constexpr std::uint64_t kExhaustiveParentsMax = 2'000'000;
+// After such a crash the new process may still take part in the same election.
+inline constexpr model::Duration kShortFault = model::milliseconds(10);
 
 struct ExhaustiveSpace {
   Space space;
   std::optional<ElectionWindow> window;  // nullopt: the plan has no election, and schedule 0 is the only one
   std::vector<model::NodeId> servers;
   std::vector<Fault> faults;  // without a time
-  model::Duration lasts;      // each of them
+  model::Duration lasts;      // each of them, except the short and the permanent crashes
   Pruning pruning = Pruning::idle_targets;
   // children_until[k][i] is the number of children that the schedules 0 to i among those with k faults have together.
   std::vector<std::vector<std::uint64_t>> children_until;

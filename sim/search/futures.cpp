@@ -27,16 +27,19 @@ RunOptions watched_by(RunOptions options, Observer& observer) {
   return options;
 }
 
-// Sets an earlier end of `plan`, if the cluster recovers.
-void run_until_recovered(Plan& plan, World& world, Recorder& recorder, Time from) {
-  constexpr model::Duration kLookEvery = model::milliseconds(500);
-  constexpr int kLooksInARow = 3;
+bool has_only_invariants(const Plan& plan) {
+  return std::ranges::all_of(plan.expectations, &Expectation::is_invariant);
+}
+
+// Sets an earlier end of `plan`, if the cluster recovers. Returns Future::recovered.
+model::RowSet run_until_recovered(Plan& plan, World& world, Recorder& recorder, Time from) {
   int good_looks = 0;
   for (Time at = from; at < plan.until; at = at + kLookEvery) {
     world.run_until(at);
     good_looks = recorder.has_recovered() ? good_looks + 1 : 0;
     if (good_looks == kLooksInARow) plan.until = at;
   }
+  return good_looks == kLooksInARow ? recorder.tested_by_recovery() : 0;
 }
 
 Future run_from_boot(Plan plan, const RunOptions& options, std::optional<Time> may_end) {
@@ -45,7 +48,7 @@ Future run_from_boot(Plan plan, const RunOptions& options, std::optional<Time> m
   Recorder recorder(plan, watched, alone.outcome);
   World world(plan, &recorder);
   recorder.watch(world);
-  if (may_end) run_until_recovered(plan, world, recorder, *may_end);
+  if (may_end) alone.recovered = run_until_recovered(plan, world, recorder, *may_end);
   finish_run(plan, world, recorder, alone.outcome);
   return alone;
 }
@@ -94,7 +97,7 @@ class Futures::Trunk {
       while (const std::optional<Fault> fault = live->next(world_, now_.scout)) add(*fault);
       may_end = live->set_end(plan_);
     }
-    if (may_end) run_until_recovered(plan_, world_, *recorder_, *may_end);
+    if (may_end) now_.recovered = run_until_recovered(plan_, world_, *recorder_, *may_end);
     finish_run(plan_, world_, *recorder_, now_.outcome);
     now_.events_shared = best->events;
     return std::move(now_);
@@ -176,17 +179,17 @@ Futures::~Futures() = default;
 
 Future Futures::run(const Plan& plan, std::optional<Time> may_end) {
   // Both are set up with the plan's end.
-  ENSURE(!may_end || (plan.expectations.empty() && !options_.keep_figures));
+  ENSURE(!may_end || (has_only_invariants(plan) && !options_.keep_figures));
   const auto added = std::span(plan.faults).subspan(base_.faults.size());
   const bool has_room = 4 * bytes_of_world(plan.config, 0) <= bytes_most_;
-  if (!has_room || !plan.expectations.empty() || !std::all_of(added.begin(), added.end(), can_be_added)) {
+  if (!has_room || !has_only_invariants(plan) || !std::all_of(added.begin(), added.end(), can_be_added)) {
     return run_from_boot(plan, options_, may_end);
   }
   return trunk_for(plan).run(plan, may_end, nullptr, bytes_most_);
 }
 
 Future Futures::run(const Plan& plan, const LiveFaults& live) {
-  ENSURE(plan.expectations.empty() && !options_.keep_figures);
+  ENSURE(has_only_invariants(plan) && !options_.keep_figures);
   return trunk_for(plan).run(plan, {}, &live, bytes_most_);
 }
 

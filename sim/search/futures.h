@@ -17,6 +17,7 @@ struct Future {
   Outcome outcome;
   Scout scout;
   std::uint64_t events_shared = 0;  // of Outcome::events, those that were not run again
+  model::RowSet recovered = 0;      // the liveness invariants that held when the run ended early
 };
 
 // Faults that are chosen while a run goes on.
@@ -37,7 +38,7 @@ class Futures {
   // `plan` is with_schedule() of the base. A plan with expectations runs from its boot. From `may_end` on, the run ends
   // as soon as the cluster has stayed recovered for a moment: its outcome is then that of a plan with that end.
   Future run(const Plan& plan, std::optional<Time> may_end = {});
-  // Runs `plan` with more faults. The plan must have no expectations, and must last longer than any run of it will.
+  // Runs `plan` with more faults. The plan may expect only invariants, and must last longer than any run of it will.
   Future run(const Plan& plan, const LiveFaults& live);
 
  private:

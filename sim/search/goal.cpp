@@ -34,6 +34,16 @@ std::optional<Reached> first_breach(const Goal& goal, const Outcome& outcome) {
   return reached;
 }
 
+std::optional<Reached> own_breach(const Plan& plan, const Outcome& outcome) {
+  for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
+    const std::string& name = plan.expectations[i].name;
+    const ExpectationResult& result = outcome.expectations[i];
+    if (!name.empty() && !result.met)
+      return Reached{name, name + " is broken: " + result.found, result.at, false, {name}};
+  }
+  return std::nullopt;
+}
+
 std::optional<Reached> first_loss(const Goal& goal, const Plan& plan, const Outcome& outcome) {
   for (const RecordedFact& told : outcome.impact.losses) {
     const auto& lost = std::get<model::RecordLost>(told.fact);
@@ -124,7 +134,10 @@ RunOptions options_for(const Goal& goal) {
 }
 
 std::optional<Reached> reached_by(const Goal& goal, const Plan& plan, const Outcome& outcome) {
-  if (goal.kind == Goal::Kind::breaks) return first_breach(goal, outcome);
+  if (goal.kind == Goal::Kind::breaks) {
+    std::optional<Reached> breach = first_breach(goal, outcome);
+    return breach || goal.invariant ? breach : own_breach(plan, outcome);
+  }
   if (goal.kind == Goal::Kind::lost) return first_loss(goal, plan, outcome);
   if (goal.kind == Goal::Kind::duplicated) return first_misplaced<model::RecordDuplicated>(plan, outcome, " twice");
   if (goal.kind == Goal::Kind::reordered)

@@ -12,7 +12,7 @@ namespace sim {
 
 struct Goal {
   enum class Kind : std::uint8_t {
-    breaks,      // `invariant` is broken; without one, any that this version of Kafka keeps
+    breaks,      // `invariant` is broken; without one, any that this version of Kafka keeps, or the user's
     lost,        // a later leader lacks records that were acknowledged with `acks`
     silent,      // a producer has no acknowledgement for `least`, counted from the end of the faults
     offline,     // a partition has no leader for `least`

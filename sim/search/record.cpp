@@ -22,6 +22,21 @@ void unite(std::vector<T>& all, const std::vector<T>& more) {
 
 }  // namespace
 
+void Coverage::add(const Coverage& more) {
+  runs += more.runs;
+  losing_runs += more.losing_runs;
+  for (const auto& [name, counted] : more.invariants) {
+    invariants[name].exercised += counted.exercised;
+    invariants[name].suspended += counted.suspended;
+  }
+}
+
+bool is_vacuous(const SearchRecord& record) {
+  const auto named = record.coverage.invariants.find(record.invariant);
+  return named != record.coverage.invariants.end() && named->second.exercised == 0 &&
+         record.coverage.runs == record.runs && std::cmp_equal(record.shards_done.size(), record.shards);
+}
+
 bool is_best(const SearchRecord& record, const Discovery& found) {
   return std::none_of(record.discoveries.begin(), record.discoveries.end(),
                       [&](const Discovery& known) { return known.cause == found.cause && is_simpler(known, found); });
@@ -48,6 +63,8 @@ void merge_records(SearchRecord& record, const SearchRecord& other) {
   record.blocks += other.blocks;
   record.runs += other.runs;
   record.unrelated_runs += other.unrelated_runs;
+  record.coverage.add(other.coverage);
+  for (const auto& [cause, runs] : other.known) record.known[cause] += runs;
   record.events += other.events;
   record.simulated_us += std::min(other.simulated_us, INT64_MAX - record.simulated_us);
   for (const Discovery& found : other.discoveries) add_discovery(record, found);
@@ -74,6 +91,7 @@ int exit_code(const SearchRecord& record) {
   const auto& all = record.discoveries;
   if (std::any_of(all.begin(), all.end(), [](const Discovery& found) { return found.is_unsafe; })) return kRefuted;
   if (!all.empty()) return kNotMet;
+  if (is_vacuous(record)) return kVacuous;
   return record.is_exhaustive && std::cmp_equal(record.shards_done.size(), record.shards) ? kGood : kBudgetOver;
 }
 

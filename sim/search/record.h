@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,20 @@ struct Discovery {
   bool is_unsafe = false;
 };
 
+struct InvariantRuns {
+  std::int64_t exercised = 0;  // runs in which its precondition occurred
+  std::int64_t suspended = 0;  // runs in which it did not hold, because Kafka itself does not keep it there
+};
+
+// What some runs have put to the test.
+struct Coverage {
+  std::int64_t runs = 0;                            // that are counted here; older releases counted none
+  std::int64_t losing_runs = 0;                     // that lost records of acks=all
+  std::map<std::string, InvariantRuns> invariants;  // by name, of those that apply to the cluster of a run
+
+  void add(const Coverage& more);
+};
+
 struct SearchRecord {
   std::string campaign;  // equal for searches of the same plan, goal, budget and release of Fencepost
   std::string goal;      // in words: "loses records that were acknowledged with acks=all"
@@ -32,6 +47,9 @@ struct SearchRecord {
   std::int64_t unrelated_runs = 0;                     // as Block::unrelated
   std::int64_t blocks = 0, runs = 0, events = 0, simulated_us = 0;
   std::vector<Discovery> discoveries;  // one for each cause: the fewest faults, then the first run. In that order
+  Coverage coverage;
+  std::string invariant;                      // that the goal names; may be empty
+  std::map<std::string, std::int64_t> known;  // by cause: the runs whose hit the baseline has too
 };
 
 // Whether a run would be the one that stands for its cause.
@@ -42,6 +60,8 @@ void merge_records(SearchRecord& record, const SearchRecord& other);
 // One mistake of a protocol breaks several invariants, and not always the same one first. Discoveries that have a
 // broken invariant in common are one finding.
 std::vector<Discovery> findings_in(const SearchRecord& record);
+// Whether no run has exercised the invariant that the goal names.
+bool is_vacuous(const SearchRecord& record);
 int exit_code(const SearchRecord& record);
 
 }  // namespace sim

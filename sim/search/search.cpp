@@ -7,6 +7,7 @@
 
 #include "sim/run/threads.h"
 #include "sim/search/aim.h"
+#include "sim/search/reactive_faults.h"
 
 namespace sim {
 namespace {
@@ -19,6 +20,12 @@ Block search_block(const Space& space, const SearchOptions& options, const Block
   const bool is_full = drawn >= options.failures && drawn % 2 == 1;
   const auto failures =
       is_full ? options.failures : 2 + static_cast<std::int32_t>(drawn / 2 % std::max(options.failures - 1, 1));
+  // Half of the blocks react to the run. Only an Aim can steer towards the other goals.
+  if (space.goal.kind == Goal::Kind::breaks && (drawn % 4 == 1 || drawn % 4 == 2)) {
+    search_reactively(space, number, failures, runs, block,
+                      [&](Hit hit, const Schedule&) { add_hit(block, options, std::move(hit)); });
+    return block;
+  }
   Aim aim(space, stream_key(space.plan.seed, StreamKind::faults, number), failures);
   Futures futures(space.plan, options_for(space.goal));
   for (std::uint64_t i = runs.first; runs.wants(i, block); ++i) {
@@ -26,10 +33,11 @@ Block search_block(const Space& space, const SearchOptions& options, const Block
     const bool is_patient = i <= space.failures.size() || i % kPatientEvery == 0;  // also each failure once
     Plan plan = plan_in(space, schedule, is_patient);
     Future future = run_schedule(space, plan, early_end(space, schedule, is_patient), futures);
-    count_run(block, future);
-    auto& [outcome, scout, events_shared] = future;
+    count_run(block, space.plan, future);
+    auto& [outcome, scout, events_shared, recovered] = future;
     if (std::optional<Reached> reached = reached_by(space.goal, plan, outcome)) {
-      add_hit(block, {std::move(plan), std::move(*reached), i + 1, static_cast<std::int64_t>(schedule.faults.size())});
+      add_hit(block, options,
+              {std::move(plan), std::move(*reached), i + 1, static_cast<std::int64_t>(schedule.faults.size())});
       continue;
     }
     const std::int64_t near = space.goal.kind == Goal::Kind::lost
@@ -59,7 +67,34 @@ Future run_schedule(const Space& space, const Plan& plan, std::optional<Time> ma
   return future;
 }
 
-void count_run(Block& block, const Future& future) {
+void search_reactively(const Space& space, std::uint64_t number, std::int32_t failures, const BlockRuns& runs,
+                       Block& block, const std::function<void(Hit, const Schedule&)>& take) {
+  const Goal& goal = space.goal;
+  ReactiveFaults faults(space, stream_key(space.plan.seed, StreamKind::faults, number), failures);
+  for (std::uint64_t i = runs.first; runs.wants(i, block); ++i) {
+    const bool is_patient = i % kPatientEvery == 0;
+    const auto [schedule, future] = faults.run(is_patient);
+    count_run(block, space.plan, future);
+    if (!reached_by(goal, space.plan, future.outcome)) continue;
+    // The run may have ended early, and a finding must be what its whole plan shows.
+    Plan plan = plan_in(space, schedule, is_patient);
+    std::optional<Reached> reached = reached_by(goal, plan, run(plan, options_for(goal)));
+    if (!reached) continue;
+    take({std::move(plan), std::move(*reached), i + 1, std::ssize(schedule.faults)}, schedule);
+  }
+}
+
+void count_run(Block& block, const Plan& plan, const Future& future) {
+  ++block.coverage.runs;
+  if (records_lost(plan, future.outcome, model::Acks::all) > 0) ++block.coverage.losing_runs;
+  for (std::size_t i = 0; i < future.outcome.invariants.size(); ++i) {
+    if (!model::applies_to(model::invariants()[i], plan.config)) continue;
+    const InvariantResult& result = future.outcome.invariants[i];
+    InvariantRuns& counted = block.coverage.invariants[std::string(model::invariants()[i].name)];
+    if (result.exposures > 0 || result.broken || result.suspended || model::contains(future.recovered, i))
+      ++counted.exercised;
+    if (result.suspended || (result.broken && !result.promised)) ++counted.suspended;
+  }
   ++block.runs;
   block.events += future.outcome.events;
   block.events_shared += future.events_shared;
@@ -72,7 +107,11 @@ void count_run(Block& block, const Future& future) {
   }
 }
 
-void add_hit(Block& block, Hit hit) {
+void add_hit(Block& block, const SearchOptions& options, Hit hit) {
+  if (options.is_known && options.is_known(hit)) {
+    ++block.known[hit.reached.cause];
+    return;
+  }
   for (Hit& known : block.hits) {
     if (known.reached.cause != hit.reached.cause) continue;
     hit.times = ++known.times;

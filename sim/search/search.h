@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/search/futures.h"
+#include "sim/search/record.h"
 #include "sim/search/space.h"
 
 namespace sim {
@@ -18,6 +19,8 @@ inline constexpr std::uint64_t kBlockRuns = 100;
 // Most runs end when the cluster has recovered. One run in this many goes on, to show what appears long after that.
 inline constexpr std::uint64_t kPatientEvery = 25;
 
+struct Hit;
+
 struct SearchOptions {
   std::int32_t failures = 2;    // in one schedule, at most
   std::uint64_t runs = 10'000;  // the budget of all shards together
@@ -25,6 +28,8 @@ struct SearchOptions {
   std::uint64_t shard = 1, shards = 1;
   std::uint64_t blocks_done = 0;  // of this shard, before an interruption
   int jobs = 1;
+  // If it returns true, the hit is only counted. Several threads call it. It may be empty.
+  std::function<bool(const Hit&)> is_known{};
 };
 
 struct Hit {
@@ -47,7 +52,9 @@ struct Block {
   model::Duration simulated;
   std::int64_t nearest = 0;  // from 0 to 100
   std::map<model::GapId, GapRuns> gaps;
-  std::vector<Hit> hits;  // for each cause the first of those with the fewest faults
+  Coverage coverage;
+  std::map<std::string, std::int64_t> known;  // as in SearchRecord
+  std::vector<Hit> hits;                      // for each cause the first of those with the fewest faults
 };
 
 // Gets the blocks of a shard in their order, one at a time. Returns false to stop the search.
@@ -77,7 +84,11 @@ void run_blocks(std::uint64_t runs, const SearchOptions& options,
 
 // Runs a plan of plan_in(). The run ends early only if it does not reach the goal.
 Future run_schedule(const Space& space, const Plan& plan, std::optional<Time> may_end, Futures& futures);
-void count_run(Block& block, const Future& future);
-void add_hit(Block& block, Hit hit);
+void count_run(Block& block, const Plan& plan, const Future& future);
+void add_hit(Block& block, const SearchOptions& options, Hit hit);
+// Makes the runs with faults that react to each other (reactive_faults.h), and passes each hit with its schedule to
+// `take`.
+void search_reactively(const Space& space, std::uint64_t number, std::int32_t failures, const BlockRuns& runs,
+                       Block& block, const std::function<void(Hit, const Schedule&)>& take);
 
 }  // namespace sim

@@ -11,6 +11,13 @@ namespace {
 constexpr std::uint64_t kLengthsTried = 3, kMomentsTried = 2;
 constexpr Time kLatestEnd{86'400'000'000};  // of a scenario
 
+// A run must last long enough for the user's invariants to miss a deadline.
+model::Duration longest_deadline(const Plan& plan) {
+  model::Duration most;
+  for (const Expectation& row : plan.expectations) most = std::max(most, row.within);
+  return most;
+}
+
 model::Duration time_to_settle(const Plan& plan, const Goal& goal, bool is_patient) {
   model::Duration most;
   for (const model::Invariant& row : model::invariants()) {
@@ -27,7 +34,10 @@ Space space_of(const Plan& plan, const Goal& goal) {
   Space space;
   space.plan = plan;
   space.plan.exposes.clear();
-  if (!goal.is_about_expectations()) space.plan.expectations.clear();
+  if (!goal.is_about_expectations()) {
+    const bool checks_own = goal.kind == Goal::Kind::breaks && !goal.invariant;
+    std::erase_if(space.plan.expectations, [&](const Expectation& row) { return !checks_own || !row.is_invariant(); });
+  }
   space.goal = goal;
   space.pace = pace_of(plan.config);
   space.failures = single_failures(plan);
@@ -80,7 +90,7 @@ Plan plan_in(const Space& space, const Schedule& schedule, bool is_patient) {
   const model::Duration tail =
       std::max(space.pace.notice + space.goal.least, is_patient ? space.settles : space.recovers);
   const Time quiet = schedule.faults.empty() ? space.plan.until : std::max(space.own_faults_end, end_of(schedule));
-  const Time until = std::max(space.earliest_end, quiet + tail);
+  const Time until = std::max(space.earliest_end, quiet + tail + longest_deadline(space.plan));
   return with_schedule(space.plan, schedule, std::min(Time{(until.us + 999'999) / 1'000'000 * 1'000'000}, kLatestEnd));
 }
 
@@ -89,7 +99,7 @@ std::optional<Time> early_end(const Space& space, const Schedule& schedule, bool
   const bool is_periodic = goal.invariant && model::row_of(*goal.invariant).is_periodic;
   const bool needs_whole = goal.is_about_expectations() || options_for(goal).keep_figures || is_periodic;
   if (needs_whole || is_patient || schedule.faults.empty()) return std::nullopt;
-  return std::max(space.earliest_end, end_of(schedule));
+  return std::max(space.earliest_end, end_of(schedule) + longest_deadline(space.plan));
 }
 
 }  // namespace sim

@@ -78,6 +78,7 @@ CausalRun run_with_causes(const Plan& plan) {
   CausalRun run;
   Gatherer gatherer(run);
   RunOptions options;
+  options.decides_liveness = true;
   options.keep_facts = options.keep_record_facts = true;
   options.observer = &gatherer;
   run.outcome = sim::run(plan, options);

@@ -96,7 +96,7 @@ class Trials {
         return *found_.at - finding_.at <= kSameTime && finding_.at - *found_.at <= kSameTime;
       }
       case Finding::Kind::breach:
-        return run(plan, {}).invariants[finding_.invariant].broken;
+        return run(plan, {.decides_liveness = finding_.at > plan.until}).invariants[finding_.invariant].broken;
       case Finding::Kind::state:
         return has_value(plan);
     }

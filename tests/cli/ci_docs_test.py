@@ -137,11 +137,11 @@ def test_upgrade():
 
 
 def test_elections():
-    """The exhaustive searches of the three elections are green, and red with a defect that needs one more fault"""
+    """The gate of a release is red with a defect that only a saved finding shows"""
     place = Place(PROGRAM)
-    searches = commands("--exhaustive")
-    same([run(place, command).returncode for command in searches], [0, 0, 0, 0])
-    same(run(place, searches[0] + " --defect takes-older-controller-epoch").returncode, 10)
+    (gate,) = commands("--protocol")
+    same(run(place, gate + " --defect bounced-broker-keeps-roles").returncode, 10)
+    has(place.read("junit.xml"), "leader-complete")
 
 
 def test_own_build():

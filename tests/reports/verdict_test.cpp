@@ -127,7 +127,7 @@ TEST_CASE("an invariant that a gap has suspended is not checked, and is never co
   const std::string text = text_of(plan);
   CHECK_FALSE(has(text, "invariants held\n"));
   const auto excused = std::ranges::count_if(outcome.invariants, &sim::InvariantResult::suspended);
-  CHECK(has(reports::text_of_run(plan, outcome, {.columns = 1'000}),
+  CHECK(has(reports::text_of_run(plan, outcome, {.path = "", .repeat = "", .columns = 1'000}),
             "invariants held, except " + std::to_string(excused) + " that Kafka does not keep here (see -v)\n"));
   const std::string detail = reports::gaps_in_detail(plan, outcome);
   CHECK(has(detail, "gap-skipped-epoch (a Kafka bug) was open for t-0 "));

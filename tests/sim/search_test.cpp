@@ -124,8 +124,11 @@ TEST_CASE("the pruned and the unpruned search break the same invariants") {
 TEST_CASE("every step of the window is followed by a moment") {
   const ExhaustiveSpace all = schedules_of(election_of("controller"), 1, Pruning::none);
   std::set<Time> steps, moments;
-  for (World world(all.space.plan); world.step_until(all.window->to);) {
-    if (world.now() >= all.window->from) steps.insert(world.now() + model::microseconds(1));
+  const auto [returns, has_returned] = all.window->comeback.value();
+  for (World world(all.space.plan); world.step_until(has_returned);) {
+    const Time now = world.now();
+    if ((now >= all.window->from && now <= all.window->to) || now >= returns)
+      steps.insert(now + model::microseconds(1));
   }
   ExhaustiveSchedules schedules(all);
   for (std::uint64_t i = 1; i < all.count(); ++i) moments.insert(schedules.at(i).faults.at(0).at);

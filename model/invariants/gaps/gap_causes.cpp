@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/invariants/gaps/gap_history.h"
+#include "model/invariants/gaps/old_releases.h"
 #include "model/invariants/gaps/recovery.h"
 #include "model/invariants/history/machine_losses.h"
 #include "model/invariants/view.h"
@@ -26,8 +27,26 @@ bool has_other_led_since(const View& view, PartitionId p, NodeId broker) {
   return false;
 }
 
+// The write has succeeded, and then the session has ended or the controller has written.
 bool is_proposal_stored(const View& view, PartitionId p, NodeId leader) {
-  return history_of(view, p, leader).proposed.stored;
+  const IsrChange& proposed = history_of(view, p, leader).proposed;
+  const bool is_overwritten = history_of(view, p).stored_epoch > proposed.changes + 1;
+  return proposed.stored && (is_overwritten || !view.history.brokers[static_cast<std::size_t>(leader)].is_registered);
+}
+
+// The leader has asked for a larger ISR between the answer to its last change and the metadata of that change.
+bool was_ahead_of_metadata(const View& view, PartitionId p, NodeId leader) {
+  const ReplicaHistory& replica = history_of(view, p, leader);
+  return !replica.proposed.joining.empty() && replica.proposed.changes == replica.learned_once;
+}
+
+bool has_unassigned_eligible(const View& view, PartitionId p, NodeId /*controller*/) {
+  const PartitionHistory& past = history_of(view, p);
+  return !without(past.eligible_leader_replicas, target_of(past.assignment)).empty();
+}
+
+bool has_given_up_batch(const View& view, PartitionId p, NodeId producer) {
+  return std::ranges::count(history_of(view, p).failed_producers, producer) > 0;
 }
 
 // A reassignment may remove a member of the ISR only if it had added that member, or if its target has been in sync.
@@ -42,7 +61,8 @@ bool knows_only_dead_brokers(const View& view, PartitionId /*unused*/, NodeId cl
   return !knows_running_broker(view, client);
 }
 
-// The part of a gap's precondition that the reporting node cannot know.
+// The part of a gap's precondition that the judge confirms from its own history. A gap that loses records must have
+// one, or else a new wrong path into the reporting function would pass for Kafka's bug.
 struct RemotePrecondition {
   GapId gap{};
   bool (*holds)(const View&, PartitionId, NodeId teller) = nullptr;
@@ -52,6 +72,11 @@ constexpr std::array kRemotePreconditions{
     RemotePrecondition{GapId::lost_isr_write, is_proposal_stored},
     RemotePrecondition{GapId::given_up_leader, may_remove_leader},
     RemotePrecondition{GapId::no_rebootstrap, knows_only_dead_brokers},
+    RemotePrecondition{GapId::same_leader, has_diverged},
+    RemotePrecondition{GapId::diverged_fetch, counts_diverged_follower},
+    RemotePrecondition{GapId::forgotten_isr_change, was_ahead_of_metadata},
+    RemotePrecondition{GapId::eligible_replicas, has_unassigned_eligible},
+    RemotePrecondition{GapId::reused_sequence, has_given_up_batch},
 };
 
 // --- elections ------------------------------------------------------------------------------------
@@ -115,8 +140,12 @@ bool has_led_with_other_disk(const View& view, NodeId member) {
 }  // namespace
 
 void note_reported_gap(History& history, const View& view, NodeId teller, const GapOpened& gap) {
-  for (const RemotePrecondition& row : kRemotePreconditions) {
-    if (row.gap == gap.gap && !row.holds(view, gap.partition, teller)) return;
+  const auto* row = std::ranges::find(kRemotePreconditions, gap.gap, &RemotePrecondition::gap);
+  ENSURE(row != kRemotePreconditions.end() || row_of(gap.gap).reason == LossReason::none);
+  if (row != kRemotePreconditions.end() && !row->holds(view, gap.partition, teller)) {
+    // The facts of a step come after its gaps, so the failure may still be told.
+    if (gap.gap == GapId::reused_sequence) history.partitions[index(gap.partition)].reusing_producers.push_back(teller);
+    return;
   }
   const bool is_about_teller = row_of(gap.gap).scope == GapScope::node && gap.broker == kNoNode;
   open_reported_gap(history, view, is_about_teller ? gap_of(gap.gap, teller) : gap);
@@ -136,6 +165,9 @@ void open_gaps_of_leader(History& history, const View& view, NodeId broker, cons
   const ReplicaHistory& replica = history_of(view, p, broker);
   const bool is_deposed = told.leader_epoch < history_of(view, p).stored.leader_epoch;
   if (replica.deleted && is_deposed) open_gap(history, view, gap_of(GapId::revived_replica, p));
+  const bool is_told_old_isr =
+      replica.highest_epoch == kNoEpoch && replica.proposed.stored && told.partition_epoch <= replica.proposed.changes;
+  if (is_told_old_isr) open_gap(history, view, gap_of(GapId::cached_isr, p));
   if (!misses_what_it_lost(view, p, broker)) return;
   const bool is_unnoticed = is_loss_unnoticed(replica, history.controller_epoch) ||
                             find_open_gap(history, gap_of(GapId::elected_off_disk, p)) != nullptr;
@@ -173,10 +205,26 @@ void open_gaps_of_assignment(History& history, const View& view, PartitionId p) 
     open_gap(history, view, gap_of(GapId::zombie_reassignment, p));
 }
 
+void open_gaps_of_isr(History& history, const View& view, PartitionId p) {
+  const PartitionHistory& past = history_of(view, p);
+  const NodeId id = current_leader(view, p);
+  if (id == kNoNode || broker_at(view, id).memory.phase != BrokerPhase::stopping) return;
+  const auto is_removed = [&](NodeId member) {
+    return past.removed.contains(member) && leader_at(view, p, id)->replicas.contains(member);
+  };
+  if (has_any(without(past.stored.isr, past.before.isr), is_removed))
+    open_gap(history, view, gap_of(GapId::removed_but_admitted, p));
+}
+
 void open_gaps_of_fact(History& history, const View& view, const Told& told) {
   if (const auto* request = std::get_if<ControlRequestApplied>(&told.fact)) {
     if (has_late_metadata(view, told.teller, *request))
       open_gap(history, view, gap_of(GapId::late_metadata, told.teller));
+  } else if (const auto* given_up = std::get_if<RecordsFailed>(&told.fact)) {
+    PartitionHistory& past = history.partitions[index(given_up->partition)];
+    if (!has_given_up_batch(view, given_up->partition, told.teller)) past.failed_producers.push_back(told.teller);
+    if (std::erase(past.reusing_producers, told.teller) > 0)
+      open_reported_gap(history, view, gap_of(GapId::reused_sequence, given_up->partition));
   } else if (const auto* config = std::get_if<TopicConfigApplied>(&told.fact)) {
     open_gaps_of_config(history, view, told.teller, *config);
   } else if (const auto* failed = std::get_if<QuorumFailed>(&told.fact)) {

@@ -18,6 +18,8 @@ void open_gaps_of_leader(History& history, const View& view, NodeId broker, cons
 void open_gaps_of_commit(History& history, const View& view, PartitionId p, NodeId broker);
 // The partition's assignment or ISR has changed, and the history knows that already.
 void open_gaps_of_assignment(History& history, const View& view, PartitionId p);
+// A state has been stored after a reassignment, and the history knows that already.
+void open_gaps_of_isr(History& history, const View& view, PartitionId p);
 // Opens the gaps of the remaining facts. The history does not know the fact yet.
 void open_gaps_of_fact(History& history, const View& view, const Told& told);
 

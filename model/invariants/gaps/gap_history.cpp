@@ -44,11 +44,19 @@ bool is_in_scope(const View& view, const GapOpened& gap, const Invariant& invari
          history_of(view, breach.partition).assignment.replicas.contains(gap.broker);
 }
 
+// Deposed leaders and their readers may still see the lost records. The current leader's log is protected again.
+bool concerns_current_log(const View& view, const Invariant& invariant, const Breach& breach) {
+  if (invariant.name == "committed-reads")
+    return breach.broker == current_leader(view, breach.partition) && breach.lacking == kNoNode;
+  return invariant.name == "leader-complete" || invariant.name == "no-committed-rewrite";
+}
+
 bool suspends(const View& view, const OpenGap& gap, InvariantId id, const Breach& breach) {
   if (!contains(suspended_by(gap.what.gap), static_cast<std::size_t>(id))) return false;
   if (breach.cause) return gap.what.gap == *breach.cause;
   const Invariant& invariant = row_of(id);
   if (!is_in_scope(view, gap.what, invariant, breach)) return false;
+  if (gap.has_done_its_harm && concerns_current_log(view, invariant, breach)) return false;
   if (!gap.until) return true;
   if (gap.last_seen) return breach.since && breach.since->us <= gap.until->us;
   const Instant began = breach.since.value_or(view.history.writes.moment.now);
@@ -113,6 +121,7 @@ void open_reported_gap(History& history, const View& view, const GapOpened& gap)
   OpenGap& open = known != nullptr ? *known : add_opening(history, gap);
   open.healthy_since.reset();
   open.last_seen.reset();
+  open.has_done_its_harm = false;
   if (gap.has_partition) open.leader_epoch = history_of(view, gap.partition).stored.leader_epoch;
 }
 
@@ -142,9 +151,11 @@ bool is_of_last_election(const History& history, const OpenGap& gap) {
          gap.leader_epoch >= history.partitions[index(gap.what.partition)].elected_in;
 }
 
-OpenGap* losing_gap(History& history, PartitionId p) {
+OpenGap* losing_gap(History& history, PartitionId p, bool are_committed) {
   const auto rank_of = [&](const OpenGap& gap) {
-    constexpr int kLast = std::numeric_limits<int>::max();
+    constexpr int kLast = std::numeric_limits<int>::max() - 2;
+    if (gap.has_done_its_harm && are_committed) return kLast + 2;
+    if (!row_of(gap.what.gap).fixed_by.empty()) return kLast + 1;
     return is_of_last_election(history, gap) ? row_of(gap.what.gap).election_rank.value_or(kLast) : kLast;
   };
   OpenGap* chosen = nullptr;
@@ -155,28 +166,37 @@ OpenGap* losing_gap(History& history, PartitionId p) {
   return chosen;
 }
 
+void limit_gaps_of_election(History& history, PartitionId p) {
+  for (const std::uint32_t number : history.partitions[index(p)].gaps) {
+    OpenGap& gap = history.gaps.all[number];
+    // A reused epoch leaves two logs that no follower can tell apart, and either may win later.
+    if (row_of(gap.what.gap).election_rank && gap.what.gap != GapId::reused_epoch) gap.has_done_its_harm = true;
+  }
+}
+
 bool defines_committed(const View& view, PartitionId p, NodeId broker) {
   if (current_leader(view, p) != broker) return false;
   const auto is_losing = [&](std::uint32_t number) { return loses_records(view.history.gaps.all[number]); };
   return !has_any(history_of(view, p).gaps, is_losing) || is_known_to_cluster(view, broker);
 }
 
-bool suspend(History& history, const View& view, InvariantId invariant, const Breach& breach) {
-  const auto suspend_by_one_of = [&](const GapNumbers& numbers) {
-    // The newest opening comes first, because a loss names only the row of its gap.
-    for (std::size_t i = numbers.size(); i-- > 0;) {
-      OpenGap& gap = history.gaps.all[numbers[i]];
-      if (!suspends(view, gap, invariant, breach)) continue;
-      if (contains(gap.suspended, static_cast<std::size_t>(invariant))) return true;
-      gap.suspended |= RowSet{1} << static_cast<std::size_t>(invariant);
-      history.gaps.news.emplace_back(
-          InvariantSuspended{invariant, gap.what.gap, gap.what.broker, gap.what.has_partition, gap.what.partition});
-      return true;
+const OpenGap* suspend(History& history, const View& view, InvariantId invariant, const Breach& breach) {
+  OpenGap* gap = nullptr;
+  // The newest opening counts, because a loss names only the row of its gap. A bug that Kafka has fixed is blamed only
+  // if no other gap applies, and then the oldest one, from which the others may follow.
+  const auto choose_among = [&](const GapNumbers& numbers) {
+    for (std::size_t i = numbers.size(); i-- > 0 && (gap == nullptr || !row_of(gap->what.gap).fixed_by.empty());) {
+      if (suspends(view, history.gaps.all[numbers[i]], invariant, breach)) gap = &history.gaps.all[numbers[i]];
     }
-    return false;
   };
-  return (breach.has_partition && suspend_by_one_of(history.partitions[index(breach.partition)].gaps)) ||
-         suspend_by_one_of(history.gaps.without_partition);
+  if (breach.has_partition) choose_among(history.partitions[index(breach.partition)].gaps);
+  choose_among(history.gaps.without_partition);
+  if (gap == nullptr || contains(gap->suspended, static_cast<std::size_t>(invariant))) return gap;
+  gap->suspended |= RowSet{1} << static_cast<std::size_t>(invariant);
+  const GapOpened& what = gap->what;
+  history.gaps.news.emplace_back(
+      InvariantSuspended{invariant, what.gap, what.broker, what.has_partition, what.partition});
+  return gap;
 }
 
 bool close_gaps_of(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost) {

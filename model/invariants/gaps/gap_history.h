@@ -21,17 +21,20 @@ const OpenGap* find_open_gap(const History& history, const GapOpened& gap);
 
 // The open gap that explains a loss of the partition's records: one that the last election opened, or else the oldest.
 // Null: no open gap loses records.
-OpenGap* losing_gap(History& history, PartitionId p);
+// For committed records, a gap that has done its harm comes last.
+OpenGap* losing_gap(History& history, PartitionId p, bool are_committed = true);
 // Whether the election of the partition's stored leader opened this gap, or that leader's return without its records.
 bool is_of_last_election(const History& history, const OpenGap& gap);
+// The losses of the partition's new leader have been counted. See OpenGap::has_done_its_harm.
+void limit_gaps_of_election(History& history, PartitionId p);
 // Whether the broker's high watermark says what is committed. The broker must be the current leader. While a gap can
 // lose records, the cluster must also know the broker's process, because another replica may still take over.
 bool defines_committed(const View& view, PartitionId p, NodeId broker);
 
-// Whether a gap suspends this breach. If one does, the gap remembers the invariant. For a liveness invariant, the end
-// of a gap counts like the end of a fault: the cluster gets the invariant's usual time to recover. A standstill that
-// has closed suspends only the breach of a write that was waiting during the standstill.
-bool suspend(History& history, const View& view, InvariantId invariant, const Breach& breach);
+// Returns the gap that suspends this breach, or null. The gap remembers the invariant. For a liveness invariant, the
+// end of a gap counts like the end of a fault: the cluster gets the invariant's usual time to recover. A standstill
+// that has closed suspends only the breach of a write that was waiting during the standstill.
+const OpenGap* suspend(History& history, const View& view, InvariantId invariant, const Breach& breach);
 
 // Closes the partition's gaps whose scope is healthy, and returns whether there were any. The acknowledged records that
 // the leader lacks then are appended to `lost`.

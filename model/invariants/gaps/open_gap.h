@@ -21,6 +21,9 @@ struct OpenGap {
   // until the clients and the high watermark have caught up with that moment.
   std::optional<Instant> healthy_since;
   Offset healthy_end = 0;
+  // Set once the leader that the gap's election chose has taken over. The gap explains no loss of the records that this
+  // leader had, or that were committed afterwards.
+  bool has_done_its_harm = false;
   // Set for a standstill (standstill_gaps.h): when the judge last saw its precondition.
   std::optional<Instant> last_seen;
 };

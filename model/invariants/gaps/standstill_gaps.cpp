@@ -53,6 +53,20 @@ bool is_held_back_from_outside(const View& view, PartitionId p, NodeId id) {
   return has_waited;
 }
 
+bool withholds_latest_offset(const View& view, PartitionId p, NodeId id) {
+  const Partition& leader = *leader_at(view, p, id);
+  if (view.history.writes.partitions[index(p)].able_since || leader.high_watermark >= leader.epoch_start) return false;
+  const PartitionConfig& partition = view.config.partitions[index(p)];
+  for (std::size_t i = 0; i < view.config.consumers.size(); ++i) {
+    const auto& read = std::get<Consumer>(view.nodes[view.config.first_consumer() + i]).memory.partitions;
+    const auto number = static_cast<std::size_t>(partition.number);
+    if (view.config.consumers[i].topic == partition.topic && number < read.size() &&
+        read[number].state == PositionState::awaits_reset)
+      return true;
+  }
+  return false;
+}
+
 // The controller's request to delete the replica is lost only with a session or with the controller.
 bool has_forgotten_leader(const View& view, PartitionId p) {
   const PartitionHistory& past = history_of(view, p);
@@ -78,7 +92,25 @@ void open_frozen_isrs(History& history, const View& view) {
   }
 }
 
+bool has_batch_behind_younger(const View& view, NodeId producer) {
+  const Clock clock(view.history.writes.moment.now);
+  const ProducerConfig& config = view.config.producer(producer);
+  const auto is_overdue = [&](const ProducerBatch& batch) {
+    return clock.has_elapsed(batch.created, config.delivery_timeout);
+  };
+  const auto is_blocked = [&](const ProducerPartition& partition) {
+    const auto& queue = partition.accumulated;
+    return !queue.empty() && queue.front().attempts > 0 && !is_overdue(queue.front()) && has_any(queue, is_overdue);
+  };
+  return !config.enable_idempotence &&
+         has_any(std::get<Producer>(view.nodes[static_cast<std::size_t>(producer)]).memory.partitions, is_blocked);
+}
+
 void open_standstills_of_cluster(History& history, const View& view) {
+  for (std::size_t i = 0; i < view.config.producers.size(); ++i) {
+    const NodeId producer = view.config.producer_id(i);
+    if (has_batch_behind_younger(view, producer)) open_standstill(history, view, gap_of(GapId::expiry_order, producer));
+  }
   const bool has_majority = can_have_controller(view);
   const bool is_blocked = has_majority && view.config.is_kraft() && !can_elect_quorum_leader(view);
   if (!has_majority) open_standstill(history, view, gap_of(GapId::no_controller));
@@ -98,6 +130,7 @@ void open_standstills_of_partition(History& history, const View& view, Partition
   if (leader == kNoNode) return;
   if (is_held_back_from_outside(view, p, leader))
     open_standstill(history, view, gap_of(GapId::high_watermark_rests, p));
+  if (withholds_latest_offset(view, p, leader)) open_standstill(history, view, gap_of(GapId::offset_not_available, p));
   if (view.config.data_takes_time && is_being_copied(view, p, leader))
     open_standstill(history, view, gap_of(GapId::still_copying, p));
 }

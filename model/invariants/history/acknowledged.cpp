@@ -64,7 +64,8 @@ void add_loss(std::vector<RecordLost>& lost, const RecordLost& next) {
 void find_missing(History& history, const View& view, PartitionId p, std::span<const NodeId> holders, bool takes_all,
                   std::vector<RecordLost>& lost) {
   PartitionHistory& past = history.partitions[index(p)];
-  const OpenGap* open = losing_gap(history, p);
+  const OpenGap *first = losing_gap(history, p, false), *active = losing_gap(history, p);
+  if (active != nullptr && active->has_done_its_harm) active = nullptr;
   const std::vector<AcknowledgedRange> held = values_in(view, p, holders);
   std::vector<AcknowledgedRange> kept;
   for (const AcknowledgedRange& range : past.acknowledged) {
@@ -76,6 +77,7 @@ void find_missing(History& history, const View& view, PartitionId p, std::span<c
       } else {
         const Acks acks = view.config.producer(range.producer).acks;
         const bool is_owed = takes_all || acks != Acks::leader || is_committed(past, range.producer, record, end);
+        const OpenGap* open = first != active && is_committed(past, range.producer, record, end) ? active : first;
         const GapId gap = is_owed && open != nullptr ? open->what.gap : GapId::none;
         const LossReason unexplained = is_owed ? LossReason::none : LossReason::acks;
         const LossReason why = gap == GapId::none ? unexplained : row_of(gap).reason;

@@ -6,6 +6,7 @@
 
 #include "model/invariants/gaps/gap_causes.h"
 #include "model/invariants/gaps/gap_history.h"
+#include "model/invariants/gaps/old_releases.h"
 #include "model/invariants/history/acknowledged.h"
 #include "model/invariants/history/committed.h"
 #include "model/invariants/history/elections.h"
@@ -48,6 +49,7 @@ void note_state(History& history, const View& view, NodeId teller, const Partiti
   }
   past.never_in_sync = without(past.never_in_sync, state.isr);
   note_removed(past);
+  if (!past.removed.empty()) open_gaps_of_isr(history, view, told.partition);
   if (!past.given_up.empty()) open_gaps_of_assignment(history, view, told.partition);
   past.created = true;
 }
@@ -82,7 +84,8 @@ void take_stock(History& history, const View& view, PartitionId p, NodeId broker
   PartitionHistory& past = history.partitions[index(p)];
   const bool is_decided = !others_have_more(view, p, broker);
   if (is_decided) find_lost_by_election(history, view, p, broker, lost);
-  if (losing_gap(history, p) == nullptr) return;
+  // After a bug that Kafka has fixed, the committed log stays until the gap closes, so that the run shows each breach.
+  if (const OpenGap* gap = losing_gap(history, p); gap == nullptr || !row_of(gap->what.gap).fixed_by.empty()) return;
   look_at_replica(past, view, p, broker);
   const Offset held = past.replicas[static_cast<std::size_t>(broker)].committed_held;
   if (held < past.committed.end()) {
@@ -92,7 +95,9 @@ void take_stock(History& history, const View& view, PartitionId p, NodeId broker
     if (!suspend(history, view, broken, {broker, true, p, {}})) return;
   }
   cut_committed(past, view, p, held);
-  if (is_decided) write_off(past, view, p, broker);
+  if (!is_decided) return;
+  write_off(past, view, p, broker);
+  limit_gaps_of_election(history, p);
 }
 
 void note_leader(History& history, const View& view, NodeId broker, const BecameLeader& told,
@@ -139,6 +144,12 @@ void note_cut(History& history, const View& view, PartitionId p, NodeId broker, 
 void note_deleted(PartitionHistory& past, const View& view, NodeId broker, const ReplicaDeleted& told) {
   view.logs.cut(told.partition, broker, 0);
   ReplicaHistory& replica = past.replicas[static_cast<std::size_t>(broker)];
+  // A KRaft broker that loads an old snapshot deletes a replica that is still assigned, and still misses those records.
+  if (view.config.is_kraft() && past.assignment.replicas.contains(broker) && told.log_end_offset == 0 &&
+      replica.lost_end > 0) {
+    replica.highest_epoch = kNoEpoch;
+    return;
+  }
   ReplicaHistory fresh;
   fresh.min_insync_replicas = replica.min_insync_replicas;
   fresh.reported_end = std::max(replica.reported_end, told.log_end_offset);
@@ -348,6 +359,8 @@ struct Fold {
 }  // namespace
 
 [[gnu::noinline]] void observe(History& history, const View& view, const Told& told, std::vector<RecordLost>& lost) {
+  if (history.gaps.has_old_replication) [[unlikely]]
+    open_gaps_of_old_release(history, view, told);
   if (!history.quorum.members.empty()) observe_quorum(history.quorum, view, told);
   if (!history.readers.progress.empty()) {
     observe(history.readers, view.config, history.writes.moment.now, told.teller, told.fact);

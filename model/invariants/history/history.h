@@ -51,9 +51,10 @@ struct ReplicaHistory {
   Offset reign_high_watermark = kUnknownOffset;
   // How many of the committed records its log held when the observer last looked: those below this offset.
   Offset committed_held = 0;
-  IsrChange proposed;       // the change of the ISR that it last asked for as leader
-  IsrChange abandoned;      // KRaft mode: a change that it no longer waits for, although it may still be stored
-  Replicas last_asked_isr;  // by any of its processes: the request may outlive the one that sent it
+  IsrChange proposed;   // the change of the ISR that it last asked for as leader
+  IsrChange abandoned;  // KRaft mode: a change that it no longer waits for, although it may still be stored
+  PartitionEpoch learned_once = -1;  // it knows this change of its ISR from one of the answer and the metadata
+  Replicas last_asked_isr;           // by any of its processes: the request may outlive the one that sent it
   // Where its log ended before its machine lost records; 0: it misses none (machine_losses.h).
   Offset lost_end = 0;
   Offset survived = 0;                   // it still held the committed records below this offset after that loss
@@ -68,6 +69,7 @@ struct ReplicaHistory {
 using GapNumbers = SmallVec<std::uint32_t, 1>;  // indexes into GapHistory::all, ascending
 
 struct GapHistory {
+  bool has_old_replication = false;                               // see old_releases.h
   std::vector<OpenGap> all;                                       // open and closed, in the order of their opening
   std::vector<std::uint32_t> open;                                // includes all that are open
   GapNumbers without_partition;                                   // the openings of gaps of a node or of the cluster
@@ -117,6 +119,8 @@ struct PartitionHistory {
 
   // Records that their producer gave up because it had been told that they were not written.
   std::vector<AcknowledgedRange> refused;
+  // The producers that have given up a batch, and those that have said before that they reuse sequence numbers.
+  std::vector<NodeId> failed_producers, reusing_producers;
   // By producer: the end of the highest indexes that are committed.
   std::vector<std::int32_t> committed_values;
   // The offsets of the committed batches that began below that end, ascending.

@@ -79,6 +79,7 @@ void note_isr_learned(History& history, NodeId leader, const IsrCommitted& told)
   const bool has_forgotten = told.partition_epoch == replica.proposed.changes &&
                              find_open_gap(history, gap_of(GapId::forgotten_isr_change, told.partition)) != nullptr;
   if (has_forgotten) abandon_isr_change(replica);
+  replica.learned_once = replica.learned_once == told.partition_epoch ? -1 : told.partition_epoch;
 }
 
 void note_isr_refused(History& history, const View& view, NodeId leader, const IsrChangeRefused& told) {

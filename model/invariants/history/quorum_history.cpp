@@ -84,11 +84,31 @@ MemberHistory& member_of(QuorumHistory& history, const View& view, NodeId node) 
   return member;
 }
 
+// The member has changed its role or its process.
+void forget_contentment(QuorumHistory& history, NodeId id) {
+  history.members[static_cast<std::size_t>(id)].content_voters.clear();
+  for (const NodeId voter : history.voters) history.members[static_cast<std::size_t>(voter)].content_voters.remove(id);
+}
+
+Replicas content_voters(const QuorumHistory& history, const View& view, LeaderEpoch epoch) {
+  Replicas content;
+  for (const NodeId voter : history.voters) {
+    const RaftMemory* raft = raft_at(view, voter);
+    if (raft == nullptr || raft->epoch != epoch) continue;
+    const auto* follower = std::get_if<Follower>(&raft->state);
+    if (is_leader(*raft) || (follower != nullptr && follower->has_fetched)) content.push_back(voter);
+  }
+  return content;
+}
+
 void note_role(QuorumHistory& history, const View& view, NodeId teller, const QuorumRoleChanged& told) {
   MemberHistory& member = member_of(history, view, teller);
   member.epoch = std::max(member.epoch, told.epoch);
   if (told.voted != kNoNode) note_vote(member, told.epoch, {told.voted, 0});
   note_leader(history, told.epoch, told.leader);
+  forget_contentment(history, teller);
+  if (told.role == QuorumRole::prospective && history.voters.contains(teller))
+    member.content_voters = content_voters(history, view, told.epoch);
   if (told.role == QuorumRole::leader) history.highest_led = std::max(history.highest_led, told.epoch);
 }
 
@@ -121,6 +141,7 @@ void observe_quorum(QuorumHistory& history, const View& view, const Told& told) 
   } else if (const auto* moved = std::get_if<MetadataHighWatermarkMoved>(&told.fact)) {
     note_high_watermark(history, view, told.teller, *moved);
   } else if (const auto* changed = std::get_if<VotersChanged>(&told.fact)) {
+    for (const NodeId former : without(history.voters, changed->voters)) forget_contentment(history, former);
     history.voters = changed->voters;
   } else if (const auto* claimed = std::get_if<BelievesController>(&told.fact)) {
     history.claimed.push_back(claimed->epoch);
@@ -133,7 +154,9 @@ void observe_quorum(QuorumHistory& history, const View& view, const Told& told) 
 
 void observe_member_start(QuorumHistory& history, NodeId node) {
   const auto at = static_cast<std::size_t>(node);
-  if (at < history.members.size()) history.members[at].high_watermark = kUnknownOffset;
+  if (at >= history.members.size()) return;
+  history.members[at].high_watermark = kUnknownOffset;
+  forget_contentment(history, node);
 }
 
 Incarnation incarnation_of(const View& view, NodeId teller, const BrokerRegistered& registered) {

@@ -31,6 +31,9 @@ struct MemberHistory {
   ReplicaKey voted;                        // the first candidate that it voted for in that epoch
   Offset high_watermark = kUnknownOffset;  // the highest that its present process has known
   Incarnation lost_with = 0;               // of a broker: its last process that ended with records of partitions
+  // The voters that led or had fetched from the leader when this member began to ask for pre-votes, and have kept their
+  // roles since.
+  Replicas content_voters;
 };
 
 struct ImageAt {

@@ -109,7 +109,7 @@ void observe(ReaderHistory& history, const ClusterConfig& config, Instant now, N
   const auto* consumed = std::get_if<RecordsConsumed>(&fact);
   if (consumed == nullptr) return;
   const Batch batch = batch_of(*consumed);
-  progress_of(history, config, teller, consumed->partition) = {batch.end(), now, true};
+  progress_of(history, config, teller, consumed->partition) = {batch.end(), now, true, batch.epoch};
   Offset& end = history.shown_end[index(consumed->partition)];
   end = std::max(end, batch.end());
   note_shown(history.shown[index(consumed->partition)], batch);

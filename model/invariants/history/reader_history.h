@@ -20,11 +20,13 @@ struct ReaderProgress {
   Offset next = kUnknownOffset;  // the offset that must come next; kUnknownOffset: the consumer has no position yet
   // When the consumer started, last moved, or was last level with the leader's high watermark.
   Instant waiting_since;
-  bool has_moved = false;  // the consumer's present process has read records or reset its position
+  bool has_moved = false;             // the consumer's present process has read records or reset its position
+  LeaderEpoch last_epoch = kNoEpoch;  // of the record before `next`, if the consumer has just read that record
 };
 
 struct ReaderHistory {
   std::size_t partitions = 0;
+  std::vector<NodeId> validating;         // the consumers whose release checks its position after an election (KIP-320)
   std::vector<ReaderProgress> progress;   // by consumer, then PartitionId
   std::vector<std::vector<Batch>> shown;  // by PartitionId: what any consumer was given, by offset, without overlaps
   std::vector<Offset> shown_end;          // by PartitionId: the highest offset that was given, or told as the end

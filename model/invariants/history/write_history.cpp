@@ -37,6 +37,7 @@ struct WriteFold {
   // The high watermark of the current leader has just moved, or it has begun to lead.
   [[gnu::noinline]] void note_progress(PartitionId p, Offset high_watermark) {
     if (current_leader(view, p) != teller) return;
+    history.last_progress = now();
     writes(p).stands_since.reset();
     if (high_watermark < log_at(view, p, teller).end()) writes(p).stands_since = now();
   }
@@ -63,7 +64,7 @@ struct WriteFold {
     if (f.as_leader) note_progress(f.partition, f.to);
   }
   void operator()(const RecordsAppended& f) {
-    writes(f.partition).looked_at = now();
+    history.last_progress = writes(f.partition).looked_at = now();
     if (f.as_leader) note_leader_append(f.partition);
   }
   void operator()(const RecordsAcknowledged& f) { note_outcome(f.partition, f.first_value); }
@@ -82,6 +83,9 @@ WriteHistory make_write_history(const ClusterConfig& config) {
   WriteHistory history;
   history.moment = {Instant{0}, kNever};
   history.settles = isr_time(config);
+  history.settles_if_idle = failover_time(config);
+  for (const ProducerConfig& producer : config.producers)
+    history.settles_if_idle = std::max(history.settles_if_idle, failover_time(config) + producer.request_timeout);
   history.partitions.resize(config.partitions.size());
   history.started.resize(config.producers.size());
   history.other_clock.resize(config.producers.size(), false);
@@ -96,11 +100,23 @@ Duration answer_time(const ClusterConfig& config, const ProducerConfig& producer
          longest(config, &BrokerSettings::replica_fetch_backoff) + kSlowButWorking;
 }
 
-bool is_undisturbed(const WriteHistory& history, PartitionId p, Instant since) {
-  const std::optional<Instant>& quiet = history.moment.quiet_since;
-  if (!quiet || (*quiet != kNever && quiet->us + history.settles.us > since.us)) return false;
+std::optional<Instant> undisturbed_since(const View& view, PartitionId p, Instant created) {
+  const WriteHistory& history = view.history.writes;
+  const Moment& moment = history.moment;
+  if (!moment.quiet_since) return std::nullopt;
+  Instant since = created;
+  if (*moment.quiet_since != kNever) {
+    const std::int64_t quiet = moment.quiet_since->us + moment.client_detours.us;
+    const std::int64_t idle = std::max(quiet, history.last_progress.us) + history.settles_if_idle.us;
+    std::int64_t settled = quiet + history.settles.us;
+    const auto waits = [](const PartitionWrites& writes) { return writes.stands_since.has_value(); };
+    if (idle < std::min(settled, moment.now.us) && !has_any(history.partitions, waits)) settled = idle;
+    since.us = std::max(since.us, settled);
+  }
   const std::optional<Instant>& able = history.partitions[index(p)].able_since;
-  return able && able->us <= since.us;
+  if (since.us > moment.now.us || !able || able->us > since.us) return std::nullopt;
+  // Old controllers leave a dead leader stored if no other can be elected. partition-led judges that.
+  return is_alive(view, history_of(view, p).stored.leader) ? std::optional(since) : std::nullopt;
 }
 
 std::optional<Instant> undisturbed_since(const View& view, NodeId producer, PartitionId p, std::int32_t value) {
@@ -110,7 +126,7 @@ std::optional<Instant> undisturbed_since(const View& view, NodeId producer, Part
   const std::optional<Instant>& started = history.started[i];
   if (config.acks != Acks::all || !started || history.other_clock[i]) return std::nullopt;
   const Instant due{started->us + config.due_after(value).us};
-  return is_undisturbed(history, p, due) ? std::optional(due) : std::nullopt;
+  return undisturbed_since(view, p, due);
 }
 
 void observe(WriteHistory& history, const View& view, const Told& told) {

@@ -19,6 +19,8 @@ struct Told;
 struct Moment {
   Instant now;                         // of virtual time, as all instants here
   std::optional<Instant> quiet_since;  // when the last fault ended; kNever: there was none; nullopt: one lasts
+  // How much longer clients may take to recover, because their attempts to connect to machines without power time out.
+  Duration client_detours{};
 };
 
 struct PartitionWrites {
@@ -31,7 +33,10 @@ struct PartitionWrites {
 
 struct WriteHistory {
   Moment moment;
-  Duration settles;                             // after a fault
+  Duration settles;  // after a fault
+  // The same if no record waits for replication, so that only the controller and the producers have to recover.
+  Duration settles_if_idle;
+  Instant last_progress;                        // of any log or high watermark
   std::vector<PartitionWrites> partitions;      // by PartitionId
   std::vector<std::optional<Instant>> started;  // by ClusterConfig::producers; nullopt: not yet
   // Whether the producer's clock has run too fast or too slow: then its times are not those of the observer.
@@ -47,9 +52,10 @@ void observe(WriteHistory& history, const View& view, const Told& told);
 inline constexpr Duration kSlowButWorking = seconds(3);
 // How long a record of acks=all may wait for its answer without any fault.
 Duration answer_time(const ClusterConfig& config, const ProducerConfig& producer);
-// Whether no fault since then can have delayed a record of the partition.
-bool is_undisturbed(const WriteHistory& history, PartitionId p, Instant since);
-// When the producer was due to send the record. nullopt: a fault can have delayed the record, or acks is not all.
+// Since when no fault can have delayed a record of the partition that was created then: its creation, or the end of the
+// settling time. nullopt: a fault can still delay the record.
+std::optional<Instant> undisturbed_since(const View& view, PartitionId p, Instant created);
+// The same for a record of a producer. It is also nullopt if acks is not all.
 std::optional<Instant> undisturbed_since(const View& view, NodeId producer, PartitionId p, std::int32_t value);
 inline std::size_t index_of_producer(const ClusterConfig& config, NodeId producer) {
   return static_cast<std::size_t>(producer) - 1 - config.brokers.size();

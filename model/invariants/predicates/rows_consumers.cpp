@@ -64,6 +64,31 @@ bool nothing_is_left_out(const View& view, const Told& told, Breach& breach) {
   return false;
 }
 
+bool reads_into_new_epoch(const View& view, const Told& told) {
+  const auto& consumed = std::get<RecordsConsumed>(told.fact);
+  const LeaderEpoch last = progress_of(view.history.readers, view.config, told.teller, consumed.partition).last_epoch;
+  return last != kNoEpoch && last < consumed.epoch && is_among(view.history.readers.validating, told.teller);
+}
+
+// Kafka keeps this promise even after an election that was allowed to lose records.
+bool truncation_is_noticed(const View& view, const Told& told, Breach& breach) {
+  if (!reads_into_new_epoch(view, told)) return true;
+  const auto& consumed = std::get<RecordsConsumed>(told.fact);
+  const Log& log = log_at(view, consumed.partition, consumed.broker);
+  // The broker's log may have changed while the answer was on its way.
+  if (log.end() <= consumed.base_offset ||
+      log.batches[first_batch_at(log, consumed.base_offset)].epoch != consumed.epoch)
+    return true;
+  const LeaderEpoch held = log.batches[first_batch_at(log, consumed.base_offset - 1)].epoch;
+  const LeaderEpoch read = progress_of(view.history.readers, view.config, told.teller, consumed.partition).last_epoch;
+  if (held <= read) return true;
+  breach = {consumed.broker, true, consumed.partition, {}};
+  breach.what = name_of(view, told.teller) + " reads on at offset " + offset_text(consumed.base_offset) +
+                ", although a record of epoch " + std::to_string(held) + " has replaced its last record, of epoch " +
+                std::to_string(read);
+  return false;
+}
+
 bool position_is_kept(const View& view, const Told& told, Breach& breach) {
   const auto* reset = std::get_if<PositionReset>(&told.fact);
   const auto* failed = std::get_if<ConsumerFailed>(&told.fact);
@@ -197,6 +222,17 @@ const std::array kConsumersRows{
         .broken_by = "consumers-see-uncommitted",
     },
     Invariant{
+        .name = "truncation-noticed",
+        .statement =
+            "Since Kafka 2.3, a consumer whose last record was replaced in a later epoch does not read on unaware.",
+        .precondition = "a consumer reads the first record of a new leader epoch",
+        .facts = facts_of<RecordsConsumed>(),
+        .exposed_by = facts_of<RecordsConsumed>(),
+        .occurs = reads_into_new_epoch,
+        .allows = truncation_is_noticed,
+        .broken_by = "consumer-trusts-same-leader",
+    },
+    Invariant{
         .name = "latest-offset-kept",
         .statement = "The latest offset that a leader reports never decreases.",
         .precondition = "a later leader is asked for its latest offset",
@@ -215,6 +251,7 @@ const std::array kConsumersRows{
         .settles = read_time_after_faults,
         .settles_without_fault = longest_read_time,
         .was_tested = has_something_to_read,
+        .waits_for_clients = true,
         .broken_by = "high-watermark-one-short",
     },
 };

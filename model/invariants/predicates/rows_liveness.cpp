@@ -1,5 +1,5 @@
-// What must work again when the faults are over and things had time to settle. Judged at the end of a run that leaves
-// no process paused and no link cut.
+// What must work again when the faults are over and things had time to settle. It is judged at the end of every
+// stretch of time in which no process is paused and no link is cut.
 #include <algorithm>
 #include <array>
 
@@ -60,9 +60,13 @@ bool one_quorum_controller_acts(const View& view, Breach& breach) {
 bool one_controller_acts(const View& view, Breach& breach) {
   if (view.config.is_kraft()) return one_quorum_controller_acts(view, breach);
   std::int32_t acting = 0;
+  all_live_brokers(view, [&](NodeId id) {
+    const Controller& controller = broker_at(view, id).memory.controller;
+    if (is_active(controller, id) && controller.epoch == view.history.controller_epoch) ++acting;
+    return true;
+  });
   const bool agreed = all_live_brokers(view, [&](NodeId id) {
     const BrokerMemory& memory = broker_at(view, id).memory;
-    if (is_active(memory.controller, id) && memory.controller.epoch == view.history.controller_epoch) ++acting;
     if (memory.controller_epoch == view.history.controller_epoch) return true;
     breach.broker = id;
     breach.what = name_of(view, id) + " has heard of controller epoch " + std::to_string(memory.controller_epoch) +
@@ -161,6 +165,10 @@ bool preferred_leaders_lead(const View& view, Breach& breach) {
       if (!past.created || past.assignment.replicas.empty() || past.assignment.replicas.front() != id) continue;
       ++preferred;
       if (past.stored.leader == id || past.stored.leader == kNoNode || !past.stored.isr.contains(id)) continue;
+      // The periodic check itself may have given the partition its first leader. The next check then moves it.
+      const std::optional<Instant>& able = view.history.writes.partitions[p].able_since;
+      const Clock clock(view.history.writes.moment.now);
+      if (able && !clock.has_elapsed(*able, settings.leader_imbalance_check_interval)) continue;
       if (missing++ == 0) breach.partition = partition_id(p);
     }
     if (missing * 100 <= preferred * settings.leader_imbalance_per_broker_percentage) return true;

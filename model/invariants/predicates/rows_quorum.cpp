@@ -53,7 +53,24 @@ bool member_votes_once(const View& view, const Told& told, Breach& breach) {
   return false;
 }
 
+// Before Kafka 4.0, a member that knows the leader of its epoch may forget its vote, because it grants no other.
+bool vote_is_remembered(const View& view, NodeId member, const QuorumRoleChanged& role, Breach& breach) {
+  const MemberHistory& past = member_history(view, member);
+  const bool may_vote =
+      role.role == QuorumRole::prospective || (role.role == QuorumRole::unattached && role.leader == kNoNode);
+  if (!may_vote || role.voted != kNoNode || past.voted_in != role.epoch || has_new_disk(view, member)) return true;
+  // The file of an elected leader has no vote (LeaderState.election).
+  const auto& leaders = quorum(view).leader_of_epoch;
+  if (role.epoch < std::ssize(leaders) && leaders[static_cast<std::size_t>(role.epoch)] == member) return true;
+  breach.broker = member;
+  breach.what = name_of(view, member) + " has forgotten its vote for " + name_of(view, past.voted.node) + " in epoch " +
+                number_text(role.epoch);
+  return false;
+}
+
 bool vote_is_on_disk(const View& view, const Told& told, Breach& breach) {
+  if (const auto* role = std::get_if<QuorumRoleChanged>(&told.fact))
+    return vote_is_remembered(view, told.teller, *role, breach);
   const auto& vote = std::get<VoteAnswered>(told.fact);
   const RaftDisk* disk = raft_disk_at(view, told.teller);
   if (!vote.granted || vote.pre_vote || disk == nullptr) return true;
@@ -279,9 +296,9 @@ const std::array kQuorumRows{
     },
     Invariant{
         .name = "vote-on-disk",
-        .statement = "A vote is on disk before it is given.",
+        .statement = "A vote is on disk before it is given, and the voter remembers it in that epoch.",
         .precondition = "a vote is asked for",
-        .facts = facts_of<VoteAnswered>(),
+        .facts = facts_of<VoteAnswered, QuorumRoleChanged>(),
         .exposed_by = facts_of<VoteAnswered>(),
         .occurs = is_binding,
         .allows = vote_is_on_disk,

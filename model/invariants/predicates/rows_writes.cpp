@@ -58,9 +58,8 @@ bool all_unanswered(const View& view, Visit&& visit) {
 // The batch has had no answer for longer than one may take, and no fault delayed it.
 bool is_overdue(const View& view, NodeId producer, const ProducerBatch& batch) {
   const WriteHistory& history = view.history.writes;
-  const Duration waited{history.moment.now.us - batch.created.us};
-  return waited > answer_time(view.config, view.config.producer(producer)) &&
-         is_undisturbed(history, batch.partition, batch.created);
+  const std::optional<Instant> since = undisturbed_since(view, batch.partition, batch.created);
+  return since && history.moment.now.us - since->us > answer_time(view.config, view.config.producer(producer)).us;
 }
 
 bool outcome_is_in_time(const View& view, const Told& told, Breach& breach) {
@@ -75,7 +74,7 @@ bool outcome_is_in_time(const View& view, const Told& told, Breach& breach) {
   broken_at(told.teller, p, breach, [&, failed, value, waited] {
     return "record " + std::to_string(value) + " of " + name_of(view, told.teller) +
            (failed != nullptr ? " was given up" : " was acknowledged") + " after " + seconds_text(waited) +
-           ", although no fault had delayed it";
+           " in which no fault had delayed it";
   });
   breach.since = due;
   return false;
@@ -84,7 +83,7 @@ bool outcome_is_in_time(const View& view, const Told& told, Breach& breach) {
 bool writes_are_answered(const View& view, Breach& breach) {
   return all_unanswered(view, [&](NodeId producer, const ProducerBatch& batch) {
     if (!is_overdue(view, producer, batch)) return true;
-    breach = {producer, true, batch.partition, {}, kNoNode, batch.created};
+    breach = {producer, true, batch.partition, {}, kNoNode, undisturbed_since(view, batch.partition, batch.created)};
     breach.what = "record " + std::to_string(batch.first_value) + " of " + name_of(view, producer) +
                   " has had no answer for " + seconds_text({view.history.writes.moment.now.us - batch.created.us}) +
                   ", although no fault delays it";
@@ -113,7 +112,7 @@ const std::array kWritesRows{
     Invariant{
         .name = "writes-answered",
         .statement = "With min.insync.replicas in sync, every acks=all record is acknowledged within seconds.",
-        .precondition = "an acks=all record is sent after the faults have been over for long enough",
+        .precondition = "an acks=all record is waiting after the faults have been over for long enough",
         .kind = InvariantKind::liveness,
         .facts = facts_of<RecordsAcknowledged, RecordsFailed>(),
         .allows = outcome_is_in_time,
@@ -121,6 +120,7 @@ const std::array kWritesRows{
         .settles = answer_time_after_faults,
         .settles_without_fault = longest_answer_time,
         .was_tested = has_undisturbed_writes,
+        .waits_for_clients = true,
         .broken_by = "leader-refuses-writes",
     },
 };

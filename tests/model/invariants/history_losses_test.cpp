@@ -95,7 +95,7 @@ TEST_CASE("the election of a deleted replica is a loss to a bug only if a second
     ToldByHand told;
     told.commit_ten();
     told.store(kB1, 0, {kB2});
-    if (was_given_up) told.report(kB1, GapId::given_up_replica);
+    if (was_given_up) told.open(GapId::given_up_replica);
     truncate(told.log(kB2), 0);
     told.tell(kB2, ReplicaDeleted{kT0, 0, 10});
     told.elect(kB2, 1, {kB2});
@@ -205,14 +205,15 @@ TEST_CASE("it does when that member is not registered, or when the controller ca
   CHECK(only(leaving).reason == LossReason::power_loss);
 }
 
-TEST_CASE("a leader that commits without a member of the ISR loses records to a bug only if it reported the gap") {
+TEST_CASE("a leader that commits without a member of the ISR loses records to a bug only if its session has ended") {
   for (const bool has_expired : {true, false}) {
     ToldByHand told;
     told.commit_ten();
     told.store(kB1, 0, {kB1});
     told.propose(kB1, {kB1}, {kB1, kB2});
     told.store(kB1, 0, {kB1, kB2});
-    if (has_expired) told.report(kB1, GapId::lost_isr_write);
+    told.history.brokers[static_cast<std::size_t>(kB1)].is_registered = !has_expired;
+    told.report(kB1, GapId::lost_isr_write);
     told.append_to({kB1}, 0, kAll, 10, 5);
     told.move_high_watermark(kB1, 15);
     told.acknowledge(kAll, 10, 5);
@@ -226,7 +227,7 @@ TEST_CASE("the gap of the last election explains a loss better than an older gap
   ToldByHand told(true);
   told.commit_ten();
   told.store(kB1, 0, {kB1});
-  told.report(kB1, GapId::given_up_replica);
+  told.open(GapId::given_up_replica);
   truncate(told.log(kB2), 4);
   told.tell(kB2, Truncated{kT0, 10, 4, 0});
   told.elect(kB2, 1, {kB2});

@@ -70,6 +70,9 @@ constexpr auto kSightings = std::to_array<Sighting>({
     {"3.3", "high-watermark-min-isr", "kraft", 1},
 });
 
+constexpr auto kLaterGuarantees = std::to_array<std::string_view>(
+    {"zombie-controller-writes-nothing", "latest-offset-kept", "older-incarnations-fenced", "high-watermark-min-isr"});
+
 sim::Plan plan_of(const Sighting& seen) {
   const std::string path = "tests/random/" + std::string(seen.scenario) + ".json";
   std::ifstream file(path);
@@ -86,20 +89,15 @@ sim::Plan plan_of(const Sighting& seen) {
 
 }  // namespace
 
-TEST_CASE("each known gap of a version has a run, and no other has") {
+TEST_CASE("an invariant is off for a whole run only if a later release introduced that guarantee") {
   for (const model::Profile& profile : model::profiles()) {
-    CAPTURE(profile.version);
-    std::vector<std::string_view> seen;
-    for (const Sighting& one : kSightings) {
-      if (one.version == profile.version) seen.push_back(one.row);
+    for (const model::KnownGap& gap : profile.rules.known_gaps) {
+      CAPTURE(profile.version);
+      CHECK(std::ranges::count(kLaterGuarantees, gap.invariant) == 1);
     }
-    if (seen.empty()) continue;  // as the nearest older version with runs, less what was mended since
-    std::vector<std::string_view> listed;
-    for (const model::KnownGap& gap : profile.rules.known_gaps) listed.push_back(gap.invariant);
-    std::sort(seen.begin(), seen.end());
-    std::sort(listed.begin(), listed.end());
-    CHECK(seen == listed);
   }
+  CHECK(model::find_profile("0.10.2")->rules.known_gaps.size() == kLaterGuarantees.size());
+  CHECK(model::find_profile("3.9")->rules.known_gaps.empty());
 }
 
 TEST_CASE("whatever a change mends was seen in a version without it") {
@@ -129,20 +127,20 @@ TEST_CASE("that run breaks it, and nothing that the version promises") {
   }
 }
 
-TEST_CASE("what follows from a known gap in the same run is that gap too") {
+TEST_CASE("the gap of a fixed bug covers the consequences of that bug") {
   const auto loaded =
       scenarios::load_scenario_file("tests/random/small/zookeeper.json", {.mode = "", .version = "0.10.2"});
-  int aftermaths = 0;
+  int consequences = 0;
   for (const std::uint64_t seed : {5'060'719U, 5'060'904U, 5'086'782U, 5'094'128U}) {
     const sim::Outcome outcome = sim::run(sim::campaign_plan({loaded.value.value()}, seed, {}), {});
     for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
       const std::string_view name = model::invariants()[i].name;
       CHECK_MESSAGE((!outcome.invariants[i].broken || !outcome.invariants[i].promised), seed, name);
-      aftermaths +=
+      consequences +=
           (name == "high-watermark-covered" || name == "preferred-leaders") && !outcome.invariants[i].promised;
     }
   }
-  CHECK(aftermaths == 2);
+  CHECK(consequences == 2);
 }
 
 }  // namespace known_gaps_test

@@ -46,7 +46,7 @@ struct Healthy : ToldByHand {
   ConsumerMemory& consumer() { return std::get<Consumer>(nodes.back()).memory; }
   ConsumerPartition& reader() { return consumer().partitions.front(); }
   bool closes(GapId gap) {
-    report(kB1, gap);
+    open(gap);
     close_gaps(history, view(), lost);
     return !is_open(gap);
   }

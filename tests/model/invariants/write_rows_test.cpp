@@ -263,10 +263,10 @@ TEST_CASE("a record that is acknowledged or given up too late breaks an invarian
   CHECK(told.history.writes.has_undisturbed);
   told.at_s(9);
   CHECK_FALSE(told.is_in_time(kAll, RecordsFailed{kT0, 12, 3, ErrorCode::request_timed_out, true}));
-  CHECK(told.breach.what == "record 12 of p1 was given up after 7 s, although no fault had delayed it");
+  CHECK(told.breach.what == "record 12 of p1 was given up after 7 s in which no fault had delayed it");
   told.at_s(60);
   CHECK_FALSE(told.is_acknowledged_in_time(kAll, 20));
-  CHECK(told.breach.what == "record 20 of p1 was acknowledged after 58 s, although no fault had delayed it");
+  CHECK(told.breach.what == "record 20 of p1 was acknowledged after 58 s in which no fault had delayed it");
   CHECK(told.breach.since == Instant{seconds(2).us});
 }
 
@@ -287,8 +287,11 @@ TEST_CASE("nobody expects an answer in time while a fault is at work or its cons
   told.history.writes.moment.quiet_since.reset();
   CHECK(told.is_acknowledged_in_time(kAll, 0));
   told.fault_ended_at_s(5);
-  CHECK(told.is_acknowledged_in_time(kAll, settles * 10 + 49));
+  told.at_s(20);
+  CHECK(told.is_acknowledged_in_time(kAll, 0));
   CHECK_FALSE(told.history.writes.has_undisturbed);
+  told.at_s(settles + 100);
+  CHECK_FALSE(told.is_acknowledged_in_time(kAll, 1));  // it was created during the fault, and has waited since
   CHECK_FALSE(told.is_acknowledged_in_time(kAll, settles * 10 + 50));
 }
 

@@ -115,6 +115,14 @@ std::string pre_vote_of_a_fresh_follower(const Rules& rules) {
   return grants(quorum, 2, 6, {5, 30}, true) ? "granted" : "refused";
 }
 
+std::string pre_vote_of_a_fetching_follower(const Rules& rules) {
+  SteppedQuorum quorum(3, rules);
+  quorum.start_all();
+  quorum.elect(3);
+  const model::LeaderEpoch epoch = quorum[1].memory().epoch;
+  return grants(quorum, 2, epoch, {epoch, 30}, true) ? "granted" : "refused";
+}
+
 // --- logs ---
 
 // Four records of an earlier epoch, of which it knows two to be committed.
@@ -224,6 +232,7 @@ constexpr std::array kCases{
     PlantedCase{"never-gives-up-leader", "3.9", follower_of_a_silent_leader, "candidate", "follower"},
     PlantedCase{"late-answers-count", "4.0", records_of_a_late_answer, "0 taken", "1 taken"},
     PlantedCase{"pre-votes-always-refused", "4.0", pre_vote_of_a_fresh_follower, "granted", "refused"},
+    PlantedCase{"pre-votes-always-granted", "4.0", pre_vote_of_a_fetching_follower, "refused", "granted"},
 };
 
 }  // namespace

@@ -54,6 +54,7 @@ struct ToldByHand {
     close_gaps(history, view(), lost);
   }
   // The node takes the gap's flawed decision for the partition.
+  void open(GapId gap) { open_reported_gap(history, view(), gap_of(gap, kT0)); }  // whatever its precondition
   void report(NodeId teller, GapId gap) { note_reported_gap(history, view(), teller, gap_of(gap, kT0)); }
   bool is_open(GapId gap) const {
     return has_any(history.gaps.all, [&](const OpenGap& one) { return one.what.gap == gap && !one.until; });

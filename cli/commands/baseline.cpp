@@ -1,0 +1,61 @@
+#include "cli/commands/baseline.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "cli/collect/tool_process.h"
+#include "cli/output.h"
+#include "scenarios/write/writer.h"
+
+namespace cli {
+namespace {
+
+constexpr model::Duration kBaselineTimeout = model::seconds(600);
+// Two builds may draw different latencies from one seed.
+constexpr std::uint64_t kBaselineSeeds = 5;
+
+// Reads the output of `test --format json`.
+bool reports_breach(const std::string& json, const std::string& invariant) {
+  const scenarios::Source source("", json);
+  scenarios::Problems ignored(source);
+  scenarios::Value root = scenarios::parse_json(ignored).value_or(scenarios::Value{});
+  for (scenarios::Value& scenario : member_in(root, "scenarios").items) {
+    for (scenarios::Value& row : member_in(scenario, "invariants").items) {
+      if (member_in(row, "name").text == invariant) return !member_in(row, "held").boolean;
+    }
+    for (scenarios::Value& row : member_in(scenario, "expectations").items) {
+      if (member_in(row, "text").text.starts_with(invariant + ": ")) return !member_in(row, "met").boolean;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+Baseline::Baseline(std::string program, const std::string& folder)
+    : program_(std::move(program)),
+      path_(std::filesystem::absolute(fmt::format("{}baseline-{}.json", folder, getpid()))) {}
+
+bool Baseline::works() const {
+  if (run_tool({program_, "--version"}, kBaselineTimeout).out.starts_with("fencepost ")) return true;
+  print_error("fencepost: --baseline: " + program_ + " does not run as fencepost; give the path of an earlier build\n");
+  return false;
+}
+
+bool Baseline::has(const sim::Hit& hit, const scenarios::Value& origin) {
+  scenarios::Value scenario = scenarios::scenario_of(hit.plan, origin);
+  erase_member(scenario, "defects");
+  const std::lock_guard lock(turn_);
+  if (!write_file(path_, scenarios::json_of(scenario))) return false;
+  const std::string seeds = fmt::format("{}:{}", hit.plan.seed, hit.plan.seed + kBaselineSeeds - 1);
+  const ToolRun run = run_tool({program_, "test", path_, "--seeds", seeds, "--format", "json"}, kBaselineTimeout);
+  std::error_code error;
+  std::filesystem::remove(path_, error);
+  return std::ranges::all_of(hit.reached.broken,
+                             [&](const std::string& name) { return reports_breach(run.out, name); });
+}
+
+}  // namespace cli

@@ -1,0 +1,263 @@
+#include "cli/commands/campaign.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ctime>
+#include <set>
+
+#include "cli/commands/baseline.h"
+#include "cli/commands/commands.h"
+#include "cli/load.h"
+#include "cli/output.h"
+#include "cli/progress.h"
+#include "cli/scenario_file.h"
+#include "reports/run/text_run.h"
+#include "reports/search/coverage.h"
+#include "reports/search/search_report.h"
+#include "reports/text/words.h"
+#include "scenarios/write/critical_situation.h"
+#include "scenarios/write/shrink.h"
+#include "scenarios/write/writer.h"
+#include "sim/search/ephemeral_voters.h"
+#include "sim/search/exhaustive.h"
+
+namespace cli {
+namespace {
+
+sim::SearchOptions options_of(const SearchArguments& arguments, std::int64_t budget, std::int64_t blocks_done) {
+  const auto wide = [](std::int64_t number) { return static_cast<std::uint64_t>(number); };
+  return {arguments.failures,     wide(budget),      arguments.finds_all, wide(arguments.shard),
+          wide(arguments.shards), wide(blocks_done), arguments.run.jobs};
+}
+
+// Only a hit that stands for its cause is shrunk. False: its file could not be written.
+bool take_hit(const sim::Hit& hit, const Campaign& campaign, const std::string& folder, sim::SearchRecord& record) {
+  const sim::Goal& goal = campaign.goal;
+  sim::Discovery found;
+  found.cause = hit.reached.cause;
+  found.broken = hit.reached.broken;
+  found.run = static_cast<std::int64_t>(hit.run);
+  found.times = hit.times;
+  found.faults_before = static_cast<std::int64_t>(scenarios::fault_lines(hit.plan).size());
+  if (sim::is_best(record, found)) {
+    // An invariant holds in every cluster. The other goals ask about this one, so it keeps its brokers and settings.
+    const auto how_far = goal.kind == sim::Goal::Kind::breaks ? scenarios::Shrinks::cluster : scenarios::Shrinks::load;
+    std::optional<scenarios::Shrunk> small =
+        scenarios::shrink(scenarios::scenario_of(hit.plan, campaign.origin_of(hit)), goal, how_far,
+                          scenarios::FaultsAre::drawn, campaign.fixed_faults);
+    ENSURE(small.has_value());
+    found.sentence = small->reached.sentence;
+    found.is_unsafe = small->reached.is_unsafe;
+    if (record.has_random_clusters) found.cluster = reports::cluster_words(small->plan);
+    found.faults = scenarios::fault_lines(small->plan);
+    if (goal.kind == sim::Goal::Kind::breaks) small->scenario = scenarios::with_critical_situation(*small, goal);
+    found.scenario = scenarios::file_text(*small);
+    found.file = scenarios::file_name_for(found.cause, found.scenario);
+    if (!put_scenario("find", folder + found.file, found.scenario)) return false;
+  }
+  sim::add_discovery(record, std::move(found));
+  return true;
+}
+
+std::string best_so_far(const sim::SearchRecord& record, const sim::Goal& goal, std::int64_t nearest) {
+  const std::string text = fmt::format(", {} h simulated, ", record.simulated_us / 3'600'000'000);
+  if (!record.discoveries.empty())
+    return text + reports::counted(static_cast<std::int64_t>(sim::findings_in(record).size()), "finding");
+  if (goal.least.us > 0) return text + "longest so far " + reports::tenths({goal.least.us * nearest / 100});
+  if (goal.kind == sim::Goal::Kind::lost && nearest > 0)
+    return text + fmt::format("smallest ISR so far {}", 100 / nearest - 1);
+  return text + "nothing so far";
+}
+
+void print_statistics(const sim::Block& all) {
+  for (const auto& [gap, runs] : all.gaps) {
+    print_error(fmt::format("{} opened in {} of {} runs, and suspended an invariant in {}\n", model::name_of(gap),
+                            reports::grouped(runs.opened), reports::grouped(all.runs),
+                            reports::grouped(runs.suspended)));
+  }
+  const double seconds = std::max(static_cast<double>(std::clock()) / CLOCKS_PER_SEC, 1e-3);
+  print_error(
+      fmt::format("{:.0f} runs per second of CPU time, {} events per run, {} % of them shared with an earlier run\n",
+                  static_cast<double>(all.runs) / seconds, reports::grouped(all.events / all.runs),
+                  100 * all.events_shared / all.events));
+}
+
+// What the search could not have found, which its result does not show. Empty: it left nothing out.
+std::string blind_spot(const sim::Plan& plan, const sim::Goal& goal) {
+  constexpr std::size_t kTopicsNamed = 6;
+  const auto is_voter = [&](model::NodeId node) { return sim::is_ephemeral_voter(plan, node); };
+  if (goal.kind == sim::Goal::Kind::breaks && std::ranges::any_of(plan.ephemeral, is_voter)) {
+    return "The search stopped no voter that has ephemeral storage, because Raft makes no guarantees then.\n";
+  }
+  std::set<std::string> written;
+  for (const model::ProducerConfig& producer : plan.config.producers) {
+    if (producer.acks == goal.acks) written.insert(plan.config.topics[model::index(producer.topic)].name);
+  }
+  const auto others = static_cast<std::int64_t>(plan.config.topics.size() - written.size());
+  if (goal.kind != sim::Goal::Kind::lost || others == 0) return "";
+  return fmt::format(
+      "The search looked only at the topics that have a producer with acks={}: {}. fencepost audit covers the {} "
+      "too.\n",
+      goal.acks == model::Acks::all ? "all" : "1",
+      written.size() <= kTopicsNamed ? reports::listed({written.begin(), written.end()})
+                                     : fmt::format("{} topics", written.size()),
+      others == 1 ? "other topic" : reports::counted(others, "other topic"));
+}
+
+// The search ignores the scenario's expectations, so they are checked once, without added faults.
+void judge_scenario_itself(sim::Plan plan, Campaign& campaign) {
+  const sim::Outcome outcome = sim::run(plan, {.decides_liveness = true});
+  campaign.own_exit = sim::exit_code(outcome.verdict);
+  if (campaign.own_exit == kGood) return;
+  for (sim::Expectation& row : plan.expectations) row.line = 0;  // the plan was loaded from a rewritten text
+  for (sim::Fault& fault : plan.faults) fault.line = 0;
+  campaign.closing += "The scenario itself does not pass, even without added faults.\n";
+  if (const auto breach = sim::reached_by({}, plan, outcome)) campaign.closing += "  " + breach->sentence + "\n";
+  for (const std::string& complaint : reports::complaints_of(plan, outcome, campaign.name))
+    campaign.closing += "  " + complaint + "\n";
+}
+
+// Returns false if the search cannot start, after printing the reason.
+bool make_exhaustive(const FindArguments& arguments, const sim::Plan& plan, Campaign& campaign) {
+  std::optional<sim::ExhaustiveSpace> all =
+      sim::exhaustive_space(plan, campaign.goal, options_of(arguments.search, 0, 0));
+  if (!all) {
+    print_error(fmt::format(
+        "fencepost: --exhaustive: there are too many schedules to count. Use at most {} servers, a shorter election "
+        "or fewer --failures.\n",
+        sim::kExhaustiveServersMax));
+    return false;
+  }
+  if (all->window) {
+    campaign.opening = reports::text_of_schedule_count(*all) + "\n";
+    campaign.record.bounds = reports::bounds_of(*all);
+  } else {
+    // A defect may prevent the election. The scenario itself is then the finding.
+    bool has_hit = false;
+    sim::search(*all, {}, [&](const sim::Block& block) { return has_hit = !block.hits.empty(); });
+    if (!has_hit) {
+      print_error(
+          "fencepost: --exhaustive needs a scenario whose faults cause an election, such as a crash of the controller "
+          "or of a partition's leader. The election must come before \"until\".\n" +
+          campaign.closing);
+      return false;
+    }
+  }
+  sim::SearchRecord& record = campaign.record;
+  record.schedules = static_cast<std::int64_t>(all->count());
+  record.budget = arguments.has_budget ? std::min(record.budget, record.schedules) : record.schedules;
+  record.is_exhaustive = record.budget == record.schedules;
+  campaign.subject += " exhaustive";
+  campaign.run = [space = std::move(*all)](const auto& options, const auto& take) {
+    sim::search(space, options, take);
+  };
+  return true;
+}
+
+}  // namespace
+
+std::optional<Campaign> campaign_of_file(const FindArguments& arguments, int& exit) {
+  const std::optional<Searched> searched = load_searched(arguments.search, exit);
+  const std::optional<sim::Goal> goal = searched ? goal_for(arguments.search.goal, searched->plan) : std::nullopt;
+  if (searched) exit = kUsage;
+  if (!goal) return std::nullopt;
+  Campaign campaign;
+  campaign.name = searched->name;
+  campaign.goal = *goal;
+  campaign.subject = scenarios::json_of(searched->scenario);
+  campaign.record.budget = arguments.search.runs;
+  campaign.origin_of = [scenario = searched->scenario](const sim::Hit&) { return scenario; };
+  campaign.closing = blind_spot(searched->plan, *goal);
+  if (goal->kind == sim::Goal::Kind::unmet) campaign.fixed_faults = scenarios::fault_lines(searched->plan).size();
+  if (arguments.is_exhaustive) {
+    if (!goal->is_about_expectations()) judge_scenario_itself(searched->plan, campaign);
+    const bool fails = campaign.own_exit == kRefuted || campaign.own_exit == kNotMet;
+    if (fails && !scenarios::fault_lines(searched->plan).empty()) exit = campaign.own_exit;
+    if (!make_exhaustive(arguments, searched->plan, campaign)) return std::nullopt;
+    return campaign;
+  }
+  sim::Space space = sim::space_of(searched->plan, *goal);
+  campaign.record.is_exhaustive = sim::is_exhaustive(space, options_of(arguments.search, arguments.search.runs, 0));
+  campaign.run = [space = std::move(space)](const auto& options, const auto& take) {
+    sim::search(space, options, take);
+  };
+  return campaign;
+}
+
+std::optional<Campaign> campaign_of_random_clusters(const SearchArguments& arguments, int& exit) {
+  exit = kUsage;
+  const model::Invariant* invariant = model::find_invariant(arguments.goal.breaks);
+  const std::optional<RandomClusters> clusters = RandomClusters::of(arguments.run, invariant);
+  if (!clusters) return std::nullopt;
+  Campaign campaign;
+  campaign.name = "random";
+  if (invariant != nullptr) campaign.goal.invariant = model::id_of(*invariant);
+  campaign.subject = fmt::format("random {}{}", arguments.run.seed.value_or(1), changes_of(arguments.run));
+  if (!arguments.run.invariants.empty()) campaign.subject += text_of_file(arguments.run.invariants);
+  campaign.record.budget = arguments.runs;
+  campaign.record.has_random_clusters = true;
+  campaign.run = [all = *clusters, goal = campaign.goal](const auto& options, const auto& take) {
+    const auto plan_of = [&](std::uint64_t number, sim::Defects defects) { return all.at(number, defects).plan; };
+    sim::search(sim::ClusterSeries(plan_of), goal, options, take);
+  };
+  campaign.origin_of = [all = *clusters](const sim::Hit& hit) {
+    return all.at((hit.run - 1) / sim::kClusterRuns, sim::Defects::planted).scenario;
+  };
+  return campaign;
+}
+
+sim::SearchRecord empty_record(const SearchArguments& arguments, const Campaign& campaign) {
+  sim::SearchRecord record = campaign.record;
+  record.goal = reports::goal_words(campaign.goal);
+  if (campaign.goal.invariant) record.invariant = model::row_of(*campaign.goal.invariant).name;
+  record.failures = arguments.failures;
+  record.shards = arguments.shards;
+  record.shards_seen = {arguments.shard};
+  const std::string all = fmt::format("{} {} {} {} {} {} {}", kVersion, campaign.subject, record.goal, record.failures,
+                                      record.budget, record.shards, arguments.finds_all);
+  record.campaign = reports::hex16(model::hash_of(all + arguments.baseline)).substr(0, 10);
+  return record;
+}
+
+bool continue_search(const SearchArguments& arguments, const Campaign& campaign, const std::string& folder,
+                     const std::string& path, sim::SearchRecord& record) {
+  if (!arguments.finds_all && !record.discoveries.empty()) return true;
+  sim::Block all;
+  bool is_written = true;
+  Progress progress(static_cast<std::uint64_t>(std::max<std::int64_t>(record.budget / record.shards - record.runs, 0)));
+  sim::SearchOptions options = options_of(arguments, record.budget, record.blocks);
+  Baseline baseline(arguments.baseline, folder);
+  if (!arguments.baseline.empty()) {
+    if (!baseline.works()) return false;
+    options.is_known = [&](const sim::Hit& hit) { return baseline.has(hit, campaign.origin_of(hit)); };
+  }
+  campaign.run(options, [&](const sim::Block& block) {
+    for (const sim::Hit& hit : block.hits) is_written = is_written && take_hit(hit, campaign, folder, record);
+    ++record.blocks;
+    record.coverage.add(block.coverage);
+    for (const auto& [cause, runs] : block.known) record.known[cause] += runs;
+    record.runs += static_cast<std::int64_t>(block.runs);
+    record.unrelated_runs += static_cast<std::int64_t>(block.unrelated);
+    record.events += static_cast<std::int64_t>(block.events);
+    record.simulated_us += block.simulated.us;
+    all.runs += block.runs;
+    all.events += block.events;
+    all.events_shared += block.events_shared;
+    for (const auto& [gap, runs] : block.gaps) {
+      all.gaps[gap].opened += runs.opened;
+      all.gaps[gap].suspended += runs.suspended;
+    }
+    all.nearest = std::max(all.nearest, block.nearest);
+    progress.add(block.runs, best_so_far(record, campaign.goal, all.nearest));
+    return is_written = is_written && (path.empty() || replace_file(path, reports::json_of_search(record, folder)));
+  });
+  progress.clear();
+  if (arguments.run.verbose && all.events > 0) {
+    print_error(reports::table_of_coverage(record.coverage));
+    print_statistics(all);
+  }
+  return is_written;
+}
+
+}  // namespace cli

@@ -1,0 +1,175 @@
+#include "cli/commands/protocol_gate.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+
+#include "cli/commands/campaign.h"
+#include "cli/load.h"
+#include "cli/output.h"
+#include "cli/paths.h"
+#include "reports/search/coverage.h"
+#include "reports/text/words.h"
+#include "scenarios/write/shrink.h"
+#include "scenarios/write/writer.h"
+
+namespace cli {
+namespace {
+
+constexpr const char* kGateFolder = "protocol-found/";
+// docs/evidence/ says what these find. A commit that changes them says why.
+constexpr std::uint64_t kGateSeed = 1;
+constexpr int kGateRuns = 25'000;
+
+struct GateElection {
+  const char *scenario, *version;
+};
+// Without pre-votes, both followers become candidates at once, so the last election is contested.
+constexpr auto kGateElections = std::to_array<GateElection>({{"election-of-controller", ""},
+                                                             {"election-of-partition-leader", ""},
+                                                             {"election-of-controller", "2.6"},
+                                                             {"election-of-quorum-leader", ""},
+                                                             {"election-of-quorum-leader", "3.9"}});
+
+reports::TestedScenario passed_search(const std::string& name, const sim::SearchRecord& record, std::uint64_t seed) {
+  reports::TestedScenario scenario;
+  scenario.file = scenario.name = name;
+  scenario.first_seed = scenario.last_seed = scenario.verdict_seed = seed;
+  scenario.by_verdict[static_cast<std::size_t>(sim::Verdict::passed)] = record.runs;
+  scenario.events = static_cast<std::uint64_t>(record.events);
+  for (const auto& [invariant, runs] : record.coverage.invariants) {
+    reports::Check& check = scenario.checks.emplace_back();
+    check.kind = reports::Check::Kind::invariant;
+    check.text = invariant;
+    check.seed = seed;
+    check.standing = runs.exercised > 0 ? reports::Standing::held : reports::Standing::skipped;
+    check.is_suspended = runs.suspended > 0 || record.known.contains(invariant);
+  }
+  return scenario;
+}
+
+// Each stage returns whether the gate goes on.
+struct GateStages {
+  const RunArguments& run;
+  const std::string& baseline;
+  const TestFiles& test;
+  GateResult result{};
+  bool has_failed = false;
+
+  bool fail(const std::string& stage, const reports::TestedScenario& scenario) {
+    has_failed = true;
+    result.scenarios.push_back(scenario);
+    const std::string text = reports::text_of_test({scenario}, is_coloured(run.colour));
+    result.text += "FAIL  " + stage + "\n\n" + text.substr(0, text.rfind(reports::text_of_totals({scenario})));
+    return false;
+  }
+
+  // An unmet expectation would stay unmet without the faults that it is about, so only a breach is shrunk.
+  void shrink_failure(const std::string& file) {
+    SearchArguments arguments;
+    arguments.run = run;
+    arguments.run.files = {file};
+    arguments.run.seed.reset();
+    int exit = kGood;
+    const std::optional<Searched> searched = load_searched(arguments, exit);
+    const auto small = searched ? scenarios::shrink(searched->scenario, {}, scenarios::Shrinks::cluster) : std::nullopt;
+    if (!small) return;
+    const std::string text = scenarios::file_text(*small);
+    const std::string path = kGateFolder + scenarios::file_name_for(small->reached.cause, text);
+    if (put_scenario("test", path, text)) result.text += "shrunk: " + shell_word(run.program) + " why " + path + "\n";
+  }
+
+  bool scenarios_pass(const std::string& stage, const std::vector<std::string>& files) {
+    RunArguments own_seeds = run;
+    own_seeds.seed.reset();
+    const auto tested = test(own_seeds, files);
+    if (!tested) return false;
+    const auto first = std::ranges::find_if(*tested, [](const auto& one) { return !reports::is_good(one); });
+    result.scenarios.insert(result.scenarios.end(), tested->begin(), first);
+    if (first == tested->end()) {
+      result.text += fmt::format("PASS  {}: {}\n", stage, reports::counted(std::ssize(files), "scenario"));
+      return true;
+    }
+    // A broken invariant says more than an unmet expectation, and that says more than a stale scenario.
+    const auto rank = [](const auto& one) { return std::pair(reports::is_good(one), reports::exit_of(one)); };
+    const reports::TestedScenario& worst = *std::ranges::min_element(*tested, {}, rank);
+    fail(stage, worst);
+    if (!worst.is_bad) shrink_failure(worst.file);
+    return false;
+  }
+
+  bool folder_passes(const std::string& stage, const std::string& folder) {
+    const Found found = folder.empty() ? Found{} : find_scenarios({folder});
+    if (found.files.empty()) print_error("fencepost test: the installation lacks the " + stage + "\n");
+    return !found.files.empty() && scenarios_pass(stage, found.files);
+  }
+
+  bool search_passes(const std::string& stage, FindArguments find) {
+    find.search.baseline = baseline;
+    int exit = kGood;
+    const auto campaign =
+        find.has_file() ? campaign_of_file(find, exit) : campaign_of_random_clusters(find.search, exit);
+    if (!campaign) return false;
+    sim::SearchRecord record = empty_record(find.search, *campaign);
+    if (!continue_search(find.search, *campaign, kGateFolder, "", record)) return false;
+    result.text += reports::text_of_known_hits(record);
+    if (record.discoveries.empty()) {
+      result.scenarios.push_back(passed_search(stage, record, find.search.run.seed.value_or(1)));
+      result.text += fmt::format("PASS  {}: {}\n", stage, reports::counted(record.runs, "schedule"));
+      return true;
+    }
+    RunArguments plain;  // the file has the defects and the invariants
+    plain.program = run.program;
+    const sim::Discovery& found = record.discoveries.front();
+    const auto tested = test(plain, {kGateFolder + found.file});
+    ENSURE(tested && !reports::is_good(tested->front()));
+    return fail(fmt::format("{}: schedule {}, shrunk", stage, found.run), tested.value().front());
+  }
+
+  bool election_passes(const GateElection& election) {
+    FindArguments find{.search = {}, .is_exhaustive = true};
+    RunArguments& own = find.search.run = run;
+    own.files = {library_folder() + "/" + election.scenario + ".json"};
+    own.version = election.version;
+    find.search.failures = 1;
+    const std::string variant = own.version.empty() ? "" : ", Kafka " + own.version;
+    return search_passes("every fault in " + (election.scenario + variant), find);
+  }
+
+  bool random_runs_pass() {
+    FindArguments find;
+    find.search.run = run;
+    find.search.run.seed = run.seed.value_or(kGateSeed);
+    find.search.failures = kRandomFailures;
+    find.search.runs = kGateRuns;
+    return search_passes("random clusters", find);
+  }
+};
+
+}  // namespace
+
+std::optional<GateResult> run_gate(RunArguments run, const std::string& baseline,
+                                   const std::vector<std::string>& own_files, const TestFiles& test) {
+  run.files.clear();
+  run.shared_defects = run.defects.size();  // a defect of one mode is no mistake in scenarios of the other
+  if (!made_folder(kGateFolder)) return std::nullopt;
+  // The scenarios that come with the program show what Kafka can do wrong, so the user's invariants do not apply there.
+  RunArguments built_in = run;
+  built_in.invariants.clear();
+  GateStages first{built_in, baseline, test};
+  bool goes_on = first.folder_passes("library", library_folder()) && first.folder_passes("history", history_folder()) &&
+                 first.folder_passes("saved findings", findings_folder());
+  GateStages stages{run, baseline, test, std::move(first.result), first.has_failed};
+  goes_on = goes_on && (own_files.empty() || stages.scenarios_pass("your scenarios", own_files));
+  for (const GateElection& election : kGateElections) goes_on = goes_on && stages.election_passes(election);
+  goes_on = goes_on && stages.random_runs_pass();
+  std::error_code error;
+  std::filesystem::remove(kGateFolder, error);  // only if it is empty
+  if (!goes_on && !stages.has_failed) return std::nullopt;
+  stages.result.text += reports::text_of_totals(stages.result.scenarios) + "\n";
+  return std::move(stages.result);
+}
+
+}  // namespace cli

@@ -1,0 +1,80 @@
+#!/usr/bin/env python3
+"""The four invariants of the guide, in every command that takes them. `own_invariants_test.py PROGRAM`; speaks TAP."""
+
+import json
+import re
+import sys
+
+import tap
+from place import Place, source
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+GUIDE = source("docs/guide/scenarios.md").split("## Your own invariants")[1]
+RULES = {rule["name"]: rule for rule in json.loads(re.search(r"```jsonc\n(.*?)```", GUIDE, re.S)[1])}
+
+
+def file_of(*names):
+    return PLACE.write("rules.json", json.dumps([RULES[name] for name in names]))
+
+
+def scenario(replicas, *faults, **more):
+    cluster = {"mode": "kraft", "version": "3.9", "brokers": 3, "topics": {"t": {"partitions": [replicas, [3, 2, 1]]}}}
+    return PLACE.write("ours.json", json.dumps({"cluster": cluster, "faults": faults, "until": "60s", **more}))
+
+
+def broken_in(*arguments):
+    result = json.loads(PLACE.run("run", *arguments, "--format", "json").out)
+    return [row["text"].split(":")[0] for row in result["expectations"] if not row["met"]]
+
+
+def crash(lasts):
+    return {"at": "5s", "crash": "b1", "for": lasts}
+
+
+def test_run():
+    """Each invariant holds in an ordinary failover, and breaks where it should"""
+    rules = ["--invariants", file_of(*RULES)]
+    same(broken_in(scenario([1, 2, 3], crash("20s")), *rules), [])
+    same(broken_in("ours.json", *rules, "--mode", "zookeeper"), [])
+    same(broken_in(scenario([1, 2], crash("20s")), *rules), ["two-copies"])
+    same(broken_in(scenario([1], crash("10s")), *rules), ["two-copies"])
+    same(broken_in(scenario([1], crash("20s")), *rules), ["led-again", "two-copies"])
+    same(broken_in(scenario([1], crash("200s")), *rules), ["led-again", "two-copies"])
+
+
+def test_groups():
+    """Facts are compared only within their group"""
+    rules = [{**RULES["one-leader"], "per": "partition"}, {**RULES["epochs-grow"], "per": []}]
+    same(broken_in(scenario([1, 2, 3], crash("20s"), expect=rules)), ["one-leader", "epochs-grow"])
+
+
+def test_find():
+    """Every search finds a breach, and `why` and `test` repeat it from the saved file"""
+    rules = ["--invariants", file_of("led-again")]
+    for place, search in enumerate([[], ["ours.json"], ["ours.json", "--exhaustive"]]):
+        scenario([1, 2], crash("20s"))
+        same(PLACE.run("test", "ours.json", *rules).returncode, 0)
+        ended = PLACE.run("find", *search, *rules, "--out", str(place), "--format", "json")
+        (finding,) = json.loads(ended.out)["findings"]
+        same((ended.returncode, finding["cause"]), (11, "led-again"))
+        same(PLACE.run("test", finding["scenario"]).returncode, 11)
+        has(PLACE.run("why", finding["scenario"], "led-again").out, "no leader")
+
+
+def test_mistakes():
+    """A wrong invariant is reported with its place"""
+    for rule, words in [
+        ({**RULES["one-leader"], "per": "partion"}, '"partition"'),
+        ({**RULES["epochs-grow"], "never_decreases": "leader"}, "not a numeric field"),
+        ({**RULES["two-copies"], "name": "clean-election"}, "cannot name"),
+        ({"name": "soon", "fact": "became_leader", "followed_by": {"fact": "became_follower"}}, '"within"'),
+        ({"never": "record_lost"}, '"name"'),
+    ]:
+        ended = PLACE.run("run", "leader-crash", "--invariants", PLACE.write("wrong.json", json.dumps([rule])))
+        same((ended.returncode, ended.out), (64, ""))
+        has(ended.err, "wrong.json:1:", words)
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))

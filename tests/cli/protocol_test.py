@@ -1,0 +1,119 @@
+#!/usr/bin/env python3
+"""A broken protocol fails, and "not checked" never passes for "held". `protocol_test.py PROGRAM`; speaks TAP.
+
+.ci/run runs the whole gate on the unchanged model."""
+
+import json
+import re
+import shlex
+import sys
+from pathlib import Path
+from xml.etree import ElementTree
+
+import tap
+from place import LIBRARY, ROOT, Place
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+PAUSE = {"at": "10s", "pause": "b2", "for": "15s"}
+
+
+def result_of(*arguments):
+    ended = PLACE.run(*arguments, "--format", "json")
+    return ended.returncode, json.loads(ended.out)
+
+
+def scenario(faults, until, mode="kraft", **producer):
+    cluster = {"mode": mode, "version": "3.9", "brokers": 3, "topics": {"t": {"partitions": [[1, 2, 3]]}}}
+    clients = [{"producer": "p1", "acks": "all", "rate": "1/s", **producer}]
+    text = json.dumps({"cluster": cluster, "clients": clients, "faults": faults, "until": until})
+    return PLACE.write("ours.json", text)
+
+
+def only_defect_breaks(invariant, defect, *arguments):
+    same(result_of("run", *arguments)[0], 0)
+    code, result = result_of("run", *arguments, "--defect", defect)
+    has((10, 11), code)
+    has([row["name"] for row in result["invariants"] if not row["held"]], invariant)
+
+
+def test_liveness():
+    """Liveness is checked past an early end, between two faults, and for records that were sent early"""
+    only_defect_breaks("isr-recovers", "never-rejoins-isr", scenario([PAUSE], "26s"))
+    only_defect_breaks("isr-recovers", "never-rejoins-isr", scenario([PAUSE, {"at": "625s", "crash": "b2"}], "630s"))
+    early = scenario([{"at": "1s", "pause": "b3", "for": "1s"}], "600s", "zookeeper", start="5s", count=100)
+    only_defect_breaks("writes-answered", "leader-refuses-writes", early)
+    has(PLACE.run("run", scenario([{"at": "10s", "pause": "b2"}], "600s")).out, "not checked:", "still active")
+
+
+def test_library():
+    """No library scenario asks for a later end"""
+    same([file.stem for file in Path(LIBRARY).glob("*.json") if '"until"' in PLACE.run("run", str(file)).out], [])
+
+
+def test_old_releases():
+    """The bugs of an old release do not excuse another loss"""
+    faults = [{"at": "10s", "cut": [["b1"], ["b2", "b3"]], "for": "4s"}, {"at": "13s", "crash": "b1", "for": "30s"}]
+    file = scenario(faults, "70s", "zookeeper")
+    for version in ("1.1", "2.0.0", "2.8.0"):
+        only_defect_breaks("acked-record-not-lost", "commits-alone", file, "--kafka-version", version)
+
+
+def test_coverage():
+    """A search counts suspensions and losses, and does not pass for what it has not checked"""
+    search = ["find", "election-of-controller", "--exhaustive"]
+    code, result = result_of(*search, "--breaks", "committed-reads")
+    rows = {row["name"]: row for row in result["checked"]["invariants"]}
+    same((code, rows["committed-reads"]["exercised"]), (12, 0))
+    losses = rows["acked-record-not-lost"]
+    assert 0 < result["checked"]["losing_runs"] == losses["suspended"] < losses["exercised"]
+    same(PLACE.run(*search, "--defect", "vacancy-ignored").returncode, 11)
+    has(result_of(*search, "--unmet")[1]["findings"][0]["faults"][0], "pause controller")
+
+
+def test_findings():
+    """Each saved finding passes, and fails with the defect that it is named after"""
+    folder = Path(ROOT, "scenarios", "findings")
+    same(PLACE.run("test", str(folder)).returncode, 0)
+    files = [file for file in folder.iterdir() if not file.stem.startswith("guard-")]  # those have no planted defect
+    codes = {file.stem: PLACE.run("test", str(file), "--defect", file.stem).returncode for file in files}
+    same({name: code for name, code in codes.items() if code not in (10, 11)}, {})
+
+
+def test_stale():
+    """A finding whose critical situation no longer occurs is vacuous"""
+    _, result = result_of("find", "election-of-quorum-leader", "--exhaustive", "--defect", "votes-by-length-alone")
+    found = json.loads(PLACE.read(result["findings"][0]["scenario"]))
+    del found["defects"]
+    same(PLACE.run("test", PLACE.write("kept.json", json.dumps(found))).returncode, 0)
+    same(PLACE.run("test", "kept.json", "--set", "controller.quorum.fetch.timeout.ms=9000").returncode, 12)
+
+
+def test_gate():
+    """The gate stops at the first failure, with a shrunk scenario and a JUnit report"""
+    ended = PLACE.run("test", "--protocol", "--defect", "votes-by-length-alone", "--junit", "gate.xml")
+    stages = re.findall(r"^(PASS|FAIL)  ([a-z][a-z ]+)", ended.out, re.M)
+    same((ended.returncode, stages[0], stages[-1][0]), (10, ("PASS", "library"), "FAIL"))
+    (shrunk,) = Path(PLACE.path("protocol-found")).glob("*-*.json")
+    same(PLACE.run("run", str(shrunk)).returncode, 10)
+    assert ElementTree.parse(PLACE.path("gate.xml")).findall(".//failure")
+
+
+def test_baseline():
+    """A hit is only listed if the baseline has it too"""
+    defect = "votes-by-length-alone"
+    script = f'#!/bin/sh\n[ "$1" = test ] && set -- "$@" --defect {defect}\nexec {shlex.quote(PLACE.program)} "$@"\n'
+    flawed = Path(PLACE.path(PLACE.write("flawed build", script)))
+    flawed.chmod(0o755)
+    search = ["find", "election-of-quorum-leader", "--exhaustive", "--defect", defect, "--runs", "300", "--baseline"]
+    code, result = result_of(*search, str(flawed))
+    same((code, result["findings"], result["known"][0]["cause"]), (14, [], "vote-needs-current-log"))
+    code, result = result_of(*search, PLACE.program)
+    same((code, result["known"]), (10, []))
+    ended = PLACE.run(*search, "./missing")
+    same(ended.returncode, 64)
+    has(ended.err, "./missing does not run")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
