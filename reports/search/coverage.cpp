@@ -28,6 +28,7 @@ std::string text_of_coverage(const sim::SearchRecord& record) {
   }
   std::ranges::stable_sort(suspended, std::greater{}, [](const auto& entry) { return entry.first; });
   std::vector<std::string> named;
+  named.reserve(suspended.size());
   for (const auto& [runs, name] : suspended) named.push_back(name + " in " + counted(runs, "run"));
   if (named.size() > kSuspendedNamed + 1) {
     named.resize(kSuspendedNamed);

@@ -83,10 +83,14 @@ def test_open_paths():
 
 def test_results():
     """The result names growing lag, a missing controller, a failed shutdown and lost metadata"""
-    has(said("run @network-limit"), "keeps growing", "a saturated network and the crash of b3", "saturated network of b")
+    has(
+        said("run @network-limit"), "keeps growing", "a saturated network and the crash of b3", "saturated network of b"
+    )
     has(said("run @slow-new-controller"), "The cluster had no controller")
     text = said("run @two-stops")
-    has(text, "b1 stopped after a controlled shutdown", "b2 stopped while still a leader", "t-1 had no reachable leader")
+    has(
+        text, "b1 stopped after a controlled shutdown", "b2 stopped while still a leader", "t-1 had no reachable leader"
+    )
     text = said("run @controllers-without-volumes")
     has(text, "restarted with empty disks", "no longer knows topic t, so 100 committed records", "also broken: ")
     same(text.count("VIOLATED"), 1)
@@ -105,7 +109,10 @@ def test_why():
 def test_why_violation():
     """why explains a broken invariant in at most 25 lines"""
     for options, sentence in [
-        ("zombie-controller-refused --defect takes-older-controller-epoch", "needs the crash of b2 and the pause of b1"),
+        (
+            "zombie-controller-refused --defect takes-older-controller-epoch",
+            "needs the crash of b2 and the pause of b1",
+        ),
         ("--rate 1 --until 400s --fault 'pause b3 at 5s for 20s' --defect never-rejoins-isr", "propose it for the ISR"),
     ]:
         text = call(f"why {options}").out

@@ -20,7 +20,7 @@ def phases_of(file, *options):
 
 
 def grows(file, episode, phase):
-    """Tries several values: a small raise may vanish in a timer's period, and another timeout may overtake a large one."""
+    """A small raise may vanish in a timer's period, and another timeout may overtake a large one."""
     return any(
         (other["kind"], raised["setting"]) == (episode["kind"], phase["setting"])
         and raised["from_us"] <= phase["until_us"] < raised["until_us"] - SECOND // 10

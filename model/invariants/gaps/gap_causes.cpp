@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 #include <utility>
 
 #include "model/invariants/gaps/gap_history.h"
@@ -140,9 +141,10 @@ bool has_led_with_other_disk(const View& view, NodeId member) {
 }  // namespace
 
 void note_reported_gap(History& history, const View& view, NodeId teller, const GapOpened& gap) {
-  const auto* row = std::ranges::find(kRemotePreconditions, gap.gap, &RemotePrecondition::gap);
-  ENSURE(row != kRemotePreconditions.end() || row_of(gap.gap).reason == LossReason::none);
-  if (row != kRemotePreconditions.end() && !row->holds(view, gap.partition, teller)) {
+  const std::span rows(kRemotePreconditions);
+  const auto row = std::ranges::find(rows, gap.gap, &RemotePrecondition::gap);
+  ENSURE(row != rows.end() || row_of(gap.gap).reason == LossReason::none);
+  if (row != rows.end() && !row->holds(view, gap.partition, teller)) {
     // The facts of a step come after its gaps, so the failure may still be told.
     if (gap.gap == GapId::reused_sequence) history.partitions[index(gap.partition)].reusing_producers.push_back(teller);
     return;
