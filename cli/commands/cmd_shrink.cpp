@@ -30,13 +30,8 @@ int shrink_command(const SearchArguments& arguments) {
   int exit = kGood;
   std::optional<Searched> searched = load_searched(arguments, exit);
   if (!searched) return exit;
-  sim::Plan& plan = searched->plan;
-  // Shrinking judges a run at its end, so that end must come late enough for a broken liveness invariant.
-  const std::optional<sim::Reached> breach = sim::reached_by({}, plan, sim::run(plan, {.decides_liveness = true}));
-  if (breach && breach->at > plan.until) {
-    plan.until = breach->at;
-    searched->scenario = scenarios::scenario_of(plan, searched->scenario);
-  }
+  extend_to_breach(*searched);
+  const sim::Plan& plan = searched->plan;
   const bool is_asked = arguments.goal.count() > 0;
   const std::optional<sim::Goal> goal =
       is_asked ? goal_for(arguments.goal, plan) : sim::goal_shown_by(plan, sim::run(plan, {}));

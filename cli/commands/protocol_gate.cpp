@@ -73,8 +73,10 @@ struct GateStages {
     arguments.run.files = {file};
     arguments.run.seed.reset();
     int exit = kGood;
-    const std::optional<Searched> searched = load_searched(arguments, exit);
-    const auto small = searched ? scenarios::shrink(searched->scenario, {}, scenarios::Shrinks::cluster) : std::nullopt;
+    std::optional<Searched> searched = load_searched(arguments, exit);
+    if (!searched) return;
+    extend_to_breach(*searched);
+    const auto small = scenarios::shrink(searched->scenario, {}, scenarios::Shrinks::cluster);
     if (!small) return;
     const std::string text = scenarios::file_text(*small);
     const std::string path = kGateFolder + scenarios::file_name_for(small->reached.cause, text);

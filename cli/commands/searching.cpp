@@ -108,6 +108,14 @@ std::optional<Searched> load_searched(const SearchArguments& arguments, int& exi
   return searched;
 }
 
+void extend_to_breach(Searched& searched) {
+  sim::Plan& plan = searched.plan;
+  const std::optional<sim::Reached> breach = sim::reached_by({}, plan, sim::run(plan, {.decides_liveness = true}));
+  if (!breach || breach->at <= plan.until) return;
+  plan.until = breach->at;
+  searched.scenario = scenarios::scenario_of(plan, searched.scenario);
+}
+
 std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Plan& plan) {
   using Wanted = sim::Goal::Kind;
   const auto& producers = plan.config.producers;

@@ -27,6 +27,8 @@ std::optional<Searched> searched_of_text(const std::string& path, const std::str
 enum class Warnings : std::uint8_t { ignored, refused };
 std::optional<Searched> searched_quietly(const std::string& text, const RunArguments& run,
                                          Warnings warnings = Warnings::ignored);
+// Shrinking judges a run at its end. If a liveness invariant breaks only later, this moves the end to that time.
+void extend_to_breach(Searched& searched);
 // nullopt: no run of the plan can reach it, which is said.
 std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Plan& plan);
 

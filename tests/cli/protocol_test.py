@@ -99,6 +99,13 @@ def test_gate():
     assert ElementTree.parse(PLACE.path("gate.xml")).findall(".//failure")
 
 
+def test_late_breach():
+    """The gate also shrinks a scenario whose liveness invariant breaks only after its end"""
+    ended = PLACE.run("test", "--protocol", "--defect", "never-rejoins-isr")
+    has(ended.out, "shrunk: ")
+    same(PLACE.run("run", re.search(r"shrunk: .* why (\S+)", ended.out)[1]).returncode, 11)
+
+
 def test_baseline():
     """A hit is only listed if the baseline has it too"""
     defect = "votes-by-length-alone"
