@@ -30,6 +30,7 @@ struct RunArguments {
   std::vector<std::string> defects;   // planted, by name
   std::vector<std::string> never;     // facts that no run may tell, "record_lost producer=p1"; of run and test
   std::string invariants;             // a file with the user's own; empty: none
+  std::string invariants_text;        // of that file
   std::string mode, version;          // in place of the file's; empty: as the file says
   std::vector<std::string> without;   // changes of Kafka that are put back, by id
   scenarios::ScenarioEdits edits;     // with them, an empty name in `files` is the default scenario

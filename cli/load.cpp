@@ -164,9 +164,7 @@ scenarios::Result<sim::Plan> load_plan(const std::string& path, const scenarios:
 
 std::vector<scenarios::Problem> add_own_invariants(const RunArguments& arguments, sim::Plan& plan) {
   if (arguments.invariants.empty()) return {};
-  const scenarios::Result<std::string> text = scenarios::read_file(arguments.invariants, scenarios::kTextBytesMax);
-  if (!text.value) return text.errors;
-  scenarios::Result<sim::Plan> more = scenarios::with_invariants(plan, arguments.invariants, *text.value);
+  scenarios::Result<sim::Plan> more = scenarios::with_invariants(plan, arguments.invariants, arguments.invariants_text);
   if (more.value) plan = std::move(*more.value);
   return more.errors;
 }

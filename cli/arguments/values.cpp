@@ -7,6 +7,7 @@
 #include "cli/known_words.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/suggest.h"
+#include "scenarios/json/text_file.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/plan_builder.h"
 #include "scenarios/plan/release.h"
@@ -151,6 +152,11 @@ Wrong read_count(std::string_view option, const std::string& text, int least, in
 }
 
 Wrong read_runs(const Texts& texts, RunArguments& run) {
+  if (!run.invariants.empty()) {
+    const scenarios::Result<std::string> text = scenarios::read_file(run.invariants, scenarios::kTextBytesMax);
+    if (!text.value) return "--invariants " + run.invariants + ": " + text.errors.front().message;
+    run.invariants_text = *text.value;
+  }
   if (auto wrong = read_seed(texts, run.seed)) return wrong;
   if (auto wrong = read_seeds(texts.seeds, run.seeds)) return wrong;
   if (run.seed && run.seeds) return "--seed and --seeds exclude each other";

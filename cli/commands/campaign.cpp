@@ -194,7 +194,7 @@ std::optional<Campaign> campaign_of_random_clusters(const SearchArguments& argum
   campaign.name = "random";
   if (invariant != nullptr) campaign.goal.invariant = model::id_of(*invariant);
   campaign.subject = fmt::format("random {}{}", arguments.run.seed.value_or(1), changes_of(arguments.run));
-  if (!arguments.run.invariants.empty()) campaign.subject += text_of_file(arguments.run.invariants);
+  campaign.subject += arguments.run.invariants_text;
   campaign.record.budget = arguments.runs;
   campaign.record.has_random_clusters = true;
   campaign.run = [all = *clusters, goal = campaign.goal](const auto& options, const auto& take) {

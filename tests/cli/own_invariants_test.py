@@ -62,6 +62,14 @@ def test_find():
         has(PLACE.run("why", finding["scenario"], "led-again").out, "no leader")
 
 
+def test_pipe():
+    """The file is read once, so a pipe serves every random cluster"""
+    rules = json.dumps([RULES["two-copies"]])
+    ended = PLACE.run("find", "--invariants", "/dev/stdin", "--out", "piped", commands=rules)
+    same(ended.returncode, 11)
+    has(ended.out, "two-copies is broken")
+
+
 def test_mistakes():
     """A wrong invariant is reported with its place"""
     for rule, words in [
