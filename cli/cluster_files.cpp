@@ -1,9 +1,9 @@
 #include "cli/cluster_files.h"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 
+#include "cli/folder_contents.h"
 #include "cli/folder_extras.h"
 #include "cli/load.h"
 #include "cli/output.h"
@@ -26,25 +26,8 @@ using scenarios::Unmarked;
 bool read_file(const std::string& path, Unmarked unmarked, scenarios::ClusterFile& file) {
   auto text = read_input(path, scenarios::kDescriptionBytesMax, unmarked);
   print_problems(text.errors);
-  if (text.ok()) file = {shown_name(path), std::move(*text.value)};
+  if (text.ok()) file = cluster_file_at(path, std::move(*text.value));
   return text.ok();
-}
-
-// The files of a folder, in the order of their names, without hidden files and backups.
-std::vector<std::string> files_in(const std::string& folder) {
-  constexpr auto kBackups = std::to_array<std::string_view>(
-      {"~", ".bak", ".backup", ".old", ".orig", ".dpkg-dist", ".dpkg-old", ".rpmnew", ".rpmsave"});
-  std::vector<std::string> paths;
-  std::error_code error;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder, error)) {
-    const std::string name = model::lower_case(entry.path().filename().string());
-    const bool is_backup = std::any_of(kBackups.begin(), kBackups.end(), [&](auto end) { return name.ends_with(end); });
-    if (!is_backup && !name.starts_with('.') && entry.is_regular_file(error)) {
-      paths.push_back(entry.path().generic_string());
-    }
-  }
-  std::sort(paths.begin(), paths.end());
-  return paths;
 }
 
 void tell_left_out(const std::string& command, const std::string& place, const std::vector<std::string>& paths) {
@@ -57,6 +40,12 @@ void tell_left_out(const std::string& command, const std::string& place, const s
   if (paths.size() > kToldMax) names += " and " + std::to_string(paths.size() - kToldMax) + " more";
   print_error("fencepost " + command + ": left out" + place +
               ", because they hold no broker or controller settings: " + names + "\n");
+}
+
+void note_left_out(const std::string& path, const std::string& text, scenarios::ClusterFiles& files) {
+  if (!may_matter(path, text)) return;
+  files.unread.push_back(scenarios::file_name_of(path) + " seems to set replicas or elections, but is " +
+                         scenarios::recognise_file(text).name + "; give the output of Kafka's tools instead.");
 }
 
 bool is_description(const scenarios::RecognisedFile& recognised) {
@@ -82,17 +71,34 @@ bool read_folder(const std::string& command, const std::string& folder, scenario
     const scenarios::RecognisedFile recognised = scenarios::recognise_file(text.value.value_or(""));
     if (!text.value || recognised.kinds.empty()) {
       if (!text.value || !recognised.is_empty) left_out.push_back(path);
+      note_left_out(path, text.value.value_or(""), files);
+      if (!text.value && (extension == ".yaml" || extension == ".yml" || extension == ".json"))
+        files.unread.push_back(scenarios::file_name_of(path) + " cannot be read.");
       if (text.value && recognised.is_foreign && !foreign) foreign = {path, std::move(*text.value)};
     } else if (!is_description(recognised)) {
-      taken.push_back({path, std::move(*text.value)});
+      taken.push_back(cluster_file_at(path, std::move(*text.value)));
     } else if (!has_description) {
       descriptions.push_back({path, std::move(*text.value)});
+    } else if (files.topics && *text.value != files.topics->text) {
+      files.unread.push_back(scenarios::file_name_of(path) +
+                             " was not read, because --topics replaces it; add it to --from.");
     }
   }
+  if (redirects_compose(taken)) {
+    print_error(
+        folder +
+        ": error[hidden-settings]: .env chooses the files of Compose; give the output of docker compose config\n");
+    return false;
+  }
+  const std::string start = "fencepost " + command + ": left out of " + folder + ": ";
+  for (const std::string& name : choose_as_compose(taken))
+    print_error(start + name + ": Compose does not read it by default\n");
   // A scenario names its files in this order, so it is the same as with --topics.
   for (scenarios::ClusterFile& file : descriptions) taken.push_back(std::move(file));
-  const std::string start = "fencepost " + command + ": left out of " + folder + ": ";
-  for (const std::string& line : remove_unusable_extras(taken)) print_error(start + line + "\n");
+  for (const std::string& line : remove_unusable_extras(taken)) {
+    print_error(start + line + "\n");
+    files.unread.push_back("Fencepost left out " + line + ".");
+  }
   for (scenarios::ClusterFile& file : taken) files.properties.push_back(std::move(file));
   if (files.properties.size() > before) {
     tell_left_out(command, " of " + folder, left_out);
@@ -118,6 +124,7 @@ void leave_out_bystanders(const std::string& command, scenarios::ClusterFiles& f
   std::vector<std::string> left_out;
   for (std::size_t i = 0; i < recognised.size(); ++i) {
     if (!is_usable(recognised[i])) left_out.push_back(files.properties[i].name);
+    if (!is_usable(recognised[i])) note_left_out(files.properties[i].name, files.properties[i].text, files);
     if (is_usable(recognised[i])) kept.push_back(std::move(files.properties[i]));
   }
   files.properties = std::move(kept);
@@ -165,6 +172,10 @@ std::optional<scenarios::ClusterFiles> read_cluster_files(const char* command, c
     is_read = (is_folder ? read_folder(command, path, files)
                          : read_file(path, Unmarked::latin1, files.properties.emplace_back())) &&
               is_read;
+    if (!is_folder) continue;
+    std::vector<std::string> given = from;
+    given.push_back(topics);
+    for (const std::string& sentence : unread_subfolders(path, given)) files.unread.push_back(sentence);
   }
   if (!is_read) return std::nullopt;
   leave_out_bystanders(command, files);

@@ -51,6 +51,7 @@ cli_sources = with_rules + files(
   'commands/step_session.cpp',
   'commands/step_session_forks.cpp',
   'commands/step_session_shows.cpp',
+  'folder_contents.cpp',
   'folder_extras.cpp',
   'huge_pages.cpp',
   'lessons.cpp',

@@ -13,6 +13,7 @@ reports_sources = with_rules + files(
   'audit/audit_json.cpp',
   'audit/audit_report.cpp',
   'audit/audit_table.cpp',
+  'audit/audit_verdict.cpp',
   'audit/finding_words.cpp',
   'audit/fix_commands.cpp',
   'conform/conform_json.cpp',

@@ -217,6 +217,13 @@ Wrong read_collect(CollectArguments& collect) {
   return std::nullopt;
 }
 
+reports::KafkaConnection connection_of(const CollectArguments& collect) {
+  if (collect.bootstrap_server.empty()) return {};
+  const std::string tool = tool_path(kKafkaTools.front(), collect.kafka_home);
+  return {collect.bootstrap_server, path_as_argument(collect.command_config),
+          collect.kafka_home.empty() ? "" : tool.substr(0, tool.rfind('/') + 1), tool.ends_with(".sh") ? ".sh" : ""};
+}
+
 std::optional<std::vector<std::string>> collect_cluster(const CollectArguments& collect, const std::string& folder,
                                                         int& exit) {
   for (const KafkaTool& tool : kKafkaTools) {
@@ -232,7 +239,9 @@ std::optional<std::vector<std::string>> collect_cluster(const CollectArguments& 
     const ToolFailure* failure = std::get_if<ToolFailure>(&answer);
     texts.push_back(failure == nullptr ? std::move(std::get<std::string>(answer)) : "");
     if (failure == nullptr) continue;
-    if (tool.is_required) {
+    // Tenants of a shared cluster may describe their topics, but not the brokers.
+    const bool has_topics = !texts.front().empty();
+    if (tool.is_required && !(has_topics && failure->is_denial)) {
       print_tool_failure(tool, collect, *failure);
       exit = kBadScenario;
       return std::nullopt;

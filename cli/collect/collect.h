@@ -8,6 +8,7 @@
 
 #include "cli/arguments/options.h"
 #include "model/time.h"
+#include "reports/audit/audit_report.h"
 
 namespace cli {
 
@@ -28,5 +29,8 @@ Wrong read_collect(CollectArguments& collect);
 // nullopt: one message on standard error names the cause, and `exit` is set.
 std::optional<std::vector<std::string>> collect_cluster(const CollectArguments& collect, const std::string& folder,
                                                         int& exit);
+
+// Returns how the commands of a fix reach the cluster.
+reports::KafkaConnection connection_of(const CollectArguments& collect);
 
 }  // namespace cli

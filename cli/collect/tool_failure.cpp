@@ -117,7 +117,7 @@ std::optional<ToolFailure> tool_failure(const ToolRun& run, model::Duration time
   for (const KnownFailure& known : kKnownFailures) {
     if (std::ranges::none_of(known.signs, [&](std::string_view sign) { return has_printed(run, sign); })) continue;
     return ToolFailure{std::string(known.cause) + (is_late ? " (" + timeout_cause(timeout) + ")" : ""),
-                       std::string(known.hint)};
+                       std::string(known.hint), known.signs.front() == "AuthorizationException"};
   }
   if (is_late) {
     return ToolFailure{"the tool " + timeout_cause(timeout),

@@ -11,8 +11,9 @@
 namespace cli {
 
 struct ToolFailure {
-  std::string cause;  // "authentication failed"
-  std::string hint;   // what the user can do; may be empty
+  std::string cause;       // "authentication failed"
+  std::string hint;        // what the user can do; may be empty
+  bool is_denial = false;  // the user lacks a permission
 };
 
 // nullopt: the tool succeeded. `timeout` is the limit that the tool had.

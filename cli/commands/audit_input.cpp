@@ -31,7 +31,12 @@ std::optional<scenarios::AuditInput> input_of_scenario(const AuditArguments& arg
   // `new --from` leaves the key out if no file states it.
   const scenarios::Value* cluster = searched->scenario.find("cluster");
   const scenarios::Value* config = cluster == nullptr ? nullptr : cluster->find("config");
-  input.assumed.default_min_insync_replicas = config == nullptr || config->find("min.insync.replicas") == nullptr;
+  scenarios::ValueOrigins& origins = input.knowledge.origins;
+  if (config != nullptr && config->find("min.insync.replicas") != nullptr)
+    origins.default_min_insync_replicas = sim::Origin::read;
+  origins.placement = origins.quorum = sim::Origin::read;
+  for (const model::TopicConfig& topic : searched->plan.config.topics)
+    origins.topics[topic.name] = {sim::Origin::read, sim::Origin::read};
   if (!searched->names_version) input.release_doubt = "the default of a scenario; set --kafka-version";
   input.releases.push_back(scenarios::audited_cluster(std::move(searched->plan), std::move(searched->scenario), false));
   return input;
@@ -74,7 +79,16 @@ std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& argume
   scenarios::AuditInput input;
   input.release_doubt = described->release_doubt;
   input.assumptions = described->assumptions;
-  input.assumed = described->assumed;
+  input.knowledge = described->knowledge;
+  input.hides_topics = input.knowledge.has_made_up_topic && !arguments.collect.bootstrap_server.empty();
+  if (input.hides_topics)
+    input.knowledge.not_understood.emplace_back("The cluster showed no topic; allow Describe on all topics.");
+  if (const auto& moving = input.knowledge.moving; !moving.empty()) {
+    input.assumptions.push_back(
+        fmt::format("A reassignment of {}-{}{} is running; the present ISR and the final replicas are both tried.",
+                    moving.front().topic, moving.front().partition,
+                    moving.size() > 1 ? fmt::format(" and {} more", moving.size() - 1) : ""));
+  }
   input.placed_topics = {described->placed_topics.begin(), described->placed_topics.end()};
   input.topic_bytes = {described->topic_bytes.begin(), described->topic_bytes.end()};
   input.has_producer = described->has_producer;
@@ -91,7 +105,33 @@ std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& argume
   return input;
 }
 
-// Returns what is wrong with the option, or an empty text.
+// These two return what is wrong with the option, or an empty text.
+std::string place_brokers(const std::string& list, scenarios::AuditInput& input) {
+  if (input.is_scenario && !input.releases.front().plan.places.empty()) return "the scenario has racks already";
+  const model::ClusterConfig& config = input.releases.front().plan.config;
+  std::map<std::int32_t, model::NodeId> open;
+  for (std::size_t id = 1; id <= config.brokers.size(); ++id)
+    open[config.kafka_id(model::node_id(id))] = model::node_id(id);
+  const std::vector<std::string> entries = scenarios::comma_separated(list);
+  if (entries.size() != open.size())
+    return fmt::format("give one rack for each of the {} brokers, not {}", open.size(), entries.size());
+  for (const std::string& entry : entries) {
+    const std::size_t equals = entry.find('=');
+    const std::string rack = entry.substr(equals + 1);
+    if (!scenarios::is_name(rack)) return "separate the racks by commas, as in zone-a,zone-b or 1=zone-a,2=zone-b";
+    const auto broker = equals == std::string::npos
+                            ? open.begin()
+                            : open.find(scenarios::whole_number<std::int32_t>(entry.substr(0, equals)).value_or(-1));
+    if (broker == open.end()) return reports::one_line(entry) + " does not name another broker of this cluster";
+    for (scenarios::AuditedCluster& cluster : input.releases) scenarios::move_broker(broker->second, rack, cluster);
+    open.erase(broker);
+  }
+  for (scenarios::AuditedCluster& cluster : input.releases) scenarios::place_unknown_replicas(input, 0, cluster.plan);
+  input.knowledge.unknown_racks.clear();
+  input.knowledge.origins.placement = sim::Origin::read;
+  return "";
+}
+
 std::string place_controllers(const std::string& list, scenarios::AuditInput& input) {
   const std::vector<std::string> racks = scenarios::comma_separated(list);
   if (!std::all_of(racks.begin(), racks.end(), scenarios::is_name))
@@ -136,13 +176,19 @@ std::optional<scenarios::AuditInput> load_audit_input(const AuditArguments& argu
   std::optional<scenarios::AuditInput> input =
       arguments.search.run.files.empty() ? input_of_files(arguments, files, exit) : input_of_scenario(arguments, exit);
   if (!input) return std::nullopt;
-  const std::string wrong =
-      arguments.controller_racks.empty() ? "" : place_controllers(arguments.controller_racks, *input);
-  if (!wrong.empty()) {
-    print_error("fencepost audit: --controller-racks: " + wrong + "\n");
+  const auto accepts = [&](const char* option, const std::string& racks, const auto& place) {
+    const std::string wrong = racks.empty() ? "" : place(racks, *input);
+    if (!wrong.empty()) print_error(fmt::format("fencepost audit: {}: {}\n", option, wrong));
+    return wrong.empty();
+  };
+  if (!accepts("--broker-racks", arguments.broker_racks, place_brokers) ||
+      !accepts("--controller-racks", arguments.controller_racks, place_controllers)) {
     exit = kUsage;
     return std::nullopt;
   }
+  if (input->knowledge.origins.placement == sim::Origin::read)
+    std::erase_if(input->assumptions,
+                  [](const std::string& one) { return one.find("--broker-racks") != std::string::npos; });
   for (const std::string& setting : arguments.search.run.settings) {
     if (setting.starts_with("acks=")) input->judges_acks1 = setting == "acks=1" || setting == "acks=0";
   }

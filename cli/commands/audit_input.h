@@ -16,6 +16,7 @@ struct AuditArguments {
   std::vector<std::string> from;
   std::string topics;
   CollectArguments collect;
+  std::string broker_racks;         // "a,b,c" or "1=a,2=b,3=c"
   std::string controller_racks;     // "a,b,c", in the order of the controllers' ids
   std::vector<std::string> accept;  // globs of topics
   model::Duration repair = model::seconds(600);

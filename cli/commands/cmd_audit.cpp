@@ -9,6 +9,7 @@
 #include "cli/progress.h"
 #include "cli/standard_input.h"
 #include "reports/audit/audit_report.h"
+#include "reports/audit/finding_words.h"
 #include "reports/audit/fix_commands.h"
 
 namespace cli {
@@ -67,6 +68,11 @@ std::string audit_output(const sim::Audit& audit, const reports::AuditContext& c
                      : reports::text_of_audit(audit, context, columns());
 }
 
+void print_preview(const sim::Audit& preview) {
+  for (const sim::AuditFinding& finding : preview.findings)
+    print_error("found so far: " + reports::heading_of(finding) + ": " + reports::subject_of(finding, preview) + "\n");
+}
+
 int audit_command(const AuditArguments& arguments) {
   const RunArguments& run = arguments.search.run;
   const std::string out = audit_folder(arguments.search);
@@ -85,14 +91,17 @@ int audit_command(const AuditArguments& arguments) {
   Progress progress(0);
   const sim::WorstOptions options{
       .repair = arguments.repair, .pairs = static_cast<std::size_t>(arguments.pairs), .jobs = run.jobs};
+  if (shows_wall_clock(false)) print_preview(scenarios::preview_audit(*input, options));
   const sim::Audit audit = scenarios::audit(*input, options, [&](std::size_t runs) { progress.add(runs, ""); });
   progress.clear();
   // A command would take a folder that begins with a dash for an option.
   const reports::AuditContext context{run.program, folder->starts_with('-') ? "./" + *folder : *folder,
-                                      arguments.collect.bootstrap_server, shell_word};
+                                      connection_of(arguments.collect), shell_word, arguments.tolerate};
   if (!write_audit_files(audit, context)) return kUsage;
   if (!print(audit_output(audit, context, run))) return kInternal;
-  return arguments.tolerate == 0 || sim::tolerates(audit, arguments.tolerate) ? kGood : kRefuted;
+  const sim::Tolerance tolerance = sim::tolerance_of(audit, arguments.tolerate);
+  if (arguments.tolerate == 0 || tolerance == sim::Tolerance::yes) return kGood;
+  return tolerance == sim::Tolerance::no ? kRefuted : kVacuous;
 }
 
 constexpr const char* kAuditHelp = R"(
@@ -117,10 +126,13 @@ void add_audit_options(Options& options, AuditArguments& audit) {
   options.add({"--from", &audit.from, "FILE...", "the files of your cluster, or their folder", FileKind::any});
   options.add({"--topics", &audit.topics, "FILE", "the output of kafka-topics.sh --describe", FileKind::any});
   add_collect_options(options, audit.collect);
+  options.add(
+      {"--broker-racks", &audit.broker_racks, "A,B,C", "the rack of each broker, by ascending id or as ID=RACK"});
   options.add({"--controller-racks", &audit.controller_racks, "A,B,C", "the rack of each dedicated controller"});
   options.add({"--repair", &texts.repair, "TIME", "a failed machine returns after TIME (default 10m)"});
   options.add({"--pairs", &texts.pairs, "N", "try N pairs of failures on each kind of partition (default 100)"});
-  options.add({"--tolerate", &texts.tolerate, "N", "exit with 10 if N failures (1 or 2) can lose records"});
+  options.add(
+      {"--tolerate", &texts.tolerate, "N", "exit with 10 if N failures (1 or 2) can lose records, 12 if unknown"});
   options.add({"--accept", &audit.accept, "TOPIC", "accept the risks of these topics (a glob); can be repeated"});
   add_jobs(options, kSearchJobsAbout);
   options.add({"--out,-o", &audit.search.out, "DIR", "write scenarios and fixes to this folder (default NAME-audit)",

@@ -29,6 +29,8 @@ class Audit(dict[str, Any]):
         """Whether `--tolerate` passes: so many failures, 1 or 2, lose no records, and every partition takes writes."""
         if failures not in COLUMNS:
             raise ValueError("an audit tries one or two failures")
+        if "tolerates" in self:  # the saved result of an earlier release lacks this member
+            return bool(self["tolerates"][failures - 1] == "yes")
         return not any(
             finding["failures"] == 0 or (finding["harm"] == "loss" and finding["failures"] <= failures)
             for finding in self["findings"]
@@ -84,13 +86,14 @@ def audit(
     mode: str | None = None,
     accept: str | Iterable[str] = (),
     controller_racks: Iterable[str] = (),
+    broker_racks: Iterable[str] = (),
     out: File | None = None,
     jobs: int = 0,
 ) -> Audit:
     """Audits the cluster of `scenario`, as run() takes it, or that of the files `properties` and `topics`.
 
     properties: every kind of file that `--from` reads. accept: globs of the topics whose findings are known.
-    controller_racks: the rack of each dedicated controller.
+    controller_racks: the rack of each dedicated controller. broker_racks: the rack of each broker.
     repair: when a failed machine is back, such as "10m". pairs: schedules with two failures for each class of
     partitions. out: the folder for the scenarios that the table names. The others are those of run().
 
@@ -104,6 +107,7 @@ def audit(
     cluster += [] if scenario is None else [asked.scenario]
     named = {"topics": topics, "repair": repair, "pairs": pairs, "out": out, "jobs": jobs, "format": "json"}
     named["controller-racks"] = ",".join(controller_racks) or None
+    named["broker-racks"] = ",".join(broker_racks) or None
     options = [f"--{name}={value}" for name, value in named.items() if value is not None]
     options += [f"--accept={glob}" for glob in ([accept] if isinstance(accept, str) else accept)]
     answer = require("audit", *cluster, *options, *asked.changes, text=asked.text)

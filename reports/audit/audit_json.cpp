@@ -5,6 +5,7 @@
 #include <map>
 
 #include "reports/audit/audit_report.h"
+#include "reports/audit/audit_verdict.h"
 #include "reports/audit/finding_words.h"
 #include "reports/audit/fix_commands.h"
 #include "reports/text/json_writer.h"
@@ -72,8 +73,12 @@ void write_audit_finding(JsonWriter& json, const sim::AuditFinding& finding, con
     json.key(name);
     text.empty() ? json.null() : json.value(text);
   };
-  const std::vector<std::string> commands =
-      finding.fix ? commands_of(*finding.fix, audit, context) : std::vector<std::string>();
+  std::vector<std::string> commands, waits;
+  for (const ShellStep& step : finding.fix ? shell_steps_of(*finding.fix, audit, context) : std::vector<ShellStep>()) {
+    if (step.command.empty()) continue;
+    commands.push_back(step.command);
+    waits.push_back(step.repeats_while);
+  }
   json.begin_object();
   json.member("harm", kEffects.at(static_cast<std::size_t>(finding.risk.effect)));
   json.member("failures", finding.risk.failures);
@@ -89,6 +94,9 @@ void write_audit_finding(JsonWriter& json, const sim::AuditFinding& finding, con
   if (finding.fix) fix.insert(fix.begin(), advice_of(*finding.fix));
   text_or_null("fix", joined(fix, "\n"));
   json.list("commands", commands);
+  json.list("repeat_while", waits);
+  json.member("inherent", finding.is_inherent);
+  json.member("lost_races", finding.lost_races);
   json.list("needs", finding.fix ? inputs_needed_by(*finding.fix) : std::vector<std::string>());
   text_or_null("cost", finding.fix ? cost_of(*finding.fix) : "");
   json.member("scenario", context.folder + finding.file);
@@ -124,10 +132,17 @@ std::string json_of_audit(const sim::Audit& audit, const AuditContext& context) 
   json.begin_object();
   json.member("version", 1);
   json.member("answer", answer_of(audit));
+  json.member("verdict", verdict_of(audit));
+  constexpr auto kTolerances = std::to_array<const char*>({"yes", "no", "unknown"});
+  json.list("tolerates", std::vector{kTolerances.at(static_cast<std::size_t>(sim::tolerance_of(audit, 1))),
+                                     kTolerances.at(static_cast<std::size_t>(sim::tolerance_of(audit, 2)))});
+  json.list("not_understood", audit.not_understood);
+  json.list("known_bugs", audit.known_bugs);
   json.member("mode", audit.mode);
   json.member("kafka", audit.version);
   std::vector<std::string> assumptions = audit.assumptions;
   if (!audit.release_doubt.empty()) assumptions.insert(assumptions.begin(), release_line(audit));
+  assumptions.insert(assumptions.end(), audit.not_understood.begin(), audit.not_understood.end());
   json.list("assumptions", assumptions);
   for (const auto& [name, findings] :
        {std::pair("findings", &audit.findings), std::pair("accepted", &audit.accepted)}) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "reports/audit/audit_table.h"
+#include "reports/audit/audit_verdict.h"
 #include "reports/audit/finding_words.h"
 #include "reports/audit/fix_commands.h"
 #include "reports/text/escape.h"
@@ -18,7 +19,7 @@
 namespace reports {
 namespace {
 
-constexpr std::size_t kLabelColumns = 8, kCommandsShown = 3;
+constexpr std::size_t kLabelColumns = 8, kCommandsShown = 5;
 
 // A finding as people read it. An outage with the cause, the partitions and the fix of a loss is a part of its block.
 struct FindingBlock {
@@ -50,6 +51,8 @@ FindingBlock block_of(const sim::AuditFinding& finding, const sim::Audit& audit,
     const bool is_plain = finding.risk.failures == 1 && finding.machines == 1;
     block.how = finding.failures + (is_plain ? "." : " (" + counted(finding.machines, "machine") + ").");
   }
+  if (finding.lost_races > 0)
+    block.how += fmt::format(" This race went wrong with {} of {} seeds.", finding.lost_races, sim::kRaceSeeds);
   if (!finding.losses.empty()) block.how += " " + losses_text(finding.losses);
   block.fix = finding.fix ? advice_of(*finding.fix) : "None found: the usual changes did not remove this finding.";
   if (finding.fix) {
@@ -60,9 +63,11 @@ FindingBlock block_of(const sim::AuditFinding& finding, const sim::Audit& audit,
   return block;
 }
 
-std::vector<FindingBlock> blocks_of(const sim::Audit& audit, const AuditContext& context) {
+std::vector<FindingBlock> blocks_of(const sim::Audit& audit, const AuditContext& context, bool are_limits = false) {
   std::vector<FindingBlock> blocks;
   for (const sim::AuditFinding& finding : audit.findings) {
+    // A limit that fails the gate needs its explanation.
+    if ((finding.is_inherent && !sim::is_intolerable(finding, context.tolerate)) != are_limits) continue;
     const auto first = std::find_if(blocks.begin(), blocks.end(),
                                     [&](const FindingBlock& block) { return is_part_of(finding, *block.finding); });
     if (first == blocks.end()) {
@@ -72,13 +77,6 @@ std::vector<FindingBlock> blocks_of(const sim::Audit& audit, const AuditContext&
     }
   }
   return blocks;
-}
-
-// Findings show only what goes wrong, so this says which losses were looked for and not found.
-std::string good_news(const sim::Audit& audit) {
-  if (!sim::tolerates(audit, 1)) return "";
-  if (sim::tolerates(audit, 2)) return answer_of(audit);
-  return audit.accepted.empty() ? "No single failure that was tried loses records with acks=all." : "";
 }
 
 std::string runs_line(const sim::Audit& audit) {
@@ -94,9 +92,9 @@ class AuditText {
 
   // The `whole` most urgent blocks are in full, and the others of the `shown` most urgent have only title and fix.
   std::string with_blocks(std::size_t whole, std::size_t shown) const {
-    std::string text = paragraph(release_line(audit_)) + paragraph(cluster_line(audit_));
-    for (const std::string& assumption : audit_.assumptions) text += labelled("Assumed: ", assumption);
-    if (const std::string news = good_news(audit_); !news.empty()) text += "\n" + paragraph(news);
+    std::string text = one_line(verdict_of(audit_)) + "\n" + paragraph(gate_line(audit_, context_.tolerate));
+    text += paragraph(release_line(audit_)) + paragraph(cluster_line(audit_));
+    for (const std::string& sentence : audit_.not_understood) text += labelled("Not understood: ", sentence);
     bool follows_short = false;
     for (std::size_t i = 0; i < blocks_.size(); ++i) {
       const std::size_t rank = urgency_rank(i);
@@ -109,7 +107,16 @@ class AuditText {
     if (shown < blocks_.size())
       text += "... and " + counted(static_cast<std::int64_t>(blocks_.size() - shown), "more finding") + "\n";
     text += "\n";
+    for (const std::string& limit : limits_of(audit_)) text += paragraph(limit);
     for (const std::string& remark : remarks_on(audit_)) text += paragraph(remark);
+    for (const std::string& assumption : audit_.assumptions) text += labelled("Assumed: ", assumption);
+    return text;
+  }
+
+  std::string limits_in_full() const {
+    std::string text;
+    for (const FindingBlock& block : blocks_of(audit_, context_, true))
+      text += "\n" + labelled("Limit:  ", block.title) + whole_block(block);
     return text;
   }
 
@@ -139,7 +146,8 @@ class AuditText {
   // Only the fix. Several commands are in a file, and a single command is shown if one failure is enough.
   std::string short_block(const FindingBlock& block) const {
     if (block.commands.size() > 1)
-      return labelled("  fix   ", block.fix + " See " + context_.folder + command_file_of(*block.finding->fix, audit_));
+      return labelled("  fix   ", advice_of(*block.finding->fix, false) + " See " + context_.folder +
+                                      command_file_of(*block.finding->fix, audit_));
     const bool has_command = !block.commands.empty() && block.finding->risk.failures < 2;
     return labelled("  fix   ", block.fix) +
            (has_command ? std::string(kLabelColumns, ' ') + one_line(block.commands.front()) + "\n" : "");
@@ -151,9 +159,9 @@ class AuditText {
         labelled("  why   ", block.why) + labelled("  how   ", block.how) + labelled("  fix   ", block.fix);
     const std::string indent(kLabelColumns, ' ');
     if (block.commands.size() > kCommandsShown) {
-      text += fmt::format("{}{}\n{}... and {} more lines in {}\n", indent, one_line(block.commands.front()), indent,
-                          grouped(block.commands.size() - 1),
-                          one_line(context_.folder + command_file_of(*block.finding->fix, audit_)));
+      // A part of a procedure must not invite anybody to run it.
+      text += indent + "The commands and their waits are in " +
+              one_line(context_.folder + command_file_of(*block.finding->fix, audit_)) + "\n";
     } else {
       for (const std::string& command : block.commands) text += indent + one_line(command) + "\n";
     }
@@ -215,7 +223,7 @@ std::string whole_text_of_audit(const sim::Audit& audit, const AuditContext& con
     text += layout.paragraph(fmt::format("{}: {}. A shorter stall then counts as a failure.", timeout.setting,
                                          joined(gains_of(timeout), "; ")));
   }
-  if (!sim::tolerates(audit, 2)) text += "\n" + layout.paragraph(answer_of(audit));
+  text += layout.limits_in_full() + "\n" + layout.paragraph(answer_of(audit));
   text += "\n" + table_of_audit(audit, columns);
   text += layout.paragraph(runs_line(audit) + " The table is for Kafka " + audit.version + ". The scenarios are in " +
                            context.folder);
@@ -227,7 +235,9 @@ std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& conte
   const auto item = [](const char* label, const std::string& words) {
     return words.empty() ? "" : fmt::format("- **{}** {}\n", label, markdown_words(words));
   };
-  std::string text = "## Kafka audit\n\n**" + markdown_words(answer_of(audit)) + "**\n\n";
+  std::string text = "## Kafka audit\n\n**" + markdown_words(verdict_of(audit)) + "**\n\n";
+  text += item("Gate:", gate_line(audit, context.tolerate));
+  for (const std::string& sentence : audit.not_understood) text += item("Not understood:", sentence);
   text += "- " + markdown_words(release_line(audit)) + "\n- " + markdown_words(cluster_line(audit)) + "\n";
   for (const std::string& assumption : audit.assumptions) text += item("Assumed:", assumption);
   for (FindingBlock& block : blocks_of(audit, context)) {
@@ -241,6 +251,7 @@ std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& conte
     if (!block.commands.empty()) text += fenced_commands(block.commands);
     text += item("Cost:", block.cost) + "- **See:**\n" + fenced_commands({block.see});
   }
+  for (const std::string& limit : limits_of(audit)) text += "\n" + markdown_words(limit) + "\n";
   for (const std::string& remark : remarks_on(audit)) text += "\n" + markdown_words(remark) + "\n";
   return text + "\n" + markdown_words(runs_line(audit) + " Not tried: " + joined(audit.not_tried, "; ") + ".") + "\n";
 }

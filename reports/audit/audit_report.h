@@ -9,11 +9,20 @@
 
 namespace reports {
 
+// How the commands of a fix reach the cluster.
+struct KafkaConnection {
+  std::string bootstrap_server = "HOST:9092";
+  std::string command_config{};
+  std::string tool_folder{};  // with its slash; empty: the tools are on the PATH
+  std::string tool_suffix = ".sh";
+};
+
 struct AuditContext {
-  std::string program;           // as the user called it
-  std::string folder;            // of the scenarios and the other files, with its slash
-  std::string bootstrap_server;  // for the commands of Kafka's tools; empty: unknown
+  std::string program;  // as the user called it
+  std::string folder;   // of the scenarios and the other files, with its slash
+  KafkaConnection connection;
   std::function<std::string(const std::string&)> shell_word;
+  std::int32_t tolerate = 0;  // the option
 };
 
 inline constexpr std::size_t kAuditLinesMax = 40;

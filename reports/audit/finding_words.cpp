@@ -56,7 +56,7 @@ std::string own_cause_of(const sim::AuditFinding& finding) {
     case RiskCause::only_replica:
       return "There is only one replica.";
     case RiskCause::shrunken_isr:
-      if (finding.in_sync == 0) return "Every member of the ISR is down.";
+      if (finding.in_sync == 0) return "No member of the ISR can lead now.";
       return fmt::format("The ISR has only {} of {} replicas now, and {}.", finding.in_sync, finding.replicas, least);
     case RiskCause::ephemeral_storage:
       return "The storage is ephemeral, so a broker that restarts has lost its disk.";
@@ -75,6 +75,8 @@ std::string own_cause_of(const sim::AuditFinding& finding) {
       return fmt::format("The failures can destroy every copy that {} replicas and {} guarantee.", finding.replicas,
                          least);
     case RiskCause::last_replica_standing:
+      if (finding.lost_races > 0)
+        return "Returning controllers can fence the healthy replicas first, and elect one that has lost records.";
       return "The last member of an ISR loses records and leads again, so its followers delete their copies.";
     case RiskCause::kafka_bug:
       return "This version of Kafka has a bug that loses records. The scenario names it.";
@@ -89,6 +91,10 @@ std::string own_cause_of(const sim::AuditFinding& finding) {
     case RiskCause::small_quorum:
       if (finding.voters == 1) return "The quorum has only one controller.";
       return fmt::format("The quorum needs {} of its {} controllers.", finding.voters / 2 + 1, finding.voters);
+    case RiskCause::lost_metadata:
+      return "A controller leads without committed metadata, because too many controllers have lost their logs.";
+    case RiskCause::never_recovers:
+      return "The cluster lacks a controller, a leader or enough in-sync replicas long after every machine is back.";
     case RiskCause::partial_cut:
     case RiskCause::unexplained:
       break;
@@ -169,9 +175,11 @@ std::string everyday_text(const sim::EverydayCost& cost) {
 std::string change_text(Remedy remedy, const sim::Fix& fix) {
   switch (remedy) {
     case Remedy::restore_replicas:
-      return "all replicas back in the ISR";
+      return fix.is_of_quorum ? "all controllers running and caught up" : "all replicas back in the ISR";
     case Remedy::persistent_storage:
       return "persistent storage";
+    case Remedy::more_racks:
+      return "brokers in three racks";
     case Remedy::more_replicas:
       return counted(fix.replicas, "replica");
     case Remedy::spread_replicas:
@@ -257,6 +265,9 @@ std::string answer_of(const sim::Audit& audit) {
 
 std::vector<std::string> remarks_on(const sim::Audit& audit) {
   std::vector<std::string> remarks;
+  if (!audit.ephemeral.empty())
+    remarks.push_back("Storage is ephemeral on " + first_names(audit.ephemeral, 5) +
+                      ", so a restart there loses the disk.");
   if (!audit.accepted.empty()) {
     std::set<std::string> topics;
     for (const sim::AuditFinding& finding : audit.accepted) topics.insert(finding.topics.begin(), finding.topics.end());
@@ -286,6 +297,8 @@ std::vector<std::string> remarks_on(const sim::Audit& audit) {
 
 std::string heading_of(const sim::AuditFinding& finding) {
   const sim::Risk& risk = finding.risk;
+  if (risk.cause == RiskCause::lost_metadata) return "METADATA LOST after " + failures_text(risk.failures);
+  if (risk.cause == RiskCause::never_recovers) return "NO RECOVERY after " + failures_text(risk.failures);
   if (risk.effect == Effect::loss)
     return risk.failures == 0 ? "DATA LOSS without any failure" : "DATA LOSS after " + failures_text(risk.failures);
   const bool is_quorum = sim::is_of_quorum(risk.cause);
@@ -312,6 +325,7 @@ std::string subject_of(const sim::AuditFinding& finding, const sim::Audit& audit
 
 std::string cause_of(const sim::AuditFinding& finding) {
   std::string text = own_cause_of(finding);
+  if (finding.risk.cause == RiskCause::lost_metadata) return text + " Topics can vanish with all their records.";
   if (sim::is_of_quorum(finding.risk.cause)) return text + " Without it, no failed leader is replaced.";
   if (!model::is_among(finding.topics, sim::kConsumerOffsets)) return text;
   const std::string groups = finding.risk.effect == Effect::loss
@@ -352,12 +366,18 @@ std::string cost_of(const sim::Fix& fix) {
   std::vector<std::string> parts;
   const auto has = [&](Remedy remedy) { return fix.remedies.contains(remedy); };
   if (has(Remedy::newer_kafka)) parts.emplace_back(fix.leaves_zookeeper ? "a migration and an upgrade" : "an upgrade");
-  if (has(Remedy::more_controllers) || has(Remedy::spread_controllers)) parts.emplace_back("new or moved machines");
+  if (has(Remedy::more_controllers) || has(Remedy::spread_controllers) || has(Remedy::more_racks))
+    parts.emplace_back("new or moved machines");
   if (has(Remedy::acks_all)) parts.emplace_back("each write waits for the followers");
   if (fix.copied_replicas > 0) {
     parts.push_back(counted(fix.copied_replicas, "replica") + " to copy" +
                     (fix.copied_bytes > 0 ? " (" + model::bytes_text(fix.copied_bytes) + ")" : ""));
   }
+  if (const sim::BrokerGrowth& most = fix.fullest; most.after > 0) {
+    parts.push_back(fmt::format("{} grows from {} to {}", most.broker, most.before, counted(most.after, "replica")));
+    if (most.before > 0) parts.back() += fmt::format(" (+{} %)", (most.after - most.before) * 100 / most.before);
+  }
+  if (has(Remedy::persistent_storage)) parts.emplace_back("persistent volumes");
   if (has(Remedy::clean_elections)) parts.emplace_back("a partition has no leader while its whole ISR is down");
   if (fix.min_insync_replicas.contains(1))
     parts.emplace_back("less durability, because a leader may acknowledge records that no follower has");

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "model/rules/releases.h"
 #include "reports/audit/finding_words.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
@@ -16,8 +17,7 @@ std::size_t number_of_fix(const sim::Fix& fix, const sim::Audit& audit) {
   std::vector<const sim::Fix*> different;
   const auto place_of = [&](const sim::Fix& wanted) {
     return std::find_if(different.begin(), different.end(), [&](const sim::Fix* other) {
-      return other->remedies == wanted.remedies && other->reassignments == wanted.reassignments &&
-             other->topic_configs == wanted.topic_configs;
+      return other->remedies == wanted.remedies && other->procedure == wanted.procedure;
     });
   };
   for (const sim::AuditFinding& finding : audit.findings) {
@@ -30,14 +30,14 @@ std::string reassignment_file_of(const sim::Fix& fix, const sim::Audit& audit) {
   return fmt::format("fix-{}.json", number_of_fix(fix, audit));
 }
 
-std::string reassignment_json(const sim::Fix& fix) {
+std::string reassignment_json(const sim::FixStep& step) {
   std::string out;
   JsonWriter json(out, 2);
   json.begin_object();
   json.member("version", 1);
   json.key("partitions");
   json.begin_array();
-  for (const sim::Reassignment& move : fix.reassignments) {
+  for (const sim::Reassignment& move : step.moves) {
     json.begin_object();
     json.member("topic", move.topic);
     json.member("partition", move.partition);
@@ -49,66 +49,137 @@ std::string reassignment_json(const sim::Fix& fix) {
   return out + "\n";
 }
 
+// It takes only ConfirmedSteps, so no command can contain an assumed value.
+struct CommandWriter {
+  const AuditContext& context;
+  std::string version, reassignment_file;
+
+  std::vector<ShellStep> write(const sim::ConfirmedSteps& confirmed) const {
+    std::vector<ShellStep> steps;
+    for (const sim::FixStep& step : confirmed.steps()) steps.push_back(shell_step(step));
+    return steps;
+  }
+
+ private:
+  // Kafka's tools would take a value that begins with a dash for an option.
+  std::string option(const char* name, const std::string& value) const {
+    return fmt::format(" --{}{}{}", name, value.starts_with('-') ? "=" : " ", context.shell_word(value));
+  }
+
+  // Before the release `since`, the tool does this work through ZooKeeper.
+  std::string tool(const std::string& name, std::string_view since = "") const {
+    const KafkaConnection& to = context.connection;
+    const std::string program = context.shell_word(to.tool_folder + "kafka-" + name + to.tool_suffix);
+    if (!since.empty() && model::release_of(version) < model::release_of(since))
+      return program + " --zookeeper ZOOKEEPER:2181";
+    return program + option("bootstrap-server", to.bootstrap_server) +
+           (to.command_config.empty() ? "" : option("command-config", to.command_config));
+  }
+
+  ShellStep shell_step(const sim::FixStep& step) const {
+    using enum sim::FixStep::Kind;
+    std::string configs;
+    for (const auto& [key, value] : step.configs)
+      configs += fmt::format("{}{}={}", configs.empty() ? " --add-config " : ",", key, value);
+    const std::string describe = tool("topics", "2.2.0") + " --describe", moves = tool("reassign-partitions", "2.6.0");
+    const std::string file = option("reassignment-json-file", reassignment_file);
+    const std::string alter =
+        tool("configs", "2.5.0") + " --alter --entity-type topics" + option("entity-name", step.topic) + configs;
+    switch (step.kind) {
+      case await_leaders:
+        return {"Start all brokers. Wait until this lists nothing: an earlier change can keep a partition offline.",
+                describe + " --unavailable-partitions", "Partition:"};
+      case await_other_moves:
+        return {"Wait until this shows no Adding or Removing Replicas, because a reassignment is running.", describe,
+                "ing Replicas:"};
+      case await_replicas:
+        return {"Bring all replicas back. Wait until this lists nothing: an earlier change can stop writes.",
+                describe + " --under-replicated-partitions", "Partition:"};
+      case pin_min_isr:
+        return {
+            "Keep the minimum that the few replicas allow now, or the copy stops writes. Skip this if the topic has "
+            "more replicas by now.",
+            alter, "",
+            fmt::format("state=$({}{})\nif echo \"$state\" | grep -qE 'ReplicationFactor: ?{}[[:space:]]'", describe,
+                        option("topic", step.topic), step.configs.begin()->second)};
+      case reassign:
+        return {"The throttle, in bytes per second, must exceed the write rate of these partitions.",
+                fmt::format("{} --execute --throttle {}{}", moves, sim::kFixThrottle, file)};
+      case await_moves:
+        return {"Wait until this reports every partition as complete. It then removes the throttle.",
+                moves + " --verify" + file, "in progress|rather than| failed$"};
+      case configure_topic:
+        return {"", alter};
+      case upgrade:
+        return {"Upgrade all servers and their metadata.version first.", ""};
+      case set_default_min_isr:
+        return {"", tool("configs") + " --alter --entity-type brokers --entity-default" + configs};
+      case enable_eligible_replicas:
+        break;
+    }
+    return {"", tool("features") + " upgrade --feature eligible.leader.replicas.version=1"};
+  }
+};
+
+// The script stops if a tool fails, so a failed check is never taken for a good state.
+std::string script_of(const sim::Fix& fix, const std::vector<ShellStep>& steps) {
+  std::string text = "# " + advice_of(fix) + "\nset -e\n";
+  for (const ShellStep& step : steps) {
+    if (!step.comment.empty()) text += "# " + step.comment + "\n";
+    if (step.command.empty()) {
+      text += fmt::format("echo '{} Then run the rest of this file.'; exit\n", step.comment);
+    } else if (!step.guard.empty()) {
+      text += fmt::format("{}; then\n  {}\nfi\n", step.guard, step.command);
+    } else if (step.repeats_while.empty()) {
+      text += step.command + "\n";
+    } else {
+      text += fmt::format("while :; do\n  state=$({})\n  echo \"$state\" | grep -E '{}' || break\n  sleep 10\ndone\n",
+                          step.command, step.repeats_while);
+    }
+  }
+  return text;
+}
+
 }  // namespace
 
-std::vector<std::string> commands_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context) {
-  if (!fix.needs.empty()) return {};
-  // Kafka's tools would take a value that begins with a dash for an option.
-  const auto option = [&](const char* name, const std::string& value) {
-    return fmt::format("--{}{}{}", name, value.starts_with('-') ? "=" : " ", context.shell_word(value));
-  };
-  const std::string server =
-      option("bootstrap-server", context.bootstrap_server.empty() ? "HOST:9092" : context.bootstrap_server);
-  std::vector<std::string> commands;
-  if (!fix.reassignments.empty()) {
-    commands.push_back(
-        fmt::format("kafka-reassign-partitions.sh {} --execute {}", server,
-                    option("reassignment-json-file", context.folder + reassignment_file_of(fix, audit))));
-  }
-  for (const auto& [topic, configs] : fix.topic_configs) {
-    std::vector<std::string> pairs;
-    for (const auto& [key, value] : configs) pairs.push_back(fmt::format("{}={}", key, value));
-    commands.push_back(fmt::format("kafka-configs.sh {} --alter --entity-type topics {} --add-config {}", server,
-                                   option("entity-name", topic), joined(pairs, ",")));
-  }
-  if (fix.remedies.contains(sim::Remedy::eligible_leader_replicas)) {
-    // Without a default of the cluster, the feature would put the controller's own value in place of the brokers'.
-    commands.push_back(fmt::format(
-        "kafka-configs.sh {} --alter --entity-type brokers --entity-default --add-config min.insync.replicas={}",
-        server, fix.default_min_insync_replicas));
-    commands.push_back(
-        fmt::format("kafka-features.sh {} upgrade --feature eligible.leader.replicas.version=1", server));
-  }
-  return commands;
+std::vector<ShellStep> shell_steps_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context) {
+  return CommandWriter{context, audit.version, context.folder + reassignment_file_of(fix, audit)}.write(
+      fix.procedure.confirmed());
 }
 
 std::vector<std::string> steps_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context) {
-  std::vector<std::string> steps = commands_of(fix, audit, context);
-  if (steps.empty()) return steps;
-  // A higher min.insync.replicas would refuse writes until the new replicas have caught up.
-  if (!fix.reassignments.empty() && steps.size() > 1)
-    steps.insert(steps.begin() + 1, "# Wait until that command with --verify reports every partition as complete.");
-  if (fix.remedies.contains(sim::Remedy::newer_kafka) && fix.remedies.contains(sim::Remedy::eligible_leader_replicas))
-    steps.insert(steps.end() - 1, "# Upgrade all servers and their metadata.version first.");
-  return steps;
+  std::vector<std::string> lines;
+  for (const ShellStep& step : shell_steps_of(fix, audit, context)) {
+    if (!step.comment.empty()) lines.push_back("# " + step.comment);
+    if (!step.command.empty()) lines.push_back(step.command);
+  }
+  return lines;
 }
 
 std::vector<std::string> inputs_needed_by(const sim::Fix& fix) {
   using enum sim::NeededInput;
   std::vector<std::string> of_brokers, inputs;
-  if (fix.needs.contains(placement)) of_brokers.emplace_back("rack");
-  if (fix.needs.contains(default_min_insync_replicas)) of_brokers.emplace_back("min.insync.replicas");
+  if (fix.procedure.needs().contains(placement)) of_brokers.emplace_back("rack");
+  if (fix.procedure.needs().contains(default_min_insync_replicas)) of_brokers.emplace_back("min.insync.replicas");
   if (!of_brokers.empty())
-    inputs.push_back("each broker's " + listed(of_brokers) + " (kafka-configs.sh --describe --all)");
-  if (fix.needs.contains(topics))
+    inputs.push_back("each broker's " + listed(of_brokers) + " (kafka-configs.sh --describe --all" +
+                     (of_brokers.back() == "rack" ? ", or --broker-racks)" : ")"));
+  if (fix.procedure.needs().contains(topics))
     inputs.emplace_back("the topics' state (kafka-topics.sh --describe, while no reassignment runs)");
-  if (fix.needs.contains(release)) inputs.emplace_back("the release (--kafka-version, kafka-features.sh describe)");
+  if (fix.procedure.needs().contains(release))
+    inputs.emplace_back("the release (--kafka-version, kafka-features.sh describe)");
   return inputs;
 }
 
-std::string advice_of(const sim::Fix& fix) {
-  return summary_of(fix) +
-         (fix.needs.empty() ? "" : " To get the commands, add " + listed(inputs_needed_by(fix)) + ".");
+std::string advice_of(const sim::Fix& fix, bool with_precautions) {
+  std::string text = summary_of(fix);
+  if (!fix.procedure.needs().empty()) text += " To get the commands, add " + listed(inputs_needed_by(fix)) + ".";
+  if (fix.remedies.contains(sim::Remedy::more_racks)) text += " Move the brokers, and then audit again.";
+  if (fix.lowers_min_insync_replicas) text += " A lower minimum gives up a guarantee, so no command sets it.";
+  if (!fix.harm_on_the_way.empty())
+    text += " There are no commands, because " + fix.harm_on_the_way + " in their simulation.";
+  if (with_precautions && !fix.precautions.empty()) text += " " + joined(fix.precautions, " ");
+  return text;
 }
 
 bool is_fix_file(std::string_view name) {
@@ -124,12 +195,13 @@ std::string command_file_of(const sim::Fix& fix, const sim::Audit& audit) {
 std::vector<FixFile> fix_files_of(const sim::Audit& audit, const AuditContext& context) {
   std::vector<FixFile> files;
   for (const sim::AuditFinding& finding : audit.findings) {
-    if (!finding.fix || !finding.fix->needs.empty()) continue;
+    if (!finding.fix) continue;
     const sim::Fix& fix = *finding.fix;
-    if (!fix.reassignments.empty()) files.push_back({reassignment_file_of(fix, audit), reassignment_json(fix)});
-    const std::vector<std::string> steps = steps_of(fix, audit, context);
-    if (steps.size() > 1)
-      files.push_back({command_file_of(fix, audit), "# " + summary_of(fix) + "\n" + joined(steps, "\n") + "\n"});
+    for (const sim::FixStep& step : fix.procedure.confirmed().steps()) {
+      if (!step.moves.empty()) files.push_back({reassignment_file_of(fix, audit), reassignment_json(step)});
+    }
+    const std::vector<ShellStep> steps = shell_steps_of(fix, audit, context);
+    if (steps.size() > 1) files.push_back({command_file_of(fix, audit), script_of(fix, steps)});
   }
   return files;
 }

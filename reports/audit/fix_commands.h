@@ -9,18 +9,23 @@
 
 namespace reports {
 
-// `fix` is that of one of the audit's findings. The commands are quoted for a shell, and are in the order of their use.
-// There are none if one of them would depend on an assumed value.
-std::vector<std::string> commands_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context);
-// The same, with a comment wherever the operator has to wait or to act between two commands.
+struct ShellStep {
+  std::string comment;
+  std::string command;          // quoted for a shell; empty if the operator has to act
+  std::string repeats_while{};  // an extended regular expression for the command's output; empty: it runs once
+  std::string guard{};          // lines that end with the `if` of a script that may skip the command
+};
+// `fix` is that of one of the audit's findings. There are no steps if one of them would depend on an assumed value.
+std::vector<ShellStep> shell_steps_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context);
+// The same as lines for people: the commands with their comments.
 std::vector<std::string> steps_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context);
-// Returns the name of the file that lists these steps. Only a fix with several commands has that file.
+// Returns the name of the shell script with these steps. Only a fix with several commands has that file.
 std::string command_file_of(const sim::Fix& fix, const sim::Audit& audit);
 
 // Returns the inputs that the audit lacks for the commands, each with the tool that prints it.
 std::vector<std::string> inputs_needed_by(const sim::Fix& fix);
 // Returns the fix in words, followed by a request for those inputs.
-std::string advice_of(const sim::Fix& fix);
+std::string advice_of(const sim::Fix& fix, bool with_precautions = true);
 
 bool is_fix_file(std::string_view name);  // "fix-3.json"
 

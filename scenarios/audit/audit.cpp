@@ -7,6 +7,7 @@
 #include "model/rules/rules.h"
 #include "scenarios/audit/failover.h"
 #include "scenarios/audit/fixes.h"
+#include "scenarios/audit/known_bugs.h"
 #include "scenarios/audit/table.h"
 #include "scenarios/json/quantities.h"
 
@@ -51,6 +52,11 @@ void describe_audited(const sim::Plan& cluster, const AuditInput& input, sim::Au
   result.release_doubt = input.release_doubt;
   if (input.releases.size() > 1) result.releases_tried = releases_text(input, UINT64_MAX);
   result.assumptions = input.assumptions;
+  result.not_understood = input.knowledge.not_understood;
+  std::erase_if(result.assumptions,
+                [&](const std::string& one) { return model::is_among(result.not_understood, one); });
+  for (const model::NodeId node : cluster.ephemeral) result.ephemeral.push_back(cluster.config.name_of(node));
+  result.known_bugs = known_bugs_of(input);
   if (const std::string note = note_on_min_insync_replicas(input); !note.empty()) result.assumptions.push_back(note);
   if (lacks_controller_racks(cluster)) {
     result.assumptions.emplace_back(
@@ -83,6 +89,19 @@ std::vector<sim::LossSize> acks1_losses_in(const Survey& survey, Surveyor& surve
 
 }  // namespace
 
+sim::Audit preview_audit(const AuditInput& input, sim::WorstOptions options) {
+  options.pairs = 0;
+  Surveyor surveyor(options, input.judges_acks1, [](std::size_t) {});
+  const AuditedCluster& cluster = input.releases[input.usual];
+  const AuditCases cases{{{input.usual, {}, 0, Depth::screening, surveyor.survey(cluster, Depth::screening).value()}}};
+  sim::Audit result;
+  describe_audited(cluster.plan, input, result);
+  for (FoundRisk& found : findings_in(cases, input, surveyor)) {
+    if (!found.is_accepted && found.finding.risk.failures < 2) result.findings.push_back(std::move(found.finding));
+  }
+  return result;
+}
+
 sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, const CountRuns& count) {
   ENSURE(!input.releases.empty() && input.releases.size() <= 64);
   Surveyor surveyor(options, input.judges_acks1, count);
@@ -97,6 +116,12 @@ sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, cons
         text_of(options.repair), text_of(notice)));
   }
   std::vector<FoundRisk> findings = findings_in(cases, input, surveyor);
+  // With unclean elections, the model elects a leader that the real partition does not have.
+  if (const std::string& assumption = input.knowledge.offline_assumption;
+      std::erase(result.assumptions, assumption) > 0) {
+    if (!model::has_any(findings, [](const FoundRisk& found) { return found.finding.risk.failures == 0; }))
+      result.not_understood.push_back(assumption);
+  }
   for (FoundRisk& found : findings) {
     if (!found.is_accepted) found.finding.fix = fix_for(found, input, surveyor);
   }

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "scenarios/assumed_values.h"
 #include "scenarios/audit/survey.h"
+#include "scenarios/cluster_knowledge.h"
 #include "sim/audit/audit.h"
 
 namespace scenarios {
@@ -23,14 +23,17 @@ struct AuditInput {
   std::set<std::string> placed_topics{};    // their replicas are unknown, so Kafka's own placement stands for them
   std::set<std::string> accepted_topics{};  // their risks are known to the operator
   std::map<std::string, std::int64_t> topic_bytes{};
-  AssumedValues assumed{};
+  ClusterKnowledge knowledge{};
   // A scenario defines its cluster completely. Controllers that it puts in no rack are varied only for single failures.
   bool is_scenario = false;
+  bool hides_topics = false;  // a running cluster showed none, so the made-up topics decide nothing
   bool has_producer = false;  // the probes use the settings of the operator's producer
   bool judges_acks1 = false;  // that producer does not wait for all replicas
 };
 
 sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, const CountRuns& count);
+// A quick first look: the findings of single failures in the usual release, without fixes.
+sim::Audit preview_audit(const AuditInput& input, sim::WorstOptions options);
 
 // The text of a scenario with the worst loss that a brief audit finds. That is records of acks=all by one failure, else
 // by two, else by any number of crashes; else records of acks=1. It expects the loss, unless that depends on the seed.

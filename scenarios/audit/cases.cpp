@@ -9,6 +9,8 @@
 
 #include "model/rules/rules.h"
 #include "scenarios/plan/placement.h"
+#include "scenarios/write/writer.h"
+#include "sim/audit/loss_causes.h"
 
 namespace scenarios {
 namespace {
@@ -56,6 +58,55 @@ Depth depth_of_racks(const AuditInput& input, const Survey& survey) {
   return !input.is_scenario && model::has_any(survey, keeps_records) ? Depth::rack_pairs : Depth::racks;
 }
 
+bool has_unknown_rack(const sim::Plan& plan, std::size_t broker, const AuditInput& input) {
+  return input.knowledge.unknown_racks.contains(plan.config.kafka_id(model::node_id(broker)));
+}
+
+// The known racks, or else one rack.
+std::vector<std::string> racks_for_unknown(const sim::Plan& plan, const AuditInput& input) {
+  std::set<std::string> known;
+  for (std::size_t id = 1; id <= plan.config.racks.size(); ++id) {
+    if (!has_unknown_rack(plan, id, input) && !plan.config.racks[id - 1].empty())
+      known.insert(plan.config.racks[id - 1]);
+  }
+  if (known.empty()) known.insert(plan.config.racks.empty() ? "unknown" : racks_of_brokers(plan).front());
+  return {known.begin(), known.end()};
+}
+
+// By the number of their last leader.
+std::map<std::size_t, std::vector<bool>> offline_partitions(const sim::Plan& plan, const AuditInput& input) {
+  std::map<std::size_t, std::vector<bool>> found;
+  for (std::size_t p = 0; p < plan.config.partitions.size() && !input.knowledge.offline.empty(); ++p) {
+    const model::Replicas isr = sim::in_sync_at_start(plan, model::partition_id(p));
+    if (isr.empty() || !input.knowledge.offline.contains(plan.config.name_of(model::partition_id(p)))) continue;
+    found.try_emplace(static_cast<std::size_t>(isr.front()), plan.config.partitions.size()).first->second[p] = true;
+  }
+  return found;
+}
+
+void set_state(model::PartitionId p, const model::Replicas& replicas, const model::Replicas& isr,
+               model::ClusterConfig& config) {
+  model::TopicConfig& topic = config.topics[model::index(config.partitions[index(p)].topic)];
+  const auto number = static_cast<std::size_t>(config.partitions[index(p)].number);
+  topic.first_isr.resize(topic.assignment.size());
+  topic.first_isr[number] = isr;
+  topic.assignment[number] = replicas;
+}
+
+void take_offline(std::size_t broker, const AuditInput& input, AuditedCluster& cluster) {
+  sim::Plan& plan = cluster.plan;
+  const model::NodeId leader = model::node_id(broker);
+  const std::vector<bool> partitions = offline_partitions(plan, input).at(broker);
+  for (std::size_t p = 0; p < partitions.size(); ++p) {
+    const model::Replicas replicas = sim::first_replicas(plan.config, model::partition_id(p));
+    if (partitions[p]) set_state(model::partition_id(p), replicas, {leader}, plan.config);
+  }
+  plan.down.insert(std::ranges::upper_bound(plan.down, leader), leader);
+  Value& down = member_in(member_in(cluster.scenario, "cluster"), "down");
+  down.kind = Value::Kind::array;
+  down.items.push_back(string_value(plan.config.name_of(leader)));
+}
+
 std::vector<AuditCase> variations_of(const AuditInput& input, std::size_t release, Depth depth) {
   const sim::Plan& plan = input.releases[release].plan;
   std::vector<AuditCase> cases;
@@ -65,6 +116,12 @@ std::vector<AuditCase> variations_of(const AuditInput& input, std::size_t releas
     for (std::size_t rack = 0; rack < racks; ++rack)
       cases.push_back({release, Variation::controllers_together, rack, depth});
   }
+  if (!input.knowledge.unknown_racks.empty()) {
+    const std::size_t racks = racks_for_unknown(plan, input).size();
+    for (std::size_t rack = 0; rack < racks; ++rack)
+      cases.push_back({release, Variation::brokers_together, rack, Depth::screening});
+  }
+  if (!input.knowledge.moving.empty()) cases.push_back({release, Variation::reassigned, 0, Depth::thorough});
   const std::size_t placements = input.placed_topics.empty() ? 0 : std::min(plan.config.brokers.size(), kPlacementsMax);
   for (std::size_t placement = 0; placement < placements; ++placement)
     cases.push_back({release, Variation::other_placement, placement, Depth::screening});
@@ -117,7 +174,12 @@ AuditCases try_cases(const AuditInput& input, Surveyor& surveyor) {
   for (std::size_t release = 0; release < input.releases.size(); ++release) {
     if (cases.all[release].depth < Depth::thorough) continue;
     const Depth depth = depth_of_racks(input, cases.all[release].survey);
+    surveyor.repeat_races_of_racks(release == cases.worst);
     for (AuditCase& one : variations_of(input, release, depth)) survey(cases.all.emplace_back(std::move(one)));
+  }
+  for (const auto& [broker, partitions] : offline_partitions(input.releases[cases.worst].plan, input)) {
+    AuditCase& one = cases.all.emplace_back(AuditCase{cases.worst, Variation::offline, broker, Depth::screening});
+    one.survey = surveyor.survey(cluster_of(one, input), one.depth, partitions).value();
   }
   return cases;
 }
@@ -128,14 +190,28 @@ AuditedCluster cluster_of(const AuditCase& one, const AuditInput& input) {
   const std::vector<std::string> racks = racks_of_brokers(plan);
   if (one.variation == Variation::controllers_spread) spread_controllers(plan, racks);
   if (one.variation == Variation::controllers_together) spread_controllers(plan, {racks[one.choice]});
-  if (one.variation != Variation::other_placement) return cluster;
+  if (one.variation == Variation::other_placement) place_unknown_replicas(input, one.choice, plan);
+  if (one.variation == Variation::offline) take_offline(one.choice, input, cluster);
+  if (one.variation == Variation::reassigned) {
+    for (const auto& [p, replicas] : targets_of(input.knowledge.moving, plan.config))
+      set_state(p, replicas, {}, plan.config);
+  }
+  if (one.variation != Variation::brokers_together) return cluster;
+  const std::string rack = racks_for_unknown(plan, input)[one.choice];
+  for (std::size_t id = 1; id <= plan.config.brokers.size(); ++id) {
+    if (has_unknown_rack(plan, id, input)) move_broker(model::node_id(id), rack, cluster);
+  }
+  place_unknown_replicas(input, 0, plan);
+  return cluster;
+}
+
+void place_unknown_replicas(const AuditInput& input, std::size_t choice, sim::Plan& plan) {
   // Kafka draws the first broker of a topic, and the distance between its replicas.
   for (model::TopicConfig& topic : plan.config.topics) {
     if (!input.placed_topics.contains(topic.name)) continue;
     topic.assignment = place_replicas({topic.assignment.size(), topic.assignment.front().size(),
-                                       plan.config.brokers.size(), plan.config.racks, one.choice, one.choice});
+                                       plan.config.brokers.size(), plan.config.racks, choice, choice});
   }
-  return cluster;
 }
 
 std::vector<std::string> racks_of_brokers(const sim::Plan& cluster) {

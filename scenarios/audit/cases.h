@@ -10,12 +10,20 @@
 
 namespace scenarios {
 
-enum class Variation : std::uint8_t { none, controllers_spread, controllers_together, other_placement };
+enum class Variation : std::uint8_t {
+  none,
+  controllers_spread,
+  controllers_together,
+  other_placement,
+  brokers_together,  // those whose racks are unknown
+  reassigned,        // the running reassignments are complete
+  offline,  // the last leader of a partition without a leader is down, which is how a scenario shows that state
+};
 
 struct AuditCase {
   std::size_t release = 0;  // index into AuditInput::releases
   Variation variation{};
-  std::size_t choice = 0;  // the number of the controllers' rack, or of the placement
+  std::size_t choice = 0;  // the number of the rack, of the placement, or of the last leader
   Depth depth{};
   Survey survey{};
 };
@@ -30,6 +38,9 @@ struct AuditCases {
 // thoroughly, and so is the worst release. Those releases are also tried with each variation that applies.
 AuditCases try_cases(const AuditInput& input, Surveyor& surveyor);
 AuditedCluster cluster_of(const AuditCase& one, const AuditInput& input);
+
+// Places the topics whose replicas are unknown as Kafka may. Each `choice` gives another placement.
+void place_unknown_replicas(const AuditInput& input, std::size_t choice, sim::Plan& plan);
 
 std::vector<std::string> racks_of_brokers(const sim::Plan& cluster);  // in the order of their names
 // Whether brokers have racks and some dedicated controller has none.

@@ -84,4 +84,14 @@ sim::AuditCell quorum_evidence_of(const ChosenAttempt& choice, model::Duration r
   return {{}, failure_words(*choice.attempt), file_name_for("no-controller", text), text};
 }
 
+sim::AuditCell lasting_evidence_of(const ChosenAttempt& choice, model::Duration repair) {
+  const bool is_lost = choice.attempt->loses_metadata;
+  sim::Plan plan = sim::plan_of(choice.of->probe.plan, *choice.attempt, repair, false);
+  if (!is_lost) plan.until = plan.until + sim::kTimeToRecover;
+  const std::string text =
+      probe_text(choice, is_lost ? "is in a cluster that loses its metadata" : "is in a cluster that does not recover",
+                 scenario_of(plan, choice.of->probe.scenario));
+  return {{}, failure_words(*choice.attempt), file_name_for(is_lost ? "metadata-lost" : "no-recovery", text), text};
+}
+
 }  // namespace scenarios

@@ -25,4 +25,7 @@ sim::AuditCell evidence_of(const ChosenAttempt& choice, sim::Harm harm, model::D
 // The scenario of an attempt that leaves the cluster without a controller. The cell has no damage.
 sim::AuditCell quorum_evidence_of(const ChosenAttempt& choice, model::Duration repair);
 
+// The same for an attempt that loses the metadata, or from which the cluster never recovers.
+sim::AuditCell lasting_evidence_of(const ChosenAttempt& choice, model::Duration repair);
+
 }  // namespace scenarios

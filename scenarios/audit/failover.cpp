@@ -105,7 +105,7 @@ std::vector<sim::ShorterTimeout> shorter_timeouts(const Survey& survey, Surveyor
   if (slowest == nullptr) return {};
   sim::WorstOptions singles = surveyor.options();
   singles.pairs = 0;
-  singles.has_second_looks = false;
+  singles.has_second_looks = singles.repeats_races = false;
   singles.is_screening = true;  // which always includes the second moment
   std::vector<sim::ShorterTimeout> shorter;
   for (const std::string& setting : halved_timeouts(slowest->probe.plan.config)) {

@@ -33,6 +33,10 @@ void add_presence(const AuditCase& one, const sim::Risk& risk, model::PartitionI
     presences[risk][partition].releases |= std::uint64_t{1} << one.release;
     return;
   }
+  if (one.variation == Variation::offline) {
+    if (risk.failures == 0 && !sim::is_of_quorum(risk.cause)) presences[risk][partition].releases = UINT64_MAX;
+    return;
+  }
   // A variation tries other pairs, so it may name another cause for a loss that does not depend on the variation.
   const bool is_pair = risk.failures == 2 && risk.effect == sim::Effect::loss;
   if (!is_pair || !loses_without_variation(presences, partition))
@@ -69,8 +73,10 @@ std::uint64_t judges_of(const sim::Risk& risk, const AuditCases& cases) {
 
 std::string assumption_of(const Presence& presence, std::uint64_t judges, const AuditInput& input) {
   if (presence.releases == 0) {
+    if (presence.variations.contains(Variation::reassigned)) return "the running reassignment completes";
     if (presence.variations.contains(Variation::controllers_spread)) return "the controllers are in the brokers' racks";
     if (presence.variations.contains(Variation::controllers_together)) return "all controllers are in one rack";
+    if (presence.variations.contains(Variation::brokers_together)) return "the brokers without a known rack share one";
     return "one of the placements that Kafka may choose";
   }
   std::uint64_t eligible = 0;
@@ -166,8 +172,9 @@ std::vector<ChosenAttempt> witnesses_in(const AuditCase& one, const sim::Risk& r
 const AuditCase& case_that_shows(const sim::Risk& risk, const Group& group, const AuditCases& cases) {
   const AuditCase* best = nullptr;
   const auto preference = [&](const AuditCase& one) {
-    return std::tuple(one.variation == Variation::none, one.variation == Variation::controllers_spread,
-                      one.release == cases.worst, one.depth, one.release);
+    return std::tuple(one.variation == Variation::none, one.variation == Variation::reassigned,
+                      one.variation == Variation::controllers_spread, one.release == cases.worst, one.depth,
+                      one.release);
   };
   for (const AuditCase& one : cases.all) {
     if ((best == nullptr || preference(one) > preference(*best)) && !witnesses_in(one, risk, group).empty())
@@ -226,12 +233,16 @@ void describe_witness(const std::vector<ChosenAttempt>& witnesses, const AuditIn
   const sim::Plan& probe = own.probe.plan;
   const sim::Harm harm = harm_of(finding.risk, *likeliest.attempt);
   std::size_t runs = 0;
-  sim::AuditCell cell = sim::is_of_quorum(finding.risk.cause)
-                            ? quorum_evidence_of(likeliest, surveyor.options().repair)
-                            : evidence_of(likeliest, harm, surveyor.options().repair, runs);
+  const sim::RiskCause cause = finding.risk.cause;
+  const bool is_lasting = cause == sim::RiskCause::lost_metadata || cause == sim::RiskCause::never_recovers;
+  const model::Duration repair = surveyor.options().repair;
+  sim::AuditCell cell = is_lasting                 ? lasting_evidence_of(likeliest, repair)
+                        : sim::is_of_quorum(cause) ? quorum_evidence_of(likeliest, repair)
+                                                   : evidence_of(likeliest, harm, repair, runs);
   finding.failures = failure_words(*likeliest.attempt);
   finding.file = std::move(cell.file);
   finding.scenario = std::move(cell.scenario);
+  finding.lost_races = sim::is_intolerable(finding, 2) ? likeliest.attempt->lost_races : 0;
   finding.machines = sim::machines_hit(probe, *likeliest.attempt);
   finding.needs_rack = model::has_any(likeliest.attempt->failures,
                                       [](const sim::Failure& failure) { return !sim::rack_of(failure).empty(); });
@@ -246,13 +257,48 @@ void describe_witness(const std::vector<ChosenAttempt>& witnesses, const AuditIn
   finding.has_mixed_topics =
       model::has_any(witnesses, [&](const ChosenAttempt& other) { return numbers_of(other) != numbers_of(likeliest); });
   finding.voters = static_cast<std::int32_t>(probe.config.voters.size());
-  if (sim::is_loss(harm)) {
+  if (sim::is_loss(harm) && !is_lasting) {
     std::vector<sim::LossWitness> losing;
     losing.reserve(witnesses.size());
     for (const ChosenAttempt& witness : witnesses) losing.push_back({&witness.of->probe.plan, witness.attempt});
     finding.losses = sim::loss_sizes(losing, harm, surveyor.options(), runs);
   }
   surveyor.count(runs);
+}
+
+// Marks a finding that every case has, but that follows from a value which all cases assume.
+void mark_assumed_values(const AuditInput& input, sim::AuditFinding& finding) {
+  const ClusterKnowledge& known = input.knowledge;
+  const sim::Plan& plan = input.releases[input.usual].plan;
+  const auto is_assumed = [&](const std::string& topic) {
+    return known.origins.of(topic).settings == sim::Origin::assumed;
+  };
+  const auto add = [&](const char* words) {
+    finding.assumption.append(finding.assumption.empty() ? "" : "; ").append(words);
+  };
+  bool has_guess = false;
+  for (std::size_t id = 1; id <= plan.config.racks.size(); ++id)
+    has_guess = has_guess || (!plan.config.racks[id - 1].empty() &&
+                              known.unknown_racks.contains(plan.config.kafka_id(model::node_id(id))));
+  if (has_guess && finding.needs_rack && !finding.is_inherent && !finding.rests_on_placement) {
+    add("the brokers' racks");
+    finding.rests_on_placement = true;
+  }
+  if (sim::is_of_quorum(finding.risk.cause)) {
+    if (known.origins.quorum == sim::Origin::assumed) add("the number of controllers");
+  } else if (input.hides_topics || model::has_any(finding.topics, is_assumed)) {
+    finding.rests_on_placement = finding.rests_on_placement || input.hides_topics;
+    add("a topic with the cluster's defaults");
+  }
+}
+
+bool is_inherent(const sim::AuditFinding& finding, const sim::Plan& cluster) {
+  using enum sim::RiskCause;
+  const sim::RiskCause cause = finding.risk.cause;
+  if (finding.risk.failures < 2) return false;
+  if (cause == lost_metadata || cause == never_recovers) return cluster.ephemeral.empty();
+  if (cause == every_copy) return !finding.has_mixed_topics && finding.in_sync >= 3 && finding.min_insync_replicas >= 2;
+  return cause == last_replica_standing || cause == kafka_bug || cause == small_quorum;
 }
 
 }  // namespace
@@ -272,6 +318,9 @@ std::vector<FoundRisk> findings_in(const AuditCases& cases, const AuditInput& in
     }
     name_topics(group, config_of(input), found.finding);
     describe_witness(witnesses_in(*found.in, key.risk, group), input, surveyor, found);
+    found.finding.is_inherent = is_inherent(found.finding, input.releases[input.usual].plan);
+    found.finding.rests_on_placement = key.assumed == 2 && !group.presence.variations.contains(Variation::reassigned);
+    mark_assumed_values(input, found.finding);
   }
   const auto order = [](const FoundRisk& found) {
     const sim::Risk& risk = found.finding.risk;

@@ -4,6 +4,8 @@
 #include <functional>
 #include <set>
 
+#include "scenarios/audit/known_bugs.h"
+#include "scenarios/audit/procedures.h"
 #include "scenarios/audit/remedies.h"
 
 namespace scenarios {
@@ -31,7 +33,10 @@ std::vector<Remedies> remedies_for(const sim::Risk& risk) {
     case sim::RiskCause::no_spare_replica:
       return {{restore_replicas, more_replicas, min_insync_replicas}, {more_replicas}, usual_remedies()};
     case sim::RiskCause::shared_rack:
-      return {{more_replicas}, usual_remedies()};
+      return {{more_replicas}, usual_remedies(), {more_racks, more_replicas}, usual_and(more_racks)};
+    case sim::RiskCause::lost_metadata:
+    case sim::RiskCause::never_recovers:
+      return {{persistent_storage}, {restore_replicas}, {more_controllers}, usual_remedies()};
     case sim::RiskCause::shrunken_isr:
       return {{restore_replicas}, usual_remedies()};
     case sim::RiskCause::ephemeral_storage:
@@ -39,11 +44,13 @@ std::vector<Remedies> remedies_for(const sim::Risk& risk) {
     case sim::RiskCause::unclean_election:
       return {{clean_elections}, usual_remedies()};
     case sim::RiskCause::last_replica_standing:
+      if (risk.failures < 2)
+        return {{spread_controllers}, usual_and(spread_controllers), usual_and(eligible_leader_replicas)};
       // The feature protects nothing while min.insync.replicas is 1.
       // Without a controller no ISR shrinks, so a rack that takes the quorum defeats the feature too.
       return {usual_and(eligible_leader_replicas), usual_and(spread_controllers)};
     case sim::RiskCause::quorum_in_rack:
-      return {{spread_controllers}, {more_controllers}};
+      return {{restore_replicas}, {spread_controllers}, {more_controllers}};
     case sim::RiskCause::small_quorum:
       return {{restore_replicas}, {more_controllers}};
     case sim::RiskCause::kafka_bug:
@@ -86,8 +93,10 @@ std::optional<sim::Fix> try_remedies(const Remedies& remedies, const AuditCase& 
   }
   sim::Fix fix = apply_remedies(remedies, partitions, risk.effect != sim::Effect::loss, input, cluster);
   if (fix.remedies.empty()) return std::nullopt;
+  fix.is_of_quorum = is_of_quorum;
   // Another cluster has other dangerous pairs, so a few pairs do not show that a loss by two failures is gone.
-  const bool is_thorough = !is_of_quorum && (risk.failures == 2 || in.depth >= Depth::thorough);
+  const bool is_thorough =
+      risk.effect == sim::Effect::loss || (!is_of_quorum && (risk.failures == 2 || in.depth >= Depth::thorough));
   const Depth depth = is_thorough ? Depth::thorough : Depth::screening;
   const std::optional<Survey> survey = surveyor.survey(cluster, depth, partitions);
   if (!survey) return std::nullopt;
@@ -128,9 +137,7 @@ sim::Fix fix_of_acks(const FoundRisk& found) {
   return fix;
 }
 
-}  // namespace
-
-std::optional<sim::Fix> fix_for(const FoundRisk& found, const AuditInput& input, Surveyor& surveyor) {
+std::optional<sim::Fix> best_change(const FoundRisk& found, const AuditInput& input, Surveyor& surveyor) {
   const sim::Risk& risk = found.finding.risk;
   if (risk.cause == sim::RiskCause::acks) return fix_of_acks(found);
   const auto is_new_harm = [](const sim::Risk& other) {
@@ -144,6 +151,19 @@ std::optional<sim::Fix> fix_for(const FoundRisk& found, const AuditInput& input,
     if (!with_harm) with_harm = std::move(fix);
   }
   return with_harm;
+}
+
+}  // namespace
+
+std::optional<sim::Fix> fix_for(const FoundRisk& found, const AuditInput& input, Surveyor& surveyor) {
+  std::optional<sim::Fix> fix = best_change(found, input, surveyor);
+  if (!fix) return fix;
+  const AuditedCluster& described = input.releases[found.in->release];
+  fix->precautions = precautions_for(*fix, input);
+  fix->procedure = procedure_of(*fix, described.plan, input);
+  fix->harm_on_the_way = harm_of_steps(fix->procedure.confirmed().steps(), described, surveyor);
+  if (!fix->harm_on_the_way.empty()) fix->procedure = {};
+  return fix;
 }
 
 std::optional<sim::Fix> all_fixes_together(const std::vector<FoundRisk>& findings, const AuditCase& worst,

@@ -81,9 +81,11 @@ void write_racks(Value& cluster, const sim::Plan& plan) {
   }
 }
 
-std::vector<model::NodeId> probe_brokers(const sim::Plan& cluster, const model::Replicas& replicas) {
+std::vector<model::NodeId> probe_brokers(const sim::Plan& cluster, const model::Replicas& replicas,
+                                         const model::Replicas& others) {
   const model::ClusterConfig& config = cluster.config;
   std::set<model::NodeId> kept(replicas.begin(), replicas.end());
+  kept.insert(others.begin(), others.end());
   std::set<std::string_view> racks;
   for (std::size_t id = 1; id <= config.brokers.size(); ++id) {
     const model::NodeId node = model::node_id(id);
@@ -140,6 +142,40 @@ AuditedCluster audited_cluster(sim::Plan plan, Value scenario, bool keeps_produc
   return {std::move(plan), std::move(scenario)};
 }
 
+void move_broker(model::NodeId broker, const std::string& rack, AuditedCluster& cluster) {
+  sim::Plan& plan = cluster.plan;
+  plan.places.resize(plan.config.node_count());
+  plan.config.racks.resize(plan.config.brokers.size());
+  plan.places[static_cast<std::size_t>(broker)] = plan.config.racks[static_cast<std::size_t>(broker) - 1] = rack;
+  const std::string name = plan.config.name_of(broker);
+  Value& racks = member_in(member_in(cluster.scenario, "cluster"), "racks");
+  const auto is_it = [&](const Value& item) {
+    return item.is_string() ? item.text == name : json_of(item) == name.substr(1);
+  };
+  for (Member& other : racks.members) std::erase_if(other.value.items, is_it);
+  std::erase_if(racks.members, [](const Member& other) { return other.value.items.empty(); });
+  Value& members = member_in(racks, rack);
+  members.kind = Value::Kind::array;
+  members.items.push_back(string_value(name));
+}
+
+std::map<model::PartitionId, model::Replicas> targets_of(const std::vector<sim::Reassignment>& moves,
+                                                         const model::ClusterConfig& config) {
+  std::map<std::int32_t, model::NodeId> brokers;
+  for (std::size_t id = 1; id <= config.brokers.size(); ++id)
+    brokers[config.kafka_id(model::node_id(id))] = model::node_id(id);
+  std::map<std::string_view, const model::TopicConfig*> topics;
+  for (const model::TopicConfig& topic : config.topics) topics[topic.name] = &topic;
+  std::map<model::PartitionId, model::Replicas> targets;
+  for (const sim::Reassignment& move : moves) {
+    const model::TopicConfig* topic = topics[move.topic];
+    if (topic == nullptr || move.partition >= std::ssize(topic->assignment)) continue;
+    for (const std::int32_t id : move.replicas)
+      targets[model::partition_id(topic->first_partition + move.partition)].push_back(brokers.at(id));
+  }
+  return targets;
+}
+
 std::string shape_of(const AuditedCluster& cluster) {
   std::string shape;
   for (const Member& part : cluster.scenario.find("cluster")->members) {
@@ -182,7 +218,8 @@ std::vector<PartitionClass> classes_of(const sim::Plan& cluster) {
   return classes;
 }
 
-std::optional<Probe> probe_of(const AuditedCluster& cluster, model::PartitionId partition) {
+std::optional<Probe> probe_of(const AuditedCluster& cluster, model::PartitionId partition,
+                              const model::Replicas& other_brokers) {
   const model::ClusterConfig& config = cluster.plan.config;
   const model::TopicConfig& topic = config.topic_of(partition);
   const model::Replicas& replicas = sim::first_replicas(config, partition);
@@ -200,7 +237,7 @@ std::optional<Probe> probe_of(const AuditedCluster& cluster, model::PartitionId 
       tree_of_json(fmt::format(R"({{"min.insync.replicas": {}, "unclean.leader.election.enable": {}}})",
                                topic.min_insync_replicas, topic.unclean_leader_election_enable));
   Value fewer = made;
-  keep_brokers(fewer, config, probe_brokers(cluster.plan, replicas));
+  keep_brokers(fewer, config, probe_brokers(cluster.plan, replicas, other_brokers));
   if (std::optional<sim::Plan> plan = plan_of_tree(fewer)) return Probe{std::move(fewer), std::move(*plan)};
   // A broker that may become a voter later is named among the controllers.
   std::optional<sim::Plan> plan = plan_of_tree(made);

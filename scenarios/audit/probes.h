@@ -2,11 +2,13 @@
 // cluster with that partition alone (sim/audit/worst.h).
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "scenarios/json/value_tree.h"
+#include "sim/audit/procedure.h"
 #include "sim/kernel/plan.h"
 
 namespace scenarios {
@@ -20,6 +22,11 @@ struct AuditedCluster {
 // `scenario` is what scenario_of() wrote of `plan`. If `keeps_producer` is set, the producers of the probes get the
 // settings of the scenario's first client, with a linger.ms of at most 500.
 AuditedCluster audited_cluster(sim::Plan plan, Value scenario, bool keeps_producer);
+
+void move_broker(model::NodeId broker, const std::string& rack, AuditedCluster& cluster);
+// Returns the new replicas by partition, without the partitions that the cluster lacks.
+std::map<model::PartitionId, model::Replicas> targets_of(const std::vector<sim::Reassignment>& moves,
+                                                         const model::ClusterConfig& config);
 
 struct PartitionClass {
   // What decides their fate: the settings of the topic, which replicas share a rack or are behind, and the settings and
@@ -38,6 +45,7 @@ struct Probe {
 };
 // Of a large cluster, a probe keeps the replicas, the controllers and some other brokers. nullopt: the cluster was
 // changed in a way that no scenario allows.
-std::optional<Probe> probe_of(const AuditedCluster& cluster, model::PartitionId partition);
+std::optional<Probe> probe_of(const AuditedCluster& cluster, model::PartitionId partition,
+                              const model::Replicas& other_brokers = {});
 
 }  // namespace scenarios

@@ -40,9 +40,27 @@ class Balancer {
     }
   }
 
-  model::Replicas better(const model::Replicas& old) {
-    const std::size_t wanted = std::max(old.size(), std::min(kUsualCopies, running_.size()));
-    if (old.size() == wanted && most_in_one_rack(old) == 1) return old;
+  model::Replicas better(const model::Replicas& old, std::int32_t min_insync_replicas) {
+    const std::ptrdiff_t needed = std::max(min_insync_replicas, 2);
+    const auto survives_rack = [&](const model::Replicas& replicas) {
+      return std::ssize(replicas) - most_in_one_rack(replicas) >= needed;
+    };
+    if (most_in_one_rack(old) == 1 && survives_rack(old)) return old;
+    model::Replicas chosen = choose(old, std::max(old.size(), std::min(kUsualCopies, running_.size())));
+    // Two sites need twice the minimum.
+    const std::size_t most = std::min({running_.size(), model::kReplicasMax, 2 * static_cast<std::size_t>(needed)});
+    for (std::size_t count = chosen.size() + 1; count <= most && !survives_rack(chosen); ++count) {
+      if (const model::Replicas more = choose(old, count); survives_rack(more)) chosen = more;
+    }
+    if (old.size() == chosen.size() && most_in_one_rack(chosen) >= most_in_one_rack(old)) return old;
+    for (const model::NodeId replica : old) --load_[number_of(replica)];
+    for (const model::NodeId replica : chosen) ++load_[number_of(replica)];
+    return chosen;
+  }
+  std::int64_t load_of(model::NodeId broker) const { return static_cast<std::int64_t>(load_[number_of(broker)]); }
+
+ private:
+  model::Replicas choose(const model::Replicas& old, std::size_t wanted) const {
     model::Replicas chosen;
     const auto cost = [&](model::NodeId broker) {
       const auto place = std::find(old.begin(), old.end(), broker) - old.begin();
@@ -54,13 +72,8 @@ class Balancer {
       chosen.push_back(*std::min_element(candidates.begin(), candidates.end(),
                                          [&](model::NodeId a, model::NodeId b) { return cost(a) < cost(b); }));
     }
-    if (old.size() == wanted && most_in_one_rack(chosen) >= most_in_one_rack(old)) return old;
-    for (const model::NodeId replica : old) --load_[number_of(replica)];
-    for (const model::NodeId replica : chosen) ++load_[number_of(replica)];
     return chosen;
   }
-
- private:
   static std::size_t number_of(model::NodeId broker) { return static_cast<std::size_t>(broker); }
   std::ptrdiff_t in_rack_of(model::NodeId broker, const model::Replicas& replicas) const {
     return std::count_if(replicas.begin(), replicas.end(),
@@ -88,14 +101,16 @@ void follow_reassignment(model::Replicas& isr, const model::Replicas& old, const
 
 void reassign(const std::vector<bool>& partitions, const AuditInput& input, sim::Plan& plan, sim::Fix& fix) {
   Balancer balancer(plan);
+  const Balancer before = balancer;
   for (model::TopicConfig& topic : plan.config.topics) {
     const auto bytes = input.topic_bytes.find(topic.name);
     for (std::size_t number = 0; number < topic.assignment.size(); ++number) {
       model::Replicas& old = topic.assignment[number];
-      const model::Replicas replicas = balancer.better(old);
+      const model::Replicas replicas = balancer.better(old, topic.min_insync_replicas);
       if (replicas == old || !partitions[static_cast<std::size_t>(topic.first_partition) + number]) continue;
       fix.remedies.insert(replicas.size() > old.size() ? Remedy::more_replicas : Remedy::spread_replicas);
-      if (replicas.size() > old.size()) fix.replicas = static_cast<std::int32_t>(replicas.size());
+      if (replicas.size() > old.size())
+        fix.replicas = std::max(fix.replicas, static_cast<std::int32_t>(replicas.size()));
       sim::Reassignment move{topic.name, static_cast<std::int32_t>(number), {}};
       for (const model::NodeId replica : replicas) {
         move.replicas.push_back(plan.config.kafka_id(replica));
@@ -109,6 +124,25 @@ void reassign(const std::vector<bool>& partitions, const AuditInput& input, sim:
       old = replicas;
     }
   }
+  const Balancer after(plan);
+  for (std::size_t id = 1; id <= plan.config.brokers.size(); ++id) {
+    const model::NodeId broker = model::node_id(id);
+    if (after.load_of(broker) > std::max(before.load_of(broker), fix.fullest.after))
+      fix.fullest = {plan.config.name_of(broker), before.load_of(broker), after.load_of(broker)};
+  }
+}
+
+void add_racks(AuditedCluster& cluster, sim::Fix& fix) {
+  const std::vector<std::string>& of_brokers = cluster.plan.config.racks;
+  std::vector<std::string> racks = racks_of_brokers(cluster.plan);
+  if (racks.empty() || racks.size() >= kUsualCopies || of_brokers.size() < kUsualCopies) return;
+  while (racks.size() < kUsualCopies) racks.push_back(fmt::format("new-rack-{}", racks.size() + 1));
+  const auto size_of = [&](const std::string& rack) { return std::ranges::count(of_brokers, rack); };
+  for (std::size_t id = 1; id <= of_brokers.size(); ++id) {
+    const std::string& emptiest = *std::ranges::min_element(racks, {}, size_of);
+    if (size_of(of_brokers[id - 1]) > size_of(emptiest) + 1) move_broker(model::node_id(id), emptiest, cluster);
+  }
+  fix.remedies.insert(Remedy::more_racks);
 }
 
 std::int32_t better_min_insync_replicas(const model::TopicConfig& topic, bool prefers_writes) {
@@ -127,9 +161,11 @@ void change_topic(const std::set<Remedy>& remedies, bool prefers_writes, const A
   };
   const std::int32_t least = better_min_insync_replicas(topic, prefers_writes);
   if (remedies.contains(Remedy::min_insync_replicas) && least != topic.min_insync_replicas) {
-    topic.min_insync_replicas = least;
+    const bool is_lower = least < std::exchange(topic.min_insync_replicas, least);
     fix.min_insync_replicas.insert(least);
-    set(Remedy::min_insync_replicas, "min.insync.replicas", std::to_string(least));
+    fix.remedies.insert(Remedy::min_insync_replicas);
+    fix.lowers_min_insync_replicas = fix.lowers_min_insync_replicas || is_lower;
+    if (!is_lower) set(Remedy::min_insync_replicas, "min.insync.replicas", std::to_string(least));
   }
   if (remedies.contains(Remedy::clean_elections) && topic.unclean_leader_election_enable) {
     topic.unclean_leader_election_enable = false;
@@ -160,14 +196,14 @@ void restore_replicas(const std::vector<bool>& partitions, AuditedCluster& clust
 void forget_deciders(Value& cluster) {
   const auto is_decider = [](const Value& item) { return item.is_string() && !item.text.starts_with('b'); };
   for (Member& part : cluster.members) {
-    if (part.key == "ephemeral") std::erase_if(part.value.items, is_decider);
+    if (part.key == "ephemeral" || part.key == "down") std::erase_if(part.value.items, is_decider);
     if (part.key != "racks") continue;
     for (Member& rack : part.value.members) std::erase_if(rack.value.items, is_decider);
     std::erase_if(part.value.members, [](const Member& rack) { return rack.value.items.empty(); });
   }
   std::erase_if(cluster.members, [](const Member& part) {
     return part.key == "voters" || part.key == "bootstrap_servers" || part.key == "zookeeper_tick_ms" ||
-           (part.key == "ephemeral" && part.value.items.empty());
+           ((part.key == "ephemeral" || part.key == "down") && part.value.items.empty());
   });
 }
 
@@ -238,30 +274,12 @@ void change_quorum(const std::set<Remedy>& remedies, AuditedCluster& cluster, si
   fix.remedies.insert(fix.controllers > voters ? Remedy::more_controllers : Remedy::spread_controllers);
 }
 
-std::set<sim::NeededInput> inputs_needed_for(const sim::Fix& fix, const AuditInput& input) {
-  using enum sim::NeededInput;
-  const AssumedValues& assumed = input.assumed;
-  std::set<sim::NeededInput> needs;
-  for (const sim::Reassignment& move : fix.reassignments) {
-    if (assumed.placement) needs.insert(placement);
-    if (assumed.topics.contains(move.topic)) needs.insert(topics);
-  }
-  for (const auto& [topic, configs] : fix.topic_configs) {
-    if (assumed.topics.contains(topic)) needs.insert(topics);
-  }
-  if (!fix.remedies.contains(Remedy::eligible_leader_replicas)) return needs;
-  if (assumed.default_min_insync_replicas) needs.insert(default_min_insync_replicas);
-  if (!input.release_doubt.empty()) needs.insert(release);
-  // Without a command for a topic, the operator may raise the brokers' value, which the old default would override.
-  if (fix.remedies.contains(Remedy::min_insync_replicas) && !input.placed_topics.empty()) needs.insert(topics);
-  return needs;
-}
-
 }  // namespace
 
 sim::Fix apply_remedies(const std::set<Remedy>& remedies, const std::vector<bool>& partitions, bool prefers_writes,
                         const AuditInput& input, AuditedCluster& cluster) {
   sim::Fix fix;
+  if (remedies.contains(Remedy::more_racks)) add_racks(cluster, fix);
   // The new replicas are chosen first, so that they do not depend on the other remedies.
   if (remedies.contains(Remedy::more_replicas)) reassign(partitions, input, cluster.plan, fix);
   if (remedies.contains(Remedy::restore_replicas)) restore_replicas(partitions, cluster, fix);
@@ -280,7 +298,6 @@ sim::Fix apply_remedies(const std::set<Remedy>& remedies, const std::vector<bool
   const bool changes_quorum =
       remedies.contains(Remedy::more_controllers) || remedies.contains(Remedy::spread_controllers);
   if (changes_quorum && cluster.plan.config.is_kraft()) change_quorum(remedies, cluster, fix);
-  fix.needs = inputs_needed_for(fix, input);
   return fix;
 }
 

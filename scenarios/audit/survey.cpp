@@ -39,7 +39,8 @@ std::map<sim::Risk, std::int64_t> risks_by_partitions(const Survey& survey) {
 }
 
 std::optional<Survey> Surveyor::survey(const AuditedCluster& cluster, Depth depth, const std::vector<bool>& only) {
-  const sim::WorstOptions options = options_at(depth, options_, cluster.plan);
+  sim::WorstOptions options = options_at(depth, options_, cluster.plan);
+  options.repeats_races = depth >= Depth::thorough || (depth < Depth::screening && repeats_races_of_racks_);
   const std::string whole = shape_of(cluster);
   Survey survey;
   for (PartitionClass& members : classes_of(cluster.plan)) {
@@ -49,7 +50,8 @@ std::optional<Survey> Surveyor::survey(const AuditedCluster& cluster, Depth dept
     if (known == nullptr || known_depth < depth || depth == Depth::table) {
       std::optional<TriedProbe> tried = try_probe(cluster, members.partitions.front(), options);
       if (!tried) return std::nullopt;
-      count(tried->attempts.size());
+      const auto races = std::ranges::count_if(tried->attempts, &sim::Attempt::was_repeated);
+      count(tried->attempts.size() + static_cast<std::size_t>(races * sim::kRaceSeeds));
       tried->risks = sim::risks_in(tried->probe.plan, tried->attempts, options.repair, judges_acks1_);
       known = &tried_.emplace_back(std::move(*tried));
       known_depth = depth;

@@ -54,6 +54,8 @@ class Surveyor {
 
   // `only` selects partitions by their id, and selects all if it is empty. nullopt: as for probe_of().
   std::optional<Survey> survey(const AuditedCluster& cluster, Depth depth, const std::vector<bool>& only = {});
+  // A thorough survey always repeats races. Surveys of racks do so from this call until the next.
+  void repeat_races_of_racks(bool repeats) { repeats_races_of_racks_ = repeats; }
 
   void count(std::size_t runs);  // of runs that others made for the audit
   std::int64_t runs() const { return runs_; }
@@ -63,6 +65,7 @@ class Surveyor {
  private:
   sim::WorstOptions options_;
   bool judges_acks1_;
+  bool repeats_races_of_racks_ = false;
   CountRuns tell_;
   std::int64_t runs_ = 0;
   std::deque<TriedProbe> tried_;  // they must not move

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <limits>
 #include <set>
 #include <string_view>
 
-#include "scenarios/cluster/merging/assumed_values.h"
 #include "scenarios/cluster/merging/assumptions.h"
 #include "scenarios/cluster/merging/cluster_nodes.h"
 #include "scenarios/cluster/merging/cluster_settings.h"
@@ -15,6 +15,7 @@
 #include "scenarios/cluster/merging/plausible_releases.h"
 #include "scenarios/cluster/merging/process_merge.h"
 #include "scenarios/cluster/merging/topic_merge.h"
+#include "scenarios/cluster/merging/value_origins.h"
 #include "scenarios/cluster/readers/cluster_input.h"
 #include "scenarios/cluster/readers/producer_file.h"
 #include "scenarios/cluster/stories/cluster_story.h"
@@ -33,6 +34,9 @@ class Builder {
     if (!input_.readings.empty()) describe();
     Result<DescribedCluster> result;
     take_problems(input_, result.errors, result.warnings);
+    cluster_.knowledge = std::move(input_.knowledge);
+    std::ranges::copy(files_.unread, std::back_inserter(cluster_.knowledge.not_understood));
+    note_warnings(result.warnings, cluster_.knowledge);
     if (result.errors.empty()) result.value = std::move(cluster_);
     return result;
   }
@@ -59,14 +63,15 @@ class Builder {
     std::vector<DescribedTopic> topics = merge_topics(input_);
     if (input_.has_errors()) return;
     sketch_.down = down_brokers(nodes_, sketch_, input_);
+    stop_lagging_voter(sketch_, input_);
     const std::vector<std::string> of_settings = merge_settings(nodes_, *decision, topics, sketch_);
     tell_missing_settings(nodes_, sketch_, assumed, topics, input_);
     add_assumptions(of_settings);
-    cluster_.assumed = assumed_values_of(nodes_, sketch_, topics, input_);
+    note_origins(nodes_, sketch_, topics, input_);
     assume_topics(nodes_, topics, input_);
     cluster_.placed_topics = place_topics(nodes_, sketch_, topics, input_);
     if (input_.has_errors()) return;
-    use_topics(choose_topics(topics, topic_defaults(sketch_, decision->profile), sketch_.down));
+    use_topics(choose_topics(topics, topic_defaults(sketch_, decision->profile), sketch_.down, input_));
     if (input_.has_errors()) return;
     tell_keys();
     std::optional<ClusterStory> story = story_of(files_.wanted);
@@ -94,7 +99,6 @@ class Builder {
     sketch_.topics = std::move(chosen.topics);
     sketch_.other_partitions = chosen.other_partitions;
     sketch_.others_note = std::move(chosen.others_note);
-    add_assumptions(chosen.assumptions);
     cluster_.assumptions = input_.assumptions;
     describe_files();
     sketch_.notes.insert(sketch_.notes.end(), cluster_.assumptions.begin(), cluster_.assumptions.end());

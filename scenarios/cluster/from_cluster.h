@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -10,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "scenarios/assumed_values.h"
+#include "scenarios/cluster_knowledge.h"
 #include "scenarios/json/result.h"
 
 namespace scenarios {
@@ -18,6 +19,8 @@ namespace scenarios {
 struct ClusterFile {
   std::string name;  // for messages; the scenario names its last component
   std::string text;
+  // Reads a file that this one refers to, by its path from this file's folder. Empty: no other file can be read.
+  std::function<std::optional<std::string>(const std::string&)> read_beside{};
 };
 // crash: a leader dies and comes back.
 enum class ClusterScenario : std::uint8_t {
@@ -42,6 +45,7 @@ struct ClusterFiles {
   // These settle what the files leave open.
   std::string mode{};  // "kraft" or "zookeeper"
   std::optional<bool> has_eligible_leader_replicas{};
+  std::vector<std::string> unread{};  // one sentence for each file or folder that may matter and was left out
 };
 
 // A kind of Kafka that a cluster may run.
@@ -67,7 +71,7 @@ struct DescribedCluster {
   std::vector<std::string> placed_topics{};  // the files do not name their replicas, so Kafka's own placement is used
   bool has_producer = false;                 // the files hold a producer's settings
   std::vector<std::pair<std::string, std::int64_t>> topic_bytes{};  // one copy of each topic, where the files say it
-  AssumedValues assumed{};
+  ClusterKnowledge knowledge{};
 };
 // Returns the cluster, or everything that is wrong with the files. Warnings name what the scenario leaves out. Neither
 // repeats the value of a key that the model does not know, since that value may be a password.

@@ -57,6 +57,9 @@ struct Audit {
   std::string release_doubt;   // why the release is assumed, and what settles it; empty: it is known
   std::string releases_tried;  // "Kafka 3.3 to 4.4"; empty if only one release was tried
   std::vector<std::string> assumptions, not_tried;
+  std::vector<std::string> not_understood;  // input that can affect replication, one sentence each
+  std::vector<std::string> ephemeral;       // the servers with ephemeral storage
+  std::vector<std::string> known_bugs;      // confirmed bugs of the plausible releases
 
   std::vector<AuditFinding> findings, accepted;  // the most harmful first
   std::optional<Fix> all_fixes;                  // the fixes of the topics, applied together; set if there are several
@@ -69,11 +72,23 @@ struct Audit {
   std::int64_t runs = 0;
 };
 
-// Whether no finding loses records with at most `failures` failures, and no partition is out of service already.
-inline bool tolerates(const Audit& audit, std::int32_t failures) {
-  return !model::has_any(audit.findings, [&](const AuditFinding& finding) {
-    return finding.risk.failures == 0 || (finding.risk.effect == Effect::loss && finding.risk.failures <= failures);
-  });
+// Whether so many failures do lasting harm, or the finding needs no failure at all.
+inline bool is_intolerable(const AuditFinding& finding, std::int32_t failures) {
+  const Risk& risk = finding.risk;
+  const bool lasts = risk.effect == Effect::loss || risk.cause == RiskCause::never_recovers;
+  return risk.failures == 0 || (lasts && risk.failures <= failures);
+}
+
+enum class Tolerance : std::uint8_t { yes, no, unknown };
+
+inline Tolerance tolerance_of(const Audit& audit, std::int32_t failures) {
+  bool is_known = audit.not_understood.empty();
+  for (const AuditFinding& finding : audit.findings) {
+    if (!is_intolerable(finding, failures)) continue;
+    if (!finding.rests_on_placement) return Tolerance::no;
+    is_known = false;
+  }
+  return is_known ? Tolerance::yes : Tolerance::unknown;
 }
 
 }  // namespace sim

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/audit/loss_sizes.h"
+#include "sim/audit/procedure.h"
 #include "sim/audit/risk.h"
 
 namespace sim {
@@ -20,6 +21,7 @@ inline constexpr std::string_view kConsumerOffsets = "__consumer_offsets";
 enum class Remedy : std::uint8_t {
   restore_replicas,  // the brokers that are down run again, and every replica is in its ISR
   persistent_storage,
+  more_racks,  // brokers move, so that there are three racks
   more_replicas,
   spread_replicas,
   min_insync_replicas,
@@ -31,14 +33,9 @@ enum class Remedy : std::uint8_t {
   acks_all,
 };
 
-// A value that the commands of a fix depend on, and that the audit has only assumed.
-enum class NeededInput : std::uint8_t { placement, default_min_insync_replicas, topics, release };
-
-struct Reassignment {
-  std::string topic;
-  std::int32_t partition = 0;
-  std::vector<std::int32_t> replicas;  // Kafka's ids
-  bool operator==(const Reassignment&) const = default;
+struct BrokerGrowth {
+  std::string broker;
+  std::int64_t before = 0, after = 0;  // replicas
 };
 
 // A change of the cluster that was tried. It lists only what it really changes.
@@ -46,16 +43,20 @@ struct Fix {
   std::set<Remedy> remedies;
   std::int32_t replicas = 0, controllers = 0, racks = 0;  // the new numbers, where a remedy is about them
   std::string version;                                    // of newer_kafka
-  bool leaves_zookeeper = false;                          // newer_kafka needs a migration to KRaft mode
-  std::int32_t default_min_insync_replicas = 0;           // of the brokers
-  std::set<std::int32_t> min_insync_replicas;             // the new values
+  bool is_of_quorum = false;
+  bool leaves_zookeeper = false;                 // newer_kafka needs a migration to KRaft mode
+  std::int32_t default_min_insync_replicas = 0;  // of the brokers
+  std::set<std::int32_t> min_insync_replicas;    // the new values
   // These leave out the topics whose replicas the files do not name. Such topics are changed in their own files.
   std::vector<Reassignment> reassignments;
   std::map<std::string, std::map<std::string, std::string>> topic_configs;  // by topic, then by key
   std::int64_t copied_replicas = 0, copied_bytes = 0;                       // no bytes: the sizes are unknown
-  // Unless this is empty, the fix has no commands at all. A part of a fix can do harm: min.insync.replicas=2 without
-  // the reassignment stops the writes to a topic with one replica.
-  std::set<NeededInput> needs;
+  BrokerGrowth fullest;                                                     // of the brokers that get replicas
+  // A lower min.insync.replicas gives up a guarantee. That is the operator's decision, so it gets no command.
+  bool lowers_min_insync_replicas = false;
+  Procedure procedure;
+  std::string harm_on_the_way;  // what the simulated procedure did to a partition; the procedure is then dropped
+  std::vector<std::string> precautions;  // against the bugs of Kafka that the procedure comes close to
   // How many of the changed partitions have each risk.
   std::map<Risk, std::int64_t> before, after;
 };
@@ -66,11 +67,14 @@ struct AuditFinding {
   std::int64_t partitions = 0;
   bool is_of_whole_topics = false;  // every partition of these topics has the risk
   std::string assumption;           // "all controllers are in one rack"; empty: every case has the risk
+  bool rests_on_placement = false;  // the assumption is about where servers or replicas are
+  bool is_inherent = false;         // a cluster with three replicas and three controllers in three racks has it too
 
   // Of the likeliest attempt that shows the risk.
   std::string failures;  // in an operator's words
   std::int32_t machines = 0;
   bool needs_rack = false;
+  std::int32_t lost_races = 0;  // as in Attempt
   std::int32_t replicas = 0, in_sync = 0, min_insync_replicas = 0, voters = 0;
   bool has_mixed_topics = false;  // other partitions of the finding have other numbers
   std::string file, scenario;     // its name and its text

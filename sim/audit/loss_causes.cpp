@@ -13,12 +13,6 @@ bool wipes_by_restart(const Plan& probe, const Failure& failure, model::NodeId n
          model::is_among(probe.ephemeral, node);
 }
 
-bool destroys_copy(const Plan& probe, const Failure& failure, model::NodeId node) {
-  const FaultKind kind = failure.fault.kind;
-  return ((kind == FaultKind::power_loss || kind == FaultKind::wipe) && hits(failure, node)) ||
-         wipes_by_restart(probe, failure, node);
-}
-
 RiskCause cause_of_single_copy(const Plan& probe) {
   if (first_replicas(probe.config, {}).size() == 1) return RiskCause::only_replica;
   return in_sync_at_start(probe, {}).size() == 1 ? RiskCause::shrunken_isr : RiskCause::leader_alone;
@@ -84,6 +78,12 @@ model::Replicas in_sync_at_start(const Plan& plan, model::PartitionId partition)
     if (!model::is_among(plan.down, replica)) running.push_back(replica);
   }
   return running;
+}
+
+bool destroys_copy(const Plan& probe, const Failure& failure, model::NodeId node) {
+  const FaultKind kind = failure.fault.kind;
+  return ((kind == FaultKind::power_loss || kind == FaultKind::wipe) && hits(failure, node)) ||
+         wipes_by_restart(probe, failure, node);
 }
 
 bool hits(const Failure& failure, model::NodeId node) { return model::is_among(failure.hits, node); }

@@ -28,4 +28,7 @@ bool hits(const Failure& failure, model::NodeId node);
 // Returns the rack that fails or is cut off, or an empty name if the failure is not that of a rack.
 std::string_view rack_of(const Failure& failure);
 
+// Whether the failure takes records from the disk of that machine.
+bool destroys_copy(const Plan& probe, const Failure& failure, model::NodeId node);
+
 }  // namespace sim

@@ -24,9 +24,11 @@ enum class RiskCause : std::uint8_t {
   small_quorum,
   partial_cut,  // a machine reaches only a part of the cluster
   unexplained,
+  lost_metadata,
+  never_recovers,  // the cluster stays out of service after the repair
 };
 constexpr bool is_of_quorum(RiskCause cause) {
-  return cause == RiskCause::quorum_in_rack || cause == RiskCause::small_quorum;
+  return cause == RiskCause::quorum_in_rack || cause == RiskCause::small_quorum || cause == RiskCause::lost_metadata;
 }
 
 struct Risk {

@@ -76,6 +76,8 @@ std::optional<Risk> outage_in(const Plan& probe, const Attempt& attempt, model::
 std::vector<Risk> risks_shown_by(const Plan& probe, const Attempt& attempt, model::Duration repair, bool judges_acks1) {
   const auto failures = static_cast<std::int32_t>(attempt.failures.size());
   std::vector<Risk> risks;
+  if (attempt.loses_metadata) risks.push_back({failures, Effect::loss, RiskCause::lost_metadata});
+  if (attempt.never_recovers) risks.push_back({failures, Effect::no_leader, RiskCause::never_recovers});
   for (const RiskCause cause : attempt.loss_causes) risks.push_back({failures, Effect::loss, cause});
   if (judges_acks1 && attempt.damage[Harm::acks1_records_lost].amount > 0)
     risks.push_back({failures, Effect::loss, RiskCause::acks});
@@ -90,6 +92,12 @@ std::vector<Risk> risks_shown_by(const Plan& probe, const Attempt& attempt, mode
 
 // Whether `other` makes `risk` not worth telling.
 bool is_covered_by(const Risk& risk, const Risk& other) {
+  if (risk.cause == RiskCause::lost_metadata) return other.cause == risk.cause && other.failures < risk.failures;
+  if (risk.cause == RiskCause::never_recovers) {
+    const bool is_as_bad =
+        other.cause == risk.cause || (other.effect == Effect::loss && other.cause != RiskCause::acks);
+    return is_as_bad && other != risk && other.failures <= risk.failures;
+  }
   if (is_of_quorum(risk.cause) || is_of_quorum(other.cause)) {
     if (!is_of_quorum(risk.cause) || other.cause != RiskCause::small_quorum) return false;
     return other.failures < risk.failures || (other.failures == risk.failures && risk.cause != other.cause);

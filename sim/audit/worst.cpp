@@ -1,6 +1,8 @@
 #include "sim/audit/worst.h"
 
 #include <algorithm>
+#include <functional>
+#include <map>
 #include <set>
 #include <span>
 #include <tuple>
@@ -32,8 +34,10 @@ class Weakening final : public Observer {
   Weakening(Time repair, model::NodeId producer) : repair_(repair), producer_(producer) {}
   void on_fact(Time at, model::NodeId node, const model::Fact& fact) override {
     const auto* acknowledged = std::get_if<model::RecordsAcknowledged>(&fact);
-    if (acknowledged != nullptr && node == producer_)
+    if (acknowledged != nullptr && node == producer_) {
+      if (acknowledgements.empty()) first_answer_ = at;
       acknowledgements.push_back({acknowledged->first_value, acknowledged->count, isr_});
+    }
     const auto* changed = std::get_if<model::PartitionStateChanged>(&fact);
     if (changed == nullptr) return;
     isr_ = changed->state.isr;
@@ -41,11 +45,12 @@ class Weakening final : public Observer {
     found.since = at;
     found.state = changed->state;
   }
+  bool was_writable(Time before) const { return !acknowledgements.empty() && first_answer_ < before; }
   Weakened found;
   std::vector<Acknowledgement> acknowledgements;
 
  private:
-  Time repair_;
+  Time repair_, first_answer_;
   model::NodeId producer_;
   model::Replicas isr_;
 };
@@ -105,6 +110,23 @@ model::NodeId first_leader(const Plan& probe) {
   return isr.empty() ? model::kNoNode : isr.front();
 }
 
+bool is_out_of_service(const Ending& ending) {
+  return ending.controller == model::kNoNode || !ending.leaderless.empty() || !ending.below_min_isr.empty();
+}
+
+// Most clusters only need a little longer than the first run gave them.
+bool stays_out_of_service(Plan plan) {
+  for (const model::Duration more : {kAWhile * 8, kTimeToRecover}) {
+    plan.until = plan.until + more;
+    if (!is_out_of_service(run(plan, {.keep_figures = true, .totals_only = true}).impact.ending)) return false;
+  }
+  return true;
+}
+
+bool does_lasting_harm(const Attempt& attempt) {
+  return !attempt.loss_causes.empty() || attempt.loses_metadata || attempt.never_recovers;
+}
+
 Weakened try_out(const Plan& probe, Attempt& attempt, const WorstOptions& options) {
   const Plan plan = plan_of(probe, attempt, options.repair, false);
   const Fault& last = plan.faults.back();
@@ -113,6 +135,12 @@ Weakened try_out(const Plan& probe, Attempt& attempt, const WorstOptions& option
   const Outcome outcome = run(plan, {.keep_figures = true, .observer = &weakening, .totals_only = true});
   attempt.damage = damage_in(plan, attempt, outcome);
   attempt.loss_causes = loss_causes(plan, attempt.failures, weakening.acknowledgements, outcome);
+  attempt.loses_metadata = outcome.impact.has_lost_metadata;
+  attempt.lost_races = 0;
+  const bool was_in_service = !attempt.failures.empty() && weakening.was_writable(attempt.failures.front().fault.at);
+  attempt.never_recovers = !options.is_brief && was_in_service && attempt.loss_causes.empty() &&
+                           !attempt.loses_metadata && is_out_of_service(outcome.impact.ending) &&
+                           stays_out_of_service(plan);
   attempt.without_controller = outcome.impact.controller.longest;
   weakening.found.lacks_controller = outcome.impact.controller.longest > pace_of(probe.config).notice;
   // A producer may need longer than an early repair takes. Only the whole time tells whether it waits for the repair.
@@ -269,6 +297,39 @@ void add_second_looks(const Plan& probe, std::vector<Attempt>& attempts, const W
   }
 }
 
+bool ends_in_race(const Plan& probe, const Attempt& attempt) {
+  if (attempt.failures.empty() || attempt.without_controller <= pace_of(probe.config).notice) return false;
+  const auto loses_data = [&](model::NodeId node) {
+    return model::has_any(attempt.failures,
+                          [&](const Failure& failure) { return destroys_copy(probe, failure, node); });
+  };
+  if (attempt.is_quorum_check) return model::has_any(probe.config.voters, loses_data);
+  const model::Replicas isr = in_sync_at_start(probe, {});
+  return attempt.failures.size() == 1 && model::has_any(isr, loses_data) && !std::ranges::all_of(isr, loses_data);
+}
+
+// The seeds are fixed, so that the verdict does not depend on --seed. A run that lost the race replaces the attempt.
+void repeat_races(const Plan& probe, std::vector<Attempt>& attempts, const WorstOptions& options) {
+  std::map<std::string, std::vector<Attempt*>> races;
+  for (Attempt& attempt : attempts) {
+    if (ends_in_race(probe, attempt))
+      races[attempt.is_quorum_check ? "" : attempt.failures.front().words].push_back(&attempt);
+  }
+  for (const auto& race : races) {
+    std::vector<Attempt> runs(kRaceSeeds, *race.second.back());
+    for_each_on_threads(runs.size(), options.jobs, [&](std::size_t i) {
+      runs[i].seed = i + 1;
+      try_out(probe, runs[i], options);
+    });
+    std::erase_if(runs, std::not_fn(does_lasting_harm));
+    if (!runs.empty()) *race.second.back() = runs.front();
+    race.second.back()->was_repeated = true;
+    for (Attempt* attempt : race.second) {
+      attempt->lost_races = static_cast<std::int32_t>(runs.size());
+    }
+  }
+}
+
 Failure crash_of(const Plan& probe, std::span<const model::NodeId> brokers, Time at) {
   Failure failure{{}, "", {brokers.begin(), brokers.end()}, true};
   failure.fault.kind = FaultKind::crash;
@@ -286,7 +347,10 @@ bool is_tried_first(const Plan& probe, const Failure& failure, const WorstOption
   if (options.is_brief) return takes_copies(failure, in_sync_at_start(probe, {}));
   if (!options.racks.empty()) return options.racks.contains(std::string(rack_of(failure)));
   const model::NodeId node = failure.hits.front();
-  return !options.is_screening || !rack_of(failure).empty() || !probe.config.is_controller(node) ||
+  // Only a table needs every standby controller, unless the controllers differ.
+  const bool tries_all =
+      (options.times_all_outages && !options.is_screening) || !probe.ephemeral.empty() || !probe.down.empty();
+  return tries_all || !rack_of(failure).empty() || !probe.config.is_controller(node) ||
          node == probe.config.controller(1);
 }
 
@@ -382,6 +446,7 @@ std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options)
     if (options.is_brief) try_out(probe, pair, options);
     attempts.push_back(std::move(pair));
   }
+  if (options.repeats_races && !options.is_brief) repeat_races(probe, attempts, options);
   return attempts;
 }
 

@@ -36,6 +36,12 @@ struct Damage {
   bool is_endless = false;    // of a time: the repair did not end it either
 };
 
+// If the controllers return together with a machine that has lost data, the order of their first messages decides who
+// leads. Such a failure runs with the seeds 1 to 100.
+inline constexpr std::int32_t kRaceSeeds = 100;
+// Kafka's slowest remedies are periodic elections, which come every five minutes by default.
+inline constexpr model::Duration kTimeToRecover = model::seconds(660);
+
 struct Attempt {
   std::vector<Failure> failures;  // with their times
   std::uint64_t seed = 1;
@@ -49,6 +55,9 @@ struct Attempt {
   bool is_quorum_check = false;  // two voters crash, which is tried besides the pairs
   std::set<RiskCause> loss_causes{};
   model::Duration without_controller{};  // the longest time
+  bool loses_metadata = false, never_recovers = false;
+  bool was_repeated = false;    // with kRaceSeeds
+  std::int32_t lost_races = 0;  // of kRaceSeeds, if the failure ends in a race and was repeated
 };
 
 // Of losses, and of times that last until the repair, the commoner failure is the worse.
@@ -59,10 +68,10 @@ struct WorstOptions {
   std::size_t pairs = 100;  // schedules with two failures
   bool is_brief = false;    // only failures that take copies away, and only until records of acks=all are lost
   bool has_second_looks = true;
+  bool repeats_races = true;
   // The length of an outage after a cut or a pair matters to a table, but not to the risks (sim/audit/risks.h).
   bool times_all_outages = true;
-  // One dedicated controller stands for the others, and the second moment stands for both unless brokers can be the
-  // controller.
+  // The second moment stands for both, unless brokers can be the controller.
   bool is_screening = false;
   std::set<std::string> racks{};  // if there are any, the first failure is always that of one of these racks
   int jobs = 1;

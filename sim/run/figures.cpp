@@ -82,6 +82,7 @@ void Figures::on_last_metadata(const World& world) {
 
 void Figures::on_fact(Time at, NodeId node, const model::Fact& fact) {
   if (evidence_) evidence_->on_fact(at, node, fact);
+  has_lost_metadata_ = has_lost_metadata_ || shows_lost_metadata(fact);
   if (scraper_) scraper_->on_fact(at, node, fact);
   if (model::contains(kOfTheCluster, fact.index())) outages_.on_fact(at, node, fact);
   if (model::contains(kOfClients, fact.index())) clients_.on_fact(at, node, fact);
@@ -107,6 +108,7 @@ void Figures::on_impairments(std::span<const ImpairmentChange> changes) {
 void Figures::conclude(Time end, Outcome& outcome) {
   outcome.has_figures = true;
   outcome.impact.ending = outages_.ending();
+  outcome.impact.has_lost_metadata = has_lost_metadata_;
   outages_.conclude(end);
   outcome.impact.controller = outages_.controller();
   outcome.impact.outages = outages_.partitions();

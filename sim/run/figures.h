@@ -45,6 +45,7 @@ class Figures {
   std::optional<MetricScraper> scraper_;
   Series series_;
   Forgotten forgotten_;
+  bool has_lost_metadata_ = false;
   OutageTallier outages_;
   ClientTallier clients_;
 };

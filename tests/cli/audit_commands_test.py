@@ -76,9 +76,11 @@ def test_assumed_default():
 
 
 def test_running_reassignment():
-    """A topic gets no command while the audit only assumes that its new replicas are in sync"""
+    """Replicas that are still being added do not count as copies"""
     adding = write_topics(PLACE, "adding.txt", {"t": ("", ["1,2,3/1"])}, "\tAdding Replicas: 2,3")
-    check_withheld(fix_of("alone in its ISR", "12", nodes(), adding), "no reassignment runs")
+    finding, _ = of_one_replica(nodes(), adding)
+    has(finding["cause"], "only 1 of 3 replicas now")
+    same(finding["commands"], [])
 
 
 if __name__ == "__main__":

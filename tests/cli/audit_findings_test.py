@@ -73,10 +73,12 @@ def test_fixes():
         for command in finding["commands"]:
             words = [part for word in shlex.split(command) for part in re.split(r"(?<=--entity-name)=", word)]
             if "--reassignment-json-file" in words:
-                for move in json.loads(PLACE.read(words[-1]))["partitions"]:
+                for move in json.loads(PLACE.read(words[words.index("--reassignment-json-file") + 1]))["partitions"]:
                     topics[move["topic"]][1][move["partition"]] = ",".join(map(str, move["replicas"]))
             elif "--entity-name" in words:
                 topics[words[words.index("--entity-name") + 1]][0][:0] = words[-1].split(",")
+    same(topics["strict"][0], ["min.insync.replicas=3"])  # No command lowers a minimum, so the operator decides.
+    topics["strict"][0] = [TWO]
     after = with_topics({name: (",".join(configs), parts) for name, (configs, parts) in topics.items()})
     same(harms(after, 1), set())
     causes = {finding["cause"].split(".")[0] for finding in after["findings"] if finding["harm"] == "loss"}
@@ -97,12 +99,12 @@ def test_advice():
 
 
 def test_no_useless_fix():
-    """No fix is printed where none helps, and no timeout that is not shorter"""
+    """No command is printed where none helps, and no timeout that is not shorter"""
     nodes = write_nodes(PLACE, "one-rack", "aaa", "broker.session.timeout.ms=4000\n")
     topics = write_topics(PLACE, "other.txt", {"t": (TWO, ["1,2,3"])})
     result = audit(PLACE, "--from", nodes, topics, "--kafka-version", "3.9", "--controller-racks", "x,y,z")
     loss = found(result, "DATA LOSS after one failure")
-    same((loss["fix"], loss["commands"]), (None, []))
+    same((loss["fix"], loss["commands"]), ("Brokers in three racks. Move the brokers, and then audit again.", []))
     same([row for row in result["settings"] if "session" in row["setting"]], [])
 
 
@@ -209,7 +211,9 @@ def test_one_screen():
 def test_markdown():
     """Markdown has every finding, and shows names as text"""
     has(AUDIT["markdown"], "### DATA LOSS after one failure", "`__consumer_offsets` (1 partition)", "```sh")
-    same(AUDIT["markdown"].count("\n### "), len(AUDIT["findings"]) - 1)  # one outage is a part of its loss
+    mistakes = [finding for finding in AUDIT["findings"] if not finding["inherent"]]
+    has(AUDIT["markdown"], "As in any such cluster")
+    same(AUDIT["markdown"].count("\n### "), len(mistakes) - 1)  # one outage is a part of its loss
     topics = write_topics(PLACE, "other.txt", {"t": ("", ["1"])})
     has(PLACE.run("audit", *NODES, "--topics", topics, "--pairs", "1", "--format", "markdown").out, "## Kafka audit\n")
 

@@ -91,7 +91,9 @@ def test_policy():
     """--tolerate decides the exit code, and the number of workers changes nothing"""
     one = PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "1", "--jobs", "1", "-v")
     two = PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "2", "--jobs", "3", "-v")
-    same((one.returncode, two.returncode, one.out), (0, 10, two.out))
+    gate = "--tolerate 2 fails: DATA LOSS after two failures.\n"
+    has(two.out, gate)
+    same((one.returncode, two.returncode, one.out), (0, 10, two.out.replace(gate, "")))
     for words in ("schedules with one failure loses records", "past the repair", "Not tried: three failures"):
         has(one.out, words)
 

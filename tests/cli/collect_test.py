@@ -206,6 +206,16 @@ def test_missing_tool():
     same(cluster.arguments(), {})
 
 
+def test_tenant():
+    """A user who may describe topics but not brokers gets an audit with a warning"""
+    cluster = Cluster()
+    denial = "org.apache.kafka.common.errors.ClusterAuthorizationException: Cluster authorization failed.\n"
+    cluster.tool("kafka-configs", out=JAAS, err=denial, then="exit 1")
+    result = cluster.audit()
+    same((result.returncode, SECRET in result.out + result.err), (0, False))
+    has(result.err, "not authorized")
+
+
 def test_causes():
     """A required tool's failure gives one message with the cause, without the tool's own text"""
     errors = "org.apache.kafka.common.errors."
@@ -227,6 +237,8 @@ def test_causes():
         cluster = Cluster()
         for err, cause in cases.items():
             cluster.tool(tool, out=JAAS, err=err + TRACE, then="exit 1")
+            if (tool, cause) == ("kafka-configs", "not authorized"):
+                continue
             result = cluster.audit()
             refused(cluster, result, cause)
             has(result.err, f"{tool} failed")

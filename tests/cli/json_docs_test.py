@@ -171,6 +171,7 @@ def prepare():
     PLACE.write("s/good.json", CRASH)
     PLACE.write("single.json", json.dumps(SINGLE))
     PLACE.write("one-rack.json", json.dumps({"cluster": {"mode": "kraft", "racks": {"a": [1, 2, 3]}, "topics": {"t": [[1, 2]]}}}))
+    PLACE.write("one-broker.json", json.dumps({"cluster": {"mode": "kraft", "brokers": 1, "topics": {"t": [[1]]}}}))
     PLACE.write("large.json", json.dumps(LARGE))
     PLACE.run("lab", "start", "1", "-o", "sheets/new.json")
     os.makedirs(PLACE.path("sheets"))
@@ -235,7 +236,7 @@ def documents_of(section):
         "diff": lambda: each(["diff", "s/good.json"], ["diff", "s/good.json", "--seed-b", "2"],
                              ["diff", "s/good.json", "--defect-b", "controller-epoch-skips"]),
         "audit": lambda: each(*(["audit", *more, "--pairs", "2", "--repair", "40s"] for more in [
-            ["single.json"], ["single.json", "--accept", "*"], ["one-rack.json"]])),
+            ["single.json"], ["single.json", "--accept", "*"], ["one-rack.json"], ["one-broker.json"]])),
         "find": lambda: each(["find", "s/good.json", "--defect", "controller-epoch-reused", "--shard", "1/1"],
                              ["merge", "good-found"], ["find", "--defect", "controller-epoch-skips"],
                              ["find", "election-of-controller", "--exhaustive"]),

@@ -140,6 +140,28 @@ def test_unreachable():
         refused(audit("closed", config, f"127.0.0.1:{reserved.getsockname()[1]}"), "the cluster is unreachable")
 
 
+def test_fixes():
+    """The scripts of the fixes work, leave no throttle, and a second audit no longer has their findings"""
+    for number in (2, 3):
+        RUNNING.enter_context(real_kafka.started(JARS, Path(PLACE.path(f"kafka{number}")), number, kafka()))
+    capped = ["--topic", "capped", "--replica-assignment", "2", "--config", "min.insync.replicas=2"]
+    kafka().administer("kafka-topics", "--create", *capped)
+    config = kafka().command_config("admin", PASSWORDS["admin"])
+
+    def fixable(result):
+        findings = json_of(result)["findings"]
+        return {topic for each in findings if "only one replica" in each["cause"] for topic in each["topics"]}
+
+    same(fixable(audit("before", config)), {"orders", "capped"})
+    for script in sorted(Path(PLACE.path("before")).glob("fix-*.txt")):
+        ended = subprocess.run(["sh", script], cwd=PLACE.name, capture_output=True, text=True, timeout=300)
+        assert ended.returncode == 0, ended.stdout + ended.stderr
+    same(fixable(audit("after", config)), set())
+    topics = kafka().administer("kafka-topics", "--describe")
+    brokers = kafka().administer("kafka-configs", "--describe", "--entity-type", "brokers")
+    same((topics.count("min.insync.replicas=2"), "throttled" in topics + brokers), (2, False))
+
+
 def main():
     real_kafka.fetch(VERSION, JARS)
     with RUNNING:

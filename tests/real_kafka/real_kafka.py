@@ -1,4 +1,4 @@
-"""Runs a released Apache Kafka on the loopback interface: one KRaft node that is both broker and controller.
+"""Runs a released Apache Kafka on the loopback interface: one combined KRaft node, and optional brokers.
 
 Clients authenticate with SASL/PLAIN, and the node enforces ACLs. The jars come through Maven and have no scripts, so
 this module writes a launcher for each tool."""
@@ -26,10 +26,12 @@ TOOLS = {
     "kafka-features": "FeatureCommand",
     "kafka-log-dirs": "LogDirsCommand",
     "kafka-metadata-quorum": "MetadataQuorumCommand",
+    "kafka-reassign-partitions": "ReassignPartitionsCommand",
     "kafka-storage": "StorageTool",
     "kafka-topics": "TopicCommand",
 }
-TOOL_PACKAGES = ["org/apache/kafka/tools", "kafka/admin", "kafka/tools"]  # each release moves more tools to the first
+# Each release moves more tools to the first two packages.
+TOOL_PACKAGES = ["org/apache/kafka/tools", "org/apache/kafka/tools/reassign", "kafka/admin", "kafka/tools"]
 LOGGING = """log4j.rootLogger={level}, console
 log4j.appender.console=org.apache.log4j.ConsoleAppender
 log4j.appender.console.Target={target}
@@ -44,6 +46,7 @@ PR_SET_PDEATHSIG = 1
 class Kafka:
     home: Path  # has bin/ with the tools, and server.log
     address: str
+    controller: str
 
     def command_config(self, user: str, password: str) -> Path:
         path = self.home / f"{user}-{len(list(self.home.glob('*.properties')))}.properties"
@@ -105,15 +108,15 @@ def free_ports() -> tuple[int, int]:
         return first.getsockname()[1], second.getsockname()[1]
 
 
-def server_properties(home: Path, address: str, controller: str) -> str:
+def server_properties(home: Path, address: str, controller: str, node: int) -> str:
     users = " ".join(f'user_{user}="{password}"' for user, password in PASSWORDS.items())
     settings = {
-        "process.roles": "broker,controller",
-        "node.id": 1,
-        "broker.rack": "zone-a",
+        "process.roles": "broker,controller" if node == 1 else "broker",
+        "node.id": node,
+        "broker.rack": f"zone-{node}",
         "controller.quorum.voters": f"1@{controller}",
         "controller.listener.names": "CONTROLLER",
-        "listeners": f"CLIENT://{address},CONTROLLER://{controller}",
+        "listeners": f"CLIENT://{address}" + (f",CONTROLLER://{controller}" if node == 1 else ""),
         "advertised.listeners": f"CLIENT://{address}",
         "inter.broker.listener.name": "CLIENT",
         "listener.security.protocol.map": "CLIENT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
@@ -139,12 +142,13 @@ def end_with_parent() -> None:
 
 
 @contextlib.contextmanager
-def started(jars: Path, home: Path) -> Iterator[Kafka]:
-    """Installs Kafka in `home`, which must not exist, and runs the node until the block ends."""
+def started(jars: Path, home: Path, number: int = 1, first: Kafka | None = None) -> Iterator[Kafka]:
+    """Installs Kafka in `home`, which must not exist, and runs the node until the block ends. It joins `first`."""
     write_launchers(home, jars)
     address, controller = (f"127.0.0.1:{port}" for port in free_ports())
+    controller = first.controller if first else controller
     properties, logging, log = home / "server.properties", home / "server.log4j", home / "server.log"
-    properties.write_text(server_properties(home, address, controller))
+    properties.write_text(server_properties(home, address, controller, number))
     logging.write_text(LOGGING.format(level="INFO", target="System.out"))
     output_of(home, "kafka-storage", "format", "--cluster-id", "RmVuY2Vwb3N0VGVzdDAwMQ", "--config", properties)
     command = [*java_command(jars, logging, "kafka.Kafka"), str(properties)]
@@ -156,7 +160,7 @@ def started(jars: Path, home: Path) -> Iterator[Kafka]:
             if node.poll() is not None or time.monotonic() > deadline:
                 raise RuntimeError("Kafka did not start:\n" + log.read_text(errors="replace")[-4000:])
             time.sleep(0.2)
-        yield Kafka(home, address)
+        yield Kafka(home, address, controller)
     finally:
         node.kill()
         node.wait()

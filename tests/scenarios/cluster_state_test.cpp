@@ -37,7 +37,7 @@ TEST_CASE("a short ISR is the first ISR, with the leader first") {
       "Leader: 1 Replicas: 1,2,3 Isr: 1,2,3",
       "Leader: 1 Replicas: 1,2,4 Isr: 1,2 Adding Replicas: 4 Removing Replicas: 2",
   })}));
-  CHECK(cluster.first_isr() == "t 3,2 all all");
+  CHECK(cluster.first_isr() == "t 3,2 all 1,2");
   CHECK(cluster.plan.down.empty());
   CHECK(load_cluster(given({edited(tool_output("kcat.out"), "isrs: 2,3,1", "isrs: 2, Broker: Replica not available")}))
             .first_isr() == "orders all 2; page-views");

@@ -160,8 +160,11 @@ b:
   CHECK(scenarios::is_deployment(old));
   CHECK(values_of(read_texts({old}), "broker.id") == "a=1 b=2");
   CHECK(values_of(read_texts({old}), "num.partitions") == "a=4 b=4");
-  const Read overridden = read_texts({"services:\n  b:\n    environment: !override {KAFKA_NUM_PARTITIONS: 9}\n", old});
+  const Read overridden = read_texts({"services:\n  b:\n    environment: {KAFKA_NUM_PARTITIONS: 9}\n", old});
   CHECK(values_of(overridden, "num.partitions") == "a=4 b=9");
+  // Compose resolves `extends` first, so `!override` also drops the inherited variables.
+  CHECK(errors_of(read_texts({"services:\n  b:\n    environment: !override {KAFKA_NUM_PARTITIONS: 9}\n", old})) ==
+        "2.yml:4 missing-key");
   CHECK(values_of(read_texts({old, "services:\n  c: {extends: {file: ../1.yml, service: a}}\n"}), "broker.id") ==
         "b=2 c=1");
   CHECK(errors_of(read_services("  a: {extends: b}\n  b: {extends: a}\n")) == "1.yml:2 too-deep");

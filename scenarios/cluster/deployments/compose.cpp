@@ -6,6 +6,7 @@
 
 #include "model/base/lower_case.h"
 #include "model/base/small_vec.h"
+#include "model/rules/releases.h"
 #include "scenarios/cluster/deployments/compose_topics.h"
 #include "scenarios/cluster/deployments/kafka_images.h"
 #include "scenarios/cluster/readers/text_lines.h"
@@ -74,6 +75,7 @@ class ComposeReader {
       std::optional<KafkaService> kafka = kafka_service_of(service);
       const std::string base = model::lower_case(service.missing_base);
       if (kafka && service.replicas.text != "0") {
+        drop_keys_of_kraft(*kafka);
         kafka_.push_back(std::move(*kafka));
       } else if (!kafka && contains_any(base, {"kafka", "broker"}) && service.command.empty() &&
                  !contains_any(base, {"ui", "connect", "rest", "init", "setup", "exporter", "schema"})) {
@@ -95,6 +97,17 @@ class ComposeReader {
                             "); remove their profiles to include them.");
   }
 
+  // Kafka before 2.8 does not know these keys, and ignores them.
+  void drop_keys_of_kraft(KafkaService& kafka) {
+    const auto release = model::release_of(kafka.version);
+    if (!release || release >= model::release_of("2.8.0") || !is_kraft_service(kafka)) return;
+    std::erase_if(kafka.properties, [](const Property& p) {
+      return p.key == "process.roles" || p.key == "node.id" || p.key.starts_with("controller.quorum.");
+    });
+    draft_.warn(kafka.service->at, "ignored-variable", "Kafka " + kafka.version + " ignores the keys of KRaft mode",
+                "");
+  }
+
   void check_includes() {
     for (const YamlDocument& document : documents_) {
       const Value* include = value_at(*document.root, "include");
@@ -104,7 +117,7 @@ class ComposeReader {
                     "this Compose file has no Kafka broker, and the files that it includes are not read",
                     std::string(kResolveHint));
       }
-      draft_.assume_placement("The files under include add no brokers; " + std::string(kResolveHint) + ".");
+      draft_.doubt(Doubt::cluster, "The files under include add no brokers; " + std::string(kResolveHint) + ".");
     }
   }
 
@@ -312,13 +325,14 @@ class ComposeReader {
       if (!kafka.hidden_settings.empty()) hidden[kafka.hidden_settings].insert(kafka.service->name);
     }
     for (const auto& [where, names] : hidden) {
-      draft_.assume_settings(
-          "Further settings of " + shown_names(names) + " are in " + where + ", and have their default values; " +
-          (has_text(where, "properties") ? "give that file instead" : std::string(kResolveHint)) + ".");
+      draft_.doubt(Doubt::cluster,
+                   "Further settings of " + shown_names(names) + " are in " + where +
+                       ", and have their default values; " +
+                       (has_text(where, "properties") ? "give that file instead" : std::string(kResolveHint)) + ".");
     }
     if (!unset_.empty()) {
-      draft_.assume_settings("The file gives no value for " + shown_names(unset_) +
-                             ", so the dependent settings are unset; " + std::string(kResolveHint) + ".");
+      draft_.doubt(Doubt::cluster, "The file gives no value for " + shown_names(unset_) +
+                                       ", so the dependent settings are unset; " + std::string(kResolveHint) + ".");
     }
     if (!defaulted_.empty()) {
       draft_.assume_settings("The file's defaults apply to " + shown_names(defaulted_) + "; " +

@@ -12,53 +12,7 @@
 namespace scenarios {
 namespace {
 
-constexpr std::size_t kServicesMax = 2'000, kExtendsMax = 16, kDefaultsDepthMax = 8;
-
-std::size_t variable_name_size(std::string_view text) {
-  const auto is_letter = [](char c) { return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || c == '_'; };
-  std::size_t size = 0;
-  while (size < text.size() && (is_letter(text[size]) || (size > 0 && text[size] >= '0' && text[size] <= '9'))) ++size;
-  return size;
-}
-
-// `text` begins with an opening brace. Returns the offset of its closing brace, or the size of the text.
-std::size_t closing_brace(std::string_view text) {
-  std::size_t depth = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '{') ++depth;
-    if (text[i] == '}' && --depth == 0) return i;
-  }
-  return text.size();
-}
-
-void interpolate_into(std::string_view text, std::size_t depth, ComposeText& result) {
-  for (std::size_t dollar = text.find('$'); dollar != std::string_view::npos; dollar = text.find('$')) {
-    result.text += text.substr(0, dollar);
-    text.remove_prefix(dollar + 1);
-    const bool has_braces = text.starts_with('{');
-    const std::size_t size = has_braces ? closing_brace(text) : variable_name_size(text);
-    if (size == 0) {
-      result.text += '$';
-      if (text.starts_with('$')) text.remove_prefix(1);
-      continue;
-    }
-    const std::string_view inside = has_braces ? text.substr(1, size - 1) : text.substr(0, size);
-    text.remove_prefix(std::min(text.size(), has_braces ? size + 1 : size));
-    const std::string name(inside.substr(0, variable_name_size(inside)));
-    std::string_view rest = inside.substr(name.size());
-    if (rest.starts_with(':')) rest.remove_prefix(1);
-    if (rest.starts_with('-') && depth < kDefaultsDepthMax) {
-      result.defaulted.push_back(name);
-      interpolate_into(rest.substr(1), depth + 1, result);
-    } else if (rest.starts_with('+')) {
-      result.defaulted.push_back(name);
-    } else {
-      result.unset.push_back(name);
-      result.text += "${" + name + "}";
-    }
-  }
-  result.text += text;
-}
+constexpr std::size_t kServicesMax = 2'000, kExtendsMax = 16;
 
 // Compose accepts one text in the place of a list.
 std::span<const Value> items_at(const Value& service, std::string_view key) {
@@ -85,6 +39,7 @@ class ServiceReader {
       : documents_(documents), draft_(draft) {}
 
   std::vector<ComposeService> read() {
+    read_project_variables();
     std::vector<Definition> definitions;
     for (const YamlDocument& document : documents_) {
       if (const Value* volumes = value_at(*document.root, "volumes")) {
@@ -96,6 +51,8 @@ class ServiceReader {
         }
       }
       for (const Member& member : services_in(*document.root).members) {
+        if (replaces(document.file, member.value))
+          refuse(place_of_value(document.file, member.value), "!override or !reset to a service");
         if (member.value.is_object() && !member.key.starts_with("x-")) definitions.push_back({document, &member});
       }
       if (definitions.size() <= kServicesMax && documents_.size() <= kServicesMax) continue;
@@ -104,14 +61,20 @@ class ServiceReader {
                   "leave out the services that do not belong to the Kafka cluster");
       return {};
     }
-    std::stable_partition(definitions.begin(), definitions.end(),
-                          [&](const Definition& each) { return !is_override(each); });
+    // A shell's *.yaml names an override before the file that it overrides.
+    std::map<std::string_view, const Member*> firsts;
+    for (const Definition& each : definitions) {
+      if (!is_override(each)) firsts.emplace(each.member->key, each.member);
+    }
+    std::stable_partition(definitions.begin(), definitions.end(), [&](const Definition& each) {
+      return firsts.contains(each.member->key) && firsts.at(each.member->key) == each.member;
+    });
     std::vector<ComposeService> services;
     for (const Definition& definition : definitions) {
       const Member& member = *definition.member;
       auto service = std::find_if(services.begin(), services.end(),
                                   [&](const ComposeService& each) { return each.name == member.key; });
-      if (service == services.end() || !is_override(definition)) {
+      if (service == services.end() || is_of_other_host(definition, *service)) {
         service = services.emplace(services.end());
         service->name = member.key;
         service->at = {definition.document.file, member.key_at.offset, member.key_end};
@@ -119,6 +82,7 @@ class ServiceReader {
       }
       apply(definition, 0, *service);
     }
+    for (ComposeService& each : services) each.environment.insert(each.of_env_files.begin(), each.of_env_files.end());
     // A service that is extended from another file is only a template.
     std::erase_if(services, [&](const ComposeService& each) { return bases_.contains({each.at.file, each.name}); });
     return services;
@@ -135,8 +99,85 @@ class ServiceReader {
            has_text(last_path_part(draft_.source(definition.document.file).name()), ".override.");
   }
 
+  bool is_of_other_host(const Definition& definition, const ComposeService& known) {
+    if (is_override(definition)) return false;
+    ComposeService own;
+    own.at = known.at;
+    apply(definition, 0, own);
+    const auto is_other_id = [&](const auto& variable) {
+      const auto other = known.environment.find(variable.first);
+      return contains_any(variable.first, {"NODE_ID", "BROKER_ID"}) && other != known.environment.end() &&
+             other->second.value.text != variable.second.value.text;
+    };
+    const auto name_of_file = [&](std::size_t file) { return last_path_part(draft_.source(file).name()); };
+    return bases_.contains({known.at.file, known.name}) || bases_.contains({definition.document.file, known.name}) ||
+           model::has_any(own.environment, is_other_id) ||
+           (!own.environment.empty() && name_of_file(known.at.file) == name_of_file(definition.document.file));
+  }
+
+  void refuse(const YamlPlace& at, const std::string& what) {
+    draft_.fail(at, "hidden-settings", "Fencepost cannot apply " + what, "give the output of docker compose config");
+  }
+
+  // Compose takes `.env` from the folder of the first file.
+  void read_project_variables() {
+    const std::size_t first = documents_.front().file;
+    const std::string text = draft_.read_beside(first, ".env").value_or("");
+    variables_ = read_variables(text, {});
+    for (const auto& [name, value] : variables_) variables_bytes_ += name.size() + value.text.size();
+    for (const YamlDocument& document : documents_) {
+      if (draft_.read_beside(document.file, ".env").value_or(text) != text)
+        refuse({document.file}, "several .env files");
+    }
+  }
+
+  // The place of a value begins with its anchor and its tag.
+  bool has_tag(std::size_t file, const Value& value, std::string_view tag) const {
+    const std::vector<std::string_view> words =
+        split_at_any(draft_.source(file).text().substr(value.at.offset, 200), " \n,}");
+    const std::size_t place = !words.empty() && words.front().starts_with('&') ? 1 : 0;
+    return place < words.size() && words[place] == tag;
+  }
+  bool replaces(std::size_t file, const Value& value) const {
+    return has_tag(file, value, "!override") || has_tag(file, value, "!reset");
+  }
+
+  void check_unsupported(const Definition& definition) {
+    const Value& body = definition.member->value;
+    const std::size_t file = definition.document.file;
+    for (const std::string_view key :
+         {"image", "command", "entrypoint", "env_file", "volumes", "tmpfs", "profiles", "scale", "deploy"}) {
+      const Value* value = body.find(key);
+      const auto is_tagged = [&](const Member& inner) { return replaces(file, inner.value); };
+      if (value != nullptr && (replaces(file, *value) || model::has_any(value->members, is_tagged)))
+        refuse(place_of_value(file, *value), "!override or !reset to " + std::string(key));
+    }
+    if (body.find("profiles") != nullptr && variables_.contains("COMPOSE_PROFILES"))
+      refuse(place_of_value(file, body), "COMPOSE_PROFILES");
+  }
+
+  void read_env_files(std::size_t file, const Value& body, std::size_t depth, ComposeService& service) {
+    for (const Value& item : items_at(body, "env_file")) {
+      const std::string path =
+          text_of(file, item.is_string() ? std::string_view(item.text) : text_at(item, "path"), item).text;
+      const std::optional<std::string> text = draft_.read_beside(depth == 0 ? documents_.front().file : file, path);
+      if (!text && text_at(item, "required") == "false") continue;
+      const YamlPlace at = place_of_value(file, item);
+      if (!text || item.find("format") != nullptr || !draft_.count_copy(at, text->size() + variables_bytes_)) {
+        service.has_env_file = true;
+        return;
+      }
+      for (auto& [name, value] : read_variables(*text, variables_)) {
+        if (draft_.count_copy(at, value.text.size())) service.of_env_files[name] = {std::move(value), at, at};
+      }
+    }
+  }
+
   ComposeText text_of(std::size_t file, std::string_view text, const Value& at) {
-    return draft_.count_copy(place_of_value(file, at), text.size()) ? interpolate(text) : ComposeText{};
+    if (draft_.has_failed()) return {};
+    ComposeText result = interpolate(text, variables_);
+    return draft_.count_copy(place_of_value(file, at), std::max(text.size(), result.text.size())) ? result
+                                                                                                  : ComposeText{};
   }
 
   void apply(const Definition& definition, std::size_t depth, ComposeService& service) {
@@ -154,9 +195,10 @@ class ServiceReader {
     service.is_global = service.is_global || text_at(body, "deploy mode") == "global";
     read_words(file, body, "entrypoint", service.entrypoint, service);
     read_words(file, body, "command", service.command, service);
-    service.has_env_file = service.has_env_file || !items_at(body, "env_file").empty();
+    check_unsupported(definition);
+    read_env_files(file, body, depth, service);
     service.has_profiles = service.has_profiles || !items_at(body, "profiles").empty();
-    if (const Value* environment = value_at(body, "environment")) read_environment(file, *environment, service);
+    if (const Value* environment = body.find("environment")) read_environment(file, *environment, service);
     read_mounts(file, body, service);
   }
 
@@ -196,13 +238,19 @@ class ServiceReader {
 
   // A variable without a value takes its value from the shell that runs Compose.
   void read_environment(std::size_t file, const Value& environment, ComposeService& service) {
-    const auto from_shell = [](const std::string& name) { return ComposeText{"${" + name + "}", {name}, {}}; };
+    const auto from_shell = [&](const std::string& name) {
+      return variables_.contains(name) ? text_of(file, "${" + name + "}", environment)
+                                       : ComposeText{"${" + name + "}", {name}, {}};
+    };
+    if (replaces(file, environment)) service.environment.clear();
+    if (has_tag(file, environment, "!reset")) return;
     for (const Member& member : environment.members) {
       const YamlPlace name_at{file, member.key_at.offset, member.key_end};
       if (!draft_.count_copy(name_at, member.key.size())) return;
       service.environment[member.key] = {
           member.value.is_string() ? text_of(file, member.value.text, member.value) : from_shell(member.key), name_at,
           place_of_value(file, member.value)};
+      if (has_tag(file, member.value, "!reset")) service.environment.erase(member.key);
     }
     for (const Value& item : environment.items) {
       const YamlPlace at = place_of_value(file, item);
@@ -239,6 +287,9 @@ class ServiceReader {
             mount.is_string() ? std::string_view(text).substr(0, text.rfind(target)) : source;
         const bool is_bind = text_at(mount, "type") == "bind" || origin.starts_with('.') ||
                              contains_any(origin, {"/", "\\", "~", "$"}) || filled_volumes_.contains(source);
+        // An override replaces the volume with the same target.
+        if (key == "volumes" && file != service.at.file && service.mounts.size() < kServicesMax)
+          std::erase_if(service.mounts, [&](const ComposeMount& old) { return old.target == trimmed(target, "/"); });
         service.mounts.push_back(
             {std::string(trimmed(target, "/")), is_tmpfs, !is_tmpfs && (key != "volumes" || is_bind)});
       }
@@ -247,18 +298,14 @@ class ServiceReader {
 
   std::span<const YamlDocument> documents_;
   DeploymentDraft& draft_;
+  ComposeVariables variables_;
+  std::size_t variables_bytes_ = 0;
   std::set<std::pair<std::size_t, std::string>> bases_;
   std::set<std::string_view> tmpfs_volumes_;
   std::set<std::string_view> filled_volumes_;  // with files from outside of Compose
 };
 
 }  // namespace
-
-ComposeText interpolate(std::string_view text) {
-  ComposeText result;
-  interpolate_into(text, 0, result);
-  return result;
-}
 
 bool is_compose(const Value& document) {
   constexpr auto kTopKeys = std::to_array<std::string_view>(

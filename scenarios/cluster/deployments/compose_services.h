@@ -10,17 +10,10 @@
 #include <string_view>
 #include <vector>
 
+#include "scenarios/cluster/deployments/compose_variables.h"
 #include "scenarios/cluster/deployments/deployment_draft.h"
 
 namespace scenarios {
-
-// A text after Compose's interpolation. The environment of this program is never read, so every variable is unset.
-struct ComposeText {
-  std::string text;                    // a variable without a default stays in it as ${NAME}
-  std::vector<std::string> unset;      // variables without a default
-  std::vector<std::string> defaulted;  // variables whose default was used
-};
-ComposeText interpolate(std::string_view text);
 
 struct ComposeVariable {
   ComposeText value;
@@ -42,17 +35,20 @@ struct ComposeService {
   std::set<std::string> defaulted_in_command;  // variables whose default was used in these two
   std::map<std::string, ComposeVariable> environment;
   std::vector<ComposeMount> mounts;
-  ComposeText replicas;    // empty: one
-  bool is_global = false;  // Swarm runs one replica on each machine
-  bool has_env_file = false, has_profiles = false;
+  ComposeText replicas;       // empty: one
+  bool is_global = false;     // Swarm runs one replica on each machine
+  bool has_env_file = false;  // that could not be read
+  bool has_profiles = false;
+  std::map<std::string, ComposeVariable> of_env_files;  // `environment` outranks and includes these
   std::string missing_base;  // the service that it extends, if that service is not in the files
 };
 
 // Returns whether the document has the form of a Compose file, including format 1, which has no `services` key.
 bool is_compose(const Value& document);
 
-// A service overrides the service of the same name if it has no image, or if its file is named like
-// compose.override.yml. All other services are distinct, because some clusters have one Compose file for each host.
+// Services of the same name are merged in the order of the files, as by Compose. Some clusters have one Compose file
+// for each host, so a service with an image stays distinct if it has another node id, or the same file name in another
+// folder.
 std::vector<ComposeService> read_services(std::span<const YamlDocument> documents, DeploymentDraft& draft);
 
 }  // namespace scenarios

@@ -57,6 +57,11 @@ bool is_deployment(std::string_view text) {
   return is_found;
 }
 
+bool is_compose_file(std::string_view text) {
+  const Result<std::vector<Value>> documents = read_yaml(Source("", text));
+  return documents.value && model::has_any(*documents.value, is_compose);
+}
+
 Result<Deployment> read_deployment(std::span<const ClusterFile> files) {
   DeploymentDraft draft(files);
   std::deque<Value> trees;

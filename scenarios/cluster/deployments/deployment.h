@@ -4,7 +4,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -33,6 +35,9 @@ struct DeployedTopic {
   std::vector<Property> config;
 };
 
+// The output of kafka-topics.sh --describe settles a doubt about topics.
+enum class Doubt : std::uint8_t { cluster, topics };
+
 struct Deployment {
   std::vector<DeployedProcess> processes;  // empty if the files hold only topics
   std::vector<DeployedTopic> topics;
@@ -40,10 +45,14 @@ struct Deployment {
   std::string version;
   std::vector<std::string> assumptions;                      // as in DescribedCluster
   bool assumes_placement = false, assumes_settings = false;  // as in ClusterInput
+  std::map<std::string, Doubt> doubts{};                     // the assumptions that may hide a weakness
+  std::set<std::int32_t> guessed_racks{};                    // as in ClusterInput
+  bool is_spread = true;  // Kubernetes has to spread those brokers, although the zone of each is unknown
 };
 
 // Returns whether the text is a Compose file or holds Strimzi resources. It does not check that the text is valid.
 bool is_deployment(std::string_view text);
+bool is_compose_file(std::string_view text);
 // Reads files for which is_deployment() is true as one deployment. No problem repeats a line that may hold a secret.
 Result<Deployment> read_deployment(std::span<const ClusterFile> files);
 

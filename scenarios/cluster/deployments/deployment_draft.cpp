@@ -16,7 +16,7 @@ namespace scenarios {
 
 YamlPlace place_of_value(std::size_t file, const Value& value) { return {file, value.at.offset, value.end}; }
 
-DeploymentDraft::DeploymentDraft(std::span<const ClusterFile> files) {
+DeploymentDraft::DeploymentDraft(std::span<const ClusterFile> files) : files_(files) {
   for (const ClusterFile& file : files) sources_.emplace_back(file.name, file.text);
 }
 
@@ -58,6 +58,21 @@ void DeploymentDraft::assume_placement(std::string sentence) {
 void DeploymentDraft::assume_settings(std::string sentence) {
   deployment_.assumes_settings = true;
   assume_placement(std::move(sentence));
+}
+
+void DeploymentDraft::doubt(Doubt about, std::string sentence) {
+  deployment_.doubts.emplace(sentence, about);
+  if (about == Doubt::cluster) return assume_settings(std::move(sentence));
+  assume(std::move(sentence));
+}
+
+void DeploymentDraft::guess_rack(std::int32_t broker, bool is_spread) {
+  deployment_.guessed_racks.insert(broker);
+  deployment_.is_spread = deployment_.is_spread && is_spread;
+}
+
+std::optional<std::string> DeploymentDraft::read_beside(std::size_t file, const std::string& path) const {
+  return files_[file].read_beside ? files_[file].read_beside(path) : std::nullopt;
 }
 
 void DeploymentDraft::assume(std::string sentence) {

@@ -41,6 +41,10 @@ class DeploymentDraft {
   // These also note what the assumption is about. An unknown setting may be the broker's rack.
   void assume_placement(std::string sentence);
   void assume_settings(std::string sentence);
+  void doubt(Doubt about, std::string sentence);  // an assumption that may hide a weakness
+  void guess_rack(std::int32_t broker, bool is_spread);
+  // Returns a file that the given one refers to, or nullopt if it cannot be read.
+  std::optional<std::string> read_beside(std::size_t file, const std::string& path) const;
 
   // Counts one copied value of that size. `extends` and replicas multiply a small file, so their total is limited.
   // Returns false if the draft has failed.
@@ -59,6 +63,7 @@ class DeploymentDraft {
  private:
   Problem problem_at(const YamlPlace& at, std::string_view code, std::string message, std::string hint) const;
 
+  std::span<const ClusterFile> files_;
   std::deque<Source> sources_;
   Deployment deployment_;
   Result<Deployment> result_;

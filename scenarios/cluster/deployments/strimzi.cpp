@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/base/small_vec.h"
+#include "scenarios/cluster/deployments/strimzi_zones.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/yaml/yaml_documents.h"
 
@@ -13,7 +14,6 @@ namespace {
 
 constexpr std::string_view kClusterLabel = "metadata labels strimzi.io/cluster";
 constexpr std::string_view kNextIds = "metadata annotations strimzi.io/next-node-ids";
-constexpr std::size_t kAssumedZones = 3;
 
 // The operator sets these keys itself and ignores them in spec.kafka.config.
 constexpr auto kOperatorKeys = std::to_array<std::string_view>({
@@ -134,12 +134,13 @@ class StrimziReader {
       return;
     }
     if (kraft == "migration" || kraft == "rollback") {
-      draft_.assume("The cluster is migrating between ZooKeeper and KRaft, and runs in " +
-                    std::string(is_kraft ? "KRaft" : "ZooKeeper") + " mode.");
+      draft_.doubt(Doubt::cluster, "The cluster is migrating between ZooKeeper and KRaft, and runs in " +
+                                       std::string(is_kraft ? "KRaft" : "ZooKeeper") + " mode.");
     }
     if (!is_kraft && text_at(*kafka.root, "spec zookeeper storage type") == "ephemeral") {
-      draft_.assume("ZooKeeper keeps its data, although spec.zookeeper.storage is ephemeral.");
+      draft_.doubt(Doubt::cluster, "ZooKeeper keeps its data, although spec.zookeeper.storage is ephemeral.");
     }
+    check_ready(kafka, Doubt::cluster);
     read_version(*kafka.root);
     assign_ids(pools);
     add_processes(kafka, pools, is_kraft);
@@ -166,6 +167,7 @@ class StrimziReader {
       if (wanted == "disabled" || !is_of_cluster(resource)) continue;
       NodePool pool = read_pool(resource, "spec", std::string(text_at(*resource.root, "metadata name")));
       read_roles(pool);
+      check_ready(resource, Doubt::cluster);
       if (!names.insert(pool.name).second) {
         draft_.fail(place_at(resource, "metadata name"), "conflict",
                     "two node pools have the name " + shown_name(pool.name),
@@ -264,8 +266,12 @@ class StrimziReader {
     imply_property(config, is_kraft ? "controller.quorum.voters" : "zookeeper.connect",
                    is_kraft ? voters : "zookeeper:2181", at);
     const bool has_racks = value_at(*kafka.root, "spec kafka rack") != nullptr;
-    std::size_t brokers = 0;
+    std::set<std::string> guessed, used;
+    std::size_t turn = 0;
     for (const NodePool& pool : pools) {
+      PoolZones zones = zones_of(*pool.resource.root, *kafka.root);
+      if (zones.allowed.empty() && has_racks) zones.allowed = {"zone-1", "zone-2", "zone-3"};
+      const bool is_pinned = zones.allowed.size() == 1;
       const std::string roles = !pool.is_controller ? "broker" : pool.is_broker ? "broker,controller" : "controller";
       for (const std::int32_t id : pool.ids) {
         if (draft_.has_failed()) return;
@@ -273,18 +279,43 @@ class StrimziReader {
                                 config, pool.is_ephemeral};
         imply_property(process.properties, is_kraft ? "node.id" : "broker.id", std::to_string(id), at);
         if (is_kraft) imply_property(process.properties, "process.roles", roles, at);
-        if (has_racks && pool.is_broker) {
-          imply_property(process.properties, "broker.rack", "zone-" + std::to_string(brokers++ % kAssumedZones + 1),
-                         place_at(kafka, "spec kafka rack"));
+        if (is_pinned || (pool.is_broker && !zones.allowed.empty())) {
+          const std::string& zone = zones.allowed[is_pinned ? 0 : turn++ % zones.allowed.size()];
+          imply_property(process.properties, "broker.rack", zone, place_at(kafka, "spec kafka rack"));
+          if (pool.is_broker) used.insert(zone);
+          if (!is_pinned) guessed.insert(zone);
+          if (!is_pinned) draft_.guess_rack(id, zones.is_spread);
         }
         draft_.add_process(at, std::move(process));
       }
     }
-    if (brokers > 1) {
-      draft_.assume_placement("Kubernetes spreads the brokers evenly over " +
-                              std::to_string(std::min(brokers, kAssumedZones)) +
-                              " zones; the output of kafka-configs.sh --describe --all shows the real racks.");
+    if (!guessed.empty() && used.size() > 1) {
+      draft_.assume_placement("Kubernetes spreads the brokers evenly over " + std::to_string(used.size()) +
+                              " zones; give audit --broker-racks, or the output of kafka-configs.sh --describe --all.");
     }
+    if (!has_racks && used.size() > 1) {
+      draft_.doubt(Doubt::topics,
+                   "Replicas are spread over the zones, although Kafka does not know the zones without "
+                   "spec.kafka.rack; add the output of kafka-topics.sh --describe.");
+    }
+  }
+
+  // A resource is only a request. Its status says whether the operator has carried it out.
+  void check_ready(const YamlDocument& resource, Doubt about) {
+    const Value* conditions = value_at(*resource.root, "status conditions");
+    const auto is_unready = [](const Value& condition) {
+      const std::string_view type = text_at(condition, "type");
+      const bool holds = text_at(condition, "status") == "True";
+      return type == "Ready" ? !holds
+                             : holds && (type == "NotReady" || type == "ReconciliationPaused" || type == "Unmanaged");
+    };
+    const bool is_changing = value_at(*resource.root, "status replicasChange") != nullptr;
+    if (!is_changing && (conditions == nullptr || !model::has_any(conditions->items, is_unready))) return;
+    draft_.doubt(
+        about,
+        "The " + std::string(text_at(*resource.root, "kind")) + " resource " +
+            shown_name(text_at(*resource.root, "metadata name")) + " is not ready, but counts as applied; " +
+            (about == Doubt::topics ? "add the output of kafka-topics.sh --describe." : "audit the running cluster."));
   }
 
   void read_topic(const YamlDocument& resource) {
@@ -302,6 +333,7 @@ class StrimziReader {
       draft_.fail(at, "conflict", "two KafkaTopic resources describe the topic " + shown_name(name),
                   "give each topic once; for an overlay, give the output of kubectl kustomize");
     }
+    check_ready(resource, Doubt::topics);
     const auto partitions = count_at(resource, "spec partitions", 1);
     const auto replicas = count_at(resource, "spec replicas", 1);
     draft_.add_topic({resource.file, at.begin, at.end, name, partitions, replicas,

@@ -36,6 +36,40 @@ std::vector<std::string> racks_by_broker(const ClusterSketch& sketch) {
   return racks;
 }
 
+std::string make_up_topic(const std::string& name, std::int32_t partitions, std::int32_t replicas,
+                          std::vector<DescribedTopic>& topics, ClusterInput& input) {
+  DescribedTopic& topic = topics.emplace_back(topic_at(name, {&input.readings.front()}));
+  topic.has_settings = true;
+  topic.partition_count = partitions;
+  topic.replication_factor = replicas;
+  return std::to_string(replicas) + (replicas == 1 ? " replica" : " replicas");
+}
+
+constexpr std::int32_t kInternalPartitions = 3, kInternalReplicas = 3, kTransactionsMinIsr = 2;
+
+// Returns whether it has added the topic.
+bool assume_internal_topic(const std::string& name, const std::string& key, std::optional<std::int32_t> factor,
+                           std::vector<DescribedTopic>& topics, ClusterInput& input) {
+  const auto is_listing = [](const TopicList& list) { return list.source != TopicSource::deployment; };
+  const std::int32_t replicas = factor.value_or(kInternalReplicas);
+  const auto known = std::ranges::find(topics, name, &DescribedTopic::name);
+  if (std::ranges::any_of(input.topic_lists, is_listing)) {
+    if (known == topics.end() && replicas < kInternalReplicas) {
+      input.assumptions.push_back("No file lists " + name + ", so it is not tried, although " + key + " is only " +
+                                  std::to_string(replicas) + ".");
+    }
+    return false;
+  }
+  if (known != topics.end()) {
+    known->replication_factor = known->replication_factor.value_or(replicas);
+    return false;
+  }
+  input.assumptions.push_back(name + " has " + make_up_topic(name, kInternalPartitions, replicas, topics, input) +
+                              ", which is the " + (factor ? "value" : "default") + " of " + key + ".");
+  input.knowledge.origins.topics[name].settings = factor ? sim::Origin::read : sim::Origin::kafka_default;
+  return true;
+}
+
 }  // namespace
 
 Ids continue_ids(std::size_t count, const Ids& taken, Ids& ids) {
@@ -53,42 +87,24 @@ Ids continue_ids(std::size_t count, const Ids& taken, Ids& ids) {
 
 void assume_topics(const std::vector<NodeFile>& nodes, std::vector<DescribedTopic>& topics, ClusterInput& input) {
   constexpr std::int32_t kPartitionsMax = 1'000;  // a topic that nobody has need not be larger
-  constexpr std::int32_t kOffsetsPartitions = 3, kOffsetsReplicas = 3;
   const auto is_own = [](const DescribedTopic& topic) { return !is_internal(topic.name); };
-  const auto add = [&](const char* name, std::int32_t partitions, std::int32_t replicas) {
-    DescribedTopic& topic = topics.emplace_back(topic_at(name, {&input.readings.front()}));
-    topic.has_settings = true;
-    topic.partition_count = partitions;
-    topic.replication_factor = replicas;
-    return std::to_string(replicas) + (replicas == 1 ? " replica" : " replicas");
-  };
   // Somebody who names a description with --topics expects its topics, so choose_topics() reports that it has none.
   if (std::none_of(topics.begin(), topics.end(), is_own) && input.topics_option == nullptr) {
     const std::string replicas =
-        add("t", std::min(least_default(nodes, &NodeFile::partitions).value_or(1), kPartitionsMax),
-            least_default(nodes, &NodeFile::replicas).value_or(1));
+        make_up_topic("t", std::min(least_default(nodes, &NodeFile::partitions).value_or(1), kPartitionsMax),
+                      least_default(nodes, &NodeFile::replicas).value_or(1), topics, input);
+    input.knowledge.has_made_up_topic = true;
     input.assumptions.push_back("Topic t is made up, with the cluster's defaults (" + replicas +
                                 "); give your topics with --topics.");
   }
-  const auto is_listing = [](const TopicList& list) { return list.source != TopicSource::deployment; };
-  const auto is_offsets = [](const DescribedTopic& topic) { return topic.name == "__consumer_offsets"; };
-  const std::optional<std::int32_t> factor = least_default(nodes, &NodeFile::offsets_replicas);
-  const std::int32_t replicas = factor.value_or(kOffsetsReplicas);
-  const auto offsets = std::find_if(topics.begin(), topics.end(), is_offsets);
-  if (std::any_of(input.topic_lists.begin(), input.topic_lists.end(), is_listing)) {
-    if (offsets != topics.end() || replicas >= kOffsetsReplicas) return;
-    input.assumptions.push_back(
-        "No file lists __consumer_offsets, so it is not tried, although offsets.topic.replication.factor is only " +
-        std::to_string(replicas) + ".");
-    return;
-  }
-  if (offsets != topics.end()) {
-    offsets->replication_factor = offsets->replication_factor.value_or(replicas);
-    return;
-  }
-  input.assumptions.push_back("__consumer_offsets has " + add("__consumer_offsets", kOffsetsPartitions, replicas) +
-                              ", which is the " + (factor ? "value" : "default") +
-                              " of offsets.topic.replication.factor.");
+  assume_internal_topic("__consumer_offsets", "offsets.topic.replication.factor",
+                        least_default(nodes, &NodeFile::offsets_replicas), topics, input);
+  // Many clusters never create this topic, so it is tried only if its settings are weaker than Kafka's defaults.
+  const std::optional<std::int32_t> factor = least_default(nodes, &NodeFile::transactions_replicas);
+  const std::int32_t least = least_default(nodes, &NodeFile::transactions_min_isr).value_or(kTransactionsMinIsr);
+  if (factor.value_or(kInternalReplicas) >= kInternalReplicas && least >= kTransactionsMinIsr) return;
+  if (assume_internal_topic("__transaction_state", "transaction.state.log.replication.factor", factor, topics, input))
+    topics.back().configs.push_back({"min.insync.replicas", std::to_string(least), 0, 0, 0, topics.back().problems});
 }
 
 std::vector<std::string> place_topics(const std::vector<NodeFile>& nodes, const ClusterSketch& sketch,
@@ -156,14 +172,16 @@ void tell_missing_settings(const std::vector<NodeFile>& nodes, const ClusterSket
   }
   if (first == nullptr) {
     input.assumptions.emplace_back(
-        "Brokers have Kafka's default settings and no racks; add the output of kafka-configs.sh --describe --all.");
+        "Brokers have Kafka's default settings; add the output of kafka-configs.sh --describe --all.");
+    input.assumptions.emplace_back("Brokers have no racks; audit takes --broker-racks.");
   } else if (!without_file.empty()) {
     input.assumptions.push_back("Brokers without a file of their own are set up as " +
                                 file_name_of(first->place.file->name) + " says: " + text_of(without_file) + ".");
   }
   if (!without_rack.empty() && without_rack.size() < sketch.brokers.size()) {
     input.assumptions.push_back("No file gives the broker.rack of " + brokers_named(without_rack) +
-                                ", so no rack outage includes " + (without_rack.size() == 1 ? "it." : "them."));
+                                ", so no rack outage includes " + (without_rack.size() == 1 ? "it" : "them") +
+                                "; audit takes --broker-racks.");
   }
   std::vector<std::string> unknown;
   for (const DescribedTopic& topic : topics) {

@@ -110,7 +110,10 @@ class NodeDecider {
   }
 
   void tell_assumed_controllers(std::size_t count, const std::string& kind) {
-    if (are_voters_named_ || is_deployed()) return;
+    if (are_voters_named_ || is_deployed()) {
+      input_.knowledge.origins.quorum = sim::Origin::read;
+      return;
+    }
     input_.assumptions.push_back("The quorum has " + std::to_string(count) + " " + kind + (count == 1 ? "" : "s") +
                                  "; add kafka-metadata-quorum.sh describe --status.");
   }

@@ -83,8 +83,8 @@ Ids down_brokers(const std::vector<NodeFile>& nodes, const ClusterSketch& sketch
     Ids all = found;
     all.insert(all.end(), down.begin(), down.end());
     if (!is_decided_without(all, sketch.combined)) {
-      input.assumptions.push_back("A scenario needs a quorum, so it starts with " + brokers_named(found) +
-                                  " running (although " + reason + ").");
+      input.doubt("A scenario needs a quorum, so it starts with " + brokers_named(found) + " running (although " +
+                  reason + ").");
       return;
     }
     down.insert(found.begin(), found.end());
@@ -103,10 +103,23 @@ Ids down_brokers(const std::vector<NodeFile>& nodes, const ClusterSketch& sketch
   return {down.begin(), down.end()};
 }
 
+void stop_lagging_voter(ClusterSketch& sketch, ClusterInput& input) {
+  const auto is_down = [&](std::int32_t id) { return contains(sketch.down, id); };
+  if (!input.leader_with_lagging_voter || std::ranges::any_of(sketch.combined, is_down)) return;
+  Ids followers = sketch.controllers;
+  std::erase(followers, *input.leader_with_lagging_voter);
+  if (followers.size() < 2 || contains(sketch.brokers, followers.back()))
+    return input.doubt("A controller is far behind (MaxFollowerLag), but counts as healthy; repair that controller.");
+  sketch.down.insert(std::ranges::upper_bound(sketch.down, followers.back()), followers.back());
+  input.assumptions.push_back("A controller is far behind (MaxFollowerLag), so controller " +
+                              std::to_string(followers.back()) +
+                              " counts as down; kafka-metadata-quorum.sh describe --replication names the real one.");
+}
+
 Ids first_isr_of(const DescribedPartition& partition, const Ids& down) {
   if (!partition.has_isr) return {};
   Ids isr = last_in_sync(partition);
-  const auto is_behind = [&](std::int32_t id) { return !contains(isr, id) && !contains(partition.adding, id); };
+  const auto is_behind = [&](std::int32_t id) { return !contains(isr, id); };
   if (std::none_of(partition.replicas.begin(), partition.replicas.end(), is_behind)) return {};
   const auto is_down = [&](std::int32_t id) { return contains(down, id); };
   if (isr.empty()) {

@@ -22,4 +22,7 @@ std::vector<std::int32_t> down_brokers(const std::vector<NodeFile>& nodes, const
 // except those that a reassignment is adding.
 std::vector<std::int32_t> first_isr_of(const DescribedPartition& partition, const std::vector<std::int32_t>& down);
 
+// A voter that is far behind cannot help to commit. The status of the quorum does not say which voter it is.
+void stop_lagging_voter(ClusterSketch& sketch, ClusterInput& input);
+
 }  // namespace scenarios

@@ -6,6 +6,7 @@
 
 #include "model/ids.h"
 #include "scenarios/cluster/merging/cluster_state.h"
+#include "scenarios/cluster/readers/node_file.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/plan/plan_builder.h"
@@ -19,8 +20,9 @@ constexpr std::size_t kTopicsToldMax = 12;  // of a kind, by name
 
 class Chooser {
  public:
-  Chooser(const std::vector<DescribedTopic>& described, const TopicDefaults& defaults, const Ids& down)
-      : described_(described), defaults_(defaults), down_(down) {}
+  Chooser(const std::vector<DescribedTopic>& described, const TopicDefaults& defaults, const Ids& down,
+          ClusterInput& input)
+      : described_(described), defaults_(defaults), down_(down), input_(input) {}
 
   ClusterTopics choose() {
     const std::optional<std::size_t> weakest = weakest_topic(described_, defaults_);
@@ -151,7 +153,15 @@ class Chooser {
       Problems& problems = *config.problems;
       const Position at = problems.source().position(config.key_begin);
       const bool is_modelled = find_setting<model::TopicConfig>(config.key) != nullptr;
+      if (!is_modelled && is_plain_key(config.key) && may_decide_replication(config.key) && !config.value.empty())
+        input_.knowledge.not_understood.push_back("The topic setting " + config.key +
+                                                  " may affect replication, but is not simulated.");
       if (is_unmodelled<model::TopicConfig>(config.key)) {
+        if (config.key.starts_with("flush.") && config.value != std::to_string(INT64_MAX)) {
+          problems.warning(
+              "not-modelled", at, config.key_end,
+              "\"" + config.key + "\" is ignored, so a power loss takes more records than in your cluster");
+        }
         without_effect_.insert(config.key);
       } else if (!is_modelled) {
         problems.warning("unknown-key", at, config.key_end, "this is not a topic key of Kafka",
@@ -207,18 +217,21 @@ class Chooser {
       result_.others_note = "Partitions that only cost time. Left out because a scenario has no room for them: " +
                             std::to_string(others_) + ".";
     if (others_ > 0) {
-      result_.assumptions.push_back("A scenario has no room for " + std::to_string(others_) +
-                                    (others_ == 1 ? " partition of " : " partitions of ") + topics_named(cut_) +
-                                    "; they are not tested.");
+      input_.doubt("A scenario has no room for " + std::to_string(others_) +
+                   (others_ == 1 ? " partition of " : " partitions of ") + topics_named(cut_) +
+                   "; they are not tested.");
     }
     if (healed_ > 0) {
-      result_.assumptions.push_back("A scenario has no room for the ISRs of " + std::to_string(healed_) +
-                                    " partitions; their running replicas start in sync.");
+      input_.doubt("A scenario has no room for the ISRs of " + std::to_string(healed_) +
+                   " partitions; their running replicas start in sync.");
     }
     if (!revived_.empty()) {
       const std::string more = revived_.size() == 1 ? "" : " and " + std::to_string(revived_.size() - 1) + " more";
-      result_.assumptions.push_back("A running replica leads " + revived_.front() + more +
-                                    ", although the files show no leader.");
+      ClusterKnowledge& knowledge = input_.knowledge;
+      knowledge.offline = {revived_.begin(), revived_.end()};
+      knowledge.offline_assumption =
+          "A running replica leads " + revived_.front() + more + ", although the files show no leader.";
+      input_.assumptions.push_back(knowledge.offline_assumption);
     }
     if (result_.topics.empty()) report_no_topic();
   }
@@ -236,6 +249,7 @@ class Chooser {
   const std::vector<DescribedTopic>& described_;
   const TopicDefaults& defaults_;
   const Ids& down_;
+  ClusterInput& input_;
   std::vector<std::string> cut_, revived_;
   std::string first_obstacle_;
   ClusterTopics result_;
@@ -249,8 +263,8 @@ class Chooser {
 }  // namespace
 
 ClusterTopics choose_topics(const std::vector<DescribedTopic>& described, const TopicDefaults& defaults,
-                            const Ids& down) {
-  return Chooser(described, defaults, down).choose();
+                            const Ids& down, ClusterInput& input) {
+  return Chooser(described, defaults, down, input).choose();
 }
 
 std::string brokers_named(const Ids& ids) {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "scenarios/cluster/merging/cluster_weakness.h"
-#include "scenarios/cluster/readers/topic_description.h"
+#include "scenarios/cluster/readers/cluster_input.h"
 #include "scenarios/cluster/stories/cluster_sketch.h"
 
 namespace scenarios {
@@ -19,13 +19,12 @@ struct ClusterTopics {
   std::int64_t other_partitions = 0;
   std::string others_note;
   std::vector<std::string> notes;
-  std::vector<std::string> assumptions;  // as in DescribedCluster
 };
 
 // The weakest topic gets its room first. Reports that no topic is left, and warns of partitions beyond the limits of a
 // scenario: they are only counted. `down`: the brokers that do not run at the start.
 ClusterTopics choose_topics(const std::vector<DescribedTopic>& described, const TopicDefaults& defaults,
-                            const std::vector<std::int32_t>& down);
+                            const std::vector<std::int32_t>& down, ClusterInput& input);
 
 // "101, 102, 200 to 260"
 std::string text_of(const std::vector<std::int32_t>& ids);

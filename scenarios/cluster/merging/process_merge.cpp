@@ -92,6 +92,18 @@ class ProcessMerger {
                                  (part.node.rack.empty() ? "." : ", all in its one rack."));
   }
 
+  // One template is for the voters, and the other for the remaining brokers.
+  bool use_templates_by_role(IdentifiedPart& a, IdentifiedPart& b) {
+    const auto ids_of = [&](const IdentifiedPart& part) {
+      Ids ids = part.part->is_deployed ? Ids{} : nodes_for_template(part.node);
+      std::erase_if(ids, [&](std::int32_t id) { return voters_.contains(id) != part.node.is_controller; });
+      return ids;
+    };
+    if (a.node.is_controller == b.node.is_controller || ids_of(a).empty() || ids_of(b).empty()) return false;
+    for (IdentifiedPart* part : {&a, &b}) use_as_template(*part, ids_of(*part));
+    return true;
+  }
+
   void assign_unnamed(bool is_broker) {
     std::vector<IdentifiedPart*> unnamed;
     std::size_t of_role = 0;
@@ -107,6 +119,7 @@ class ProcessMerger {
         return by_id_[is_broker ? kUnnamedBroker : kUnnamedController].push_back(&part);
       }
     }
+    if (unnamed.size() == 2 && use_templates_by_role(*unnamed[0], *unnamed[1])) return;
     const auto is_listing = [](const TopicList& list) { return list.source != TopicSource::deployment; };
     const bool has_listing = std::any_of(input_.topic_lists.begin(), input_.topic_lists.end(), is_listing);
     Ids guessed;

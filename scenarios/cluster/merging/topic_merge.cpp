@@ -127,8 +127,8 @@ class TopicMerger {
       if (std::any_of(topic.partitions.begin(), topic.partitions.end(), lacks_isr)) names.push_back(topic.name);
     }
     if (names.empty()) return;
-    input_.assumptions.push_back("Partitions of " + topics_named(names) +
-                                 " have no Isr column, so their replicas start in sync; give the whole lines.");
+    input_.doubt("Partitions of " + topics_named(names) +
+                 " have no Isr column, so their replicas start in sync; give the whole lines.");
   }
 
   void add_reported_settings() {
@@ -158,8 +158,7 @@ class TopicMerger {
       }
     }
     if (left_out.empty()) return;
-    input_.assumptions.push_back("No file gives the replicas of " + topics_named(left_out) +
-                                 ", so only the other topics are tested.");
+    input_.doubt("No file gives the replicas of " + topics_named(left_out) + ", so only the other topics are tested.");
   }
 
   ClusterInput& input_;

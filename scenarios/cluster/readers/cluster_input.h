@@ -119,7 +119,15 @@ struct ClusterInput {
   bool assumes_settings = false;           // the files may hide the real value of a broker's setting
   const Reading* topics_option = nullptr;  // the file of --topics, if it is the output of kafka-topics.sh
   std::vector<Problem> errors, warnings;   // those that belong to no Reading
+  std::set<std::int32_t> guessed_racks;    // brokers whose broker.rack a reader has made up
+  std::optional<std::int32_t> leader_with_lagging_voter;  // the quorum's leader, if some other voter is far behind
+  ClusterKnowledge knowledge;
 
+  // Adds an assumption that may make the cluster look healthier than it is.
+  void doubt(const std::string& sentence) {
+    assumptions.push_back(sentence);
+    knowledge.not_understood.push_back(sentence);
+  }
   bool has_errors() const;
 };
 

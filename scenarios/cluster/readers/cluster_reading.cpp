@@ -30,7 +30,8 @@ bool is_open(const Property& property) {
 
 // Drops properties whose placeholder nobody has filled in. Else three brokers with the same placeholder as their rack
 // would stand in one rack.
-ProcessPart part_of_properties(std::vector<Property> properties, Reading& file, bool (*is_used)(std::string_view)) {
+ProcessPart part_of_properties(std::vector<Property> properties, Reading& file, bool (*is_used)(std::string_view),
+                               ClusterInput& input) {
   ProcessPart part{{&file}};
   for (Property& property : properties) {
     StatedSetting setting{std::move(property), &file};
@@ -41,6 +42,10 @@ ProcessPart part_of_properties(std::vector<Property> properties, Reading& file, 
     }
     part.has_open_id = part.has_open_id || key == "broker.id" || key == "node.id";
     part.has_open_rack = part.has_open_rack || key == "broker.rack";
+    if (key == "acks" || (key != "broker.rack" && may_decide_replication(key))) {
+      input.assumes_settings = true;
+      input.knowledge.not_understood.push_back(key + " has a placeholder; write its value.");
+    }
     setting.value_place().warning("placeholder",
                                   "this placeholder is not filled in; \"" + key + "\" is taken as not set",
                                   "write its value, or take the file as the process gets it");
@@ -48,10 +53,27 @@ ProcessPart part_of_properties(std::vector<Property> properties, Reading& file, 
   return part;
 }
 
+// The second setting of such a line may be a password.
+bool has_joined_line(const Property& property) {
+  const std::string_view before = std::string_view(property.value).substr(0, property.value.find('='));
+  return before.size() < property.value.size() && placeholder_in(property.value).empty() &&
+         before.find_first_of("._ ") != std::string_view::npos;
+}
+
 ProcessPart read_settings_file(const ClusterFile& file, bool (*is_used)(std::string_view), ClusterInput& input) {
-  const PropertiesText text = split_settings(file.text);
-  Reading& reading = input.readings.emplace_back(file.name, without_values(file.text, text, is_used), ShownLines::all);
-  return part_of_properties(read_properties(text, reading.problems), reading, is_used);
+  PropertiesText text = split_settings(file.text);
+  const auto is_joined = [&](const Property& property) { return is_used(property.key) && has_joined_line(property); };
+  const bool has_joined = std::ranges::any_of(text.entries, is_joined);
+  Reading& reading = input.readings.emplace_back(file.name, without_values(file.text, text, is_used),
+                                                 has_joined ? ShownLines::none : ShownLines::all);
+  for (const Property& property : text.entries) {
+    if (!is_joined(property)) continue;
+    InputPlace{&reading, property.key_begin, property.key_end}.error(
+        "bad-value", "the value of \"" + property.key + "\" contains another setting",
+        "put each setting on its own line");
+  }
+  std::erase_if(text.entries, is_joined);
+  return part_of_properties(read_properties(text, reading.problems), reading, is_used, input);
 }
 
 void read_description_file(const ClusterFile& file, bool is_alone, ClusterInput& input) {
@@ -86,7 +108,7 @@ void read_deployment_files(const std::vector<ClusterFile>& files, ClusterInput& 
     readings.push_back(&input.readings.emplace_back(file.name, file.text, ShownLines::none));
   }
   for (DeployedProcess& process : deployment.processes) {
-    ProcessPart part = part_of_properties(std::move(process.properties), *readings[process.file], shows_value);
+    ProcessPart part = part_of_properties(std::move(process.properties), *readings[process.file], shows_value, input);
     part.is_deployed = true;
     part.is_ephemeral = process.is_ephemeral;
     input.processes.push_back(std::move(part));
@@ -99,6 +121,12 @@ void read_deployment_files(const std::vector<ClusterFile>& files, ClusterInput& 
   Reading* versioned = readings[deployment.processes.empty() ? 0 : deployment.processes.front().file];
   add_software_clue({versioned}, deployment.version, input.clues);
   input.assumptions.insert(input.assumptions.end(), deployment.assumptions.begin(), deployment.assumptions.end());
+  const bool has_description = std::ranges::count(input.topic_lists, TopicSource::description, &TopicList::source) > 0;
+  for (const auto& [sentence, about] : deployment.doubts) {
+    if (about != Doubt::topics || !has_description) input.knowledge.not_understood.push_back(sentence);
+  }
+  input.guessed_racks = deployment.guessed_racks;
+  if (deployment.is_spread && !has_description) input.guessed_racks.clear();
   input.assumes_placement = input.assumes_placement || deployment.assumes_placement;
   input.assumes_settings = input.assumes_settings || deployment.assumes_settings;
 }

@@ -22,7 +22,7 @@ constexpr std::string_view kWhatToGive =
     "--describe";
 
 RecognisedFile unusable_file(std::string name, bool is_foreign = false) {
-  return {{}, std::move(name), std::string(kWhatToGive), is_foreign};
+  return {{}, std::move(name), std::string(kWhatToGive), is_foreign, false, is_foreign};
 }
 
 bool has_json_member(std::string_view text, const std::string& name) {
@@ -182,7 +182,10 @@ RecognisedFile recognise_settings(std::string_view text) {
   if (has({"group.id", "auto.offset.reset", "key.deserializer"})) return unusable_file("a consumer's configuration");
   if (is_mostly_broker && !is_client) return {{InputKind::process}};
   if (is_client || has({"security.protocol"})) return unusable_file("a client's connection settings");
-  return unusable_file("neither a broker's configuration nor the output of a Kafka tool that Fencepost reads");
+  RecognisedFile unknown =
+      unusable_file("neither a broker's configuration nor the output of a Kafka tool that Fencepost reads");
+  unknown.is_unknown = true;
+  return unknown;
 }
 
 }  // namespace
@@ -234,7 +237,7 @@ RecognisedFile recognise_file(std::string_view text) {
     return {{kinds.begin(), kinds.end()}};
   }
   if (std::optional<ForeignFile> foreign = foreign_file_of(text)) {
-    return {{}, std::move(foreign->kind), std::move(foreign->hint), true};
+    return {{}, std::move(foreign->kind), std::move(foreign->hint), true, false, true};
   }
   const std::string_view content = trimmed(without_mark(text), " \t\r\n");
   if (!documents.empty() && (content.starts_with('{') || content.starts_with('['))) {

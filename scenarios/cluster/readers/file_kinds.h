@@ -33,6 +33,7 @@ struct RecognisedFile {
   // happens to lie beside a broker's file.
   bool is_foreign = false;
   bool is_empty = false;
+  bool is_unknown = false;  // false also for a file that is known to belong to another program
 };
 RecognisedFile recognise_file(std::string_view text);
 

@@ -29,6 +29,8 @@ constexpr auto kPlaceKeys = std::to_array<std::string_view>({
     "num.partitions",
     "offsets.topic.replication.factor",
     "process.roles",
+    "transaction.state.log.min.isr",
+    "transaction.state.log.replication.factor",
     "zookeeper.connect",
     "zookeeper.metadata.migration.enable",
 });
@@ -96,6 +98,8 @@ class NodeReader {
     node.partitions = count("num.partitions");
     node.replicas = count("default.replication.factor");
     node.offsets_replicas = count("offsets.topic.replication.factor");
+    node.transactions_replicas = count("transaction.state.log.replication.factor");
+    node.transactions_min_isr = count("transaction.state.log.min.isr");
   }
 
  private:
@@ -283,6 +287,15 @@ bool is_of_controller(std::string_view key) {
 }
 
 bool is_about_replication(std::string_view key) { return model::is_among(kReplicationKeys, key); }
+
+bool may_decide_replication(std::string_view text) {
+  constexpr auto kWords = std::to_array<std::string_view>(
+      {"replicationfactor", "mininsync", "insyncreplica", "minisr", "uncleanleader", "uncleanelection",
+       "replicaassignment", "reassignpartitions", "placementconstraints", "brokerrack", "kindkafkatopic"});
+  std::string letters = model::lower_case(text);
+  std::erase_if(letters, [](char c) { return c == '.' || c == '_' || c == '-' || c == ' ' || c == ':'; });
+  return model::has_any(kWords, [&](std::string_view word) { return letters.find(word) != std::string::npos; });
+}
 
 bool shows_value(std::string_view key) { return is_modelled(key) || model::is_among(kPlaceKeys, key); }
 

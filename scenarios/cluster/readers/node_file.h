@@ -32,9 +32,10 @@ struct NodeFile {
   std::string rack;
   std::vector<std::int32_t> voters;  // controller.quorum.voters
   std::size_t bootstrap_servers = 0;
-  std::string protocol;                              // inter.broker.protocol.version
-  std::optional<std::int32_t> partitions, replicas;  // that a topic gets by default
-  std::optional<std::int32_t> offsets_replicas;      // offsets.topic.replication.factor
+  std::string protocol;                                                     // inter.broker.protocol.version
+  std::optional<std::int32_t> partitions, replicas;                         // that a topic gets by default
+  std::optional<std::int32_t> offsets_replicas;                             // offsets.topic.replication.factor
+  std::optional<std::int32_t> transactions_replicas, transactions_min_isr;  // transaction.state.log.*
 
   // Of read_settings. A key that is not among `written` has its default.
   model::BrokerSettings broker;
@@ -56,6 +57,10 @@ bool shows_value(std::string_view key);
 
 // Returns whether the key affects replication in Kafka, but not in the model.
 bool is_about_replication(std::string_view key);
+
+// Returns whether a key that Fencepost does not know, or a text that it cannot read, seems to set replicas or
+// elections.
+bool may_decide_replication(std::string_view text);
 
 // Roles, ids and the like.
 NodeFile read_node(const InputPlace& place, std::vector<StatedSetting> settings);

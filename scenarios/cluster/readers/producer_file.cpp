@@ -169,6 +169,12 @@ class ProducerReader {
   }
 
   void add_librdkafka_defaults() {
+    // rd_kafka_conf_finalize turns idempotence on for a transactional producer.
+    const auto is_transactional = [](const StatedSetting& setting) {
+      return java_key_of(setting.property.key) == "transactional.id" && !setting.property.value.empty();
+    };
+    if (model::has_any(part_.settings, is_transactional) && !values_.contains("enable.idempotence"))
+      set("enable.idempotence", "true", part_.place);
     const auto idempotence = values_.find("enable.idempotence");
     const bool is_idempotent = idempotence != values_.end() && idempotence->second.text == "true";
     for (const auto& [key, value] : kLibrdkafkaDefaults) {

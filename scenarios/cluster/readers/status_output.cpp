@@ -82,6 +82,17 @@ void read_quorum_output(Reading& file, ClusterInput& input) {
     input.voters = ids;
     if (observers) input.observers = LiveBrokers{&file, *observers};
   }
+  // An idle quorum appends two records a second. The time is -1 if the voter has never caught up with this leader.
+  constexpr std::int64_t kLagMs = 60'000, kLagRecords = 120;
+  std::int64_t lag = 0, time = 0, leader = -1;
+  for_each_text_line(file.text, [&](std::string_view line) {
+    for (const auto& [label, value] :
+         {std::pair{"MaxFollowerLag:", &lag}, {"MaxFollowerLagTimeMs:", &time}, {"LeaderId:", &leader}}) {
+      if (line.starts_with(label)) *value = whole_number<std::int64_t>(word_after(line, label)).value_or(0);
+    }
+  });
+  if (time < 0 ? lag > kLagRecords : lag > 0 && time > kLagMs)
+    input.leader_with_lagging_voter = static_cast<std::int32_t>(leader);
   input.clues.push_back({place, "describes a KRaft quorum", ReleaseClue::Weight::inferred, true});
 }
 

@@ -15,7 +15,7 @@ model::Duration patience_of(const model::ClusterConfig& config, model::NodeId cl
 }
 
 template <typename Finding>
-bool shows_lost_metadata(const model::Fact& fact) {
+bool is_about_lost_metadata(const model::Fact& fact) {
   const auto* finding = std::get_if<Finding>(&fact);
   return finding != nullptr && model::row_of(finding->invariant).name == "quorum-leader-complete";
 }
@@ -52,10 +52,14 @@ void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   } else if (std::holds_alternative<model::ProducerStarted>(fact) ||
              std::holds_alternative<model::ConsumerStarted>(fact)) {
     of(node).starts.push_back(at);
-  } else if (shows_lost_metadata<model::InvariantViolated>(fact) ||
-             shows_lost_metadata<model::InvariantSuspended>(fact)) {
+  } else if (shows_lost_metadata(fact)) {
     metadata_lost = metadata_lost.value_or(at);
   }
+}
+
+bool shows_lost_metadata(const model::Fact& fact) {
+  return is_about_lost_metadata<model::InvariantViolated>(fact) ||
+         is_about_lost_metadata<model::InvariantSuspended>(fact);
 }
 
 void Evidence::on_status(model::PartitionId partition, PartitionStatus status) {

@@ -98,4 +98,7 @@ class Evidence {
   std::map<std::tuple<EpisodeKind, model::NodeId, model::PartitionId>, std::size_t> latest_;
 };
 
+// Whether the fact says that a leader of the quorum lacks committed metadata.
+bool shows_lost_metadata(const model::Fact& fact);
+
 }  // namespace sim

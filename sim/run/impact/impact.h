@@ -70,6 +70,7 @@ struct Impact {
   Outage controller;                       // no node acted as controller
   std::vector<PartitionOutage> outages;    // by PartitionId, of those that had one
   Ending ending;
+  bool has_lost_metadata = false;
 
   // Such a run also has these, and the faults behind outages and silences, unless RunOptions::totals_only is set.
   std::vector<Episode> episodes;  // in the order of their beginnings

@@ -1,0 +1,44 @@
+// What an audit must know about a cluster's files besides the scenario that was made from them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/audit/procedure.h"
+
+namespace scenarios {
+
+struct TopicOrigins {
+  sim::Origin settings{};
+  sim::Origin state{};  // its replicas and ISRs
+  // Before Kafka 3.0, kafka-topics.sh --zookeeper did not show what a topic inherits from the brokers.
+  bool may_inherit_unseen = false;
+};
+
+// Every value is assumed until a reader says otherwise.
+struct ValueOrigins {
+  sim::Origin placement{};                    // which brokers exist, and their racks
+  sim::Origin default_min_insync_replicas{};  // the one value that all brokers apply to topics without their own
+  sim::Origin quorum{};                       // the number of controllers
+  std::map<std::string, TopicOrigins> topics{};
+
+  TopicOrigins of(const std::string& topic) const { return topics.contains(topic) ? topics.at(topic) : TopicOrigins{}; }
+};
+
+struct ClusterKnowledge {
+  ValueOrigins origins{};
+  // Input that can affect replication and that the scenario does not reflect. One sentence each, with what settles it.
+  std::vector<std::string> not_understood{};
+  std::set<std::int32_t> unknown_racks{};   // Kafka's ids of the brokers that have a rack which the files do not show
+  std::vector<sim::Reassignment> moving{};  // the final replicas of running reassignments
+  // Partitions without a leader, such as "orders-1", although the members of their ISRs seem to run. A scenario cannot
+  // start in that state.
+  std::set<std::string> offline{};
+  std::string offline_assumption{};  // what the scenario assumes instead
+  bool has_made_up_topic = false;
+};
+
+}  // namespace scenarios
