@@ -17,7 +17,7 @@ using sim::kBadScenario, sim::kGood, sim::kInternal, sim::kInterrupted, sim::kNo
     sim::kRefuted, sim::kUsage, sim::kVacuous;
 
 // Only `run` has jsonl, only `test` and `rehearse` have junit, only `test` has github, and only `audit` has markdown.
-enum class Format : std::uint8_t { text, json, jsonl, junit, github, markdown };
+enum class Format : std::uint8_t { text, json, jsonl, junit, github, markdown, html };
 enum class Colour : std::uint8_t { automatic, always, never };
 
 struct RunArguments {
@@ -85,12 +85,13 @@ struct NewArguments {
 };
 
 struct LabArguments {
-  RunArguments run;                // of it the program and the colour
-  std::string action;              // of lab_actions()
-  std::vector<std::string> which;  // a lesson's number or name; sheets; sheets and folders
-  std::string out;                 // of start: the sheet; empty: named after the lesson
-  bool page = false;               // of start: print the page and write no sheet
-  Format format = Format::text;    // of list and grade
+  RunArguments run;                  // of it the program and the colour
+  std::string action;                // of lab_actions()
+  std::vector<std::string> which;    // a lesson's number or name; sheets; sheets and folders
+  std::vector<std::string> lessons;  // the teacher's own files and folders
+  std::string out;                   // of start: the sheet; empty: named after the lesson
+  bool page = false;                 // of start: print the page and write no sheet
+  Format format = Format::text;      // of list and grade
 };
 
 }  // namespace cli

@@ -4,6 +4,8 @@
 #include <filesystem>
 
 #include "cli/paths.h"
+#include "cli/scenario_file.h"
+#include "cli/targets.h"
 #include "reports/text/words.h"
 #include "scenarios/json/source.h"
 #include "scenarios/json/suggest.h"
@@ -24,9 +26,14 @@ void take(std::vector<Problem>& problems, const scenarios::Result<T>& result) {
   problems.insert(problems.end(), result.errors.begin(), result.errors.end());
 }
 
-bool load_lesson_of(LoadedSheet& loaded, Problems& problems) {
+bool load_lesson_of(LoadedSheet& loaded, std::vector<std::string> own, Problems& problems) {
+  const std::string file = std::filesystem::path(loaded.sheet.lesson).filename().string();
+  const std::string beside = std::filesystem::path(loaded.path)
+                                 .replace_filename(file.ends_with(".json") ? file : file + ".json")
+                                 .generic_string();
+  if (is_lesson_file(beside)) own.push_back(beside);
   std::string wrong;
-  loaded.lesson_path = lesson_file_of(loaded.sheet.lesson, wrong);
+  loaded.lesson_path = lesson_file_of(loaded.sheet.lesson, own, wrong);
   if (loaded.lesson_path.empty()) {
     problems.error("unknown-lesson", loaded.sheet.lesson_value, wrong);
     return false;
@@ -35,6 +42,19 @@ bool load_lesson_of(LoadedSheet& loaded, Problems& problems) {
   take(loaded.problems, lesson);
   if (lesson.ok()) loaded.lesson = std::move(*lesson.value);
   return lesson.ok();
+}
+
+constexpr std::size_t kSheetsMax = 200;
+
+void judge_sheet(const Value& root, const std::vector<std::string>& own, bool with_first, LoadedSheet& loaded,
+                 Problems& problems) {
+  loaded.sheet = scenarios::read_sheet(root, problems);
+  if (!loaded.sheet.lesson_value.is_string() || !load_lesson_of(loaded, own, problems)) return;
+  scenarios::check_questions(loaded.sheet, loaded.lesson, problems);
+  if (with_first) loaded.first = scenarios::judge(loaded.lesson, loaded.sheet.checked.first, problems);
+  const bool is_whole = !problems.has_errors();
+  loaded.now = scenarios::judge(loaded.lesson, loaded.sheet.answers, problems);
+  loaded.is_readable = is_whole && (!problems.has_errors() || !loaded.now->runs.empty());
 }
 
 // The keys that the switch sets for all brokers, if it changes only these, and no topic or broker overrides them.
@@ -98,8 +118,53 @@ std::vector<std::string> lesson_files() {
   return files;
 }
 
-std::string lesson_file_of(const std::string& word, std::string& wrong) {
-  const std::vector<std::string> files = lesson_files();
+bool is_lesson_file(const std::string& path) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(path, error)) return false;
+  const std::string text = text_of_file(path);
+  const scenarios::Source source(path, text);
+  Problems problems(source);
+  const auto root = scenarios::parse_json(problems);
+  // A damaged lesson counts too, so that loading it reports the damage.
+  if (!root) return text.find("\"questions\"") != std::string::npos;
+  return root->find("lesson") != nullptr && root->find("lesson")->is_object();
+}
+
+std::vector<std::string> own_lesson_files(const std::vector<std::string>& paths, std::string& wrong) {
+  std::vector<std::string> files;
+  for (const std::string& path : paths) {
+    std::error_code error;
+    if (!std::filesystem::exists(path, error)) wrong = "there is no file or folder " + path;
+    std::vector<std::string> found{path};
+    if (std::filesystem::is_directory(path, error)) {
+      found = find_scenarios({path}).files;
+      std::erase_if(found, [](const std::string& file) { return !is_lesson_file(file); });
+      if (found.empty()) wrong = "the folder " + path + " has no lesson";
+    }
+    std::ranges::stable_sort(found, {},
+                             [](const std::string& file) { return scenarios::lesson_number(name_of(file)); });
+    for (const std::string& file : found) {
+      const auto same =
+          std::ranges::find_if(files, [&](const std::string& one) { return name_of(one) == name_of(file); });
+      if (same == files.end()) {
+        files.push_back(file);
+      } else if (!std::filesystem::equivalent(*same, file, error)) {
+        wrong = *same + " and " + file + " have the same name, so a sheet could not tell them apart";
+      }
+    }
+  }
+  return files;
+}
+
+std::string lesson_file_of(const std::string& word, const std::vector<std::string>& own, std::string& wrong) {
+  const bool is_path = word.ends_with(".json");
+  for (const std::string& file : own) {
+    if (name_of(file) == (is_path ? name_of(word) : word)) return file;
+  }
+  std::error_code error;
+  if (is_path && std::filesystem::is_regular_file(word, error)) return word;
+  std::vector<std::string> files = lesson_files();
+  files.insert(files.begin(), own.begin(), own.end());
   if (files.empty()) {
     wrong = "there is no scenarios/lessons here or beside the program";
     return "";
@@ -116,11 +181,12 @@ std::string lesson_file_of(const std::string& word, std::string& wrong) {
   }
   const std::vector<std::string_view> known(names.begin(), names.end());
   const std::string hint = scenarios::did_you_mean(word, known);
-  wrong = "there is no lesson \"" + word + "\"; " + (hint.empty() ? "\"fencepost lab list\" shows all" : hint);
+  wrong = "there is no lesson \"" + word + "\"; " +
+          (hint.empty() ? "\"fencepost lab list\" shows all, and --lessons adds your own" : hint);
   return "";
 }
 
-LoadedSheet load_sheet(const std::string& path, bool with_first) {
+std::vector<LoadedSheet> load_sheets(const std::string& path, const std::vector<std::string>& own, bool with_first) {
   LoadedSheet loaded;
   loaded.path = path;
   scenarios::Result<std::string> text = scenarios::read_file(path, scenarios::kTextBytesMax);
@@ -131,21 +197,28 @@ LoadedSheet load_sheet(const std::string& path, bool with_first) {
     problem.hint = "\"fencepost lab grade\" takes all sheets below it";
   }
   take(loaded.problems, text);
-  if (!text.ok()) return loaded;
-  loaded.text = std::move(*text.value);
-  const scenarios::Source source(path, loaded.text);
+  std::vector<LoadedSheet> sheets;
+  const scenarios::Source source(path, text.ok() ? *text.value : std::string_view());
   Problems problems(source);
-  const auto root = scenarios::parse_json(problems);
-  if (root) loaded.sheet = scenarios::read_sheet(*root, problems);
-  if (root && loaded.sheet.lesson_value.is_string() && load_lesson_of(loaded, problems)) {
-    scenarios::check_questions(loaded.sheet, loaded.lesson, problems);
-    if (with_first) loaded.first = scenarios::judge(loaded.lesson, loaded.sheet.checked.first, problems);
-    const bool is_whole = !problems.has_errors();
-    loaded.now = scenarios::judge(loaded.lesson, loaded.sheet.answers, problems);
-    loaded.is_readable = is_whole && (!problems.has_errors() || !loaded.now->runs.empty());
+  const auto root = text.ok() ? scenarios::parse_json(problems) : std::nullopt;
+  const Value* list = root ? root->find("sheets") : nullptr;
+  if (list != nullptr && (list->items.empty() || list->items.size() > kSheetsMax))
+    problems.error("bad-value", *list, "\"sheets\" is a list of 1 to " + std::to_string(kSheetsMax) + " sheets");
+  if (list == nullptr || problems.has_errors()) {
+    loaded.text = text.value.value_or("");
+    if (root && list == nullptr) judge_sheet(*root, own, with_first, loaded, problems);
+    take(loaded.problems, problems.finish(0));
+    sheets.push_back(std::move(loaded));
+    return sheets;
   }
-  take(loaded.problems, problems.finish(0));
-  return loaded;
+  sheets.resize(list->items.size());
+  for (std::size_t i = 0; i < sheets.size(); ++i) {
+    Problems of_sheet(source);
+    sheets[i].path = path;
+    judge_sheet(list->items[i], own, with_first, sheets[i], of_sheet);
+    take(sheets[i].problems, of_sheet.finish(0));
+  }
+  return sheets;
 }
 
 bool is_good(const LoadedSheet& loaded) { return loaded.problems.empty(); }
@@ -163,7 +236,8 @@ RunName name_run(const LoadedSheet& loaded, const scenarios::JudgedRun& run) {
     return name;
   }
   std::filesystem::path beside(loaded.path);
-  beside.replace_filename(beside.stem().string() + "-run-" + run.name + ".json");
+  beside.replace_filename(beside.stem().string() + (loaded.text.empty() ? "-" + loaded.lesson.name : "") + "-run-" +
+                          run.name + ".json");
   name.path = beside.generic_string();
   name.scenario = scenario_text(loaded, run);
   return name;

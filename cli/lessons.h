@@ -16,13 +16,18 @@ namespace cli {
 
 // The files of scenarios/lessons in their order; empty: there are none.
 std::vector<std::string> lesson_files();
-// "5", "05", "unclean" or "05-unclean". Empty: there is none; `wrong` is then a sentence.
-std::string lesson_file_of(const std::string& word, std::string& wrong);
+// Whether the file is a scenario with the member "lesson".
+bool is_lesson_file(const std::string& path);
+// Returns the named files and the lessons in the named folders. If a folder has none, `wrong` gets a sentence.
+std::vector<std::string> own_lesson_files(const std::vector<std::string>& paths, std::string& wrong);
+// `word` is a path, "5", "05", "unclean" or "05-unclean". The files of `own` come before the program's lessons. If
+// there is no such lesson, the result is empty and `wrong` gets a sentence.
+std::string lesson_file_of(const std::string& word, const std::vector<std::string>& own, std::string& wrong);
 
 // A sheet with its lesson. `problems` are of the sheet, or of the lesson if that is bad.
 struct LoadedSheet {
   std::string path;  // as given
-  std::string text;
+  std::string text;  // empty if the file holds a list of sheets
   scenarios::Sheet sheet;
   std::string lesson_path;
   scenarios::Lesson lesson;
@@ -31,8 +36,9 @@ struct LoadedSheet {
   std::vector<scenarios::Problem> problems;
   bool is_readable = false;  // if there are problems, they concern only some of its answers
 };
-// Reads and judges it. `with_first`: the first answers as well.
-LoadedSheet load_sheet(const std::string& path, bool with_first);
+// Reads and judges a file, which holds one sheet or, from the playground, a list of them under "sheets". The result is
+// not empty. `with_first`: the first answers are judged as well.
+std::vector<LoadedSheet> load_sheets(const std::string& path, const std::vector<std::string>& own, bool with_first);
 bool is_good(const LoadedSheet& loaded);
 
 std::string fingerprint_of(const scenarios::JudgedRun& run);

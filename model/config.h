@@ -3,6 +3,7 @@
 // different in other releases.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -144,13 +145,28 @@ struct ProducerConfig {
   // chooses.
   std::vector<std::int32_t> partitions{};
   std::vector<std::string> keys{};  // side by side with `partitions`; empty: records have no keys
+  // Single records besides the steady ones, from the start of the process, ascending. They are part of `count`.
+  std::vector<Duration> extra_records{};
   FIELDS(name, topic, acks, interval, count, enable_idempotence, retries, max_in_flight, batch_records, linger,
          request_timeout, delivery_timeout, retry_backoff, retry_backoff_max, reconnect_backoff, reconnect_backoff_max,
-         metadata_max_age, buffer_memory, max_block, record_bytes, burst, partitions, keys);
+         metadata_max_age, buffer_memory, max_block, record_bytes, burst, partitions, keys, extra_records);
   bool operator==(const ProducerConfig&) const = default;
 
   // From the start of the process until the application sends that record.
-  Duration due_after(std::int32_t value) const { return interval * (value / burst); }
+  Duration due_after(std::int32_t value) const {
+    std::int32_t earlier = 0;
+    for (const Duration extra : extra_records) {
+      const std::int64_t steady = std::min<std::int64_t>(count - std::ssize(extra_records), extra.us / interval.us + 1);
+      if (value == steady + earlier) return extra;
+      if (value < steady + earlier) break;
+      ++earlier;
+    }
+    return interval * ((value - earlier) / burst);
+  }
+  // From the burst before until the burst that begins with that record.
+  Duration pause_before(std::int32_t value) const {
+    return extra_records.empty() ? interval : std::max(due_after(value) - due_after(value - 1), Duration{1});
+  }
 };
 
 // Where a consumer begins if it has no position, or if no log has its position.

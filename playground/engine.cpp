@@ -21,6 +21,7 @@ struct Request {
 };
 constexpr auto kRequests = std::to_array<Request>({
     {"catalogue", answer_catalogue},
+    {"compare", answer_compare},
     {"judge", answer_judge},
     {"lesson", answer_lesson},
     {"run", answer_run},

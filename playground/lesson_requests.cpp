@@ -141,6 +141,7 @@ void write_lesson_question(JsonWriter& json, const Lesson& lesson, const Questio
   json.begin_object();
   json.member("id", question.id);
   json.member("ask", question.ask);
+  json.member("picture", question.picture);
   json.member("kind", name_of_answer_kind(kind_of_answer(question)));
   json.list("options", options_of(question, (question.part() == 1 ? lesson.plan : lesson.switched).config));
   if (kind_of_answer(question) == AnswerKind::design) {
@@ -270,6 +271,7 @@ ProblemList answer_judge(const Value& request, Session& /*session*/, JsonWriter&
     return {};
   }
   json.member("truth", answer_in_words(taken_as(question, question.answer)));
+  json.member("reason", question.because);
   // Every answer leads to the proof of the right one. The rounds rely on that.
   const Judgement key = scenarios::judged_key(lesson, question.part());
   write_shown(json, key.runs.front(), judged_answer_to(key, id));

@@ -75,6 +75,18 @@ void rename_metadata_target(const ModeEdits& edits, Value& value, const std::str
   }
 }
 
+// A session timeout that the scenario sets holds in the other mode too, so that only the mode changes.
+void carry_session_timeout(const ModeEdits& edits, Value& cluster) {
+  std::string_view from = "zookeeper.session.timeout.ms", to = "broker.session.timeout.ms";
+  if (!edits.to_kraft) std::swap(from, to);
+  const Value* config = cluster.find("config");
+  const Value* timeout = config == nullptr ? nullptr : config->find(from);
+  if (timeout == nullptr || config->find(to) != nullptr) return;
+  write_edit(edits, R"("cluster","config",)" + json_string(to),
+             timeout->is_string() ? timeout->text : scenarios::json_of(*timeout));
+  remove_key(edits, scenarios::member_in(cluster, "config"), R"("cluster","config")", from);
+}
+
 bool has_error_within(const std::vector<scenarios::Problem>& errors, scenarios::Position begin,
                       scenarios::Position end) {
   return std::ranges::any_of(errors, [&](const scenarios::Problem& error) {
@@ -112,6 +124,7 @@ void write_mode_switch(reports::JsonWriter& json, const sim::Plan& plan, const V
 
   Value& cluster = scenarios::member_in(tree, "cluster");
   set_cluster_text(edits, cluster, "mode", edits.to_kraft ? "kraft" : "zookeeper");
+  carry_session_timeout(edits, cluster);
   const std::string version = nearest_version(plan.version, edits.to_kraft);
   if (version != plan.version) set_cluster_text(edits, cluster, "version", version);
   for (const std::string_view key : {"controllers", "voters", "bootstrap_servers"}) {

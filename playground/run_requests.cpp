@@ -10,6 +10,7 @@
 #include "playground/mode_switch.h"
 #include "playground/scenario_limits.h"
 #include "playground/setting_menus.h"
+#include "reports/page/comparison_data.h"
 #include "reports/page/page_causes.h"
 #include "scenarios/loader.h"
 
@@ -41,8 +42,8 @@ std::vector<sim::Time> extra_times_in(const scenarios::Value& request, const sim
   return times;
 }
 
-scenarios::Result<sim::Plan> load_within_limits(const scenarios::Value& request) {
-  const std::string_view text = text_member(request, "text");
+scenarios::Result<sim::Plan> load_within_limits(const scenarios::Value& request, std::string_view key = "text") {
+  const std::string_view text = text_member(request, key);
   if (ProblemList problems = check_text_size(text); !problems.empty()) return {{}, std::move(problems), {}};
   scenarios::Result<sim::Plan> loaded = scenarios::load_scenario(file_name_in(request), text);
   if (!loaded.value) return loaded;
@@ -91,9 +92,30 @@ ProblemList answer_run(const scenarios::Value& request, Session& session, report
   write_planned_faults(json, plan, *root);
   write_resolved_settings(json, plan, *root);
   write_mode_switch(json, plan, *root, source);
+  const auto start = std::ranges::find(plan.starts, plan.config.producer_id(0), &sim::Start::node);
+  if (!plan.config.producers.empty() && start != plan.starts.end()) json.member("first_write", start->at.us);
+  if (!plan.config.topics.empty()) {
+    const model::TopicConfig& topic = plan.config.topics.front();
+    json.key("topic");
+    json.begin_object();
+    json.member("name", topic.name);
+    json.member("partitions", topic.assignment.size());
+    json.member("replicas", topic.assignment.front().size());
+    json.end_object();
+  }
   write_problems(json, "warnings", loaded.warnings);
   session.last = std::make_unique<KeptRun>(
       KeptRun{std::string(source.text()), std::move(plan), std::move(watched.run), std::move(watched.focus)});
+  return {};
+}
+
+ProblemList answer_compare(const scenarios::Value& request, Session& /*session*/, reports::JsonWriter& json) {
+  const scenarios::Result<sim::Plan> first = load_within_limits(request), second = load_within_limits(request, "other");
+  if (!first.value || !second.value) return first.value ? second.errors : first.errors;
+  json.key("comparison");
+  json.raw(reports::comparison_data({{{*first.value, std::string(text_member(request, "label"))},
+                                      {*second.value, std::string(text_member(request, "other_label"))}}})
+               .json);
   return {};
 }
 

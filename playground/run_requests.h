@@ -12,4 +12,7 @@ ProblemList answer_run(const scenarios::Value& request, Session& session, report
 // Answers with the steps that led to one row. The scenario runs again only if the session holds another one.
 ProblemList answer_why(const scenarios::Value& request, Session& session, reports::JsonWriter& json);
 
+// Runs "text" and "other", and describes them side by side.
+ProblemList answer_compare(const scenarios::Value& request, Session& session, reports::JsonWriter& json);
+
 }  // namespace playground

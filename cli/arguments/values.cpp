@@ -120,8 +120,8 @@ void share(const RunArguments& a, RunArguments& b) {
 }
 
 Wrong read_format(const Texts& texts, const std::vector<std::string>& known, Format& format) {
-  constexpr auto kNames =
-      std::to_array<std::string_view>({"text", "json", "jsonl", "junit", "github", "markdown"});  // as in Format
+  constexpr auto kNames = std::to_array<std::string_view>(
+      {"text", "json", "jsonl", "junit", "github", "markdown", "html"});  // as in Format
   if (Wrong wrong = choose("--format", texts.format, known)) return wrong;
   format = static_cast<Format>(std::find(kNames.begin(), kNames.end(), texts.format) - kNames.begin());
   return std::nullopt;

@@ -1,4 +1,5 @@
 #include <filesystem>
+#include <set>
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/audit_input.h"
@@ -11,6 +12,8 @@
 #include "reports/audit/audit_report.h"
 #include "reports/audit/finding_words.h"
 #include "reports/audit/fix_commands.h"
+#include "scenarios/json/text_file.h"
+#include "scenarios/json/value_tree.h"
 
 namespace cli {
 namespace {
@@ -37,20 +40,45 @@ void remove_old_fixes(const std::string& folder) {
   for (const std::filesystem::path& path : old) std::filesystem::remove(path, error);
 }
 
-bool write_audit_files(const sim::Audit& audit, const reports::AuditContext& context) {
-  const auto put = [&](const std::string& file, const std::string& text) {
-    return file.empty() || put_scenario("audit", context.folder + file, text);
+// The page of `report` opens on this member.
+std::string with_finding(std::string scenario, const sim::Plan::Finding& finding) {
+  const auto quoted = [](const std::string& text) {
+    return scenarios::json_string(text.substr(0, scenarios::kStringBytesMax));
   };
+  const std::size_t place = scenario.find("\n  \"cluster\":");
+  if (place == std::string::npos) return scenario;
+  return scenario.insert(place, "\n  \"finding\": {\n    \"title\": " + quoted(finding.title) + ",\n    \"cause\": " +
+                                    quoted(finding.cause) + ",\n    \"fix\": " + quoted(finding.fix) + "\n  },");
+}
+
+// A file is named after its scenario, so an earlier audit can have written it with the words of another finding.
+bool put_evidence(const std::string& path, const std::string& scenario, const sim::Plan::Finding& finding) {
+  std::string there = scenarios::read_file(path, scenarios::kTextBytesMax).value.value_or("");
+  const std::size_t from = there.find("\n  \"finding\":"), to = there.find("\n  \"cluster\":");
+  if (from < to) there.erase(from, to - from);
+  const std::string text = with_finding(scenario, finding);
+  return there == scenario ? replace_file(path, text) : put_scenario("audit", path, text);
+}
+
+bool write_audit_files(const sim::Audit& audit, const reports::AuditContext& context) {
+  std::set<std::string> written{""};
+  const auto put = [&](const auto& evidence, const sim::Plan::Finding& words) {
+    return !written.insert(evidence.file).second ||
+           put_evidence(context.folder + evidence.file, evidence.scenario, words);
+  };
+  for (const std::vector<sim::AuditFinding>* findings : {&audit.findings, &audit.accepted}) {
+    for (const sim::AuditFinding& finding : *findings) {
+      const sim::Plan::Finding words{reports::heading_of(finding) + ": " + reports::subject_of(finding, audit),
+                                     reports::cause_of(finding),
+                                     finding.fix ? reports::summary_of(*finding.fix) : "None found."};
+      if (!put(finding, words)) return false;
+    }
+  }
   for (const sim::TopicKind& kind : audit.kinds) {
     for (const sim::AuditColumn& column : kind.columns) {
       for (const sim::AuditCell& cell : column.cells.each) {
-        if (!put(cell.file, cell.scenario)) return false;
+        if (!put(cell, {"A case from the table of an audit", "", ""})) return false;
       }
-    }
-  }
-  for (const std::vector<sim::AuditFinding>* findings : {&audit.findings, &audit.accepted}) {
-    for (const sim::AuditFinding& finding : *findings) {
-      if (!put(finding.file, finding.scenario)) return false;
     }
   }
   remove_old_fixes(context.folder);

@@ -10,7 +10,10 @@
 #include "cli/output.h"
 #include "cli/progress.h"
 #include "cli/standard_input.h"
+#include "reports/page/comparison_data.h"
+#include "reports/page/page.h"
 #include "reports/run/compare.h"
+#include "reports/text/escape.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/loader.h"
 #include "sim/run/tally.h"
@@ -96,12 +99,44 @@ reports::ComparedMode run_side(const RunArguments& arguments, const sim::Plan& p
   }
 }
 
+const std::vector<std::string>& compare_formats() {
+  static const std::vector<std::string> kFormats{"text", "json", "html"};
+  return kFormats;
+}
+
+int print_comparison_page(const Sides& sides) {
+  if (sides.plans.size() != 2) {
+    return refuse_usage("compare",
+                        "--format html shows two runs, but " +
+                            (sides.left_out.empty() ? "the options give " + std::to_string(sides.plans.size())
+                                                    : sides.left_out.front().why));
+  }
+  const auto side = [&](std::size_t i) -> reports::ComparedPlan {
+    const sim::Plan& plan = sides.plans[i].plan;
+    if (sides.changes.empty()) return {plan, plan.config.is_kraft() ? "KRaft" : "ZooKeeper"};
+    std::string label = sides.changes[i];
+    if (i == 1 && label != sides.changes[0] && label.starts_with(sides.changes[0] + " "))
+      label.erase(0, sides.changes[0].size());
+    for (std::size_t at = 0; (at = label.find(" --set ")) != std::string::npos;)
+      label.erase(at, std::string_view(" --set").size());
+    return {plan, label.empty() ? "the file as it is" : label.substr(1)};
+  };
+  const reports::ComparisonData data = reports::comparison_data({side(0), side(1)});
+  return print(reports::html_of({.title = "Two runs · Fencepost",
+                                 .fallback = "<p>" + reports::xml_text(data.headline) + "</p>\n",
+                                 .data_id = "comparison",
+                                 .data = data.json}))
+             ? kGood
+             : kInternal;
+}
+
 int compare_command(const CompareArguments& arguments) {
   const RunArguments& run = arguments.run;
   std::vector<Sides> files(run.files.size());
   const bool has_variants = !arguments.variants.empty();
   const int exit = has_variants ? load_sides(arguments, files) : load_modes(arguments, files);
   if (exit != kGood) return exit;
+  if (run.format == Format::html) return print_comparison_page(files.front());
   std::uint64_t runs = 0;
   for (const Sides& sides : files) runs += sides.plans.size();
   Progress progress(runs * (run.seeds ? run.seeds->second - run.seeds->first + 1 : 1));
@@ -157,7 +192,7 @@ void add_compare_options(Options& options, CompareArguments& compare) {
   options.add({"--with", &compare.with, "FILE", "use this scenario as B", FileKind::scenario}).excludes = "--modes";
   options.add({"--vary", &compare.vary, "KEY=A,B,C", "one variant for each value of a setting or an option"}).excludes =
       "--modes";
-  add_format(options);
+  add_format(options, compare_formats(), "text, json, or html: a page with two runs on the same charts");
 }
 
 Wrong read_sweep(CompareArguments& compare) {
@@ -191,7 +226,9 @@ Wrong read_compare(const Texts& texts, CompareArguments& compare) {
   // --vary alone sweeps the default cluster.
   if (!compare.vary.empty() && compare.run.files.empty() && !compare.run.edits.any()) compare.run.edits.brokers = "3";
   if (auto wrong = read_edited_runs(texts, compare.run)) return wrong;
-  if (auto wrong = read_format(texts, formats(), compare.run.format)) return wrong;
+  if (auto wrong = read_format(texts, compare_formats(), compare.run.format)) return wrong;
+  if (compare.run.format == Format::html && (compare.run.files.size() > 1 || compare.run.seeds))
+    return "--format html shows one scenario with one seed, so give one FILE and no --seeds";
   RunArguments& b = compare.b;
   if (auto wrong = read_version("--kafka-version-b", b.version)) return wrong;
   if (auto wrong = read_without("--without-b", b.without)) return wrong;

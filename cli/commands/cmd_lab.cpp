@@ -22,7 +22,7 @@ std::optional<scenarios::Lesson> load(const std::string& path) {
 }
 
 int list_lessons(const LabArguments& arguments) {
-  const std::vector<std::string> files = lesson_files();
+  const std::vector<std::string> files = arguments.lessons.empty() ? lesson_files() : arguments.lessons;
   if (files.empty()) return refuse("there is no scenarios/lessons here or beside the program");
   std::vector<reports::ListedLesson> lessons;
   for (const std::string& file : files) {
@@ -30,10 +30,11 @@ int list_lessons(const LabArguments& arguments) {
     if (!lesson) return kBadScenario;
     lessons.push_back({lesson->number(), lesson->name, lesson->plan.title, lesson->minutes, lesson->is_topic()});
   }
-  const std::string text =
-      arguments.format == Format::json
-          ? reports::json_of_lessons(lessons)
-          : reports::text_of_lessons(lessons) + "begin: " + shell_word(arguments.run.program) + " lab start 1\n";
+  const std::string text = arguments.format == Format::json
+                               ? reports::json_of_lessons(lessons)
+                               : reports::text_of_lessons(lessons) + "begin: " + shell_word(arguments.run.program) +
+                                     " lab start " + (arguments.lessons.empty() ? "1" : shell_word(files.front())) +
+                                     "\n";
   return print(text) ? kGood : kInternal;
 }
 
@@ -41,7 +42,8 @@ reports::LessonPage page_of(const scenarios::Lesson& lesson, const std::string& 
                             const std::string& program) {
   reports::LessonPage page;
   page.number = lesson.number();
-  page.name = lesson.name;
+  // With the path in the sheet, `lab check` finds a teacher's lesson again.
+  page.name = model::is_among(lesson_files(), path) ? lesson.name : path;
   page.title = lesson.plan.title;
   page.story = lesson.plan.story;
   page.goal = lesson.goal;
@@ -60,7 +62,7 @@ reports::LessonPage page_of(const scenarios::Lesson& lesson, const std::string& 
 
 int start_lesson(const LabArguments& arguments) {
   std::string wrong;
-  const std::string path = lesson_file_of(arguments.which.front(), wrong);
+  const std::string path = lesson_file_of(arguments.which.front(), arguments.lessons, wrong);
   if (path.empty()) return refuse(wrong);
   const auto lesson = load(path);
   if (!lesson) return kBadScenario;
@@ -81,10 +83,10 @@ int lab_command(const LabArguments& arguments) {
 
 constexpr const char* kLabHelp = R"(
 "lab list" shows the fourteen one-page lessons, and the short topics of a first course, which are
-numbered from 101.
+numbered from 100.
 
 "lab start" writes an answer sheet, which has a story and questions with a blank for each
-prediction.
+prediction. It also takes the path of your own lesson.
 
 "lab check" stores your first predictions in the sheet and runs the story. For each wrong prediction
 it shows the event that contradicts it. Then one setting changes, and you predict again. The exit
@@ -111,6 +113,8 @@ void add_lab_options(Options& options, LabArguments& lab) {
   options.add({"LESSON|SHEET", &lab.which, "...", "start: a number or a name; check: sheets; grade: sheets or folders",
                FileKind::any, lesson_names()});
   options.add({"--out,-o", &lab.out, "FILE", "start: the sheet to write (default lab-NN-NAME.json)", FileKind::any});
+  options.add(
+      {"--lessons", &lab.lessons, "PATH", "your own lesson, or a folder of them; can be repeated", FileKind::any});
   options.add({"--page", &lab.page, "", "start: print the lesson instead of writing a sheet"});
   add_format(options);
   add_colour(options);
@@ -125,7 +129,11 @@ Wrong read_lab(const Texts& texts, LabArguments& lab) {
   if (lab.page && !lab.out.empty()) return "--page writes no file; leave out --out";
   const bool has_format = lab.action == "list" || lab.action == "grade";
   if (!has_format && lab.format != Format::text) return "--format json is for list and grade";
-  if (lab.action == "list") return lab.which.empty() ? Wrong{} : "list takes no further argument";
+  if (lab.action == "list") lab.lessons.insert(lab.lessons.end(), lab.which.begin(), lab.which.end());
+  std::string mistake;
+  lab.lessons = own_lesson_files(lab.lessons, mistake);
+  if (!mistake.empty()) return mistake;
+  if (lab.action == "list") return std::nullopt;
   if (is_start && lab.which.size() != 1) return "start takes one lesson: its number or name (fencepost lab list)";
   if (lab.which.empty()) return lab.action + " takes one SHEET or more";
   return std::nullopt;

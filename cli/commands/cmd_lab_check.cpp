@@ -23,7 +23,8 @@ using scenarios::Mark;
 // Stores the answers before any result is printed: an answer after the result is no prediction.
 bool store(const LoadedSheet& loaded, const std::vector<RunName>& names) {
   const auto checked = scenarios::checked_of(*loaded.now, loaded.sheet.checked.first, kVersion, reports::hex16);
-  const std::string text = scenarios::with_checked(loaded.text, loaded.sheet, checked);
+  // A list of sheets comes from the playground, which has stored the first answers.
+  const std::string text = loaded.text.empty() ? "" : scenarios::with_checked(loaded.text, loaded.sheet, checked);
   if (text != loaded.text && !replace_file(loaded.path, text)) return false;
   for (const RunName& name : names) {
     if (name.scenario.empty()) continue;
@@ -110,8 +111,7 @@ bool show(const LabArguments& arguments, const LoadedSheet& loaded, const std::v
   return print(reports::text_of_check(lesson, columns(), is_coloured(arguments.run.colour)));
 }
 
-int check_sheet(const LabArguments& arguments, const std::string& path) {
-  const LoadedSheet loaded = load_sheet(path, false);
+int check_sheet(const LabArguments& arguments, const LoadedSheet& loaded) {
   print_problems(loaded.problems);
   if (!loaded.is_readable) return kBadScenario;
   std::vector<RunName> names;
@@ -128,7 +128,8 @@ int check_sheets(const LabArguments& arguments) {
   int exit = kGood;
   for (const std::string& path : arguments.which) {
     if (path != arguments.which.front() && !print("\n")) return kInternal;
-    exit = worse_of(exit, check_sheet(arguments, path));
+    for (const LoadedSheet& loaded : load_sheets(path, arguments.lessons, false))
+      exit = worse_of(exit, check_sheet(arguments, loaded));
   }
   return exit;
 }

@@ -91,13 +91,14 @@ int grade_sheets(const LabArguments& arguments) {
     const bool is_named = std::find(arguments.which.begin(), arguments.which.end(), path) != arguments.which.end();
     // In a folder of sheets lie the scenarios that `check` has written beside them.
     if (!is_named && kind_of_file(path) == scenarios::FileKind::scenario) continue;
-    const LoadedSheet loaded = load_sheet(path, true);
-    print_problems(loaded.problems);
-    are_all_good = are_all_good && is_good(loaded);
-    if (loaded.is_readable) {
-      sheets.push_back(graded_of(loaded));
-    } else {
-      ++broken;
+    for (const LoadedSheet& loaded : load_sheets(path, arguments.lessons, true)) {
+      print_problems(loaded.problems);
+      are_all_good = are_all_good && is_good(loaded);
+      if (loaded.is_readable) {
+        sheets.push_back(graded_of(loaded));
+      } else {
+        ++broken;
+      }
     }
   }
   const std::string text = arguments.format == Format::json ? reports::json_of_class(sheets, broken)

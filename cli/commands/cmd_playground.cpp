@@ -1,3 +1,4 @@
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <utility>
@@ -19,8 +20,10 @@ namespace cli {
 namespace {
 
 struct PlaygroundArguments {
-  std::string scenario;  // empty: the page opens on its first screen
-  std::string out;       // empty: playground.html; "-": standard output
+  std::vector<std::string> paths;
+  std::vector<std::string> lessons;  // the files of the lessons among them
+  std::string scenario;              // empty: the page opens on its first screen
+  std::string out;                   // empty: playground.html; "-": standard output
 };
 
 // Loading tells the title, and keeps a broken file out of the page. The problems are printed on standard error.
@@ -55,15 +58,22 @@ int playground_command(const PlaygroundArguments& arguments) {
     return kUsage;
   }
   playground::FileContents contents;
-  std::vector<std::string> inputs;
+  std::vector<std::string> inputs = arguments.lessons;
   if (!arguments.scenario.empty()) {
     inputs.push_back(scenario_named(arguments.scenario));
-    contents.opening = load_to_embed(inputs.front(), true);
+    contents.opening = load_to_embed(inputs.back(), true);
     if (!contents.opening) return kBadScenario;
   }
   if (!may_write("playground", out, inputs)) return kUsage;
   if (!embed_all(find_scenarios({library}).files, contents.library)) return kBadScenario;
   if (!embed_all(lessons, contents.lessons)) return kBadScenario;
+  for (const std::string& path : arguments.lessons) {
+    std::optional<playground::EmbeddedScenario> own = load_to_embed(path, true);
+    if (!own) return kBadScenario;
+    own->is_own = true;
+    std::erase_if(contents.lessons, [&](const playground::EmbeddedScenario& one) { return one.name == own->name; });
+    contents.lessons.push_back(std::move(*own));
+  }
   const std::string html = playground::playground_html(contents);
   if (out == "-") return print(html) ? kGood : kInternal;
   if (!write_file(out, html)) return kUsage;
@@ -76,21 +86,35 @@ library. In the playground you can answer the lessons' questions, inject faults 
 settings and share a scenario as a link. The file works from a disk or from any static web host, and
 it needs no network.
 
-With a scenario, the page opens on that scenario instead of the list of topics.
+With a scenario, the page opens on that scenario instead of the list of topics. Lesson files and
+folders add your own lessons. A file replaces the lesson of the same name, as a translation does.
 
 Examples:
   fencepost playground
   fencepost playground zombie-leader -o zombie.html)";
 
 void add_playground_options(Options& options, PlaygroundArguments& arguments) {
-  options.add({"SCENARIO", &arguments.scenario, "", "the scenario to open with", FileKind::scenario});
+  options.add(
+      {"PATH", &arguments.paths, "...", "a scenario to open with, and lesson files or folders", FileKind::scenario});
   options.add(
       {"--out,-o", &arguments.out, "FILE", "the page (default playground.html); - is standard output", FileKind::any});
 }
 
 Wrong read_playground(const Texts& /*texts*/, PlaygroundArguments& arguments) {
-  if (arguments.scenario == "-") return "the scenario must be a file, not standard input";
-  return std::nullopt;
+  for (const std::string& path : arguments.paths) {
+    if (path == "-") return "the scenario must be a file, not standard input";
+    std::error_code error;
+    if (std::filesystem::is_directory(path, error) || is_lesson_file(path)) {
+      arguments.lessons.push_back(path);
+    } else if (!arguments.scenario.empty()) {
+      return "the page opens on one scenario, but neither " + arguments.scenario + " nor " + path + " is a lesson";
+    } else {
+      arguments.scenario = path;
+    }
+  }
+  std::string wrong;
+  arguments.lessons = own_lesson_files(arguments.lessons, wrong);
+  return wrong.empty() ? Wrong{} : wrong;
 }
 
 }  // namespace

@@ -144,6 +144,7 @@ std::string report_of(Format format, const std::vector<reports::TestedScenario>&
   switch (format) {
     case Format::text:
     case Format::markdown:
+    case Format::html:
       return reports::text_of_test(scenarios, false);
     case Format::json:
     case Format::jsonl:

@@ -190,7 +190,8 @@ void start(Client& client) {
   if (client.config.count == 0) return;
   memory.metadata_needed = true;
   memory.due_records = next_burst(client);
-  if (client.config.count > memory.due_records) client.context.arm(kPace, client.config.interval);
+  if (client.config.count > memory.due_records)
+    client.context.arm(kPace, client.config.pause_before(memory.due_records));
   client.context.arm(kBlocked, client.config.max_block);
 }
 
@@ -294,7 +295,8 @@ void disconnected(Client& client, const Disconnected& input) {
 void next_record(Client& client) {
   ProducerMemory& memory = client.memory;
   memory.due_records += std::min(client.config.burst, client.config.count - memory.due_records);
-  if (memory.due_records < client.config.count) client.context.arm_on_grid(kPace, client.config.interval);
+  if (memory.due_records < client.config.count)
+    client.context.arm_on_grid(kPace, client.config.pause_before(memory.due_records));
 }
 
 // send() has waited for metadata or for room for too long. The record fails, and the next one waits just as long.

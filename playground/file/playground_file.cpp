@@ -16,6 +16,7 @@ void write_embedded(reports::JsonWriter& json, const EmbeddedScenario& scenario)
   json.member("name", scenario.name);
   json.member("title", scenario.title);
   json.member("text", scenario.text);
+  if (scenario.is_own) json.member("own", true);
   json.end_object();
 }
 

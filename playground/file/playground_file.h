@@ -11,6 +11,7 @@ struct EmbeddedScenario {
   std::string name;  // the file name without its extension
   std::string title;
   std::string text;
+  bool is_own = false;  // a lesson that the command line named
 };
 
 struct FileContents {

@@ -15,9 +15,10 @@ namespace reports {
 namespace {
 
 constexpr int kFaultsTrack = 999;  // the process of faults
-constexpr int kEvents = 1;         // tracks of a node
-constexpr int kController = 2;     // and of its role
-constexpr int kPartitions = 10;    // from here on by partition
+constexpr int kCountersTrack = 100'000;
+constexpr int kEvents = 1;       // tracks of a node
+constexpr int kController = 2;   // and of its role
+constexpr int kPartitions = 10;  // from here on by partition
 
 class Perfetto {
  public:
@@ -38,6 +39,7 @@ class Perfetto {
     steps();
     roles();
     faults();
+    counters();
     json_.end_array();
     json_.end_object();
     return out_ + "\n";
@@ -170,6 +172,23 @@ class Perfetto {
     const int tid = kPartitions + static_cast<int>(model::index(partition));
     if (open_.find({pid, tid}) == open_.end()) name("thread_name", pid, tid, plan_.config.name_of(partition));
     return {pid, tid};
+  }
+
+  void counters() {
+    const sim::Series& series = run_.outcome.impact.series;
+    name("process_name", kCountersTrack, 0, "cluster");
+    for (const sim::SampleColumn& column : sim::kSampleColumns) {
+      for (std::size_t i = 0; i < series.samples.size(); ++i) {
+        if (i > 0 && series.samples[i].*column.member == series.samples[i - 1].*column.member) continue;
+        begin("C", column.name, kCountersTrack, 0);
+        time(sim::Time{0} + series.step * static_cast<std::int64_t>(i));
+        json_.key("args");
+        json_.begin_object();
+        json_.member("value", series.samples[i].*column.member);
+        json_.end_object();
+        json_.end_object();
+      }
+    }
   }
 
   void faults() {

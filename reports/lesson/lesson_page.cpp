@@ -100,8 +100,11 @@ void add_terms(Sheet& sheet, const LessonPage& page) {
 
 std::string render(const LessonPage& page, bool is_json) {
   Sheet sheet(is_json);
-  sheet.json(fmt::format("{{\n  \"lesson\": \"{}\",\n\n", page.name));
-  sheet.line(fmt::format("LESSON {}: {} ({} minutes)", page.number, page.title, page.minutes));
+  std::string name;
+  append_json_string(name, page.name);
+  sheet.json(fmt::format("{{\n  \"lesson\": {},\n\n", name));
+  sheet.line(fmt::format("LESSON{}: {} ({} minutes)", page.number == 0 ? "" : fmt::format(" {}", page.number),
+                         page.title, page.minutes));
   sheet.box(1, "STORY");
   sheet.words("", page.story);
   sheet.words("", "Goal: " + page.goal);

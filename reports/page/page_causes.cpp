@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "reports/scene/moments.h"
 #include "reports/story/step_words.h"
 #include "reports/why/why.h"
 #include "sim/why/explain.h"
@@ -50,6 +51,40 @@ void write_causal_steps(JsonWriter& json, const StepWords& words, const sim::Cau
   json.end_array();
 }
 
+// Finds the lines of the story that tell the steps of a slice.
+class LineFinder {
+ public:
+  LineFinder(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines) : run_(run) {
+    const std::vector<std::uint32_t> faults = scene::faults_of_lines(plan, run.outcome, lines);
+    for (std::size_t line = 0; line < lines.size(); ++line) {
+      if (lines[line].at.us < 0) continue;
+      if (faults[line] != 0) lines_[run.order(Cause::fault(faults[line]))].insert(line);
+      for (const std::size_t fact : lines[line].facts) {
+        if (run.told_by[fact] != Cause()) lines_[run.order(run.told_by[fact])].insert(line);
+      }
+    }
+  }
+
+  // The most telling lines come first: the two latest faults, and then the other steps, from the latest one back.
+  std::vector<std::size_t> of(const sim::Slice& slice) const {
+    std::vector<std::size_t> found;
+    for (const bool wants_faults : {true, false}) {
+      for (auto step = slice.steps.rbegin();
+           step != slice.steps.rend() && found.size() < (wants_faults ? 2 : kStepsShown); ++step) {
+        const auto told = lines_.find(run_.order(*step));
+        if (told == lines_.end() || (wants_faults && !step->is_fault())) continue;
+        std::ranges::copy_if(told->second, std::back_inserter(found),
+                             [&](std::size_t line) { return !model::is_among(found, line); });
+      }
+    }
+    return found;
+  }
+
+ private:
+  const sim::CausalRun& run_;
+  std::map<std::size_t, std::set<std::size_t>> lines_;  // by CausalRun::order
+};
+
 std::optional<Cause> step_of_row(const sim::CausalRun& run, const PageFocus& focus, std::int64_t row) {
   const auto is_at_row = [&](Cause step) {
     return focus.has_row(run.order(step)) && focus.row_of(run.order(step)) == row;
@@ -77,6 +112,7 @@ std::vector<Cause> targets_of_step(const sim::CausalRun& run, Cause step) {
 
 std::string causes_json(const sim::Plan& plan, const sim::CausalRun& run, const PageFocus& focus) {
   const StepWords words(plan, run);
+  const LineFinder lines(plan, run, narrate(plan, run.outcome));
   std::vector<std::uint64_t> events;
   std::vector<std::vector<Cause>> questions;
   for (const auto& [event, targets] : questions_of(words, run)) {
@@ -95,6 +131,7 @@ std::string causes_json(const sim::Plan& plan, const sim::CausalRun& run, const 
     json.begin_object();
     json.member("row", focus.row_of(run.order(Cause::event(events[i]))));
     write_causal_steps(json, words, run, focus, slice, steps);
+    json.list("lines", lines.of(slice));
     json.end_object();
   }
   json.end_array();
@@ -107,6 +144,7 @@ bool write_causes_of_row(JsonWriter& json, const sim::Plan& plan, const sim::Cau
   if (!step) return false;
   const sim::Slice slice = sim::slice_of(plan, run, targets_of_step(run, *step));
   write_causal_steps(json, StepWords(plan, run), run, focus, slice, sim::essence_of(slice, kStepsShown));
+  json.list("lines", LineFinder(plan, run, narrate(plan, run.outcome)).of(slice));
   return true;
 }
 

@@ -4,8 +4,10 @@
 #include <charconv>
 #include <numeric>
 
+#include "reports/page/overview.h"
 #include "reports/run/closing.h"
 #include "reports/run/invariants.h"
+#include "reports/run/settings.h"
 #include "reports/run/text_run.h"
 #include "reports/run/verdict.h"
 #include "reports/story/fault_words.h"
@@ -77,6 +79,17 @@ void write_head(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& out
   write_texts(json, "clients", closing_lines(plan, outcome, false));
   json.member("losses", losses_text(plan, outcome));
   json.member("score", invariants_text(plan, outcome));
+  json.member("hasExpectations", !plan.expectations.empty());
+  json.member("timeouts", timeouts_text(plan));
+  json.key("overview");
+  write_overview(json, plan, outcome);
+  if (plan.finding.title.empty()) return;
+  json.key("finding");
+  json.begin_object();
+  json.member("title", plan.finding.title);
+  json.member("cause", plan.finding.cause);
+  json.member("fix", plan.finding.fix);
+  json.end_object();
 }
 
 void write_cluster(JsonWriter& json, const model::ClusterConfig& config, const PageTrace& trace) {
@@ -230,6 +243,9 @@ void write_scene(JsonWriter& json, const scene::Scene& scene, const PageFocus& f
     json.member("line", moment.line ? static_cast<std::int64_t>(*moment.line) : -1);
     if (!moment.line) json.member("says", moment.says);
     if (!moment.remark.empty()) json.member("remark", moment.remark);
+    if (!moment.label.empty()) json.member("label", moment.label);
+    if (moment.is_watch) json.member("kind", "watch");
+    if (!moment.line && moment.fact) json.member("kind", moment.is_aside ? "aside" : "move");
     json.end_object();
   }
   json.end_array();

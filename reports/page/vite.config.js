@@ -5,6 +5,8 @@ import { defineConfig } from 'vite';
 const LICENCES = {
   Preact: 'preact/LICENSE',
   'jsonc-parser': 'jsonc-parser/LICENSE.md',
+  ...Object.fromEntries(['array', 'color', 'format', 'interpolate', 'path', 'scale', 'shape']
+    .map((name) => [`d3-${name}`, `d3-${name}/LICENSE`])),
   'the font Inter': '@fontsource-variable/inter/LICENSE',
 };
 

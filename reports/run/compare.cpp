@@ -94,8 +94,7 @@ std::vector<std::string> contrast(const Comparison& comparison) {
   std::vector<std::string> lines;
   for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
     const auto differs = [&](std::int64_t in_a, std::int64_t in_b, std::string_view where) {
-      const std::int64_t more = std::max(in_a, in_b), apart = more - std::min(in_a, in_b);
-      if (apart == 0 || (sim::kHarmMeasures[i].is_time() && (apart < 1'000 || apart * 10 < more))) return false;
+      if (!is_noticeable(sim::kHarmMeasures[i].is_time(), in_a, in_b)) return false;
       const auto text = [&](std::int64_t value) { return value == 0 ? "none" : harm_text(i, value); };
       lines.push_back(
           fmt::format("{}{}: {} in B, {} in A", sim::kHarmMeasures[i].label, where, text(in_b), text(in_a)));

@@ -39,6 +39,12 @@ struct Comparison {
   bool is_of_sides = false;  // `modes` are the variants A, B, C, ... that the command line names
 };
 
+// Whether two values of a harm differ. Times must differ by both 10 % and 1 ms.
+inline bool is_noticeable(bool is_time, std::int64_t a, std::int64_t b) {
+  const std::int64_t more = std::max(a, b), apart = more - std::min(a, b);
+  return is_time ? apart >= 1'000 && apart * 10 >= more : apart > 0;
+}
+
 // A column for each mode or side; times in seconds. Of two sides also in words what B changes.
 std::string text_of_comparison(const Comparison& comparison);
 // {"version": 1, "comparisons": [{"file", "seeds": [first, last], "modes": [{"mode", "without_controller": {"total_us",

@@ -20,7 +20,7 @@ using sim::EpisodeKind;
 
 constexpr model::Duration kHalfATenth = model::milliseconds(50);
 
-std::string rounded(model::Duration length) { return tenths(length + kHalfATenth); }
+using reports::rounded;
 std::string rounded(sim::Time at) { return rounded(std::max(at, sim::Time{0}) - sim::Time{0}); }
 
 std::string first_few(std::vector<std::string> names, std::string_view noun) {
@@ -54,25 +54,6 @@ std::string traffic(const model::ClusterConfig& config, const Episode& episode) 
   if (episode.partitions.size() < config.partitions.size())
     text += (writes ? " to " : " from ") + harmed_partitions(config, episode);
   return text;
-}
-
-std::string because(const sim::Plan& plan, const sim::Outcome& outcome, const Episode& episode) {
-  std::vector<std::string> causes;
-  const auto add = [&](const std::string& cause) {
-    if (std::ranges::count(causes, cause) == 0) causes.push_back(cause);
-  };
-  for (const std::int32_t fault : episode.faults)
-    add(cause_text(plan, outcome.faults[static_cast<std::size_t>(fault)].applied));
-  for (const sim::Impairment& one : episode.impairments) {
-    const auto has_fault = [&](const sim::Impairment& other) { return other.node == one.node && other.fault != 0; };
-    if (one.fault == 0 && std::ranges::none_of(episode.impairments, has_fault))
-      add("the absence of " + plan.config.name_of(one.node));
-  }
-  for (const sim::PhaseKind limit : {sim::PhaseKind::network_limit, sim::PhaseKind::disk_limit}) {
-    if (episode.time_in(limit) * 2 < episode.length() || episode.phases.empty()) continue;
-    causes.insert(causes.begin(), limit == sim::PhaseKind::network_limit ? "a saturated network" : "a saturated disk");
-  }
-  return causes.empty() ? " (cause unknown)" : ", because of " + first_few(causes, "faults");
 }
 
 std::string harm_clause(const model::ClusterConfig& config, const Episode& episode) {
@@ -235,8 +216,33 @@ bool has_episode(const sim::Impact& impact, std::initializer_list<EpisodeKind> k
 
 }  // namespace
 
+std::string rounded(model::Duration length) { return tenths(length + kHalfATenth); }
+
+std::string causes_text(const sim::Plan& plan, const sim::Outcome& outcome, const Episode& episode,
+                        std::size_t faults) {
+  std::vector<std::string> causes;
+  const auto add = [&](const std::string& cause) {
+    if (std::ranges::count(causes, cause) == 0) causes.push_back(cause);
+  };
+  for (const std::int32_t fault : episode.faults) {
+    if (std::cmp_less(fault, faults)) add(cause_text(plan, outcome.faults[static_cast<std::size_t>(fault)].applied));
+  }
+  for (const sim::Impairment& one : episode.impairments) {
+    const auto has_fault = [&](const sim::Impairment& other) { return other.node == one.node && other.fault != 0; };
+    if (one.fault == 0 && std::ranges::none_of(episode.impairments, has_fault))
+      add("the absence of " + plan.config.name_of(one.node));
+  }
+  for (const sim::PhaseKind limit : {sim::PhaseKind::network_limit, sim::PhaseKind::disk_limit}) {
+    if (episode.time_in(limit) * 2 < episode.length() || episode.phases.empty()) continue;
+    causes.insert(causes.begin(), limit == sim::PhaseKind::network_limit ? "a saturated network" : "a saturated disk");
+  }
+  return first_few(causes, "faults");
+}
+
 std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome, const Episode& episode) {
-  std::string text = harm_clause(plan.config, episode) + because(plan, outcome, episode) + ".";
+  const std::string causes = causes_text(plan, outcome, episode);
+  std::string text =
+      harm_clause(plan.config, episode) + (causes.empty() ? " (cause unknown)" : ", because of " + causes) + ".";
   if (episode.kind == EpisodeKind::metadata_lost) text += forgotten_sentences(plan, episode);
   const bool is_stop = episode.kind == EpisodeKind::writes_stopped || episode.kind == EpisodeKind::reads_stopped;
   if (is_stop && !episode.worst_hit.empty() && episode.worst_hit != episode.partitions) {
@@ -246,30 +252,33 @@ std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome,
   return text;
 }
 
-std::vector<std::string> phase_lines(const sim::Plan& plan, const Episode& episode) {
-  struct Total {
-    sim::Phase first;
-    std::set<std::string> nodes{};
-    model::Duration length{};
-  };
+std::vector<Wait> waits_of(const sim::Plan& plan, const std::vector<sim::Phase>& phases) {
   const auto key = [](const sim::Phase& phase) {
     return std::tuple(phase.kind, phase.setting, phase.value, phase.node == model::kNoNode);
   };
-  std::vector<Total> waits;
-  for (const sim::Phase& phase : episode.phases) {
-    auto known = std::ranges::find_if(waits, [&](const Total& wait) { return key(wait.first) == key(phase); });
-    if (known == waits.end()) known = waits.insert(known, Total{phase});
-    known->nodes.insert(plan.config.name_of(phase.node));
+  std::vector<Wait> waits;
+  for (const sim::Phase& phase : phases) {
+    auto known = std::ranges::find_if(waits, [&](const Wait& wait) { return key(wait.phases.front()) == key(phase); });
+    if (known == waits.end()) known = waits.emplace(known);
+    known->phases.push_back(phase);
     known->length = known->length + (phase.until - phase.from);
   }
+  std::erase_if(waits, [](const Wait& wait) { return wait.length < kHalfATenth; });
+  for (Wait& wait : waits) {
+    std::set<std::string> nodes;
+    for (const sim::Phase& phase : wait.phases) nodes.insert(plan.config.name_of(phase.node));
+    const sim::Phase& first = wait.phases.front();
+    wait.text = awaited(first, nodes);
+    if (!first.setting.empty()) wait.text += fmt::format(" ({}={})", first.setting, first.value);
+  }
+  return waits;
+}
+
+std::vector<std::string> phase_lines(const sim::Plan& plan, const Episode& episode) {
   std::vector<std::string> lines;
   if (episode.length() - episode.time_in(sim::PhaseKind::other) < kHalfATenth) return lines;
-  for (const auto& [phase, nodes, length] : waits) {
-    std::string text = awaited(phase, nodes);
-    if (!phase.setting.empty()) text += fmt::format(" ({}={})", phase.setting, phase.value);
-    if (length >= kHalfATenth)
-      lines.push_back(fmt::format("  {:>{}}  {}", rounded(length), rounded(episode.length()).size(), text));
-  }
+  for (const Wait& wait : waits_of(plan, episode.phases))
+    lines.push_back(fmt::format("  {:>{}}  {}", rounded(wait.length), rounded(episode.length()).size(), wait.text));
   return lines;
 }
 

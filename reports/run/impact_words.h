@@ -10,6 +10,19 @@ namespace reports {
 
 // "Writes stopped for 9.1 s from 10.0 s on, because of the crash of b1."
 std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode& episode);
+// "the crash of b1 and the pause of b2", of the first `faults` faults of the run. It is empty if no cause is known.
+std::string causes_text(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode& episode,
+                        std::size_t faults = SIZE_MAX);
+std::string rounded(model::Duration length);  // "9.1 s"
+
+// The phases of an episode that wait for the same thing.
+struct Wait {
+  std::vector<sim::Phase> phases;
+  model::Duration length{};
+  std::string text{};  // "waiting for the session of b1 to expire (broker.session.timeout.ms=9000)"
+};
+// In the order of their beginnings, without those that round to 0.0 s.
+std::vector<Wait> waits_of(const sim::Plan& plan, const std::vector<sim::Phase>& phases);
 // Returns an indented line for each kind of wait, with its total length. Waits that round to 0.0 s are left out.
 std::vector<std::string> phase_lines(const sim::Plan& plan, const sim::Episode& episode);
 

@@ -229,4 +229,13 @@ std::string consumer_text(const sim::Plan& plan, const model::ConsumerConfig& co
   return text;
 }
 
+std::string timeouts_text(const sim::Plan& plan) {
+  const model::ClusterConfig& config = plan.config;
+  if (!config.is_kraft())
+    return fmt::format("zookeeper.session.timeout.ms={}", config.brokers.front().zookeeper_session_timeout.us / 1'000);
+  return fmt::format("broker.session.timeout.ms={} and controller.quorum.fetch.timeout.ms={}",
+                     config.quorum.broker_session_timeout.us / 1'000,
+                     config.quorum.controller_quorum_fetch_timeout.us / 1'000);
+}
+
 }  // namespace reports

@@ -31,6 +31,8 @@ std::string producer_text(const sim::Plan& plan, const model::ProducerConfig& pr
 // "tokyo ← t", then what differs from the defaults.
 std::string consumer_text(const sim::Plan& plan, const model::ConsumerConfig& consumer);
 
+// The timeouts with which the plan's mode notices a failure: "zookeeper.session.timeout.ms=18000".
+std::string timeouts_text(const sim::Plan& plan);
 // "network 125 MB/s", "t 20 GB a partition"
 std::vector<std::string> data_texts(const sim::Plan& plan);
 // "t", "t-3", "t by 100 keys"

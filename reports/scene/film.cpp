@@ -89,6 +89,11 @@ class PartWriter {
     text("alarm", client.alarm);
     flag("stopped", client.is_stopped);
     if (client.at) json_.member("at", *client.at);
+    if (client.waiting > 0) json_.member("waiting", client.waiting);
+    list("queue", client.queue);
+    text("delay", client.delay);
+    text("obstacle", client.obstacle);
+    text("distance", client.distance);
     json_.end_object();
   }
   void write(const MessageView& message) {
@@ -97,6 +102,8 @@ class PartWriter {
     node("to", message.to);
     text("text", message.text);
     flag("waits", message.waits);
+    flag("parked", message.is_parked);
+    text("token", message.token);
     json_.end_object();
   }
   void write(const LinkView& link) {
@@ -120,6 +127,8 @@ class PartWriter {
     flag("registered", server.is_registered);
     text("holds", server.holds);
     maybe("ring", server.ring);
+    text("watches", server.watches);
+    maybe("progress", server.progress);
     json_.end_object();
   }
   void write(const RowView& row) {
@@ -137,6 +146,8 @@ class PartWriter {
     maybe("ring", row.ring);
     list("asides", row.asides);
     list("clients", row.clients);
+    text("distance", row.distance);
+    maybe("progress", row.progress);
     json_.end_object();
   }
   void write(const BoardView& board) {
@@ -151,6 +162,45 @@ class PartWriter {
     text("alarm", board.alarm);
     list("losses", board.losses);
     list("messages", board.messages);
+    json_.end_object();
+  }
+  void write(const Progress& progress) {
+    json_.begin_object();
+    json_.member("percent", progress.percent);
+    text("text", progress.text);
+    json_.end_object();
+  }
+  void write(const BrokerView& broker) {
+    json_.begin_array();
+    for (const ReplicaGroup& group : broker) {
+      json_.begin_array();
+      json_.value(group.count);
+      for (const std::int64_t board : group.boards) json_.value(board);
+      json_.end_array();
+    }
+    json_.end_array();
+  }
+  void write(const Statement& statement) {
+    json_.begin_object();
+    text("stress", statement.stress);
+    text("rest", statement.rest);
+    text("tone", statement.tone);
+    json_.end_object();
+  }
+  void write(const ClusterView& cluster) {
+    json_.begin_object();
+    json_.key("gauges");
+    json_.begin_object();
+    for (const sim::SampleColumn& column : sim::kSampleColumns) {
+      if (cluster.gauges.*column.member != 0) json_.member(column.name, cluster.gauges.*column.member);
+    }
+    json_.end_object();
+    json_.list("totals", std::vector{cluster.acknowledged, cluster.failed, cluster.lost});
+    refer("headline", cluster.headline);
+    refer("partitions", cluster.partitions);
+    list("racksDown", cluster.racks_down);
+    list("lines", cluster.lines);
+    refer("reasons", cluster.reasons);
     json_.end_object();
   }
   void write(const FrameView& frame) {
@@ -196,6 +246,14 @@ void Film::put(std::size_t moment, std::size_t board, const BoardView& view) {
   extend(boards_[board], moment, PartWriter(parts_).store(view));
 }
 
+void Film::put(std::size_t moment, std::size_t node, const BrokerView& broker) {
+  extend(brokers_[node], moment, PartWriter(parts_).store(broker));
+}
+
+void Film::put(std::size_t moment, const ClusterView& cluster) {
+  extend(cluster_, moment, PartWriter(parts_).store(cluster));
+}
+
 void Film::write(JsonWriter& json) const {
   json.key("parts");
   json.begin_array();
@@ -203,6 +261,8 @@ void Film::write(JsonWriter& json) const {
   json.end_array();
   json.list("frames", frames_);
   write_tracks(json, "servers", servers_);
+  json.list("cluster", cluster_);
+  write_tracks(json, "brokers", brokers_);
   write_tracks(json, "boards", boards_);
 }
 

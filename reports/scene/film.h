@@ -13,22 +13,24 @@ namespace reports::scene {
 
 class Film {
  public:
-  Film(std::size_t nodes, std::size_t boards) : servers_(nodes), boards_(boards) {}
+  Film(std::size_t nodes, std::size_t boards) : servers_(nodes), brokers_(nodes), boards_(boards) {}
 
   // Moments come in ascending order.
   void put(std::size_t moment, const FrameView& frame);
   void put(std::size_t moment, std::size_t node, const ServerView& server);
   void put(std::size_t moment, std::size_t board, const BoardView& view);
+  void put(std::size_t moment, std::size_t node, const BrokerView& broker);
+  void put(std::size_t moment, const ClusterView& cluster);
 
-  // Writes the members "parts", "frames", "servers" and "boards".
+  // Writes the members "parts", "frames", "cluster", "servers", "brokers" and "boards".
   void write(JsonWriter& json) const;
 
  private:
   using Track = std::vector<std::int64_t>;  // pairs of a moment and a part
 
   TextTable parts_;
-  Track frames_;
-  std::vector<Track> servers_, boards_;
+  Track frames_, cluster_;
+  std::vector<Track> servers_, brokers_, boards_;
 };
 
 }  // namespace reports::scene

@@ -126,7 +126,7 @@ bool shows_passing_state(const sim::Plan& plan, const sim::Outcome& outcome, con
                            : moment.drama == Drama::unreadable && std::holds_alternative<model::BecameLeader>(fact);
   if (!is_told) return false;
   const auto end = std::find_if(moments.begin() + static_cast<std::ptrdiff_t>(index), moments.end(),
-                                [&](const Moment& later) { return later.drama != moment.drama; });
+                                [&](const Moment& later) { return !later.is_aside && later.drama != moment.drama; });
   return end != moments.end() && end->fact && is_named_by_expectation(plan, outcome.facts[*end->fact]);
 }
 
@@ -136,7 +136,7 @@ int rank_of_move(const sim::Plan& plan, const sim::RecordedFact& told, model::No
     if (leader != model::kNoNode && read->broker != leader) return 5;
     return plan.place_of(told.node) != plan.place_of(read->broker) ? 4 : 3;
   }
-  if (std::holds_alternative<model::HighWatermarkMoved>(told.fact)) return 2;
+  if (const auto* moved = std::get_if<model::HighWatermarkMoved>(&told.fact)) return moved->as_leader ? 2 : 0;
   return std::holds_alternative<model::RecordsAppended>(told.fact) ? 1 : 0;
 }
 

@@ -114,6 +114,11 @@ struct BodyWords {
     }
     return "";
   }
+  std::string operator()(const model::ZkEvent& m) const {
+    if (m.path == model::paths::broker_ids()) return "Watch: /brokers/ids has changed";
+    if (m.path != model::paths::controller()) return "Watch: a node has changed";
+    return m.type == model::ZkEventType::node_deleted ? "Watch: /controller is gone" : "Watch: /controller has changed";
+  }
   std::string operator()(const model::ZkResponse& m) const {
     return m.code == model::ZkCode::ok ? "" : fmt::format("Refused: {}", model::name_of(m.code));
   }
@@ -146,6 +151,25 @@ struct BodyWords {
   std::string operator()(const auto&) const { return ""; }
 };
 
+std::string token_of(const BodyWords& words, const model::Body& body) {
+  using namespace model;
+  const auto name = [&](const Batch& batch) {
+    return batch.count == 1 && batch.producer != kNoNode ? record_name(words.config, batch.producer, first_index(batch))
+                                                         : "records";
+  };
+  // The message has words, so it has an item about the partition.
+  if (const auto* write = std::get_if<ProduceRequest>(&body)) return name(words.item_in(write->partitions)->batch);
+  if (const auto* fetched = std::get_if<FetchResponse>(&body)) {
+    const auto& batches = words.item_in(fetched->partitions)->records;
+    return batches.empty() ? "reply" : batches.size() == 1 ? name(batches.front()) : "records";
+  }
+  if (std::holds_alternative<FetchRequest>(body) || std::holds_alternative<QuorumFetchRequest>(body)) return "fetch";
+  if (std::holds_alternative<VoteRequest>(body)) return "vote?";
+  if (const auto* vote = std::get_if<VoteResponse>(&body)) return vote->granted ? "yes" : "no";
+  if (std::holds_alternative<ProduceResponse>(body)) return "reply";
+  return std::holds_alternative<ZkEvent>(body) ? "watch" : "";
+}
+
 std::string_view vote_words(model::VoteRefusal reason) {
   switch (reason) {
     case model::VoteRefusal::none:
@@ -171,7 +195,7 @@ std::optional<MessageView> message_of(const model::ClusterConfig& config, const 
   if (event.body == nullptr) return std::nullopt;
   std::string text = std::visit(BodyWords{config, partition}, *event.body);
   if (text.empty()) return std::nullopt;
-  return MessageView{event.peer, event.node, std::move(text)};
+  return MessageView{event.peer, event.node, std::move(text), false, false, token_of({config, partition}, *event.body)};
 }
 
 std::optional<MessageView> answer_of(model::NodeId teller, const model::Fact& fact, model::NodeId sender) {
@@ -179,7 +203,8 @@ std::optional<MessageView> answer_of(model::NodeId teller, const model::Fact& fa
     return MessageView{teller, sender, "Refused: not_enough_replicas"};
   }
   if (const auto* vote = std::get_if<model::VoteAnswered>(&fact)) {
-    return MessageView{teller, vote->candidate, std::string(vote_words(vote->reason))};
+    return MessageView{teller, vote->candidate, std::string(vote_words(vote->reason)),
+                       false,  false,           vote->granted ? "yes" : "no"};
   }
   if (const auto* fenced = std::get_if<model::RequestFenced>(&fact); fenced && fenced->sender != model::kNoNode) {
     return MessageView{teller, fenced->sender, fmt::format("Refused: {}", model::name_of(fenced->error))};

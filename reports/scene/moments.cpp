@@ -1,11 +1,16 @@
 #include "reports/scene/moments.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <map>
 #include <tuple>
 #include <utility>
 
+#include "model/data/sizes.h"
 #include "model/invariants/invariant.h"
 #include "model/invariants/view.h"
+#include "reports/scene/move_words.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/plain_faults.h"
 
@@ -158,6 +163,7 @@ std::vector<Moment> stops_of(const sim::Plan& plan, const sim::CausalRun& run, c
     std::optional<std::size_t> steps;
     if (const auto fault = fault_of_line(plan, run.outcome, line, next_fault)) {
       steps = run.fault_orders[*fault] + 1;
+      stop.fault = static_cast<std::uint32_t>(*fault + 1);
       subject.follow(run.outcome.faults[*fault].applied);
     } else {
       subject.follow(run.outcome, line);
@@ -167,8 +173,9 @@ std::vector<Moment> stops_of(const sim::Plan& plan, const sim::CausalRun& run, c
       steps = steps_with_fact(run, line.facts.front());
     }
     stop.steps = steps ? *steps : steps_until(run, line.at);
-    // A quorum elects its first leader before any topic exists.
-    const bool is_before_topics = plan.config.is_kraft() && line.at < first_topic;
+    // A quorum elects its first leader before any topic exists. Without records, its log is the one to open on.
+    const bool is_before_topics =
+        plan.config.is_kraft() && (line.at < first_topic || (line.at.us < 0 && plan.config.producers.empty()));
     stop.board = is_before_topics ? boards.last() : subject.board();
     has_own_step.push_back(steps.has_value());
     stops.push_back(stop);
@@ -185,13 +192,10 @@ std::vector<Moment> stops_of(const sim::Plan& plan, const sim::CausalRun& run, c
   return stops;
 }
 
-bool is_visible_move(const model::Fact& fact) {
-  using namespace model;
-  if (const auto* moved = std::get_if<HighWatermarkMoved>(&fact)) return moved->as_leader;
-  if (const auto* moved = std::get_if<MetadataHighWatermarkMoved>(&fact)) return moved->as_leader;
-  constexpr FactSet kMoves = facts_of<RecordsAppended, RecordsAcknowledged, RecordsConsumed, BecameLeader,
-                                      BecameFollower, MetadataAppended, VoteAnswered>();
-  return contains(kMoves, fact.index());
+bool is_visible_move(const model::ClusterConfig& config, const model::Fact& fact) {
+  const auto* moved = std::get_if<model::HighWatermarkMoved>(&fact);
+  if (moved != nullptr && !moved->as_leader) return config.partitions.size() == 1 && moved->to > moved->from;
+  return !move_words(fact).verb.empty();
 }
 
 // The allowance of moves grows evenly with time, and a move uses one up. That thins a run without looking ahead.
@@ -201,27 +205,41 @@ void add_moves(const sim::Plan& plan, const sim::CausalRun& run, const Boards& b
   const auto sampled = static_cast<std::int64_t>(boards.last() + plan.config.brokers.size() / 8 + 1);
   const std::int64_t moves = std::clamp(kMovesOfAllBoards / sampled, kMovesMin, kMovesOfRun);
   const std::int64_t price = std::max<std::int64_t>(plan.until.us / moves, 1);
-  std::int64_t spent_until = -kMovesSavedMax * price;
-  bool is_in_burst = false;
+  struct Allowance {
+    std::int64_t spent_until = 0;
+    bool is_in_burst = false;
+  };
+  // The other partitions get only the moves that the log of the story leaves.
+  Allowance of_story{-kMovesSavedMax * price}, of_others = of_story;
+  // A run without faults has hardly any story, so Next goes from move to move.
+  const bool is_quiet =
+      is_small(plan.config) && (run.outcome.faults.empty() || run.outcome.faults.back().applied.at.us < 0);
   std::size_t next_stop = 0, taken = 0, board = first_board;
   for (std::size_t i = 0; i < run.outcome.facts.size(); ++i) {
     const sim::RecordedFact& told = run.outcome.facts[i];
-    if (told.at.us < 0 || !is_visible_move(told.fact)) continue;
+    if (told.at.us < 0 || !is_visible_move(plan.config, told.fact)) continue;
     const std::size_t steps = steps_with_fact(run, i).value_or(0);
     for (; next_stop < stops && moments[next_stop].steps <= steps; ++next_stop) {
       board = moments[next_stop].board;
       taken = std::max(taken, moments[next_stop].shown_steps);
     }
-    if (steps <= taken || boards.of(told.fact) != board) continue;
+    const std::optional<std::size_t> own = boards.of(told.fact);
+    const bool is_aside = own && own != board && own != boards.last() && is_small(plan.config);
+    if (steps <= taken || (own != board && !is_aside)) continue;
     const bool is_observer =
-        board == boards.last() && !plan.config.is_controller(told.node) && !plan.config.voters.contains(told.node);
+        own == boards.last() && !plan.config.is_controller(told.node) && !plan.config.voters.contains(told.node);
     if (is_observer) continue;
+    auto& [spent_until, is_in_burst] = is_aside ? of_others : of_story;
     spent_until = std::max(spent_until, told.at.us - kMovesSavedMax * price);
     is_in_burst = told.at.us - spent_until >= (is_in_burst ? 1 : kMovesOfBurst) * price;
     if (!is_in_burst) continue;
     spent_until += price;
+    if (!is_aside) of_others.spent_until += price;
     taken = steps;
-    moments.push_back({.at = told.at, .steps = steps, .shown_steps = steps, .fact = i, .board = board});
+    moments.push_back(
+        {.at = told.at, .steps = steps, .shown_steps = steps, .fact = i, .board = *own, .is_aside = is_aside});
+    if (is_quiet)
+      moments.back().label = fmt::format("{} {}", plan.config.name_of(told.node), move_words(told.fact).verb);
   }
 }
 
@@ -250,6 +268,46 @@ void add_refused_writes(const sim::Plan& plan, const sim::CausalRun& run, std::v
   }
 }
 
+// The watches that the end of a session fires, and the middle of a new controller's reload.
+void add_zookeeper_news(const sim::Plan& plan, const sim::CausalRun& run, std::vector<Moment>& moments) {
+  constexpr int kWatchesOfStepMax = 3;
+  const std::size_t watch = model::Body(model::ZkEvent{}).index();
+  const model::Duration reload = plan.config.other_partitions.read * plan.config.other_partitions.count;
+  std::map<std::uint64_t, int> fired;
+  for (const sim::CausalEvent& event : run.events) {
+    if (event.at.us < 0 || !event.cause.is_event()) continue;
+    const sim::CausalEvent& cause = run.event(event.cause.event());
+    if (event.kind == sim::EventKind::timer && event.timer.kind == model::TimerKind::take_time &&
+        reload >= sim::kLate && event.at - cause.at >= reload) {
+      const std::size_t steps = steps_until(run, cause.at + reload / 2);
+      moments.push_back({.at = cause.at + reload / 2,
+                         .steps = steps,
+                         .shown_steps = steps,
+                         .label = plan.config.name_of(event.node) + " loads partitions"});
+    }
+    if (event.kind != sim::EventKind::message || event.body != watch) continue;
+    const auto told = std::span(run.outcome.facts).subspan(cause.facts_begin, cause.facts_end - cause.facts_begin);
+    const auto ends_session = [](const auto& one) { return std::holds_alternative<model::ZkSessionClosed>(one.fact); };
+    if (std::ranges::any_of(told, ends_session) && ++fired[event.cause.event()] <= kWatchesOfStepMax)
+      moments.push_back({.at = event.at, .steps = event.order + 1, .shown_steps = event.order + 1, .is_watch = true});
+  }
+}
+
+// A long reassignment gets a stop after each quarter.
+void add_copy_stops(const sim::CausalRun& run, std::vector<Moment>& moments) {
+  const sim::Series& series = run.outcome.impact.series;
+  std::int64_t most = 0, quarters = 0;
+  for (std::size_t i = 0; i < series.samples.size(); ++i) {
+    const std::int64_t left = series.samples[i].bytes_to_move;
+    if (left == 0 || left > most) std::tie(most, quarters) = std::pair(left, 3);
+    if (left == 0 || left > most / 4 * quarters) continue;
+    while (left <= most / 4 * quarters) --quarters;
+    const sim::Time at = sim::Time{0} + series.step * static_cast<std::int64_t>(i);
+    const std::size_t steps = steps_until(run, at);
+    moments.push_back({.at = at, .steps = steps, .shown_steps = steps, .label = model::bytes_text(left) + " left"});
+  }
+}
+
 std::vector<sim::Time> ticks_of(const sim::Plan& plan, std::vector<sim::Time> times) {
   const std::int64_t second = model::seconds(1).us;
   const std::int64_t apart = second * std::max<std::int64_t>((plan.until.us / second + kTicksMax - 1) / kTicksMax, 1);
@@ -266,6 +324,7 @@ std::vector<sim::Time> ticks_of(const sim::Plan& plan, std::vector<sim::Time> ti
 Boards::Boards(const sim::Plan& plan, const sim::Outcome& outcome, const std::vector<Line>& lines,
                std::vector<model::PartitionId> focus)
     : partitions_(std::move(focus)), places_(plan.config.partitions.size(), -1), is_kraft_(plan.config.is_kraft()) {
+  if (places_.size() <= kPartitionsMax) partitions_.clear();
   if (partitions_.empty()) {
     const auto add = [&](const model::PartitionId* partition) {
       if (partition == nullptr || partitions_.size() == kPartitionsMax) return;
@@ -301,6 +360,17 @@ std::optional<std::size_t> Boards::of(const model::Fact& fact) const {
   return is_kraft_ && contains(kOfQuorum, fact.index()) ? std::optional(last()) : std::nullopt;
 }
 
+std::vector<std::uint32_t> faults_of_lines(const sim::Plan& plan, const sim::Outcome& outcome,
+                                           const std::vector<Line>& lines) {
+  std::vector<std::uint32_t> numbers;
+  std::size_t next = 0;
+  for (const Line& line : lines) {
+    const std::optional<std::size_t> fault = fault_of_line(plan, outcome, line, next);
+    numbers.push_back(fault ? static_cast<std::uint32_t>(*fault + 1) : 0);
+  }
+  return numbers;
+}
+
 std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
                                    const Boards& boards, const std::vector<sim::Time>& times) {
   const std::vector<FirstRecord> written = first_records(run.outcome, boards);
@@ -309,6 +379,8 @@ std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& 
   add_moves(plan, run, boards, first_board, moments);
   add_moments_before_faults(run, moments);
   add_refused_writes(plan, run, moments);
+  add_zookeeper_news(plan, run, moments);
+  add_copy_stops(run, moments);
   for (const sim::Time at : ticks_of(plan, times)) {
     const std::size_t steps = steps_until(run, at);
     moments.push_back({.at = at, .steps = steps, .shown_steps = steps});
@@ -319,7 +391,7 @@ std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& 
   for (Moment& moment : moments) {
     if (moment.line) board = moment.board;
 
-    moment.board = board;
+    if (!moment.is_aside) moment.board = board;
     moment.shown_steps = shown = std::max(shown, moment.shown_steps);
   }
   return moments;

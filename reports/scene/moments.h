@@ -34,6 +34,11 @@ class Boards {
   bool is_kraft_ = false;
 };
 
+// Whether the page can draw the records of all partitions together.
+inline bool is_small(const model::ClusterConfig& config) {
+  return !config.partitions.empty() && config.partitions.size() <= 6 && config.brokers.size() <= 6;
+}
+
 // What is remarkable about a picture, whatever its line says.
 enum class Drama : std::uint8_t {
   none,
@@ -56,6 +61,10 @@ struct Moment {
   std::size_t board = 0;
   // If a producer with acks=0 sees its connection close, the number of the event in which the broker refused its write.
   std::uint64_t refused_write = 0;
+  bool is_watch = false;    // a watch of ZooKeeper fires
+  bool is_aside = false;    // a move on another board than the one that the story is about
+  std::string label = {};   // makes a moment between lines a stop
+  std::uint32_t fault = 0;  // the number of the fault that the line tells, or 0
   // The scene fills these in when it takes the picture.
   std::string says = {};    // only between lines
   std::string remark = {};  // only at a line: a further sentence, about what only the logs reveal
@@ -64,10 +73,14 @@ struct Moment {
 
 // Returns the moments in the order of time: one for each line, one before each fault, the start, the end, each of
 // `times`, up to 120 whole seconds, about 300 at which a record or a vote moves, and up to 120 at which a write with
-// acks=0 is refused. The choice depends only on the run before the moment and on the run's length, so a later fault
-// leaves it alone.
+// acks=0 is refused. Watches and long work have moments too. Apart from those, the choice depends only on the run
+// before the moment and on the run's length, so a later fault leaves it alone.
 std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
                                    const Boards& boards, const std::vector<sim::Time>& times);
+
+// Returns the number of the fault that each line tells, or 0.
+std::vector<std::uint32_t> faults_of_lines(const sim::Plan& plan, const sim::Outcome& outcome,
+                                           const std::vector<Line>& lines);
 
 // The moment of the first broken invariant, or else of an expected repair of diverged logs, or else of the first loss,
 // or else the most telling one after the first fault. The scene must have taken the pictures.

@@ -8,6 +8,7 @@
 #include "model/rules/rules.h"
 #include "model/text.h"
 #include "reports/scene/log_cells.h"
+#include "reports/scene/partition_waits.h"
 #include "reports/scene/servers.h"
 #include "reports/text/words.h"
 
@@ -18,20 +19,6 @@ using model::NodeId;
 using model::Offset;
 
 constexpr std::size_t kClientsOfKindMax = 4;
-
-std::string amount(std::int64_t number) { return grouped(static_cast<std::uint64_t>(number)); }
-
-const model::Broker& broker_in(const sim::World& world, NodeId id) {
-  return std::get<model::Broker>(world.nodes()[static_cast<std::size_t>(id)]);
-}
-
-// Null if the broker's process has no role for the partition.
-const model::Partition* replica_in(const sim::World& world, NodeId broker, model::PartitionId partition) {
-  const auto& partitions = broker_in(world, broker).memory.partitions;
-  if (!world.is_running(broker) || partitions.empty()) return nullptr;
-  const model::Partition& replica = partitions[model::index(partition)];
-  return replica.role == model::Role::none ? nullptr : &replica;
-}
 
 // The row of the first of these brokers that has one, or else the first row.
 std::size_t row_of(const BoardView& board, std::initializer_list<NodeId> brokers) {
@@ -58,8 +45,13 @@ std::optional<Ring> lag_ring(const Sight& sight, model::PartitionId partition, N
   if (sight.now < sight.after(leader, remote.last_caught_up, healthy)) return std::nullopt;
   const sim::Time due = sight.after(leader, remote.last_caught_up, settings.replica_lag_time_max);
   return Ring{
-      due, settings.replica_lag_time_max, true, due < sight.now ? "over the lag limit" : "lag limit in",
-      fmt::format("{} has not caught up with {}, but is still in the ISR.", sight.name(follower), sight.name(leader))};
+      due,
+      settings.replica_lag_time_max,
+      true,
+      due < sight.now ? "over the lag limit" : "lag limit in",
+      fmt::format("{} has not caught up with {}, but is still in the ISR.", sight.name(follower), sight.name(leader)),
+      fmt::format("{} removes {} from the ISR only after {} without catching up (replica.lag.time.max.ms).",
+                  sight.name(leader), sight.name(follower), short_seconds(settings.replica_lag_time_max))};
 }
 
 void add_waiting_fetch(const Sight& sight, model::PartitionId partition, NodeId follower, BoardView& board) {
@@ -101,16 +93,6 @@ void add_client_states(const std::vector<ServerView>& processes, RowView& row) {
     if (state.empty()) continue;
     client.status = state == "not started" ? std::string(state) : fmt::format("{}, {}", state, client.status);
   }
-}
-
-// The records at these offsets, by name if they belong to one batch.
-std::string records_at(const model::ClusterConfig& config, const Records& records, Offset from, Offset count) {
-  const model::Batch* batch = records.batch_at(from);
-  if (batch == nullptr || batch->end() < from + count) return counted(count, "record");
-  return records_name(config,
-                      {.count = static_cast<std::int32_t>(count),
-                       .first_value = first_index(*batch) + static_cast<std::int32_t>(from - batch->base_offset),
-                       .producer = batch->producer});
 }
 
 }  // namespace
@@ -294,6 +276,8 @@ void PartitionBoard::add_words(const Sight& sight, const model::PartitionState* 
   } else if (stored->leader == model::kNoNode) {
     board.summary = name + " has no leader.";
     board.alarm = "no leader";
+    board.reasons.emplace_back(
+        "Without an unclean election, only a replica that is known to have every committed record may lead.");
     const auto is_awake = [&](NodeId broker) { return sight.is_awake(broker); };
     board.is_stuck = std::none_of(stored->isr.begin(), stored->isr.end(), is_awake) &&
                      std::any_of(board.rows.begin(), board.rows.end(), [&](const RowView& row) {
@@ -307,6 +291,7 @@ void PartitionBoard::add_words(const Sight& sight, const model::PartitionState* 
     const Offset end = log.records().end();
     board.summary = fmt::format("{} leads {}. Its log has {}.", sight.name(stored->leader), name,
                                 end == 0 ? "no records" : counted(end, "record"));
+    board.is_remarkable = log.twice().count() > 0 || repeated_ > 0 || log.failed().count() > 0;
     if (log.twice().count() > 0) {
       board.summary += fmt::format(" Retries have added {}.", counted(log.twice().count(), "duplicate"));
     } else if (repeated_ > 0) {
@@ -388,94 +373,8 @@ BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>
   if (!board.rows.empty()) add_producers(sight, stored.leader, board);
   for (RowView& row : board.rows) add_client_states(servers, row);
   add_words(sight, state, board);
+  add_waits(sight, partition_, stored, adding_, board);
   return board;
-}
-
-// The copies are counted in the logs, because a defect can commit a record that the ISR does not have.
-std::string PartitionBoard::commit_words(const Sight& sight, NodeId leader, const model::HighWatermarkMoved& moved) {
-  const Records& records = log_of(leader).records();
-  const model::Replicas assigned = sight.world.assignment(partition_);
-  const auto copies =
-      static_cast<std::size_t>(std::count_if(replicas_.begin(), replicas_.end(), [&](const Replica& one) {
-        return assigned.contains(one.node) && agree_at(records, one.log.records(), moved.to - 1);
-      }));
-  std::string holders = fmt::format("{} of {} replicas have", copies, assigned.size());
-  if (copies == assigned.size())
-    holders = copies == 2 ? "both replicas have" : fmt::format("all {} replicas have", copies);
-  if (copies <= 1) holders = "no other replica has";
-  std::string words =
-      fmt::format("{} commits {}, which {}: its high watermark moves to {}.", sight.name(leader),
-                  records_at(config_, records, moved.from, moved.to - moved.from), holders, amount(moved.to));
-  const model::Batch* last = records.batch_at(moved.to - 1);
-  if (last != nullptr && last->producer != model::kNoNode &&
-      config_.producer(last->producer).acks == model::Acks::all && !is_acknowledged_by_all(leader, moved.to - 1)) {
-    words += " A write with acks=all waits for this.";
-  }
-  return words;
-}
-
-std::string PartitionBoard::leading_words(const Sight& sight, NodeId leader, const model::BecameLeader& leads) {
-  std::string words = fmt::format("{} learns that it leads {} in epoch {}.", sight.name(leader),
-                                  config_.name_of(partition_), leads.leader_epoch);
-  const model::Partition* replica = replica_in(sight.world, leader, partition_);
-  if (replica == nullptr || !is_acknowledged_by_all(leader, replica->high_watermark)) return words;
-  return fmt::format("{} Its high watermark is still {}, so consumers cannot read the acknowledged {} yet.", words,
-                     amount(replica->high_watermark),
-                     records_at(config_, log_of(leader).records(), replica->high_watermark, 1));
-}
-
-std::string PartitionBoard::repair_words(const Sight& sight, NodeId follower, const model::Truncated& truncated) {
-  const model::Partition* replica = replica_in(sight.world, follower, partition_);
-  if (replica == nullptr || replica->leader == model::kNoNode || replica->leader == follower) return {};
-  const Records& leading = log_of(replica->leader).records();
-  const std::vector<Ghost>& ghosts = log_of(follower).ghosts();
-  const model::Batch* last = ghosts.empty() ? nullptr : ghosts.back().records.batch_at(truncated.from - 1);
-  const model::Batch* rival = leading.batch_at(truncated.to);
-  if (last == nullptr || rival == nullptr || rival->epoch >= last->epoch) return {};
-  if (std::ranges::count(leading.batches, last->epoch, &model::Batch::epoch) > 0) return {};
-  return fmt::format("The logs had diverged: {} has no epoch {}.", sight.name(replica->leader), last->epoch);
-}
-
-std::string PartitionBoard::read_words(const Sight& sight, NodeId reader, const model::RecordsConsumed& read) const {
-  const model::Batch batch{.count = read.count, .first_value = first_index(read), .producer = read.producer};
-  const std::string_view here = sight.plan.place_of(reader), there = sight.plan.place_of(read.broker);
-  std::string remark;
-  if (!here.empty() && !there.empty()) remark = here == there ? ", in its own rack" : ", in another rack";
-  bool is_any_stopped = false;
-  for (std::size_t i = 1; i <= config_.brokers.size(); ++i) is_any_stopped |= !sight.is_awake(model::node_id(i));
-  if (is_any_stopped && sight.world.assignment(partition_).size() == 1) {
-    remark = ", which has the only replica and waits for no other broker";
-  }
-  return fmt::format("The consumer {} reads {} from {}{}.", sight.name(reader), records_name(config_, batch),
-                     sight.name(read.broker), remark);
-}
-
-std::string PartitionBoard::says(const Sight& sight, NodeId node, const model::Fact& fact) {
-  using namespace model;
-  const std::string who = sight.name(node);
-  if (const auto* appended = std::get_if<RecordsAppended>(&fact)) {
-    const std::string what = records_at(config_, log_of(node).records(), appended->base_offset, appended->count);
-    if (appended->as_leader) return fmt::format("{} appends {} to its log.", who, what);
-    const Partition* replica = replica_in(sight.world, node, partition_);
-    return fmt::format("{} copies {} from {}.", who, what, replica ? sight.name(replica->leader) : "its leader");
-  }
-  if (const auto* moved = std::get_if<HighWatermarkMoved>(&fact); moved != nullptr && moved->to > moved->from) {
-    return commit_words(sight, node, *moved);
-  }
-  if (const auto* done = std::get_if<RecordsAcknowledged>(&fact)) {
-    const std::string what =
-        records_name(config_, {.count = done->count, .first_value = first_index(*done), .producer = node});
-    return config_.producer(node).acks == Acks::none ? fmt::format("{} sends {} and expects no answer.", who, what)
-                                                     : fmt::format("{} gets the acknowledgement of {}.", who, what);
-  }
-  if (const auto* read = std::get_if<RecordsConsumed>(&fact)) return read_words(sight, node, *read);
-  if (const auto* leads = std::get_if<BecameLeader>(&fact)) return leading_words(sight, node, *leads);
-  if (const auto* follows = std::get_if<BecameFollower>(&fact)) {
-    if (follows->leader == kNoNode)
-      return fmt::format("{} learns that {} has no leader.", who, config_.name_of(partition_));
-    return fmt::format("{} follows {} in epoch {}.", who, sight.name(follows->leader), follows->leader_epoch);
-  }
-  return {};
 }
 
 }  // namespace reports::scene

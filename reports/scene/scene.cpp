@@ -3,11 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "model/invariants/view.h"
 #include "reports/scene/log_cells.h"
 #include "reports/scene/message_words.h"
+#include "reports/scene/move_words.h"
 #include "reports/story/step_words.h"
+#include "reports/text/words.h"
 
 namespace reports::scene {
 namespace {
@@ -19,7 +22,8 @@ constexpr std::size_t kAlarmsMax = 2;
 // Its picture may change although no fact says so.
 bool is_restless(const BoardView& board) {
   return !board.messages.empty() || std::any_of(board.rows.begin(), board.rows.end(), [](const RowView& row) {
-    return row.ring || row.note || row.look == "paused";
+    return row.ring || row.note || row.look == "paused" || (!row.clients.empty() && row.look != "leader") ||
+           model::has_any(row.clients, [](const ClientView& client) { return client.waiting > 0; });
   });
 }
 
@@ -64,6 +68,7 @@ Scene::Scene(const sim::Plan& plan, const sim::CausalRun& run, const std::vector
       servers_(plan.config.node_count()),
       is_outdated_(boards_.last(), true),
       quorum_(plan.config),
+      cluster_(plan, run.outcome, boards_),
       film_(plan.config.node_count(), boards_.last() + 1) {
   partitions_.reserve(boards_.last());
   for (const model::PartitionId partition : boards_.partitions()) partitions_.emplace_back(plan.config, partition);
@@ -77,6 +82,7 @@ Scene::Scene(const sim::Plan& plan, const sim::CausalRun& run, const std::vector
 
 void Scene::record(sim::World& world) {
   world_ = &world;
+  cluster_.watch(world);
   for (std::size_t i = 0; i < moments_.size(); ++i) {
     while (steps_ < moments_[i].shown_steps && world.step()) {
     }
@@ -101,7 +107,7 @@ void Scene::on_event(const sim::EventView& event) {
   }
   for (; next_cause_ < moments_.size() && moments_[next_cause_].steps <= steps_; ++next_cause_) {
     const Moment& moment = moments_[next_cause_];
-    if (moment.steps < steps_ || !moment.fact) continue;
+    if (moment.steps < steps_ || (!moment.fact && !moment.is_watch)) continue;
     const auto partition =
         moment.board == boards_.last() ? std::nullopt : std::optional(boards_.partitions()[moment.board]);
     causes_[next_cause_] = message_of(plan_.config, event, partition);
@@ -109,6 +115,7 @@ void Scene::on_event(const sim::EventView& event) {
 }
 
 void Scene::on_impairments(std::span<const sim::ImpairmentChange> changes) {
+  cluster_.on_impairments(changes);
   for (const sim::ImpairmentChange& change : changes) {
     impairments_.apply(change);
     if (change.what.is_of_link()) links_.reset();
@@ -116,11 +123,13 @@ void Scene::on_impairments(std::span<const sim::ImpairmentChange> changes) {
 }
 
 void Scene::on_fault(const sim::AppliedFault& applied) {
+  cluster_.on_fault(applied);
   ++steps_;
   if (!plan_.faults[applied.row].is_old_topic) is_outdated_.assign(is_outdated_.size(), true);
 }
 
-void Scene::on_fact(sim::Time, model::NodeId node, const model::Fact& fact) {
+void Scene::on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) {
+  cluster_.on_fact(at, node, fact);
   if (const auto* configured = std::get_if<model::TopicConfigChanged>(&fact)) {
     for (std::size_t i = 0; i < partitions_.size(); ++i) {
       if (plan_.config.partitions[model::index(boards_.partitions()[i])].topic != configured->topic) continue;
@@ -200,12 +209,21 @@ BoardView Scene::take_boards(const Sight& sight, std::size_t moment) {
   return shown;
 }
 
-std::string Scene::says(const Sight& sight, const Moment& moment, const BoardView& subject) {
+std::string Scene::says(const Sight& sight, const Moment& moment, const BoardView& subject,
+                        const ClusterView& cluster) {
   if (moment.fact) {
     const sim::RecordedFact told = whole_fact(run_, *moment.fact);
     std::string sentence = moment.board == boards_.last() ? quorum_says(sight, told.node, told.fact)
                                                           : partitions_[moment.board].says(sight, told.node, told.fact);
-    if (!sentence.empty()) return sentence;
+    const std::string name = moment.board == boards_.last() || boards_.last() == 1
+                                 ? ""
+                                 : plan_.config.name_of(boards_.partitions()[moment.board]);
+    if (!sentence.empty()) return sentence.find(name) == std::string::npos ? name + ": " + sentence : sentence;
+  }
+  if (moment.is_watch) {
+    const MessageView& news = frame_.messages.front();
+    return fmt::format("A watch fires: ZooKeeper tells {} that{}.", sight.name(news.to),
+                       news.text.substr(news.text.find(' ')));
   }
   if (moment.refused_write != 0) {
     const RefusedWrite& write = refused_writes_.at(moment.refused_write);
@@ -213,9 +231,71 @@ std::string Scene::says(const Sight& sight, const Moment& moment, const BoardVie
         "{} cannot append {}, so it closes the connection. With acks=0, {} gets no other sign of the loss.",
         sight.name(write.broker), write.records, sight.name(write.producer));
   }
-  if (&moment == &moments_.back()) return "The run ends. " + subject.summary;
+  const std::string of_cluster = cluster.headline.stress + cluster.headline.rest;
+  const bool is_plain = cluster.is_healthy || cluster.headline.stress == cluster.partitions.stress;
+  const bool has_own_news =
+      subject.is_remarkable || (is_plain && (moment.board == boards_.last() || subject.alarm == "no leader"));
+  const std::string& state = has_own_news                                      ? subject.summary
+                             : cluster.is_healthy && !subject.headline.empty() ? subject.headline
+                                                                               : of_cluster;
+  if (&moment == &moments_.back()) return "The run ends. " + state;
   const Ring* urgent = most_urgent(servers_, subject);
-  return urgent != nullptr ? urgent->says : subject.summary;
+  const auto is_office_news = [](const ServerView& server) { return server.progress || server.is_zombie; };
+  if (urgent == nullptr || model::has_any(servers_, is_office_news)) return state;
+  const std::int64_t waiting = cluster.gauges.oldest_wait_us < sim::kLate.us ? 0 : cluster.gauges.waiting;
+  return urgent->says +
+         (waiting == 0 ? "" : fmt::format(" {} {}.", counted(waiting, "record"), waiting == 1 ? "waits" : "wait"));
+}
+
+// A state is explained by the latest faults in force, by the last fault, and by the lines that set the state.
+void Scene::add_explaining_lines(const Moment& moment, ClusterView& cluster) {
+  if (moment.line && moment.at.us >= 0) {
+    const auto line = static_cast<std::int64_t>(*moment.line);
+    if (moment.fault != 0) fault_lines_[moment.fault] = line;
+    for (const std::size_t index : lines_[*moment.line].facts) {
+      const model::Fact& fact = run_.outcome.facts[index].fact;
+      if (std::holds_alternative<model::ControllerElected>(fact)) controller_line_ = line;
+      const std::optional<std::size_t> board = boards_.of(fact);
+      if (board &&
+          model::contains(model::facts_of<model::PartitionStateChanged, model::QuorumRoleChanged>(), fact.index()))
+        state_lines_[*board] = line;
+    }
+  }
+  std::set<std::int64_t> lines;
+  for (const sim::Impairment& one : impairments_.all()) {
+    if (const auto told = fault_lines_.find(one.fault); told != fault_lines_.end()) lines.insert(told->second);
+    if (lines.size() > 2) lines.erase(lines.begin());
+  }
+  if (!fault_lines_.empty()) lines.insert(fault_lines_.rbegin()->second);
+  if (state_lines_.contains(moment.board)) lines.insert(state_lines_[moment.board]);
+  if (controller_line_) lines.insert(*controller_line_);
+  cluster.lines.assign(lines.begin(), lines.end());
+}
+
+ClusterView Scene::take_cluster(const Sight& sight, std::size_t index, const BoardView& subject) {
+  std::vector<BrokerView> brokers = cluster_.brokers(sight);
+  for (std::size_t i = 1; i < brokers.size(); ++i) {
+    if (brokers_.empty() || brokers[i] != brokers_[i]) film_.put(index, i, brokers[i]);
+  }
+  brokers_ = std::move(brokers);
+  const Moment& moment = moments_[index];
+  ClusterView cluster = cluster_.view(sight, servers_);
+  add_explaining_lines(moment, cluster);
+  std::vector<std::string>& reasons = cluster.reasons;
+  if (const Ring* urgent = most_urgent(servers_, subject))
+    reasons.push_back(urgent->rule.empty() ? urgent->says : urgent->rule);
+  if (cluster.is_healthy || subject.alarm == "no leader")
+    reasons.insert(reasons.end(), subject.reasons.begin(), subject.reasons.end());
+  if (moment.is_watch)
+    reasons = {"A broker leaves a watch on a node in ZooKeeper, and ZooKeeper tells it once when that node changes."};
+  if (moment.fact || moment.fault != 0) reasons.clear();
+  if (moment.fault != 0) reasons = {"The scenario injects this step."};
+  if (const std::string_view rule = moment.fact ? move_words(run_.outcome.facts[*moment.fact].fact).rule : "";
+      !rule.empty())
+    reasons.emplace_back(rule);
+  if (moment.fault != 0) cluster.lines.clear();
+  film_.put(index, cluster);
+  return cluster;
 }
 
 void Scene::explain_repair(const Sight& sight, Moment& moment) {
@@ -258,10 +338,14 @@ void Scene::take_picture(std::size_t index) {
     frame_.messages = {{write.producer, write.broker, "Produce " + write.records},
                        {write.broker, write.producer, "Connection closed"}};
   }
-  film_.put(index, frame_);
+  FrameView frame = frame_;
+  if (const std::int64_t lost = cluster_.lost_unanswered(sight.now); lost > 0)
+    frame.alarms.push_back(counted(lost, "record") + " lost: with acks=0, a producer does not notice that");
+  film_.put(index, frame);
+  const ClusterView cluster = take_cluster(sight, index, subject);
 
   moment.drama = drama_of(servers_, subject);
-  if (!moment.line) moment.says = says(sight, moment, subject);
+  if (!moment.line) moment.says = says(sight, moment, subject, cluster);
   explain_repair(sight, moment);
 }
 
@@ -280,6 +364,9 @@ void Scene::write(JsonWriter& json) const {
   json.member("otherPartitions", config.other_partitions.count);
   json.member("hasQuorum", config.is_kraft());
   json.member("hasTiles", config.brokers.size() > kBrokersWithoutTilesMax);
+  json.member("isSmall", is_small(config));
+  json.list("voters", std::vector<model::NodeId>(config.voters.begin(), config.voters.end()),
+            [](model::NodeId id) { return model::number(id); });
   film_.write(json);
   json.end_object();
 }

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "reports/scene/cluster_board.h"
 #include "reports/scene/film.h"
 #include "reports/scene/moments.h"
 #include "reports/scene/partition_board.h"
@@ -47,7 +48,9 @@ class Scene final : public sim::Observer {
   BoardView take_boards(const Sight& sight, std::size_t moment);
   void explain_repair(const Sight& sight, Moment& moment);
   void take_picture(std::size_t index);
-  std::string says(const Sight& sight, const Moment& moment, const BoardView& subject);
+  std::string says(const Sight& sight, const Moment& moment, const BoardView& subject, const ClusterView& cluster);
+  ClusterView take_cluster(const Sight& sight, std::size_t index, const BoardView& subject);
+  void add_explaining_lines(const Moment& moment, ClusterView& cluster);
 
   const sim::Plan& plan_;
   const sim::CausalRun& run_;
@@ -66,6 +69,11 @@ class Scene final : public sim::Observer {
   std::vector<PartitionBoard> partitions_;
   std::vector<bool> is_outdated_;  // by partition
   QuorumBoard quorum_;
+  ClusterBoard cluster_;
+  std::vector<BrokerView> brokers_;                    // as the last picture has them
+  std::map<std::uint32_t, std::int64_t> fault_lines_;  // so far, by the number of the fault
+  std::map<std::size_t, std::int64_t> state_lines_;    // by board: the last line that changed its leader or its ISR
+  std::optional<std::int64_t> controller_line_;
   FrameView frame_;
   Film film_;
 };

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "model/invariants/invariant.h"
+#include "reports/text/words.h"
 
 namespace reports::scene {
 namespace {
@@ -52,6 +53,13 @@ void add_session_ring(const Sight& sight, NodeId broker, NodeId registry, Ring r
   if (ring.is_urgent) {
     ring.says = fmt::format("{} does not hear from {}, and waits for the session to expire.", sight.name(registry),
                             sight.name(broker));
+    const model::ClusterConfig& config = sight.plan.config;
+    ring.rule = fmt::format(
+        "{} cannot tell a dead broker from a slow one, so {} stays registered until it has been silent for {} ({}).",
+        sight.name(registry), sight.name(broker),
+        short_seconds(config.is_kraft() ? config.quorum.broker_session_timeout
+                                        : config.broker(broker).zookeeper_session_timeout),
+        config.is_kraft() ? "broker.session.timeout.ms" : "zookeeper.session.timeout.ms");
   }
   if (ring.is_urgent || sight.plan.config.brokers.size() <= kBrokersWithoutTilesMax) view.ring = std::move(ring);
 }
@@ -74,6 +82,29 @@ void add_zookeeper_rings(const Sight& sight, const model::ZooKeeper& server, std
   }
 }
 
+// A controller watches both paths, and the list of brokers matters more.
+void add_watches(const model::ZooKeeper& server, std::vector<ServerView>& views) {
+  for (const model::ZkWatch& watch : server.memory.watches) {
+    const bool is_of_brokers = watch.path == model::paths::broker_ids();
+    if (!is_of_brokers && watch.path != model::paths::controller()) continue;
+    const auto session = std::ranges::lower_bound(server.disk.sessions, watch.session, {}, &model::ZkSession::id);
+    if (session == server.disk.sessions.end() || session->id != watch.session) continue;
+    std::string_view& watches = views[static_cast<std::size_t>(session->owner)].watches;
+    if (is_of_brokers || watches.empty()) watches = is_of_brokers ? "/brokers/ids" : "/controller";
+  }
+}
+
+std::optional<Progress> reload_of(const Sight& sight, NodeId broker) {
+  const auto& others = sight.plan.config.other_partitions;
+  const auto& step = std::get<model::Broker>(sight.node(broker)).memory.controller.current;
+  const auto* work = step ? std::get_if<model::TakeTime>(&*step) : nullptr;
+  if (work == nullptr || work->min.us == 0 || work->min != others.read * others.count || !sight.is_awake(broker))
+    return std::nullopt;
+  const model::Duration left = sight.world.due(broker, {model::TimerKind::take_time}).value_or(sight.now) - sight.now;
+  return Progress{std::clamp<std::int64_t>(100 - 100 * left.us / work->min.us, 0, 100),
+                  "loads " + counted(others.count, "partition")};
+}
+
 void add_zookeeper_mode(const Sight& sight, const ServerPast& past, std::vector<ServerView>& views) {
   const model::ClusterConfig& config = sight.plan.config;
   const NodeId controller = sight.world.controller();
@@ -88,7 +119,9 @@ void add_zookeeper_mode(const Sight& sight, const ServerPast& past, std::vector<
     view.is_registered = sim::is_registered(sight.world.view(), id);
     if (!view.is_registered) view.session_note = past.of(id).session_ending;
     if (controller == id) view.holds = fmt::format("/controller epoch {}", past.epoch);
+    view.progress = reload_of(sight, id);
   }
+  add_watches(std::get<model::ZooKeeper>(sight.node(model::kZooKeeper)), views);
   add_zookeeper_rings(sight, std::get<model::ZooKeeper>(sight.node(model::kZooKeeper)), views);
 }
 

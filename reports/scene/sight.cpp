@@ -97,10 +97,27 @@ bool Sight::can_talk(model::NodeId a, model::NodeId b) const {
   return is_awake(a) && is_awake(b) && !world.is_cut(a, b) && !world.is_cut(b, a);
 }
 
+std::string Sight::distance(model::NodeId a, model::NodeId b) const {
+  if (plan.links.by_way.empty() || b == model::kNoNode || plan.place_of(a) == plan.place_of(b)) return "";
+  const sim::Latency& way =
+      plan.links.by_way[static_cast<std::size_t>(a) * plan.config.node_count() + static_cast<std::size_t>(b)];
+  const model::Duration mean = (way.min + way.max) / 2;
+  return mean < model::milliseconds(2) ? "" : short_seconds(mean);
+}
+
 sim::Time Sight::after(model::NodeId node, model::Instant since, model::Duration limit) const {
   if (since == model::kNever) return now;
   const sim::LocalClock& clock = world.clock_of(node);
   return {now.us + clock.takes_us(since.us + limit.us - clock.shows_us(now.us))};
 }
+
+const model::Partition* replica_in(const sim::World& world, model::NodeId broker, model::PartitionId partition) {
+  const auto& partitions = broker_in(world, broker).memory.partitions;
+  if (!world.is_running(broker) || partitions.empty()) return nullptr;
+  const model::Partition& replica = partitions[model::index(partition)];
+  return replica.role == model::Role::none ? nullptr : &replica;
+}
+
+std::string amount(std::int64_t number) { return grouped(static_cast<std::uint64_t>(number)); }
 
 }  // namespace reports::scene

@@ -27,8 +27,17 @@ struct Sight {
   std::vector<std::string> marks_of(model::NodeId node) const;  // "slow disk"
   // Both nodes are awake, and their link is cut in neither direction.
   bool can_talk(model::NodeId a, model::NodeId b) const;
+  // The mean one-way latency, such as "75 ms". It is empty if the nodes are close together.
+  std::string distance(model::NodeId a, model::NodeId b) const;
   // The time at which `limit` has passed since an instant of this node's clock.
   sim::Time after(model::NodeId node, model::Instant since, model::Duration limit) const;
 };
+
+inline const model::Broker& broker_in(const sim::World& world, model::NodeId id) {
+  return std::get<model::Broker>(world.nodes()[static_cast<std::size_t>(id)]);
+}
+// Null if the broker's process has no role for the partition.
+const model::Partition* replica_in(const sim::World& world, model::NodeId broker, model::PartitionId partition);
+std::string amount(std::int64_t number);  // "10,412"
 
 }  // namespace reports::scene

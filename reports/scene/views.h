@@ -1,6 +1,7 @@
 // What the picture shows at one moment, decided and in words. reports/page/src/picture/scene.ts has the same types.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -10,6 +11,7 @@
 
 #include "model/ids.h"
 #include "sim/kernel/plan.h"
+#include "sim/run/impact/impact.h"
 
 namespace reports::scene {
 
@@ -20,7 +22,15 @@ struct Ring {
   bool is_urgent = false;  // nothing resets the timer now
   std::string_view label;  // "expires in"
   std::string says = {};   // the sentence of a moment at which only an urgent timer runs
+  std::string rule = {};   // a sentence that says why the cluster waits for this timer
   bool operator==(const Ring&) const = default;
+};
+
+// Work that takes long: a controller's reload, or the copy of a reassignment.
+struct Progress {
+  std::int64_t percent = 0;
+  std::string text;
+  bool operator==(const Progress&) const = default;
 };
 
 // ZooKeeper, a broker or a controller, apart from any log.
@@ -35,6 +45,8 @@ struct ServerView {
   bool is_registered = false;
   std::string holds = {};  // "/controller"
   std::optional<Ring> ring = {};
+  std::string_view watches = {};  // "/controller"
+  std::optional<Progress> progress = {};
   bool operator==(const ServerView&) const = default;
 };
 
@@ -65,7 +77,11 @@ struct ClientView {
   std::string setting = {}, status = {};  // "acks=1", "15 acknowledged"
   std::string alarm = {};                 // "10 lost"
   bool is_stopped = false;
-  std::optional<std::size_t> at = {};  // the column that a reader reads next
+  std::optional<std::size_t> at = {};     // the column that a reader reads next
+  std::int64_t waiting = 0;               // a producer's records for this partition that have no outcome
+  std::vector<std::string> queue = {};    // the names of the oldest of them
+  std::string delay = {}, obstacle = {};  // if they are late: "2.6 s", "leader b2 does not answer"
+  std::string distance = {};              // to a broker in another rack: "75 ms"
 };
 
 struct RowView {
@@ -81,12 +97,16 @@ struct RowView {
   std::optional<Ring> ring = {};
   std::vector<std::string> asides = {};  // "1 vote of 2 needed", "its own"
   std::vector<ClientView> clients = {};
+  std::string distance = {};  // "75 ms from b1"
+  std::optional<Progress> progress = {};
 };
 
 struct MessageView {
   model::NodeId from{}, to{};
   std::string text = {};
-  bool waits = false;  // it has no answer, and cannot get one now
+  bool waits = false;      // it has no answer, and cannot get one now
+  bool is_parked = false;  // a fetch that the leader holds until it has a record
+  std::string token = {};  // what the page moves from the sender to the receiver: "C", "fetch", "vote"
 };
 
 struct BoardView {
@@ -97,8 +117,11 @@ struct BoardView {
   std::string alarm = {};    // "no leader"
   std::vector<std::string> losses = {};
   std::vector<MessageView> messages = {};
+  std::vector<std::string> reasons = {};  // sentences for "Why?"
+  std::string headline = {};              // replaces the summary as the sentence of a moment; may be empty
   // A running replica could lead but may not, or too few controllers run to elect anybody.
   bool is_stuck = false;
+  bool is_remarkable = false;  // the summary tells of retries or failed records
   bool has_harmless_retries = false;
   bool has_unreadable_records = false;  // see Drama::unreadable
   // A replica still believes that it leads, and no reassignment is about to remove it.
@@ -120,6 +143,34 @@ struct FrameView {
   std::vector<LinkView> links = {};
   std::vector<MessageView> messages = {};
   std::vector<std::string> alarms = {};
+};
+
+enum class ReplicaState : std::uint8_t { leader, absent_leader, elected, in_sync, behind, being_added, down };
+inline constexpr std::size_t kReplicaStates = static_cast<std::size_t>(ReplicaState::down) + 1;
+
+// The replicas of one broker that are in the same state.
+struct ReplicaGroup {
+  std::int64_t count = 0;
+  std::vector<std::int64_t> boards = {};  // of those that have a board
+  bool operator==(const ReplicaGroup&) const = default;
+};
+using BrokerView = std::array<ReplicaGroup, kReplicaStates>;
+
+struct Statement {
+  std::string stress = {}, rest = {};  // the text is their concatenation
+  std::string_view tone = {};          // "bad", "warn", "good" or empty
+};
+
+// The whole cluster at one moment.
+struct ClusterView {
+  sim::Sample gauges = {};
+  std::int64_t acknowledged = 0, failed = 0, lost = 0;  // records so far
+  Statement headline = {}, partitions = {};
+  bool is_healthy = false;
+  std::vector<std::string> racks_down = {};
+  // "Why?" tells these lines of the story, and then the reasons.
+  std::vector<std::int64_t> lines = {};
+  std::vector<std::string> reasons = {};
 };
 
 }  // namespace reports::scene

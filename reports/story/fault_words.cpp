@@ -164,6 +164,15 @@ bool is_the_same(const std::vector<model::NodeId>& a, const std::vector<model::N
   return a.size() == 1 && a == b;
 }
 
+// Up to three nodes are clearer by their names.
+bool is_whole_rack(const sim::Plan& plan, const std::vector<model::NodeId>& nodes) {
+  if (nodes.size() <= 3 || plan.place_of(nodes.front()).empty()) return false;
+  return std::ranges::all_of(nodes_of(plan.config), [&](model::NodeId node) {
+    const bool is_server = !plan.config.is_producer(node) && !plan.config.is_consumer(node);
+    return model::is_among(nodes, node) == (is_server && plan.place_of(node) == plan.place_of(nodes.front()));
+  });
+}
+
 }  // namespace
 
 std::string per_mille_text(std::int32_t per_mille) {
@@ -197,6 +206,8 @@ std::string cause_text(const sim::Plan& plan, const sim::AppliedFault& applied) 
     whom = " " + ways(fault, applied, plan.config, "");
   } else if (fault.who.size() == 1 && fault.who.front().form == sim::Target::Form::rack) {
     whom = " of rack " + fault.who.front().rack;
+  } else if (is_whole_rack(plan, applied.who)) {
+    whom = fmt::format(" of rack {}", plan.place_of(applied.who.front()));
   } else if (!applied.who.empty()) {
     whom = " of " + listed_names(applied.who, plan.config);
   }

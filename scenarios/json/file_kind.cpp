@@ -23,6 +23,7 @@ FileKind kind_of(const Value& root) {
   if (root.find("cluster") != nullptr) return FileKind::scenario;
   const bool has_set_up = root.find("topics") != nullptr || root.find("scenario") != nullptr;
   if (root.find("environment") != nullptr && has_set_up) return FileKind::recording;
+  if (root.find("sheets") != nullptr) return FileKind::sheet;
   const Value* lesson = root.find("lesson");
   return lesson != nullptr && lesson->is_string() ? FileKind::sheet : FileKind::other;
 }

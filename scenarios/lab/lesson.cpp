@@ -23,7 +23,7 @@ constexpr auto kSwitchKeys =
     std::to_array<std::string_view>({"ask", "change", "defect", "detail", "label", "note", "questions"});
 constexpr auto kCourseKeys = std::to_array<std::string_view>({"note", "precisely", "usually"});
 constexpr auto kQuestionKeys = std::to_array<std::string_view>(
-    {"answer", "ask", "because", "budget", "change", "choices", "curtain", "id", "note", "predict"});
+    {"answer", "ask", "because", "budget", "change", "choices", "curtain", "id", "note", "picture", "predict"});
 constexpr auto kWrongKeys = std::to_array<std::string_view>({"answer", "because", "note"});
 constexpr std::int64_t kMinutesMax = 240, kBudgetMax = 100;
 constexpr DurationRange kCurtainRange{{}, model::seconds(86'400)};
@@ -148,6 +148,14 @@ void read_question(const Value& object, char part, std::vector<Question>& questi
   if (const Value* curtain = object.find("curtain")) {
     const auto since_start = read_duration(*curtain, "\"curtain\"", kCurtainRange, problems);
     if (since_start) question.curtain = sim::Time{since_start->us};
+  }
+  if (const Value* picture = object.find("picture")) {
+    constexpr auto kPictures = std::to_array<std::string_view>({"cluster", "leaders", "partition"});
+    question.picture = picture->text;
+    if (std::ranges::count(kPictures, question.picture) == 0) {
+      problems.error("bad-value", *picture, describe(*picture) + " is not a picture",
+                     did_you_mean_or_list(question.picture, kPictures, "known"));
+    }
   }
   question.because = read_optional_text(object, "because", problems);
   if (const Value* answer = find_needed(object, "answer", "the question", problems)) question.answer = *answer;

@@ -42,7 +42,8 @@ struct Question {
   Value answer;            // the right one
   std::string because;     // why it is right; may be empty
   std::vector<WrongAnswer> wrong;
-  std::optional<sim::Time> curtain;  // how far the page shows the run before it asks; empty: rounds.h decides
+  std::optional<sim::Time> curtain;   // how far the page shows the run before it asks; empty: rounds.h decides
+  std::string picture = "partition";  // what the page draws: "partition", "cluster" or "leaders"
   int part() const { return id.starts_with('2') ? 2 : 1; }
 };
 struct Lesson {

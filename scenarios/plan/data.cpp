@@ -146,4 +146,23 @@ void read_bandwidths(const ClusterParts& parts, sim::Plan& plan, Problems& probl
   if (parts.disk != nullptr) read_bandwidth(*parts.disk, "\"disk\"", &sim::Bandwidth::disk, plan, problems);
 }
 
+void read_extra_records(const Value& times, sim::Time start, sim::Time end, model::ProducerConfig& producer,
+                        Problems& problems) {
+  constexpr std::size_t kExtraRecordsMax = 100;
+  if (!times.is_array())
+    return problems.error("wrong-type", times, "\"also_at\" is a list of times, not " + describe(times));
+  if (times.items.size() > kExtraRecordsMax)
+    return problems.error("too-many", times, "\"also_at\" has at most 100 times", "raise the \"rate\" instead");
+  if (producer.burst > 1)
+    return problems.error("conflict", times, "\"also_at\" needs a rate in records",
+                          "write a \"rate\" such as \"20/s\"");
+  for (const Value& item : times.items) {
+    const auto at = read_duration(item, "a time of \"also_at\"", {{start.us}, {end.us}}, problems);
+    if (!at) continue;
+    producer.extra_records.push_back({at->us - start.us});
+    ++producer.count;
+  }
+  std::ranges::sort(producer.extra_records);
+}
+
 }  // namespace scenarios

@@ -19,4 +19,8 @@ void read_records(const ProducerParts& parts, model::Duration lasts, const model
 // "network" and "disk", once all nodes are known.
 void read_bandwidths(const ClusterParts& parts, sim::Plan& plan, Problems& problems);
 
+// Reads "also_at" of a producer that starts at `start`, after read_records.
+void read_extra_records(const Value& times, sim::Time start, sim::Time end, model::ProducerConfig& producer,
+                        Problems& problems);
+
 }  // namespace scenarios

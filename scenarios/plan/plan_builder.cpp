@@ -363,6 +363,7 @@ void read_producer(const ProducerParts& parts, const ClusterParts& cluster, cons
   read_producer_props(parts, cluster, plan, start.node, producer, problems);
   start.at = read_client_start(parts.start, cluster, plan, problems);
   read_records(parts, plan.until - start.at, plan.config, producer, problems);
+  if (parts.also_at != nullptr) read_extra_records(*parts.also_at, start.at, plan.until, producer, problems);
   plan.config.producers.push_back(std::move(producer));
   plan.starts.push_back(start);
 }

@@ -47,6 +47,7 @@ struct ProducerParts {
   const Value* version = nullptr;  // of Kafka; null: the cluster's
   const Value* partition = nullptr;
   const Value* keys = nullptr;
+  const Value* also_at = nullptr;
 };
 struct ConsumerParts {
   const Value* name = nullptr;

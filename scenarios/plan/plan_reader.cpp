@@ -27,6 +27,7 @@ constexpr auto kScenarioKeys = std::to_array<std::string_view>({
     "expect",
     "exposes",
     "faults",
+    "finding",
     "lesson",
     "note",
     "pins",
@@ -60,6 +61,7 @@ constexpr auto kClusterKeys = std::to_array<std::string_view>({
 });
 constexpr auto kProducerKeys = std::to_array<std::string_view>({
     "acks",
+    "also_at",
     "config",
     "count",
     "keys",
@@ -119,9 +121,22 @@ const Value* config_of(const Value& client, Problems& problems) {
   return config != nullptr ? config : props;
 }
 
+void read_finding(const Value& value, sim::Plan::Finding& finding, Problems& problems) {
+  if (!value.is_object())
+    return problems.error("wrong-type", value, "\"finding\" is an object, not " + describe(value));
+  constexpr auto kKeys = std::to_array<std::string_view>({"cause", "fix", "note", "title"});
+  check_members(value, kKeys, "a finding", std::nullopt, problems);
+  const auto text = [&](const std::string& key) {
+    const Value* member = value.find(key);
+    return member == nullptr ? "" : read_text(*member, "\"" + key + "\"", problems).value_or("");
+  };
+  finding = {text("title"), text("cause"), text("fix")};
+}
+
 void read_header(const Value& root, const LoadOptions& options, sim::Plan& plan, Problems& problems) {
   if (const Value* title = root.find("title")) plan.title = read_text(*title, "\"title\"", problems).value_or("");
   if (const Value* story = root.find("story")) plan.story = read_text(*story, "\"story\"", problems).value_or("");
+  if (const Value* finding = root.find("finding")) read_finding(*finding, plan.finding, problems);
   if (const Value* schema = root.find("$schema")) read_text(*schema, "\"$schema\"", problems);
   if (const Value* until = root.find("until")) {
     const auto end = read_duration(*until, "\"until\"", {model::milliseconds(1), kUntilMax}, problems);
@@ -250,6 +265,7 @@ void read_client(const Value& client, ClusterParts& parts, Problems& problems) {
   producer.count = client.find("count");
   producer.props = config_of(client, problems);
   producer.partition = client.find("partition");
+  producer.also_at = client.find("also_at");
   producer.keys = client.find("keys");
   producer.rack = client.find("rack");
   producer.version = client.find("version");

@@ -43,6 +43,8 @@ void refuse_in_cluster(const sim::Plan& plan, const Value& cluster, RefusalList&
     const Value* value = cluster.find(row.key);
     if (value != nullptr && !(value->is_array() && value->items.empty())) refusals.add(row.key, row.what);
   }
+  if (model::has_any(plan.config.producers, [](const auto& producer) { return !producer.extra_records.empty(); }))
+    refusals.add("also_at", "send single records at given times");
   if (plan.config.other_partitions.count > 0) refusals.add("other_partitions", "add partitions that are only a count");
   if (const Value* boot = cluster.find("boot"); boot != nullptr && boot->text == "together") {
     refusals.add("boot", "play the boot itself, because it begins with a cluster that is up");

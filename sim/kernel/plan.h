@@ -201,6 +201,9 @@ struct Plan {
   ~Plan();
 
   std::string title, story;
+  struct Finding {
+    std::string title, cause, fix;
+  } finding;                         // of the audit that wrote the scenario; otherwise empty
   std::string file;                  // name of the scenario, without folders
   std::string mode = "zookeeper";    // where the cluster keeps its metadata, as the scenario says
   std::string version = "3.9";       // of Kafka, with the patch number where the scenario has one

@@ -140,27 +140,41 @@ void ClientTallier::end_waits(Time at, model::NodeId client, Evidence::Fate fate
   }
 }
 
-std::int64_t ClientTallier::count_waiting() {
+std::int64_t ClientTallier::count_waiting() const {
   std::int64_t waiting = 0;
   for (std::size_t i = 0; nodes_ != nullptr && i < producers_.size(); ++i) {
     const auto& producer = std::get<model::Producer>((*nodes_)[static_cast<std::size_t>(config_.producer_id(i))]);
     if (producer.memory.started) waiting += producer.memory.due_records - producers_[i].done;
   }
-  sample_.peak_waiting = std::max(sample_.peak_waiting, waiting);
   return waiting;
 }
 
-Sample ClientTallier::take_sample() {
-  sample_.waiting = count_waiting();
-  for (std::size_t i = 0; i < consumers_.size(); ++i) {
-    const Reader& reader = consumers_[i];
-    std::int64_t lag = 0;
-    for (std::size_t p = 0; reader.has_started && reader.with_more > 0 && p < committed_.size(); ++p) {
-      if (reader.reading[p].has_more) lag += committed_[p].end - reader.reading[p].position;
-    }
-    evidence_->of(config_.consumer_id(i)).lags.push_back(lag);
-    sample_.lag += lag;
+std::int64_t ClientTallier::lag_of(const Reader& reader) const {
+  std::int64_t lag = 0;
+  for (std::size_t p = 0; reader.has_started && reader.with_more > 0 && p < committed_.size(); ++p) {
+    if (reader.reading[p].has_more) lag += committed_[p].end - reader.reading[p].position;
   }
+  return lag;
+}
+
+void ClientTallier::measure(Time at, Sample& sample) const {
+  sample.waiting = count_waiting();
+  for (const Reader& reader : consumers_) sample.lag += lag_of(reader);
+  for (std::size_t i = 0; nodes_ != nullptr && i < producers_.size(); ++i) {
+    const model::NodeId id = config_.producer_id(i);
+    const model::ProducerMemory& memory = std::get<model::Producer>((*nodes_)[static_cast<std::size_t>(id)]).memory;
+    std::int32_t oldest = memory.next_value;
+    model::for_each_batch(memory,
+                          [&](const model::ProducerBatch& batch) { oldest = std::min(oldest, batch.first_value); });
+    if (oldest < memory.due_records)
+      sample.oldest_wait_us = std::max(sample.oldest_wait_us, (at - due(id, oldest, at)).us);
+  }
+}
+
+Sample ClientTallier::take_sample() {
+  note_peak();
+  for (std::size_t i = 0; i < consumers_.size(); ++i)
+    evidence_->of(config_.consumer_id(i)).lags.push_back(lag_of(consumers_[i]));
   return std::exchange(sample_, {});
 }
 
@@ -198,7 +212,7 @@ void ClientTallier::on_fact(Time at, model::NodeId node, const model::Fact& fact
 }
 
 void ClientTallier::told(Time at, model::NodeId node, const model::RecordsAcknowledged& fact) {
-  if (evidence_ != nullptr && at - due(node, fact.first_value, at) >= kLate) count_waiting();
+  if (evidence_ != nullptr && at - due(node, fact.first_value, at) >= kLate) note_peak();
   Sending& producer = sending(node);
   heard(at, node, fact.count);
   producer.figures.acknowledged += fact.count;
@@ -219,7 +233,7 @@ void ClientTallier::told(Time at, model::NodeId node, const model::RecordsAcknow
 }
 
 void ClientTallier::told(Time at, model::NodeId node, const model::RecordsFailed& fact) {
-  if (evidence_ != nullptr && at - due(node, fact.first_value, at) >= kLate) count_waiting();
+  if (evidence_ != nullptr && at - due(node, fact.first_value, at) >= kLate) note_peak();
   Sending& producer = sending(node);
   producer.figures.failed += fact.count;
   producer.done += fact.count;
@@ -413,7 +427,7 @@ void ClientTallier::note_latencies(std::vector<Latencies>& latencies, Time at, m
   const model::ProducerConfig& config = config_.producer(producer);
   const Time start = due(producer, fact.first_value, at) - config.due_after(fact.first_value);
   for_each_burst(producer, fact.partition, fact, [&](std::size_t burst, std::int32_t records) {
-    latencies.push_back({at - (start + config.interval * static_cast<std::int64_t>(burst)), records});
+    latencies.push_back({at - (start + config.due_after(static_cast<std::int32_t>(burst) * config.burst)), records});
   });
 }
 

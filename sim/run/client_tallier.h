@@ -45,8 +45,11 @@ class ClientTallier {
 
   // Ends the wait of every record that is left: a producer has died, a consumer starts again, or the run is over.
   void end_waits(Time at, model::NodeId client, Evidence::Fate fate);
-  // Returns the clients' part of a sample, and begins the next one. Needs the nodes and the evidence.
+  // Returns what the clients did since the previous sample. Needs the nodes and the evidence.
   Sample take_sample();
+  // Sets the clients' values that are true at a time. Needs the nodes.
+  void measure(Time at, Sample& sample) const;
+  const ProducerFigures& so_far(std::size_t producer) const { return producers_[producer].figures; }
   std::int64_t committed(model::PartitionId partition) const { return committed_[index(partition)].end; }
 
   // When all logs have been seen. Silence::fault is left open.
@@ -109,7 +112,9 @@ class ClientTallier {
   // When the record was due. After a restart values repeat, and the latest process that can have sent it by `at`
   // counts.
   Time due(model::NodeId producer, std::int32_t value, Time at) const;
-  std::int64_t count_waiting();  // over all producers; notes the peak
+  std::int64_t count_waiting() const;  // over all producers
+  void note_peak() { sample_.peak_waiting = std::max(sample_.peak_waiting, count_waiting()); }
+  std::int64_t lag_of(const Reader& reader) const;
   // The consumer has waited for that offset until `at`.
   void note_read(Time at, model::NodeId consumer, model::PartitionId partition, model::Offset offset,
                  Evidence::Fate fate);

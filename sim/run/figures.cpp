@@ -1,4 +1,5 @@
 #include "sim/run/figures.h"
+#include "model/data/sizes.h"
 
 #include <algorithm>
 #include <utility>
@@ -48,9 +49,39 @@ std::optional<Time> Figures::next_sample() const {
   return evidence_ && at <= plan_.until ? std::optional(at) : std::nullopt;
 }
 
+void Figures::measure(const World& world, Time at, Sample& sample) const {
+  clients_.measure(at, sample);
+  outages_.count_partitions(sample);
+  for (std::size_t i = 0; i < plan_.config.partitions.size(); ++i) {
+    const model::PartitionId id = model::partition_id(i);
+    const OutageTallier::Partition& partition = outages_.partition(id);
+    const auto log_of = [&](NodeId broker) -> const model::Log& {
+      return std::get<model::Broker>(world.nodes()[static_cast<std::size_t>(broker)]).log(id);
+    };
+    // Without a leader, the longest log counts.
+    const model::Replicas& replicas = partition.assignment.replicas;
+    const model::Log* leading = partition.leader == model::kNoNode ? nullptr : &log_of(partition.leader);
+    if (leading == nullptr)
+      leading = &log_of(*std::ranges::max_element(replicas, {}, [&](NodeId one) { return log_of(one).end(); }));
+    if (leading->end() == 0) continue;
+    for (const NodeId replica : replicas) {
+      const model::Offset end = log_of(replica).end();
+      if (partition.assignment.adding.contains(replica)) {
+        const std::int64_t lacks = model::bytes_of(plan_.config, id, leading->batches, end);
+        sample.bytes_to_move = std::min(sample.bytes_to_move, INT64_MAX - lacks) + lacks;
+      } else {
+        sample.follower_lag = std::max(sample.follower_lag, leading->end() - end);
+      }
+    }
+  }
+}
+
 void Figures::take_sample(const World& world) {
-  series_.samples.push_back(clients_.take_sample());
-  outages_.count_partitions(series_.samples.back());
+  Sample sample = clients_.take_sample();
+  measure(world, *next_sample(), sample);
+  sample.bytes_moved = bytes_moved_ - bytes_sampled_;
+  bytes_sampled_ = bytes_moved_;
+  series_.samples.push_back(sample);
   for (std::size_t i = 0; evidence_ && i < plan_.links.bandwidths.size(); ++i)
     evidence_->on_load(model::node_id(i), world.now(), series_.step, world.busy_times(model::node_id(i)));
   if (scraper_) scraper_->scrape(world);
@@ -86,6 +117,14 @@ void Figures::on_fact(Time at, NodeId node, const model::Fact& fact) {
   if (scraper_) scraper_->on_fact(at, node, fact);
   if (model::contains(kOfTheCluster, fact.index())) outages_.on_fact(at, node, fact);
   if (model::contains(kOfClients, fact.index())) clients_.on_fact(at, node, fact);
+  const auto* copy = std::get_if<model::RecordsAppended>(&fact);
+  if (copy == nullptr || nodes_ == nullptr || copy->as_leader ||
+      !outages_.partition(copy->partition).assignment.adding.contains(node))
+    return;
+  const model::Log& log = std::get<model::Broker>((*nodes_)[static_cast<std::size_t>(node)]).log(copy->partition);
+  const std::size_t batch = model::first_batch_at(log, copy->base_offset);
+  if (batch < log.batches.size())
+    bytes_moved_ += copy->count * model::record_bytes(plan_.config, copy->partition, log.batches[batch].producer);
 }
 
 void Figures::on_impairments(std::span<const ImpairmentChange> changes) {

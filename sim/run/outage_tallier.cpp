@@ -77,6 +77,7 @@ void OutageTallier::count_partitions(Sample& sample) const {
   for (const Partition& partition : partitions_) {
     if (partition.exists && is_under_replicated(partition)) ++sample.under_replicated;
     if (partition.leaderless.watch.is_running()) ++sample.leaderless;
+    if (partition.below_min_isr.watch.is_running()) ++sample.below_min_isr;
   }
 }
 

@@ -37,7 +37,6 @@ class OutageTallier {
   // By PartitionId, those that had an outage. Reason::fault is left open.
   std::vector<PartitionOutage> partitions() const;
 
- private:
   struct Timed {  // one kind of outage of one partition
     Stopwatch watch;
     std::vector<AbsentBroker> now, longest;  // who was absent when the present and the longest time began
@@ -55,6 +54,10 @@ class OutageTallier {
     Timed leaderless, below_min_isr;
   };
 
+  const Partition& partition(model::PartitionId id) const { return partitions_[model::index(id)]; }
+  bool lacks_controller() const { return without_controller_.is_running(); }
+
+ private:
   void office_ends(model::NodeId holder);
   // Whether the fact was about that.
   bool controller_told(model::NodeId node, const model::Fact& fact);

@@ -45,6 +45,19 @@ def test_findings():
     has(found(AUDIT, "DATA LOSS after two failures: __consumer_offsets")["cause"], "consumer groups")
 
 
+def test_finding_in_scenario():
+    """A scenario carries its finding, which a later audit renews unless the user has changed the scenario"""
+    path = found(AUDIT, "DATA LOSS after one failure")["scenario"]
+    has(json.loads(PLACE.read(path))["finding"]["title"], "DATA LOSS after one failure")
+    arguments = ["leader-crash", "--pairs", "1", "--repair", "2m", "--out", "renewed"]
+    path = audit(PLACE, *arguments)["findings"][0]["scenario"]
+    text = PLACE.read(path)
+    PLACE.write(path, text.replace('"fix": "', '"fix": "An older fix. '))
+    same((PLACE.run("audit", *arguments).returncode, PLACE.read(path)), (0, text))
+    PLACE.write(path, text.replace('"cluster":', '"cluster": '))
+    same(PLACE.run("audit", *arguments).returncode, 64)
+
+
 def test_largest_loss():
     """A loss is told as a time of writes, which does not depend on the age of the topic in the search"""
     loss = found(AUDIT, "DATA LOSS after one failure")

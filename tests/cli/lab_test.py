@@ -16,7 +16,7 @@ from tap import has, same
 
 LESSONS = dict(sorted((int(os.path.basename(path).split("-")[0]), path)
                       for path in glob.glob(os.path.join(ROOT, "scenarios", "lessons", "*.json"))))
-NUMBERS = [*range(1, 15), *range(101, 111)]
+NUMBERS = [*range(1, 15), *range(100, 111)]
 GOLDEN = os.path.join(ROOT, "tests", "golden")
 PLACE = Place(sys.argv[1])
 run, path_of, read, write = PLACE.run, PLACE.path, PLACE.read, PLACE.write
@@ -170,7 +170,7 @@ def test_start():
     for words, part in [(["start"], "start takes one lesson"), (["start", "15"], 'there is no lesson "15"'),
                         (["start", "two-logs-that-prat"], 'did you mean "two-logs-that-part"?'),
                         (["strat", "1"], 'did you mean "start"?'), (["check"], "check takes one SHEET or more"),
-                        (["grade"], "grade takes one SHEET or more"), (["list", "1"], "list takes no further"),
+                        (["grade"], "grade takes one SHEET or more"), (["list", "1"], "there is no file or folder 1"),
                         (["check", "x.json", "--page"], "belong to start"), ([], "ACTION is required")]:
         wrong = run("lab", *words)
         same((wrong.returncode, wrong.out), (64, ""))

@@ -174,7 +174,7 @@ def perfetto_errors(text):
     errors, flows, slices = [], {}, {}
     events = json.loads(text)["traceEvents"]
     for event in events:
-        if not {"ph", "name", "pid", "tid"} <= set(event) or event["ph"] not in ("M", "X", "i", "s", "f"):
+        if not {"ph", "name", "pid", "tid"} <= set(event) or event["ph"] not in ("M", "X", "i", "s", "f", "C"):
             errors.append(f"not an event: {event}")
         elif event["ph"] != "M" and (not isinstance(event["ts"], int) or event["ts"] < 0):
             errors.append(f"no time: {event}")

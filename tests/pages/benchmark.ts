@@ -51,6 +51,20 @@ test('the playground', async ({ page }) => {
   }
 });
 
+test('frames while a run plays', async ({ page }) => {
+  await page.goto(`${writePlayground().url}#new`);
+  await page.getByRole('button', { name: 'More partitions' }).dblclick();
+  await expect(page.getByRole('group', { name: 'Partitions' })).toContainText('3');
+  await page.getByRole('button', { name: 'Play', exact: true }).click();
+  const frames = await page.evaluate(async () => {
+    let count = 0;
+    const end = performance.now() + 5000;
+    for (; performance.now() < end; count++) await new Promise(requestAnimationFrame);
+    return count;
+  });
+  console.log(`Play: ${frames / 5} frames per second`);
+});
+
 test('a long report', async ({ page }) => {
   const text = readFileSync(`${ROOT}/scenarios/library/zombie-controller.json`, 'utf8');
   const scenario = JSON.parse(text.replace('"20/s"', '"700/s"').replace('"count": 2000', '"count": 90000')) as object;

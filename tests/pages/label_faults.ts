@@ -2,7 +2,8 @@ import type { Page } from '@playwright/test';
 
 /** Runs in the page, so it can use nothing outside itself. */
 function findLabelFaults(selector: string): string[] {
-  const BOXES = '.cell, .card, .pill, .client-pill, .tile, .lead, .replica > .frame, .drawing, .band, .log-menu';
+  const BOXES = '.cell, .card, .pill, .client-pill, .tile, .lead, .replica > .frame, .drawing, .band, .log-menu, '
+    + '.rack-box, .copy, .broker-card, .client-box, .chart-key, .plot';
   const SHAPES = '.cell, .card, .pill, .client-pill, .ring, .post, .cross, .bolt, .tip, .log-menu, select';
   const SLACK = 1;
   const root = document.querySelector(selector);
@@ -34,7 +35,7 @@ function findLabelFaults(selector: string): string[] {
     .map((shape) => ({ shape, rect: shape.getBoundingClientRect() }));
 
   // On a phone, the time bar has no label between two stops.
-  const faults = labels.length === 0 && selector === '.cluster' ? ['the picture has no labels'] : [];
+  const faults = labels.length === 0 && selector.startsWith('.cluster') ? ['the picture has no labels'] : [];
   labels.forEach(({ text, element, node, rect }, i) => {
     for (const other of labels.slice(i + 1)) {
       if (other.node !== node && overlap(rect, other.rect)) faults.push(`"${text}" overlaps "${other.text}"`);
@@ -67,6 +68,20 @@ export async function labelFaults(page: Page): Promise<string[]> {
   // The picture fits itself to a new window or moment within a frame.
   await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
   const faults: string[] = [];
-  for (const part of ['.top', '.cluster', '.time-bar']) faults.push(...await page.evaluate(findLabelFaults, part));
+  for (const part of ['.top', '.cluster, .whole, .both-runs', '.charts, .time-bar']) {
+    faults.push(...await page.evaluate(findLabelFaults, part));
+  }
   return faults;
+}
+
+/** Whether the picture shows the first server that the sentence names, or else the counts of the Cluster view. */
+export function isSubjectVisible(page: Page): Promise<boolean> {
+  return page.evaluate(() => {
+    const picture = document.querySelector('.view-picture')!;
+    const name = /\b[bc]\d+\b/.exec(document.querySelector('.sentence')!.textContent!)?.[0];
+    const subject = picture.querySelector(name ? `[data-node="${name}"]` : '.summary');
+    if (!subject) return name === undefined;
+    const [inner, outer] = [subject.getBoundingClientRect(), picture.getBoundingClientRect()];
+    return inner.height > 0 && inner.top >= outer.top - 1 && inner.bottom <= outer.bottom + 1;
+  });
 }

@@ -1,7 +1,8 @@
 // The first screen and the lessons in the playground's page.
-import { readFileSync } from 'node:fs';
-import { basename } from 'node:path';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import type { Locator, Page } from '@playwright/test';
+import { expectClearPicture } from './drawn.ts';
 import {
   expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, scenariosIn, scratchPath, test,
   writePlayground,
@@ -11,6 +12,7 @@ interface Question {
   id: string;
   ask: string;
   answer: string | number | string[] | object[];
+  because?: string;
   budget?: number;
 }
 interface LessonFile {
@@ -192,6 +194,52 @@ test('an outage is designed in the picture, and the sheet keeps the first attemp
   expect(await gradeSheet(page, 'Ada', '')).toMatchObject({ first: 2, now: 3, proved: true });
 });
 
+test('after an answer the run plays on to the consequence', async ({ page }) => {
+  await open(page, '#lesson=101&question');
+  await page.getByLabel('Speed').selectOption('8');
+  await button(page, 'yes').click();
+  await expect(page.locator('.cluster')).toContainText(/watches \/brokers\/ids.*session expired.*not in the ISR/);
+  await open(page, '#lesson=106&question');
+  await page.getByLabel('Speed').selectOption('8');
+  for (const name of ['yes', 'Next question', 'no']) await advance(page, button(page, name));
+  await expect(page.locator('[data-node=c2]')).toHaveAccessibleName(/leads/);
+});
+
+test("a teacher's Korean lesson stays text, survives a reload, and shares the course's sheet", async ({ page }) => {
+  const markup = '<img src=x id=planted></script>';
+  const [folder, path, sheet] = [scratchPath('수업'), scratchPath('own.html'), scratchPath('sheet.json')];
+  const own = JSON.stringify({ ...LESSONS.find(({ name }) => name.startsWith('110-')), name: undefined })
+    .replaceAll('"yes"', '"예"').replaceAll('"no"', '"아니요"')
+    .replace(/"(title|story|ask|because|label|usually|precisely)":"[^"]*"/g, `"$1":"레코드가 사라집니까? ${markup}"`);
+  mkdirSync(folder);
+  writeFileSync(join(folder, '유실 & 복구.json'), own);
+  expect(fencepost('playground', folder, '-o', path).status).toBe(0);
+  await page.goto(`file://${path}#lesson=101&question`);
+  await advance(page, button(page, 'no'));
+  await page.getByRole('link', { name: 'All lessons' }).click();
+  await page.getByRole('link', { name: markup }).click();
+  for (const name of ['To the question', '예']) await advance(page, button(page, name));
+  await page.reload();
+  await expect(curtain(page)).toContainText(`You said “예”, and the run agrees.레코드가 사라집니까? ${markup}`);
+  for (let steps = 0; steps < 6; steps++) await advance(page, curtain(page).locator('.btn').first());
+  await expect(page.locator('.sentence')).toContainText(markup);
+  await expect(page.locator('#planted')).toHaveCount(0);
+  await page.screenshot({ path: picturePath('own-lesson') });
+  await page.getByRole('link', { name: 'All lessons' }).click();
+  await expect(page.getByRole('link', { name: markup })).toContainText('done');
+  await page.getByRole('button', { name: 'Save the sheet' }).click();
+  const download = page.waitForEvent('download');
+  await page.getByRole('button', { name: 'Save', exact: true }).click();
+  await (await download).saveAs(sheet);
+  expect(JSON.parse(fencepost('lab', 'grade', sheet, '--lessons', folder, '--format', 'json').stdout)).toMatchObject({
+    sheets: [{ lesson: '유실 & 복구', first: 2, proved: true }, { lesson: '101-noticing-a-dead-broker', first: 0 }],
+  });
+  const started = scratchPath('started.json');
+  expect(fencepost('lab', 'start', join(folder, '유실 & 복구.json'), '-o', started).status).toBe(0);
+  writeFileSync(started, readFileSync(started, 'utf8').replace(/("1[ab]": )null/g, '$1"예"').replace(': null', ': "아니요"'));
+  expect(fencepost('lab', 'check', started)).toMatchObject({ status: 0, stderr: '' });
+});
+
 test('an unknown lesson is reported, with a way back', async ({ page }) => {
   await open(page, '#lesson=<b>99');
   await expect(page.getByText('This page has no lesson with that name.')).toBeVisible();
@@ -225,6 +273,7 @@ for (const { name, lesson } of LESSONS) {
     const questions = [...lesson.questions, ...lesson.switch.questions];
     const unanswered = [...questions];
     const curtains: number[] = [];
+    let revealed = 0;
     const seconds = async () => parseFloat(await clock(page).innerText());
     await open(page, `#lesson=${name}`);
     for (let step = 0; ; step++) {
@@ -239,10 +288,18 @@ for (const { name, lesson } of LESSONS) {
       } else if (/^[✔✖]/.test(tag)) {
         expect(tag).toMatch(/^✔/);
         expect(await seconds()).toBeGreaterThanOrEqual(curtains.shift() ?? Infinity);
+        const { because = '', budget } = questions[revealed++];
+        await page.keyboard.press('w');
+        await expect(page.locator('.plain-why ol')).toContainText(budget ? '' : because.split('. ')[0]);
+        const reasons = await page.locator('.plain-why li').allInnerTexts();
+        expect(reasons.join(' ').split(/(?<=\.) /).length).toBeLessThanOrEqual(6);
+        await page.keyboard.press('Escape');
+        if (lesson.course) await expectClearPicture(page);
       }
       await advance(page, question ? await rightAnswer(page, question) : curtain(page).locator('.btn').first());
     }
     const all = questions.length;
+    if (lesson.course) await expect(page.getByRole('group', { name: 'What differs' })).toBeVisible();
     expect(await gradeSheet(page, 'Ada', '')).toMatchObject({ lesson: name, first: all, now: all, proved: true });
   });
 }

@@ -13,6 +13,7 @@ const [PHONE, LAPTOP] = WIDTHS;
 
 async function open(page: Page, report: Report, address = 'key'): Promise<void> {
   await page.goto(`${report.url}#${address}`);
+  await page.keyboard.press('p');
   await expect(page.locator('.cluster .board')).toBeVisible();
 }
 
@@ -206,6 +207,8 @@ test('the picture follows the story until the reader chooses a log', async ({ pa
   await goTo(page, report.data.key + 1);
   await expect(rowOf(page, 'b1')).toContainText('leads, epoch 0');
   await expect(page.locator('.others [data-node=c2]')).toContainText('candidate');
+  await goTo(page, report.data.key);
+  await expect(rowOf(page, 'c2')).toHaveCount(0);
   await choice.selectOption({ label: 'Follow the story' });
   await expect(rowOf(page, 'c2')).toBeVisible();
 });

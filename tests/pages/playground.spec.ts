@@ -46,23 +46,20 @@ test('a first visitor crashes the leader within three clicks', async ({ page }) 
   await expect(band(page)).toHaveAttribute('title', /^crash b2 \(leader of t-0\)/);
 });
 
-test('a clicked fault leaves the cursor where it was, and is the next stop', async ({ page }) => {
+test('a clicked fault shows at once, and the saved scenario gives the same run', async ({ page }) => {
   await open(page, '#library=zombie-leader');
   await press(page, 'j j');
-  const [time, before] = [await clock(page).innerText(), await sentence(page).innerText()];
   await node(page, 'b3').click();
   await item(page, 'Pause for 20 s').click();
   await expect(curtain(page)).toContainText('Fault added at 16.206 s');
-  await expect(clock(page)).toHaveText(time);
-  await expect(sentence(page)).toHaveText(before);
-  await button(page, 'Next').click();
+  await expect(node(page, 'b3')).toHaveAccessibleName(/paused/);
   await expect(clock(page)).toHaveText('16.206 s');
   await expect(sentence(page)).toContainText(/^b3.* is paused/);
 
   // The run is long enough to show what follows, and the library's expectations do not judge it.
   await press(page, 'End s');
   await expect(clock(page)).toHaveText('82.000 s');
-  await expect(curtain(page).locator('.verdict')).toHaveText(/PASS|LOST/);
+  await expect(curtain(page)).toContainText('Impact over the whole run');
   const [, fingerprint] = /fingerprint ([0-9a-f]{16})/.exec(await page.locator('.outcome').innerText()) ?? [];
   expect(fencepost('run', (await save(page)).path).stdout).toContain(`fingerprint ${fingerprint} `);
 });
@@ -73,7 +70,6 @@ test("a fault that is added just before the scenario's own fault comes first", a
   await node(page, 'b3').click();
   await item(page, 'Crash').click();
   await expect(band(page)).toContainText('crash b3');
-  await button(page, 'Next').click();
   await expect(sentence(page)).toContainText(/^b3.* crashes/);
 });
 
@@ -82,7 +78,6 @@ test('racks and links have their own menus, and a node that is down can be start
   await page.getByRole('button', { name: /^rack tokyo/ }).click();
   await item(page, 'Crash').click();
   await expect(band(page)).toContainText('crash b3');
-  await press(page, 'j');
   await node(page, 'b3').click();
   await item(page, 'Start').click();
   await expect(curtain(page)).toContainText('Fault added');
@@ -239,7 +234,7 @@ test("the editor marks the loader's error in place, and runs the repaired text",
   await button(page, 'Lift the curtain').click();
   await button(page, 'Back').click();
   await button(page, 'Remove the expectations').click();
-  await expect(curtain(page)).toContainText('PASS');
+  await expect(curtain(page)).toContainText('No client was held up.');
   await expect(editor).not.toHaveValue(/expect/);
 });
 

@@ -1,7 +1,8 @@
 // Writes the README's pictures from the real page: `tests/pages/run PROGRAM --config scripts.config.ts readme`.
 import { writeFileSync } from 'node:fs';
 import UPNG from 'upng-js';
-import { expect, ROOT, test, writePlayground } from './fixture.ts';
+import { RACK_OUTAGE } from './drawn.ts';
+import { expect, ROOT, test, writePlayground, writeReport } from './fixture.ts';
 import { button, curtain, sentence } from './stage.ts';
 
 const COLOURS = 128;
@@ -37,6 +38,7 @@ test('a paused leader loses records', async ({ page }) => {
   await record(2000);
   await pause.click();
   await expect(curtain(page)).toContainText('Fault added');
+  await record(2500);
   // The animation ends at the first stop that the narrator marks as a loss.
   const loss = page.locator('.sentence [data-ink=bad]', { hasText: /lost/ });
   while (await loss.count() === 0) {
@@ -45,8 +47,12 @@ test('a paused leader loses records', async ({ page }) => {
   }
   frames[frames.length - 1].milliseconds = 5000;
   writePicture('playground-animation.png', frames);
+});
+
+test('a rack is down', async ({ page }) => {
+  await page.goto(writeReport(RACK_OUTAGE).url);
+  await page.getByRole('slider', { name: 'Time' }).fill('14000000');
   await button(page, 'Lift the curtain').click();
   await page.mouse.move(0, 0);
-  await record(0);
-  writePicture('playground.png', frames.slice(-1));
+  writePicture('playground.png', [{ png: await page.screenshot({ animations: 'disabled' }), milliseconds: 0 }]);
 });

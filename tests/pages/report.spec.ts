@@ -139,8 +139,8 @@ test('"Why?" lists the causes, and a cause moves the cursor of both views', asyn
   await page.goto(`${url}#m${momentOf(data, 'leader b3')}`);
   await button(page, 'Why?').click();
   const causes = page.getByRole('region', { name: 'Why?' });
-  await expect(causes).toContainText('session of b2 expired');
-  await causes.getByRole('button', { name: /pause b2/ }).click();
+  await expect(causes).toContainText('session of b2 expires');
+  await causes.getByRole('button', { name: /b2.* is paused/ }).click();
   await expect(sentence(page)).toHaveText(sentenceAt(data, momentOf(data, 'pause b2')));
   await button(page, 'Lanes').click();
   await expect(page.locator('.details .headline')).toContainText('pause b2');

@@ -297,7 +297,7 @@ TEST_CASE("a new leader shows the acknowledged record that its high watermark hi
   CHECK(shown.moments()[shown.key()]["says"].text().ends_with(
       "Its high watermark is still 122, so consumers cannot read the acknowledged record S5 yet."));
   CHECK(shown.row(1, shown.key())["note"]["text"] == "acknowledged, but not readable yet");
-  const std::size_t commit = shown.at(14'999);
+  const std::size_t commit = shown.at(14'999) - 1;  // the follower learns the high watermark after that
   CHECK(shown.moments()[commit]["says"].text().ends_with("its high watermark moves to 123."));
   CHECK_FALSE(shown.row(1, commit).contains("note"));
 }

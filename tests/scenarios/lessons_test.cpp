@@ -94,13 +94,13 @@ void check_is_refuted(const JudgedAnswer& judged, const Judgement& judgement) {
 
 }  // namespace
 
-TEST_CASE("there are fourteen lessons and ten topics of a course, numbered in their order") {
+TEST_CASE("there are fourteen lessons and eleven topics of a course, numbered in their order") {
   const std::vector<std::string> files = lesson_files();
-  REQUIRE(files.size() == 24);
+  REQUIRE(files.size() == 25);
   for (std::size_t i = 0; i < files.size(); ++i) {
     const Lesson lesson = lesson_of(files[i]);
     CHECK(lesson.is_topic() == (i >= 14));
-    CHECK(lesson.number() == static_cast<int>(lesson.is_topic() ? 101 + i - 14 : i + 1));
+    CHECK(lesson.number() == static_cast<int>(lesson.is_topic() ? 100 + i - 14 : i + 1));
     CHECK_FALSE(lesson.switch_label.empty());
     for (const sim::Plan* plan : {&lesson.plan, &lesson.switched}) {
       for (const auto& producer : plan->config.producers) CHECK((!lesson.is_topic() || producer.count <= 15));

@@ -1,5 +1,6 @@
 // The data of one run, as reports/page/page_data.h writes it. `report` embeds the data, and the playground gets it from
 // the engine. Times are microseconds of simulated time. A row is a step of the run: an event or a fault.
+import type { Overview } from './charts/overview.ts';
 import type { Scene } from './picture/scene.ts';
 
 export type Ink = '' | 'bad' | 'good' | 'warn' | 'note';
@@ -30,6 +31,10 @@ export interface Moment {
   says?: string;
   /** A sentence that follows the sentence of the moment's story line. */
   remark?: string;
+  /** A moment between lines is a stop if it has a label. */
+  label?: string;
+  /** A record or a vote moves, on the story's board or aside from it, or a watch fires. */
+  kind?: 'move' | 'aside' | 'watch';
 }
 
 export interface AppliedFault {
@@ -71,6 +76,12 @@ export interface RunData {
   clients: string[];
   losses: string;
   score: string;
+  hasExpectations: boolean;
+  /** The settings with which this mode notices a failure. */
+  timeouts: string;
+  overview: Overview;
+  /** What the audit that wrote the scenario found. */
+  finding?: { title: string; cause: string; fix: string };
   nodes: NodeInfo[];
   partitions: string[];
   faults: AppliedFault[];

@@ -1,6 +1,8 @@
-// One script serves two pages: `report` embeds the data of a run, and the playground embeds the engine.
+// One script serves three pages: `report` and `compare` embed their data, and the playground embeds the engine.
 import { render, type VNode } from 'preact';
 import './page.css';
+import { ComparisonPage } from './charts/comparison.tsx';
+import type { Comparison } from './charts/overview.ts';
 import type { RunData } from './data.ts';
 import { Engine, readEmbedded } from './engine/client.ts';
 import { loadFont } from './font.ts';
@@ -10,6 +12,8 @@ import { Report } from './report/report.tsx';
 function application(): VNode {
   const embedded = readEmbedded();
   if (embedded) return <Routes engine={new Engine(embedded.module)} embedded={embedded} />;
+  const comparison = document.getElementById('comparison')?.textContent;
+  if (comparison) return <ComparisonPage comparison={JSON.parse(comparison) as Comparison} />;
   return <Report data={JSON.parse(document.getElementById('run')?.textContent ?? '') as RunData} />;
 }
 

@@ -25,10 +25,14 @@ struct Sample {
   std::int64_t acknowledged = 0, read = 0;                 // records
   std::int64_t write_latency_us = 0, read_latency_us = 0;  // the highest, from the record's scheduled time
   std::int64_t peak_waiting = 0;  // the highest `waiting`, at the sample or when a late record got its outcome
+  std::int64_t bytes_moved = 0;   // copied by the replicas that a reassignment adds
   // These are true at the time of the sample.
-  std::int64_t waiting = 0;                           // records that are due and have no outcome
-  std::int64_t lag = 0;                               // committed records that running consumers have not read, summed
-  std::int64_t under_replicated = 0, leaderless = 0;  // partitions
+  std::int64_t waiting = 0;  // records that are due and have no outcome
+  std::int64_t lag = 0;      // committed records that running consumers have not read, summed
+  std::int64_t under_replicated = 0, leaderless = 0, below_min_isr = 0;  // partitions
+  std::int64_t oldest_wait_us = 0;                                       // of the waiting records
+  std::int64_t follower_lag = 0;   // records that the last follower lacks; replicas that are being added do not count
+  std::int64_t bytes_to_move = 0;  // that those replicas lack
 };
 struct SampleColumn {
   std::string_view name;
@@ -44,6 +48,11 @@ inline constexpr auto kSampleColumns = std::to_array<SampleColumn>({
     {"lag", &Sample::lag},
     {"under_replicated", &Sample::under_replicated},
     {"leaderless", &Sample::leaderless},
+    {"below_min_isr", &Sample::below_min_isr},
+    {"oldest_wait_us", &Sample::oldest_wait_us},
+    {"follower_lag", &Sample::follower_lag},
+    {"bytes_to_move", &Sample::bytes_to_move},
+    {"bytes_moved", &Sample::bytes_moved},
 });
 
 // One of Kafka's metrics, as one server would report it. A dead or paused server reports nothing.

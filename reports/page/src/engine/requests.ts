@@ -1,8 +1,9 @@
 // The requests that playground/engine.h answers, and the data that `fencepost playground` embeds in its page.
+import type { Comparison } from '../charts/overview.ts';
 import type { RunData } from '../data.ts';
 
 /** The format of requests and answers that this script understands. It equals kDataFormat in playground/engine.h. */
-export const DATA_FORMAT = 1;
+export const DATA_FORMAT = 2;
 
 /** A mistake in a text. Lines and columns count from 1, and columns count code points. Line 0 means no place. */
 export interface Problem {
@@ -53,6 +54,10 @@ export interface RunAnswer {
   settings: ResolvedSetting[];
   /** These edits, applied in order, move the scenario to the other mode. */
   other_mode: Edit[];
+  /** When the first producer starts. */
+  first_write?: number;
+  /** The first topic. */
+  topic?: { name: string; partitions: number; replicas: number };
   warnings: Problem[];
 }
 
@@ -61,6 +66,8 @@ export interface WhyAnswer {
   steps: { row: number; what: string; why: string }[];
   /** The number of further causes that are left out. */
   left: number;
+  /** The story lines that tell the causes, the most important first. */
+  lines: number[];
 }
 
 /**
@@ -122,6 +129,10 @@ export interface Requests {
   run: { request: { text: string; name?: string; times?: number[]; lanes?: boolean }; answer: RunAnswer };
   /** This request is quick if `text` is the text of the last run. */
   why: { request: { text: string; row: number }; answer: WhyAnswer };
+  compare: {
+    request: { text: string; label: string; other: string; other_label: string };
+    answer: { comparison: Comparison };
+  };
   catalogue: { request: Record<string, never>; answer: Catalogue };
 }
 
@@ -130,6 +141,8 @@ export interface EmbeddedScenario {
   name: string;
   title: string;
   text: string;
+  /** A lesson that was named on the command line. */
+  own?: true;
 }
 
 /** The content of `<script type="application/json" id="playground">`. A page of `report` has no such element. */

@@ -14,14 +14,18 @@ interface LessonMember {
   lesson: { minutes: number; course?: object };
 }
 
-/** Returns the topics of the course, and then the longer lessons. */
+/** Returns the teacher's own lessons, the topics of the course, and then the longer lessons. */
 export function contentsOf(embedded: Embedded): Entry[] {
   const entries = embedded.lessons.map((file) => {
     const { minutes, course } = (parse(file.text) as LessonMember).lesson;
-    return { ...file, minutes, isTopic: course !== undefined, number: parseInt(file.name, 10) };
+    return { ...file, minutes, isTopic: course !== undefined, number: parseInt(file.name, 10) || 0 };
   }).sort((a, b) => a.number - b.number);
-  const topics = entries.filter((entry) => entry.isTopic).map((entry, at) => ({ ...entry, number: at + 1 }));
-  return [...topics, ...entries.filter((entry) => !entry.isTopic)];
+  const counted = (some: Entry[]) => some.map((entry, at) => ({ ...entry, number: at + 1 }));
+  const others = entries.filter(({ own }) => !own);
+  return [
+    ...counted(entries.filter(({ own }) => own)), ...counted(others.filter(({ isTopic }) => isTopic)),
+    ...others.filter(({ isTopic }) => !isTopic),
+  ];
 }
 
 export function labelOf({ isTopic, number }: Entry): string {
@@ -30,5 +34,5 @@ export function labelOf({ isTopic, number }: Entry): string {
 
 /** With `atQuestion`, the lesson opens at its first curtain instead of at the start of its run. */
 export function lessonAddress({ name }: Entry, atQuestion = false): string {
-  return `#lesson=${name}${atQuestion ? '&question' : ''}`;
+  return `#lesson=${encodeURIComponent(name)}${atQuestion ? '&question' : ''}`;
 }

@@ -1,7 +1,8 @@
 // One lesson on the stage. The curtain asks, and the cursor cannot pass the curtain until the learner has answered.
 import type { JSX } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import './lesson_view.css';
+import { ComparisonPage } from '../charts/comparison.tsx';
 import type { Target } from '../data.ts';
 import type { Engine } from '../engine/client.ts';
 import type { Embedded } from '../engine/requests.ts';
@@ -9,9 +10,11 @@ import { addressOf } from '../playground/address.ts';
 import { explainWith } from '../playground/explain.ts';
 import { FaultMenu } from '../playground/fault_menu.tsx';
 import { timeAfter, timeText } from '../playground/scenario_text.ts';
-import { Unrunnable } from '../playground/unrunnable.tsx';
+import { HOME, Unrunnable } from '../playground/unrunnable.tsx';
+import { Header } from '../stage/header.tsx';
 import { useDocumentTitle } from '../stage/hooks.ts';
 import { Stage } from '../stage/stage.tsx';
+import { tourOf, whyOf } from './consequence.ts';
 import { contentsOf, type Entry, labelOf } from './contents.ts';
 import { limitOf, type Moves, type Progress, useProgress } from './progress.ts';
 import { SaveSheet } from './save_sheet.tsx';
@@ -49,31 +52,47 @@ function LessonStage(props: Opened & { progress: Progress; moves: Moves; problem
   const leave = async () => {
     location.hash = await addressOf(text, data.moments[cursor.moment].t);
   };
+  const [isAlone, setAlone] = useState(false);
+  const { comparison } = progress;
   const tools = (
     <>
-      <button class="quiet" aria-pressed={isSituationShown} onClick={() => { showSituation(!isSituationShown); }}>
-        {TEXTS.situation}
-      </button>
+      {comparison ? (
+        <button class="quiet" aria-pressed={!isAlone} onClick={() => setAlone(!isAlone)}>{TEXTS.bothRuns}</button>
+      ) : (
+        <button class="quiet" aria-pressed={isSituationShown} onClick={() => { showSituation(!isSituationShown); }}>
+          {TEXTS.situation}
+        </button>
+      )}
+      {at > 1 && <button class="quiet" onClick={() => moves.goTo(0)}>{TEXTS.restart}</button>}
       <button class="quiet" onClick={() => void leave()}>{TEXTS.leave}</button>
-      <a class="quiet lesson-link" href="#">{TEXTS.allLessons}</a>
+      <a class="quiet lesson-link" href={HOME}>{TEXTS.allLessons}</a>
     </>
   );
+  const header = { home: HOME, tools, heading: <><span class="lesson-label">{labelOf(entry)}</span> {lesson.title}</> };
+  const panel = <StepPanel key={at} {...{ progress, moves, problem, next }} onSave={() => { setSaving(true); }} />;
+  const tour = useMemo(() => tourOf(progress), [at, data]);
+  const step = steps[at];
+  const lifted = step.kind === 'reveal' || step.kind === 'end';
+  const why = !lifted || (tour.from <= cursor.moment && cursor.moment <= tour.to) ? whyOf(progress) : {};
+  const asked = steps.slice(Math.min(at, steps.length - 2)).find((one) => 'question' in one);
   return (
     <WithGlossary terms={lesson.terms}>
-      <Stage data={data} cursor={cursor} onCursor={moves.setCursor} limit={limitOf(progress)} home="#" tools={tools}
-        lifted={steps[at].kind === 'reveal' || steps[at].kind === 'end'} explain={explainWith(engine, text)}
-        heading={<><span class="lesson-label">{labelOf(entry)}</span> {lesson.title}</>}
-        panel={<StepPanel key={at} {...{ progress, moves, problem, next }} onSave={() => { setSaving(true); }} />}
-        side={isSituationShown && <SituationSheet progress={progress} onClose={() => { showSituation(false); }} />}
-        onPick={canAddFault(progress) ? (target, place) => { setMenu({ target, place }); } : undefined}
-        picked={menu?.target} />
+      {comparison && !isAlone ? (
+        <ComparisonPage {...{ comparison, panel }} header={<Header {...header} />} onLeave={() => setAlone(true)} />
+      ) : (
+        <Stage {...header} {...{ data, cursor, lifted, panel, tour, why }} onCursor={moves.setCursor}
+          limit={limitOf(progress)} explain={explainWith(engine, text)} picture={asked?.question.picture} prefersRecords
+          side={isSituationShown && <SituationSheet progress={progress} onClose={() => { showSituation(false); }} />}
+          onPick={canAddFault(progress) ? (target, place) => { setMenu({ target, place }); } : undefined}
+          picked={menu?.target} isHeld={menu !== undefined} />
+      )}
       {menu && (
         <FaultMenu kinds={embedded.catalogue.faults} data={data} row={cursor.row} {...menu}
           onClose={() => { setMenu(undefined); }} onFault={(members) => {
             moves.design([...progress.design, { at: timeText(timeAfter(data, cursor.moment)), ...members }]);
           }} />
       )}
-      {isSaving && <SaveSheet engine={engine} file={entry} progress={progress} onClose={() => { setSaving(false); }} />}
+      {isSaving && <SaveSheet engine={engine} lessons={contentsOf(embedded)} onClose={() => { setSaving(false); }} />}
     </WithGlossary>
   );
 }
@@ -81,7 +100,7 @@ function LessonStage(props: Opened & { progress: Progress; moves: Moves; problem
 function Notice({ text }: { text: string }): JSX.Element {
   return (
     <Unrunnable title={text}>
-      <div class="popup-actions"><a class="btn" href="#">{TEXTS.allLessons}</a></div>
+      <div class="popup-actions"><a class="btn" href={HOME}>{TEXTS.allLessons}</a></div>
     </Unrunnable>
   );
 }

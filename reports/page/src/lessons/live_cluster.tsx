@@ -1,9 +1,10 @@
 // The picture on the first screen: a healthy cluster that keeps writing records until the visitor breaks it.
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { RunData, Target } from '../data.ts';
 import type { Engine } from '../engine/client.ts';
 import type { Embedded } from '../engine/requests.ts';
+import { useFlights } from '../picture/attention.ts';
 import { Cluster } from '../picture/cluster.tsx';
 import { addressOf } from '../playground/address.ts';
 import { FaultMenu } from '../playground/fault_menu.tsx';
@@ -34,6 +35,8 @@ function Loop({ embedded, text, data }: { embedded: Embedded; text: string; data
     const timer = setTimeout(setMoment, MOMENT_MS, moment + 2 < data.moments.length ? moment + 1 : first);
     return () => { clearTimeout(timer); };
   }, [isPlaying, menu, moment]);
+  const box = useRef<HTMLDivElement>(null);
+  useFlights(box, data, moment, 1);
   const breakIt = async (members: FaultMembers) => {
     const at = timeAfter(data, moment);
     location.hash = await addressOf(withFault(text, members, at, data.until), at);
@@ -49,7 +52,7 @@ function Loop({ embedded, text, data }: { embedded: Embedded; text: string; data
           {isPlaying ? TEXTS.pause : TEXTS.play}
         </button>
       </div>
-      <div class="live-picture">
+      <div class="live-picture" ref={box}>
         <Cluster data={data} moment={moment} picked={menu?.target}
           onPick={(target, place) => { setMenu({ target, place }); }} />
       </div>

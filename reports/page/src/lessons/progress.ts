@@ -1,5 +1,6 @@
 // A learner's way through one lesson. The engine judges the answers; this file only keeps the order of the screens.
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { Comparison } from '../charts/overview.ts';
 import type { RunData } from '../data.ts';
 import type { Engine, Reply } from '../engine/client.ts';
 import type { EmbeddedScenario, Json, RunAnswer } from '../engine/requests.ts';
@@ -7,7 +8,9 @@ import { problemText } from '../playground/explain.ts';
 import { withEdits } from '../playground/scenario_text.ts';
 import { type Cursor, cursorAt, cursorAtTime } from '../stage/cursor.ts';
 import type { Answers, Lesson, Verdict } from './requests.ts';
-import { momentShowing, momentUpTo, type Step, stepsOf } from './steps.ts';
+import { save, savedOf } from './saved.ts';
+import { momentShowing, momentUpTo, questionsOf, type Step, stepsOf } from './steps.ts';
+import { TEXTS } from './texts.ts';
 
 export interface Progress {
   lesson: Lesson;
@@ -24,6 +27,8 @@ export interface Progress {
   rightAtFirst: number;
   /** The faults of the design that is being made. */
   design: Json[];
+  /** Both runs, at the last step. Designs have no two runs to compare. */
+  comparison?: Comparison;
 }
 
 export interface Moves {
@@ -50,10 +55,15 @@ function scenarioOf({ lesson, steps, at, verdicts, design }: Wanted): { text: st
   return { text: design.length > 0 ? withEdits(text, [{ path: ['faults'], value: design }]) : text, times };
 }
 
-function firstCursor({ steps, at, verdicts, cursor }: Wanted, data: RunData): Cursor {
+export function firstCursor({ steps, at, verdicts, cursor }: Wanted, data: RunData): Cursor {
   const step = steps[at];
   const verdict = step.kind === 'reveal' ? verdicts[step.question.id] : undefined;
-  if (verdict) return cursorAt(data, momentShowing(data, verdict.proof));
+  if (verdict && step.kind === 'reveal') {
+    const proof = momentShowing(data, verdict.proof);
+    // Only the end of a run proves that something never happens, so the run plays there from the curtain.
+    const isPlayed = proof === data.moments.length - 1 && steps[at + 1].kind !== 'reveal';
+    return cursorAt(data, isPlayed && step.round.curtain ? momentUpTo(data, step.round.curtain) : proof);
+  }
   if (step.kind === 'ask' && step.round.curtain) return cursorAt(data, momentUpTo(data, step.round.curtain));
   const start = cursorAtTime(data, 0);
   if (step.kind === 'end') return cursor ?? start;
@@ -68,7 +78,9 @@ export function limitOf({ steps, at, verdicts, ran: { run } }: Progress): number
   if (step.kind !== 'reveal') return momentUpTo(run, step.round.curtain);
   if (!steps.slice(at).some(({ kind, part }) => kind === 'ask' && part === step.part)) return undefined;
   const proofs = step.round.questions.flatMap(({ id }) => verdicts[id]?.proof ?? []);
-  return Math.max(momentUpTo(run, step.round.curtain), ...proofs.map((proof) => momentShowing(run, proof)));
+  const next = steps[at + 1];
+  const curtain = (next.kind === 'ask' && next.round.curtain) || step.round.curtain;
+  return Math.max(momentUpTo(run, curtain), ...proofs.map((proof) => momentShowing(run, proof)));
 }
 
 type Asker = Pick<Engine, 'ask'>;
@@ -83,7 +95,37 @@ function useAsker(engine: Engine): Asker {
 async function shown(engine: Asker, wanted: Wanted): Promise<Progress> {
   const { text, times } = scenarioOf(wanted);
   const ran = wanted.ran && wanted.text === text ? wanted.ran : answerOf(await engine.ask('run', { text, times }));
-  return { ...wanted, text, ran, cursor: firstCursor(wanted, ran.run) };
+  const { lesson: { parts, switch_label: label }, steps, at } = wanted;
+  const compares = steps[at].kind === 'end' && parts.every(({ rounds }) => rounds[0].curtain);
+  const both = {
+    text: parts[0].text, label: TEXTS.firstRun, other: parts[1].text, other_label: label || TEXTS.theChange,
+  };
+  const comparison = compares ? answerOf(await engine.ask('compare', both)).comparison : undefined;
+  return { ...wanted, text, ran, comparison, cursor: firstCursor(wanted, ran.run) };
+}
+
+/** Judges the saved answers again. The lesson may have changed since, so an answer that no longer fits is dropped. */
+async function resumed(engine: Asker, file: EmbeddedScenario, firstStep: number): Promise<Progress> {
+  const { name, text } = file;
+  const lesson = answerOf(await engine.ask('lesson', { name, text }));
+  const steps = stepsOf(lesson);
+  const saved = savedOf(file);
+  const at = Math.max(firstStep, Math.min(saved?.at ?? 0, steps.length - 1));
+  const wanted: Wanted = { lesson, steps, at, first: {}, last: {}, verdicts: {}, rightAtFirst: 0, design: [] };
+  for (const [i, step] of steps.entries()) {
+    if (step.kind !== 'ask' || !saved) continue;
+    const { id } = step.question;
+    const judge = (answer: Json) => engine.ask('judge', { name, text, question: id, answer });
+    const first = id in saved.first ? await judge(saved.first[id]) : undefined;
+    const last = saved.last[id] === saved.first[id] ? first : await judge(saved.last[id]);
+    if (first?.kind === 'answer' && last?.kind === 'answer') {
+      [wanted.first[id], wanted.last[id], wanted.verdicts[id]] = [saved.first[id], saved.last[id], last.answer];
+      wanted.rightAtFirst += Number(first.answer.right);
+    } else {
+      wanted.at = Math.min(wanted.at, i);
+    }
+  }
+  return shown(engine, wanted);
 }
 
 async function answered(engine: Asker, file: EmbeddedScenario, now: Progress, answer: Json): Promise<Progress> {
@@ -121,18 +163,17 @@ export function useProgress(shared: Engine, file: EmbeddedScenario, firstStep: n
       setProblem((error as Error).message);
     }).finally(() => (isBusy.current = false));
   };
-  useEffect(() => {
-    move(async () => {
-      const lesson = answerOf(await engine.ask('lesson', { name: file.name, text: file.text }));
-      const empty = { first: {}, last: {}, verdicts: {}, rightAtFirst: 0, design: [] };
-      return shown(engine, { lesson, steps: stepsOf(lesson), at: firstStep, ...empty });
-    });
-  }, []);
+  useEffect(() => move(() => resumed(engine, file, firstStep)), []);
+  useLayoutEffect(() => {
+    if (!progress) return;
+    const { at, first, last, lesson } = progress;
+    save(file, { at, first, last, isFinished: questionsOf(lesson).every(({ id }) => id in first) });
+  }, [progress?.at]);
   if (!progress) return { problem };
   const moves: Moves = {
     goTo: (at) => {
       // A learner who goes back to a design keeps its faults.
-      move(() => shown(engine, { ...progress, at, design: at < progress.at ? progress.design : [] }));
+      move(() => shown(engine, { ...progress, at, design: at === progress.at - 1 ? progress.design : [] }));
     },
     answer: (answer) => {
       move(() => answered(engine, file, progress, answer));

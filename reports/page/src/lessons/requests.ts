@@ -13,6 +13,7 @@ export interface Question {
   /** The answer is one of `options`, a list of them, a number, a list of faults, or any text. */
   kind: 'one_of' | 'some_of' | 'number' | 'design' | 'text';
   options: string[];
+  picture: 'partition' | 'cluster' | 'leaders';
   /** The largest number of faults in a design. 0 means no limit. */
   budget?: number;
   /** Designs to choose from, right and wrong ones. */
@@ -59,6 +60,8 @@ export interface Verdict {
   said: string;
   truth?: string;
   because: string;
+  /** Why the right answer is right. A design has no such reason. */
+  reason?: string;
   /** What the run shows at `proof`. */
   finding: string;
   proof: RunPoint;

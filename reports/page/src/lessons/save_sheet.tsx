@@ -4,25 +4,29 @@ import type { Engine } from '../engine/client.ts';
 import type { EmbeddedScenario } from '../engine/requests.ts';
 import { saveFile } from '../playground/share.tsx';
 import { Popup } from '../stage/popup.tsx';
-import { answerOf, type Progress } from './progress.ts';
+import { answerOf } from './progress.ts';
+import { savedOf } from './saved.ts';
 import { TEXTS } from './texts.ts';
 
 interface SaveSheetProps {
   engine: Engine;
-  file: EmbeddedScenario;
-  progress: Progress;
+  lessons: EmbeddedScenario[];
   onClose: () => void;
 }
 
-/** Asks for a name and a closing sentence, and saves the sheet that the engine writes. */
-export function SaveSheet({ engine, file, progress: { first, last }, onClose }: SaveSheetProps): JSX.Element {
+/** Asks for a name and a closing sentence, and saves the answers to all lessons in one file. */
+export function SaveSheet({ engine, lessons, onClose }: SaveSheetProps): JSX.Element {
   const [learner, setLearner] = useState('');
   const [sentence, setSentence] = useState('');
   const [problem, setProblem] = useState('');
   const save = async () => {
-    const request = { name: file.name, text: file.text, learner, sentence, first, last };
-    const saved = answerOf(await engine.ask('sheet', request));
-    saveFile(saved.file, saved.sheet);
+    const all = [];
+    for (const file of lessons) {
+      const answers = savedOf(file);
+      if (answers) all.push(answerOf(await engine.ask('sheet', { ...file, ...answers, learner, sentence })));
+    }
+    if (all.length === 1) saveFile(all[0].file, all[0].sheet);
+    else saveFile('lab-course.json', `{"sheets": [\n${all.map(({ sheet }) => sheet.trim()).join(',\n')}\n]}\n`);
     onClose();
   };
   const submit = (event: Event) => {

@@ -1,5 +1,6 @@
 // What the curtain says at each step of a lesson.
 import type { JSX } from 'preact';
+import { HOME } from '../playground/unrunnable.tsx';
 import { Panel } from '../stage/panel.tsx';
 import { WhyButton } from '../stage/why.tsx';
 import { AnswerControls } from './answer_controls.tsx';
@@ -90,7 +91,7 @@ function Reveal({ progress, moves, problem, step }: StepProps & { step: Question
 function End({ progress: { lesson, rightAtFirst }, next, onSave }: StepProps): JSX.Element {
   const actions = (
     <>
-      <a class="btn go" href={next ? lessonAddress(next) : '#'}>
+      <a class="btn go" href={next ? lessonAddress(next) : HOME}>
         {next ? (next.isTopic ? TEXTS.nextTopic : TEXTS.nextLesson) : TEXTS.allLessons}
       </a>
       <button class="btn" onClick={onSave}>{TEXTS.saveSheet}</button>

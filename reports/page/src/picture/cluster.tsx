@@ -1,5 +1,4 @@
 import { Fragment, type JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import type { RunData, Target } from '../data.ts';
 import { BoardHead } from './board_head.tsx';
 import { columnsOf } from './columns.ts';
@@ -21,13 +20,14 @@ export interface ClusterProps {
   onPick?: (target: Target, place: DOMRect) => void;
   /** The target whose menu is open. */
   picked?: Target;
+  /** The name of the partition that the user has chosen, or '' for the metadata log. A name survives a new run. */
+  pinned?: string;
+  onPin?: (name?: string) => void;
 }
 
 /** Draws the cluster at one moment. The picture fills its parent's width, and its height if there is room. */
-export function Cluster({ data, moment, onPick, picked }: ClusterProps): JSX.Element {
+export function Cluster({ data, moment, onPick, picked, pinned, onPin }: ClusterProps): JSX.Element {
   const { scene } = data;
-  // The choice is kept by name, so that it survives a new run of an edited scenario.
-  const [pinned, setPinned] = useState<string>();
   const names = [...scene.partitions, ...(scene.hasQuorum ? [''] : [])];
   const chosen = pinned === undefined ? -1 : names.indexOf(pinned);
   const frame = frameAt(scene, moment);
@@ -47,13 +47,13 @@ export function Cluster({ data, moment, onPick, picked }: ClusterProps): JSX.Ele
   return (
     <SightContext.Provider value={sight}>
       <div class="cluster">
-        <div class="drawing" ref={drawing}>
+        <div class={classes('drawing', board.rows.length > 3 && 'crowded')} ref={drawing}>
           {frame.alarms?.map((text) => <p key={text} class="pill loss">{text}</p>)}
           <div class="board" role="group" aria-label={board.summary}>
             <i class={classes('lead-panel', isRegistryStopped && 'stopped')}
               style={{ gridRow: `${gridLineOf(0)} / span ${Math.max(1, 2 * board.rows.length - 1)}` }} />
             <BoardHead {...{ board, columns, index, isQuorum }} isPinned={chosen >= 0}
-              onChoose={(to) => setPinned(to === undefined ? undefined : names[to])} />
+              onChoose={(to) => onPin?.(to === undefined ? undefined : names[to])} />
             {board.rows.map((row, i) => (
               <Fragment key={row.node}>
                 <ReplicaRow {...{ row, columns, isQuorum }} line={gridLineOf(i)} />

@@ -94,7 +94,7 @@ export function Log({ row, columns, hasLetters }: { row: Row; columns: Columns; 
   const { places } = columns;
   const clients = row.clients ?? [];
   const writer = clients.find((client) => !client.reads && !client.stopped);
-  const isWaiting = sight.messages.some(({ from, waits }) => waits && from === writer?.node);
+  const isWaiting = writer?.delay ?? sight.messages.some(({ from, waits }) => waits && from === writer?.node);
   const trouble = writer && troubleOf(sight, writer.node, row.node);
   return (
     <div class="log">

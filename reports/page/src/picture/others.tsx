@@ -3,8 +3,11 @@ import type { JSX } from 'preact';
 import { Badge } from './card.tsx';
 import { Pick, Rack } from './pick.tsx';
 import { type Board, boardAt, type Row } from './scene.ts';
-import { classes, epochClass, nameOf, nodeTarget, serverOf, type Sight, troubleOf, useSight } from './sight.ts';
+import {
+  classes, epochClass, nameOf, nodesOfKind, nodeTarget, serverOf, type Sight, troubleOf, useSight,
+} from './sight.ts';
 import { ringText, TimerRing } from './timer.tsx';
+import { ProgressBar } from './waits.tsx';
 
 /** Of the brokers of a large cluster that are in trouble, this many get a small card beside their tiles. */
 const NOTABLE_MAX = 3;
@@ -15,17 +18,14 @@ export interface Other {
   row?: Row;
 }
 
-function brokersOf({ data }: Sight): number[] {
-  return data.nodes.flatMap(({ kind }, node) => (kind === 'broker' ? [node] : []));
-}
-
 export function othersOf(sight: Sight, index: number, board: Board): Other[] {
   const { data: { scene }, frame, moment } = sight;
   const last = scene.partitions.length;
   const other = index === last ? frame.partition : last;
   const hidden = scene.hasQuorum && last > 0 ? boardAt(scene, other, moment).rows : [];
   const others: Other[] = hidden.map((row) => ({ node: row.node, row }));
-  const rest = brokersOf(sight).filter((node) => ![...board.rows, ...hidden].some((row) => row.node === node));
+  const rest = nodesOfKind(sight, 'broker')
+    .filter((node) => ![...board.rows, ...hidden].some((row) => row.node === node));
   const isNotable = (node: number) => {
     const { state, ring, registered } = serverOf(sight, node);
     return state !== undefined || ring?.urgent || !registered;
@@ -52,6 +52,7 @@ function SmallCard({ node, row, isVoter }: Other & { isVoter: boolean }): JSX.El
       <b class="name">{name}</b>
       <span class="role">{words}</span>
       {!row && <Badge server={server} />}
+      <ProgressBar progress={server.progress} />
       {ring?.urgent && <b class="urgent" aria-hidden="true">{ringText(sight, ring)}</b>}
       {ring && <TimerRing ring={ring} />}
     </Pick>
@@ -91,7 +92,7 @@ function Tile({ node, isShown }: { node: number; isShown: boolean }): JSX.Elemen
 
 export function Tiles({ board }: { board: Board }): JSX.Element {
   const sight = useSight();
-  const brokers = brokersOf(sight);
+  const brokers = nodesOfKind(sight, 'broker');
   const { racks } = sight.data.scene;
   return (
     <div class="tiles">

@@ -7,6 +7,7 @@ import type { Client, Row } from './scene.ts';
 import { Session, SessionWire } from './session.tsx';
 import { classes, nameOf, nodeTarget, serverOf, troubleOf, useSight } from './sight.ts';
 import { Timer } from './timer.tsx';
+import { ProgressBar, Queue } from './waits.tsx';
 
 const CLIENTS_BESIDE_MAX = 3;
 
@@ -20,11 +21,13 @@ function ClientPill({ client, broker }: { client: Client; broker: number }): JSX
   const isCut = troubleOf(sight, client.node, broker) === 'cut';
   return (
     <div class="client">
+      {client.distance && <span class="distance">{client.distance} from {nameOf(sight, broker)}</span>}
       <Pick class={classes('client-pill', client.reads && 'reads', client.stopped && 'stopped', isCut && 'cut')}
         target={nodeTarget(sight, client.node)} label={`${name}, ${client.setting}, ${client.status}`}>
         <b>{name}</b> <span>{setting.filter(Boolean).join(' ')}</span>
       </Pick>
       <span class={classes('status', client.at !== undefined && 'placed')}>{client.status}</span>
+      <Queue client={client} />
       {client.alarm && <b class="status bad">{client.alarm}</b>}
     </div>
   );
@@ -43,7 +46,9 @@ export function ReplicaRow({ row, columns, isQuorum, line }: ReplicaRowProps): J
   const sight = useSight();
   const rack = sight.data.scene.racks[row.node];
   const asides = [...(row.asides ?? []), ...(serverOf(sight, row.node).marks ?? [])];
-  const clients = (row.clients ?? []).map((one) => <ClientPill key={one.node} client={one} broker={row.node} />);
+  const [clients, distant] = [false, true].map((isDistant) => (row.clients ?? [])
+    .filter(({ distance }) => Boolean(distance) === isDistant)
+    .map((one) => <ClientPill key={one.node} client={one} broker={row.node} />));
   return (
     <div class="replica" style={{ gridRow: line }}>
       <div class="lead">{isQuorum ? row.ring && <Timer ring={row.ring} /> : <Session node={row.node} />}</div>
@@ -53,7 +58,9 @@ export function ReplicaRow({ row, columns, isQuorum, line }: ReplicaRowProps): J
         {columns.edges.length > 0 && <Log {...{ row, columns }} hasLetters={!isQuorum} />}
         <div class="beside-log">
           {rack && <Rack name={rack} />}
+          {row.distance && <span class="distance">{row.distance}</span>}
           <div class="asides">
+            <ProgressBar progress={row.progress ?? serverOf(sight, row.node).progress} />
             {asides.map((text) => <span key={text} class="aside">{text}</span>)}
             {!isQuorum && row.ring && <Timer ring={row.ring} />}
             {clients.length <= CLIENTS_BESIDE_MAX && clients}
@@ -61,6 +68,7 @@ export function ReplicaRow({ row, columns, isQuorum, line }: ReplicaRowProps): J
         </div>
         {clients.length > CLIENTS_BESIDE_MAX && <div class="clients-below">{clients}</div>}
       </div>
+      {distant.length > 0 && <div class="clients-below distant">{distant}</div>}
     </div>
   );
 }

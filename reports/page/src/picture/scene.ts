@@ -1,5 +1,6 @@
 // What the picture draws at each moment, as reports/scene writes it. reports/scene/views.h explains the members. Empty
 // texts and lists and false flags are left out. A node is an index into `RunData.nodes`.
+import type { Column } from '../charts/overview.ts';
 import type { RunData } from '../data.ts';
 
 /** Pairs of a moment and the index of the part that is shown from that moment on. */
@@ -14,7 +15,12 @@ export interface Scene {
   otherPartitions: number;
   hasQuorum: boolean;
   hasTiles: boolean;
+  /** Whether the records of all partitions fit into one picture. */
+  isSmall: boolean;
+  voters: number[];
   parts: unknown[];
+  cluster: Track;
+  brokers: Track[];
   frames: Track;
   servers: Track[];
   boards: Track[];
@@ -24,7 +30,9 @@ export interface Ring { due: number; span: number; urgent?: true; label: string 
 export interface Note { at: number; text: string; tone?: 'bad'; epoch?: number }
 export type Span = [at: number, epoch: number, look: string, labels: string[]];
 export interface Ghost { spans: Span[]; note: Note }
-export interface Message { from: number; to: number; text: string; waits?: true }
+export interface Message { from: number; to: number; text: string; waits?: true; parked?: true; token?: string }
+export interface Progress { percent: number; text: string }
+export interface Statement { stress?: string; rest?: string; tone?: 'bad' | 'warn' | 'good' }
 export interface Link { from: number[]; to: number[]; cut?: true; oneWay?: true; text: string }
 
 export interface Server {
@@ -37,6 +45,8 @@ export interface Server {
   sessionNote?: string;
   registered?: true;
   holds?: string;
+  watches?: string;
+  progress?: Progress;
   ring?: Ring;
 }
 
@@ -48,6 +58,11 @@ export interface Client {
   alarm?: string;
   stopped?: true;
   at?: number;
+  waiting?: number;
+  queue?: string[];
+  delay?: string;
+  obstacle?: string;
+  distance?: string;
 }
 
 export interface Row {
@@ -64,6 +79,8 @@ export interface Row {
   ring?: Ring;
   asides?: string[];
   clients?: Client[];
+  distance?: string;
+  progress?: Progress;
 }
 
 export interface Board {
@@ -86,6 +103,22 @@ export interface Frame {
   alarms?: string[];
 }
 
+export interface WholeCluster {
+  /** A gauge that is zero is left out. */
+  gauges: Partial<Record<Column, number>>;
+  totals: [acknowledged: number, failed: number, lost: number];
+  headline: Statement;
+  partitions: Statement;
+  racksDown?: string[];
+  lines?: number[];
+  reasons: string[];
+}
+
+/** In the order of ReplicaState. */
+export const REPLICA_STATES = ['leader', 'leader down', 'elected', 'in sync', 'behind', 'being added', 'down'];
+/** For each state: how many replicas of a broker are in it, and the boards of those that have a board. */
+export type Replicas = [count: number, ...boards: number[]][];
+
 /** A part as it is stored: the members `K` are indexes of other parts. */
 type Stored<T, K extends keyof T> = Omit<T, K> & Record<K, number>;
 type StoredRow = Stored<Omit<Row, 'ghosts'>, 'spans' | 'epochs'> & { ghosts?: Stored<Ghost, 'spans'>[] };
@@ -104,6 +137,16 @@ function partAt<T>(scene: Scene, track: Track, moment: number): T | undefined {
 export function frameAt(scene: Scene, moment: number): Frame {
   const frame = partAt<Stored<Frame, 'links'>>(scene, scene.frames, moment)!;
   return { ...frame, links: scene.parts[frame.links] as Link[] };
+}
+
+export function clusterAt(scene: Scene, moment: number): WholeCluster {
+  const stored = partAt<Stored<WholeCluster, 'headline' | 'partitions' | 'reasons'>>(scene, scene.cluster, moment)!;
+  const [headline, partitions] = [stored.headline, stored.partitions].map((part) => scene.parts[part] as Statement);
+  return { ...stored, headline, partitions, reasons: scene.parts[stored.reasons] as string[] };
+}
+
+export function replicasAt(scene: Scene, broker: number, moment: number): Replicas {
+  return partAt<Replicas>(scene, scene.brokers[broker], moment) ?? [];
 }
 
 /** Undefined for ZooKeeper in KRaft mode. */

@@ -6,12 +6,13 @@ import { ringText, TimerRing } from './timer.tsx';
 /** A broker's ephemeral nodes in ZooKeeper, or its session at the active controller. */
 export function Session({ node }: { node: number }): JSX.Element {
   const sight = useSight();
-  const { session, sessionNote, registered, holds, ring } = serverOf(sight, node);
+  const { session, sessionNote, registered, holds, ring, watches } = serverOf(sight, node);
   return (
     <div class="session">
       {holds && <b class="holds">{holds}</b>}
       {registered ? <span class="path">{session}</span> : <s class="path">{session}</s>}
       {ring && <TimerRing ring={ring} />}
+      {watches && !sessionNote && !ring?.urgent && <span class="fate watch">watches {watches}</span>}
       {sessionNote && <b class="fate">{sessionNote}</b>}
       {ring?.urgent && <b class="fate urgent" aria-hidden="true">{ringText(sight, ring)}</b>}
     </div>

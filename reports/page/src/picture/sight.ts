@@ -1,7 +1,7 @@
 // What every part of the picture knows about the moment that is drawn.
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
-import type { RunData, Target } from '../data.ts';
+import type { NodeInfo, RunData, Target } from '../data.ts';
 import { type Board, type Frame, type Link, type Message, type Server, serverAt } from './scene.ts';
 
 const COLOURS = 6;
@@ -23,6 +23,11 @@ export const useSight = (): Sight => useContext(SightContext)!;
 
 export function nameOf({ data }: Sight, node: number): string {
   return data.nodes[node].kind === 'zookeeper' ? 'ZooKeeper' : data.nodes[node].name;
+}
+
+export function nodesOfKind({ data }: Sight, ...kinds: NodeInfo['kind'][]): number[] {
+  const exists = (kind: string) => kind !== 'zookeeper' || !data.scene.hasQuorum;
+  return data.nodes.flatMap(({ kind }, node) => (kinds.includes(kind) && exists(kind) ? [node] : []));
 }
 
 export function serverOf({ data, moment }: Sight, node: number): Server {

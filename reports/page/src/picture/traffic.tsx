@@ -20,9 +20,9 @@ function gapOf(board: Board, near: number, far: number): number {
   return far >= 0 && far < near ? near - 1 : Math.min(near, last);
 }
 
-function gapOfMessage(board: Board, { from, to, waits }: Message): number {
+function gapOfMessage(board: Board, { from, to, waits, parked }: Message): number {
   const [sender, receiver] = [rowOf(board, from), rowOf(board, to)];
-  return waits ? gapOf(board, sender, receiver) : gapOf(board, receiver, sender);
+  return waits || parked ? gapOf(board, sender, receiver) : gapOf(board, receiver, sender);
 }
 
 function gapOfLink(board: Board, link: Link): number {
@@ -34,7 +34,7 @@ function MessagePill({ message }: { message: Message }): JSX.Element {
   const sight = useSight();
   const receiver = message.to === message.from ? 'itself' : nameOf(sight, message.to);
   return (
-    <p class={classes('pill', message.waits && 'waits')}>
+    <p class={classes('pill', message.waits && 'waits', message.parked && 'parked')}>
       <b>{nameOf(sight, message.from)} <i class="to" role="img" aria-label="to" /> {receiver}</b>{' '}
       {message.text}{message.waits && ': no answer'}
     </p>
@@ -112,9 +112,9 @@ function linesOf({ messages, frame }: Sight, board: Board): Line[] {
     const link = links.find(({ cut }) => cut) ?? links[0];
     const points = link?.oneWay && links.length === 1 ? (joins(link, a, b) ? 'down' : 'up') : undefined;
     if (link) lines.push({ upper, lower, look: link.cut ? 'cut' : 'slow', points });
-    for (const { from, to, waits } of messages) {
+    for (const { from, to, waits, parked } of messages) {
       if (!(from === a && to === b) && !(from === b && to === a)) continue;
-      if (waits && link?.cut) continue;
+      if (parked || (waits && link?.cut)) continue;
       lines.push({ upper, lower, look: waits ? 'silent' : '', points: from === a ? 'down' : 'up' });
     }
   }));

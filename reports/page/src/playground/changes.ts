@@ -1,18 +1,19 @@
 // What each action of the user does to the scenario, and what the page then says.
 import type { Edit } from '../engine/requests.ts';
-import { clockText } from '../stage/words.ts';
+import { clockText, SECOND } from '../stage/words.ts';
 import type { Change, Shown } from './experiment.ts';
 import {
-  type FaultMembers, type Timing, timeAfter, valueAt, withEdits, withFault, withTiming,
+  type FaultMembers, type Timing, timeAfter, timeText, valueAt, withEdits, withFault, withTiming,
 } from './scenario_text.ts';
+import { clientsOf, editsToResize, type Size } from './sizes.ts';
 
 const RESTARTED = 'The run restarted';
-const FAULT_IS_NEXT = 'What will happen now? Press Next to find out.';
+const FAULT_IS_NEXT = 'What will happen now? Press Play or Next to find out.';
 
 const timeOf = ({ answer, cursor }: Shown) => answer.run.moments[cursor.moment].t;
 
 /** A notice that also says what `withEdits` removes from the text. */
-function noticeOf({ text }: Shown, tag: string, title: string, note = ''): Change['notice'] {
+function noticeOf({ text }: Shown, tag: string, title: string, note = ''): NonNullable<Change['notice']> {
   const hasStory = ['expect', 'exposes', 'lesson', 'story'].some((key) => valueAt(text, [key]) !== undefined);
   return { tag, title, note: hasStory ? `${note} The old story and expectations were removed.` : note };
 }
@@ -27,7 +28,7 @@ export function addingFault(shown: Shown, members: FaultMembers, restarts = fals
   return {
     text: withFault(shown.text, members, at, run.until),
     shorter: at <= run.until ? () => withFault(shown.text, members, at, Infinity) : undefined,
-    t: Math.min(timeOf(shown), at - 1),
+    t: at,
     notice,
     fresh: faults.filter((fault) => fault.index >= 0).length,
   };
@@ -41,7 +42,6 @@ export function movingFault(shown: Shown, index: number, timing: Timing): Change
     t: timing.at - 1,
     notice: noticeOf(shown, `Fault moved to ${clockText(timing.at)}`, FAULT_IS_NEXT),
     fresh: index,
-    series: `move ${index}`,
   };
 }
 
@@ -53,14 +53,36 @@ export function removingFault(shown: Shown, index: number): Change {
 
 /** `what` names the new mode, version or setting. */
 export function restarting(shown: Shown, edits: Edit[], what: string): Change {
-  const removes = edits.some(({ path, value }) => value === undefined && valueAt(shown.text, path) !== undefined);
+  const removes = edits.some(({ path, value }) =>
+    value === undefined && valueAt(shown.text, path) !== undefined && !path.join().endsWith('session.timeout.ms'));
   const note = removes ? `Faults or settings that ${what} does not have were removed.` : '';
   const notice = noticeOf(shown, RESTARTED, `This is a new run with ${what} from the very beginning.`, note);
-  return { text: withEdits(shown.text, edits), notice, series: edits[0]?.path.join('/') };
+  return { text: withEdits(shown.text, edits), notice: { ...notice, timeouts: shown.answer.run.timeouts } };
+}
+
+export function resizing(shown: Shown, size: Size, by: number): Change {
+  const notice = noticeOf(shown, RESTARTED, `The run now has ${by > 0 ? 'more' : 'fewer'} ${size.toLowerCase()}.`);
+  const edits = editsToResize(shown, size, by);
+  return { text: edits.length > 0 ? withEdits(shown.text, edits) : shown.text, t: timeOf(shown), notice };
+}
+
+/** The first producer writes the record, as soon as that producer has started. */
+export function writingRecord(shown: Shown): Change {
+  const { run } = shown.answer;
+  const [first] = clientsOf(shown.text, 'producer');
+  if (!first) return { text: shown.text, t: timeOf(shown) };
+  const at = Math.max(timeAfter(run, shown.cursor.moment), shown.answer.first_write ?? 0);
+  const times = [...(first.client.also_at ?? []) as string[], timeText(at)];
+  const longer = at + SECOND > run.until ? [{ path: ['until'], value: timeText(run.until + 10 * SECOND) }] : [];
+  return {
+    text: withEdits(shown.text, [{ path: ['clients', first.index, 'also_at'], value: times }, ...longer]),
+    t: at,
+    notice: noticeOf(shown, `Record written at ${clockText(at)}`, 'Press Play or Next to follow the record.'),
+  };
 }
 
 export function typing(shown: Shown | undefined, text: string): Change {
-  if (!shown) return { text, series: 'typing' };
+  if (!shown) return { text };
   const notice = { tag: RESTARTED, title: 'This is a new run of the edited text. The cursor kept its time.' };
-  return { text, t: timeOf(shown), row: shown.cursor.row, notice, series: 'typing' };
+  return { text, t: timeOf(shown), row: shown.cursor.row, notice };
 }

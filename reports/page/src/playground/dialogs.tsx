@@ -3,7 +3,7 @@ import type { Target } from '../data.ts';
 import type { Embedded } from '../engine/requests.ts';
 import { Popup } from '../stage/popup.tsx';
 import { addingFault, movingFault, removingFault, restarting } from './changes.ts';
-import type { Change, Shown } from './experiment.ts';
+import type { Action, Shown } from './experiment.ts';
 import { FaultList, TimingForm } from './fault_list.tsx';
 import { FaultMenu } from './fault_menu.tsx';
 import { Library } from './library.tsx';
@@ -21,7 +21,7 @@ interface DialogsProps {
   dialog: Dialog;
   embedded: Embedded;
   shown: Shown;
-  onChange: (change: Change) => void;
+  onChange: (change: Action) => void;
   onDialog: (dialog?: Dialog) => void;
 }
 
@@ -30,14 +30,14 @@ export function Dialogs({ dialog, embedded, shown, onChange, onDialog }: Dialogs
   const { answer, cursor } = shown;
   const { place } = dialog;
   const close = () => onDialog(undefined);
-  const finish = (change: Change) => {
+  const finish = (change: Action) => {
     close();
     onChange(change);
   };
   if (dialog.name === 'Break') {
     return (
       <FaultMenu kinds={catalogue.faults} data={answer.run} row={cursor.row} target={dialog.target} place={place}
-        onFault={(members, restarts) => onChange(addingFault(shown, members, restarts))} onClose={close} />
+        onFault={(members, restarts) => onChange((now) => addingFault(now, members, restarts))} onClose={close} />
     );
   }
   const fault = dialog.name === 'Fault' && answer.faults[dialog.of];
@@ -49,12 +49,12 @@ export function Dialogs({ dialog, embedded, shown, onChange, onDialog }: Dialogs
         <FaultList faults={answer.faults} onChoose={(of) => onDialog({ name: 'Fault', of, place })} />
       )}
       {dialog.name === 'Settings' && (
-        <Settings {...{ catalogue, answer }} onRestart={(edits, what) => onChange(restarting(shown, edits, what))} />
+        <Settings {...{ catalogue, answer }} onRestart={(...how) => onChange((now) => restarting(now, ...how))} />
       )}
       {fault && (
         <TimingForm fault={fault} canLast={catalogue.faults.some((kind) => kind.kind === fault.kind && kind.can_last)}
-          onTiming={(timing) => finish(movingFault(shown, fault.index, timing))}
-          onRemove={() => finish(removingFault(shown, fault.index))} />
+          onTiming={(timing) => finish((now) => movingFault(now, fault.index, timing))}
+          onRemove={() => finish((now) => removingFault(now, fault.index))} />
       )}
     </Popup>
   );

@@ -13,15 +13,16 @@ export interface Change {
   t?: number;
   /** The row of the cursor, which tells apart the moments that have the time `t`. */
   row?: number;
-  /** A change replaces a running change of the same series, such as the keys that move one fault. */
-  series?: string;
   /** Gives the text to run if `text` exceeds a limit because the change made the run longer. */
   shorter?: () => string;
   /** What the page says about the change until the cursor moves. */
-  notice?: { tag: string; title: string; note?: string };
+  notice?: { tag: string; title: string; note?: string; timeouts?: string };
   /** The index in the text of the fault that the user has just placed. */
   fresh?: number;
 }
+
+/** An action makes its change only when its turn comes, so quick clicks keep their order and none is dropped. */
+export type Action = (shown: Shown) => Change;
 
 interface Version extends Change {
   moment: number;
@@ -44,7 +45,9 @@ export interface Experiment {
   lanes: boolean;
   setLanes: (shown: boolean) => void;
   dismiss: () => void;
-  apply: (change: Change) => void;
+  /** Runs a whole text at once, instead of any change that still runs. */
+  replace: (change: Change) => void;
+  apply: (action: Action) => void;
   setCursor: (cursor: Cursor) => void;
   undo: () => void;
   redo: () => void;
@@ -53,11 +56,8 @@ export interface Experiment {
 /** A run without faults opens at this time, when its logs have a few records. */
 const QUIET_OPENING = 10 * SECOND;
 
-const BUSY: Problem = {
-  line: 0, column: 0, width: 1, code: 'busy', problem: 'The previous change was still running.', hint: 'Try again.',
-};
-
 function cursorFor(data: RunData, { t, row = Infinity }: Change): Cursor {
+  if (t === undefined && data.finding) return cursorAt(data, data.key);
   if (t === undefined && data.faults.some((fault) => fault.kind !== 'create_topic')) return openingCursor(data);
   let { moment } = cursorAtTime(data, t ?? Math.min(QUIET_OPENING, data.until - 1));
   while (data.moments[moment].row > row && data.moments[moment - 1]?.t === t) moment--;
@@ -86,46 +86,43 @@ export function useExperiment(engine: Engine, name: string, first: Change): Expe
   const [shown, setShown] = useState<Shown>();
   const [isRunning, setIsRunning] = useState(true);
   const [refused, setRefused] = useState<Experiment['refused']>();
-  const [travels, setTravels] = useState<('undo' | 'redo')[]>([]);
+  const [waiting, setWaiting] = useState<('undo' | 'redo' | Action)[]>([]);
   const [lanes, setLanes] = useState(false);
-  const running = useRef<{ series?: string; hasIgnored?: boolean }>(null);
+  const running = useRef(false);
   const run = async (change: Change | Version, history: History): Promise<void> => {
-    const job = (running.current = { ...running.current, series: change.series });
+    running.current = true;
     setIsRunning(true);
     // The playground has its own lane, so that a late request of a lesson cannot supersede this one.
     const reply = await engine.ask('run', requestFor(change, name, lanes), 'playground');
     if (reply.kind === 'superseded') return;
     const shorter = reply.kind === 'problems' && reply.problems[0].line === 0 && change.shorter?.();
     if (shorter && shorter !== change.text) return run({ ...change, text: shorter }, history);
-    running.current = null;
+    running.current = false;
     setIsRunning(false);
     if (reply.kind === 'problems') return setRefused({ text: change.text, problems: reply.problems });
-    setRefused(job.hasIgnored ? { text: '', problems: [BUSY] } : undefined);
+    setRefused(undefined);
     const { answer } = reply;
     const cursor = 'moment' in change ? cursorAt(answer.run, change.moment) : cursorFor(answer.run, change);
     const notice = change.text === shown?.text ? undefined : change.notice;
     setShown((now) => ({ ...change, notice, answer, cursor, ...history(now) }));
   };
-  const apply = (change: Change) => {
-    // The change was made from the text that is shown, so it would drop the running change.
-    if (running.current && change.series !== 'typing' && (!change.series || change.series !== running.current.series)) {
-      running.current.hasIgnored = true;
-      return;
-    }
+  const replace = (change: Change) => {
     void run(change, (now) => {
       if (!now) return { past: [], future: [] };
       const { past, future } = now;
       return now.text === change.text ? { past, future } : { past: [...past, versionOf(now)], future: [] };
     });
   };
-  useEffect(() => apply(first), []);
+  useEffect(() => replace(first), []);
   // A deferred effect could run after the next answer, and would then start from an old version.
   useLayoutEffect(() => {
-    if (running.current || !shown || travels.length === 0) return;
-    setTravels((now) => now.slice(1));
-    const neighbour = neighbourOf(shown, travels[0]);
+    if (running.current || !shown || waiting.length === 0) return;
+    setWaiting((now) => now.slice(1));
+    const [next] = waiting;
+    if (typeof next === 'function') return replace(next(shown));
+    const neighbour = neighbourOf(shown, next);
     if (neighbour) void run(...neighbour);
-  }, [travels, isRunning]);
+  }, [waiting, isRunning]);
   useLayoutEffect(() => {
     if (!lanes || !shown?.answer.run.withoutLanes) return;
     void engine.ask('run', requestFor(shown, name, true), 'details').then((reply) => {
@@ -138,10 +135,11 @@ export function useExperiment(engine: Engine, name: string, first: Change): Expe
     });
   }, [lanes, shown?.answer]);
   return {
-    shown, isRunning, refused, apply, lanes, setLanes,
+    shown, isRunning, refused, replace, lanes, setLanes,
+    apply: (action) => setWaiting((now) => [...now, action]),
     dismiss: () => setRefused(undefined),
     setCursor: (cursor) => setShown((now) => now && { ...now, cursor, notice: undefined }),
-    undo: () => setTravels((now) => [...now, 'undo']),
-    redo: () => setTravels((now) => [...now, 'redo']),
+    undo: () => setWaiting((now) => [...now, 'undo']),
+    redo: () => setWaiting((now) => [...now, 'redo']),
   };
 }

@@ -3,9 +3,9 @@ import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import './playground.css';
 import type { Engine } from '../engine/client.ts';
-import type { Embedded } from '../engine/requests.ts';
+import type { Edit, Embedded } from '../engine/requests.ts';
 import type { FaultEditor } from '../stage/band.tsx';
-import { useDocumentTitle } from '../stage/hooks.ts';
+import { useDocumentTitle, useIsNarrow } from '../stage/hooks.ts';
 import { Sheet } from '../stage/sheet.tsx';
 import { isRevealed, Stage } from '../stage/stage.tsx';
 import { addressOf } from './address.ts';
@@ -16,8 +16,10 @@ import { type Change, type Experiment, type Shown, useExperiment } from './exper
 import { explainWith } from './explain.ts';
 import { Chips } from './menus.tsx';
 import { saveFile } from './share.tsx';
+import { Steppers } from './steppers.tsx';
 import { History, Toast } from './tools.tsx';
 import { TurnPanel } from './turn_panel.tsx';
+import { TwoRuns } from './two_runs.tsx';
 import { FreshStart, HOME, Unrunnable } from './unrunnable.tsx';
 
 interface PlaygroundProps {
@@ -38,8 +40,10 @@ function faultEditorOf(shown: Shown, apply: Experiment['apply'], open: (dialog: 
   return {
     fresh: faults.findIndex((fault) => fault.index === shown.fresh),
     canEdit: (of) => faults[of].index >= 0,
-    move: (of, at) => apply(movingFault(shown, faults[of].index, { at, lasts: faults[of].lasts })),
-    remove: (of) => apply(removingFault(shown, faults[of].index)),
+    move: (of, at) => apply((now) => movingFault(now, faults[of].index, { at, lasts: faults[of].lasts })),
+    // A second click on the same band must not remove the fault that has moved into its place.
+    remove: (of) => apply((now) => (now.answer.faults.length < faults.length ? typing(now, now.text)
+      : removingFault(now, faults[of].index))),
     open: (of, place) => open({ name: 'Fault', of, place }),
   };
 }
@@ -59,7 +63,9 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
   const { text, answer, cursor } = shown;
   const { apply, refused, lanes, setLanes } = experiment;
   const data = answer.run;
-  const [lifted, setLifted] = useState(false);
+  const [lifted, setLifted] = useState('finding' in data);
+  const [isComparing, setComparing] = useState(false);
+  const isNarrow = useIsNarrow();
   // If the first text could not run, the user has just repaired it in the editor.
   const [isEditing, setIsEditing] = useState(text !== first.text);
   const [dialog, setDialog] = useState<Dialog>();
@@ -73,13 +79,21 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
     onClick: (event: { currentTarget: Element }) =>
       setDialog({ name: popup, place: event.currentTarget.getBoundingClientRect() }),
   });
-  const menus = (
-    <>
-      <Chips catalogue={embedded.catalogue} answer={answer} onRestart={(...how) => apply(restarting(shown, ...how))} />
+  const restart = (edits: Edit[], what: string) => apply((now) => restarting(now, edits, what));
+  const { catalogue } = embedded;
+  const onCompare = () => setComparing(true);
+  if (isComparing) {
+    return <TwoRuns {...{ engine, catalogue, shown }} onKeep={restart} onLeave={() => setComparing(false)} />;
+  }
+  const toolbar = (
+    <div class="toolbar">
+      <Steppers shown={shown} apply={apply} />
       <button class="chip" {...opener('Settings')}>Settings</button>
       <button class="chip" {...opener('Faults')}>Faults</button>
-    </>
+      <button class="chip" onClick={onCompare}>Compare</button>
+    </div>
   );
+  const menus = <><Chips {...{ catalogue, answer }} onRestart={restart} />{isNarrow && toolbar}</>;
   const tools = (
     <>
       <button class="quiet" aria-pressed={isEditing} onClick={() => setIsEditing(!isEditing)}>Text</button>
@@ -97,9 +111,10 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
     <>
       <Stage {...{ data, cursor, lifted, lanes, menus, tools, side }} home={HOME} explain={explainWith(engine, text)}
         heading={<button {...opener('Library')}><b>Library ▾</b> {revealed && data.title}</button>}
-        panel={<TurnPanel {...{ experiment, shown, lifted }} isRevealed={revealed} onLifted={setLifted} />}
+        panel={<TurnPanel {...{ experiment, shown, lifted, onCompare }} isRevealed={revealed} onLifted={setLifted} />}
         editor={faultEditorOf(shown, apply, setDialog)} picked={dialog?.name === 'Break' ? dialog.target : undefined}
         onPick={(target, place) => setDialog({ name: 'Break', target, place })}
+        toolbar={!isNarrow && toolbar} prefersRecords isHeld={dialog !== undefined || experiment.isRunning}
         onCursor={experiment.setCursor} onLift={() => setLifted(true)} onLanes={setLanes} />
       {dialog && <Dialogs {...{ dialog, embedded, shown }} onChange={apply} onDialog={setDialog} />}
       <Toast experiment={experiment} showsProblems={!isEditing || refused?.text !== draft} showsNotice={lanes} />
@@ -109,8 +124,8 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
 
 export function Playground(props: PlaygroundProps): JSX.Element {
   const experiment = useExperiment(props.engine, props.name, props.first);
-  const { shown, refused, apply } = experiment;
-  const typed = useDraft(shown?.text ?? props.first.text, (text) => apply(typing(shown, text)));
+  const { shown, refused, replace } = experiment;
+  const typed = useDraft(shown?.text ?? props.first.text, (text) => replace(typing(shown, text)));
   if (shown) return <Running {...props} {...typed} experiment={experiment} shown={shown} />;
   if (!refused) return <Unrunnable title="Running the scenario…" />;
   return (

@@ -8,6 +8,7 @@ import { Home } from '../lessons/home.tsx';
 import { LessonView } from '../lessons/lesson_view.tsx';
 import { decodeScenario } from './address.ts';
 import { Playground } from './playground.tsx';
+import { valueAt } from './scenario_text.ts';
 import { STARTER } from './starter.ts';
 import { FreshStart, Unrunnable } from './unrunnable.tsx';
 
@@ -31,6 +32,11 @@ function Link({ engine, embedded, code, t, row }: LinkProps): JSX.Element {
   useEffect(() => void decodeScenario(code, embedded.catalogue.limits.text_bytes).then(setDecoded), [code]);
   if (!decoded) return <Unrunnable title="Running the scenario…" />;
   if ('problem' in decoded) return <BadLink problem={decoded.problem} />;
+  if (valueAt(decoded.text, ['lesson', 'questions']) !== undefined) {
+    const title = String(valueAt(decoded.text, ['title']) ?? '');
+    const lessons = [{ name: 'shared', title, text: decoded.text, own: true as const }];
+    return <LessonView engine={engine} embedded={{ ...embedded, lessons }} name="shared" atQuestion={false} />;
+  }
   return <Playground engine={engine} embedded={embedded} name="playground" first={{ text: decoded.text, t, row }} />;
 }
 
@@ -45,7 +51,8 @@ function viewOf(hash: string, { engine, embedded }: RoutesProps): JSX.Element {
     return scenario ? open(scenario) : <BadLink problem="The library of this page has no scenario with that name." />;
   }
   if (hash === '' && embedded.opening) return open(embedded.opening);
-  const lesson = address.get('lesson');
+  const own = embedded.lessons.filter((one) => one.own);
+  const lesson = hash === '' && own.length === 1 ? own[0].name : address.get('lesson');
   const atQuestion = address.has('question');
   if (lesson !== null) return <LessonView {...{ engine, embedded, atQuestion }} name={lesson} />;
   return address.has('new') ? open(STARTER) : <Home engine={engine} embedded={embedded} />;

@@ -79,7 +79,7 @@ function withEdit(text: string, { path, value }: Edit): string {
 }
 
 export function withoutExpectations(text: string): string {
-  return ['expect', 'exposes', 'lesson'].reduce((now, key) => withEdit(now, { path: [key] }), text);
+  return ['expect', 'exposes', 'lesson', 'finding'].reduce((now, key) => withEdit(now, { path: [key] }), text);
 }
 
 /** Applies edits. It also removes what describes or judges the unchanged scenario, because that no longer applies. */

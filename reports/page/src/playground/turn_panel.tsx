@@ -12,23 +12,29 @@ interface TurnPanelProps {
   isRevealed: boolean;
   lifted: boolean;
   onLifted: (lifted: boolean) => void;
+  onCompare: () => void;
 }
 
 /** What the curtain says in the playground: an invitation, a word about the last change, or the outcome. */
-export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted }: TurnPanelProps): JSX.Element {
+export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted, onCompare }: TurnPanelProps): JSX.Element {
   const data = shown.answer.run;
   const curtain = (lifted || !isRevealed) && (
     <button class="btn second" onClick={() => onLifted(!lifted)}>{lifted ? 'Lower' : 'Lift'} the curtain</button>
   );
   if (shown.notice) {
     const undo = <button class="btn second" onClick={experiment.undo}>Take it back</button>;
-    const { tag, title, note } = shown.notice;
-    return <Panel tag={tag} title={title} actions={<>{undo}{curtain}</>}>{note && <p>{note}</p>}</Panel>;
+    const { tag, title, note, timeouts = data.timeouts } = shown.notice;
+    return (
+      <Panel tag={tag} title={title} actions={<>{undo}{curtain}</>}>
+        {timeouts !== data.timeouts && <p>The timeouts were {timeouts}, and are now {data.timeouts}.</p>}
+        {note && <p>{note}</p>}
+      </Panel>
+    );
   }
   const isBroken = runOf(data).marks.some((mark: { fails: boolean }) => mark.fails);
   const unjudged = isRevealed && data.verdict === 'FAIL' && !isBroken ? withoutExpectations(shown.text) : shown.text;
   if (unjudged !== shown.text) {
-    const remove = () => experiment.apply({ ...typing(shown, unjudged), notice: undefined });
+    const remove = () => experiment.replace({ ...typing(shown, unjudged), notice: undefined });
     return (
       <Panel tag="No invariant is broken" tone="warn" title={'The run differs from what the text lists under "expect".'}
         actions={<button class="btn go" onClick={remove}>Remove the expectations</button>} />
@@ -36,11 +42,12 @@ export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted }: T
   }
   const [role, target] = data.partitions.length > 0 ? ['leader', `leader(${data.partitions[0]})`] : ['controller'];
   const crash = (
-    <button class="btn" onClick={() => experiment.apply(addingFault(shown, { crash: target ?? role }))}>
+    <button class="btn" onClick={() => experiment.apply((now) => addingFault(now, { crash: target ?? role }))}>
       Crash the {role}
     </button>
   );
-  if (isRevealed) return <OutcomePanel data={data} actions={<>{crash}{curtain}</>} />;
+  const compare = <button class="btn go" onClick={onCompare}>Compare…</button>;
+  if (isRevealed) return <OutcomePanel data={data} moment={shown.cursor.moment} actions={<>{compare}{curtain}</>} />;
   const title = 'Break something. Choose a broker, a link or a rack.';
   return <Panel tag="Your turn" title={title} actions={<>{crash}{curtain}</>} />;
 }

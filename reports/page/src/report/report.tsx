@@ -14,13 +14,14 @@ import { addressOfCursor, cursorOfAddress } from './address.ts';
 function firstCursor(data: RunData): Cursor {
   const run = runOf(data);
   const isBroken = data.verdict === 'FAIL' && run.marks.length > 0;
-  return cursorOfAddress(run, location.hash) ?? (isBroken ? cursorAtRow(data, run.opening()) : openingCursor(data));
+  const usual = data.finding ? cursorAt(data, data.key) : openingCursor(data);
+  return cursorOfAddress(run, location.hash) ?? (isBroken ? cursorAtRow(data, run.opening()) : usual);
 }
 
 export function Report({ data }: { data: RunData }): JSX.Element {
   const run = runOf(data);
   const [cursor, setCursor] = useState(() => firstCursor(data));
-  const [lifted, setLifted] = useState(data.verdict === 'FAIL' || location.hash === '#key');
+  const [lifted, setLifted] = useState(data.verdict === 'FAIL' || 'finding' in data || location.hash === '#key');
   // Most events have no moment of their own, so the address of such an event opens the lanes.
   const needsLanes = (to: Cursor) => /^#e/.test(location.hash) && cursorAt(data, to.moment).row !== to.row;
   const [lanes, setLanes] = useState(() => needsLanes(cursor));
@@ -46,9 +47,11 @@ export function Report({ data }: { data: RunData }): JSX.Element {
     return () => removeEventListener('hashchange', follow);
   }, []);
 
+  // Only the charts show how a long reassignment goes.
+  const isMove = data.overview.series.bytes_moved.filter(Boolean).length > 10;
   const lift = () => setLifted(true);
   const panel = revealed ? (
-    <OutcomePanel data={data} actions={
+    <OutcomePanel data={data} moment={cursor.moment} actions={
       <>
         <button class="btn go" onClick={() => { lift(); setCursor(cursorAt(data, data.key)); }}>Key moment</button>
         {lifted && <button class="btn" onClick={() => setLifted(false)}>Lower the curtain</button>}
@@ -63,11 +66,11 @@ export function Report({ data }: { data: RunData }): JSX.Element {
       <span class="chip">{modeText(data.mode)}</span>
       <span class="chip">Kafka {data.kafka}</span>
       <span class="chip">seed {data.seed}</span>
-      {revealed && lanes && <strong>{verdictOf(data).text}{data.found.length > 1 && `: ${data.found[0]}`}</strong>}
+      {revealed && lanes && <strong>{verdictOf(data)?.text}{data.found.length > 1 && `: ${data.found[0]}`}</strong>}
     </>
   );
   return (
-    <Stage {...{ data, cursor, lifted, lanes, panel, menus }} heading={title}
+    <Stage {...{ data, cursor, lifted, lanes, panel, menus }} heading={title} picture={isMove ? 'cluster' : undefined}
       onCursor={setCursor} onLift={lift} onLanes={setLanes} />
   );
 }

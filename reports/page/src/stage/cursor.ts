@@ -1,5 +1,5 @@
 // Positions in a run, and the ways from one position to another.
-import type { RunData } from '../data.ts';
+import type { Moment, RunData } from '../data.ts';
 
 /** The picture shows `moment`. The lanes show `row`, which can lie between that moment and the next one. */
 export interface Cursor {
@@ -50,9 +50,11 @@ export function openingCursor(data: RunData): Cursor {
   return fault ? cursorBefore(data, fault.row) : cursorAtTime(data, 0);
 }
 
-/** The moments at which Back and Next stop: one for each story line, and the end of the run. */
+export const isStop = ({ line, label }: Moment): boolean => line >= 0 || label !== undefined;
+
+/** The moments at which Back and Next stop, including the end of the run. */
 export function stopsOf(data: RunData): number[] {
-  return data.moments.flatMap((moment, at) => (moment.line >= 0 || at === data.moments.length - 1 ? [at] : []));
+  return data.moments.flatMap((moment, at) => (isStop(moment) || at === data.moments.length - 1 ? [at] : []));
 }
 
 /** The next stop in a direction. Before the first stop, that is the first moment. */

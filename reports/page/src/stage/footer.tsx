@@ -21,6 +21,9 @@ interface FooterProps {
   player: Player;
   editor?: FaultEditor;
   panel: ComponentChildren;
+  /** They replace the time bar. */
+  charts?: ComponentChildren;
+  extras?: ComponentChildren;
   isStoryShown: boolean;
   onStory: () => void;
   onHelp: () => void;
@@ -45,7 +48,7 @@ export function Footer(props: FooterProps): JSX.Element {
   });
   const { t } = data.moments[moment];
   return (
-    <footer class="bottom">
+    <footer class={props.charts ? 'bottom with-charts' : 'bottom'}>
       <input class="scrubber" type="range" aria-label="Time" aria-valuetext={clockText(t)} step="any"
         min={data.moments[0].t} max={data.until} value={t}
         style={{ '--part': `${(100 * (t - data.moments[0].t)) / Math.max(1, data.until - data.moments[0].t)}%` }}
@@ -54,13 +57,13 @@ export function Footer(props: FooterProps): JSX.Element {
           // If the cursor stays where it is, nothing is rendered, and the handle would leave the cursor.
           event.currentTarget.valueAsNumber = t;
         }} />
-      <TimeBar run={run} stops={stops} moment={moment} horizon={horizon} editor={editor} onMoment={go} />
+      {props.charts ?? <TimeBar {...{ run, stops, moment, horizon, editor }} onMoment={go} />}
       <Transport playing={player.playing} canGoBack={moment > 0} canGoOn={moment < last} onStep={step}
         onPlay={player.setPlaying}>
         <span class="small-steps" role="group" aria-label="Moments between the stops">
           <button class="quiet" aria-label="Previous moment" title="Previous moment (,)" aria-disabled={moment === 0}
             onClick={() => go(moment - 1)}>‹</button>
-          <span aria-hidden="true">Moment</span>
+          {!props.extras && <span aria-hidden="true">Moment</span>}
           <button class="quiet" aria-label="Next moment" title="Next moment (.)" aria-disabled={moment >= last}
             onClick={() => go(moment + 1)}>›</button>
         </span>
@@ -69,6 +72,7 @@ export function Footer(props: FooterProps): JSX.Element {
           {SPEEDS.map((speed) => <option key={speed} value={speed}>{speed}×</option>)}
         </select>
         <button class="quiet" aria-pressed={isStoryShown} onClick={onStory}>Whole story</button>
+        {props.extras}
         <WhyButton quiet />
         <button class="quiet help" aria-haspopup="dialog" onClick={props.onHelp}>Help</button>
       </Transport>

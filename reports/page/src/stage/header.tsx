@@ -14,7 +14,7 @@ interface HeaderProps {
 export function Header({ home, heading, menus, pinned, tools }: HeaderProps): JSX.Element {
   const [unfolded, setUnfolded] = useState(false);
   const foldAfterButton = (event: MouseEvent) => {
-    if (event.target instanceof Element && event.target.closest('button')) setUnfolded(false);
+    if (event.target instanceof Element && event.target.closest('button:not(.stepper *)')) setUnfolded(false);
   };
   const brand = home === undefined ? <span class="brand">Fencepost</span> : <a class="brand" href={home}>Fencepost</a>;
   return (

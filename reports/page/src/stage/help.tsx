@@ -5,7 +5,7 @@ import { Popup } from './popup.tsx';
 const KEYS = [
   ['→ ←', 'next and previous stop'], ['. ,', 'next and previous moment between the stops'], ['space', 'play or stop'],
   ['Home End', 'start and end of the run'], ['w', 'why did this happen?'], ['s', 'the whole story'],
-  ['l', 'the lanes, or back to the picture'], ['?', 'this help'],
+  ['c p', 'the whole cluster, or one partition'], ['l', 'the lanes, or back to the picture'], ['?', 'this help'],
 ];
 
 export function Help({ onClose }: { onClose: () => void }): JSX.Element {

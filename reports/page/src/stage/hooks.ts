@@ -18,6 +18,18 @@ export function useWidthInRem(element: RefObject<HTMLElement | null>): number {
   return width;
 }
 
+/** Whether the style sheets use their layout for phones. */
+export function useIsNarrow(): boolean {
+  const [query] = useState(() => matchMedia('(max-width: 700px)'));
+  const [isNarrow, setNarrow] = useState(query.matches);
+  useLayoutEffect(() => {
+    const follow = () => setNarrow(query.matches);
+    query.addEventListener('change', follow);
+    return () => query.removeEventListener('change', follow);
+  }, []);
+  return isNarrow;
+}
+
 const SCROLLING_KEYS = new Set(['ArrowUp', 'ArrowDown', 'PageUp', 'PageDown', 'Home', 'End']);
 
 /** Whether the element with the focus has its own use for a key. */

@@ -1,18 +1,60 @@
 import type { ComponentChildren, JSX } from 'preact';
+import type { Overview } from '../charts/overview.ts';
+import { beginOf, PhaseBar, timeScale } from '../charts/plot.tsx';
 import type { RunData } from '../data.ts';
 import { Panel } from './panel.tsx';
 import { runOf } from './stage.tsx';
-import { verdictOf } from './words.ts';
+import { lengthText, verdictOf } from './words.ts';
 
-/** The verdict of a run and its main reason. The whole story has the details. */
-export function OutcomePanel({ data, actions }: { data: RunData; actions: ComponentChildren }): JSX.Element {
-  const run = runOf(data);
-  const { tone, text } = verdictOf(data);
-  const broken = run.marks.find((mark: { fails: boolean }) => mark.fails);
-  const reason = broken ? `${broken.name} is broken: ${broken.what}` : run.data.complaints[0] || run.data.losses;
-  const title: string = reason || run.data.clients.at(-1) || run.data.score;
-  const tag = <span class="verdict">{text}{tone === 'bad' && data.found.length > 0 && `: ${data.found[0]}`}</span>;
+function Phases({ overview: { episode, phases }, now }: { overview: Overview; now: number }): JSX.Element | null {
+  if (!episode || phases.length === 0) return null;
+  const x = timeScale(...episode);
+  const longest = Math.max(...phases.map(({ length }) => length));
+  const places = phases.flatMap(({ from, until }, i) => (from.some((t, k) => t <= now && now < until[k])
+    ? x(from.reduce((sum, t, k) => sum + Math.max(0, Math.min(now, until[k]) - t), beginOf(phases, i))) : []));
+  return (
+    <div class="phases">
+      {places.map((place) => <b key={place} style={{ left: `${place}%`, translate: `-${place}%` }}>now</b>)}
+      <PhaseBar phases={phases} x={x} />
+      <ol>
+        {phases.map(({ title, text, length }) => (
+          <li key={text} class={length === longest ? 'longest' : ''} title={text}>
+            <span>{title}</span><b>{lengthText(length)}</b>{length === longest && <small>{text}</small>}
+          </li>
+        ))}
+      </ol>
+    </div>
+  );
+}
+
+interface OutcomeProps {
+  data: RunData;
+  moment: number;
+  actions: ComponentChildren;
+}
+
+/** The impact of a run, after the audit's finding or the reason of a failed check. The whole story has the details. */
+export function OutcomePanel({ data, moment, actions }: OutcomeProps): JSX.Element {
+  const { overview, finding } = data;
+  const verdict = finding ? undefined : verdictOf(data);
+  const broken = runOf(data).marks.find((mark: { fails: boolean }) => mark.fails);
+  const reason = verdict && (broken ? `${broken.name} is broken: ${broken.what}` : data.complaints[0]);
+  const tag = verdict ? (
+    <span class="verdict">{verdict.text}{verdict.tone === 'bad' && data.found.length > 0 && `: ${data.found[0]}`}</span>
+  ) : finding?.title ?? 'Impact over the whole run';
+  const impact = (
+    <span class="impact">
+      {overview.headline} <span data-ink="bad">{overview.harm}</span> <span class="relief">{overview.relief}</span>
+    </span>
+  );
   // A name such as t-0 or log-matching keeps its small letter.
-  const capitalised = title.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
-  return <Panel tag={tag} tone={tone} title={capitalised.replace(/ full isr$/, ' full ISR')} actions={actions} />;
+  const title = finding?.cause ?? reason?.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
+  return (
+    <Panel tag={tag} tone={finding ? 'bad' : verdict?.tone} title={title} actions={actions}>
+      {finding?.fix && <p><b>Fix:</b> {finding.fix}</p>}
+      {title ? <p>{impact}</p> : <h2 class="long">{impact}</h2>}
+      <Phases overview={overview} now={data.moments[moment].t} />
+      {[overview.recovery, ...overview.notes].map((note) => <p key={note} class="impact-note">{note}</p>)}
+    </Panel>
+  );
 }

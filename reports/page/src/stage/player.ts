@@ -1,5 +1,6 @@
-import { useEffect, useState } from 'preact/hooks';
-import type { RunData } from '../data.ts';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import type { Moment, RunData } from '../data.ts';
+import { isStop } from './cursor.ts';
 
 export const SPEEDS = [0.5, 1, 2, 4, 8];
 
@@ -7,6 +8,7 @@ export const SPEEDS = [0.5, 1, 2, 4, 8];
 const BETWEEN_STOPS = 450;
 const AT_A_STOP = 900;
 const PER_LETTER = 22;
+const BEFORE_A_TOUR = 4000;
 
 export interface Player {
   playing: boolean;
@@ -15,23 +17,46 @@ export interface Player {
   setSpeed: (speed: number) => void;
 }
 
-/** Plays a run moment by moment, up to the moment `last`. */
-export function usePlayer(data: RunData, moment: number, last: number, onMoment: (moment: number) => void): Player {
-  const [playing, setIsPlaying] = useState(false);
+/** Each new tour stops the player. If `to` lies ahead, the player then goes there by itself, from stop to stop. */
+export interface Tour {
+  from: number;
+  to: number;
+}
+
+interface PlayerOptions {
+  data: RunData;
+  moment: number;
+  last: number;
+  /** The kinds of moment that the present view cannot show. */
+  skips: Moment['kind'][];
+  /** The player waits, and goes on afterwards. */
+  isHeld: boolean;
+  tour?: Tour;
+  onMoment: (moment: number) => void;
+}
+
+/** Plays a run moment by moment, up to the moment `last`. The player goes on when an edit replaces the run. */
+export function usePlayer({ data, moment, last, skips, isHeld, tour, onMoment }: PlayerOptions): Player {
+  const [mode, setMode] = useState<'off' | 'on' | 'tour'>('off');
   const [speed, setSpeed] = useState(1);
-  useEffect(() => setIsPlaying(false), [data]);
-  useEffect(() => {
-    if (moment >= last) setIsPlaying(false);
-    if (!playing || moment >= last) return undefined;
-    const { line } = data.moments[moment];
-    const wait = line < 0 ? BETWEEN_STOPS : AT_A_STOP + PER_LETTER * data.story[line].sentence.length;
-    const timer = setTimeout(() => onMoment(moment + 1), wait / speed);
+  const isTour = mode === 'tour' && tour !== undefined;
+  const end = isTour ? Math.min(last, tour.to) : last;
+  const isShown = (one: Moment) => (isTour ? isStop(one) || one.kind === 'watch' : !skips.includes(one.kind));
+  const advance = () => onMoment(data.moments.findIndex((one, at) => at > moment && (at === end || isShown(one))));
+  useLayoutEffect(() => {
+    if (moment >= end) setMode('off');
+    if (mode === 'off' || isHeld || moment >= end) return undefined;
+    const { line, says = '' } = data.moments[moment];
+    const reading = AT_A_STOP + PER_LETTER * (line < 0 ? says : data.story[line].sentence).length;
+    const wait = isTour && moment === tour.from ? BEFORE_A_TOUR : isTour || line >= 0 ? reading : BETWEEN_STOPS;
+    const timer = setTimeout(advance, wait / speed);
     return () => clearTimeout(timer);
-  }, [playing, speed, moment, last]);
+  }, [mode, speed, moment, end, isHeld, data]);
+  useLayoutEffect(() => setMode(tour && tour.to > moment ? 'tour' : 'off'), [tour]);
   const setPlaying = (wanted: boolean) => {
     // The first step comes at once, so that the button answers.
-    if (wanted && moment < last) onMoment(moment + 1);
-    setIsPlaying(wanted && moment < last);
+    if (wanted && moment < last) advance();
+    setMode(wanted && moment < last ? 'on' : 'off');
   };
-  return { playing, speed, setPlaying, setSpeed };
+  return { playing: mode !== 'off', speed, setPlaying, setSpeed };
 }

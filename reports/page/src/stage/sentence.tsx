@@ -1,36 +1,45 @@
 import type { JSX } from 'preact';
-import type { RunData, StoryLine } from '../data.ts';
+import type { Moment, RunData, StoryLine } from '../data.ts';
+import { clusterAt } from '../picture/scene.ts';
 import { clockText } from './words.ts';
 
 export function sentenceOf(line: StoryLine): string {
   return line.sentence || `${line.who}: ${line.what}`;
 }
 
-function textAt(data: RunData, moment: number): string {
-  const { line, says, remark } = data.moments[moment];
-  if (line >= 0) return sentenceOf(data.story[line]) + (remark ? ` ${remark}` : '');
-  return says || (moment === data.moments.length - 1 ? 'The run ends.' : 'Time passes.');
+export interface Headline {
+  text: string;
+  stress: string;
+  ink?: string;
 }
 
-interface SentenceProps {
-  data: RunData;
-  moment: number;
+/** The Cluster view speaks of the whole cluster, unless something happens that it shows. */
+export function headlineAt(data: RunData, moment: number, isOfCluster: boolean, skips: Moment['kind'][]): Headline {
+  const { line, says = '', remark, kind } = data.moments[moment];
+  if (line >= 0) {
+    const told = data.story[line];
+    return { text: sentenceOf(told) + (remark ? ` ${remark}` : ''), stress: told.stress, ink: told.ink };
+  }
+  const { stress = '', rest = '', tone: ink } = clusterAt(data.scene, moment).headline;
+  if (!isOfCluster || (kind && !skips.includes(kind))) return { text: says, stress, ink };
+  return { text: (moment === data.moments.length - 1 ? 'The run ends. ' : '') + stress + rest, stress, ink };
+}
+
+interface SentenceProps extends Headline {
+  t: number;
   /** A screen reader does not read out the moments that pass while the run plays. */
   playing: boolean;
 }
 
 /** Says in large type what happens now. A longer sentence gets smaller type, so that the picture stays in place. */
-export function Sentence({ data, moment, playing }: SentenceProps): JSX.Element {
-  const line: StoryLine | undefined = data.story[data.moments[moment].line];
-  const text = textAt(data, moment);
-  const stress = line?.stress ?? '';
+export function Sentence({ t, text, stress, ink, playing }: SentenceProps): JSX.Element {
   const at = stress ? text.indexOf(stress) : -1;
   const size = text.length > 190 ? 'longest' : text.length > 78 ? 'long' : 'short';
   return (
     <p class={`sentence ${size}`} role="status" aria-live={playing ? 'off' : 'polite'}>
-      <time>{clockText(data.moments[moment].t)}</time>{' '}
+      <time>{clockText(t)}</time>{' '}
       <span>
-        {at < 0 ? text : <>{text.slice(0, at)}<b data-ink={line?.ink}>{stress}</b>{text.slice(at + stress.length)}</>}
+        {at < 0 ? text : <>{text.slice(0, at)}<b data-ink={ink}>{stress}</b>{text.slice(at + stress.length)}</>}
       </span>
     </p>
   );

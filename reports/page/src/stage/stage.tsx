@@ -1,25 +1,29 @@
 // The page around the picture. The report, the playground and the lessons fill its slots and own its cursor.
 import type { ComponentChildren, JSX } from 'preact';
-import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import './stage.css';
 import './footer.css';
+import { RunCharts } from '../charts/run_charts.tsx';
 import type { RunData } from '../data.ts';
 import { Lanes } from '../lanes/lanes.tsx';
 import { Run } from '../lanes/run.js';
+import { useFlights, useSubjectInView } from '../picture/attention.ts';
 import { Cluster, type ClusterProps } from '../picture/cluster.tsx';
+import { WholeCluster } from '../picture/whole_cluster.tsx';
 import type { FaultEditor } from './band.tsx';
 import { type Cursor, cursorAt, cursorAtRow, stopsOf } from './cursor.ts';
 import { Footer } from './footer.tsx';
 import { Header } from './header.tsx';
 import { Help } from './help.tsx';
-import { useKeys } from './hooks.ts';
-import { usePlayer } from './player.ts';
-import { Sentence } from './sentence.tsx';
+import { useIsNarrow, useKeys } from './hooks.ts';
+import { PlainWhy, type WhyOfLesson } from './plain_why.tsx';
+import { type Player, type Tour, usePlayer } from './player.ts';
+import { headlineAt, Sentence } from './sentence.tsx';
 import { StorySheet } from './story_sheet.tsx';
+import { useViews, type ViewProps, type Views } from './views.tsx';
 import { AskWhy, type Explain, WhySheet } from './why.tsx';
 
-export interface StageProps extends Pick<ClusterProps, 'onPick' | 'picked'> {
-  data: RunData;
+export interface StageProps extends ViewProps, Pick<ClusterProps, 'onPick' | 'picked'> {
   cursor: Cursor;
   onCursor: (cursor: Cursor) => void;
   /** While the curtain is down, the stage hides everything after the cursor. The slots must do the same. */
@@ -40,9 +44,12 @@ export interface StageProps extends Pick<ClusterProps, 'onPick' | 'picked'> {
   /** Finds the causes of rows whose causes are not part of `data`. */
   explain?: Explain;
   editor?: FaultEditor;
-  /** Whether the lanes are shown instead of the picture. Without these two, the stage keeps that state itself. */
-  lanes?: boolean;
-  onLanes?: (shown: boolean) => void;
+  /** A row of controls above the picture. */
+  toolbar?: ComponentChildren;
+  /** Play waits while this is true. */
+  isHeld?: boolean;
+  tour?: Tour;
+  why?: WhyOfLesson;
 }
 
 const runs = new WeakMap<RunData, Run>();
@@ -60,13 +67,41 @@ export function isRevealed({ data, cursor, lifted, limit }: Pick<StageProps, 'da
   return lifted ? (limit ?? end) >= end : limit === undefined && cursor.moment === end;
 }
 
+interface PictureProps extends StageProps {
+  views: Views;
+  player: Player;
+  charts?: JSX.Element;
+}
+
+function Picture({ data, cursor: { moment }, onPick, picked, views, player, ...slots }: PictureProps): JSX.Element {
+  const { layout, pinned, onPin } = views;
+  const box = useRef<HTMLDivElement>(null);
+  const text = slots.why?.moment === moment && slots.why.finding;
+  const headline = text ? { text, stress: '' } : headlineAt(data, moment, layout !== undefined, views.skips);
+  useSubjectInView(box, headline.text, `${layout} ${moment}`);
+  useFlights(box, data, moment, player.speed);
+  const shared = { data, moment, onPick, picked, pinned, onPin };
+  return (
+    <main class="view">
+      <Sentence {...headline} t={data.moments[moment].t} playing={player.playing} />
+      {slots.toolbar}
+      <div class="view-picture" ref={box} tabIndex={0} role="group" aria-label="The cluster">
+        {layout ? <WholeCluster {...shared} layout={layout} /> : <Cluster {...shared} />}
+        {slots.charts}
+      </div>
+      {slots.side}
+    </main>
+  );
+}
+
 export function Stage(props: StageProps): JSX.Element {
-  const { data, cursor, onCursor, lifted, onLift, limit, side } = props;
+  const { data, cursor, onCursor, lifted, onLift, limit, side, tour, explain, editor, isHeld = false } = props;
   const run = runOf(data);
   const stops = useMemo(() => stopsOf(data), [data]);
-  const [ownLanes, setOwnLanes] = useState(false);
-  const { lanes = ownLanes, onLanes = setOwnLanes } = props;
-  const [sheet, setSheet] = useState<'story' | { of: string; asked: number }>();
+  const views = useViews(props);
+  const { lanes, skips } = views;
+  const isNarrow = useIsNarrow();
+  const [sheet, setSheet] = useState<'story' | { of: RunData; asked: Cursor }>();
   const [help, setHelp] = useState(false);
   const { moment, row } = cursor;
   const last = Math.min(limit ?? Infinity, data.moments.length - 1);
@@ -78,28 +113,37 @@ export function Stage(props: StageProps): JSX.Element {
     const next = cursorAtRow(data, Math.max(0, Math.min(to, lastRow)));
     onCursor({ ...next, moment: Math.min(next.moment, last) });
   };
-  const player = usePlayer(data, moment, lanes ? moment : last, onMoment);
+  const player = usePlayer({ data, moment, last: lanes ? moment : last, skips, tour, onMoment, isHeld });
+  const visit = (to: number) => {
+    player.setPlaying(false);
+    onMoment(to);
+  };
   const close = () => setSheet(undefined);
-  const askWhy = () => setSheet({ of: data.fingerprint, asked: row });
+  const askWhy = () => {
+    player.setPlaying(false);
+    setSheet({ of: data, asked: cursor });
+  };
   const toggleStory = () => setSheet(sheet === 'story' ? undefined : 'story');
-  useKeys({ l: () => onLanes(!lanes), w: askWhy, s: toggleStory, ...(!lanes && { '?': () => setHelp(true) }) });
+  useKeys({ w: askWhy, s: toggleStory, ...(!lanes && { '?': () => setHelp(true) }) });
   useLayoutEffect(() => {
-    if (side) close();
-  }, [Boolean(side)]);
-  useLayoutEffect(() => {
-    if (props.picked) player.setPlaying(false);
-  }, [props.picked]);
+    if (side || sheet !== 'story') close();
+  }, [Boolean(side), tour]);
+  const isCurrent = (of: RunData) => of.fingerprint === data.fingerprint && of.moments.length === data.moments.length;
   const beside = sheet === 'story' ? (
-    <StorySheet {...{ data, stops, moment, horizon, isOpen, onMoment, onLift }} onClose={close} />
-  ) : sheet?.of === data.fingerprint && sheet.asked <= lastRow ? (
-    <WhySheet {...{ run, row, onRow }} asked={sheet.asked} explain={props.explain} onClose={close} />
-  ) : side;
-  const lanesButton = <button class="quiet" aria-pressed={lanes} onClick={() => onLanes(!lanes)}>Lanes</button>;
+    <StorySheet {...{ data, stops, moment, horizon, isOpen, onLift }} onMoment={visit} onClose={close} />
+  ) : !sheet || !isCurrent(sheet.of) || sheet.asked.row > lastRow ? side : lanes ? (
+    <WhySheet {...{ run, row, onRow, explain }} asked={sheet.asked.row} onClose={close} />
+  ) : (
+    <PlainWhy {...{ run, explain }} moment={sheet.asked.moment} {...props.why} current={moment} onMoment={visit}
+      onClose={close} />
+  );
+  // A sheet needs the height that the charts would take.
+  const charts = views.layout !== 'cells' || beside ? undefined
+    : <RunCharts {...{ data, moment, horizon, editor }} onMoment={visit} />;
   return (
     <AskWhy.Provider value={askWhy}>
       <div class="shell">
-        <Header home={props.home} heading={props.heading} menus={props.menus} tools={props.tools}
-          pinned={lanesButton} />
+        <Header home={props.home} heading={props.heading} menus={props.menus} tools={props.tools} pinned={views.tabs} />
         {lanes && data.withoutLanes ? (
           <main class="lanes-frame"><p class="lanes-awaited" role="status">Collecting the events…</p></main>
         ) : lanes ? (
@@ -107,16 +151,10 @@ export function Stage(props: StageProps): JSX.Element {
             horizon={isOpen ? Infinity : lifted ? lastRow : row} />
         ) : (
           <>
-            <main class="view">
-              <Sentence data={data} moment={moment} playing={player.playing} />
-              <div class="view-picture" tabIndex={0} role="group" aria-label="The cluster">
-                <Cluster data={data} moment={moment} onPick={props.onPick} picked={props.picked} />
-              </div>
-              {beside}
-            </main>
-            <Footer {...{ run, stops, moment, last, horizon, player, onMoment }} isOpen={lifted || isOpen}
-              editor={props.editor} panel={props.panel} isStoryShown={sheet === 'story'} onStory={toggleStory}
-              onHelp={() => setHelp(true)} />
+            <Picture {...props} {...{ views, player }} side={beside} charts={isNarrow ? charts : undefined} />
+            <Footer {...{ run, stops, moment, last, horizon, player, onMoment, editor }} isOpen={lifted || isOpen}
+              panel={props.panel} isStoryShown={sheet === 'story'} onStory={toggleStory} onHelp={() => setHelp(true)}
+              charts={isNarrow ? undefined : charts} extras={views.chartsButton} />
           </>
         )}
         {help && <Help onClose={() => setHelp(false)} />}

@@ -37,7 +37,7 @@ interface Scale {
 
 function labelOf(data: RunData, stop: number): string {
   const line: StoryLine | undefined = data.story[data.moments[stop].line];
-  return line ? line.label || `${line.who} ${line.what}` : 'end of the run';
+  return line ? line.label || `${line.who} ${line.what}` : data.moments[stop].label ?? 'end of the run';
 }
 
 /** A shape for each wording that fits on the bar, the most detailed one first. */

@@ -8,6 +8,8 @@ import { clockText } from './words.ts';
 /** The steps that led to a row, in the order of time. `left` counts the steps that were left out. */
 export interface Causes {
   left: number;
+  /** The story lines that tell the causes, the most important first. */
+  lines: number[];
   steps: { row: number; what: string; why: string }[];
 }
 
@@ -34,10 +36,10 @@ function chainTo(run: Run, row: number): Causes {
   while (rows.length < CHAIN_LENGTH && !run.isPeriodic(rows[0]) && run.cause(rows[0]) >= 0) {
     rows.unshift(run.cause(rows[0]));
   }
-  return { left: 0, steps: rows.map((at) => ({ row: at, what: run.label(at), why: '' })) };
+  return { left: 0, lines: [], steps: rows.map((at) => ({ row: at, what: run.label(at), why: '' })) };
 }
 
-function useCauses(run: Run, row: number, explain?: Explain): Causes | string {
+export function useCauses(run: Run, row: number, explain?: Explain): Causes | string {
   const [answer, setAnswer] = useState<{ row: number; causes: Causes | string }>();
   const known = embeddedCauses(run.data, row) ?? (explain && !run.isFault(row) ? undefined : chainTo(run, row));
   useEffect(() => {

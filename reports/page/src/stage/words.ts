@@ -16,14 +16,20 @@ export function gapText(us: number): string {
   return us < 600 * SECOND ? `+${Math.round(us / SECOND)} s` : `+${Math.round(us / (60 * SECOND))} min`;
 }
 
+/** A length of time, such as "9.1 s" or "24 ms". */
+export function lengthText(us: number): string {
+  return us > 0 && us < 99_500 ? gapText(us).slice(1) : `${Math.round(us / 100_000) / 10} s`;
+}
+
 export function modeText(mode: string): string {
   return mode === 'kraft' ? 'KRaft' : 'ZooKeeper';
 }
 
 export type Tone = 'good' | 'warn' | 'bad';
 
-/** The sign repeats what the colour says. */
-export function verdictOf(data: RunData): { tone: Tone; text: string } {
+/** The sign repeats what the colour says. A scenario without expectations has no verdict unless it fails. */
+export function verdictOf(data: RunData): { tone: Tone; text: string } | undefined {
+  if (!data.hasExpectations && data.verdict !== 'FAIL') return undefined;
   if (data.verdict === 'PASS') return { tone: 'good', text: '✔ PASS' };
   if (data.verdict === 'FAIL') return { tone: 'bad', text: '✖ FAIL' };
   return { tone: 'warn', text: `${data.verdict === 'VACUOUS' ? '?' : '!'} ${data.verdict}` };

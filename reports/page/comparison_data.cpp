@@ -1,0 +1,161 @@
+#include "reports/page/comparison_data.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "reports/page/overview.h"
+#include "reports/run/compare.h"
+#include "reports/run/impact_words.h"
+#include "reports/run/plan_differences.h"
+#include "reports/run/settings.h"
+#include "reports/text/words.h"
+
+namespace reports {
+namespace {
+
+using BothPlans = std::array<ComparedPlan, 2>;
+using BothOutcomes = std::array<sim::Outcome, 2>;
+
+struct ComparedRow {
+  std::string label;
+  std::vector<std::string> values;
+  std::string change{};  // "falls", "rises" or "changes"; empty if the runs hardly differ
+  bool is_phase = false;
+  bool is_slight = false;  // one seed can make such a difference, so it is no headline
+};
+
+ComparedRow measured_row(std::string_view label, bool is_time, std::int64_t a, std::int64_t b) {
+  const auto text = [&](std::int64_t value) {
+    if (!is_time) return grouped(static_cast<std::uint64_t>(value));
+    return value == 0 ? "0 s" : value < 1'000'000 ? short_seconds({value}) : rounded(model::Duration{value});
+  };
+  return {std::string(label),
+          {text(a), text(b)},
+          !is_noticeable(is_time, a, b) ? ""
+          : b < a                       ? "falls"
+                                        : "rises",
+          false,
+          is_time && std::max(a, b) - std::min(a, b) < model::milliseconds(20).us};
+}
+
+// The phases of the longest episode of that kind in each run.
+void add_phase_rows(const BothPlans& sides, const BothOutcomes& outcomes, std::size_t kind,
+                    std::vector<ComparedRow>& rows) {
+  std::array<const sim::Episode*, 2> worst{worst_wait(outcomes[0].impact), worst_wait(outcomes[1].impact)};
+  std::vector<sim::PhaseKind> phases;
+  for (std::size_t side = 0; side < 2; ++side) {
+    const auto is_of_kind = [&](const sim::Episode& one) { return static_cast<std::size_t>(one.kind) == kind; };
+    if (!model::has_any(outcomes[side].impact.episodes, is_of_kind)) worst[side] = nullptr;
+    if (worst[side] == nullptr) continue;
+    if (!is_of_kind(*worst[side])) return;
+    for (const Wait& wait : waits_of(sides[side].plan, worst[side]->phases)) {
+      if (!model::is_among(phases, wait.phases.front().kind)) phases.push_back(wait.phases.front().kind);
+    }
+  }
+  for (const sim::PhaseKind phase : phases) {
+    const auto time = [&](std::size_t side) { return worst[side] == nullptr ? 0 : worst[side]->time_in(phase).us; };
+    rows.push_back(measured_row(title_of(phase), true, time(0), time(1)));
+    rows.back().is_phase = true;
+  }
+}
+
+std::vector<ComparedRow> compared_rows(const BothPlans& sides, const BothOutcomes& outcomes) {
+  const model::ClusterConfig &a = sides[0].plan.config, &b = sides[1].plan.config;
+  const sim::Impact &in_a = outcomes[0].impact, &in_b = outcomes[1].impact;
+  const std::array harms{sim::harms_of(in_a), sim::harms_of(in_b)};
+  std::vector<ComparedRow> rows;
+  for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
+    if (i == (a.producers.empty() ? 0 : sim::kEpisodeKinds) && a.is_kraft() == b.is_kraft() &&
+        in_a.ending.controller != in_b.ending.controller)
+      rows.push_back(
+          {"controller at the end", {a.name_of(in_a.ending.controller), b.name_of(in_b.ending.controller)}, "changes"});
+    const bool is_always_shown = i == static_cast<std::size_t>(sim::EpisodeKind::records_lost) && !a.producers.empty();
+    if (harms[0][i] == 0 && harms[1][i] == 0 && !is_always_shown) continue;
+    rows.push_back(
+        measured_row(sim::kHarmMeasures[i].label, sim::kHarmMeasures[i].is_time(), harms[0][i], harms[1][i]));
+    add_phase_rows(sides, outcomes, i, rows);
+  }
+  const auto most_short = [](const sim::Impact& impact) {
+    return std::ranges::max(impact.series.samples, {}, &sim::Sample::under_replicated).under_replicated;
+  };
+  if (most_short(in_a) != most_short(in_b))
+    rows.push_back(measured_row("peak of under-replicated partitions", false, most_short(in_a), most_short(in_b)));
+  constexpr std::size_t kConsumersMax = 4;
+  for (std::size_t i = 0;
+       a.consumers.size() > 1 && i < std::min({a.consumers.size(), b.consumers.size(), kConsumersMax}); ++i) {
+    if (a.consumers[i].name == b.consumers[i].name)
+      rows.push_back(measured_row("median latency of " + a.consumers[i].name, true, in_a.consumers[i].median.us,
+                                  in_b.consumers[i].median.us));
+  }
+  return rows;
+}
+
+std::vector<std::string> changed_inputs(const sim::Plan& a, const sim::Plan& b) {
+  constexpr std::size_t kClausesMax = 4;
+  std::vector<std::string> clauses = plan_differences(a, b);
+  if (a.mode != b.mode || (a.version != b.version && timeouts_text(a) != timeouts_text(b)))
+    clauses.insert(clauses.begin() + 1, fmt::format("the timeouts change with it: A has {}, and B has {}",
+                                                    timeouts_text(a), timeouts_text(b)));
+  const auto faults = [](const sim::Plan& plan) {
+    std::vector<std::pair<sim::Time, std::string>> texts;
+    for (const sim::Fault& fault : plan.faults) {
+      if (fault.at.us >= 0) texts.emplace_back(fault.at, fault.text);
+    }
+    return texts;
+  };
+  if (faults(a) != faults(b)) clauses.emplace_back("the faults differ");
+  if (const std::size_t all = clauses.size(); all > kClausesMax) {
+    clauses.resize(kClausesMax);
+    clauses.back() = fmt::format("{} more differences", all + 1 - kClausesMax);
+  }
+  return clauses;
+}
+
+std::string comparison_headline(const std::string& label, const std::vector<ComparedRow>& rows) {
+  const auto first = std::ranges::find_if(
+      rows, [](const ComparedRow& row) { return !row.change.empty() && !row.is_phase && !row.is_slight; });
+  if (first == rows.end()) return fmt::format("With {}, clients notice hardly any difference.", label);
+  std::string subject = first->label;
+  if (subject.starts_with("records") || subject.starts_with("partitions")) subject = "number of " + subject;
+  if (const std::size_t comma = subject.find(", "); comma != std::string::npos)
+    subject = subject.substr(comma + 2) + " " + subject.substr(0, comma);
+  return fmt::format("With {}, the {} {} from {} to {}.", label, subject, first->change, first->values[0],
+                     first->values[1]);
+}
+
+}  // namespace
+
+ComparisonData comparison_data(const BothPlans& sides) {
+  const BothOutcomes outcomes{sim::run(sides[0].plan, {.keep_figures = true}),
+                              sim::run(sides[1].plan, {.keep_figures = true})};
+  const std::vector<ComparedRow> rows = compared_rows(sides, outcomes);
+  ComparisonData data{comparison_headline(sides[1].label, rows), ""};
+  JsonWriter json(data.json);
+  json.begin_object();
+  json.member("title", sides[0].plan.title.empty() ? sides[0].plan.file : sides[0].plan.title);
+  json.member("seed", std::to_string(outcomes[0].seed));
+  json.member("headline", data.headline);
+  json.list("changes", changed_inputs(sides[0].plan, sides[1].plan));
+  json.list("labels", std::vector{sides[0].label, sides[1].label});
+  json.list("fingerprints", std::vector{hex16(outcomes[0].fingerprint), hex16(outcomes[1].fingerprint)});
+  json.key("runs");
+  json.begin_array();
+  for (std::size_t side = 0; side < 2; ++side) write_overview(json, sides[side].plan, outcomes[side]);
+  json.end_array();
+  json.key("rows");
+  json.begin_array();
+  for (const ComparedRow& row : rows) {
+    json.begin_object();
+    json.member("label", row.label);
+    json.list("values", row.values);
+    json.member("differs", !row.change.empty());
+    json.member("isPhase", row.is_phase);
+    json.end_object();
+  }
+  json.end_array();
+  json.end_object();
+  return data;
+}
+
+}  // namespace reports

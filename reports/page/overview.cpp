@@ -1,0 +1,151 @@
+#include "reports/page/overview.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "reports/run/impact_words.h"
+#include "reports/story/fault_words.h"
+#include "reports/text/words.h"
+#include "sim/run/impact/harms.h"
+
+namespace reports {
+namespace {
+
+using sim::EpisodeKind;
+
+std::string wait_headline(const sim::Plan& plan, const sim::Episode* episode) {
+  if (episode == nullptr) return plan.config.producers.empty() ? "There was no outage." : "No client was held up.";
+  constexpr auto kWaits = std::to_array<std::string_view>(
+      {"Writes stopped", "Reads stopped", "The consumers' lag grew", "Writes were slow", "Reads were slow",
+       "A leader was missing", "An ISR was below its minimum", "There was no controller"});
+  constexpr auto kFirst = static_cast<std::size_t>(EpisodeKind::writes_stopped);
+  static_assert(kFirst + kWaits.size() == sim::kEpisodeKinds);
+  return fmt::format("{} for {}{}.", kWaits[static_cast<std::size_t>(episode->kind) - kFirst],
+                     rounded(episode->length()), episode->ended ? "" : ", until the end");
+}
+
+// It is empty if no record was harmed.
+std::string records_headline(const sim::Impact& impact) {
+  const sim::Harms harms = sim::harms_of(impact);
+  std::vector<std::string> parts;
+  const auto add = [&](std::int64_t count, std::string_view fate) {
+    if (count > 0) parts.push_back(fmt::format("{} {} {}", counted(count, "record"), count == 1 ? "is" : "are", fate));
+  };
+  if (impact.has_lost_metadata) parts.emplace_back("Metadata is lost");
+  add(harms[static_cast<std::size_t>(EpisodeKind::records_lost)], "lost");
+  add(harms[static_cast<std::size_t>(EpisodeKind::records_failed)], "given up");
+  add(harms[static_cast<std::size_t>(EpisodeKind::records_duplicated)], "duplicated");
+  add(harms[static_cast<std::size_t>(EpisodeKind::records_reordered)], "out of order");
+  constexpr auto kStuck =
+      std::ranges::find(sim::kHarmMeasures, "records_stuck", &sim::HarmMeasure::key) - sim::kHarmMeasures.begin();
+  add(harms[kStuck], "still waiting");
+  return parts.empty() ? "" : listed(parts) + ".";
+}
+
+void write_phases(JsonWriter& json, const sim::Plan& plan, const sim::Episode* episode) {
+  json.key("phases");
+  json.begin_array();
+  for (const Wait& wait : episode == nullptr ? std::vector<Wait>() : waits_of(plan, episode->phases)) {
+    json.begin_object();
+    json.member("title", title_of(wait.phases.front().kind));
+    json.member("text", wait.text);
+    json.member("setting", wait.phases.front().setting);
+    json.member("length", wait.length.us);
+    json.list("from", wait.phases, [](const sim::Phase& phase) { return phase.from.us; });
+    json.list("until", wait.phases, [](const sim::Phase& phase) { return phase.until.us; });
+    json.end_object();
+  }
+  json.end_array();
+}
+
+void write_impact_panel(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
+  const sim::Impact& impact = outcome.impact;
+  const sim::Episode* worst = worst_wait(impact);
+  const bool has_loss = impact.has_lost_metadata ||
+                        std::ranges::count(impact.episodes, EpisodeKind::records_lost, &sim::Episode::kind) > 0;
+  json.member("headline", wait_headline(plan, worst));
+  json.member("harm", records_headline(impact));
+  json.member("relief", has_loss || plan.config.producers.empty() ? "" : "No record is lost.");
+  if (worst != nullptr) json.list("episode", std::vector{worst->from.us, worst->until.us});
+  if (!impact.episodes.empty())
+    json.list("harmed", std::vector{impact.episodes.front().from.us,
+                                    std::ranges::max(impact.episodes, {}, &sim::Episode::until).until.us});
+  write_phases(json, plan, worst);
+  std::vector<std::string> notes = impact_lines(plan, outcome, false);
+  std::erase_if(notes, [](const std::string& line) { return line.starts_with(' ') || line.starts_with("No "); });
+  for (std::string& note : notes) {
+    if (const std::size_t hint = note.find(" (-v "); hint != std::string::npos)
+      note.replace(hint, std::string::npos, ".");
+  }
+  std::string recovery = recovery_line(plan, outcome);
+  if (recovery.starts_with("at ")) recovery = "A" + recovery.substr(1) + ".";
+  json.member("recovery", recovery);
+  json.list("notes", notes);
+}
+
+// A fault is in force for as long as one of its impairments lasts.
+void write_bands(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
+  std::map<std::uint32_t, sim::Time> ends;
+  for (const sim::ImpairmentSpan& span : sim::spans_of(outcome.impairments))
+    ends[span.what.fault] = std::max(ends[span.what.fault], std::min(span.until, plan.until));
+  json.key("bands");
+  json.begin_array();
+  for (const sim::RecordedFault& fault : outcome.faults) {
+    const sim::AppliedFault& applied = fault.applied;
+    if (applied.undo || (applied.at.us < 0 && ends[applied.number].us <= 0)) continue;
+    json.begin_object();
+    json.member("of", applied.row);
+    json.member("from", applied.at.us);
+    json.member("until", std::max(applied.at, ends[applied.number]).us);
+    json.member("text", cause_text(plan, applied).substr(std::string_view("the ").size()));
+    json.end_object();
+  }
+  json.end_array();
+}
+
+}  // namespace
+
+const sim::Episode* worst_wait(const sim::Impact& impact) {
+  const sim::Episode* worst = nullptr;
+  for (const sim::Episode& episode : impact.episodes) {
+    if (episode.kind >= EpisodeKind::writes_stopped && (worst == nullptr || sim::is_worse(episode, *worst)))
+      worst = &episode;
+  }
+  return worst;
+}
+
+std::string_view title_of(sim::PhaseKind kind) {
+  constexpr auto kTitles = std::to_array<std::string_view>(
+      {"The failure goes unnoticed", "A new controller takes over", "New leaders take over",
+       "A follower holds up the ISR", "No replica may lead", "The ISR is too small", "A request hangs",
+       "A connection hangs", "The quorum has no majority", "A link stays cut", "A process stays away",
+       "A broker has old metadata", "TCP waits to retransmit", "A follower backs off", "A disk or a link is slow",
+       "The network is saturated", "A disk is saturated", "The client catches up", "Other waits"});
+  static_assert(kTitles.size() == static_cast<std::size_t>(sim::PhaseKind::other) + 1);
+  return kTitles[static_cast<std::size_t>(kind)];
+}
+
+void write_overview(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
+  const sim::Series& series = outcome.impact.series;
+  json.begin_object();
+  json.member("until", plan.until.us);
+  json.member("step", series.step.us);
+  // A rate is taken over the pause between two records, or else a slow producer would seem to burst.
+  const auto fastest = std::ranges::min_element(plan.config.producers, {}, &model::ProducerConfig::interval);
+  json.member("rateSamples", plan.config.producers.empty() ? 1 : (fastest->interval.us - 1) / series.step.us + 1);
+  json.member("hasProducers", !plan.config.producers.empty());
+  json.member("hasConsumers", !plan.config.consumers.empty());
+  json.key("series");
+  json.begin_object();
+  for (const sim::SampleColumn& column : sim::kSampleColumns)
+    json.list(column.name, series.samples, [&](const sim::Sample& sample) { return sample.*column.member; });
+  json.end_object();
+  write_bands(json, plan, outcome);
+  write_impact_panel(json, plan, outcome);
+  json.end_object();
+}
+
+}  // namespace reports

@@ -1,0 +1,53 @@
+// Whole runs, as reports/page/overview.h and comparison_data.h write them. Times are microseconds.
+
+/** The columns of sim::Sample. */
+export type Column =
+  | 'acknowledged' | 'write_latency_us' | 'waiting' | 'peak_waiting' | 'oldest_wait_us' | 'lag' | 'follower_lag'
+  | 'leaderless' | 'under_replicated' | 'below_min_isr' | 'bytes_to_move' | 'bytes_moved';
+
+/** One kind of wait in the worst episode. It covers the periods from each `from` to the matching `until`. */
+export interface Phase {
+  title: string;
+  text: string;
+  setting: string;
+  length: number;
+  from: number[];
+  until: number[];
+}
+
+/** `of` is the index of the fault in the plan. */
+export interface FaultSpan { of: number; from: number; until: number; text: string }
+
+export interface Overview {
+  until: number;
+  /** Sample i is taken at i * step. */
+  step: number;
+  series: Record<Column, number[]>;
+  /** How many samples a rate is taken over. */
+  rateSamples: number;
+  hasProducers: boolean;
+  hasConsumers: boolean;
+  bands: FaultSpan[];
+  /** Sentences about the worst wait, the harmed records, and the absence of a loss. The last two may be empty. */
+  headline: string;
+  harm: string;
+  relief: string;
+  /** The period of the worst wait, and that of all episodes. */
+  episode?: [from: number, until: number];
+  harmed?: [from: number, until: number];
+  phases: Phase[];
+  notes: string[];
+  recovery: string;
+}
+
+export interface Comparison {
+  title: string;
+  seed: string;
+  headline: string;
+  /** Clauses that say how the inputs of A and B differ. */
+  changes: string[];
+  labels: string[];
+  fingerprints: string[];
+  runs: Overview[];
+  rows: { label: string; values: string[]; differs: boolean; isPhase: boolean }[];
+}

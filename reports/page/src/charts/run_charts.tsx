@@ -1,0 +1,84 @@
+import { Fragment, type JSX } from 'preact';
+import type { RunData } from '../data.ts';
+import { clusterAt } from '../picture/scene.ts';
+import type { FaultEditor } from '../stage/band.tsx';
+import { cursorAtTime } from '../stage/cursor.ts';
+import { type Chart, CHARTS, type Curve, peakOf, type Point, pointsOf, valueText } from './curves.ts';
+import type { Overview } from './overview.ts';
+import { Axis, type Drawn, FaultSpans, periodStyle, Plot, timeScale } from './plot.tsx';
+
+/** The series and the faults as far as the curtain shows them. The scales must not give away later peaks either. */
+function visiblePart({ overview, moments, faults }: RunData, horizon: number): Overview {
+  if (horizon === moments.length - 1) return overview;
+  const { t, row } = moments[horizon];
+  const count = Math.max(0, Math.ceil(t / overview.step));
+  const columns = Object.entries(overview.series).map(([name, values]) => [name, values.slice(0, count)]);
+  const bands = overview.bands
+    .filter(({ of, from }) => from < t || (from === t && faults.some((one) => one.of === of && one.row <= row)))
+    .map((band) => ({ ...band, until: Math.min(band.until, t) }));
+  return { ...overview, bands, series: Object.fromEntries(columns) as Overview['series'] };
+}
+
+interface RunChartsProps {
+  data: RunData;
+  moment: number;
+  /** The last moment that the curtain does not hide. */
+  horizon: number;
+  editor?: FaultEditor;
+  onMoment: (moment: number) => void;
+}
+
+/** The run's series on one time axis. The values at the cursor stand beside the charts. */
+export function RunCharts({ data, moment, horizon, editor, onMoment }: RunChartsProps): JSX.Element {
+  const run = visiblePart(data, horizon);
+  const x = timeScale(0, run.until);
+  const [now, edge] = [data.moments[moment].t, data.moments[horizon].t];
+  const gaugeAt = (at: number, { column }: Curve) => clusterAt(data.scene, at).gauges[column] ?? 0;
+  const drawnOf = ({ curves }: Chart): Drawn[] => {
+    const all = curves.filter(({ column }) => column !== 'lag' || run.hasConsumers).map((curve) => {
+      const last: Point[] = curve.isRate || edge <= 0 ? [] : [[edge, gaugeAt(horizon, curve)]];
+      return { curve, points: [...pointsOf(run, curve), ...last] };
+    });
+    const shared = peakOf(all.flatMap(({ curve, points }) => (curve.hasOwnScale ? [] : points)));
+    return all.map(({ curve, points }) => {
+      const peak = peakOf(points);
+      const note = peak > 0 ? `${curve.name}: peak ${valueText(curve, peak)}` : '';
+      return { curve, points, note, look: curve.tone, top: curve.hasOwnScale ? peak : shared };
+    });
+  };
+  const present = ({ curve, points }: Drawn) =>
+    (curve.isRate ? points.filter(([t]) => t < now).at(-1)?.[1] ?? 0 : gaugeAt(moment, curve));
+  const seek = (event: PointerEvent) => {
+    if (event.type === 'pointermove' && (event.buttons === 0 || event.pointerType !== 'mouse')) return;
+    const { left, width } = (event.currentTarget as Element).getBoundingClientRect();
+    onMoment(cursorAtTime(data, x.invert((100 * (event.clientX + 1 - left)) / width)).moment);
+  };
+  return (
+    <div class="charts" role="group" aria-label="Charts">
+      <FaultSpans bands={run.bands} x={x} onChoose={({ of, from }, place) =>
+        (editor?.canEdit(of) ? editor.open(of, place) : onMoment(cursorAtTime(data, from).moment))} />
+      {CHARTS.filter(({ applies }) => applies?.(run) ?? true).map((chart) => {
+        const drawn = drawnOf(chart);
+        return (
+          <Fragment key={chart.title}>
+            <div class="chart-key">
+              <b>{chart.title}</b>
+              {drawn.map((one) => (
+                <span key={one.look}>
+                  <b class={one.look} data-column={one.curve.column}>{valueText(one.curve, present(one))}</b>{' '}
+                  {one.curve.label}
+                </span>
+              ))}
+            </div>
+            <Plot {...{ chart, drawn, x }} />
+          </Fragment>
+        );
+      })}
+      <Axis x={x} now={now} />
+      <div class="chart-surface" onPointerUp={seek} onPointerMove={seek}>
+        {edge < run.until && <i class="chart-future" style={periodStyle(x, edge, run.until)} />}
+        <i class="chart-now" style={{ left: `${x(now)}%` }} />
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,31 @@
+// The Cluster view: all partitions together, as one cell for each replica, or with their records if they are few.
+import type { JSX } from 'preact';
+import './whole_cluster.css';
+import type { ClusterProps } from './cluster.tsx';
+import { Matrix } from './matrix.tsx';
+import { ReplicaGrid } from './replica_grid.tsx';
+import { frameAt } from './scene.ts';
+import { type Sight, SightContext } from './sight.ts';
+
+const LINKS_MAX = 3;
+
+/** "leaders" is like "records", but leaves out the followers. */
+export type Layout = 'cells' | 'records' | 'leaders';
+
+export function WholeCluster(props: ClusterProps & { layout: Layout }): JSX.Element {
+  const { data, moment, onPick, picked, onPin, layout } = props;
+  const frame = frameAt(data.scene, moment);
+  const sight: Sight = { data, moment, frame, messages: frame.messages ?? [], colours: new Map(), onPick, picked };
+  const open = (board: number) => onPin?.(data.scene.partitions[board]);
+  const more = frame.links.length > LINKS_MAX ? [`and ${frame.links.length - LINKS_MAX} more`] : [];
+  const troubles = [...(frame.alarms ?? []), ...frame.links.slice(0, LINKS_MAX).map(({ text }) => text), ...more];
+  return (
+    <SightContext.Provider value={sight}>
+      <div class="whole">
+        {troubles.length > 0 && <p class="troubles">{troubles.map((text) => <b key={text}>{text}</b>)}</p>}
+        {layout === 'cells' ? <ReplicaGrid onOpen={open} />
+          : <Matrix onOpen={open} hasFollowers={layout === 'records'} />}
+      </div>
+    </SightContext.Provider>
+  );
+}

@@ -1,0 +1,27 @@
+import type { JSX } from 'preact';
+import { resizing, writingRecord } from './changes.ts';
+import type { Experiment, Shown } from './experiment.ts';
+import { type Size, sizeOf, SIZES } from './sizes.ts';
+
+/** The buttons that build the cluster and write a record. */
+export function Steppers({ shown, apply }: { shown: Shown; apply: Experiment['apply'] }): JSX.Element {
+  const step = (size: Size, by: number) => {
+    const [, isPossible] = sizeOf(shown, size, by);
+    return (
+      <button aria-label={`${by < 0 ? 'Fewer' : 'More'} ${size.toLowerCase()}`} aria-disabled={!isPossible}
+        onClick={() => apply((now) => resizing(now, size, by))}>{by < 0 ? '−' : '+'}</button>
+    );
+  };
+  return (
+    <>
+      <button class="btn go" disabled={sizeOf(shown, 'Producers')[0] === 0} onClick={() => apply(writingRecord)}>
+        Write a record
+      </button>
+      {SIZES.map((size) => (
+        <div key={size} class="stepper" role="group" aria-label={size}>
+          {size}<span>{step(size, -1)}<b>{sizeOf(shown, size)[0]}</b>{step(size, 1)}</span>
+        </div>
+      ))}
+    </>
+  );
+}

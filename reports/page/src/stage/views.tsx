@@ -1,0 +1,65 @@
+// Which of its views the stage shows.
+import type { JSX } from 'preact';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import type { Moment, RunData } from '../data.ts';
+import type { Layout } from '../picture/whole_cluster.tsx';
+import { useKeys } from './hooks.ts';
+
+export interface ViewProps {
+  data: RunData;
+  /** The view until the user chooses one. By default, a run with several partitions opens on the whole cluster. */
+  picture?: 'partition' | 'cluster' | 'leaders';
+  /** A small cluster opens on its records instead of its charts. */
+  prefersRecords?: boolean;
+  /** Whether the lanes are shown instead of the picture. Without these two, the stage keeps that state itself. */
+  lanes?: boolean;
+  onLanes?: (shown: boolean) => void;
+}
+
+export interface Views {
+  lanes: boolean;
+  /** It is missing in the Partition view. */
+  layout?: Layout;
+  /** The kinds of moment that this view does not play. */
+  skips: Moment['kind'][];
+  pinned?: string;
+  onPin: (name?: string) => void;
+  tabs: JSX.Element;
+  chartsButton?: JSX.Element;
+}
+
+export function useViews(props: ViewProps): Views {
+  const { data: { scene }, picture, prefersRecords } = props;
+  const [ownLanes, setOwnLanes] = useState(false);
+  const { lanes = ownLanes, onLanes = setOwnLanes } = props;
+  const [chosen, setChosen] = useState<ViewProps['picture']>();
+  const [hasCharts, setCharts] = useState(!prefersRecords);
+  const [pinned, setPinned] = useState<string>();
+  useLayoutEffect(() => setChosen(undefined), [picture]);
+  const view = chosen ?? picture ?? (scene.allPartitions > 1 ? 'cluster' : 'partition');
+  const ofCluster = hasCharts || !scene.isSmall ? 'cells' : view === 'leaders' ? 'leaders' : 'records';
+  const layout = view === 'partition' ? undefined : ofCluster;
+  const show = (next: ViewProps['picture']) => {
+    setChosen(next);
+    onLanes(false);
+  };
+  useKeys({ l: () => onLanes(!lanes), ...(!lanes && { c: () => show('cluster'), p: () => show('partition') }) });
+  const toggle = (name: string, isPressed: boolean, onClick: () => void) =>
+    <button class="quiet" aria-pressed={isPressed} onClick={onClick}>{name}</button>;
+  return {
+    lanes, layout, pinned,
+    skips: layout === 'cells' ? ['move', 'aside'] : layout ? [] : ['aside'],
+    onPin: (name) => {
+      setPinned(name);
+      show('partition');
+    },
+    tabs: (
+      <div class="views">
+        {toggle('Cluster', !lanes && view !== 'partition', () => show('cluster'))}
+        {toggle('Partition', !lanes && view === 'partition', () => show('partition'))}
+        {toggle('Lanes', lanes, () => onLanes(!lanes))}
+      </div>
+    ),
+    chartsButton: layout && scene.isSmall ? toggle('Charts', hasCharts, () => setCharts(!hasCharts)) : undefined,
+  };
+}

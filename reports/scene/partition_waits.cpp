@@ -1,0 +1,134 @@
+#include "reports/scene/partition_waits.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "model/client/accumulator.h"
+#include "model/data/sizes.h"
+#include "reports/run/impact_words.h"
+#include "reports/scene/log_cells.h"
+#include "reports/text/words.h"
+
+namespace reports::scene {
+namespace {
+
+using model::NodeId;
+
+struct WaitPainter {
+  const Sight& sight;
+  model::PartitionId partition;
+  const model::PartitionState& stored;
+  BoardView& board;
+
+  std::string obstacle_of(NodeId producer, NodeId broker) const {
+    if (stored.leader == model::kNoNode) return "there is no leader";
+    if (!sight.can_talk(producer, broker)) return sight.name(broker) + " does not answer";
+    if (sight.plan.config.producer(producer).acks != model::Acks::all) return "";
+    for (const NodeId follower : stored.isr) {
+      if (!sight.can_talk(follower, stored.leader)) return sight.name(follower) + " cannot copy";
+    }
+    return board.alarm;
+  }
+
+  void add_queue(NodeId broker, ClientView& client) const {
+    constexpr std::int32_t kNamedMax = 3;
+    std::set<std::int32_t> oldest;
+    sim::Time since = sight.now;
+    model::for_each_batch(std::get<model::Producer>(sight.node(client.node)).memory,
+                          [&](const model::ProducerBatch& batch) {
+                            if (batch.partition != partition) return;
+                            client.waiting += batch.count;
+                            since = std::min(since, sight.after(client.node, batch.created, {}));
+                            for (std::int32_t i = 0; i < std::min(batch.count, kNamedMax); ++i)
+                              oldest.insert(first_index(batch) + i);
+                          });
+    constexpr std::int32_t kShortNames = 200;
+    if (!oldest.empty() && *oldest.begin() > kShortNames) oldest.clear();
+    for (auto index = oldest.begin(); index != oldest.end() && std::ssize(client.queue) < kNamedMax; ++index)
+      client.queue.push_back(record_name(sight.plan.config, client.node, *index));
+    if (sight.now - since < sim::kLate) return;
+    client.delay = rounded(sight.now - since);
+    client.obstacle = obstacle_of(client.node, broker);
+  }
+
+  void add_held_fetch(NodeId follower) const {
+    const model::Partition* replica = replica_in(sight.world, follower, partition);
+    const auto is_held = [&](const model::Served& served) {
+      return served.used && served.via.client == follower && std::holds_alternative<model::ParkedFetch>(served.parked);
+    };
+    if (replica == nullptr || !model::has_any(broker_in(sight.world, stored.leader).memory.served, is_held)) return;
+    const bool is_throttled = replica->fetch_offset < broker_in(sight.world, stored.leader).log(partition).end();
+    board.messages.push_back({follower, stored.leader,
+                              fmt::format("Fetch from offset {} waits {}", amount(replica->fetch_offset),
+                                          is_throttled ? "at the leader" : "for a record"),
+                              false, true});
+  }
+
+  void explain_high_watermark(NodeId follower) const {
+    const model::Partition* own = replica_in(sight.world, follower, partition);
+    const model::Partition* leading = replica_in(sight.world, stored.leader, partition);
+    if (own == nullptr || leading == nullptr || own->high_watermark >= leading->high_watermark) return;
+    if (!board.headline.empty() || !sight.can_talk(follower, stored.leader)) return;
+    board.headline = fmt::format("{} has committed up to offset {}, but {} does not know that yet.",
+                                 sight.name(stored.leader), amount(leading->high_watermark), sight.name(follower));
+    board.reasons.emplace_back(
+        "A follower learns the high watermark only from its next fetch response, and serves no record above it.");
+  }
+
+  Progress copy_of(NodeId replica) const {
+    const auto& batches = broker_in(sight.world, stored.leader).log(partition).batches;
+    const std::int64_t all = model::bytes_of(sight.plan.config, partition, batches);
+    const std::int64_t left =
+        model::bytes_of(sight.plan.config, partition, batches, broker_in(sight.world, replica).log(partition).end());
+    return {left == 0 ? 100 : std::min<std::int64_t>((all - left) / std::max<std::int64_t>(all / 100, 1), 99),
+            model::bytes_text(left) + " left"};
+  }
+
+  void explain_readers() const {
+    std::vector<std::string> positions;
+    std::set<std::string> distinct;
+    for (const RowView& row : board.rows) {
+      for (const ClientView& client : row.clients) {
+        if (!client.reads || !client.at) continue;
+        positions.push_back(sight.name(client.node) + " is " + client.status);
+        distinct.insert(client.status);
+        const std::string_view rack = sight.plan.place_of(client.node);
+        if (client.distance.empty() && (rack.empty() || rack != sight.plan.place_of(row.node))) continue;
+        board.reasons.push_back(
+            fmt::format("The consumer {} fetches from {}, {}.", sight.name(client.node), sight.name(row.node),
+                        client.distance.empty() ? "in its own rack"
+                                                : "so each request and each response travels for " + client.distance));
+      }
+    }
+    if (positions.size() > 1 && (distinct.size() > 1 || board.headline.empty()))
+      board.headline = "The consumer " + listed(positions) + ".";
+  }
+};
+
+}  // namespace
+
+void add_waits(const Sight& sight, model::PartitionId partition, const model::PartitionState& stored,
+               const model::Replicas& adding, BoardView& board) {
+  const WaitPainter painter{sight, partition, stored, board};
+  // During a fault, the gaps between the rows are needed for the fault.
+  const bool shows_fetches =
+      sight.plan.config.partitions.size() == 1 &&
+      std::ranges::all_of(sight.impairments.all(), [](const sim::Impairment& one) { return one.fault == 0; });
+  for (RowView& row : board.rows) {
+    for (ClientView& client : row.clients) {
+      client.distance = sight.distance(client.node, row.node);
+      if (!client.reads) painter.add_queue(row.node, client);
+    }
+    if (stored.leader == model::kNoNode || stored.leader == row.node) continue;
+    if (const std::string way = sight.distance(row.node, stored.leader); !way.empty())
+      row.distance = way + " from " + sight.name(stored.leader);
+    if (adding.contains(row.node)) row.progress = painter.copy_of(row.node);
+    if (shows_fetches) painter.add_held_fetch(row.node);
+    painter.explain_high_watermark(row.node);
+  }
+  painter.explain_readers();
+}
+
+}  // namespace reports::scene

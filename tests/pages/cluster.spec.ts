@@ -1,0 +1,120 @@
+// The Cluster view of a report, and the page of `compare`.
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  diceOf, drawnScenario, expectClearPicture, expectImpact, expectSample, RACK_OUTAGE, runJson,
+} from './drawn.ts';
+import { expect, expectAccessible, fencepost, picturePath, scratchPath, test, writeReport } from './fixture.ts';
+import { labelFaults } from './label_faults.ts';
+import { button, clock, curtain, press, sentence } from './stage.ts';
+
+test.beforeEach(({ page }) => page.emulateMedia({ reducedMotion: 'reduce' }));
+
+for (let seed = 1; seed <= 50; seed++) {
+  test(`drawn scenario ${seed} has the numbers of \`run\`, and a clear picture`, async ({ page }) => {
+    const { url, words, data } = writeReport(drawnScenario(seed));
+    const [json, dice] = [runJson(...words), diceOf(seed)];
+    const { series } = json.impact;
+    expect(data.fingerprint).toBe(json.fingerprint);
+    await page.goto(url);
+    await press(page, 'c');
+    await expect(page.locator('.impact, .phases, .fault-spans > *')).toHaveCount(0);
+    const samples = series.waiting.map((_, i) => i)
+      .filter((i) => data.moments.some(({ t }) => t === i * series.step_us));
+    const worst = samples.reduce((a, b) => (series.waiting[b] > series.waiting[a] ? b : a));
+    for (const sample of [samples[dice(samples.length)], worst]) await expectSample(page, json, sample);
+    await expectClearPicture(page);
+    await button(page, 'Lift the curtain').click();
+    await expectImpact(page, json);
+    for (let steps = dice(4); steps >= 0; steps--) await press(page, dice(2) ? 'j' : 'k');
+    await expectClearPicture(page);
+    const cells = page.locator('.broker-row button');
+    await cells.nth(dice(await cells.count())).click();
+    await expectClearPicture(page);
+  });
+}
+
+test('a rack outage shows every replica, and its charts and cells can be clicked', async ({ page }) => {
+  await page.goto(writeReport(RACK_OUTAGE).url);
+  await button(page, 'Lift the curtain').click();
+  const { width } = (await page.locator('.chart-surface').boundingBox())!;
+  await page.locator('.chart-surface').click({ position: { x: (width * 14.5) / 70, y: 60 } });
+  await expect(clock(page)).toHaveText('14.000 s');
+  await expect(sentence(page)).toHaveText(/^No write has succeeded for 4\.0 s\. 81 records wait.* rack b\.$/);
+  for (const [state, count] of Object.entries({ leader: 32, 'in sync': 64, 'leader down': 16, down: 32 })) {
+    await expect(page.locator(`.racks [data-state="${state}"]`)).toHaveCount(count);
+  }
+  await expect(curtain(page)).not.toContainText('PASS');
+  for (const colorScheme of ['dark', 'light'] as const) {
+    await page.emulateMedia({ colorScheme });
+    await expectAccessible(page);
+  }
+  await page.screenshot({ path: picturePath('rack-outage') });
+  await page.getByTitle(/^orders-7 on/).first().click();
+  await expect(page.locator('.log-menu b')).toHaveText('orders-7');
+});
+
+test('two runs with the same past have the same Cluster view under the curtain', async ({ page }) => {
+  const documents = [];
+  for (const later of [[], [{ at: '15s', wipe: 'b1' }, { at: '25s', reassign: 'orders-0', to: [2, 3, 4] }]]) {
+    await page.goto(writeReport({ ...RACK_OUTAGE, faults: [...RACK_OUTAGE.faults, ...later] }).url);
+    await page.getByRole('slider', { name: 'Time' }).fill('14000000');
+    await expect(page.locator('.plot').first()).toContainText('peak 81');
+    documents.push(await page.locator('#page').innerHTML());
+  }
+  expect(documents[0]).toBe(documents[1]);
+});
+
+test('a large cluster folds into counts that add up to its replicas', async ({ page }) => {
+  const cluster = { mode: 'kraft', brokers: 100, topics: { t: { partitions: 400, replicas: 3 } } };
+  await page.goto(writeReport({ cluster, faults: [{ at: '1s', crash: 'b97' }], until: '3s' }).url);
+  await press(page, 'j');
+  const counts = await page.locator('.counts > *').allInnerTexts();
+  expect(counts.map(Number)).toEqual([396, 4, 792, 8]);
+  await expectClearPicture(page);
+  await expectAccessible(page);
+});
+
+test('a reassignment has stops with the bytes left and the rate', async ({ page }) => {
+  await page.goto(writeReport({
+    cluster: { mode: 'kraft', brokers: 4, network: '1Gbit/s',
+      topics: { t: { partitions: [[1, 2, 3]], holds: '1GB' } } },
+    faults: [{ at: '5s', reassign: 't-0', to: [1, 2, 4], throttle: '10MB/s' }], until: '120s',
+  }).url);
+  await page.getByRole('slider', { name: 'Time' }).fill('40000000');
+  await press(page, 'j');
+  await expect(sentence(page)).toHaveText(/has 4\d\d(\.\d)? MB left\. It has copied (9|10)(\.\d)? MB\/s/);
+  await expect(page.locator('[data-column=bytes_to_move]')).toHaveText(/^4\d\d/);
+});
+
+test('a scenario of an audit opens on its finding and its fix', async ({ page }) => {
+  const folder = scratchPath('audit');
+  const { words } = writeReport({ cluster: { mode: 'kraft', brokers: 3, topics: { t: [[1]] } } });
+  fencepost('audit', ...words, '--pairs', '1', '--repair', '40s', '-o', folder);
+  const reports = readdirSync(folder).filter((name) => name.startsWith('lost-')).map((name) => join(folder, name));
+  await page.goto(reports.map((path) => writeReport(path)).find(({ data }) => data.finding?.fix)!.url);
+  await expect(curtain(page)).toContainText(/DATA LOSS after one failure.*only one replica.*Fix: 3 replicas/);
+});
+
+test('`compare` writes both runs, names the timeouts of the modes, and keeps a title as text', async ({ page }) => {
+  const title = '</script><b id=planted>';
+  const { words } = writeReport({ ...RACK_OUTAGE, title,
+    cluster: { version: '3.9', brokers: 3, topics: { t: [[2, 3]] } },
+    faults: [{ at: '10s', crash: 'b2' }] });
+  const path = scratchPath('both.html');
+  writeFileSync(path, fencepost('compare', ...words, '--format', 'html').stdout);
+  await page.goto(`file://${path}`);
+  const runs = ['zookeeper', 'kraft'].map((mode) => runJson(...words, '--mode', mode));
+  const [from, to] = runs.map(({ impact }) => impact.episodes.find(({ kind }) => kind === 'writes_stopped')!)
+    .map((one) => ((one.until_us - one.from_us) / 1e6).toFixed(1));
+  await expect(page.locator('.sentence')).toContainText(`stopped writes falls from ${from} s to ${to} s`);
+  for (const { fingerprint } of runs) await expect(page.getByTitle(fingerprint)).toBeVisible();
+  await expect(page.locator('.sides'))
+    .toContainText(/zookeeper\.session\.timeout\.ms=18000.*session\.timeout\.ms=9000/);
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText(title);
+  for (const size of [{ width: 1280, height: 720 }, { width: 390, height: 664 }]) {
+    await page.setViewportSize(size);
+    expect(await labelFaults(page)).toEqual([]);
+    await expectAccessible(page);
+  }
+});

@@ -1,0 +1,72 @@
+// Scenarios for the tests of the whole cluster, and the check of the page's numbers against `run`.
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import type { Page } from '@playwright/test';
+import { expect, fencepost, ROOT } from './fixture.ts';
+import { isSubjectVisible, labelFaults } from './label_faults.ts';
+
+export const RACK_OUTAGE = {
+  title: 'One of three racks is down for 30 s',
+  cluster: {
+    mode: 'kraft', version: '3.9', brokers: 12, network: '100Mbit/s', config: { 'min.insync.replicas': 2 },
+    racks: { a: [1, 2, 3, 4, 'c1'], b: [5, 6, 7, 8, 'c2'], c: [9, 10, 11, 12, 'c3'] },
+    topics: { orders: { partitions: 48, replicas: 3, record_size: '100kB' } },
+  },
+  clients: [{ producer: 'p1', acks: 'all', rate: '20/s', keys: 200 }, { consumer: 'billing' }],
+  faults: [{ at: '10s', crash: 'rack(b)', for: '30s' }],
+  until: '70s',
+};
+
+/** The scenario that the property tests of the command line draw with that seed. */
+export function drawnScenario(seed: number): object {
+  const code = `import drawn, json; print(json.dumps(drawn.with_faults(${seed})))`;
+  return JSON.parse(execFileSync('python3', ['-Bc', code], { cwd: join(ROOT, 'tests/cli') }).toString()) as object;
+}
+
+/** Returns a function that draws a number below its argument. */
+export function diceOf(seed: number): (count: number) => number {
+  let state = 1 + 7919 * seed;
+  return (count) => (state = (state * 48_271) % 2_147_483_647) % count;
+}
+
+export interface RunJson {
+  fingerprint: string;
+  impact: {
+    series: Record<string, number[]> & { step_us: number };
+    episodes: { kind: string; from_us: number; until_us: number; records: number }[];
+  };
+}
+
+export const runJson = (...words: string[]) =>
+  JSON.parse(fencepost('run', ...words, '--format', 'json').stdout) as RunJson;
+
+const GAUGES = ['waiting', 'leaderless', 'under_replicated', 'below_min_isr', 'lag', 'follower_lag'];
+
+export async function expectSample(page: Page, { impact: { series } }: RunJson, sample: number): Promise<void> {
+  await page.getByRole('slider', { name: 'Time' }).fill(String(sample * series.step_us));
+  const shown = await page.locator('[data-column]').evaluateAll((all) =>
+    all.map((one): [string, number] => [one.dataset.column ?? '', Number(one.textContent?.replaceAll(',', ''))]));
+  const gauges = shown.filter(([column]) => GAUGES.includes(column));
+  expect(gauges.length).toBeGreaterThanOrEqual(3);
+  expect(gauges, `sample ${sample}`).toEqual(gauges.map(([column]) => [column, series[column][sample]]));
+}
+
+export async function expectImpact(page: Page, { impact: { episodes } }: RunJson): Promise<void> {
+  const text = (await page.locator('.impact').innerText()).replaceAll(',', '');
+  const of = (wanted: string) => episodes.filter(({ kind }) => kind === wanted);
+  const longest = Math.max(0, ...of('writes_stopped').map((one) => one.until_us - one.from_us));
+  const found = [/Writes stopped for ([\d.]+) s/, /(\d+) records? \w+ lost/]
+    .map((one) => Number(one.exec(text)?.[1] ?? 0));
+  const lost = of('records_lost').reduce((sum, one) => sum + one.records, 0);
+  expect(found).toEqual([Math.round(longest / 1e5) / 10, lost]);
+}
+
+/** Ends in the size of a laptop. */
+export async function expectClearPicture(page: Page): Promise<void> {
+  for (const size of [{ width: 390, height: 664 }, { width: 1280, height: 720 }]) {
+    await page.setViewportSize(size);
+    const faults = await labelFaults(page);
+    if (!await isSubjectVisible(page)) faults.push('the subject is out of sight');
+    expect(faults, `${await page.locator('.sentence').innerText()} at ${size.width} px`).toEqual([]);
+  }
+}
