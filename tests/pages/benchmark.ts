@@ -67,7 +67,7 @@ test('frames while a run plays', async ({ page }) => {
 
 test('a long report', async ({ page }) => {
   const text = readFileSync(`${ROOT}/scenarios/library/zombie-controller.json`, 'utf8');
-  const scenario = JSON.parse(text.replace('"20/s"', '"700/s"').replace('"count": 2000', '"count": 90000')) as object;
+  const scenario = JSON.parse(text.replace('"20/s"', '"750/s"').replace('"count": 2000', '"count": 90000')) as object;
   const { path, url, data } = writeReport(scenario);
   expect(data.events).toBeGreaterThanOrEqual(200_000);
   expect(data, 'a larger run would leave out most of its events').not.toHaveProperty('focus');
