@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <utility>
@@ -67,7 +68,7 @@ int ask_player(const RehearseArguments& arguments, std::vector<RehearsedFile>& f
     scripts.push_back(script_as_written(file, arguments));
   }
   if (playable.empty()) return kGood;
-  player = find_player(arguments.kafka_home);
+  player = find_player(arguments.kafka_home, arguments.classpath);
   if (!player) return sim::kMissingTool;
   PlayerRefusals refusals = check_scripts(*player, scripts);
   for (std::size_t i = 0; i < refusals.by_script.size(); ++i) playable[i]->refusals = std::move(refusals.by_script[i]);
@@ -87,11 +88,21 @@ int play_file(const RehearsedFile& file, const std::optional<Player>& player, co
       print_error(reports::text_before_play(play, columns()));
       exit = perform(*player, arguments, play);
     }
-    if (exit == kInterrupted) return exit;
+    if (exit == kInterrupted || exit == kUsage) return exit;
     if (!plays.add(std::move(play))) return kInternal;
     if (exit == sim::kMissingTool) return exit;  // a repetition would miss it too
   }
   return kGood;
+}
+
+// The scenarios that the user has named only through their folder.
+std::vector<std::string> found_in_folders(const std::vector<std::string>& named) {
+  std::vector<std::string> folders = named;
+  std::error_code error;
+  std::erase_if(folders, [&](const std::string& path) { return !std::filesystem::is_directory(path, error); });
+  std::vector<std::string> files = find_scenarios(folders).files;
+  std::erase_if(files, [&](const std::string& path) { return std::ranges::count(named, path) > 0; });
+  return files;
 }
 
 int rehearse_command(const RehearseArguments& arguments) {
@@ -108,8 +119,12 @@ int rehearse_command(const RehearseArguments& arguments) {
   std::optional<Player> player;
   const int obstacle = ask_player(arguments, files, player);
   PlayList plays(arguments);
+  const std::vector<std::string> skippable = found_in_folders(arguments.run.files);
   for (const RehearsedFile& file : files) {
-    if (!file.refusals.empty() && !plays.add(refused_play(file))) return kInternal;
+    if (file.refusals.empty()) continue;
+    reports::Play play = refused_play(file);
+    play.is_skipped = file.is_valid && std::ranges::count(skippable, file.path) > 0;
+    if (!plays.add(std::move(play))) return kInternal;
   }
   // A dry run needs no Java. Without the tools it only lacks the player's own refusals.
   if (obstacle != kGood && !(arguments.dry_run && obstacle == sim::kMissingTool)) return obstacle;
@@ -135,11 +150,13 @@ the logs in a new folder. The scenario's expectations are checked too, but set n
 
 A play "agrees" (exit code 0) if at least 5 % of 200 seeds have its outcome, and "agrees, but rare"
 (0) if fewer do. It "differs" (10) if no seed does. A scenario that cannot be played is "refused"
-(65), and a play that departed from its script is "not played as written" (12).
+(65), and a play that departed from its script is "not played as written" (12). Within a folder, a
+valid scenario that is refused counts as skipped, unless nothing is left to play.
 
 Examples:
   fencepost rehearse skipped-epoch-wide
   fencepost rehearse skipped-epoch-wide --kafka-version 4.4 --repeat 3
+  fencepost rehearse skipped-epoch-wide --kafka-version 4.4 --classpath my-fix
   fencepost rehearse scenarios/library --kafka-home ~/kafka --junit junit.xml)";
 
 void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
@@ -149,6 +166,8 @@ void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
   add_version(options, "--kafka-version", run.version, "run this Kafka version instead of the scenario's");
   options.add({"--kafka-home", &rehearse.kafka_home, "DIR",
                "run the Kafka in this folder: a download or your own build", FileKind::any});
+  options.add({"--classpath", &rehearse.classpath_text, "PATH",
+               "put these folders or jars, joined by ':', before Kafka's jars", FileKind::any});
   add_mode(options, run);
   add_set(options, "--set", run, "").about = "change a Kafka setting everywhere; can be repeated";
   add_version(options, "--model-version", rehearse.model_version, "judge by the rules of this Kafka version");
@@ -184,6 +203,19 @@ Wrong read_kafka_home(RehearseArguments& rehearse) {
          ", for which the model has no rules; name the nearest version with --model-version";
 }
 
+Wrong read_classpath(RehearseArguments& rehearse) {
+  const std::string& text = rehearse.classpath_text;
+  for (std::size_t from = 0; from < text.size();) {
+    const std::string entry = text.substr(from, text.find(':', from) - from);
+    from += entry.size() + 1;
+    std::error_code error;
+    if (!std::filesystem::exists(entry, error))
+      return "--classpath: \"" + entry + "\" does not exist; name each jar or folder of classes, joined by ':'";
+    rehearse.classpath.push_back(entry);
+  }
+  return std::nullopt;
+}
+
 Wrong read_rehearse(const Texts& texts, RehearseArguments& rehearse) {
   constexpr int kRepeatsMax = 1'000;
   rehearse.run.jobs = 0;
@@ -192,6 +224,7 @@ Wrong read_rehearse(const Texts& texts, RehearseArguments& rehearse) {
   if (auto wrong = read_count("--repeat", rehearse.repeat_text, 1, kRepeatsMax, rehearse.repeat)) return wrong;
   if (rehearse.out.empty()) return "--out takes a folder";
   if (auto wrong = read_kafka_home(rehearse)) return wrong;
+  if (auto wrong = read_classpath(rehearse)) return wrong;
   return read_format(texts, rehearsal_formats(), rehearse.run.format);
 }
 

@@ -112,6 +112,7 @@ int call_player(const Player& player, const std::string& call, const std::vector
                 const std::string& out) {
   std::vector<std::string> words{"-m", "fencepost.rehearse", call};
   if (!player.kafka_home.empty()) words.insert(words.end(), {"--kafka-home", player.kafka_home});
+  for (const std::string& entry : player.classpath) words.insert(words.end(), {"--classpath", absolute_path(entry)});
   words.insert(words.end(), paths.begin(), paths.end());
   const int exit = run_python(player, std::move(words), {out, ""});
   if (exit != kNotStarted) return exit;
@@ -155,8 +156,8 @@ PlayerRefusals check_in_folder(const Player& player, const std::vector<std::stri
 
 }  // namespace
 
-std::optional<Player> find_player(const std::string& kafka_home) {
-  Player player{"python3", python_folder(), kafka_home.empty() ? "" : absolute_path(kafka_home)};
+std::optional<Player> find_player(const std::string& kafka_home, const std::vector<std::string>& classpath) {
+  Player player{"python3", python_folder(), kafka_home.empty() ? "" : absolute_path(kafka_home), classpath};
   if (const char* named = std::getenv("FENCEPOST_PYTHON"); named != nullptr && *named != '\0') {
     player.python = std::strchr(named, '/') == nullptr ? named : absolute_path(named);
     return player;

@@ -9,14 +9,15 @@
 namespace cli {
 
 struct Player {
-  std::string python;      // the interpreter: an absolute path, or a name on the PATH
-  std::string packages;    // the folder that holds the package; empty: the interpreter has it installed
-  std::string kafka_home;  // absolute; empty: the player fetches Kafka
+  std::string python;                  // the interpreter: an absolute path, or a name on the PATH
+  std::string packages;                // the folder that holds the package; empty: the interpreter has it installed
+  std::string kafka_home;              // absolute; empty: the player fetches Kafka
+  std::vector<std::string> classpath;  // the folders and jars that come before Kafka's
 };
 
 // FENCEPOST_PYTHON names the interpreter. Without that variable, an installed program takes the interpreter beside it.
 // nullopt: Python or the package is missing, and standard error has said what to install.
-std::optional<Player> find_player(const std::string& kafka_home);
+std::optional<Player> find_player(const std::string& kafka_home, const std::vector<std::string>& classpath);
 
 struct PlayerRefusals {
   int exit = 0;  // other than 0: there is no answer, and standard error has said why

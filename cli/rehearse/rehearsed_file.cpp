@@ -72,6 +72,7 @@ std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const 
   print_problems(loaded.warnings);
   for (const scenarios::Problem& problem : loaded.errors) file.refusals.push_back(scenarios::headline_of(problem));
   if (!loaded.value) return file;
+  file.is_valid = true;
   file.plan = std::move(*loaded.value);
   RunArguments only_settings = arguments.run, only_defects = arguments.run;
   only_settings.defects.clear();
@@ -117,6 +118,7 @@ PreparedPlay prepare_play(const RehearsedFile& file, const RehearseArguments& ar
   reports::Play play = refused_play(file);
   play.verdict = reports::PlayVerdict::ready;
   play.kafka_version = file.plan.version;
+  play.has_own_classes = !arguments.classpath.empty();
   sim::Forecast forecast = sim::forecast_of(sim::retimed(file.judging, check.timing));
   play.preparation = {file.judging, std::move(check), std::move(forecast)};
   return {std::move(play), std::move(script.text)};

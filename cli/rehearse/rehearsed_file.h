@@ -17,13 +17,15 @@ struct RehearseArguments {
   RunArguments run;           // `version` is that of the real Kafka, and `defects` change only the model
   std::string model_version;  // empty: that of the real Kafka
   std::string kafka_home, out = "rehearsals", junit;
-  std::string repeat_text;
+  std::string classpath_text, repeat_text;
+  std::vector<std::string> classpath;
   int repeat = 1;
   bool as_written = false, dry_run = false;
 };
 
 struct RehearsedFile {
   std::string path;
+  bool is_valid = false;              // whether the model can run the file
   std::vector<std::string> refusals;  // if there are any, the members below are of no use
   scenarios::Value origin;
   sim::Plan plan;     // with the rules of the real Kafka

@@ -30,6 +30,8 @@ struct Play {
   std::vector<std::string> reasons;  // why the scenario was refused, or was not played as written
   std::string folder;                // empty: there is none
   std::string kafka_version;         // of the real cluster; empty for a refused scenario
+  bool has_own_classes = false;      // the user's classes replace some of Kafka's
+  bool is_skipped = false;           // the scenario is refused, but is valid and was only found in a folder
   std::optional<Preparation> preparation;
   std::optional<sim::Review> review;  // only with a preparation
 };
@@ -37,9 +39,11 @@ struct Play {
 // --- play_words.cpp ---
 
 std::string_view name_of(PlayVerdict verdict);  // as in JSON: "not_played"
+std::string_view name_of(sim::RehearsedHarm harm);
+// Skipped scenarios count only if there is no other scenario.
 PlayVerdict worst_verdict(const std::vector<Play>& plays);
 
-// One sentence, which includes the share of seeds if there is a recording.
+// With a recording, it says whether the predicted harm occurred, and gives the share of seeds.
 std::string conclusion_of(const Play& play);
 
 // What became of the records, then the leaders of each partition and the long silences; a line each.
@@ -76,7 +80,7 @@ std::string json_of_plays(const std::vector<Play>& plays);
 
 // Each play is a testsuite, with one testcase for its verdict and one for each expectation. A play that differs is a
 // <failure>, and one that was refused or not played as written is an <error>. An expectation that is not met is a
-// <failure>, and one that the recording cannot decide is <skipped>.
+// <failure>, and one that the recording cannot decide is <skipped>, as is a skipped scenario.
 std::string junit_of_plays(const std::vector<Play>& plays);
 
 }  // namespace reports

@@ -50,6 +50,22 @@ void write_preparation(JsonWriter& json, const Play& play, const Preparation& pr
   json.list("timing_changes", timing_changes(preparation));
   json.list("sensitive_faults", sensitive_faults(preparation));
   write_outcome(json, "predicted", preparation.forecast.outcome, preparation.written.config);
+  json.member("own_classes", play.has_own_classes);
+  const sim::Forecast& forecast = preparation.forecast;
+  const auto share = [](std::int64_t seeds) { return seeds * 1'000 / sim::kForecastSeeds; };
+  json.key("likely");
+  json.begin_array();
+  for (const sim::Forecast::Likely& one : forecast.likely) {
+    json.begin_object();
+    json.member("seed", one.seed);
+    json.member("share", share(one.seeds));
+    json.member("lost", sim::totals_of(one.outcome).lost);
+    json.end_object();
+  }
+  json.end_array();
+  if (!forecast.harm) return;
+  json.member("harm", name_of(*forecast.harm));
+  json.member("harm_share", share(forecast.seeds_harmed));
 }
 
 void write_review(JsonWriter& json, const Preparation& preparation, const sim::Review& review) {
@@ -61,6 +77,7 @@ void write_review(JsonWriter& json, const Preparation& preparation, const sim::R
   json.member("share", found.outcome.share);
   if (const auto first = first_outcome_difference(found.outcome, config)) json.member("first_difference", *first);
   write_outcome(json, "recorded", review.outcome, config);
+  if (preparation.forecast.harm) json.member("harm_occurred", review.has_predicted_harm);
   json.member("as_predicted", !review.unpredicted);
   json.member("reproduced", found.status == sim::ConformStatus::reproduced);
   if (found.outcome.agrees())
@@ -95,6 +112,7 @@ std::string json_of_plays(const std::vector<Play>& plays) {
     json.member("file", play.file);
     json.member("verdict", name_of(play.verdict));
     json.member("rare", play.review && play.review->conformance.outcome.is_rare());
+    if (play.is_skipped) json.member("skipped", true);
     json.list("reasons", play.reasons);
     if (play.preparation) write_preparation(json, play, *play.preparation);
     if (play.preparation && play.review) write_review(json, *play.preparation, *play.review);

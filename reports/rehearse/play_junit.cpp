@@ -29,6 +29,7 @@ PlayCase case_of_verdict(const Play& play) {
                joined(play.reasons, "; "),
                text_of_play(play, false, kJunitColumns)};
   if (play.verdict == PlayVerdict::agrees) row.element = "";
+  if (play.is_skipped) row.element = "skipped";
   if (play.verdict == PlayVerdict::ready) {
     row.element = "skipped";
     row.message = conclusion_of(play);

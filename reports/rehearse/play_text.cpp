@@ -40,10 +40,17 @@ void add_timing(const Preparation& preparation, PlayPage& page) {
 }
 
 void add_prediction(const Preparation& preparation, PlayPage& page) {
-  std::vector<std::string> lines = outcome_lines(preparation.forecast.outcome, preparation.written.config);
-  lines.push_back(fmt::format("seed {} has this outcome, and so have {} of the next {} seeds", preparation.written.seed,
-                              preparation.forecast.seeds_alike - 1, sim::kForecastSeeds - 1));
-  page.add("predicted", lines);
+  constexpr std::size_t kOutcomesMax = 3;
+  const std::vector<sim::Forecast::Likely>& likely = preparation.forecast.likely;
+  std::int64_t rest = sim::kForecastSeeds;
+  for (std::size_t i = 0; i < std::min(likely.size(), kOutcomesMax); ++i) {
+    std::vector<std::string> lines = outcome_lines(likely[i].outcome, preparation.written.config);
+    lines.push_back(fmt::format("this is the outcome of {} of {} seeds, such as seed {}", likely[i].seeds,
+                                sim::kForecastSeeds, likely[i].seed));
+    page.add(i == 0 ? "predicted" : "or", lines);
+    rest -= likely[i].seeds;
+  }
+  if (rest > 0) page.add("or", {fmt::format("another outcome, in {} of {} seeds", rest, sim::kForecastSeeds)});
 }
 
 void add_expectations(const Preparation& preparation, const sim::Review& review, PlayPage& page) {
@@ -59,10 +66,16 @@ void add_expectations(const Preparation& preparation, const sim::Review& review,
 void add_review(const Play& play, const Preparation& preparation, const sim::Review& review, PlayPage& page) {
   const model::ClusterConfig& config = preparation.written.config;
   if (const auto first = first_outcome_difference(review.conformance.outcome, config)) page.add("difference", {*first});
+  const sim::Forecast& forecast = preparation.forecast;
   if (play.verdict == PlayVerdict::agrees && review.unpredicted) {
-    page.add("but", {"this is not the outcome that was predicted; a race or the real timing went another way, which "
-                     "the model allows too",
+    page.add("but", {"this is not the outcome that was predicted with the scenario's own seed; a race or the real "
+                     "timing went another way, which the model allows too",
                      difference_text(*review.unpredicted, config, "the prediction")});
+  }
+  if (play.verdict == PlayVerdict::agrees && forecast.harm && !review.has_predicted_harm) {
+    page.add("hint",
+             {fmt::format("the model has the {} in {} of {} seeds, so one play does not rule it out; try --repeat 5",
+                          name_of(*forecast.harm), forecast.seeds_harmed, sim::kForecastSeeds)});
   }
   page.add("real Kafka", outcome_lines(review.outcome, config));
   if (review.unpredicted) add_prediction(preparation, page);
@@ -113,9 +126,12 @@ std::string text_of_verdicts(const std::vector<Play>& plays) {
       std::to_array<std::string_view>({"ready", "agreed", "not played as written", "refused", "differed"});
   std::vector<std::string> parts;
   for (std::size_t i = 0; i < kWords.size(); ++i) {
-    const auto count = std::ranges::count(plays, static_cast<PlayVerdict>(i), &Play::verdict);
+    const auto count = std::ranges::count_if(
+        plays, [&](const Play& play) { return play.verdict == static_cast<PlayVerdict>(i) && !play.is_skipped; });
     if (count > 0) parts.push_back(fmt::format("{} {}", count, kWords.at(i)));
   }
+  if (const auto count = std::ranges::count_if(plays, &Play::is_skipped); count > 0)
+    parts.push_back(fmt::format("{} skipped", count));
   return counted(std::ssize(plays), "rehearsal") + ": " + joined(parts, ", ") + "\n";
 }
 

@@ -48,7 +48,7 @@ std::string leaders_line(model::PartitionId partition, const std::vector<sim::Le
 std::string silences_line(model::NodeId client, const sim::Flow& flow, const model::ClusterConfig& config) {
   std::vector<std::string> spans;
   for (const sim::SilentWindow& window : flow.silences) {
-    if (window.to - window.from - flow.usual_gap <= sim::kSpanTolerance) continue;
+    if (!sim::is_stall(flow, window)) continue;
     spans.push_back(
         fmt::format("from {} to {}", tenths(model::milliseconds(window.from)), tenths(model::milliseconds(window.to))));
   }
@@ -72,7 +72,20 @@ std::string nudge_words(const sim::Nudge& nudge) {
                      nudge.is_later ? "later" : "earlier");
 }
 
+std::string harm_clause(const sim::Forecast& forecast, const sim::Review& review) {
+  if (sim::totals_of(review.outcome).lost > 0 && forecast.harm != sim::RehearsedHarm::loss)
+    return "Kafka lost records, which was not predicted; ";
+  if (!forecast.harm) return "";
+  return fmt::format("the predicted {} {}; ", name_of(*forecast.harm),
+                     review.has_predicted_harm ? "occurred" : "did not occur");
+}
+
 }  // namespace
+
+std::string_view name_of(sim::RehearsedHarm harm) {
+  constexpr auto kNames = std::to_array<std::string_view>({"loss", "duplication", "reordering", "stall"});
+  return kNames.at(static_cast<std::size_t>(harm));
+}
 
 std::string_view name_of(PlayVerdict verdict) {
   constexpr auto kNames = std::to_array<std::string_view>({"ready", "agrees", "not_played", "refused", "differs"});
@@ -87,12 +100,16 @@ std::string_view words_of(sim::Shown result) {
 
 PlayVerdict worst_verdict(const std::vector<Play>& plays) {
   PlayVerdict worst = PlayVerdict::ready;
-  for (const Play& play : plays) worst = std::max(worst, play.verdict);
+  const bool skips_all = std::ranges::all_of(plays, &Play::is_skipped);
+  for (const Play& play : plays) {
+    if (skips_all || !play.is_skipped) worst = std::max(worst, play.verdict);
+  }
   return worst;
 }
 
 std::string conclusion_of(const Play& play) {
-  if (!play.preparation) return "this scenario cannot be rehearsed";
+  if (!play.preparation)
+    return std::string("this scenario cannot be rehearsed") + (play.is_skipped ? ", so it is skipped" : "");
   if (play.verdict == PlayVerdict::ready)
     return "the script for Kafka " + play.kafka_version + " is written; nothing was started";
   if (!play.review) return "the play left no recording to judge";
@@ -104,7 +121,8 @@ std::string conclusion_of(const Play& play) {
     return fmt::format("the play departed from its script, so it decides nothing; {} has its outcome in {}", judge,
                        share);
   }
-  return fmt::format("{} has the outcome of Kafka {} in {}", judge, play.kafka_version, share);
+  return fmt::format("{}{} has the outcome of Kafka {}{} in {}", harm_clause(play.preparation->forecast, *play.review),
+                     judge, play.kafka_version, play.has_own_classes ? " with your classes" : "", share);
 }
 
 std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, const model::ClusterConfig& config) {

@@ -35,6 +35,7 @@ constexpr auto kRehearsalKeys = std::to_array<std::string_view>({
     "mode",
     "scenario",
     "node_ids",
+    "replaced_classes",
     "faults",
     "end",
     "deviations",

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 
 #include "sim/replay/replay.h"
 #include "sim/run/run.h"
@@ -30,16 +31,50 @@ std::vector<CheckedExpectation> check_expectations(const Recording& recording, c
 
 }  // namespace
 
+bool is_stall(const Flow& flow, SilentWindow silence) {
+  return silence.to - silence.from > flow.usual_gap + kSpanTolerance;
+}
+
+bool has_harm(const ObservedOutcome& outcome, RehearsedHarm harm, const model::ClusterConfig& config) {
+  const RecordTotals totals = totals_of(outcome);
+  if (harm == RehearsedHarm::loss) return totals.lost > 0;
+  if (harm == RehearsedHarm::duplication) return totals.duplicated > 0;
+  if (harm == RehearsedHarm::reordering) return totals.reordered > 0;
+  for (const ClientOutcome& client : outcome.clients) {
+    if (!config.is_producer(client.client)) continue;  // a consumer is also silent when there is nothing to read
+    for (const Flow& flow : client.flows) {
+      if (std::ranges::any_of(flow.silences, [&](SilentWindow one) { return is_stall(flow, one); })) return true;
+    }
+  }
+  return false;
+}
+
 Forecast forecast_of(const Plan& plan) {
   RecordingSetup setup = setup_of(plan);
   setup.controller_at_0 = controller_at_zero(plan);
   const OutcomeJudge judge(setup, LossSizes::ignored);
-  const auto outcome_with = [&](std::int64_t nth_seed) {
-    return outcome_of(setup, replay(setup, plan, plan.seed + static_cast<std::uint64_t>(nth_seed), false).observed);
-  };
-  Forecast forecast{outcome_with(0), 1};
-  for (std::int64_t i = 1; i < kForecastSeeds; ++i) {
-    forecast.seeds_alike += judge.compare(forecast.outcome, outcome_with(i)).agrees() ? 1 : 0;
+  std::vector<ObservedOutcome> outcomes;
+  Forecast forecast;
+  for (std::uint64_t seed = plan.seed; std::ssize(outcomes) < kForecastSeeds; ++seed) {
+    const ObservedOutcome& outcome =
+        outcomes.emplace_back(outcome_of(setup, replay(setup, plan, seed, false).observed));
+    const auto alike = std::ranges::find_if(
+        forecast.likely, [&](const Forecast::Likely& known) { return judge.compare(known.outcome, outcome).agrees(); });
+    if (alike == forecast.likely.end()) {
+      forecast.likely.push_back({outcome, seed, 1});
+    } else {
+      ++alike->seeds;
+    }
+  }
+  forecast.outcome = outcomes.front();
+  std::ranges::stable_sort(forecast.likely, std::ranges::greater{}, &Forecast::Likely::seeds);
+  for (const RehearsedHarm harm :
+       {RehearsedHarm::loss, RehearsedHarm::duplication, RehearsedHarm::reordering, RehearsedHarm::stall}) {
+    forecast.seeds_harmed =
+        std::ranges::count_if(outcomes, [&](const ObservedOutcome& one) { return has_harm(one, harm, plan.config); });
+    if (forecast.seeds_harmed == 0) continue;
+    forecast.harm = harm;
+    break;
   }
   return forecast;
 }
@@ -53,6 +88,7 @@ Review review_of(const Recording& recording, const Plan& written, const Timing& 
   const OutcomeComparison comparison =
       OutcomeJudge(recording.setup, LossSizes::ignored).compare(review.outcome, forecast.outcome);
   if (!comparison.agrees()) review.unpredicted = comparison.differences.front();
+  review.has_predicted_harm = forecast.harm && has_harm(review.outcome, *forecast.harm, recording.setup.config);
   return review;
 }
 

@@ -217,7 +217,8 @@ void compare_readers(Bench& bench) {
   if (bench.recorded().readers.size() != config.consumers.size()) return;
   for (std::size_t c = 0; c < config.consumers.size(); ++c) {
     const model::TopicConfig& topic = config.topics[model::index(config.consumers[c].topic)];
-    for (std::size_t number = 0; number < topic.assignment.size(); ++number) {
+    const std::size_t compared = shows_stays(bench.recorded().readers[c]) ? topic.assignment.size() : 0;
+    for (std::size_t number = 0; number < compared; ++number) {
       compare_stays(bench, c, config.partition_of(config.consumers[c].topic, static_cast<std::int32_t>(number)));
     }
     Miss like;

@@ -1,12 +1,14 @@
 #include "sim/replay/readers.h"
 
 #include <algorithm>
+#include <map>
+#include <utility>
 
 namespace sim {
 namespace {
 
 constexpr Millis kReaderSilent = 1'000, kSame = 2'000, kShortStay = 2'000;
-constexpr std::size_t kAskedMax = 60;  // a recording holds no more
+constexpr std::size_t kAskedMax = 60;  // a recording holds no more for one partition
 
 }  // namespace
 
@@ -26,19 +28,31 @@ void ReaderLog::note(Millis t, model::NodeId node, const model::Fact& fact, Mill
   if (!config_.is_consumer(node)) return;
   ReaderResult& result = result_of(node);
   if (const auto* records = std::get_if<model::RecordsConsumed>(&fact)) consumed(t, result, *records, end);
-  if (const auto* asks = std::get_if<model::FetchesFrom>(&fact); asks != nullptr && result.asked.size() < kAskedMax) {
+  if (const auto* asks = std::get_if<model::FetchesFrom>(&fact);
+      asks != nullptr &&
+      std::cmp_less(std::ranges::count(result.asked, asks->partition, &ReaderAsked::partition), kAskedMax)) {
     result.asked.push_back({t, asks->partition, asks->broker, asks->offset});
   }
   const auto* told = std::get_if<model::ReadReplicaPreferred>(&fact);
   if (told == nullptr) return;
-  const bool is_same = !result.preferred.empty() && result.preferred.back().broker == told->broker &&
-                       t - result.preferred.back().last < kSame;
-  if (is_same) {
-    ++result.preferred.back().times;
-    result.preferred.back().last = t;
+  const auto last = std::find_if(result.preferred.rbegin(), result.preferred.rend(),
+                                 [&](const ReaderPreferred& row) { return row.partition == told->partition; });
+  if (last != result.preferred.rend() && last->broker == told->broker && t - last->last < kSame) {
+    ++last->times;
+    last->last = t;
   } else {
     result.preferred.push_back({t, told->partition, told->broker, 1, t});
   }
+}
+
+bool shows_stays(const ReaderResult& recorded) {
+  std::map<model::PartitionId, model::NodeId> sources;
+  for (const ReaderAsked& row : recorded.asked) {
+    const auto [source, is_first] = sources.emplace(row.partition, row.broker);
+    if (!is_first && source->second == row.broker && sources.size() > 1) return false;
+    source->second = row.broker;
+  }
+  return true;
 }
 
 std::vector<ReaderAsked> stays_of(const ReaderResult& reader, model::PartitionId partition, Millis end) {

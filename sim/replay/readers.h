@@ -24,6 +24,10 @@ class ReaderLog {
   std::vector<ReaderResult> results_;
 };
 
+// False for an old recording of a consumer with several partitions. Such a recording has a row for each fetch, and
+// ends after 60 rows, so it does not show where the consumer read later.
+bool shows_stays(const ReaderResult& recorded);
+
 // Where a reader read from when: its `asked` rows of a partition without stays shorter than two seconds, equal
 // neighbours merged. The last one lasts to `end`.
 std::vector<ReaderAsked> stays_of(const ReaderResult& reader, model::PartitionId partition, Millis end);

@@ -131,7 +131,7 @@ def test_rehearsals():
     commands = [each for page in PAGES for each in commands_in(source(page)) if each.startswith(REHEARSE)]
     assert len(commands) > 10, commands
     for command in commands:
-        if "--kafka-home" not in command:
+        if "--kafka-home" not in command and "--classpath" not in command:
             result = place.run(*command.split()[1:], "--dry-run", "--out", place.name, cwd=ROOT)
             assert result.returncode == 0 or "needs root" in result.out, f"{command}: {result.out}{result.err}"
 

@@ -59,7 +59,9 @@ def main() -> int:
     assert sys.argv[1:3] == ["-m", "fencepost.rehearse"], sys.argv
     call, *words = sys.argv[3:]
     note({"call": call, "words": words, "folder": os.getcwd(), "bytecode": not sys.dont_write_bytecode})
-    paths = words[2:] if words[0] == "--kafka-home" else words
+    paths = words
+    while paths[0] in ("--kafka-home", "--classpath"):
+        paths = paths[2:]
     return check(paths) if call == "check" else play(Path(paths[0]))
 
 

@@ -212,6 +212,7 @@ def rehearsed():
     plays = {"agrees": skipped_epoch(), "differs": wrong, "fails": 12}
     for name in plays:
         PLACE.write(f"played/{name}.json", json.dumps(library("skipped-epoch-wide")))
+    PLACE.write("played/skipped.json", json.dumps({**library("skipped-epoch-wide"), "defects": ["never-truncates"]}))
     return [rehearse(PLACE, "played", "s/bad.json", "--kafka-version", "4.4", "--format", "json", plays=plays).json]
 
 

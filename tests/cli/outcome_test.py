@@ -61,16 +61,40 @@ def agrees(recording, seeds=20):
 
 
 def test_stored_rehearsals():
-    """Every recording in tests/rehearsals agrees in outcome"""
+    """Every recording of a released Kafka in tests/rehearsals agrees in outcome"""
     paths = sorted(Path(ROOT, "tests", "rehearsals").rglob("*.json"))
     same(len(paths) >= 7, True)
     for path in paths:
         recording = json.loads(path.read_text(encoding="utf-8"))
+        if "replaced_classes" in recording:
+            continue
         # One seed is enough to agree, so most recordings never need all 200.
         found = next(
             (one for seeds in (RACK_SEEDS, 40, 200) if (one := judged(recording, seeds=seeds))["outcome_agrees"]), None
         )
         same((path.name, found is not None), (path.name, True))
+
+
+def test_patched_kafka():
+    """Each schedule loses records on Kafka 4.4.0, and none with the class that kafka-bugs.md describes"""
+
+    def missing(recording):
+        partitions = [each for client in recording["clients"].values() for each in client["partitions"].values()]
+        return max(count for each in partitions for count in each["acked_but_missing"].values())
+
+    for name, released, changed in [
+        ("skipped-epoch-wide", "skipped-epoch-wide-4.4", "Replica"),
+        ("forgotten-isr-change-wide", "gap-forgotten-isr-change-4.4", "ReplicationControlManager"),
+        ("moved-replica-stays-eligible", "gap-moved-replica-stays-eligible", "PartitionChangeBuilder"),
+    ]:
+        patched = stored("rehearsals", f"patched/{name}")
+        same({each.split(".")[-1].split("$")[0] for each in patched["replaced_classes"]}, {changed})
+        same((name, missing(stored("rehearsals", released)) > 0, missing(patched)), (name, True, 0))
+
+
+def test_old_consumer_rows():
+    """The strict check accepts an old recording, which lists only a consumer's first 60 fetches of all partitions"""
+    same(judged(stored("rehearsals", "drain-broker"), seeds=6)["status"], "reproduced")
 
 
 def test_strict_verdict_stays():

@@ -47,7 +47,8 @@ def test_agrees():
     text = flowed(result.out)
     same(
         text.split(" real Kafka ")[0],
-        f"{NAME}: agrees: the model has the outcome of Kafka 4.4.0 in 195 of 200 seeds (97.5 %)",
+        f"{NAME}: agrees: the predicted loss occurred; "
+        "the model has the outcome of Kafka 4.4.0 in 195 of 200 seeds (97.5 %)",
     )
     has(text, "1 of 295 acknowledged records is lost", "11.0 s b3 (isr b1 b2 b3)", "from 14.7 s to 35.8 s")
     has(text, "the strict check of conform", "the largest time difference", "met: never records_failed")
@@ -67,11 +68,54 @@ def test_differs():
     has(play["first_difference"], "p1 on t-0: the recording has 90 lost records", "has 1 lost record")
 
 
+def test_own_classes():
+    """The player gets the entries of --classpath, and the headline says that a fixed Kafka has lost nothing"""
+    PLACE.write("fix/A.class", "")
+    PLACE.write("more.jar", "")
+    plays = {NAME: stored("rehearsals", "patched/skipped-epoch-wide")}
+    result = rehearse(PLACE, NAME, *AS_RECORDED, "--classpath", "fix:more.jar", plays=plays)
+    has(flowed(result.out), "the predicted loss did not occur", "Kafka 4.4.0 with your classes")
+    same(result.calls[1]["words"][1:4:2], [os.path.realpath(PLACE.path(name)) for name in ("fix", "more.jar")])
+    result = rehearse(PLACE, NAME, "--classpath", "fix:fxi")
+    same((result.returncode, result.calls), (64, []))
+    has(result.err, '"fxi" does not exist')
+
+
+def test_likely_outcomes():
+    """A race has several predicted outcomes, of which the most frequent comes first"""
+    race = {
+        "cluster": {"mode": "kraft", "brokers": 3, "topics": {"t": [[1, 2, 3]]}},
+        "clients": [{"producer": "p1", "topic": "t", "acks": 1, "rate": "300/s"}],
+        "faults": [{"at": "3s", "stop": "b1"}],
+        "until": "12s",
+    }
+    PLACE.write("race.json", json.dumps(race))
+    result = rehearse(PLACE, "race.json", "--dry-run", "--as-written", "--format", "json")
+    (play,) = result.json["plays"]
+    shares = [each["share"] for each in play["likely"]]
+    same((len(shares) > 1, sum(shares), shares), (True, 1000, sorted(shares, reverse=True)))
+    same((play["harm"], play["harm_share"]), ("loss", sum(each["share"] for each in play["likely"] if each["lost"])))
+
+
+def test_skips():
+    """A refusal in a folder is a skip, unless the file is named, is invalid, or leaves nothing to play"""
+
+    def exit_of(*paths):
+        return rehearse(PLACE, *paths, "--dry-run", "--as-written").returncode
+
+    PLACE.write("mixed/refused.json", json.dumps({**library(NAME), "defects": ["never-truncates"]}))
+    same(exit_of("mixed"), 65)
+    PLACE.write("mixed/good.json", json.dumps(library(NAME)))
+    same((exit_of("mixed"), exit_of("mixed/good.json", "mixed/refused.json")), (0, 65))
+    PLACE.write("mixed/invalid.json", json.dumps({**library(NAME), "until": "soon"}))
+    same(exit_of("mixed"), 65)
+
+
 def test_defect():
     """A real recording differs from a model with a planted defect"""
     result = rehearse(PLACE, NAME, *AS_RECORDED, "--defect", "never-truncates", plays={NAME: skipped_epoch()})
     same(result.returncode, 10)
-    has(flowed(result.out), "differs: the model with the defect never-truncates has", "in 0 of 200 seeds")
+    has(flowed(result.out), "differs: ", "the model with the defect never-truncates has", "in 0 of 200 seeds")
     same(rehearse(PLACE, NAME, "--defect", "no-such-defect").returncode, 64)
 
 
@@ -93,7 +137,7 @@ def test_rare():
     recording["faults"][0]["t"] += 0.15  # more heartbeats pass before the cut
     PLACE.write("rare.json", json.dumps(scenario))
     result = rehearse(PLACE, "rare.json", "--as-written", plays={"rare": recording})
-    same((result.returncode, result.out.split(": the model")[0]), (0, "rare: agrees, but rare"))
+    same((result.returncode, result.out.split(": Kafka lost records")[0]), (0, "rare: agrees, but rare"))
 
 
 def test_other_than_predicted():
@@ -132,7 +176,7 @@ def test_many():
     result = rehearse(PLACE, "many", *AS_RECORDED, plays=plays)
     heads = [line.split(": ")[:2] for line in result.out.splitlines() if not line.startswith(" ")]
     same([head[1] for head in heads[:-1]], ["refused", "refused", "agrees", "not played as written", "differs"])
-    same(heads[-1], ["5 rehearsals", "1 agreed, 1 not played as written, 2 refused, 1 differed"])
+    same(heads[-1], ["5 rehearsals", "1 agreed, 1 not played as written, 1 refused, 1 differed, 1 skipped"])
     same((result.returncode, [call["call"] for call in result.calls]), (10, ["check", "play", "play", "play"]))
     same(rehearse(PLACE, "many/b-late.json", "many/d-refused.json", *AS_RECORDED, plays=plays).returncode, 65)
 
@@ -289,7 +333,7 @@ def test_junit():
             "ci/good.json": ["system-out", "system-out", "skipped"],
             "ci/wrong.json": ["failure", "failure", "skipped"],
             "ci/late.json": ["error"],
-            "ci/refused.json": ["error"],
+            "ci/refused.json": ["skipped"],
         },
     )
 

@@ -2,10 +2,12 @@
 """The parts of the player of `fencepost rehearse` that need neither Java nor a cluster. Speaks TAP."""
 
 import dataclasses
+import hashlib
 import os
 import struct
 import sys
 import tempfile
+import zipfile
 from pathlib import Path
 from unittest import mock
 
@@ -14,14 +16,15 @@ sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
 
 import tap  # noqa: E402
 from fencepost.rehearse import disks, distribution, machine  # noqa: E402
-from fencepost.rehearse.client_log import Event, count_reordered, producer_result  # noqa: E402
+from fencepost.rehearse.client_log import Event, consumer_result, count_reordered, producer_result  # noqa: E402
 from fencepost.rehearse.clients import hosts_of_clients  # noqa: E402
 from fencepost.rehearse.cuts import Cuts, directions_of  # noqa: E402
 from fencepost.rehearse.errors import RehearsalError  # noqa: E402
-from fencepost.rehearse.java import properties_text  # noqa: E402
+from fencepost.rehearse.java import java_command, properties_text  # noqa: E402
 from fencepost.rehearse.metadata_log import committed_batches  # noqa: E402
 from fencepost.rehearse.network import addresses_of  # noqa: E402
 from fencepost.rehearse.overload import signs_of_overload  # noqa: E402
+from fencepost.rehearse.own_classes import replaced_classes  # noqa: E402
 from fencepost.rehearse.record_batches import Batch, batches_of  # noqa: E402
 from fencepost.rehearse.refusals import refusals_of  # noqa: E402
 from fencepost.rehearse.script import Condition, FactPattern, Producer, Script, Server, Step, Target, Topic  # noqa: E402
@@ -219,12 +222,44 @@ def test_kafka_home():
         same(error_of(distribution.from_home, home).exit_code, 64)
         add("core/build/libs/kafka_2.13-4.5.0-SNAPSHOT.jar", "core/build/libs/kafka_2.13-4.5.0-SNAPSHOT-test.jar")
         add("storage/api/build/libs/kafka-storage-api.jar", "core/build/dependant-libs-2.13.18/scala-library.jar")
+        has(str(error_of(distribution.from_home, home)), "would write no log")
+        add(*(f"tools/build/dependant-libs-2.13.18/{jar}.jar" for jar in ("log4j-slf4j-impl-2.25", "scala-library")))
         kafka = distribution.from_home(home)
-        same((kafka.release, len(kafka.jars)), ("4.5.0", 3))
-        add("libs/kafka_2.12-3.9.1.jar")
+        same((kafka.release, len(kafka.jars)), ("4.5.0", 4))
+        add("libs/kafka_2.12-3.9.1-fix1.jar", "libs/slf4j-reload4j-1.7.36.jar")
         same(distribution.from_home(home).release, "3.9.1")
         add("libs/kafka_2.12-3.8.0.jar")
         has(str(error_of(distribution.from_home, home)), "3.8.0 and 3.9.1")
+
+
+def test_own_classes():
+    """The user's classes come first, the first entry wins, and a class path without an effect is refused"""
+    with tempfile.TemporaryDirectory() as name:
+        folder, released, fix = Path(name, "classes"), Path(name, "kafka.jar"), Path(name, "fix.jar")
+        for path, names in [(released, "ABC"), (fix, "ABD")]:
+            with zipfile.ZipFile(path, "w") as jar:
+                for each in names:
+                    jar.writestr(f"org/{each}.class", path.name)
+        (folder / "org").mkdir(parents=True)
+        (folder / "org/A.class").write_text("own")
+        kafka = distribution.Kafka("4.4.0", [released], (folder, fix))
+        has(java_command(kafka, "Main", []), f"{folder}:{fix}:{released}:.")
+        digests = {"org.A": hashlib.sha256(b"own").hexdigest(), "org.B": hashlib.sha256(b"fix.jar").hexdigest()}
+        same(replaced_classes(kafka), digests)
+        for entry, words in [("org", "replaces no class"), ("org/A.class", "neither a folder nor a jar")]:
+            has(str(error_of(replaced_classes, dataclasses.replace(kafka, own_classes=(folder / entry,)))), words)
+
+
+def test_consumer_sources():
+    """A consumer's fetches of one partition do not use up the rows of another"""
+    fetches = [("t-0", 1), ("t-1", 2)] * 100 + [("t-0", 3)]
+    lines = [
+        f"[1970-01-01 00:00:01,000] fetch request for partition {partition} at position "
+        f"FetchPosition{{offset=0}} to node host (id: {broker}"
+        for partition, broker in fetches
+    ]
+    asked = consumer_result([], lines, 0, 10)["asked"]
+    same([(row["partition"], row["asks"]) for row in asked], [("t-0", 1), ("t-1", 2), ("t-0", 3)])
 
 
 def test_missing_tools():

@@ -16,6 +16,7 @@ from fencepost.rehearse import distribution, isolation, machine
 from fencepost.rehearse.cluster import Cluster
 from fencepost.rehearse.distribution import Kafka
 from fencepost.rehearse.errors import RehearsalError
+from fencepost.rehearse.own_classes import replaced_classes
 from fencepost.rehearse.player import Player
 from fencepost.rehearse.progress import Progress
 from fencepost.rehearse.recording import make_recording, save_final_logs, text_of
@@ -27,8 +28,9 @@ def _client_versions(script: Script) -> set[str]:
     return {client.version for client in script.clients if client.version is not None}
 
 
-def _releases(script: Script, home: Path | None) -> dict[str | None, Kafka]:
+def _releases(script: Script, home: Path | None, own_classes: list[Path]) -> dict[str | None, Kafka]:
     servers = distribution.from_home(home) if home else distribution.from_maven(script.version)
+    servers = dataclasses.replace(servers, own_classes=tuple(own_classes))
     return {None: servers, **{version: distribution.from_maven(version) for version in _client_versions(script)}}
 
 
@@ -52,16 +54,18 @@ def _check(paths: list[Path], home: Path | None) -> int:
     return 0
 
 
-def _play(folder: Path, home: Path | None) -> int:
-    _releases(read_script(folder / "script.json"), home)  # Maven needs the machine's own network
+def _play(folder: Path, home: Path | None, own_classes: list[Path]) -> int:
+    _releases(read_script(folder / "script.json"), home, own_classes)  # Maven needs the machine's own network
     options = ["--kafka-home", str(home)] if home else []
+    options += [f"--classpath={entry}" for entry in own_classes]
     return isolation.run_inside(machine.isolating_command(), ["play-inside", *options, str(folder)], folder)
 
 
-def _play_inside(folder: Path, home: Path | None) -> int:
+def _play_inside(folder: Path, home: Path | None, own_classes: list[Path]) -> int:
     isolation.settle_inside(folder)
     script = read_script(folder / "script.json")
-    releases = _releases(script, home)
+    releases = _releases(script, home, own_classes)
+    replaced = replaced_classes(releases[None])
     release = releases[None].release
     logs = folder / "logs"
     logs.mkdir()
@@ -73,7 +77,11 @@ def _play_inside(folder: Path, home: Path | None) -> int:
     play = Player(cluster, progress).run()
     save_final_logs(script, logs)
     (logs / "play.json").write_text(json.dumps(dataclasses.asdict(play)) + "\n")
-    (folder / "recording.json").write_text(text_of(make_recording(script, release, play, logs)))
+    recording = make_recording(script, release, play, logs)
+    if replaced:
+        recording["recorded_from"] += ", with replaced classes"
+        recording["replaced_classes"] = replaced
+    (folder / "recording.json").write_text(text_of(recording))
     return 0
 
 
@@ -81,13 +89,15 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m fencepost.rehearse", description="Use `fencepost rehearse`.")
     parser.add_argument("call", choices=["check", "play", "play-inside"])
     parser.add_argument("--kafka-home", type=lambda text: Path(text).absolute())
+    parser.add_argument("--classpath", action="append", default=[], type=lambda text: Path(text).absolute())
     parser.add_argument("paths", nargs="+", type=lambda text: Path(text).absolute())
     arguments = parser.parse_intermixed_args()
     machine.extend_path()
     try:
         if arguments.call == "check":
             return _check(arguments.paths, arguments.kafka_home)
-        return (_play if arguments.call == "play" else _play_inside)(arguments.paths[0], arguments.kafka_home)
+        play = _play if arguments.call == "play" else _play_inside
+        return play(arguments.paths[0], arguments.kafka_home, arguments.classpath)
     except (RehearsalError, OSError) as error:
         print(f"fencepost rehearse: {error}", file=sys.stderr)
         return error.exit_code if isinstance(error, RehearsalError) else RehearsalError.exit_code

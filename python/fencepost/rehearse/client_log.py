@@ -20,7 +20,7 @@ from fencepost.rehearse.text_log import time_of_line
 _SILENCE = 1.0  # a longer gap is a silent window
 _SETTLING = 2.0  # a record that was acknowledged this shortly before the end need not be on every replica
 _SAME_ANSWER = 2.0  # equal preferred replicas that are closer in time are one row
-_ASKED_MAX = 60
+_ASKED_MAX = 60  # for each partition
 
 _FETCH = re.compile(
     r"fetch request for partition (\S+) at position FetchPosition\{offset=(\d+).* to node \S+ \(id: (\d+)"
@@ -97,19 +97,24 @@ def consumer_result(events: Sequence[Event], log_lines: Iterable[str], zero: flo
     """`log_lines` are the lines that this consumer has logged."""
     asked: list[dict[str, Any]] = []
     preferred: list[dict[str, Any]] = []
+    sources: dict[str, list[int]] = {}
+    last_preferred: dict[str, dict[str, Any]] = {}
     for line in log_lines:
         time = time_of_line(line)
         if time is None or (t := round(time - zero, 3)) > end:
             continue
         if found := _FETCH.search(line):
-            if not asked or (asked[-1]["partition"], asked[-1]["asks"]) != (found[1], int(found[3])):
+            brokers = sources.setdefault(found[1], [])
+            if brokers[-1:] != [int(found[3])] and len(brokers) < _ASKED_MAX:
+                brokers.append(int(found[3]))
                 asked.append({"t": t, "partition": found[1], "asks": int(found[3]), "offset": int(found[2])})
         elif found := _PREFERRED.search(line):
-            last = preferred[-1] if preferred else None
+            last = last_preferred.get(found[1])
             if last and last["prefers"] == int(found[2]) and t - last["last"] < _SAME_ANSWER:
                 last.update(times=last["times"] + 1, last=t)
             else:
                 preferred.append({"t": t, "partition": found[1], "prefers": int(found[2]), "times": 1, "last": t})
+                last_preferred[found[1]] = preferred[-1]
     reads = [event for event in events if event.kind == "read"]
     if reads and not asked:
         raise RehearsalError("a consumer has read records, but its log has no known line about a fetch request")
@@ -118,5 +123,5 @@ def consumer_result(events: Sequence[Event], log_lines: Iterable[str], zero: flo
         "last_read": reads[-1].t if reads else None,
         "silent": _silent_windows([read.t for read in reads]),
         "preferred": preferred,
-        "asked": asked[:_ASKED_MAX],
+        "asked": asked,
     }

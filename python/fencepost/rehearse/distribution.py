@@ -18,16 +18,22 @@ _PATCHES = {
     "2.0": 1, "2.1": 1, "2.2": 2, "2.3": 1, "2.4": 1, "2.5": 1, "2.6": 3, "2.7": 2, "2.8": 2, "3.0": 2, "3.1": 2,
     "3.2": 3, "3.3": 2, "3.4": 1, "3.5": 2, "3.6": 2, "3.7": 2, "3.8": 1, "3.9": 1, "4.0": 2, "4.1": 1,
 }  # fmt: skip
-_SERVER_JAR = re.compile(r"kafka_2\.\d+-(\d+\.\d+\.\d+)(-SNAPSHOT|-[a-z]+)?\.jar")
+_SERVER_JAR = re.compile(r"kafka_2\.\d+-(\d+\.\d+\.\d+)(-.+)?\.jar")
 _NOT_CODE = re.compile(r"-(test|tests|test-sources|test-fixtures|sources|javadoc|scaladoc)\.jar$")
-# Where Gradle leaves the jars in Kafka's source tree.
-_BUILD_FOLDERS = ["*/build/libs", "*/*/build/libs", "core/build/dependant-libs*"]
+# Where Gradle leaves the jars in Kafka's source tree, as in bin/kafka-run-class.sh. The tools have the SLF4J binding.
+_BUILD_FOLDERS = [
+    "*/build/libs",
+    "*/*/build/libs",
+    *(f"{project}/build/dependant-libs*" for project in ("core", "shell", "tools", "trogdor")),
+]
+_LOG_BINDING = re.compile(r"slf4j-(reload4j|log4j12)|log4j-slf4j2?-impl")
 
 
 @dataclass(frozen=True)
 class Kafka:
     release: str  # "3.9.1"
     jars: list[Path]
+    own_classes: tuple[Path, ...] = ()  # the user's folders and jars, which come first on the class path
 
 
 def numbers_of(version: str) -> tuple[int, ...]:
@@ -65,7 +71,16 @@ def from_home(home: Path) -> Kafka:
         raise WrongArgumentError(
             f"--kafka-home: {home} has the jars of {' and '.join(releases)}; keep only one release"
         )
-    return Kafka(releases[0], jars)
+    if not any(_LOG_BINDING.match(jar.name) for jar in jars):
+        raise WrongArgumentError(
+            f"--kafka-home: {home} has neither slf4j-reload4j nor log4j-slf4j-impl, so its servers would write no log; "
+            "in a source tree, run `./gradlew jar` for all projects"
+        )
+    # Gradle copies a jar into each project that needs it. A project's own jar comes first, because a copy can be stale.
+    by_name: dict[str, Path] = {}
+    for jar in jars:
+        by_name.setdefault(jar.name, jar)
+    return Kafka(releases[0], list(by_name.values()))
 
 
 def _fetch(release: str, folder: Path) -> None:

@@ -36,7 +36,7 @@ _PROPERTIES = {
 def java_command(kafka: Kafka, main: str, arguments: Sequence[str]) -> list[str]:
     """The working directory is on the class path too."""
     properties = [f"-D{key}={value}" for key, value in _PROPERTIES.items()]
-    class_path = os.pathsep.join([*map(str, kafka.jars), "."])
+    class_path = os.pathsep.join([*map(str, kafka.own_classes), *map(str, kafka.jars), "."])
     return ["java", "-Xms96m", "-Xmx512m", *_QUICK_START, *properties, "-cp", class_path, main, *arguments]
 
 
