@@ -105,6 +105,7 @@ scenarios_sources = with_rules + files(
   'recording/rehearsed.cpp',
   'rehearse/played_scenario.cpp',
   'rehearse/refusals.cpp',
+  'rehearse/scaling.cpp',
   'rehearse/script.cpp',
   'schema.cpp',
   'write/critical_situation.cpp',

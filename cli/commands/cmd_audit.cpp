@@ -43,7 +43,9 @@ void remove_old_fixes(const std::string& folder) {
 // The page of `report` opens on this member.
 std::string with_finding(std::string scenario, const sim::Plan::Finding& finding) {
   const auto quoted = [](const std::string& text) {
-    return scenarios::json_string(text.substr(0, scenarios::kStringBytesMax));
+    // A cut at a space leaves every UTF-8 character whole.
+    const bool fits = text.size() <= scenarios::kStringBytesMax;
+    return scenarios::json_string(fits ? text : text.substr(0, text.rfind(' ', scenarios::kStringBytesMax)));
   };
   const std::size_t place = scenario.find("\n  \"cluster\":");
   if (place == std::string::npos) return scenario;

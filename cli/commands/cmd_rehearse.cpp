@@ -95,16 +95,6 @@ int play_file(const RehearsedFile& file, const std::optional<Player>& player, co
   return kGood;
 }
 
-// The scenarios that the user has named only through their folder.
-std::vector<std::string> found_in_folders(const std::vector<std::string>& named) {
-  std::vector<std::string> folders = named;
-  std::error_code error;
-  std::erase_if(folders, [&](const std::string& path) { return !std::filesystem::is_directory(path, error); });
-  std::vector<std::string> files = find_scenarios(folders).files;
-  std::erase_if(files, [&](const std::string& path) { return std::ranges::count(named, path) > 0; });
-  return files;
-}
-
 int rehearse_command(const RehearseArguments& arguments) {
   const Found found = find_scenarios(arguments.run.files);
   for (const std::string& mistake : found.mistakes) print_error("fencepost rehearse: " + mistake + "\n");
@@ -119,11 +109,10 @@ int rehearse_command(const RehearseArguments& arguments) {
   std::optional<Player> player;
   const int obstacle = ask_player(arguments, files, player);
   PlayList plays(arguments);
-  const std::vector<std::string> skippable = found_in_folders(arguments.run.files);
   for (const RehearsedFile& file : files) {
     if (file.refusals.empty()) continue;
     reports::Play play = refused_play(file);
-    play.is_skipped = file.is_valid && std::ranges::count(skippable, file.path) > 0;
+    play.is_skipped = file.is_valid && std::ranges::count(arguments.run.files, file.path) == 0;
     if (!plays.add(std::move(play))) return kInternal;
   }
   // A dry run needs no Java. Without the tools it only lacks the player's own refusals.
@@ -140,11 +129,12 @@ int rehearse_command(const RehearseArguments& arguments) {
 
 constexpr const char* kRehearseHelp = R"(
 Starts a throwaway Kafka cluster on this machine, plays the clients and faults of each scenario, and
-compares the outcome with the model's. The outcome consists of lost, duplicated and reordered
-records, the sequence of leaders and ISRs, and long silences of clients. Timing is only a remark.
+compares the outcome with the model's. The outcome consists of the fate of every record, the
+sequence of leaders and ISRs, changes of the controller, and stalls. Timing is only a remark.
 The command needs Linux, Python, Java, Maven and iproute2, and says what is missing.
 
-The command first checks in the model that the outcome survives moving each fault by a second. If it
+The command first scales high rates, large sizes and long repairs down, as far as the model keeps
+the outcome. It then checks that the outcome survives moving each fault by a second. If it
 does not, the command looks for a more robust timing. Each play leaves its script, its recording and
 the logs in a new folder. The scenario's expectations are checked too, but set no exit code.
 
@@ -173,7 +163,7 @@ void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
   add_version(options, "--model-version", rehearse.model_version, "judge by the rules of this Kafka version");
   add_defect(options, "--defect", run, "").about = "judge by a model with this bug (fencepost describe defects)";
   options.add({"--repeat", &rehearse.repeat_text, "N", "play each scenario N times (default 1)"});
-  options.add({"--as-written", &rehearse.as_written, "", "do not check the timing, and do not change it"});
+  options.add({"--as-written", &rehearse.as_written, "", "do not scale the scenario down, and keep its timing"});
   options.add({"--dry-run", &rehearse.dry_run, "", "write the script and the prediction, but start nothing"});
   options.add(
       {"--out,-o", &rehearse.out, "DIR", "make the folders of the plays here (default rehearsals)", FileKind::any});

@@ -9,6 +9,7 @@
 #include "cli/scenario_file.h"
 #include "cli/standard_input.h"
 #include "model/rules/defect.h"
+#include "reports/conform/outcome_words.h"
 #include "reports/text/words.h"
 #include "scenarios/json/text_file.h"
 #include "scenarios/json/value_tree.h"
@@ -16,6 +17,7 @@
 #include "scenarios/recording/recordings.h"
 #include "scenarios/rehearse/played_scenario.h"
 #include "scenarios/rehearse/refusals.h"
+#include "scenarios/rehearse/scaling.h"
 #include "scenarios/rehearse/script.h"
 #include "sim/rehearse/rehearsal.h"
 #include "sim/rehearse/robustness.h"
@@ -30,8 +32,9 @@ std::string play_name(const RehearsedFile& file) {
 }
 
 scenarios::Script script_for(const RehearsedFile& file, const sim::Plan& plan, const RehearseArguments& arguments) {
-  return scenarios::script_of(play_name(file), plan,
-                              scenarios::played_scenario(plan, file.origin, arguments.run.settings));
+  const sim::Plan stopped = sim::stopped_at_end(plan);
+  return scenarios::script_of(play_name(file), stopped,
+                              scenarios::played_scenario(stopped, file.origin, arguments.run.settings));
 }
 
 // nullopt: the play's reasons say what is wrong with the recording.
@@ -79,7 +82,12 @@ std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const 
   only_defects.settings.clear();
   if (!change_plan(only_settings, file.plan)) return std::nullopt;
   file.origin = scenarios::tree_of_json(text_of_file(path));
-  const scenarios::Value played = scenarios::played_scenario(file.plan, file.origin, arguments.run.settings);
+  scenarios::Value played = scenarios::played_scenario(file.plan, file.origin, arguments.run.settings);
+  if (auto scaled = arguments.as_written ? std::nullopt : scenarios::scaled_down(file.plan, played)) {
+    file.origin = played = std::move(scaled->scenario);
+    file.plan = std::move(scaled->plan);
+    file.scaling = std::move(scaled->changes);
+  }
   file.refusals = scenarios::refusals_of(file.plan, played);
   if (!file.refusals.empty()) return file;
 
@@ -120,7 +128,7 @@ PreparedPlay prepare_play(const RehearsedFile& file, const RehearseArguments& ar
   play.kafka_version = file.plan.version;
   play.has_own_classes = !arguments.classpath.empty();
   sim::Forecast forecast = sim::forecast_of(sim::retimed(file.judging, check.timing));
-  play.preparation = {file.judging, std::move(check), std::move(forecast)};
+  play.preparation = {file.judging, std::move(check), std::move(forecast), file.scaling};
   return {std::move(play), std::move(script.text)};
 }
 
@@ -144,6 +152,8 @@ int perform(const Player& player, const RehearseArguments& arguments, reports::P
   play.reasons = recording->deviations;
   play.review = sim::review_of(*recording, preparation.written, preparation.timing.timing, preparation.forecast,
                                arguments.run.jobs);
+  if (auto shortfall = reports::load_shortfall(play.review->conformance.outcome, recording->setup.config))
+    play.reasons.push_back(*shortfall);
   if (play.reasons.empty()) {
     play.verdict =
         play.review->conformance.outcome.agrees() ? reports::PlayVerdict::agrees : reports::PlayVerdict::differs;

@@ -28,8 +28,9 @@ struct RehearsedFile {
   bool is_valid = false;              // whether the model can run the file
   std::vector<std::string> refusals;  // if there are any, the members below are of no use
   scenarios::Value origin;
-  sim::Plan plan;     // with the rules of the real Kafka
-  sim::Plan judging;  // the same with --model-version and --defect
+  sim::Plan plan;                    // with the rules of the real Kafka
+  sim::Plan judging;                 // the same with --model-version and --defect
+  std::vector<std::string> scaling;  // how the three members above differ from the file
 };
 
 // Prints the file's problems on standard error. nullopt: --set or --defect is wrong, which is printed as well.

@@ -71,6 +71,12 @@ std::string text_of_row(const ConformedRecording& row, std::size_t width, bool c
     text += "    first difference: " + *found.first_difference + "\n";
   }
   text += "    outcome: " + outcome_text(found.outcome, row.recording->setup.config) + "\n";
+  for (const std::string& remark : handful_remarks(found.outcome, row.recording->setup.config))
+    text += "    remark: " + remark + "\n";
+  if (!found.outcome.not_compared.empty())
+    text += "    not compared: " + joined(found.outcome.not_compared, ", ") + "\n";
+  if (const auto shortfall = load_shortfall(found.outcome, row.recording->setup.config))
+    text += "    not played as written: " + *shortfall + "\n";
   for (const std::string& deviation : row.recording->deviations) {
     text += "    not played as written: " + one_line(deviation) + "\n";
   }

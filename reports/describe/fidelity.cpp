@@ -207,6 +207,9 @@ void add_cluster(std::vector<TableRow>& rows) {
                   "Latencies between racks are drawn uniformly for each packet; no bandwidth limits a whole rack, and "
                   "a controller or client without a rack is equally near to everybody.",
                   "Traffic between racks is counted, but its volume does not slow it down."});
+  rows.push_back(
+      {"tcp-window", "No socket buffer or congestion window limits a connection.",
+       "A real link with a long round trip is much slower, unless the keys that end in buffer.bytes are -1."});
   rows.push_back({"transactions", "No transactions and no transaction coordinator; idempotent producers are modelled.",
                   "Read-committed isolation cannot be studied."});
   rows.push_back({"flush-settings",

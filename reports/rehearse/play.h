@@ -21,7 +21,8 @@ enum class PlayVerdict : std::uint8_t { ready, agrees, not_played, refused, diff
 struct Preparation {
   sim::Plan written;  // with the rules that judge the play
   sim::TimingCheck timing;
-  sim::Forecast forecast;  // with the timing that is played
+  sim::Forecast forecast;              // with the timing that is played
+  std::vector<std::string> scaling{};  // how the rates and sizes of `written` differ from the file
 };
 
 struct Play {
@@ -46,8 +47,9 @@ PlayVerdict worst_verdict(const std::vector<Play>& plays);
 // With a recording, it says whether the predicted harm occurred, and gives the share of seeds.
 std::string conclusion_of(const Play& play);
 
-// What became of the records, then the leaders of each partition and the long silences; a line each.
-std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, const model::ClusterConfig& config);
+// What became of the records, the episodes, and then the controllers and the leaders of each partition; a line each.
+std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, const std::vector<sim::Episode>& episodes,
+                                       const model::ClusterConfig& config);
 
 // What the check of the timing has found, in one sentence.
 std::string timing_summary(const Preparation& preparation);

@@ -4,6 +4,7 @@
 
 #include "reports/conform/outcome_words.h"
 #include "reports/rehearse/play.h"
+#include "reports/run/impact_json.h"
 #include "reports/text/json_writer.h"
 
 namespace reports {
@@ -20,6 +21,8 @@ void write_outcome(JsonWriter& json, std::string_view key, const sim::ObservedOu
   json.member("lost", totals.lost);
   json.member("duplicated", totals.duplicated);
   json.member("reordered", totals.reordered);
+  json.member("failed", totals.failed);
+  json.member("missing_in_isr", totals.unreplicated);
   json.key("states");
   json.begin_array();
   for (std::size_t i = 0; i < outcome.partitions.size(); ++i) {
@@ -48,6 +51,8 @@ void write_preparation(JsonWriter& json, const Play& play, const Preparation& pr
   json.list("defects", preparation.written.defects);
   json.member("timing", kStatuses.at(static_cast<std::size_t>(preparation.timing.status)));
   json.list("timing_changes", timing_changes(preparation));
+  json.list("scaling", preparation.scaling);
+  json.member("bytes", preparation.forecast.bytes);
   json.list("sensitive_faults", sensitive_faults(preparation));
   write_outcome(json, "predicted", preparation.forecast.outcome, preparation.written.config);
   json.member("own_classes", play.has_own_classes);
@@ -82,6 +87,16 @@ void write_review(JsonWriter& json, const Preparation& preparation, const sim::R
   json.member("reproduced", found.status == sim::ConformStatus::reproduced);
   if (found.outcome.agrees())
     json.member("largest_time_difference_us", sim::time_of(found.outcome.closest.largest.size()).us);
+  json.key("episodes");
+  json.begin_array();
+  for (const sim::Episode& episode : review.episodes) {
+    json.begin_object();
+    write_harm_of(json, config, episode);
+    json.end_object();
+  }
+  json.end_array();
+  json.list("outcome_remarks", handful_remarks(found.outcome, config));
+  json.list("not_compared", found.outcome.not_compared);
   json.list("timing_remarks", timing_remarks(review, config));
   json.key("expectations");
   json.begin_array();

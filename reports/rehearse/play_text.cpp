@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "model/data/sizes.h"
 #include "reports/conform/outcome_words.h"
 #include "reports/rehearse/play.h"
 #include "reports/text/colour.h"
@@ -37,6 +38,11 @@ void add_timing(const Preparation& preparation, PlayPage& page) {
   for (std::string& line : sensitive_faults(preparation)) lines.push_back(std::move(line));
   page.add("timing", lines);
   page.add("changes", timing_changes(preparation));
+  page.add("scaled", preparation.scaling);
+  constexpr std::int64_t kNoticeableBytes = 10'000'000;
+  if (preparation.forecast.bytes >= kNoticeableBytes)
+    page.add("size", {"the replicas store about " + model::bytes_text(preparation.forecast.bytes) +
+                      ", first in memory and then in the play's folder"});
 }
 
 void add_prediction(const Preparation& preparation, PlayPage& page) {
@@ -44,7 +50,7 @@ void add_prediction(const Preparation& preparation, PlayPage& page) {
   const std::vector<sim::Forecast::Likely>& likely = preparation.forecast.likely;
   std::int64_t rest = sim::kForecastSeeds;
   for (std::size_t i = 0; i < std::min(likely.size(), kOutcomesMax); ++i) {
-    std::vector<std::string> lines = outcome_lines(likely[i].outcome, preparation.written.config);
+    std::vector<std::string> lines = outcome_lines(likely[i].outcome, likely[i].episodes, preparation.written.config);
     lines.push_back(fmt::format("this is the outcome of {} of {} seeds, such as seed {}", likely[i].seeds,
                                 sim::kForecastSeeds, likely[i].seed));
     page.add(i == 0 ? "predicted" : "or", lines);
@@ -77,10 +83,14 @@ void add_review(const Play& play, const Preparation& preparation, const sim::Rev
              {fmt::format("the model has the {} in {} of {} seeds, so one play does not rule it out; try --repeat 5",
                           name_of(*forecast.harm), forecast.seeds_harmed, sim::kForecastSeeds)});
   }
-  page.add("real Kafka", outcome_lines(review.outcome, config));
+  page.add("real Kafka", outcome_lines(review.outcome, review.episodes, config));
   if (review.unpredicted) add_prediction(preparation, page);
   add_timing(preparation, page);
-  page.add("remarks", timing_remarks(review, config));
+  const sim::OutcomeAgreement& agreement = review.conformance.outcome;
+  std::vector<std::string> remarks = handful_remarks(agreement, config);
+  if (!agreement.not_compared.empty()) remarks.push_back("not compared: " + joined(agreement.not_compared, ", "));
+  for (std::string& remark : timing_remarks(review, config)) remarks.push_back(std::move(remark));
+  page.add("remarks", remarks);
   add_expectations(preparation, review, page);
 }
 

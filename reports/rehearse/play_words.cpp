@@ -5,12 +5,13 @@
 
 #include "reports/conform/outcome_words.h"
 #include "reports/rehearse/play.h"
+#include "reports/run/impact_words.h"
 #include "reports/text/words.h"
 
 namespace reports {
 namespace {
 
-constexpr std::size_t kOutcomeLinesMax = 6;  // of partitions, and of silences
+constexpr std::size_t kOutcomeLinesMax = 6;  // of partitions, and of consumers
 
 std::string time_words(sim::Time time) { return short_seconds({time.us}); }
 
@@ -30,6 +31,9 @@ std::string records_line(const sim::RecordTotals& totals) {
   if (totals.duplicated > 0)
     text += fmt::format(", {} {} duplicated", number(totals.duplicated), verb(totals.duplicated));
   if (totals.reordered > 0) text += fmt::format(", {} {} reordered", number(totals.reordered), verb(totals.reordered));
+  if (totals.unreplicated > 0)
+    text +=
+        fmt::format(", {} {} missing on a member of the ISR", number(totals.unreplicated), verb(totals.unreplicated));
   return text;
 }
 
@@ -44,18 +48,26 @@ std::string leaders_line(model::PartitionId partition, const std::vector<sim::Le
   return config.name_of(partition) + ": " + joined(parts, " → ") + (states.size() == 1 ? " throughout" : "");
 }
 
-// Empty: the flow has no long silence.
-std::string silences_line(model::NodeId client, const sim::Flow& flow, const model::ClusterConfig& config) {
-  std::vector<std::string> spans;
-  for (const sim::SilentWindow& window : flow.silences) {
-    if (!sim::is_stall(flow, window)) continue;
-    spans.push_back(
-        fmt::format("from {} to {}", tenths(model::milliseconds(window.from)), tenths(model::milliseconds(window.to))));
+std::string reads_line(const sim::ClientOutcome& consumer, const model::ClusterConfig& config) {
+  std::string text = config.name_of(consumer.client) + " reads " + counted(consumer.read, "record");
+  if (consumer.slowest) text += ", at most " + tenths(model::milliseconds(*consumer.slowest)) + " old";
+  if (!consumer.checked || consumer.read == 0) return text;
+  const sim::CheckedReads& checked = *consumer.checked;
+  std::vector<std::string> harms;
+  for (const auto& [count, fate] :
+       {std::pair(checked.repeated, " read twice"), std::pair(checked.skipped, " skipped"),
+        std::pair(checked.vanished, " truncated later"), std::pair(checked.unread, " left unread")}) {
+    if (count > 0) harms.push_back(grouped(static_cast<std::uint64_t>(count)) + fate);
   }
-  if (spans.empty()) return "";
-  return fmt::format("{} {}{} {}", config.name_of(client),
-                     config.is_producer(client) ? "has no acknowledgement" : "reads nothing",
-                     flow.partition ? " of " + config.name_of(*flow.partition) : "", listed(spans));
+  return text + ", with " + (harms.empty() ? "none skipped or read twice" : listed(harms));
+}
+
+std::string controllers_line(const std::vector<sim::ControllerChange>& changes, const model::ClusterConfig& config) {
+  std::vector<std::string> parts;
+  parts.reserve(changes.size());
+  for (const auto& [t, controller] : changes)
+    parts.push_back((t > 0 ? tenths(model::milliseconds(t)) + " " : "") + config.name_of(controller));
+  return "controller: " + joined(parts, " → ");
 }
 
 void add_first_lines(const std::vector<std::string>& all, std::string_view noun, std::vector<std::string>& lines) {
@@ -125,9 +137,16 @@ std::string conclusion_of(const Play& play) {
                      judge, play.kafka_version, play.has_own_classes ? " with your classes" : "", share);
 }
 
-std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, const model::ClusterConfig& config) {
-  std::vector<std::string> lines, changed, unchanged, silences;
+std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, const std::vector<sim::Episode>& episodes,
+                                       const model::ClusterConfig& config) {
+  std::vector<std::string> lines, changed, unchanged, reads;
   if (!config.producers.empty()) lines.push_back(records_line(sim::totals_of(outcome)));
+  for (const sim::ClientOutcome& client : outcome.clients) {
+    if (config.is_consumer(client.client)) reads.push_back(reads_line(client, config));
+  }
+  add_first_lines(reads, "more consumer", lines);
+  for (std::string& line : harm_lines(config, episodes)) lines.push_back(std::move(line));
+  if (outcome.controllers.size() > 1) lines.push_back(controllers_line(outcome.controllers, config));
   for (std::size_t i = 0; i < outcome.partitions.size(); ++i) {
     const std::vector<sim::Leadership>& states = outcome.partitions[i];
     if (!states.empty())
@@ -135,33 +154,27 @@ std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, cons
   }
   changed.insert(changed.end(), unchanged.begin(), unchanged.end());
   add_first_lines(changed, "more partition", lines);
-  for (const sim::ClientOutcome& client : outcome.clients) {
-    for (const sim::Flow& flow : client.flows) {
-      if (std::string line = silences_line(client.client, flow, config); !line.empty())
-        silences.push_back(std::move(line));
-    }
-  }
-  add_first_lines(silences, "more such silence", lines);
   if (lines.empty()) lines.emplace_back("there is no partition and no client");
   return lines;
 }
 
 std::string timing_summary(const Preparation& preparation) {
+  const std::string start = preparation.timing.is_shortened ? "shortened" : "as written";
   switch (preparation.timing.status) {
     case sim::TimingCheck::Status::robust:
-      return "as written; in the model, the outcome survives moving each timed fault by a second";
+      return start + "; in the model, the outcome survives moving each timed fault by a second";
     case sim::TimingCheck::Status::retimed:
       return "changed, because as written the outcome does not survive moving each fault by a second";
     case sim::TimingCheck::Status::sensitive:
-      return "as written, although the outcome is sensitive to it; the search found no more robust timing";
+      return start + ", although the outcome is sensitive to it; the search found no more robust timing";
     case sim::TimingCheck::Status::chance:
-      return "as written; the outcome depends so much on the seed that the effect of the timing cannot be measured";
+      return start + "; the outcome depends so much on the seed that the effect of the timing cannot be measured";
     case sim::TimingCheck::Status::too_large:
-      return "as written; the scenario is too large to try moving each fault by a second";
+      return start + "; the scenario is too large to try moving each fault by a second";
     case sim::TimingCheck::Status::skipped:
       break;
   }
-  return "as written, without a check of its robustness";
+  return start + ", without a check of its robustness";
 }
 
 std::vector<std::string> timing_changes(const Preparation& preparation) {

@@ -4,16 +4,8 @@ namespace reports {
 namespace {
 
 void write_episode(JsonWriter& json, const model::ClusterConfig& config, const sim::Episode& episode) {
-  const auto name = [&](auto id) { return config.name_of(id); };
   json.begin_object();
-  json.member("kind", sim::name_of(episode.kind));
-  json.member("from_us", episode.from.us);
-  json.member("until_us", episode.until.us);
-  json.member("ended", episode.ended);
-  json.list("clients", episode.clients, name);
-  json.list("partitions", episode.partitions, name);
-  json.member("records", episode.records);
-  json.member("longest_wait_us", episode.longest_wait.us);
+  write_harm_of(json, config, episode);
   json.list("faults", episode.faults);
   json.key("phases");
   json.begin_array();
@@ -32,6 +24,18 @@ void write_episode(JsonWriter& json, const model::ClusterConfig& config, const s
 }
 
 }  // namespace
+
+void write_harm_of(JsonWriter& json, const model::ClusterConfig& config, const sim::Episode& episode) {
+  const auto name = [&](auto id) { return config.name_of(id); };
+  json.member("kind", sim::name_of(episode.kind));
+  json.member("from_us", episode.from.us);
+  json.member("until_us", episode.until.us);
+  json.member("ended", episode.ended);
+  json.list("clients", episode.clients, name);
+  json.list("partitions", episode.partitions, name);
+  json.member("records", episode.records);
+  json.member("longest_wait_us", episode.longest_wait.us);
+}
 
 void write_harms(JsonWriter& json, const sim::Harms& harms) {
   json.key("harms");

@@ -310,6 +310,20 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
   return lines;
 }
 
+std::vector<std::string> harm_lines(const model::ClusterConfig& config, const std::vector<Episode>& episodes) {
+  constexpr std::int64_t kOfOneKind = 2;
+  std::vector<std::string> lines;
+  std::map<EpisodeKind, std::int64_t> seen;
+  for (const auto& group : repeated_harms(episodes, true)) {
+    const Episode& episode = *group.front();
+    if (++seen[episode.kind] > kOfOneKind) continue;
+    lines.push_back(harm_clause(config, episode));
+    const std::int64_t rest = std::ranges::count(episodes, episode.kind, &Episode::kind) - kOfOneKind;
+    if (seen[episode.kind] == kOfOneKind && rest > 0) lines.back() += " (and " + counted(rest, "smaller episode") + ")";
+  }
+  return lines;
+}
+
 std::vector<std::string> chart_lines(const sim::Plan& plan, const sim::Impact& impact, std::size_t columns) {
   constexpr auto kBars = std::to_array<std::string_view>({"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"});
   constexpr std::size_t kBesideBars = 40, kFewestBars = 20, kMostBars = 60, kBarsPerTick = 10;

@@ -28,6 +28,8 @@ std::vector<std::string> phase_lines(const sim::Plan& plan, const sim::Episode& 
 
 // Returns the worst episodes, or all of them, the worst first. Repetitions of one harm share a sentence.
 std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool lists_all);
+// One sentence for the worst episodes of each kind, without causes and without a full stop.
+std::vector<std::string> harm_lines(const model::ClusterConfig& config, const std::vector<sim::Episode>& episodes);
 // Returns a time axis and a line of bars for each series that shows trouble, within `columns`. May be empty.
 std::vector<std::string> chart_lines(const sim::Plan& plan, const sim::Impact& impact, std::size_t columns);
 // "The cluster is healthy again at 43.3 s.", or what is still wrong at the end.

@@ -226,6 +226,8 @@ Complaint apply(std::string_view key, std::string_view text, Owner& owner) {
     }
   }
   if (const Setting<Owner>* row = find_setting<Owner>(key)) return apply(*row, text, owner);
+  // No socket buffer limits a connection in the model, as when Linux sizes the buffers.
+  if (key.ends_with(".buffer.bytes") && text == "-1" && is_unmodelled<Owner>(key)) return {};
   return is_unmodelled<Owner>(key) ? not_modelled(key) : unknown_key<Owner>(key);
 }
 

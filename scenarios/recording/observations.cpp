@@ -50,7 +50,11 @@ constexpr auto kStoryFacts = std::to_array<std::string_view>({
 });
 constexpr auto kAskedKeys = std::to_array<std::string_view>({"asks", "offset", "partition", "t"});
 constexpr auto kPreferredKeys = std::to_array<std::string_view>({"last", "partition", "prefers", "t", "times"});
-constexpr auto kReaderKeys = std::to_array<std::string_view>({"asked", "last_read", "preferred", "read", "silent"});
+constexpr auto kReaderKeys = std::to_array<std::string_view>(
+    {"asked", "checked", "last_read", "late", "preferred", "read", "silent", "slowest"});
+constexpr auto kCheckedKeys = std::to_array<std::string_view>({"repeated", "skipped", "unread", "vanished"});
+constexpr auto kLateKeys =
+    std::to_array<std::string_view>({"from", "longest_stall", "longest_wait", "partition", "to"});
 constexpr auto kJudgedNodeFacts = std::to_array<std::string_view>({"isr_shrink_proposed", "start_failed"});
 // The second half of each: in KRaft mode.
 constexpr auto kPartitionStateKeys = std::to_array<std::string_view>({
@@ -104,7 +108,7 @@ constexpr auto kShrinkKeys = std::to_array<std::string_view>({
     "to",
 });
 constexpr auto kStartFailedKeys = std::to_array<std::string_view>({"fact", "node", "t"});
-constexpr auto kClientKeys = std::to_array<std::string_view>({"errors", "partitions"});
+constexpr auto kClientKeys = std::to_array<std::string_view>({"errors", "late", "partitions", "slowest"});
 constexpr auto kClientPartitionKeys = std::to_array<std::string_view>({
     "acked",
     "acked_but_missing",
@@ -199,11 +203,24 @@ void read_metadata_facts(const Value& rows, sim::Observed& observed, RecordingRe
       read = read_broker_changed(row, *t, reader);
     } else if (fact->text == "leader_change") {
       read = read_leader_change(row, *t, reader);
+    } else if (fact->text == "controller_vacated") {
+      observed.server_events.push_back({*t, model::kNoNode, sim::ServerEvent::Kind::leaves_office});
     } else {
       check_fact_name(*fact, kStoryFacts, kOtherMetadataFacts, reader);
     }
     if (read) observed.story.push_back(*read);
   }
+}
+
+void read_server_event(const Value& row, sim::Millis t, sim::Observed& observed, RecordingReader& reader) {
+  using enum sim::ServerEvent::Kind;
+  const Value *node = row.find("node"), *role = row.find("role");
+  if (node == nullptr || node->text == "zk") return;
+  if (const auto server = reader.server_named(*node))
+    observed.server_events.push_back({t, *server,
+                                      role == nullptr          ? ends
+                                      : role->text == "leader" ? takes_office
+                                                               : leaves_office});
 }
 
 void read_node_facts(const Value& rows, sim::Observed& observed, RecordingReader& reader) {
@@ -223,6 +240,8 @@ void read_node_facts(const Value& rows, sim::Observed& observed, RecordingReader
       const auto partition = name != nullptr ? reader.partition_named(*name) : std::nullopt;
       const auto members = to != nullptr ? reader.brokers_numbered(*to) : std::nullopt;
       if (partition && members) observed.shrinks.push_back({*t, *partition, *members});
+    } else if (fact->text == "raft" || fact->text == "stopped") {
+      read_server_event(row, *t, observed, reader);
     } else {
       check_fact_name(*fact, kJudgedNodeFacts, kOtherNodeFacts, reader);
     }
@@ -238,6 +257,20 @@ void read_windows(const Value& rows, std::vector<sim::SilentWindow>& windows, Re
     const auto from = reader.millis(row.items[0]);
     const auto to = reader.millis(row.items[1]);
     if (from && to) windows.push_back({*from, *to});
+  }
+}
+
+template <typename Result>
+void read_waits(const Value& client, Result& result, RecordingReader& reader) {
+  result.slowest = reader.maybe_millis(client, "slowest");
+  const Value* rows = reader.maybe(client, "late", Value::Kind::array);
+  if (rows == nullptr) return;
+  for (const Value& row : rows->items) {
+    check_keys(row, kLateKeys, "a late period", reader.problems());
+    const auto time = [&](std::string_view key) { return reader.need_millis(row, key).value_or(0); };
+    const Value* name = reader.maybe(row, "partition", Value::Kind::string);
+    result.late.push_back({name != nullptr ? reader.partition_named(*name) : std::nullopt, time("from"), time("to"),
+                           time("longest_wait"), time("longest_stall")});
   }
 }
 
@@ -293,6 +326,7 @@ void read_clients(const Value& rows, sim::Observed& observed, RecordingReader& r
     const Value* partitions = reader.need(named.value, "partitions", Value::Kind::object);
     const Value* errors = reader.need(named.value, "errors", Value::Kind::object);
     if (partitions == nullptr || errors == nullptr) continue;
+    read_waits(named.value, client, reader);
     for (const Member& partition : partitions->members) {
       read_client_partition(partition, reader.config().producers[*producer], client, reader);
     }
@@ -347,6 +381,12 @@ void read_readers(const Value& rows, sim::Observed& observed, RecordingReader& r
     sim::ReaderResult& result = observed.readers[*consumer];
     result.read = reader.need_integer(named.value, "read").value_or(0);
     result.last_read = reader.maybe_millis(named.value, "last_read");
+    read_waits(named.value, result, reader);
+    if (const Value* checked = reader.maybe(named.value, "checked", Value::Kind::object)) {
+      check_keys(*checked, kCheckedKeys, "the checked reads", reader.problems());
+      const auto count = [&](std::string_view key) { return reader.need_integer(*checked, key).value_or(0); };
+      result.checked = {count("repeated"), count("skipped"), count("vanished"), count("unread")};
+    }
     const Value* silent = reader.need(named.value, "silent", Value::Kind::array);
     const Value* preferred = reader.need(named.value, "preferred", Value::Kind::array);
     const Value* asked = reader.need(named.value, "asked", Value::Kind::array);

@@ -19,14 +19,15 @@ namespace scenarios {
 namespace {
 
 constexpr auto kNodeFaultKeys = std::to_array<std::string_view>({"t", "what", "who"});
-constexpr auto kCutKeys = std::to_array<std::string_view>({"from", "oneway", "t", "to", "what"});
+constexpr auto kCutKeys = std::to_array<std::string_view>({"from", "oneway", "t", "to", "until", "what"});
 // `t` is when the tool had returned, `asked` when it was called: the replay elects at `t`.
 constexpr auto kElectKeys = std::to_array<std::string_view>({"asked", "partition", "t", "topic", "type", "what"});
 constexpr auto kReassignKeys =
     std::to_array<std::string_view>({"asked", "partition", "t", "throttle", "to", "topic", "what"});
 constexpr auto kThrottleKeys = std::to_array<std::string_view>({"rate", "t", "what"});
 constexpr auto kLoadKeys = std::to_array<std::string_view>({"began", "records", "size", "t", "topic", "what"});
-constexpr auto kDelayKeys = std::to_array<std::string_view>({"ms", "t", "what", "who"});
+constexpr auto kDelayKeys =
+    std::to_array<std::string_view>({"by_us", "from", "jitter_us", "ms", "oneway", "t", "to", "until", "what", "who"});
 constexpr auto kConfigKeys = std::to_array<std::string_view>({"set", "t", "topic", "what"});
 constexpr auto kTopicFaultKeys = std::to_array<std::string_view>({"t", "topic", "what"});
 constexpr auto kBareFaultKeys = std::to_array<std::string_view>({"t", "what"});
@@ -140,7 +141,7 @@ void read_elect(const Value& row, sim::Fault& fault, RecordingReader& reader) {
 }
 
 // What a host sends takes longer (tc netem on its interface); what it gets does not.
-void read_delay(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+void read_host_delay(const Value& row, sim::Fault& fault, RecordingReader& reader) {
   fault.from = read_nodes(row, "who", reader);
   fault.one_way = true;
   if (const Value* ms = reader.need(row, "ms", Value::Kind::integer)) {
@@ -193,6 +194,17 @@ void read_cut(const Value& row, sim::Fault& fault, RecordingReader& reader) {
   fault.to = read_nodes(row, "to", reader);
   if (const Value* one_way = reader.maybe(row, "oneway", Value::Kind::boolean)) fault.one_way = one_way->boolean;
   fault.text += names_of(fault.from) + (fault.one_way ? " to" : " from") + names_of(fault.to);
+  if (const auto until = reader.maybe_millis(row, "until"))
+    fault.lasts = std::max(sim::time_of(*until) - fault.at, model::microseconds(1));
+}
+
+void read_delay(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+  constexpr std::int64_t kLongestUs = 86'400'000'000;
+  if (row.find("from") == nullptr) return read_host_delay(row, fault, reader);
+  read_cut(row, fault, reader);
+  fault.by.us = need_number(row, "by_us", kLongestUs, reader);
+  if (const Value* jitter = row.find("jitter_us"))
+    fault.jitter.us = read_integer(*jitter, "\"jitter_us\"", 0, fault.by.us, reader.problems()).value_or(0);
 }
 
 // Without sides, it heals every cut.

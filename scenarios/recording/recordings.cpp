@@ -29,24 +29,9 @@ constexpr auto kKeys = std::to_array<std::string_view>({
 });
 // In a rehearsal's recording, "scenario" replaces the keys that describe the cluster and its clients.
 constexpr auto kRehearsalKeys = std::to_array<std::string_view>({
-    "name",
-    "recorded_from",
-    "version",
-    "mode",
-    "scenario",
-    "node_ids",
-    "replaced_classes",
-    "faults",
-    "end",
-    "deviations",
-    "environment",
-    "metadata_facts",
-    "node_facts",
-    "clients",
-    "readers",
-    "final_logs",
-    "$schema",
-    "note",
+    "name",    "recorded_from", "version",    "mode",       "scenario",    "node_ids",       "replaced_classes",
+    "faults",  "end",           "settling",   "deviations", "environment", "metadata_facts", "node_facts",
+    "clients", "readers",       "final_logs", "$schema",    "note",
 });
 constexpr auto kRecordedTopicKeys = std::to_array<std::string_view>({"assignment", "config", "name"});
 constexpr auto kRecordedProducerKeys = std::to_array<std::string_view>({
@@ -290,6 +275,20 @@ void read_deviations(const Value& json, sim::Recording& recording, RecordingRead
   }
 }
 
+// A recording lists each signal with the process that got it.
+void add_process_events(const std::vector<sim::Fault>& faults, std::vector<sim::ServerEvent>& events) {
+  using enum sim::ServerEvent::Kind;
+  using enum sim::FaultKind;
+  for (const auto& [signal, kind] : {std::pair(crash, ends), std::pair(power_loss, ends), std::pair(wipe, ends),
+                                     std::pair(start, starts), std::pair(pause, pauses), std::pair(resume, resumes)}) {
+    for (const sim::Fault& fault : faults) {
+      if (fault.kind != signal) continue;
+      for (const sim::Target& target : fault.who) events.push_back({sim::millis_of(fault.at), target.node, kind});
+    }
+  }
+  std::ranges::stable_sort(events, {}, &sim::ServerEvent::t);
+}
+
 void read_supported(const Value& json, const std::string& asked_version, sim::Recording& recording,
                     Problems& problems) {
   RecordingReader reader(recording.setup.config, problems);
@@ -298,6 +297,8 @@ void read_supported(const Value& json, const std::string& asked_version, sim::Re
     const std::string& version = asked_version.empty() ? recording.kafka_version : asked_version;
     if (!read_rehearsed_set_up(json, version, recording.setup, reader)) return;
     read_node_ids(json, reader);
+    recording.setup.settling =
+        std::clamp<sim::Millis>(reader.maybe_millis(json, "settling").value_or(0), 0, recording.setup.end);
   } else {
     RecordingReader::Unknown unknown;
     read_set_up(json, asked_version, recording.setup, unknown, problems);
@@ -313,6 +314,7 @@ void read_supported(const Value& json, const std::string& asked_version, sim::Re
   recording.has_observations =
       std::any_of(kObserved.begin(), kObserved.end(), [&](std::string_view key) { return json.find(key) != nullptr; });
   if (recording.has_observations) recording.observed = read_observed(json, reader);
+  add_process_events(recording.setup.faults, recording.observed.server_events);
   if (recording.has_observations && recording.setup.is_rehearsal && !problems.has_errors()) {
     recording.facts = read_shown_facts(json, reader);
   }

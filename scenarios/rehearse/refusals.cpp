@@ -18,7 +18,6 @@ struct UnplayableKey {
 };
 constexpr auto kUnplayableInCluster = std::to_array<UnplayableKey>({
     {"disk", "limit the speed of a disk"},
-    {"latency", "add latency between racks"},
     {"network", "limit the bandwidth of a network"},
     {"without", "undo a change of Kafka"},
 });

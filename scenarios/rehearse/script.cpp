@@ -68,6 +68,8 @@ class ScriptWriter {
       if (!fault.is_old_topic) write_step(fault, new_row(steps));
     }
     member_in(script, "until_ms") = millis_value(plan_.until);
+    member_in(script, "settling_ms") = integer_value(sim::kSettling);
+    write_latencies(new_list(script, "latencies"));
     for (const std::string_view key : {"cluster", "clients"}) {
       if (const Value* part = scenario_.find(key)) member_in(member_in(script, "scenario"), key) = *part;
     }
@@ -90,6 +92,19 @@ class ScriptWriter {
       } else if (member.key != "kraft.version" && member.key != "eligible.leader.replicas.version") {
         left_out_.insert(member.key);
       }
+    }
+  }
+
+  void write_latencies(Value& rows) const {
+    const sim::LinkSettings& links = plan_.links;
+    for (std::size_t way = 0; way < links.by_way.size(); ++way) {
+      const auto [least, most] = links.by_way[way];
+      if (most <= links.latency_max) continue;
+      Value& row = new_row(rows);
+      member_in(row, "source") = name_value(model::node_id(way / config_.node_count()));
+      member_in(row, "destination") = name_value(model::node_id(way % config_.node_count()));
+      member_in(row, "by_us") = integer_value((most.us + least.us) / 2);
+      member_in(row, "jitter_us") = integer_value((most.us - least.us) / 2);
     }
   }
 
@@ -273,6 +288,10 @@ class ScriptWriter {
     write_targets(fault.from, "from", step);
     write_targets(fault.to, "to", step);
     if (!fault.from.empty()) member_in(step, "one_way") = truth_value(fault.one_way);
+    if (fault.kind == sim::FaultKind::delay) {
+      member_in(step, "by_us") = integer_value(fault.by.us);
+      member_in(step, "jitter_us") = integer_value(fault.jitter.us);
+    }
     write_act(fault, step);
   }
 

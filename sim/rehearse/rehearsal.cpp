@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <functional>
 
+#include "model/data/sizes.h"
+#include "sim/rehearse/recorded_episodes.h"
 #include "sim/replay/replay.h"
 #include "sim/run/run.h"
 
@@ -29,10 +31,27 @@ std::vector<CheckedExpectation> check_expectations(const Recording& recording, c
   return checked;
 }
 
-}  // namespace
-
+// A silence is a stall if the judge cannot take it for the flow's usual gap.
 bool is_stall(const Flow& flow, SilentWindow silence) {
   return silence.to - silence.from > flow.usual_gap + kSpanTolerance;
+}
+
+std::vector<Episode> episodes_of_run(Plan plan, const Simulated& simulated) {
+  plan.seed = simulated.seed;
+  plan.boot_draw = simulated.boot_draw;
+  plan.expectations.clear();
+  return run(plan, {.keep_figures = true}).impact.episodes;
+}
+
+}  // namespace
+
+SettledPlan settled(const Plan& plan, std::optional<model::NodeId> controller_at_0) {
+  SettledPlan played{stopped_at_end(plan), {}};
+  played.plan.until = plan.until + model::milliseconds(kSettling);
+  played.setup = setup_of(played.plan);
+  played.setup.settling = kSettling;
+  played.setup.controller_at_0 = controller_at_0;
+  return played;
 }
 
 bool has_harm(const ObservedOutcome& outcome, RehearsedHarm harm, const model::ClusterConfig& config) {
@@ -42,6 +61,7 @@ bool has_harm(const ObservedOutcome& outcome, RehearsedHarm harm, const model::C
   if (harm == RehearsedHarm::reordering) return totals.reordered > 0;
   for (const ClientOutcome& client : outcome.clients) {
     if (!config.is_producer(client.client)) continue;  // a consumer is also silent when there is nothing to read
+    if (client.slowest > kSpanTolerance + config.producer(client.client).linger.us / 1'000) return true;
     for (const Flow& flow : client.flows) {
       if (std::ranges::any_of(flow.silences, [&](SilentWindow one) { return is_stall(flow, one); })) return true;
     }
@@ -50,23 +70,27 @@ bool has_harm(const ObservedOutcome& outcome, RehearsedHarm harm, const model::C
 }
 
 Forecast forecast_of(const Plan& plan) {
-  RecordingSetup setup = setup_of(plan);
-  setup.controller_at_0 = controller_at_zero(plan);
+  const SettledPlan played = settled(plan, controller_at_zero(plan));
+  const RecordingSetup& setup = played.setup;
   const OutcomeJudge judge(setup, LossSizes::ignored);
   std::vector<ObservedOutcome> outcomes;
   Forecast forecast;
   for (std::uint64_t seed = plan.seed; std::ssize(outcomes) < kForecastSeeds; ++seed) {
-    const ObservedOutcome& outcome =
-        outcomes.emplace_back(outcome_of(setup, replay(setup, plan, seed, false).observed));
+    const Simulated simulated = replay(setup, played.plan, seed, false);
+    const ObservedOutcome& outcome = outcomes.emplace_back(outcome_of(setup, simulated.observed));
     const auto alike = std::ranges::find_if(
         forecast.likely, [&](const Forecast::Likely& known) { return judge.compare(known.outcome, outcome).agrees(); });
     if (alike == forecast.likely.end()) {
-      forecast.likely.push_back({outcome, seed, 1});
+      forecast.likely.push_back({outcome, seed, 1, episodes_of_run(played.plan, simulated)});
     } else {
       ++alike->seeds;
     }
   }
   forecast.outcome = outcomes.front();
+  for (const model::ProducerConfig& producer : setup.config.producers) {
+    forecast.bytes += producer.count * model::record_bytes(setup.config, producer) *
+                      std::ssize(setup.config.topics[model::index(producer.topic)].assignment.front());
+  }
   std::ranges::stable_sort(forecast.likely, std::ranges::greater{}, &Forecast::Likely::seeds);
   for (const RehearsedHarm harm :
        {RehearsedHarm::loss, RehearsedHarm::duplication, RehearsedHarm::reordering, RehearsedHarm::stall}) {
@@ -89,6 +113,7 @@ Review review_of(const Recording& recording, const Plan& written, const Timing& 
       OutcomeJudge(recording.setup, LossSizes::ignored).compare(review.outcome, forecast.outcome);
   if (!comparison.agrees()) review.unpredicted = comparison.differences.front();
   review.has_predicted_harm = forecast.harm && has_harm(review.outcome, *forecast.harm, recording.setup.config);
+  review.episodes = recorded_episodes(recording, review.outcome);
   return review;
 }
 

@@ -21,8 +21,13 @@ inline constexpr std::int64_t kForecastSeeds = 20;
 // The worst comes first.
 enum class RehearsedHarm : std::uint8_t { loss, duplication, reordering, stall };
 bool has_harm(const ObservedOutcome& outcome, RehearsedHarm harm, const model::ClusterConfig& config);
-// A silence is a stall if the judge cannot take it for the flow's usual gap.
-bool is_stall(const Flow& flow, SilentWindow silence);
+
+// A plan as a rehearsal plays it: after the plan's end, the cluster settles for kSettling.
+struct SettledPlan {
+  Plan plan;
+  RecordingSetup setup;
+};
+SettledPlan settled(const Plan& plan, std::optional<model::NodeId> controller_at_0);
 
 // Counts of seeds refer to kForecastSeeds seeds, starting with the plan's own.
 struct Forecast {
@@ -30,11 +35,13 @@ struct Forecast {
     ObservedOutcome outcome;  // of the first such seed; the others can differ in the size of a loss
     std::uint64_t seed = 0;
     std::int64_t seeds = 0;
+    std::vector<Episode> episodes{};
   };
   ObservedOutcome outcome;            // with the plan's own seed
   std::vector<Likely> likely;         // each different outcome, the most frequent first
   std::optional<RehearsedHarm> harm;  // the worst harm that any seed has
   std::int64_t seeds_harmed = 0;
+  std::int64_t bytes = 0;  // that all replicas together store if every record is written
 };
 Forecast forecast_of(const Plan& plan);
 
@@ -46,6 +53,7 @@ struct Review {
   std::optional<OutcomeDifference> unpredicted;  // the first difference from the forecast
   std::vector<CheckedExpectation> expectations;  // by Plan::expectations
   bool has_predicted_harm = false;
+  std::vector<Episode> episodes{};
 };
 // The recording is of `written` with that timing, and has observations.
 Review review_of(const Recording& recording, const Plan& written, const Timing& timing, const Forecast& forecast,

@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "sim/rehearse/rehearsal.h"
+#include "sim/rehearse/shortening.h"
 #include "sim/replay/outcome_judge.h"
 #include "sim/replay/replay.h"
 
@@ -55,6 +57,11 @@ bool apply_nudge(const Nudge& nudge, Plan& plan) {
 ObservedOutcome with_timing(ObservedOutcome outcome, const Timing& timing) {
   const auto move = [&](Millis& t) { t = millis_of(timing.played(time_of(t))); };
   move(outcome.end);
+  for (ControllerChange& change : outcome.controllers) move(change.t);
+  for (SilentWindow& vacancy : outcome.vacancies) {
+    move(vacancy.from);
+    move(vacancy.to);
+  }
   for (std::vector<Leadership>& states : outcome.partitions) {
     for (Leadership& state : states) move(state.from);
   }
@@ -103,22 +110,22 @@ class TimingSearch {
   // One plan, and the usual outcomes at its timing.
   struct Trial {
     Plan plan;
-    RecordingSetup setup;
     std::vector<ObservedOutcome> usual;
   };
 
   bool is_spent() const { return events_ > kTimingEventsMax; }
 
-  ObservedOutcome outcome_with(const RecordingSetup& setup, const Plan& plan, std::int64_t nth_seed) {
-    const Simulated run = replay(setup, plan, plan.seed + static_cast<std::uint64_t>(nth_seed), false);
+  ObservedOutcome outcome_with(const Plan& plan, std::int64_t nth_seed) {
+    const SettledPlan played = settled(plan, setup_.controller_at_0);
+    const Simulated run = replay(played.setup, played.plan, plan.seed + static_cast<std::uint64_t>(nth_seed), false);
     events_ += static_cast<std::int64_t>(run.events);
-    return outcome_of(setup, run.observed);
+    return outcome_of(played.setup, run.observed);
   }
 
   // An outcome that only one seed has says nothing about the next seed, so it does not count as recurring.
   void learn_usual_outcomes() {
     for (std::int64_t i = 0; i < kUsualSeeds && !is_spent(); ++i) {
-      ObservedOutcome outcome = outcome_with(setup_, plan_, i);
+      ObservedOutcome outcome = outcome_with(plan_, i);
       if (usual_.empty() || harms_of(outcome) == harms_of(usual_.front())) usual_.push_back(std::move(outcome));
     }
     recurring_ = std::ranges::count_if(usual_, [&](const ObservedOutcome& one) {
@@ -128,15 +135,13 @@ class TimingSearch {
   }
 
   Trial trial_of(const Timing& timing) const {
-    Trial trial{retimed(plan_, timing), {}, {}};
-    trial.setup = setup_of(trial.plan);
-    trial.setup.controller_at_0 = setup_.controller_at_0;
+    Trial trial{retimed(plan_, timing), {}};
     for (const ObservedOutcome& outcome : usual_) trial.usual.push_back(with_timing(outcome, timing));
     return trial;
   }
 
   bool keeps_outcome(const Trial& trial, std::int64_t nth_seed) {
-    const ObservedOutcome outcome = outcome_with(trial.setup, trial.plan, nth_seed);
+    const ObservedOutcome outcome = outcome_with(trial.plan, nth_seed);
     return std::ranges::any_of(trial.usual,
                                [&](const ObservedOutcome& usual) { return judge_.compare(usual, outcome).agrees(); });
   }
@@ -169,7 +174,7 @@ class TimingSearch {
     const Trial trial = trial_of(timing);
     std::int64_t kept = 0;
     for (std::int64_t i = 0; i < kUsualSeeds; ++i) kept += keeps_outcome(trial, i) ? 1 : 0;
-    return kept >= recurring_;
+    return kept >= recurring_ && harms_of(outcome_with(trial.plan, 0)).front() == harms_of(usual_.front()).front();
   }
 
   // A nudge may push a moment too close to its neighbour, so the gap on that side is widened. It may also push the
@@ -226,7 +231,12 @@ class TimingSearch {
 }  // namespace
 
 TimingCheck check_timing(const Plan& plan) {
-  TimingCheck check = TimingSearch(plan).check();
+  const Timing shorter = shortened_timing(plan);
+  const Plan shortened = retimed(plan, shorter);
+  TimingCheck check = TimingSearch(shortened).check();
+  check.is_shortened = shortened.until < plan.until;
+  for (std::size_t i = 0; i < shorter.moments.size(); ++i)
+    check.timing.moments.at(i).written = shorter.moments[i].written;
   for (const Fault& fault : plan.faults) {
     const Time start = fault.at + fault.lasts.value_or(model::Duration{});
     if (!starts_servers(fault) || has_trigger(fault) || start >= plan.until) continue;

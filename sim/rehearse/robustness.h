@@ -44,10 +44,12 @@ struct TimingCheck {
     too_large,  // the budget ended before every nudge had been tried
   };
   Status status = Status::skipped;
-  Timing timing;                 // to be played; it moves faults only if the status is `retimed`
+  Timing timing;                 // to be played; it moves faults only if it is shortened or `retimed`
   std::vector<Nudge> sensitive;  // the nudges that the outcome does not survive as written
+  bool is_shortened = false;
 };
 
+// A long plan is shortened first (shortening.h).
 // The work is bounded by a count of events, so the result is the same on every machine.
 TimingCheck check_timing(const Plan& plan);
 

@@ -73,4 +73,18 @@ Plan retimed(const Plan& plan, const Timing& timing) {
   return moved;
 }
 
+Plan stopped_at_end(Plan plan) {
+  for (Fault& fault : plan.faults) {
+    if (!has_trigger(fault) && fault.lasts && fault.at + *fault.lasts > plan.until) fault.lasts.reset();
+  }
+  for (const Start& start : plan.starts) {
+    if (!plan.config.is_producer(start.node)) continue;
+    model::ProducerConfig& producer =
+        plan.config.producers[static_cast<std::size_t>(start.node) - 1 - plan.config.brokers.size()];
+    producer.count = static_cast<std::int32_t>(
+        std::min<std::int64_t>(producer.count, records_within(producer, plan.until - start.at)));
+  }
+  return plan;
+}
+
 }  // namespace sim

@@ -30,6 +30,9 @@ Timing timing_of(const Plan& plan);
 // to send until the end still has. The texts of faults and expectations stay as written.
 Plan retimed(const Plan& plan, const Timing& timing);
 
+// No record becomes due after the end of the returned plan, and no timed fault ends after it.
+Plan stopped_at_end(Plan plan);
+
 bool has_trigger(const Fault& fault);
 
 }  // namespace sim

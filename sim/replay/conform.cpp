@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "model/base/ensure.h"
+#include "sim/replay/readers.h"
 #include "sim/run/threads.h"
 
 namespace sim {
@@ -44,6 +45,23 @@ OutcomeAgreement agreement_of(const std::vector<OutcomeComparison>& outcomes) {
   const auto seeds = static_cast<std::uint64_t>(std::ranges::count_if(outcomes, &OutcomeComparison::agrees));
   return {seeds, share_of(seeds, outcomes.size()), static_cast<std::uint64_t>(closest - outcomes.begin()) + 1,
           *closest};
+}
+
+std::vector<std::string> not_shown_by(const Recording& recording) {
+  const Observed& observed = recording.observed;
+  const auto lacks_counts = [](const ClientResult& client) {
+    return std::ranges::any_of(
+        client.partitions, [](const ClientPartition& one) { return one.duplicated.empty() || one.reordered.empty(); });
+  };
+  const auto lacks_wait = [](const ClientResult& client) { return !client.partitions.empty() && !client.slowest; };
+  std::vector<std::string> parts;
+  if (recording.setup.settling == 0 && !observed.clients.empty()) parts.emplace_back("records of the last 2 s");
+  if (std::ranges::any_of(observed.clients, lacks_counts)) parts.emplace_back("duplicates and order");
+  if (std::ranges::any_of(observed.clients, lacks_wait)) parts.emplace_back("the longest waits");
+  if (std::ranges::any_of(observed.readers, [](const ReaderResult& reader) { return !reader.checked; }))
+    parts.emplace_back("which records consumers read");
+  if (!std::ranges::all_of(observed.readers, shows_stays)) parts.emplace_back("where consumers read");
+  return parts;
 }
 
 // --- the race that makes a recording rare --------------------------------------------------------
@@ -205,6 +223,8 @@ Conformance conform(const Recording& recording, const ConformOptions& options) {
   const JudgedSeeds judged = judge_seeds(recording, plan, options);
   const std::vector<Judgement>& judgements = judged.strict;
   result.outcome = agreement_of(judged.outcomes);
+  result.outcome.handfuls = handfuls_of(recording.setup.config, outcome_of(recording.setup, recording.observed));
+  result.outcome.not_compared = not_shown_by(recording);
   result.seeds_tried = options.seeds;
   for (const Judgement& judgement : judgements) result.reproducing += judgement.reproduces() ? 1U : 0U;
   result.status = result.reproducing > 0 ? ConformStatus::reproduced : ConformStatus::refuted;

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/replay/client_judge.h"
 #include "sim/replay/judge.h"
 #include "sim/replay/outcome_judge.h"
 #include "sim/replay/recording.h"
@@ -34,6 +35,8 @@ struct OutcomeAgreement {
   // The closest seed has the fewest differences, then the latest first one, then the smallest time difference.
   std::uint64_t closest_seed = 0;
   OutcomeComparison closest;
+  std::vector<Handful> handfuls{};          // of the recording
+  std::vector<std::string> not_compared{};  // what the recording does not show
   bool agrees() const { return seeds > 0; }
   bool is_rare() const { return agrees() && share < kCommonShare; }
 };

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <set>
 #include <utility>
 
+#include "sim/replay/readers.h"
 #include "sim/replay/replay.h"
 
 namespace sim {
@@ -47,6 +49,62 @@ std::vector<std::vector<Leadership>> leaderships_of(const RecordingSetup& setup,
   return partitions;
 }
 
+// --- the controller ------------------------------------------------------------------------------
+
+std::vector<ControllerChange> elections_of(const Observed& observed, Millis end) {
+  std::vector<ControllerChange> elections;
+  for (const StoryFact& fact : observed.story) {
+    if (subject_of(fact).form == Subject::Form::controller && fact.t <= end) elections.push_back({fact.t, fact.node});
+  }
+  return elections;
+}
+
+std::vector<ControllerChange> lasting_controllers(const std::vector<ControllerChange>& elections) {
+  std::vector<ControllerChange> lasting;
+  for (std::size_t i = 0; i < elections.size(); ++i) {
+    const auto [t, controller] = elections[i];
+    if (t <= 0) lasting.clear();
+    const bool is_brief = t > 0 && i + 1 < elections.size() && elections[i + 1].t - t <= kTolerance;
+    if (!is_brief && (lasting.empty() || lasting.back().controller != controller))
+      lasting.push_back({std::max<Millis>(t, 0), controller});
+  }
+  return lasting;
+}
+
+Windows vacancies_of(const std::vector<ControllerChange>& elections, const std::vector<ServerEvent>& events,
+                     Millis end) {
+  using enum ServerEvent::Kind;
+  Windows vacancies;
+  model::NodeId controller = model::kNoNode;
+  std::set<model::NodeId> in_office, paused;
+  Millis now = 0;
+  const auto advance = [&](Millis t) {
+    const Millis from = std::exchange(now, std::clamp(t, now, end));
+    if (from == now || (in_office.contains(controller) && !paused.contains(controller))) return;
+    if (vacancies.empty() || vacancies.back().to < from) vacancies.push_back({from, now});
+    vacancies.back().to = now;
+  };
+  auto election = elections.begin();
+  const auto elect_before = [&](Millis t) {
+    for (; election != elections.end() && election->t < t; ++election) {
+      advance(election->t);
+      controller = election->controller;
+      in_office.insert(controller);
+    }
+    advance(t);
+  };
+  for (const ServerEvent& event : events) {
+    elect_before(event.t);
+    const model::NodeId node = event.node == model::kNoNode ? controller : event.node;
+    if (event.kind == takes_office) in_office.insert(node);
+    if (event.kind == leaves_office || event.kind == ends) in_office.erase(node);
+    if (event.kind == pauses) paused.insert(node);
+    if (event.kind == resumes || event.kind == ends) paused.erase(node);
+  }
+  elect_before(end);
+  return vacancies;
+}
+
 // --- clients -------------------------------------------------------------------------------------
 
 // Both lists are in the order of time.
@@ -81,24 +139,27 @@ std::optional<std::int64_t> count_in(const std::vector<ReplicaCount>& rows, mode
   return row == rows.end() ? std::nullopt : std::optional(row->count);
 }
 
-void add_records(const ClientPartition& written, const std::vector<Leadership>& states, Flow& flow) {
-  flow.acknowledged += written.acked;
-  const model::NodeId leader = states.empty() ? model::kNoNode : states.back().leader;
-  auto log = std::ranges::find(written.missing, leader, &ReplicaCount::replica);
-  if (log == written.missing.end()) log = std::ranges::min_element(written.missing, {}, &ReplicaCount::count);
-  if (log == written.missing.end()) return;
-  flow.lost += log->count;
-  if (const auto more = count_in(written.duplicated, log->replica))
-    flow.duplicated = flow.duplicated.value_or(0) + *more;
-  if (const auto more = count_in(written.reordered, log->replica)) flow.reordered = flow.reordered.value_or(0) + *more;
-}
-
 // A recording lists the silence that lasts to the end only for a producer with one partition and records left to send.
 Windows quiet_times(const ClientPartition& written, SilentWindow life, bool lists_last) {
   Windows quiet{{life.from, written.first_ack}};
   quiet.insert(quiet.end(), written.silent.begin(), written.silent.end());
   if (!lists_last) quiet.push_back({std::max(written.last_ack, quiet.back().to), life.to});
   return quiet;
+}
+
+std::int64_t count_handovers(const model::ClusterConfig& config, model::TopicId topic, const ClientResult& result,
+                             const ObservedOutcome& outcome) {
+  std::set<Millis> times;
+  for (const ClientPartition& written : result.partitions) {
+    const std::vector<Leadership>& states =
+        outcome.partitions[model::index(config.partition_of(topic, written.number))];
+    for (std::size_t i = 1; i < states.size(); ++i) {
+      if (states[i].leader != states[i - 1].leader && states[i].leader != model::kNoNode) times.insert(states[i].from);
+    }
+  }
+  std::int64_t moments = 0;
+  for (auto time = times.begin(); time != times.end(); time = times.upper_bound(*time + kTolerance)) ++moments;
+  return moments;
 }
 
 ClientOutcome producer_outcome(const RecordingSetup& setup, std::size_t index, const ClientResult& result,
@@ -121,16 +182,20 @@ ClientOutcome producer_outcome(const RecordingSetup& setup, std::size_t index, c
     for (const ClientPartition& written : result.partitions) {
       const model::PartitionId partition = config.partition_of(producer.topic, written.number);
       if (flow.partition.value_or(partition) != partition) continue;
-      add_records(written, outcome.partitions[model::index(partition)], flow);
+      count_records(written, outcome.partitions[model::index(partition)], flow);
       flow.silences = overlaps_of(flow.silences, quiet_times(written, life, result.partitions.size() == 1 && !finish));
     }
     drop_usual_gaps(flow);
   }
+  client.slowest = result.slowest;
+  for (const ClientError& error : result.errors) client.failed += error.count;
+  client.handovers = count_handovers(config, producer.topic, result, outcome);
   return client;
 }
 
 // A recording does not say when a consumer read its first record, so the time before that is no silence.
-ClientOutcome consumer_outcome(const RecordingSetup& setup, std::size_t index, const ReaderResult& result) {
+ClientOutcome consumer_outcome(const RecordingSetup& setup, std::size_t index, const ReaderResult& result,
+                               const std::vector<const ReplicaLog*>& logs) {
   std::optional<Millis> gap;
   for (const model::ProducerConfig& producer : setup.config.producers) {
     if (producer.topic != setup.config.consumers[index].topic) continue;
@@ -141,12 +206,52 @@ ClientOutcome consumer_outcome(const RecordingSetup& setup, std::size_t index, c
   quiet.push_back({quiet.empty() ? last : std::max(last, quiet.back().to), setup.end});
   Flow flow;
   flow.usual_gap = gap.value_or(0);
-  flow.silences = overlaps_of({{0, setup.end}}, quiet);
+  flow.silences = overlaps_of({{0, setup.end - setup.settling}}, quiet);
   drop_usual_gaps(flow);
-  return {setup.config.consumer_id(index), {std::move(flow)}};
+  ClientOutcome client{.client = setup.config.consumer_id(index),
+                       .flows = {std::move(flow)},
+                       .slowest = result.slowest,
+                       .read = result.read,
+                       .checked = result.checked};
+  for (std::size_t i = 0; i < logs.size(); ++i) {
+    if (logs[i] != nullptr && setup.config.partitions[i].topic == setup.config.consumers[index].topic)
+      client.in_logs += logs[i]->records;
+  }
+  return client;
+}
+
+void add_totals(const ClientOutcome& client, RecordTotals& totals) {
+  totals.failed += client.failed;
+  for (const Flow& flow : client.flows) {
+    totals.acknowledged += flow.acknowledged;
+    totals.lost += flow.lost;
+    totals.unreplicated += flow.unreplicated;
+    totals.duplicated += flow.duplicated.value_or(0);
+    totals.reordered += flow.reordered.value_or(0);
+  }
 }
 
 }  // namespace
+
+void count_records(const ClientPartition& written, const std::vector<Leadership>& states, Flow& flow) {
+  flow.acknowledged += written.acked;
+  const model::NodeId leader = states.empty() ? model::kNoNode : states.back().leader;
+  auto log = std::ranges::find(written.missing, leader, &ReplicaCount::replica);
+  if (log == written.missing.end()) log = std::ranges::min_element(written.missing, {}, &ReplicaCount::count);
+  if (log == written.missing.end()) {
+    flow.lost += written.acked;  // no replica has a log
+    return;
+  }
+  flow.lost += log->count;
+  std::int64_t most_missing = log->count;
+  for (const model::NodeId member : states.empty() ? model::Replicas{} : states.back().isr) {
+    most_missing = std::max(most_missing, count_in(written.missing, member).value_or(written.acked));
+  }
+  flow.unreplicated += most_missing - log->count;
+  if (const auto more = count_in(written.duplicated, log->replica))
+    flow.duplicated = flow.duplicated.value_or(0) + *more;
+  if (const auto more = count_in(written.reordered, log->replica)) flow.reordered = flow.reordered.value_or(0) + *more;
+}
 
 std::optional<Millis> finish_of(const model::ProducerConfig& producer, const ClientResult& result) {
   std::int64_t answered = 0;
@@ -164,25 +269,28 @@ std::optional<Millis> finish_of(const model::ProducerConfig& producer, const Cli
 
 ObservedOutcome outcome_of(const RecordingSetup& setup, const Observed& observed) {
   ObservedOutcome outcome{setup.end, leaderships_of(setup, observed), {}};
+  const std::vector<ControllerChange> elections = elections_of(observed, setup.end);
+  outcome.controllers = lasting_controllers(elections);
+  outcome.vacancies = vacancies_of(elections, observed.server_events, setup.end);
+  const std::vector<const ReplicaLog*> logs = deciding_logs(setup, observed);
   for (std::size_t i = 0; i < setup.producers.size(); ++i) {
     outcome.clients.push_back(producer_outcome(setup, i, observed.clients[i], outcome));
   }
   for (std::size_t i = 0; i < setup.consumers.size(); ++i) {
-    outcome.clients.push_back(consumer_outcome(setup, i, observed.readers[i]));
+    outcome.clients.push_back(consumer_outcome(setup, i, observed.readers[i], logs));
   }
   return outcome;
 }
 
+RecordTotals totals_of(const ClientOutcome& producer) {
+  RecordTotals totals;
+  add_totals(producer, totals);
+  return totals;
+}
+
 RecordTotals totals_of(const ObservedOutcome& outcome) {
   RecordTotals totals;
-  for (const ClientOutcome& client : outcome.clients) {
-    for (const Flow& flow : client.flows) {
-      totals.acknowledged += flow.acknowledged;
-      totals.lost += flow.lost;
-      totals.duplicated += flow.duplicated.value_or(0);
-      totals.reordered += flow.reordered.value_or(0);
-    }
-  }
+  for (const ClientOutcome& client : outcome.clients) add_totals(client, totals);
   return totals;
 }
 

@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "sim/replay/client_judge.h"
+
 namespace sim {
 namespace {
 
@@ -59,53 +61,27 @@ void compare_states(model::PartitionId partition, StateList recorded, StateList 
   difference.t = difference.recorded_state.value_or(difference.simulated_state.value_or(Leadership{})).from;
 }
 
-// --- rules 2 and 3: one flow ---------------------------------------------------------------------
+// --- rule 5: the controller ----------------------------------------------------------------------
 
-OutcomeDifference difference_of(OutcomeDifference::Kind kind, Millis t, std::int64_t recorded, std::int64_t simulated) {
+std::optional<OutcomeDifference> compare_controllers(const ObservedOutcome& recorded,
+                                                     const ObservedOutcome& simulated) {
+  Flow real, told;
+  real.silences = recorded.vacancies;
+  told.silences = simulated.vacancies;
+  if (auto difference = compare_silences(real, told)) {
+    difference->kind = OutcomeDifference::Kind::vacancy;
+    return difference;
+  }
+  const std::size_t common = std::min(recorded.controllers.size(), simulated.controllers.size());
+  const ObservedOutcome& longer = recorded.controllers.size() > common ? recorded : simulated;
+  if (longer.controllers.size() == common || longer.end - longer.controllers[common].t <= kSpanTolerance)
+    return std::nullopt;
+  const auto is_change = [](const ControllerChange& change) { return change.t > 0; };
   OutcomeDifference difference;
-  difference.kind = kind;
-  difference.t = t;
-  difference.recorded = recorded;
-  difference.simulated = simulated;
-  return difference;
-}
-
-// The first silence of `own` that `other` does not match. `recorded` is its length.
-std::optional<OutcomeDifference> unmatched_silence(const Flow& own, const Flow& other) {
-  for (const SilentWindow& window : own.silences) {
-    const Millis length = window.to - window.from - own.usual_gap;
-    Millis matched = 0;
-    for (const SilentWindow& near : other.silences) {
-      const bool is_near = near.from <= window.to + kTolerance && window.from <= near.to + kTolerance;
-      if (is_near) matched += near.to - near.from - other.usual_gap;
-    }
-    if (length - matched <= std::max(kSpanTolerance, length / 2)) continue;
-    return difference_of(OutcomeDifference::Kind::silence, window.from, length, matched);
-  }
-  return std::nullopt;
-}
-
-bool differ_in_kind(std::optional<std::int64_t> a, std::optional<std::int64_t> b) {
-  return a && b && (*a > 0) != (*b > 0);
-}
-
-// The records come first, because they matter more than a silence.
-std::optional<OutcomeDifference> compare_flows(const Flow& recorded, const Flow& simulated, std::int64_t loss_margin,
-                                               Millis end) {
-  using enum OutcomeDifference::Kind;
-  const auto [fewer, more] = std::minmax(recorded.lost, simulated.lost);
-  if (differ_in_kind(fewer, more) || more - fewer > loss_margin) {
-    return difference_of(lost, end, recorded.lost, simulated.lost);
-  }
-  if (differ_in_kind(recorded.duplicated, simulated.duplicated)) {
-    return difference_of(duplicated, end, recorded.duplicated.value_or(0), simulated.duplicated.value_or(0));
-  }
-  if (differ_in_kind(recorded.reordered, simulated.reordered)) {
-    return difference_of(reordered, end, recorded.reordered.value_or(0), simulated.reordered.value_or(0));
-  }
-  if (auto difference = unmatched_silence(recorded, simulated)) return difference;
-  std::optional<OutcomeDifference> difference = unmatched_silence(simulated, recorded);
-  if (difference) std::swap(difference->recorded, difference->simulated);
+  difference.kind = OutcomeDifference::Kind::controllers;
+  difference.t = longer.controllers[common].t;
+  difference.recorded = std::ranges::count_if(recorded.controllers, is_change);
+  difference.simulated = std::ranges::count_if(simulated.controllers, is_change);
   return difference;
 }
 
@@ -160,29 +136,12 @@ OutcomeJudge::OutcomeJudge(const RecordingSetup& setup, LossSizes sizes) : confi
   }
 }
 
-std::optional<OutcomeDifference> OutcomeJudge::compare_clients(const ClientOutcome& recorded,
-                                                               const ClientOutcome& simulated, Millis end) const {
-  std::int64_t loss_margin = INT64_MAX;
-  if (sizes_ == LossSizes::compared && config_.is_producer(recorded.client)) {
-    const model::ProducerConfig& producer = config_.producer(recorded.client);
-    loss_margin = (time_of(kSpanTolerance).us + producer.interval.us - 1) / producer.interval.us * producer.burst;
-  }
-  for (std::size_t i = 0; i < recorded.flows.size(); ++i) {
-    auto difference = compare_flows(recorded.flows[i], simulated.flows[i], loss_margin, end);
-    if (!difference) continue;
-    difference->client = recorded.client;
-    difference->partition = recorded.flows[i].partition;
-    return difference;
-  }
-  return std::nullopt;
-}
-
 std::optional<OutcomeDifference> OutcomeJudge::compare_group(const std::vector<std::size_t>& group,
                                                              const ObservedOutcome& recorded,
                                                              const ObservedOutcome& simulated) const {
   const auto count_alike = [&](const ClientOutcome& fate, const ObservedOutcome& side) -> std::int64_t {
-    return std::ranges::count_if(group,
-                                 [&](std::size_t i) { return !compare_clients(fate, side.clients[i], side.end); });
+    return std::ranges::count_if(
+        group, [&](std::size_t i) { return !compare_clients(config_, sizes_, fate, side.clients[i], side.end); });
   };
   for (const ObservedOutcome* side : {&recorded, &simulated}) {
     for (const std::size_t member : group) {
@@ -191,8 +150,8 @@ std::optional<OutcomeDifference> OutcomeJudge::compare_group(const std::vector<s
       if (differ_by_chance(real, told, std::ssize(group))) continue;
       // The side that has this fate less often has a member with another fate, which serves as the example.
       for (const std::size_t other : group) {
-        auto difference = real > told ? compare_clients(fate, simulated.clients[other], recorded.end)
-                                      : compare_clients(recorded.clients[other], fate, recorded.end);
+        auto difference = real > told ? compare_clients(config_, sizes_, fate, simulated.clients[other], recorded.end)
+                                      : compare_clients(config_, sizes_, recorded.clients[other], fate, recorded.end);
         if (!difference) continue;
         difference->group = std::ssize(group);
         difference->recorded_alike = real;
@@ -213,6 +172,7 @@ OutcomeComparison OutcomeJudge::compare(const ObservedOutcome& recorded, const O
   for (const std::vector<std::size_t>& group : groups_) {
     if (auto difference = compare_group(group, recorded, simulated)) result.differences.push_back(*difference);
   }
+  if (auto difference = compare_controllers(recorded, simulated)) result.differences.push_back(*difference);
   std::ranges::stable_sort(result.differences, {}, &OutcomeDifference::t);
   return result;
 }

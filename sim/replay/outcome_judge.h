@@ -4,14 +4,16 @@
 // 1. Each partition has the same leaders and ISRs in the same order. Either side may lack a state that is only a step
 //    (outcome.h). Either side may also have further changes in the last kSpanTolerance, because the other side may have
 //    had them just after the end.
-// 2. Each flow of a producer loses records on both sides or on neither. The same holds for duplicated and for reordered
-//    records, if the recording counts them. The sizes of two losses differ by no more than what the producer sends in
-//    kSpanTolerance.
+// 2. Records are lost, duplicated, reordered, given up, or missing on a member of the ISR on both sides or on neither,
+//    and the numbers are of the same size. So are the load that a producer has achieved, and what a consumer has read,
+//    read again and skipped. client_judge.cpp has the margins.
 // 3. Each silence of a client is about as long as the silences that the other side has at that time, which are those
 //    within kTolerance of it. They may fall short of it by half of its length, or by kSpanTolerance if that is more.
 // 4. Equal clients are compared as a group, because it is chance which of them is lucky. A client's fate is what rules
 //    2 and 3 compare. Each fate that occurs on one side occurs on the other. The numbers of clients with that fate
 //    differ by at most two standard deviations of the difference between two random samples.
+// 5. The controller changes equally often, except in the last kSpanTolerance. Which node wins is chance. The times
+//    without a controller are compared as silences are.
 #pragma once
 
 #include <cstddef>
@@ -28,14 +30,33 @@ namespace sim {
 inline constexpr Millis kSpanTolerance = 2 * kTolerance;
 
 struct OutcomeDifference {
-  enum class Kind : std::uint8_t { leadership, silence, lost, duplicated, reordered };
+  enum class Kind : std::uint8_t {
+    leadership,
+    controllers,  // the number of changes
+    // In milliseconds:
+    vacancy,
+    silence,
+    slowest,
+    // In records:
+    load,
+    lost,
+    duplicated,
+    reordered,
+    failed,
+    unreplicated,
+    read,
+    repeated,
+    skipped,
+    vanished,
+    unread,
+  };
   Kind kind{};
   Millis t = 0;  // differences in the records belong to the end
   std::optional<model::PartitionId> partition;
   // leadership: the states at which the two sides part. nullopt: that side has no further change.
   std::optional<Leadership> recorded_state, simulated_state;
   model::NodeId client = model::kNoNode;
-  std::int64_t recorded = 0, simulated = 0;  // the number of records, or the milliseconds of silence
+  std::int64_t recorded = 0, simulated = 0;
   // Of a client with equals: the size of its group, and how many members on each side have the client's fate.
   std::int64_t group = 1, recorded_alike = 0, simulated_alike = 0;
 };
@@ -56,7 +77,7 @@ struct OutcomeComparison {
   bool agrees() const { return differences.empty(); }
 };
 
-// Rule 2 compares the sizes of losses only if both sides had the same faults at the same times.
+// Rule 2 compares numbers only if both sides had the same faults at the same times.
 enum class LossSizes : std::uint8_t { compared, ignored };
 
 class OutcomeJudge {
@@ -69,8 +90,6 @@ class OutcomeJudge {
   OutcomeComparison compare(const ObservedOutcome& recorded, const ObservedOutcome& simulated) const;
 
  private:
-  std::optional<OutcomeDifference> compare_clients(const ClientOutcome& recorded, const ClientOutcome& simulated,
-                                                   Millis end) const;
   std::optional<OutcomeDifference> compare_group(const std::vector<std::size_t>& group, const ObservedOutcome& recorded,
                                                  const ObservedOutcome& simulated) const;
 

@@ -2,9 +2,11 @@
 // same way.
 #pragma once
 
+#include <map>
 #include <vector>
 
 #include "model/facts/facts.h"
+#include "model/node.h"
 #include "sim/replay/recording.h"
 
 namespace sim {
@@ -12,17 +14,27 @@ namespace sim {
 // Gathers what one run tells of its consumers.
 class ReaderLog {
  public:
-  explicit ReaderLog(const model::ClusterConfig& config);
-  void note(Millis t, model::NodeId node, const model::Fact& fact, Millis end);
-  std::vector<ReaderResult> take() { return std::move(results_); }
+  explicit ReaderLog(const RecordingSetup& setup);  // outlives it
+  void note(Millis t, model::NodeId node, const model::Fact& fact);
+  // `observed` has its story and its logs.
+  std::vector<ReaderResult> take(const std::vector<model::Node>& nodes, const Observed& observed);
 
  private:
-  ReaderResult& result_of(model::NodeId consumer);
-  void consumed(Millis t, ReaderResult& result, const model::RecordsConsumed& told, Millis end) const;
+  // What one consumer has done in one partition.
+  struct Reading {
+    std::vector<model::RecordsConsumed> records;
+    std::size_t sources = 0;
+    std::optional<std::size_t> last_preferred;  // index into ReaderResult::preferred
+  };
+  void consumed(Millis t, ReaderResult& result, const model::RecordsConsumed& told) const;
 
-  const model::ClusterConfig& config_;
+  const RecordingSetup& setup_;
   std::vector<ReaderResult> results_;
+  std::vector<std::map<model::PartitionId, Reading>> readings_;  // by consumer
 };
+
+// By PartitionId: the final log of the last leader, or else the longest one. Null if the partition has no log.
+std::vector<const ReplicaLog*> deciding_logs(const RecordingSetup& setup, const Observed& observed);
 
 // False for an old recording of a consumer with several partitions. Such a recording has a row for each fetch, and
 // ends after 60 rows, so it does not show where the consumer read later.

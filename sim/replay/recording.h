@@ -25,6 +25,11 @@ using Millis = std::int64_t;
 // How much earlier or later than in a recording something may happen in a run.
 inline constexpr Millis kTolerance = 1'500;
 
+// A rehearsal's producers send nothing new for this long before the end, so that replicas and consumers can catch up.
+inline constexpr Millis kSettling = 3'000;
+// A recording without such a time has not checked the records that were acknowledged this shortly before its end.
+inline constexpr Millis kUncheckedTail = 2'000;
+
 constexpr Time time_of(Millis t) { return {t * 1000}; }
 // To the nearest millisecond, as ZooKeeper's log and the nodes' own logs have it.
 constexpr Millis millis_of(Time t) {
@@ -70,6 +75,7 @@ struct RecordingSetup {
   std::vector<std::string> defects;  // planted in `rules`, by name
   std::vector<Fault> faults;         // in the order of the file
   Millis end = 0;
+  Millis settling = 0;  // the last part of the time until `end`; 0 in an older recording
   std::vector<ProcessStart> starts;
   std::vector<ProducerStart> producers;  // by ClusterConfig::producers, without the loads
   std::vector<ConsumerStart> consumers;  // by ClusterConfig::consumers
@@ -83,6 +89,7 @@ struct RecordingSetup {
   std::vector<ClientVersion> client_versions;
   std::vector<std::string> places;  // these three are those of Plan
   std::vector<model::NodeId> down, ephemeral;
+  std::vector<Latency> latencies;  // LinkSettings::by_way
 };
 
 // --- what was observed, in a recording or in a run -----------------------------------------------
@@ -122,6 +129,28 @@ struct SilentWindow {
   Millis from = 0;
   Millis to = 0;
 };
+// A server's process changes its state, or the server takes or leaves the office of controller.
+struct ServerEvent {
+  enum class Kind : std::uint8_t { starts, ends, pauses, resumes, takes_office, leaves_office };
+  Millis t = 0;
+  model::NodeId node = model::kNoNode;  // kNoNode: the present controller
+  Kind kind{};
+};
+// A period in which a client's records were late, as sim/run/impact/episode.h defines it. Only recordings have these,
+// because a run has its Impact.
+struct LatePeriod {
+  std::optional<model::PartitionId> partition;  // nullopt: the producer has not said where the records were to go
+  Millis from = 0, to = 0;
+  Millis longest_wait = 0, longest_stall = 0;  // of one record; without any progress
+};
+// What a consumer has read, against the final log of each partition's leader. Without a leader, the longest log counts.
+// Partitions from which the consumer has read nothing are left out.
+struct CheckedReads {
+  std::int64_t repeated = 0;  // it got the same record at the same offset again
+  std::int64_t skipped = 0;   // they lie between its first and its last record, and it never got them
+  std::int64_t vanished = 0;  // it got them, and the log has other records there or none
+  std::int64_t unread = 0;    // they follow its last record
+};
 struct MissingRecords {
   model::NodeId replica{};
   std::int64_t count = 0;
@@ -147,6 +176,8 @@ struct ClientError {
 struct ClientResult {
   std::vector<ClientPartition> partitions;  // in the order of their first acknowledgement
   std::vector<ClientError> errors;          // in the order of their first occurrence
+  std::optional<Millis> slowest{};          // from a record's scheduled time to its acknowledgement
+  std::vector<LatePeriod> late{};
 };
 struct ReaderAsked {  // from here on it asks this broker
   Millis t = 0;
@@ -167,6 +198,9 @@ struct ReaderResult {
   std::vector<SilentWindow> silent;  // longer than a second
   std::vector<ReaderPreferred> preferred;
   std::vector<ReaderAsked> asked;  // changes only, the first 60
+  std::optional<CheckedReads> checked{};
+  std::optional<Millis> slowest{};  // from a record's scheduled time until the consumer had it
+  std::vector<LatePeriod> late{};
 };
 struct ReplicaLog {
   model::PartitionId partition{};
@@ -182,6 +216,7 @@ struct Observed {
   std::vector<ClientResult> clients;         // by ClusterConfig::producers
   std::vector<ReaderResult> readers;         // by ClusterConfig::consumers
   std::vector<ReplicaLog> logs;              // by partition, then replica
+  std::vector<ServerEvent> server_events{};  // ascending
 };
 
 // A fact of a recording in the words of a scenario, as in FactPattern. A field that the recording lacks is left out.

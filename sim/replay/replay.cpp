@@ -15,8 +15,6 @@
 namespace sim {
 namespace {
 
-// `acked_but_missing` leaves out what was acknowledged in the last two seconds.
-constexpr Millis kCutOff = 2'000;
 constexpr Millis kSilent = 1'000, kSilentToTheEnd = 2'000;
 
 // Kafka's exceptions that are not the error's name in camel case (protocol/Errors).
@@ -72,7 +70,7 @@ void count_misplaced(const model::Log& log, model::NodeId producer, model::NodeI
 class ReplayObserver final : public Observer {
  public:
   ReplayObserver(const RecordingSetup& setup, bool keep_facts)
-      : setup_(setup), keep_facts_(keep_facts), readers_(setup.config) {
+      : setup_(setup), keep_facts_(keep_facts), readers_(setup) {
     simulated_.observed.clients.resize(setup.producers.size());
     acks_.resize(setup.producers.size());
     hosted_.assign(setup.config.brokers.size() * setup.config.partitions.size(), false);
@@ -80,8 +78,19 @@ class ReplayObserver final : public Observer {
 
   void on_fact(Time at, model::NodeId node, const model::Fact& fact) override {
     if (is_internal(fact) || is_load(node)) return;
-    readers_.note(millis_of(at), node, fact, setup_.end);
+    readers_.note(millis_of(at), node, fact);
     std::visit([&](const auto& told) { note(at, node, told, fact); }, fact);
+  }
+
+  bool wants_impairments() const override { return true; }
+  void on_impairments(std::span<const ImpairmentChange> changes) override {
+    using enum ServerEvent::Kind;
+    for (const ImpairmentChange& change : changes) {
+      const bool is_down = change.what.kind == Impairment::Kind::down;
+      if (!is_down && change.what.kind != Impairment::Kind::paused) continue;
+      const ServerEvent::Kind kind = change.begins ? (is_down ? ends : pauses) : (is_down ? starts : resumes);
+      simulated_.observed.server_events.push_back({millis_of(change.at), change.what.node, kind});
+    }
   }
 
   // What the run has shown, with the disks as they are now. `run` has the topics that no recording shows as well.
@@ -89,7 +98,7 @@ class ReplayObserver final : public Observer {
     if (setup_.config.is_kraft()) add_committed(nodes, run);
     add_logs(nodes);
     for (std::size_t i = 0; i < acks_.size(); ++i) finish_client(i, nodes);
-    simulated_.observed.readers = readers_.take();
+    simulated_.observed.readers = readers_.take(nodes, simulated_.observed);
     return std::move(simulated_);
   }
 
@@ -169,6 +178,12 @@ class ReplayObserver final : public Observer {
       if (told.epoch > 0) {
         observed.story.push_back({t, StoryFact::Kind::controller_epoch, {}, told.broker, told.epoch, {}});
       }
+    } else if constexpr (std::is_same_v<T, model::ControllerVacated>) {
+      observed.server_events.push_back({t, model::kNoNode, ServerEvent::Kind::leaves_office});
+    } else if constexpr (std::is_same_v<T, model::QuorumRoleChanged>) {
+      const bool leads = told.role == model::QuorumRole::leader;
+      observed.server_events.push_back(
+          {t, node, leads ? ServerEvent::Kind::takes_office : ServerEvent::Kind::leaves_office});
     } else if constexpr (std::is_same_v<T, model::IsrShrinkProposed>) {
       observed.shrinks.push_back({t, told.partition, told.to});
     } else if constexpr (std::is_same_v<T, model::StartFailed>) {
@@ -191,6 +206,8 @@ class ReplayObserver final : public Observer {
   void acknowledged(Millis t, model::NodeId node, const model::RecordsAcknowledged& told) {
     const std::size_t producer = producer_index(node);
     acks_[producer].push_back({t, told.partition, first_index(told), told.count});
+    std::optional<Millis>& slowest = simulated_.observed.clients[producer].slowest;
+    slowest = std::max(slowest.value_or(0), t - due_time(setup_, producer, told.first_value));
     std::vector<ClientPartition>& partitions = simulated_.observed.clients[producer].partitions;
     const std::int32_t number = setup_.config.partitions[model::index(told.partition)].number;
     auto found = std::find_if(partitions.begin(), partitions.end(),
@@ -274,7 +291,7 @@ class ReplayObserver final : public Observer {
     }
     std::int64_t missing = 0;
     for (const Acknowledged& ack : acks_[producer]) {
-      if (ack.partition != partition || ack.t > setup_.end - kCutOff) continue;
+      if (ack.partition != partition || (setup_.settling == 0 && ack.t > setup_.end - kUncheckedTail)) continue;
       for (std::int32_t i = 0; i < ack.count; ++i) {
         const auto value = static_cast<std::size_t>(ack.first_index + i);
         if (value >= present.size() || !present[value]) ++missing;

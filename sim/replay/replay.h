@@ -28,6 +28,7 @@ void plant(const model::Defect& defect, RecordingSetup& setup);
 
 // When that producer sends its first record in a replay.
 Millis producer_begins(const RecordingSetup& setup, std::size_t producer);
+Millis due_time(const RecordingSetup& setup, std::size_t producer, std::int32_t value);
 
 // Which broker coordinates a reader's group follows from the group's name and from how Kafka spread its own topic,
 // which no recording shows: drawn by the plan's seed.

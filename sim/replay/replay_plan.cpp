@@ -392,6 +392,7 @@ RecordingSetup setup_of(const Plan& plan) {
   setup.places = plan.places;
   setup.down = plan.down;
   setup.ephemeral = plan.ephemeral;
+  setup.latencies = plan.links.by_way;
   return setup;
 }
 
@@ -410,6 +411,10 @@ void plant(const model::Defect& defect, RecordingSetup& setup) {
 Millis producer_begins(const RecordingSetup& setup, std::size_t producer) {
   const ProducerStart& row = setup.producers[producer];
   return setup.is_rehearsal ? row.start : row.first_ack.value_or(row.start + kUsualFirstAck);
+}
+
+Millis due_time(const RecordingSetup& setup, std::size_t producer, std::int32_t value) {
+  return producer_begins(setup, producer) + setup.config.producers[producer].due_after(value).us / 1'000;
 }
 
 void draw_coordinators(const RecordingSetup& setup, Plan& plan) {
@@ -433,6 +438,7 @@ Plan replay_plan(const RecordingSetup& setup) {
   plan.places = setup.places;
   plan.down = setup.down;
   plan.ephemeral = setup.ephemeral;
+  plan.links.by_way = setup.latencies;
   if (setup.config.is_kraft()) plan.mode = "kraft";
   plan.until = time_of(setup.end);
   // Four to seven processes came up at once on the recorder's two cores.

@@ -66,11 +66,12 @@ def test_stored_rehearsals():
     same(len(paths) >= 7, True)
     for path in paths:
         recording = json.loads(path.read_text(encoding="utf-8"))
-        if "replaced_classes" in recording:
+        if "replaced_classes" in recording or path.parent.name == "differing" or path.stem == "gap-vacancy-missed":
             continue
         # One seed is enough to agree, so most recordings never need all 200.
         found = next(
-            (one for seeds in (RACK_SEEDS, 40, 200) if (one := judged(recording, seeds=seeds))["outcome_agrees"]), None
+            (one for seeds in (1, RACK_SEEDS, 40, 200) if (one := judged(recording, seeds=seeds))["outcome_agrees"]),
+            None,
         )
         same((path.name, found is not None), (path.name, True))
 
@@ -140,10 +141,70 @@ def test_size_of_loss():
     differs(changed(SKIPPED, lambda r: in_every_log(r, "acked_but_missing", 17)), "17 lost records", "1 lost record")
 
 
-def test_only_the_leader_counts():
-    """A record is lost if the last leader lacks it, and not if only a follower does"""
-    agrees(changed(SKIPPED, lambda r: flow(r)["acked_but_missing"].update(b3=200)))
+def test_every_isr_member_counts():
+    """A record is lost if the last leader lacks it, and it is a difference too if another member of the ISR does"""
+    differs(changed(SKIPPED, lambda r: flow(r)["acked_but_missing"].update(b3=2)), "1 record that a member of the ISR")
     differs(changed(SKIPPED, lambda r: flow(r)["acked_but_missing"].update(b2=200)), "200 lost records")
+
+
+def test_orders_of_magnitude():
+    """Far more duplicates, no failed sends, or far fewer records read are differences"""
+    recording = stored("rehearsals", "one-way-firewall")
+    has(agrees(recording, seeds=4)["not_compared"], "records of the last 2 s", "which records consumers read")
+    for change, words in [
+        (lambda r: in_every_log(r, "duplicated", 500), "500 duplicated records"),
+        (lambda r: r["clients"]["p1"].update(errors={}), "no failed send"),
+        (lambda r: r["readers"]["reader"].update(read=300), "300 records read"),
+    ]:
+        differs(changed(recording, change), words, seeds=4)
+
+
+def test_every_read_counts():
+    """One record that a consumer skips, reads twice or never reads is a difference, and so is a much longer wait"""
+    recording = stored("rehearsals", "everyday/broker-crash")
+    same(agrees(recording, seeds=1)["not_compared"], [])
+    for key in ("skipped", "repeated", "vanished", "unread"):
+        differs(
+            changed(recording, lambda r, key=key: r["readers"]["r1"]["checked"].update({key: 1})),
+            "r1: the recording has 1 ",
+            seeds=1,
+        )
+    differs(changed(recording, lambda r: r["readers"]["r1"].update(slowest=25)), "longest wait of 25.0 s", seeds=1)
+
+
+def test_last_records():
+    """Records that are acknowledged just before the producers stop are checked too"""
+    recording = stored("rehearsals", "audit-acks1")
+    agrees(recording, seeds=4)
+    differs(
+        changed(recording, lambda r: flow(r, "p2").update(acked_but_missing=flow(r)["acked_but_missing"])),
+        "no lost record",
+        "15 lost records",
+        seeds=4,
+    )
+
+
+def test_handful():
+    """With acks=1, a handful of harmed records at a change of leader is a remark, and more are a difference"""
+    recording = stored("rehearsals", "acks1-stop")
+    has(agrees(recording, seeds=2)["outcome_remarks"][0], "p1 has 7 lost records and 25 reordered records")
+    differs(changed(recording, lambda r: in_every_log(r, "duplicated", 200)), "200 duplicated records", seeds=2)
+
+
+def test_controller():
+    """A model that elects no controller differs, and so does a recording with a further election"""
+    recording = stored("recordings", "k01-controller-crash")
+    has(judged(recording, "--defect", "never-gives-up-leader", seeds=4)["outcome_difference"], "no controller for")
+    first, *_ = (row for row in recording["metadata_facts"] if row["fact"] == "leader_change")
+    differs(
+        changed(recording, lambda r: r["metadata_facts"].append({**first, "t": r["end"] - 5})), "2 changes", seeds=4
+    )
+
+
+def test_load():
+    """A real cluster that carried a third of the load has not played the scenario"""
+    PLACE.write("load.json", json.dumps(stored("rehearsals", "differing/story-load")))
+    has(PLACE.run("conform", "load.json", "--seeds", "1").out, "not played as written: the real cluster did not carry")
 
 
 def test_timing_is_no_difference():

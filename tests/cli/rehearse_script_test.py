@@ -137,10 +137,8 @@ def test_kafka_home():
 
 def test_refusals():
     """What a script cannot express is refused by its key, and leaves no folder"""
-    racks = {"a": [1], "b": [2, 3]}
     throttled = "leader.replication.throttled.replicas"
     for key, scenario in [
-        ("latency", with_cluster(racks=racks, latency=[{"between": ["a", "b"], "takes": "50ms"}])),
         ("network", with_cluster(network="1Gbit/s")),
         ("disk", with_cluster(disk="100MB/s")),
         ("other_partitions", with_cluster(other_partitions=1000)),
@@ -157,7 +155,7 @@ def test_refusals():
         ("defects", {**PLAIN, "defects": ["never-truncates"]}),
         ("delay", {**PLAIN, "faults": [{"at": "1s", "delay": [["b1"]], "by": "1s"}]}),  # the player's own
     ]:
-        play, script = dry_run(scenario)
+        play, script = dry_run(scenario, "--as-written")
         same((key, play["verdict"], script), (key, "refused", None))
         same([reason.split(":")[0] for reason in play["reasons"]], [f'"{key}"'])
 

@@ -50,10 +50,15 @@ def test_agrees():
         f"{NAME}: agrees: the predicted loss occurred; "
         "the model has the outcome of Kafka 4.4.0 in 195 of 200 seeds (97.5 %)",
     )
-    has(text, "1 of 295 acknowledged records is lost", "11.0 s b3 (isr b1 b2 b3)", "from 14.7 s to 35.8 s")
+    has(
+        text,
+        "1 of 295 acknowledged records is lost",
+        "11.0 s b3 (isr b1 b2 b3)",
+        "Writes stopped for 26.1 s from 9.8 s on",
+    )
     has(text, "the strict check of conform", "the largest time difference", "met: never records_failed")
     has(text, f"recording first/{NAME}-1/recording.json logs first/{NAME}-1/logs")
-    has(flowed(result.err.split("fake player: progress")[0]), "predicted 1 of 295 acknowledged records is lost")
+    has(flowed(result.err.split("fake player: progress")[0]), "predicted 1 of 296 acknowledged records is lost")
     same(
         [(call["call"], call["folder"], call["bytecode"]) for call in result.calls],
         [("check", "/", False), ("play", "/", False)],

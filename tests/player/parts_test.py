@@ -19,6 +19,8 @@ from fencepost.rehearse import disks, distribution, machine  # noqa: E402
 from fencepost.rehearse.client_log import Event, consumer_result, count_reordered, producer_result  # noqa: E402
 from fencepost.rehearse.clients import hosts_of_clients  # noqa: E402
 from fencepost.rehearse.cuts import Cuts, directions_of  # noqa: E402
+from fencepost.rehearse.delay_line import PacketQueue  # noqa: E402
+from fencepost.rehearse.deliveries import check_reads, checked_writes  # noqa: E402
 from fencepost.rehearse.errors import RehearsalError  # noqa: E402
 from fencepost.rehearse.java import java_command, properties_text  # noqa: E402
 from fencepost.rehearse.metadata_log import committed_batches  # noqa: E402
@@ -146,11 +148,38 @@ def test_harms():
     acks = [Event(t, "ack", ["0", str(value)]) for value, t in enumerate([1.0, 1.1, 4.0, 4.1, 9.0])]
     values = {"t-0": {"b1": [0, 2, 3, 1, 2, 3], "b2": [0, 3]}}
     result = producer_result(P1, acks, values, end=10.0)["partitions"]["0"]
-    same(result["acked_but_missing"], {"b1": 0, "b2": 2})  # the last record may still be on its way
+    same(result["acked_but_missing"], {"b1": 1, "b2": 3})
     same((result["duplicated"], result["reordered"]), ({"b1": 2, "b2": 0}, {"b1": 1, "b2": 0}))
     same(result["silent"], [[1.1, 4.0], [4.1, 9.0]])
     same(producer_result(P1, acks, values, end=20.0)["partitions"]["0"]["silent"][-1], [9.0, 20.0])
     same(count_reordered([3, 0, 1, 2, 4, 0]), 3)
+
+
+def test_reads():
+    """What a consumer has read is checked against the final log, record by record"""
+    log = {offset: (0, offset) for offset in range(12)}
+    reads = [(1, (0, 1)), (2, (0, 2)), (2, (0, 2)), (3, (1, 0)), (4, (1, 1)), (6, (0, 6))]
+    same(check_reads(reads, log), {"repeated": 1, "skipped": 3, "vanished": 2, "unread": 5})
+
+
+def test_late_writes():
+    """Records that wait for a second form a late period, and unanswered records wait until the end"""
+    acks = [Event(6.0 if 20 <= n < 50 else P1.due(n), "ack", ["0", str(n)]) for n in range(90)]
+    result = checked_writes(P1, acks, end=14.0)
+    same([(row["from"], row["to"], row["longest_stall"]) for row in result["late"]], [(3, 6, 3), (10, 14, 4)])
+    same(result["slowest"], 3)
+
+
+def test_delayed_packets():
+    """Delays add up, and a packet does not overtake another one when a delay ends"""
+    queue, way = PacketQueue(), b"12345678"
+    first, second, other = bytes(22) + way + b"1", bytes(22) + way + b"2", bytes(31)
+    queue.delays = {way: [(250_000, 0), (500_000, 0)]}
+    queue.add(first, 1)
+    queue.delays = {}
+    queue.add(second, 1.25)
+    queue.add(other, 1.5)
+    same([(queue.time_to_next(1.5), queue.pop()) for _ in range(3)], [(0, other), (0.25, first), (0.25, second)])
 
 
 def test_busy_machine():
@@ -188,7 +217,7 @@ def test_refusals():
 
     power_loss = Step("power_loss", "", at_ms=1, who=[Target("b1")])
     same((keys(power_loss), keys(power_loss, is_root=False)), ([], ['"power_loss"']))
-    same(keys(Step("delay", ""), Step("delay", ""), Step("pause", "", who=[Target("p1")])), ['"delay"', '"pause"'])
+    same(keys(Step("lose", ""), Step("lose", ""), Step("pause", "", who=[Target("p1")])), ['"lose"', '"pause"'])
     same(keys(Step("crash", "", when=FactPattern("truncates", {"node": "b1"}))), [])
     same(keys(Step("crash", "", when=FactPattern("truncates", {"from": "3"}))), ['"when"'])
     same(keys(Step("crash", "", when_state=Condition("high_watermark"))), ['"when"'])

@@ -49,9 +49,13 @@ def facts(recording, kind, *members):
 
 
 def test_same_recordings():
-    """The saved logs give the saved recordings"""
+    """The saved logs give the saved recordings, apart from the members that those recordings are too old for"""
     for name in ["zookeeper-2.8", *KRAFT]:
         recording, texts = extract(name)
+        del recording["settling"]
+        for client in [*recording["clients"].values(), *recording.get("readers", {}).values()]:
+            for key in client.keys() & {"checked", "slowest", "late"}:
+                del client[key]
         for found, wanted in zip_longest(text_of(recording).splitlines(), texts["recording.json"].splitlines()):
             same(found, wanted)
 

@@ -106,9 +106,10 @@ public final class Clients {
       try {
         producer.send(
             new ProducerRecord<>(client.task().getProperty("topic"), partition, null, value),
-            (stored, e) -> client.report(e == null ? "ack " + stored.partition() + " " + sent : failure(e)));
+            (stored, e) ->
+                client.report((e == null ? "ack" : failure(e)) + " " + (stored == null ? -1 : stored.partition()) + " " + sent));
       } catch (KafkaException e) {
-        client.report(failure(e));
+        client.report(failure(e) + " -1 " + sent);
       }
     }
     producer.close();
@@ -131,7 +132,11 @@ public final class Clients {
       while (true) {
         ConsumerRecords<String, String> records = consumer.poll(Duration.ofSeconds(1));
         if (!records.isEmpty()) {
-          client.report("read " + records.count());
+          StringBuilder line = new StringBuilder("read " + records.count());
+          for (var one : records) {
+            line.append(' ').append(one.partition()).append(':').append(one.offset()).append(':').append(one.value().trim());
+          }
+          client.report(line.toString());
         }
       }
     } catch (KafkaException e) {

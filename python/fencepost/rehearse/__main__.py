@@ -69,7 +69,7 @@ def _play_inside(folder: Path, home: Path | None, own_classes: list[Path]) -> in
     release = releases[None].release
     logs = folder / "logs"
     logs.mkdir()
-    progress = Progress(script.until_ms / 1000)
+    progress = Progress((script.until_ms + script.settling_ms) / 1000)
     progress.say(f"starting Kafka {release}: {' '.join(script.processes)}")
     cluster = Cluster(script, releases, logs)
     cluster.boot()

@@ -1,7 +1,8 @@
 """Turns the output of the clients and the brokers' final logs into the "clients" and "readers" of a recording.
 
 Each line of Clients.java begins with the wall-clock time in milliseconds, and goes on with one of these:
-`ack PARTITION VALUE`, `error EXCEPTION`, `read COUNT`, `died TEXT`.
+`ack PARTITION VALUE`, `error EXCEPTION PARTITION VALUE`, `read COUNT PARTITION:OFFSET:PRODUCER:VALUE...`, `died TEXT`.
+The partition of an error is -1 if the producer does not know it.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ from fencepost.rehearse.text_log import time_of_line
 
 # These limits are part of the format of recordings; the simulator applies the same ones to its own runs.
 _SILENCE = 1.0  # a longer gap is a silent window
-_SETTLING = 2.0  # a record that was acknowledged this shortly before the end need not be on every replica
+_FINAL_SILENCE = 2.0  # a silence that lasts to the end is listed from this length on
 _SAME_ANSWER = 2.0  # equal preferred replicas that are closer in time are one row
 _ASKED_MAX = 60  # for each partition
 
@@ -44,10 +45,15 @@ def _silent_windows(times: Sequence[float]) -> list[list[float]]:
     return [[before, after] for before, after in zip(times, times[1:]) if after - before > _SILENCE]
 
 
-def values_in(log: Iterable[Batch], producer: int) -> list[int]:
-    """The values of one producer in the order of the log. Clients.java writes each record as "PRODUCER:VALUE"."""
-    pairs = (record.value.split(b":") for batch in log if not batch.is_control for record in batch.records())
-    return [int(value) for number, value in pairs if int(number) == producer]
+Identity = tuple[int, int]  # of a record: the number of its producer, and its value
+
+
+def identities_in(log: Iterable[Batch]) -> dict[int, Identity]:
+    """By offset, ascending. Clients.java writes each record as "PRODUCER:VALUE"."""
+    rows = (
+        (record.offset, record.value.split(b":")) for batch in log if not batch.is_control for record in batch.records()
+    )
+    return {offset: (int(number), int(value)) for offset, (number, value) in rows}
 
 
 def count_reordered(values: Iterable[int]) -> int:
@@ -59,14 +65,14 @@ def count_reordered(values: Iterable[int]) -> int:
     return count
 
 
-def _partition_result(acks: Sequence[Event], logs: Mapping[str, list[int]], end: float) -> dict[str, Any]:
-    settled = {int(ack.words[1]) for ack in acks if ack.t <= end - _SETTLING}
+def _partition_result(acks: Sequence[Event], logs: Mapping[str, list[int]]) -> dict[str, Any]:
+    acknowledged = {int(ack.words[1]) for ack in acks}
     return {
         "acked": len(acks),
         "first_ack": acks[0].t,
         "last_ack": acks[-1].t,
         "silent": _silent_windows([ack.t for ack in acks]),
-        "acked_but_missing": {broker: len(settled.difference(values)) for broker, values in logs.items()},
+        "acked_but_missing": {broker: len(acknowledged.difference(values)) for broker, values in logs.items()},
         "duplicated": {broker: len(values) - len(set(values)) for broker, values in logs.items()},
         "reordered": {broker: count_reordered(values) for broker, values in logs.items()},
     }
@@ -84,11 +90,11 @@ def producer_result(
         elif event.kind == "error":
             error = errors.setdefault(event.words[0], {"count": 0, "first": event.t})
             error.update(count=error["count"] + 1, last=event.t)
-    partitions = {n: _partition_result(rows, values.get(f"{producer.topic}-{n}", {}), end) for n, rows in acks.items()}
+    partitions = {n: _partition_result(rows, values.get(f"{producer.topic}-{n}", {})) for n, rows in acks.items()}
     # With several partitions, silence at the end may only mean that the partitioner has chosen another one.
     if len(partitions) == 1 and len(events) < producer.count:
         (only,) = partitions.values()
-        if end - only["last_ack"] > _SETTLING:
+        if end - only["last_ack"] > _FINAL_SILENCE:
             only["silent"].append([only["last_ack"], end])
     return {"partitions": partitions, "errors": errors}
 

@@ -1,4 +1,4 @@
-"""Runs the producers and consumers. Clients that no cut separates share one host and one JVM."""
+"""Runs the producers and consumers. Clients that no cut or delay separates share one host and one JVM."""
 
 from __future__ import annotations
 
@@ -24,12 +24,15 @@ def hosts_of_clients(script: Script) -> dict[str, str]:
     """The host of each client, by the client's name."""
     sides = [side for step in script.steps for side in (step.sources, step.to)]
     hosts: dict[object, str] = {}
-    return {
-        client.name: hosts.setdefault(
-            (client.version, tuple(Target(node=client.name) in side for side in sides)), f"clients-{len(hosts) + 1}"
+
+    def host_of(client: Producer | Consumer) -> str:
+        distances = (
+            (row.destination, row.by_us, row.jitter_us) for row in script.latencies if row.source == client.name
         )
-        for client in script.clients
-    }
+        key = (client.version, *(Target(node=client.name) in side for side in sides), *distances)
+        return hosts.setdefault(key, f"clients-{len(hosts) + 1}")
+
+    return {client.name: host_of(client) for client in script.clients}
 
 
 def _task_of(script: Script, client: Producer | Consumer) -> dict[str, object]:

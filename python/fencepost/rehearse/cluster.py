@@ -14,7 +14,7 @@ from fencepost.rehearse.distribution import Kafka
 from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.network import Network
 from fencepost.rehearse.observer import Observer
-from fencepost.rehearse.script import ZOOKEEPER, Script, Topic
+from fencepost.rehearse.script import ZOOKEEPER, Latency, Script, Topic
 from fencepost.rehearse.servers import Servers
 from fencepost.rehearse.settings import BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT
 
@@ -31,11 +31,19 @@ class Cluster:
         """`releases` has the jars of the servers under None, and those of clients under their versions."""
         self.script, self._logs = script, logs
         self.hosts = {**{name: name for name in script.processes}, **hosts_of_clients(script)}  # of each node
-        self.network = Network(list(dict.fromkeys(self.hosts.values())))
+        self.network = Network(list(dict.fromkeys(self.hosts.values())), script.delays_packets)
+        self.set_delays([])
         self.clients = Clients(script, releases, self.network, logs)
         self.servers = Servers(script, releases[None], self.network, logs)
         self.observer = Observer(script, self.servers, logs)
         self.state = self.observer.state
+
+    def set_delays(self, of_faults: list[Latency]) -> None:
+        """They add to the latencies of the script."""
+        delays: dict[tuple[str, str], list[tuple[int, int]]] = {}
+        for row in [*self.script.latencies, *of_faults]:
+            delays.setdefault((row.source, row.destination), []).append((row.by_us, row.jitter_us))
+        self.network.delay_only({(self.hosts[a], self.hosts[b]): each for (a, b), each in delays.items()})
 
     def admin_address(self, name: str) -> wire.Address:
         """Where ZooKeeper or a controller takes an operator's requests."""

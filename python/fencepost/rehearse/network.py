@@ -6,14 +6,16 @@ a routing rule that drops packets silently. Both ends therefore see what TCP see
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from ipaddress import IPv4Network
 from pathlib import Path
 
+from fencepost.rehearse.delay_line import DEVICE, DelayLine, Delays
 from fencepost.rehearse.machine import run
 
 _SUBNET = IPv4Network("10.77.0.0/16")
 _ROUTER = _SUBNET[1]
+_DELAY_TABLE = 77
 
 Direction = tuple[str, str]  # from one host to another
 
@@ -30,7 +32,7 @@ def addresses_of(hosts: Sequence[str]) -> dict[str, str]:
 class Network:
     """Creates files in the working directory, which keep the namespaces alive."""
 
-    def __init__(self, hosts: Sequence[str]) -> None:
+    def __init__(self, hosts: Sequence[str], delays_packets: bool) -> None:
         self.addresses = addresses_of(hosts)
         self._namespaces: dict[str, int] = {}  # the number of each host's current namespace
         self._created = 0
@@ -38,6 +40,18 @@ class Network:
         Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
         # Without the route, the router would tell senders that a host without power is unreachable.
         _ip(["link set lo up", f"route add blackhole {_SUBNET}"])
+        self._delayed: set[Direction] = set()
+        self._delay_line = DelayLine() if delays_packets else None
+        if delays_packets:
+            for device in ("all", "default", DEVICE):  # a packet and its answer take different routes
+                Path("/proc/sys/net/ipv4/conf", device, "rp_filter").write_text("0")
+            _ip(
+                [
+                    f"link set {DEVICE} txqueuelen 10000 up",
+                    f"route add default dev {DEVICE} table {_DELAY_TABLE}",
+                    f"rule add pref 50 iif {DEVICE} lookup main",
+                ]
+            )
         for host in hosts:
             self.power_on(host)
 
@@ -67,7 +81,8 @@ class Network:
                 "link set lo up",
                 f"address add {address} peer {_ROUTER} dev eth0",
                 "link set eth0 up",
-                f"route add default via {_ROUTER}",
+                # Every kernel has Reno. BBR, the default of some, spreads each answer over a whole round trip.
+                f"route add default via {_ROUTER}" + (" congctl reno" if self._delay_line else ""),
             ],
             self.inside(host),
         )
@@ -82,3 +97,12 @@ class Network:
         rules += [("del", each) for each in sorted(self._blocked - directions)]
         _ip(f"rule {verb} pref 100 from {self.addresses[a]} to {self.addresses[b]} blackhole" for verb, (a, b) in rules)
         self._blocked = set(directions)
+
+    def delay_only(self, delays: Mapping[Direction, Delays]) -> None:
+        """A direction that was delayed once keeps its detour, so that new packets cannot overtake waiting ones."""
+        if self._delay_line is None:
+            return
+        by_address = {(self.addresses[a], self.addresses[b]): each for (a, b), each in delays.items()}
+        self._delay_line.set_delays(by_address)
+        _ip(f"rule add pref 200 from {a} to {b} lookup {_DELAY_TABLE}" for a, b in by_address.keys() - self._delayed)
+        self._delayed.update(by_address)

@@ -15,7 +15,7 @@ from fencepost.rehearse.cluster import POLL_INTERVAL, Cluster
 from fencepost.rehearse.cuts import Cuts, directions_of
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.progress import Progress
-from fencepost.rehearse.script import Step
+from fencepost.rehearse.script import Latency, Step
 from fencepost.rehearse.triggers import Trigger
 
 # The program has checked that the outcome survives moving a step by this many seconds.
@@ -43,9 +43,11 @@ class Player:
         self._order = itertools.count()
         self._triggers = [Trigger(step) for step in self._script.steps if step.at_ms is None]
         self._cuts = Cuts()
+        self._delays: list[list[Latency]] = []  # of each step, as far as they have not ended
         self._requests: list[operator_requests.Request] = []
         self._starts_after_stop: dict[str, float] = {}  # when each was due
         self._facts_seen = 0
+        self._last_step = self._script.until_ms / 1000 + _LEAD  # a fault that began a little late still ends
 
     def run(self) -> Play:
         """Returns when the scenario has ended and all processes are killed."""
@@ -53,7 +55,7 @@ class Player:
         for step in self._script.steps:
             if step.at_ms is not None:
                 self._plan(step.at_ms / 1000, step.text, partial(self._apply, step))
-        until = self._script.until_ms / 1000
+        until = (self._script.until_ms + self._script.settling_ms) / 1000
         while (now := self._now()) < until:
             self._observe()
             while self._agenda and self._agenda[0][0] <= self._now():
@@ -72,7 +74,8 @@ class Player:
         return time.time() - self._play.zero
 
     def _plan(self, due: float, text: str, action: Callable[[], object]) -> None:
-        heapq.heappush(self._agenda, (due, next(self._order), text, action))
+        if due <= self._last_step:
+            heapq.heappush(self._agenda, (due, next(self._order), text, action))
 
     def _note(self, row: dict[str, Any], t: float) -> None:
         self._play.faults.append({"t": max(round(t, 3), 0), **row})
@@ -107,7 +110,7 @@ class Player:
     def _apply(self, step: Step) -> None:
         if step.do in operator_requests.KINDS:
             self._requests += operator_requests.send(self._cluster, step)
-        elif step.do in ("cut", "heal"):
+        elif step.do in ("cut", "heal", "delay"):
             self._change_links(step)
         elif step.do == "start":
             self._start(self._state.resolve(step.who))
@@ -152,13 +155,24 @@ class Player:
         others = [name for name in self._cluster.hosts if name not in sources]
         destinations = self._state.resolve(step.to) if step.to else others
         directions = directions_of(sources, destinations, step.one_way)
-        row = {"what": step.do, "from": sources, "to": destinations, "oneway": step.one_way}
-        if step.do == "heal" and not step.sources:
-            self._cuts.heal(self._cuts.blocked())
-            self._update_network([{"what": "heal"}])
-        elif step.do == "heal" and directions:
-            self._cuts.heal(directions)
-            self._update_network([row])
+        row: dict[str, Any] = {"what": step.do, "from": sources, "to": destinations, "oneway": step.one_way}
+        if step.for_ms is not None and self._script.delays_packets:
+            # A row "heal" would end the other cuts and delays between these nodes too.
+            end = round(self._now() + step.for_ms / 1000, 3)
+            row["until"] = end if end <= self._last_step else None
+        if step.do == "heal":
+            self._cuts.heal(directions if step.sources else self._cuts.blocked())
+            for delay in self._delays:
+                delay[:] = [
+                    each for each in delay if step.sources and (each.source, each.destination) not in directions
+                ]
+            self._update_network([row] if directions else [] if step.sources else [{"what": "heal"}])
+        elif step.do == "delay" and directions:
+            self._delays.append([Latency(a, b, step.by_us, step.jitter_us) for a, b in directions])
+            if step.for_ms is not None:
+                text = f"end the delay between {' '.join(sources)} and {' '.join(destinations)}"
+                self._plan(self._now() + step.for_ms / 1000, text, partial(self._end_delay, self._delays[-1]))
+            self._update_network([{**row, "by_us": step.by_us, "jitter_us": step.jitter_us}])
         elif directions:
             number = self._cuts.add(directions)
             if step.for_ms is not None:
@@ -166,9 +180,15 @@ class Player:
                 self._plan(self._now() + step.for_ms / 1000, text, partial(self._end_cut, number, row))
             self._update_network([row])
 
+    def _end_delay(self, delay: list[Latency]) -> None:
+        delay.clear()
+        self._update_network([])
+
     def _end_cut(self, number: int, cut: dict[str, Any]) -> None:
         opened = self._cuts.end(number)
-        if opened == directions_of(cut["from"], cut["to"], cut["oneway"]):
+        if "until" in cut:
+            self._update_network([])
+        elif opened == directions_of(cut["from"], cut["to"], cut["oneway"]):
             self._update_network([{**cut, "what": "heal"}])
         else:
             self._update_network([{"what": "heal", "from": [a], "to": [b], "oneway": True} for a, b in sorted(opened)])
@@ -176,6 +196,7 @@ class Player:
     def _update_network(self, rows: list[dict[str, Any]]) -> None:
         hosts = self._cluster.hosts
         self._cluster.network.block_only({(hosts[a], hosts[b]) for a, b in self._cuts.blocked()})
+        self._cluster.set_delays([each for delay in self._delays for each in delay])
         t = self._now()
         for row in rows:
             self._note(row, t)

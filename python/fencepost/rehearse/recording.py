@@ -7,8 +7,9 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from fencepost.rehearse.client_log import consumer_result, events_of, producer_result, values_in
+from fencepost.rehearse.client_log import Identity, consumer_result, events_of, identities_in, producer_result
 from fencepost.rehearse.clients import client_id, hosts_of_clients
+from fencepost.rehearse.deliveries import checked_reads, checked_writes
 from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.metadata_log import MetadataDecoder
@@ -39,11 +40,8 @@ def save_final_logs(script: Script, logs: Path) -> None:
                 (logs / server.name / f"{partition}.bin").write_bytes(b"".join(b.data for b in read_log(folder)))
 
 
-def _final_logs(script: Script, play: Play, stored: list[Fact], logs: Path) -> dict[str, dict[str, list[Batch]]]:
+def _final_logs(script: Script, play: Play, state: State, logs: Path) -> dict[str, dict[str, list[Batch]]]:
     """A replica that has lost its disk and has not come back has an empty log."""
-    state = State(script)
-    for fact in stored:
-        state.apply(fact)
     emptied = {name for row in play.faults if row["what"] in ("wipe", "power_loss") for name in row["who"]}
     emptied |= {server.name for server in script.servers if server.ephemeral}
     found: dict[str, dict[str, list[Batch]]] = {}
@@ -54,6 +52,10 @@ def _final_logs(script: Script, play: Play, stored: list[Fact], logs: Path) -> d
             elif server.name in emptied and server.name in state.assignments[partition]:
                 found.setdefault(partition, {})[server.name] = []
     return found
+
+
+def _deciding_log(logs: dict[str, dict[int, Identity]], leader: str | None) -> dict[int, Identity]:
+    return logs[max(logs, key=lambda name: (name == leader, len(logs[name])))]
 
 
 def _summary(log: Sequence[Batch]) -> dict[str, Any]:
@@ -137,7 +139,12 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
     logged = [f for each in script.servers for f in node_facts(each.name, _lines(logs / f"{each.name}.log"))]
     believed = _within_play(sorted([*logged, *play.stops], key=lambda fact: fact["t"]), play)
     _require_leaders(script, stored, believed)
-    final_logs = _final_logs(script, play, stored, logs)
+    state = State(script)
+    for fact in stored:
+        state.apply(fact)
+    final_logs = _final_logs(script, play, state, logs)
+    records = {p: {name: identities_in(log) for name, log in held.items()} for p, held in final_logs.items()}
+    deciding = {p: _deciding_log(held, state.partitions[p].leader) for p, held in records.items()}
     deviations = list(play.deviations)
     producers, consumers = {}, {}
     events = {}
@@ -146,12 +153,17 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
         events[client.name] = [event for event in rows if event.t <= play.end]
         deviations += [f"{client.name} failed: {' '.join(event.words)}" for event in rows if event.kind == "died"]
     for number, producer in enumerate(script.producers):
-        values = {p: {name: values_in(log, number) for name, log in held.items()} for p, held in final_logs.items()}
+        values = {
+            p: {name: [value for n, value in log.values() if n == number] for name, log in held.items()}
+            for p, held in records.items()
+        }
         producers[producer.name] = producer_result(producer, events[producer.name], values, play.end)
+        producers[producer.name].update(checked_writes(producer, events[producer.name], play.end))
     for consumer in script.consumers:
         lines = _lines(logs / f"{hosts_of_clients(script)[consumer.name]}.log")
         own = (line for line in lines if f"clientId={client_id(script, consumer.name)}," in line)
         consumers[consumer.name] = consumer_result(events[consumer.name], own, play.zero, play.end)
+        consumers[consumer.name].update(checked_reads(consumer, script.producers, events, deciding, play.end))
     first_acks = {
         name: min((each["first_ack"] for each in result["partitions"].values()), default=None)
         for name, result in producers.items()
@@ -167,6 +179,7 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
         "node_ids": {server.name: server.id for server in script.servers},
         "faults": play.faults,
         "end": play.end,
+        "settling": script.settling_ms / 1000,
         "deviations": deviations,
         "environment": environment,
         "metadata_facts": stored,

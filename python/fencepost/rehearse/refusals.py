@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator
 
+from fencepost.rehearse.delay_line import TUN
 from fencepost.rehearse.distribution import numbers_of
 from fencepost.rehearse.script import ZOOKEEPER, Script, Step
 from fencepost.rehearse.triggers import OBSERVABLE_FACTS, UNOBSERVABLE_STATES
@@ -13,7 +15,6 @@ OLDEST_CLIENT = (2, 0)  # Clients.java calls poll(Duration)
 _FIRST_KRAFT, _FIRST_DYNAMIC_QUORUM, _FIRST_WITHOUT_ZOOKEEPER = (3, 3), (3, 9), (4, 0)
 
 _UNPLAYABLE = {
-    "delay": "delay packets",
     "lose": "lose a share of the packets",
     "reset": "reset connections",
     "slow_disk": "slow a disk down",
@@ -43,6 +44,8 @@ def _of_cluster(script: Script) -> Iterator[str]:
     configs += [each.config for each in script.producers]
     if any(config.get("compression.type", "none") not in ("none", "producer", "uncompressed") for config in configs):
         yield '"compression.type": a rehearsal cannot read compressed records'
+    if script.delays_packets and not os.access(TUN, os.R_OK | os.W_OK):
+        yield f'"{"latency" if script.latencies else "delay"}": a rehearsal needs access to {TUN} to delay packets'
     used = {node_id for topic in script.topics if topic.at_boot for row in topic.assignment for node_id in row}
     for server in script.servers:
         if script.is_kraft and server.down and server.id in used:

@@ -59,6 +59,10 @@ class Producer:
     partitions: list[int]  # bursts go to these in turn; empty: the partitioner chooses
     config: dict[str, str]
 
+    def due(self, value: int) -> float:
+        """When the application is to send that record, in seconds."""
+        return self.start_ms / 1000 + value // self.burst * self.interval_us / 1e6
+
 
 @dataclass(frozen=True)
 class Consumer:
@@ -118,11 +122,23 @@ class Step:
     sources: list[Target] = field(default_factory=list)  # "from" in the file
     to: list[Target] = field(default_factory=list)
     one_way: bool = False
+    by_us: int = 0
+    jitter_us: int = 0
     partition: str = ""
     unclean: bool = False
     replicas: list[int] = field(default_factory=list)
     topic: str = ""
     config: dict[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Latency:
+    """Each packet from one node to another takes `by_us` longer, give or take `jitter_us`."""
+
+    source: str
+    destination: str
+    by_us: int
+    jitter_us: int
 
 
 @dataclass(frozen=True)
@@ -140,6 +156,12 @@ class Script:
     steps: list[Step]
     until_ms: int
     scenario: dict[str, Any]  # is copied into the recording
+    settling_ms: int = 0  # the play goes on for this long after `until_ms`, without steps and without new records
+    latencies: list[Latency] = field(default_factory=list)
+
+    @property
+    def delays_packets(self) -> bool:
+        return bool(self.latencies) or any(step.do == "delay" for step in self.steps)
 
     @property
     def is_kraft(self) -> bool:
@@ -202,4 +224,6 @@ def read_script(path: Path) -> Script:
         steps=[_step_of(row) for row in text["steps"]],
         until_ms=text["until_ms"],
         scenario=text["scenario"],
+        settling_ms=text.get("settling_ms", 0),
+        latencies=[Latency(**row) for row in text.get("latencies", [])],
     )

@@ -96,51 +96,6 @@ void sort_unique(std::vector<Id>& ids) {
   ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
 }
 
-// Clients or partitions that suffer the same harm for the same reason at about the same time share an episode.
-std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::vector<RecordedFault>& faults) {
-  // Faults of one instant are one reason, however the scenario has divided them into entries.
-  const auto reason = [&](const Episode& episode) {
-    std::set<Time> times;
-    for (const std::int32_t fault : episode.faults) times.insert(faults[static_cast<std::size_t>(fault)].applied.at);
-    return times;
-  };
-  std::ranges::stable_sort(episodes, {}, &Episode::from);
-  std::vector<Episode> joined;
-  std::vector<Time> first_ends;
-  for (Episode& next : episodes) {
-    Episode* same = nullptr;
-    for (std::size_t i = joined.size(); i-- > 0 && next.from - joined[i].from <= kLate && same == nullptr;) {
-      const Episode& known = joined[i];
-      const model::Duration apart = std::max(next.until - first_ends[i], first_ends[i] - next.until);
-      const bool is_together = next.from <= known.until && apart <= std::min(kLate, next.length() / 4);
-      if (is_together && known.kind == next.kind && known.ended == next.ended && reason(known) == reason(next))
-        same = &joined[i];
-    }
-    if (same == nullptr) {
-      first_ends.push_back(next.until);
-      joined.push_back(std::move(next));
-      continue;
-    }
-    same->until = std::max(same->until, next.until);
-    same->clients.insert(same->clients.end(), next.clients.begin(), next.clients.end());
-    same->partitions.insert(same->partitions.end(), next.partitions.begin(), next.partitions.end());
-    same->faults.insert(same->faults.end(), next.faults.begin(), next.faults.end());
-    sort_unique(same->faults);
-    same->worst_hit.insert(same->worst_hit.end(), next.worst_hit.begin(), next.worst_hit.end());
-    same->records += next.records;
-    same->longest_wait = std::max(same->longest_wait, next.longest_wait);
-    same->impairments.merge(next.impairments);
-    continue_phases(same->phases, next.phases);
-  }
-  for (Episode& episode : joined) {
-    sort_unique(episode.clients);
-    sort_unique(episode.partitions);
-    sort_unique(episode.worst_hit);
-    episode.phases = without_slivers(std::move(episode.phases));
-  }
-  return joined;
-}
-
 bool keeps_growing(const std::vector<std::int64_t>& lags, std::size_t first) {
   if (first + 3 > lags.size()) return false;
   std::array<std::int64_t, 3> peaks{};
@@ -331,6 +286,50 @@ std::optional<Time> time_of_recovery(const Plan& plan, const Evidence& evidence,
 }
 
 }  // namespace
+
+std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::vector<RecordedFault>& faults) {
+  // Faults of one instant are one reason, however the scenario has divided them into entries.
+  const auto reason = [&](const Episode& episode) {
+    std::set<Time> times;
+    for (const std::int32_t fault : episode.faults) times.insert(faults[static_cast<std::size_t>(fault)].applied.at);
+    return times;
+  };
+  std::ranges::stable_sort(episodes, {}, &Episode::from);
+  std::vector<Episode> joined;
+  std::vector<Time> first_ends;
+  for (Episode& next : episodes) {
+    Episode* same = nullptr;
+    for (std::size_t i = joined.size(); i-- > 0 && next.from - joined[i].from <= kLate && same == nullptr;) {
+      const Episode& known = joined[i];
+      const model::Duration apart = std::max(next.until - first_ends[i], first_ends[i] - next.until);
+      const bool is_together = next.from <= known.until && apart <= std::min(kLate, next.length() / 4);
+      if (is_together && known.kind == next.kind && known.ended == next.ended && reason(known) == reason(next))
+        same = &joined[i];
+    }
+    if (same == nullptr) {
+      first_ends.push_back(next.until);
+      joined.push_back(std::move(next));
+      continue;
+    }
+    same->until = std::max(same->until, next.until);
+    same->clients.insert(same->clients.end(), next.clients.begin(), next.clients.end());
+    same->partitions.insert(same->partitions.end(), next.partitions.begin(), next.partitions.end());
+    same->faults.insert(same->faults.end(), next.faults.begin(), next.faults.end());
+    sort_unique(same->faults);
+    same->worst_hit.insert(same->worst_hit.end(), next.worst_hit.begin(), next.worst_hit.end());
+    same->records += next.records;
+    same->longest_wait = std::max(same->longest_wait, next.longest_wait);
+    same->impairments.merge(next.impairments);
+    continue_phases(same->phases, next.phases);
+  }
+  for (Episode& episode : joined) {
+    sort_unique(episode.clients);
+    sort_unique(episode.partitions);
+    sort_unique(episode.worst_hit);
+    episode.phases = without_slivers(std::move(episode.phases));
+  }
+  return joined;
+}
 
 void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& forgotten, Outcome& outcome) {
   const std::vector<ImpairmentSpan> spans = spans_of(outcome.impairments);

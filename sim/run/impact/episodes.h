@@ -12,6 +12,9 @@ struct Forgotten {
   std::int64_t records = 0;
 };
 
+// Clients or partitions that suffer the same harm for the same reason at about the same time share an episode.
+std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::vector<RecordedFault>& faults);
+
 // Adds the episodes, the time of recovery and the faults behind outages and silences. The outcome must have its
 // faults, impairments, totals and series.
 void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& forgotten, Outcome& outcome);

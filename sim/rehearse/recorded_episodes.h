@@ -1,0 +1,16 @@
+// Describes a real run with the episodes that a simulated run has in its Impact.
+#pragma once
+
+#include <vector>
+
+#include "sim/replay/outcome.h"
+#include "sim/run/impact/episode.h"
+
+namespace sim {
+
+// `outcome` is that of the recording. The episodes have no causes and no phases. Only the final logs show lost,
+// duplicated and reordered records, so those episodes cover the whole run. A leader that is only cut off counts as
+// present, and min.insync.replicas has its initial value.
+std::vector<Episode> recorded_episodes(const Recording& recording, const ObservedOutcome& outcome);
+
+}  // namespace sim
