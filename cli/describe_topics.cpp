@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "model/client/librdkafka.h"
 #include "model/rules/rules.h"
 #include "reports/describe/fidelity.h"
 #include "scenarios/plan/settings.h"
@@ -13,7 +14,7 @@ namespace {
 
 template <typename Owner>
 void add_settings(reports::Table& table, std::string_view owner, const Owner& defaults) {
-  const auto rows = [] {
+  const auto rows = [&] {
     if constexpr (std::is_same_v<Owner, model::BrokerSettings>) {
       return scenarios::broker_settings();
     } else if constexpr (std::is_same_v<Owner, model::QuorumSettings>) {
@@ -21,9 +22,9 @@ void add_settings(reports::Table& table, std::string_view owner, const Owner& de
     } else if constexpr (std::is_same_v<Owner, model::TopicConfig>) {
       return scenarios::topic_settings();
     } else if constexpr (std::is_same_v<Owner, model::ConsumerConfig>) {
-      return scenarios::consumer_settings();
+      return scenarios::consumer_settings(defaults.library);
     } else {
-      return scenarios::producer_settings();
+      return scenarios::producer_settings(defaults.library);
     }
   }();
   for (const scenarios::Setting<Owner>& row : rows) {
@@ -45,6 +46,8 @@ reports::Table settings_table() {
   add_settings(table, "topic", model::TopicConfig{});
   add_settings(table, "producer", newest.producer);
   add_settings(table, "consumer", newest.consumer);
+  add_settings(table, "librdkafka producer", model::librdkafka::producer_defaults());
+  add_settings(table, "librdkafka consumer", model::librdkafka::consumer_defaults());
   return table;
 }
 

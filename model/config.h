@@ -23,6 +23,11 @@ enum class ReplicaSelector : std::uint8_t { leader, rack_aware };
 // A rate in bytes a second that limits nothing.
 inline constexpr std::int64_t kUnthrottled = INT64_MAX;
 
+// Kafka's default for every limit of flushing, and the value of a limit that is taken from elsewhere (broker/disk.h).
+inline constexpr std::int64_t kNoFlush = INT64_MAX, kInherited = -1;
+
+inline constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
+
 struct BrokerSettings {
   Duration zookeeper_session_timeout = milliseconds(18'000);
   Duration replica_lag_time_max = milliseconds(30'000);
@@ -51,6 +56,8 @@ struct BrokerSettings {
   std::int64_t leader_replication_throttled_rate = kUnthrottled, follower_replication_throttled_rate = kUnthrottled;
   std::int32_t replication_quota_window_num = 11;
   std::int32_t replication_quota_window_size_seconds = 1;
+  std::int64_t log_flush_interval_messages = kNoFlush, log_flush_interval_ms = kInherited;
+  std::int64_t log_flush_scheduler_interval_ms = kNoFlush;
   FIELDS(zookeeper_session_timeout, replica_lag_time_max, replica_fetch_wait_max, replica_fetch_min_bytes,
          replica_fetch_max_bytes, replica_fetch_backoff, replica_socket_timeout, num_replica_fetchers,
          replica_high_watermark_checkpoint_interval, request_timeout, controller_socket_timeout,
@@ -59,7 +66,8 @@ struct BrokerSettings {
          controlled_shutdown_max_retries, controlled_shutdown_retry_backoff, unclean_leader_election_enable,
          min_insync_replicas, replica_selector_class, replica_fetch_response_max_bytes,
          leader_replication_throttled_rate, follower_replication_throttled_rate, replication_quota_window_num,
-         replication_quota_window_size_seconds);
+         replication_quota_window_size_seconds, log_flush_interval_messages, log_flush_interval_ms,
+         log_flush_scheduler_interval_ms);
   bool operator==(const BrokerSettings&) const = default;
 };
 
@@ -85,9 +93,10 @@ struct StartupTimes {
   // ZooKeeper mode: how long a process that becomes controller for the first time takes from reading the live brokers
   // to its first change of a partition. Before it reads the live brokers it takes a fifth of that.
   Duration first_office_min, first_office_max;
+  Duration log_recovery{};  // of a broker that has not stopped cleanly
   FIELDS(connect_min, connect_max, register_min, register_max, isr_check_min, isr_check_max, serve_min, serve_max,
          ready_min, ready_max, stop_min, stop_max, quorum_ask_min, quorum_ask_max, quorum_serve_min, quorum_serve_max,
-         heartbeat_late_max, first_log_min, first_log_max, first_office_min, first_office_max);
+         heartbeat_late_max, first_log_min, first_log_max, first_office_min, first_office_max, log_recovery);
   bool operator==(const StartupTimes&) const = default;
 };
 
@@ -104,8 +113,10 @@ struct TopicConfig {
   // By partition number: the ISR when the run begins, with the leader first. An empty list, or no entry at all, means
   // every replica. The other replicas are behind, and do not catch up by themselves.
   std::vector<Replicas> first_isr{};
+  std::int64_t flush_messages = kInherited, flush_ms = kInherited;
   FIELDS(name, assignment, min_insync_replicas, unclean_leader_election_enable, first_partition, record_bytes,
-         held_records, leader_replication_throttled_replicas, follower_replication_throttled_replicas, first_isr);
+         held_records, leader_replication_throttled_replicas, follower_replication_throttled_replicas, first_isr,
+         flush_messages, flush_ms);
   bool operator==(const TopicConfig&) const = default;
 };
 
@@ -117,6 +128,11 @@ struct PartitionConfig {
 };
 
 enum class Acks : std::int8_t { none = 0, leader = 1, all = -1 };
+
+// A client of librdkafka has the rules of the newest Java client, except where client/librdkafka.h says otherwise. Its
+// `request_timeout` is socket.timeout.ms, and its `metadata_max_age` is topic.metadata.refresh.interval.ms.
+enum class Library : std::uint8_t { java, librdkafka };
+enum class KeyHash : std::uint8_t { murmur2, crc32 };
 
 struct ProducerConfig {
   std::string name;
@@ -147,9 +163,15 @@ struct ProducerConfig {
   std::vector<std::string> keys{};  // side by side with `partitions`; empty: records have no keys
   // Single records besides the steady ones, from the start of the process, ascending. They are part of `count`.
   std::vector<Duration> extra_records{};
+  Library library = Library::java;
+  KeyHash key_hash = KeyHash::murmur2;
+  // Only librdkafka has these. The first is its request.timeout.ms, which only the broker enforces.
+  Duration ack_timeout = seconds(30);
+  std::int32_t buffer_records = 0;  // queue.buffering.max.messages; 0: no limit
   FIELDS(name, topic, acks, interval, count, enable_idempotence, retries, max_in_flight, batch_records, linger,
          request_timeout, delivery_timeout, retry_backoff, retry_backoff_max, reconnect_backoff, reconnect_backoff_max,
-         metadata_max_age, buffer_memory, max_block, record_bytes, burst, partitions, keys, extra_records);
+         metadata_max_age, buffer_memory, max_block, record_bytes, burst, partitions, keys, extra_records, library,
+         key_hash, ack_timeout, buffer_records);
   bool operator==(const ProducerConfig&) const = default;
 
   // From the start of the process until the application sends that record.
@@ -196,10 +218,20 @@ struct ConsumerConfig {
   Duration first_metadata_max, group_join;
   // The partition that keeps its group's offsets, whose leader coordinates the group; nullopt: it is in no group.
   std::optional<PartitionId> group_offsets;
+  std::string group_id{};
+  bool enable_auto_commit = true;  // false: the application commits after each poll, and waits for the answer
+  Duration auto_commit_interval = seconds(5);
+  Library library = Library::java;
+  Duration fetch_error_backoff{};  // only librdkafka has one
   FIELDS(name, topic, auto_offset_reset, fetch_max_wait, fetch_min_bytes, max_partition_fetch_bytes, request_timeout,
          retry_backoff, retry_backoff_max, reconnect_backoff, reconnect_backoff_max, metadata_max_age, client_rack,
-         seek, first_metadata_max, group_join, group_offsets);
+         seek, first_metadata_max, group_join, group_offsets, group_id, enable_auto_commit, auto_commit_interval,
+         library, fetch_error_backoff);
   bool operator==(const ConsumerConfig&) const = default;
+
+  // A group without an id comes from a recording or from pins. Its commits are answered, but not stored.
+  bool stores_commits() const { return group_offsets && !group_id.empty(); }
+  PartitionId offsets_partition() const { return group_offsets.value_or(PartitionId{}); }
 };
 
 // What all processes of a cluster in KRaft mode share (raft/QuorumConfig, server/config/KRaftConfigs).

@@ -64,7 +64,9 @@ constexpr std::array<BodyRow, kBodyKinds> kBodies{{{"Fetch", false},
                                                    {"AssignReplicasToDirs", false},
                                                    {"AssignReplicasToDirs answer", true},
                                                    {"ApiVersions", false},
-                                                   {"ApiVersions answer", true}}};
+                                                   {"ApiVersions answer", true},
+                                                   {"OffsetFetch", false},
+                                                   {"OffsetFetch answer", true}}};
 
 }  // namespace
 

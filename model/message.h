@@ -352,9 +352,20 @@ struct JoinGroupResponse {
   ErrorCode error = ErrorCode::none;
   FIELDS(error);
 };
-struct OffsetCommitRequest {
+inline constexpr std::int32_t kNoCommit = -1;
+struct OffsetFetchRequest {
   PartitionId offsets{};  // as in FindCoordinatorRequest
   FIELDS(offsets);
+};
+struct OffsetFetchResponse {
+  ErrorCode error = ErrorCode::none;
+  std::int32_t commit = kNoCommit;
+  FIELDS(error, commit);
+};
+struct OffsetCommitRequest {
+  PartitionId offsets{};            // as in FindCoordinatorRequest
+  std::int32_t commit = kNoCommit;  // its number stands for the positions (client/commits.h)
+  FIELDS(offsets, commit);
 };
 struct OffsetCommitResponse {
   ErrorCode error = ErrorCode::none;
@@ -384,7 +395,8 @@ using Body = OneOf<std::variant<
     QuorumFetchRequest, QuorumFetchResponse, FetchSnapshotRequest, FetchSnapshotResponse, BrokerRegistrationRequest,
     BrokerRegistrationResponse, BrokerHeartbeatRequest, BrokerHeartbeatResponse, FindCoordinatorRequest,
     FindCoordinatorResponse, JoinGroupRequest, JoinGroupResponse, OffsetCommitRequest, OffsetCommitResponse,
-    AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, ApiVersionsRequest, ApiVersionsResponse>>;
+    AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, ApiVersionsRequest, ApiVersionsResponse,
+    OffsetFetchRequest, OffsetFetchResponse>>;
 extern template class OneOf<Body::Alternatives>;
 
 std::string_view name_of(const Body& body);              // "Fetch", "LeaderAndIsr": Kafka's API names

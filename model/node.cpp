@@ -46,9 +46,8 @@ std::vector<Node> make_cluster(const ClusterConfig& config) {
     nodes.emplace_back(std::move(server));
   }
   while (nodes.size() < config.node_count()) {
-    Consumer consumer;
-    consumer.id = node_id(nodes.size());
-    nodes.emplace_back(std::move(consumer));
+    const NodeId id = node_id(nodes.size());
+    nodes.emplace_back().emplace<Consumer>().id = id;
   }
   for (const TopicConfig& topic : config.topics) {
     if (topic.held_records > 0) lay_held_records(config, topic, nodes);
@@ -107,6 +106,7 @@ void wipe(const ClusterConfig& config, Node& node) {
   if (broker == nullptr) return;
   broker->disk.partitions.assign(config.partitions.size(), {});
   broker->disk.clean_shutdown_epoch = -1;
+  broker->disk.needs_recovery = false;
 }
 
 std::uint64_t fingerprint(const Node& node) { return hash_of(node); }

@@ -95,6 +95,10 @@ enum class TimerKind : std::uint8_t {
   assign_directories,  // a broker tells the controller on which disk its logs are
   // broker
   fetcher_throttled,  // a throttle has left a fetcher nothing to ask for; about = slot of the fetcher
+  flush_logs,
+  log_recovery,
+  // consumer
+  auto_commit,
   kinds,
 };
 std::string_view name_of(TimerKind kind);

@@ -79,6 +79,7 @@ scenarios_sources = with_rules + files(
   'lab/sheet.cpp',
   'loader.cpp',
   'plan/boot.cpp',
+  'plan/client_partitions.cpp',
   'plan/data.cpp',
   'plan/expectations.cpp',
   'plan/fact_patterns.cpp',

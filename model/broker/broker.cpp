@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/base/ensure.h"
+#include "model/broker/disk.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -14,6 +15,7 @@ namespace {
   memory.partitions.assign(context.config.partitions.size(), {});
   memory.cached.assign(context.config.partitions.size(), {});
   forget_topic_configs(context, broker);
+  open_disk(context, broker);
   memory.last_isr_propagation = context.clock.now();
   if (context.config.is_kraft()) return start_kraft(context, broker);
   const StartupTimes& times = context.config.startup;
@@ -121,7 +123,8 @@ bool on_common_timer(const Context& context, Broker& broker, TimerKey key) {
     return true;
   }
   if (is_of_shutdown(key.kind)) return on_shutdown_timer(context, broker, key);
-  return on_fetcher_timer(context, broker, key) || on_alter_partition_timer(context, broker, key);
+  return on_fetcher_timer(context, broker, key) || on_alter_partition_timer(context, broker, key) ||
+         on_disk_timer(context, broker, key);
 }
 
 // ISR changes stay on the list until their notification is written (ReplicaManager.maybePropagateIsrChanges).
@@ -135,7 +138,10 @@ void on_notification_reply(Broker& broker, const IsrChangeInfo& changes, const Z
 
 void on_zookeeper_mode_timer(const Context& context, Broker& broker, TimerKey key) {
   if (key.kind == TimerKind::zk_start) return open_session(context, broker);
-  if (key.kind == TimerKind::register_broker) return start_registration(context, broker);
+  if (key.kind == TimerKind::register_broker) {
+    if (broker.memory.phase == BrokerPhase::loading && load_logs(context, broker)) start_registration(context, broker);
+    return;
+  }
   if (key.kind == TimerKind::begin_serving) {
     broker.memory.serving = true;
     // The last request to ZooKeeper before the broker serves is for changed configurations (ZkConfigManager.startup).

@@ -10,6 +10,8 @@
 //   quota.cpp               the rate of throttled replicas
 //   read_replica.cpp        the replica that a consumer is told to read from
 //   metadata_service.cpp    answers from the metadata cache: leaders, and coordinators of groups
+//   coordinator.cpp         the commits of groups
+//   disk.cpp                flushes, and log recovery
 //   isr.cpp                 when the ISR shrinks or expands; the change written to ZooKeeper
 //   alter_partition.cpp     the change committed through the controller
 //   fetcher.cpp             replica fetchers
@@ -65,7 +67,8 @@ struct ParkedProduce {
     FIELDS(partition, decided, error, base_offset, required);
   };
   SmallVec<Wait, 1> waits;
-  FIELDS(waits);
+  bool is_commit = false;  // the request was an OffsetCommit
+  FIELDS(waits, is_commit);
 };
 // The controller's event loop has the request and will answer it.
 struct ParkedEvent {
@@ -149,12 +152,15 @@ enum class BrokerPhase : std::uint8_t {
   stopping,
 };
 
+enum class LogState : std::uint8_t { closed, recovering, loaded };
+
 struct BrokerDisk {
   SparseVec<PartitionDisk> partitions;    // by PartitionId
   std::uint32_t connections = 0;          // port numbers do not repeat across restarts
   std::optional<RaftDisk> raft;           // KRaft mode
   BrokerEpoch clean_shutdown_epoch = -1;  // of the process before, if it ended by a controlled shutdown (KIP-966)
-  FIELDS(partitions, connections, raft, clean_shutdown_epoch);
+  bool needs_recovery = false;            // a process has opened the logs and has not closed them
+  FIELDS(partitions, connections, raft, clean_shutdown_epoch, needs_recovery);
 };
 
 struct BrokerMemory {
@@ -165,6 +171,9 @@ struct BrokerMemory {
   BrokerEpoch broker_epoch = -1;
   ControllerEpoch controller_epoch = 0;  // highest seen in a control request; 0 after a restart
   bool checkpointing = false;
+  bool counts_unflushed = false;  // some log has a flush.messages
+  LogState logs = LogState::closed;
+  Instant logs_loaded;
   // What this process has done before takes less time.
   bool has_created_log = false;
   bool has_been_controller = false;
@@ -199,10 +208,11 @@ struct BrokerMemory {
   Controller controller;
   std::optional<KraftMemory> kraft;  // in KRaft mode; then neither `zk` nor `controller` is used
   FIELDS(phase, zk, registered_before, registered_session, broker_epoch, controller_epoch, checkpointing,
-         has_created_log, has_been_controller, serving, requests_queued, cached_controller, cached_live, cached,
-         partitions, served, fetchers, served_slots, fetcher_slots, leader_quota, follower_quota, alter_partition,
-         shutdown, isr_check_started, isr_check_blocked, isr_checks_missed, isr_check_next, isr_changes,
-         last_isr_change, last_isr_propagation, topic_settings, controller, kraft);
+         counts_unflushed, logs, logs_loaded, has_created_log, has_been_controller, serving, requests_queued,
+         cached_controller, cached_live, cached, partitions, served, fetchers, served_slots, fetcher_slots,
+         leader_quota, follower_quota, alter_partition, shutdown, isr_check_started, isr_check_blocked,
+         isr_checks_missed, isr_check_next, isr_changes, last_isr_change, last_isr_propagation, topic_settings,
+         controller, kraft);
 };
 
 struct Broker {
@@ -288,6 +298,8 @@ bool on_stop_replica(const Context& context, Broker& broker, const ConnectionId&
 // --- leader.cpp ----------------------------------------------------------------------------------
 // Returns false if the request must wait for a frozen partition.
 bool serve_produce(const Context& context, Broker& broker, const ConnectionId& via, const ProduceRequest& request);
+// Appends with acks=1, and completes the parked requests that can be answered now.
+ParkedProduce::Wait append_own_batch(const Context& context, Broker& broker, const ProduceData& data);
 // Moves the high watermark as far as the replicas allow. If it moved, completes the parked requests that waited for it.
 void advance_high_watermark(const Context& context, Broker& broker, PartitionId p);
 // Only moves the high watermark. Returns true if it moved; then the caller has to complete the parked requests.
@@ -340,6 +352,13 @@ void serve_find_coordinator(const Context& context, Broker& broker, const Connec
                             const FindCoordinatorRequest& request);
 // not_coordinator, unless this broker coordinates the groups whose offsets are kept in that partition.
 ErrorCode check_coordinator(Broker& broker, PartitionId offsets);
+
+// --- coordinator.cpp -----------------------------------------------------------------------------
+// Returns false if the request must wait for a frozen partition.
+bool serve_commit(const Context& context, Broker& broker, const ConnectionId& via, const OffsetCommitRequest& request);
+void answer_commit(const Context& context, Broker& broker, const ConnectionId& via, const ParkedProduce::Wait& wait);
+void serve_offset_fetch(const Context& context, Broker& broker, const ConnectionId& via,
+                        const OffsetFetchRequest& request);
 
 // --- topic_configs.cpp ---------------------------------------------------------------------------
 // The settings that the broker goes by: those with which the topic was created, or those that it has read since.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/broker/broker.h"
+#include "model/broker/disk.h"
 #include "model/data/sizes.h"
 #include "model/data/throttles.h"
 #include "model/rules/gaps.h"
@@ -222,6 +223,7 @@ void append_fetched(const Context& context, Broker& broker, PartitionId p, const
     append(log, batch);
     context.tell(RecordsAppended{p, batch.base_offset, batch.count, false});
   }
+  flush_if_full(context, broker, p);
   partition.fetch_offset = log.end();
   const bool lags = log.end() < data.high_watermark;
   // An empty answer of a throttled leader does not make a follower lag (AbstractFetcherThread.processFetchRequest).

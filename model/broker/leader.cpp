@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "model/broker/broker.h"
+#include "model/broker/disk.h"
 #include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
@@ -110,6 +111,8 @@ void name_leader(const Context& context, const Broker& broker, ProduceResult& re
 }
 
 void answer_produce(const Context& context, Broker& broker, const ConnectionId& via, const ParkedProduce& parked) {
+  if (parked.is_commit) [[unlikely]]
+    return answer_commit(context, broker, via, parked.waits.front());
   ProduceResponse response;
   for (const ParkedProduce::Wait& wait : parked.waits) {
     ProduceResult& result = response.partitions.emplace_back(wait.partition, wait.error);
@@ -147,6 +150,7 @@ Appended append_as_leader(const Context& context, Broker& broker, const ProduceD
     batch.base_offset = log.end();
     batch.epoch = context.rules.stamped_epoch(log, broker.partition(p).leader_epoch);
     append(log, batch);
+    flush_if_full(context, broker, p);
     context.tell(RecordsAppended{p, batch.base_offset, batch.count, true});
     wait.base_offset = batch.base_offset;
     wait.required = batch.end();
@@ -248,6 +252,12 @@ bool serve_produce(const Context& context, Broker& broker, const ConnectionId& v
     park(context, broker, *find_served(broker, via), std::move(parked), TimerKind::produce_wait, request.timeout);
   }
   return true;
+}
+
+ParkedProduce::Wait append_own_batch(const Context& context, Broker& broker, const ProduceData& data) {
+  const Appended appended = append_as_leader(context, broker, data, Acks::leader);
+  if (appended.log_grew) complete_parked_requests(context, broker, data.partition);
+  return appended.wait;
 }
 
 void complete_parked_produces(const Context& context, Broker& broker, PartitionId p) {

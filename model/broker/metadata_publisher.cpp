@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/broker/broker.h"
+#include "model/broker/disk.h"
 #include "model/metadata/replay_cache.h"
 #include "model/rules/rules.h"
 
@@ -255,7 +256,7 @@ void load_metadata(const Context& context, Broker& broker) {
   if (!read_committed(context, broker)) return;
   make_snapshot_if_due(context, raft_of(broker), kraft.image);
   note_catching_up(kraft);
-  if (!may_publish(context, broker)) return;
+  if (!may_publish(context, broker) || !load_logs(context, broker)) return;
   if (!is_idle) return publish(context, broker, before);
   broker.memory.cached_controller = known_controller(broker);
   drop_idle_fetchers(context, broker);

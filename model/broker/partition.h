@@ -83,7 +83,10 @@ struct PartitionDisk {
   bool created = false;  // this broker has had a log of the partition before
   Log log;
   Offset checkpoint = 0;  // high watermark as of the last checkpoint
-  FIELDS(created, log, checkpoint);
+  Offset recovery_point =
+      0;  // Kafka itself has flushed the log up to here; Log::flushed includes what Linux has written
+  Instant last_flush{};
+  FIELDS(created, log, checkpoint, recovery_point, last_flush);
 };
 
 inline const Remote* find_remote(const Partition& partition, NodeId replica) {

@@ -38,9 +38,8 @@ void forget(const Context& context, Broker& broker, Served& served) {
           [&](const JoinGroupRequest& r) {
             return answer(context, broker, via, JoinGroupResponse{check_coordinator(broker, r.offsets)}), true;
           },
-          [&](const OffsetCommitRequest& r) {
-            return answer(context, broker, via, OffsetCommitResponse{check_coordinator(broker, r.offsets)}), true;
-          },
+          [&](const OffsetCommitRequest& r) { return serve_commit(context, broker, via, r); },
+          [&](const OffsetFetchRequest& r) { return serve_offset_fetch(context, broker, via, r), true; },
           [&](const ApiVersionsRequest&) { return answer(context, broker, via, ApiVersionsResponse{}), true; },
           [&](const InitProducerIdRequest&) { return answer(context, broker, via, InitProducerIdResponse{}), true; },
           [&](const AlterPartitionRequest& r) {

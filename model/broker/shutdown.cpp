@@ -26,7 +26,9 @@ void close_down(const Context& context, Broker& broker) {
       [&](std::size_t p, const Partition&) { stop_fetching(context, broker, partition_id(p)); });
   drop_idle_fetchers(context, broker);
   checkpoint_high_watermarks(broker);
-  broker.disk.partitions.for_each_used([](std::size_t, PartitionDisk& disk) { disk.log.flushed = disk.log.end(); });
+  broker.disk.partitions.for_each_used(
+      [](std::size_t, PartitionDisk& disk) { disk.recovery_point = disk.log.flushed = disk.log.end(); });
+  if (broker.memory.logs == LogState::loaded) broker.disk.needs_recovery = false;
   // The next process will tell the controller that this one has lost no records. That is only known if its logs were
   // open.
   if (broker.memory.kraft && broker.memory.kraft->published)

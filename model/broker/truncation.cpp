@@ -10,6 +10,8 @@ void truncate_replica(const Context& context, Broker& broker, PartitionId p, Off
   Log& log = broker.log(p);
   const Offset before = log.end();
   truncate(log, to);
+  Offset& recovery_point = broker.disk.partitions[index(p)].recovery_point;
+  recovery_point = std::min(recovery_point, log.end());
   context.tell(Truncated{p, before, log.end(), partition.leader_epoch});
   if (partition.high_watermark > log.end()) {
     context.tell(HighWatermarkMoved{p, partition.high_watermark, log.end(), false});

@@ -164,6 +164,8 @@ void queue_again(Client& client, ProducerBatch batch) {
   auto& queue = state_of(client, batch.partition).accumulated;
   std::size_t at = 0;
   while (at != queue.size() && queue[at].first_sequence >= 0 && queue[at].first_sequence < batch.first_sequence) ++at;
+  while (!client.is_java() && at != queue.size() && queue[at].attempts > 0 && queue[at].first_value < batch.first_value)
+    ++at;
   queue.insert(at, batch);
 }
 

@@ -18,6 +18,7 @@ struct Client {
   NodeId id;
   ProducerMemory& memory;
   RecordNumbers& numbers;
+  bool is_java() const { return config.library == Library::java; }
 };
 
 // The number of a partition within its topic.

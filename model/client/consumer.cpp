@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/client/group.h"
 #include "model/client/metadata.h"
 #include "model/client/positions.h"
 #include "model/rules/rules.h"
@@ -13,7 +14,6 @@ namespace {
 constexpr TimerKey kPoll{TimerKind::client_timeout, 0};
 constexpr TimerKey kFirstMetadata{TimerKind::group_join, 0};
 constexpr TimerKey kGroupJoined{TimerKind::group_join, 1};
-constexpr TimerKey kCoordinatorRetry{TimerKind::group_join, 2};
 
 Network network_of(Reader& reader) {
   return {reader.context,
@@ -22,7 +22,8 @@ Network network_of(Reader& reader) {
           reader.config.reconnect_backoff_max,
           reader.config.request_timeout,
           reader.context.rules.connects_time_out,
-          reader.memory.connections};
+          reader.memory.connections,
+          reader.config.library};
 }
 
 bool has_in_flight(const ConsumerLink& link, ConsumerRequest::Kind kind) {
@@ -37,7 +38,8 @@ Body body_of(Reader& reader, const ConsumerRequest& request) {
   if (request.kind == ConsumerRequest::Kind::metadata) return MetadataRequest{config.topic};
   if (request.kind == ConsumerRequest::Kind::find_coordinator) return FindCoordinatorRequest{*config.group_offsets};
   if (request.kind == ConsumerRequest::Kind::join_group) return JoinGroupRequest{*config.group_offsets};
-  if (request.kind == ConsumerRequest::Kind::offset_commit) return OffsetCommitRequest{*config.group_offsets};
+  if (request.kind == ConsumerRequest::Kind::offset_commit) return next_commit(reader);
+  if (request.kind == ConsumerRequest::Kind::offset_fetch) return OffsetFetchRequest{*config.group_offsets};
   const FetchPartition& asked = request.partitions.front();
   if (request.kind == ConsumerRequest::Kind::list_offsets) {
     const bool earliest = reader.config.auto_offset_reset == OffsetReset::earliest;
@@ -122,7 +124,8 @@ void send_fetches(Reader& reader) {
   SmallVec<ConsumerLink*, 4> to;
   for (std::size_t i = 0; i < memory.partitions.size(); ++i) {
     ConsumerPartition& partition = memory.partitions[i];
-    if (partition.state != PositionState::fetching) continue;
+    if (partition.state != PositionState::fetching || (partition.waits && reader.config.library != Library::java))
+      continue;
     const PartitionId id = reader.context.config.partition_of(reader.config.topic, static_cast<std::int32_t>(i));
     if (partition.leader == kNoNode) {
       memory.metadata_needed = true;
@@ -168,56 +171,25 @@ void ask_for_metadata(Reader& reader) {
   ask_anybody(reader, ConsumerRequest::Kind::metadata);
 }
 
-// --- its group -------------------------------------------------------------------------------
-
-bool is_held_by_group(const Reader& reader) {
-  const GroupMember& group = reader.memory.group;
-  if (!reader.config.group_offsets) return false;
-  const ConsumerLink* link = find_link(reader.memory.links, static_cast<std::uint32_t>(group.coordinator));
-  return group.commits || group.joins || link == nullptr || link->state != LinkState::open;
-}
-
-void lose_coordinator(Reader& reader) {
-  GroupMember& group = reader.memory.group;
-  group.coordinator = kNoNode;
-  group.waits = true;
-  const Backoff wait = backoff(reader.config.retry_backoff, reader.config.retry_backoff_max, 0);
-  reader.context.arm(kCoordinatorRetry, wait.shortest, wait.longest);
-}
-
 void turn_to_coordinator(Reader& reader) {
-  const GroupMember& group = reader.memory.group;
+  GroupMember& group = reader.memory.group;
   if (group.waits) return;
   if (group.coordinator == kNoNode) return ask_anybody(reader, ConsumerRequest::Kind::find_coordinator);
-  ConsumerLink* link = link_to(reader, group.coordinator);
-  if (link == nullptr) return;
+  ConsumerLink* link = reader.config.stores_commits() ? &group.link : link_to(reader, group.coordinator);
+  if (link == nullptr || link->state == LinkState::backing_off) return;
   if (link->state == LinkState::closed) connect(network_of(reader), *link);
-  ConsumerRequest request;
-  request.kind = group.commits ? ConsumerRequest::Kind::offset_commit : ConsumerRequest::Kind::join_group;
-  if (!(group.commits || group.joins) || has_in_flight(*link, request.kind)) return;
-  enqueue(reader, *link, std::move(request));
-}
-
-// If a member names its rack, the group assigns partitions by the racks of their replicas. Only live brokers count, so
-// the member has to join again when a broker with a replica fails or returns.
-void look_at_racks(Reader& reader, const Brokers& before) {
-  const ConsumerConfig& config = reader.config;
-  if (!config.group_offsets || config.client_rack.empty() || before.empty()) return;
-  if (!reader.context.rules.members_rejoin_for_racks) return;
-  for (const Replicas& replicas : reader.context.config.topics[index(config.topic)].assignment) {
-    for (const NodeId replica : replicas) {
-      reader.memory.group.joins |= before.contains(replica) != reader.memory.brokers.contains(replica);
-    }
-  }
+  const std::optional<ConsumerRequest::Kind> kind = next_group_request(reader);
+  if (kind && !has_in_flight(*link, *kind)) enqueue(reader, *link, {*kind, {}, {}});
 }
 
 // What the application's poll() does now: sends every request that can be sent.
 void poll(Reader& reader) {
   ConsumerMemory& memory = reader.memory;
   if (!memory.joined) return ask_for_metadata(reader);
-  if (is_held_by_group(reader)) {
-    turn_to_coordinator(reader);
-    return ask_for_metadata(reader);
+  if (reader.config.group_offsets) {
+    const bool is_held = is_held_by_group(reader.config, memory);
+    if (reader.config.stores_commits() ? next_group_request(reader).has_value() : is_held) turn_to_coordinator(reader);
+    if (is_held) return ask_for_metadata(reader);
   }
   AskedPartitions resetting, validating;
   for (std::size_t i = 0; i < memory.partitions.size(); ++i) {
@@ -240,7 +212,10 @@ void poll(Reader& reader) {
 // The connection of the request is gone. The consumer will ask again, for most requests after a back-off.
 void give_up(Reader& reader, const ConsumerRequest& request) {
   if (request.kind == ConsumerRequest::Kind::metadata) return arm_metadata_backoff(reader);
-  if (request.kind == ConsumerRequest::Kind::find_coordinator) return lose_coordinator(reader);
+  if (request.kind == ConsumerRequest::Kind::find_coordinator)
+    return lose_coordinator(reader, ErrorCode::network_exception);
+  if (request.kind == ConsumerRequest::Kind::offset_commit)
+    reader.memory.group.commits |= reader.config.stores_commits();
   for (const FetchPartition& asked : request.partitions) {
     ConsumerPartition& partition = partition_of(reader, asked.partition);
     if (request.kind == ConsumerRequest::Kind::fetch) {
@@ -253,7 +228,9 @@ void give_up(Reader& reader, const ConsumerRequest& request) {
 
 void fail_link(Reader& reader, ConsumerLink& link) {
   note_lost(network_of(reader), link);
-  if (link.broker == reader.memory.group.coordinator) lose_coordinator(reader);
+  const bool serves_group = link.is_to_coordinator || !reader.config.stores_commits();
+  if (serves_group && link.broker == reader.memory.group.coordinator)
+    lose_coordinator(reader, ErrorCode::network_exception);
   reader.memory.metadata_needed = true;
   while (!link.in_flight.empty()) {
     const ConsumerRequest request = std::move(link.in_flight.front());
@@ -267,26 +244,6 @@ void close_link(Reader& reader, ConsumerLink& link) {
   fail_link(reader, link);
 }
 
-void take_coordinator(Reader& reader, const FindCoordinatorResponse& answer) {
-  if (answer.error != ErrorCode::none) return lose_coordinator(reader);
-  reader.memory.group.coordinator = answer.coordinator;
-}
-
-void take_commit(Reader& reader, const OffsetCommitResponse& answer) {
-  if (answer.error != ErrorCode::none) return lose_coordinator(reader);
-  reader.memory.group.commits = false;
-}
-
-// The member gets the same partitions again, but forgets its preferred read replicas.
-void take_join(Reader& reader, const JoinGroupResponse& answer) {
-  if (answer.error != ErrorCode::none) return lose_coordinator(reader);
-  reader.memory.group.joins = false;
-  for (std::size_t i = 0; i < reader.memory.partitions.size(); ++i) {
-    const PartitionId id = reader.context.config.partition_of(reader.config.topic, static_cast<std::int32_t>(i));
-    forget_preferred(reader, reader.memory.partitions[i], id);
-  }
-}
-
 void take_answer(Reader& reader, NodeId from, const ConsumerRequest& request, const Body& body) {
   if (const auto* metadata = std::get_if<MetadataResponse>(&body)) {
     const Brokers before = reader.memory.brokers;
@@ -296,13 +253,11 @@ void take_answer(Reader& reader, NodeId from, const ConsumerRequest& request, co
   }
   if (const auto* offsets = std::get_if<ListOffsetsResponse>(&body)) take_offsets(reader, request, *offsets);
   if (const auto* epochs = std::get_if<OffsetsForLeaderEpochResponse>(&body)) take_epoch_end(reader, request, *epochs);
-  if (const auto* found = std::get_if<FindCoordinatorResponse>(&body)) take_coordinator(reader, *found);
-  if (const auto* joined = std::get_if<JoinGroupResponse>(&body)) take_join(reader, *joined);
-  if (const auto* committed = std::get_if<OffsetCommitResponse>(&body)) take_commit(reader, *committed);
   const auto* fetched = std::get_if<FetchResponse>(&body);
-  // Records that arrive while the group holds the consumer back are dropped. It fetches them again, since its position
-  // has not moved.
-  if (fetched == nullptr || is_held_by_group(reader)) return;
+  if (fetched == nullptr) return take_group_answer(reader, body);
+  // A member that may have to join again drops the records that arrive meanwhile. It fetches them again, since its
+  // position has not moved.
+  if (!reader.config.stores_commits() && is_held_by_group(reader.config, reader.memory)) return;
   for (const FetchData& data : fetched->partitions) {
     const FetchPartition* asked =  // a broker answers for no other
         std::find_if(request.partitions.begin(), request.partitions.end(),
@@ -327,12 +282,20 @@ bool answers(const Body& body, ConsumerRequest::Kind kind) {
       return std::holds_alternative<JoinGroupResponse>(body);
     case ConsumerRequest::Kind::offset_commit:
       return std::holds_alternative<OffsetCommitResponse>(body);
+    case ConsumerRequest::Kind::offset_fetch:
+      return std::holds_alternative<OffsetFetchResponse>(body);
   }
   return false;
 }
 
+ConsumerLink* link_with(Reader& reader, const ConnectionId& via) {
+  ConsumerLink& own = reader.memory.group.link;
+  return has_connection(own) && via == connection_of(reader.id, own) ? &own
+                                                                     : find_link(reader.memory.links, reader.id, via);
+}
+
 void receive(Reader& reader, const Received& received) {
-  ConsumerLink* link = find_link(reader.memory.links, reader.id, received.via);
+  ConsumerLink* link = link_with(reader, received.via);
   if (link == nullptr) return;
   if (link->state == LinkState::checking_api_versions) {
     note_ready(network_of(reader), *link);
@@ -349,13 +312,13 @@ void receive(Reader& reader, const Received& received) {
 }
 
 void connected(Reader& reader, const Connected& input) {
-  ConsumerLink* link = find_link(reader.memory.links, reader.id, input.via);
+  ConsumerLink* link = link_with(reader, input.via);
   if (link != nullptr) check_api_versions(network_of(reader), *link);
 }
 
 void disconnected(Reader& reader, const Disconnected& input) {
   if (lose_idle_connection(reader.memory.links, input.via)) reader.memory.metadata_needed = true;
-  ConsumerLink* link = find_link(reader.memory.links, reader.id, input.via);
+  ConsumerLink* link = link_with(reader, input.via);
   if (link != nullptr) fail_link(reader, *link);
 }
 
@@ -372,15 +335,18 @@ void start(Reader& reader) {
   }
   reader.context.tell(ConsumerStarted{});
   add_links(reader.context, reader.memory.links);
+  start_commits(reader);
 }
 
 void close_timed_out_links(Reader& reader) {
   if (!reader.context.rules.requests_time_out) return;
-  for (ConsumerLink& link : reader.memory.links) {
-    if (link.state != LinkState::open || link.in_flight.empty()) continue;
+  const auto check = [&](ConsumerLink& link) {
+    if (link.state != LinkState::open || link.in_flight.empty()) return;
     const Instant sent = link.in_flight.front().sent;
     if (reader.context.clock.has_elapsed(sent, reader.config.request_timeout)) close_link(reader, link);
-  }
+  };
+  for (ConsumerLink& link : reader.memory.links) check(link);
+  check(reader.memory.group.link);
 }
 
 void fire(Reader& reader, const TimerKey& key) {
@@ -388,10 +354,10 @@ void fire(Reader& reader, const TimerKey& key) {
   if (key == kMetadataRetry) memory.metadata_backing_off = false;
   if (key == kMetadataAge || key == kFirstMetadata) note_metadata_age(reader);
   if (key == kGroupJoined) memory.joined = true;
-  if (key == kCoordinatorRetry) memory.group.waits = false;
+  on_group_timer(reader, key);
   if (key.kind == TimerKind::preferred_replica_lease) memory.partitions[key.about].preferred = kNoNode;
   if (key.kind == TimerKind::position_retry) memory.partitions[key.about].waits = false;
-  ConsumerLink* link = find_link(memory.links, key.about);
+  ConsumerLink* link = key.about == 0 ? &memory.group.link : find_link(memory.links, key.about);
   if (link == nullptr) return;
   if (key.kind == TimerKind::client_backoff && link->state == LinkState::backing_off) link->state = LinkState::closed;
   if (key.kind == TimerKind::client_connect_timeout && gives_up_attempt(network_of(reader), *link))
@@ -400,6 +366,7 @@ void fire(Reader& reader, const TimerKey& key) {
 
 // The application has ended. Its client closes all connections.
 void leave(Reader& reader) {
+  close_coordinator_link(reader);
   for (ConsumerLink& link : reader.memory.links) {
     if (has_connection(link)) reader.context.out.closes.push_back(connection_of(reader.id, link));
     close_idle_connection(network_of(reader), link);
@@ -410,7 +377,7 @@ void leave(Reader& reader) {
 }  // namespace
 
 void step(const Context& context, Consumer& consumer, const Input& input) {
-  Reader reader{context, context.config.consumer(consumer.id), consumer.id, consumer.memory};
+  Reader reader{context, context.config.consumer(consumer.id), consumer.id, consumer.memory, consumer.commits};
   std::visit(overloaded{
                  [&](const Started&) { start(reader); }, [&](const Received& received) { receive(reader, received); },
                  [&](const TimerFired& timer) { fire(reader, timer.key); },
@@ -425,7 +392,9 @@ void step(const Context& context, Consumer& consumer, const Input& input) {
   if (consumer.memory.failed) return leave(reader);
   const bool waits = std::any_of(consumer.memory.links.begin(), consumer.memory.links.end(),
                                  [](const ConsumerLink& link) { return !link.in_flight.empty(); });
-  if (waits) context.arm(kPoll, reader.config.request_timeout + milliseconds(1));
+  if (!waits && consumer.memory.group.link.in_flight.empty()) return;
+  context.arm(kPoll, reader.config.library == Library::java ? reader.config.request_timeout + milliseconds(1)
+                                                            : librdkafka::kTimeoutScan);
 }
 
 }  // namespace model

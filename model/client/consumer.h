@@ -2,12 +2,13 @@
 // OffsetFetcher, SubscriptionState; KIP-320, KIP-392). It reads all partitions of a topic. It looks up its first
 // position, validates the position after a change of the leader, and reads from the replica that the leader prefers.
 // The application takes records as soon as they arrive, and polls again at once. Fetch sessions and isolation levels
-// are not modelled. Of groups only one effect is: a member needs its coordinator.
+// are not modelled. group.h describes its commits.
 #pragma once
 
 #include <cstdint>
 
 #include "model/base/small_vec.h"
+#include "model/client/commits.h"
 #include "model/client/link.h"
 #include "model/config.h"
 #include "model/facts/facts.h"
@@ -25,7 +26,8 @@ struct ConsumerRequest {
     offsets_for_leader_epoch,
     find_coordinator,
     join_group,
-    offset_commit
+    offset_commit,
+    offset_fetch
   };
   Kind kind{};
   SmallVec<FetchPartition, 1> partitions;  // what a fetch asked; else the one partition, with the position at that time
@@ -34,7 +36,7 @@ struct ConsumerRequest {
 };
 using ConsumerLink = ClientLink<ConsumerRequest>;
 
-// SubscriptionState.FetchStates. INITIALIZING and AWAIT_RESET are one state here, since there are no committed offsets.
+// SubscriptionState.FetchStates. INITIALIZING and AWAIT_RESET are one state here.
 enum class PositionState : std::uint8_t { awaits_reset, awaits_validation, fetching };
 
 struct ConsumerPartition {
@@ -65,7 +67,12 @@ struct GroupMember {
   bool joins = false;            // it has to join again, since the racks of its partitions have changed (KIP-881)
   bool commits = false;          // it has read records whose offsets are not committed
   bool waits = false;            // for the back-off before the next request to find the coordinator
-  FIELDS(coordinator, joins, commits, waits);
+  // If ConsumerConfig::stores_commits():
+  bool needs_offsets = false;  // it has not learned its last commit yet
+  bool is_failing = false;     // it has told CoordinatorLost
+  std::int32_t acknowledged = kNoCommit;
+  ConsumerLink link{};
+  FIELDS(coordinator, joins, commits, waits, needs_offsets, is_failing, acknowledged, link);
 };
 
 struct ConsumerMemory {
@@ -87,8 +94,12 @@ struct ConsumerMemory {
 struct Consumer {
   NodeId id{};
   ConsumerMemory memory;
-  FIELDS(id, memory);
+  Commits commits{};  // outlives the process
+  FIELDS(id, memory, commits);
 };
+
+// Whether the consumer fetches nothing until its coordinator has answered.
+bool is_held_by_group(const ConsumerConfig& config, const ConsumerMemory& memory);
 
 void step(const Context& context, Consumer& consumer, const Input& input);
 

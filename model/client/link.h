@@ -10,6 +10,7 @@
 
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
+#include "model/client/librdkafka.h"
 #include "model/data/backoff.h"
 #include "model/ids.h"
 #include "model/rules/gaps.h"
@@ -30,8 +31,9 @@ struct ClientLink {
   bool is_left_to_tcp = false;        // its latest attempt to connect has outlasted kConnectTimeout
   std::uint32_t idle_connection = 0;  // the number of a bootstrap connection that is no longer used; 0: none
   SmallVec<Request, 1> in_flight;     // in order
-  FIELDS(broker, state, connection, failures, failed_connects, is_bootstrap, is_left_to_tcp, idle_connection,
-         in_flight);
+  bool is_to_coordinator = false;     // a second connection, so that a commit does not wait behind a parked fetch
+  FIELDS(broker, state, connection, failures, failed_connects, is_bootstrap, is_left_to_tcp, idle_connection, in_flight,
+         is_to_coordinator);
 };
 
 // What all links of one client share, for the length of one step.
@@ -41,13 +43,18 @@ struct Network {
   Duration reconnect_backoff, reconnect_backoff_max, request_timeout;
   bool connects_time_out;      // as in Rules
   std::uint32_t& connections;  // counts the connections to all brokers, so that no number is used twice
+  Library library = Library::java;
 };
 
-inline TimerKey of_broker(TimerKind kind, NodeId broker) { return {kind, static_cast<std::uint32_t>(broker)}; }
+// No broker has the number 0, which therefore names the link to the coordinator.
+template <typename Link>
+TimerKey timer_of(TimerKind kind, const Link& link) {
+  return {kind, link.is_to_coordinator ? 0 : static_cast<std::uint32_t>(link.broker)};
+}
 
 template <typename Link>
 ConnectionId connection_of(NodeId self, const Link& link) {
-  return {self, link.broker, ChannelKind::client, 0, link.connection};
+  return {self, link.broker, ChannelKind::client, static_cast<std::uint8_t>(link.is_to_coordinator), link.connection};
 }
 
 // Null: there is no broker with that number.
@@ -84,9 +91,11 @@ void connect(const Network& network, Link& link) {
   link.connection = ++network.connections;
   network.context.out.connects.push_back(connection_of(network.self, link));
   link.is_left_to_tcp = false;
+  if (network.library == Library::librdkafka)
+    return network.context.arm(timer_of(TimerKind::client_connect_timeout, link), librdkafka::kConnectionSetup);
   const Backoff timeout =
       network.connects_time_out ? connect_timeout(link.failed_connects) : Backoff{kConnectTimeout, kConnectTimeout};
-  network.context.arm(of_broker(TimerKind::client_connect_timeout, link.broker), timeout.shortest, timeout.longest);
+  network.context.arm(timer_of(TimerKind::client_connect_timeout, link), timeout.shortest, timeout.longest);
 }
 
 // The timer of the attempt has fired. Returns whether the client gives the attempt up. Before KIP-601, it leaves an
@@ -97,7 +106,7 @@ bool gives_up_attempt(const Network& network, Link& link) {
     return is_preparing(link);
   link.is_left_to_tcp = true;
   enters_gap(network.context, gap_of(GapId::no_connect_timeout));
-  network.context.arm(of_broker(TimerKind::client_connect_timeout, link.broker), kTcpConnectTimeout - kConnectTimeout);
+  network.context.arm(timer_of(TimerKind::client_connect_timeout, link), kTcpConnectTimeout - kConnectTimeout);
   return false;
 }
 
@@ -108,7 +117,8 @@ void check_api_versions(const Network& network, Link& link) {
   link.state = LinkState::checking_api_versions;
   link.failed_connects = 0;
   network.context.send(connection_of(network.self, link), ApiVersionsRequest{});
-  network.context.arm(of_broker(TimerKind::client_connect_timeout, link.broker), network.request_timeout);
+  network.context.arm(timer_of(TimerKind::client_connect_timeout, link),
+                      network.library == Library::java ? network.request_timeout : librdkafka::kApiVersionsTimeout);
 }
 
 // The kernel of a paused machine still opens connections. So the reconnect back-off begins anew only when the broker
@@ -117,7 +127,7 @@ template <typename Link>
 void note_ready(const Network& network, Link& link) {
   link.state = LinkState::open;
   link.failures = 0;
-  network.context.disarm(of_broker(TimerKind::client_connect_timeout, link.broker));
+  network.context.disarm(timer_of(TimerKind::client_connect_timeout, link));
 }
 
 template <typename Link>
@@ -135,8 +145,8 @@ void leave_bootstrap_servers(const Network& network, Links& links) {
   for (auto& link : links) {
     if (!link.is_bootstrap || !link.in_flight.empty()) continue;
     close_idle_connection(network, link);
-    network.context.disarm(of_broker(TimerKind::client_connect_timeout, link.broker));
-    network.context.disarm(of_broker(TimerKind::client_backoff, link.broker));
+    network.context.disarm(timer_of(TimerKind::client_connect_timeout, link));
+    network.context.disarm(timer_of(TimerKind::client_backoff, link));
     link = {.broker = link.broker, .idle_connection = has_connection(link) ? link.connection : 0, .in_flight = {}};
   }
 }
@@ -157,8 +167,8 @@ void note_lost(const Network& network, Link& link) {
   const Backoff wait = count_failure(link, link.state == LinkState::connecting, network.reconnect_backoff,
                                      network.reconnect_backoff_max);
   link.state = LinkState::backing_off;
-  network.context.arm(of_broker(TimerKind::client_backoff, link.broker), wait.shortest, wait.longest);
-  network.context.disarm(of_broker(TimerKind::client_connect_timeout, link.broker));
+  network.context.arm(timer_of(TimerKind::client_backoff, link), wait.shortest, wait.longest);
+  network.context.disarm(timer_of(TimerKind::client_connect_timeout, link));
 }
 
 // Whether the client has a connection or may open one. `alive` as below.

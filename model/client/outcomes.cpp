@@ -56,7 +56,7 @@ bool is_too_old(const Client& client, const ProducerBatch& batch) {
 }
 
 bool may_try_again(const Client& client, const ProducerBatch& batch) {
-  if (batch.attempts >= client.config.retries) return false;
+  if (batch.attempts - batch.free_attempts >= client.config.retries) return false;
   return !client.context.rules.batches_have_delivery_timeout || !is_too_old(client, batch);
 }
 
@@ -150,7 +150,8 @@ void complete(Client& client, ProducerBatch batch, ErrorCode error, Offset base_
   }
   batch.maybe_appended |= may_have_appended(client.config, error);
   if (means_stale_metadata(error)) client.memory.metadata_needed = true;
-  const bool has_retries = batch.attempts < client.config.retries;
+  if (!client.is_java() && error == ErrorCode::not_leader_or_follower) ++batch.free_attempts;
+  const bool has_retries = batch.attempts - batch.free_attempts < client.config.retries;
   const Recovery recovery = may_try_again(client, batch) ? recovery_of(client, batch, error) : Recovery::fail;
   if (recovery == Recovery::retry) {
     if (!client.context.rules.batches_have_delivery_timeout &&
@@ -172,6 +173,13 @@ void complete_expired(Client& client, ProducerBatch batch, ErrorCode error) {
   if (client.context.rules.expired_batches_are_done) return;
   batch.maybe_appended |= may_have_appended(client.config, error);
   note_failed(client, batch, error, batch.attempts < client.config.retries);
+}
+
+void fail_waiting_batches(Client& client, ErrorCode error) {
+  for (ProducerPartition& partition : client.memory.partitions) {
+    while (!partition.accumulated.empty())
+      tell_failure(client, partition.accumulated.take(partition.accumulated.begin()), error);
+  }
 }
 
 bool expire_batches(Client& client) {

@@ -16,6 +16,7 @@ void complete(Client& client, ProducerBatch batch, ErrorCode error, Offset base_
 // The same for a batch that had expired by then. The application is told nothing.
 void complete_expired(Client& client, ProducerBatch batch, ErrorCode error);
 
+void fail_waiting_batches(Client& client, ErrorCode error);
 // Gives up every batch that is too old. Without KIP-91 that is one that has waited for request.timeout.ms, and none
 // that is in flight. Returns whether there was one.
 bool expire_batches(Client& client);

@@ -86,6 +86,16 @@ void choose_by_queues(Client& client) {
   client.memory.chosen_bytes = 0;
 }
 
+// rd_kafka_msg_sticky_partition
+[[gnu::noinline]] bool hand_over_by_time(Client& client, std::int32_t value) {
+  ProducerMemory& memory = client.memory;
+  if (memory.chosen < 0 || client.context.clock.has_elapsed(memory.chosen_at, librdkafka::kStickyTime)) {
+    memory.chosen = draw(client, candidates(client));
+    memory.chosen_at = client.context.clock.now();
+  }
+  return append(client, partition_at(client, memory.chosen), value);
+}
+
 // KIP-794
 bool hand_over_by_bytes(Client& client, std::int32_t value) {
   ProducerMemory& memory = client.memory;
@@ -136,6 +146,7 @@ bool hand_over(Client& client) {
   const std::int32_t value = client.memory.next_value;
   client.memory.next_value += next_burst(client);
   if (tied) return append(client, partition_at(client, *tied), value);
+  if (!client.is_java()) return hand_over_by_time(client, value);
   switch (client.context.rules.partitioner) {
     case Partitioner::in_turn:
       return hand_over_in_turn(client, value);

@@ -42,7 +42,9 @@ void hand_over(Reader& reader, ConsumerPartition& partition, NodeId from, const 
     if (reader.context.rules.recovery.position_epoch_follows_records || partition.position_epoch == kNoEpoch) {
       partition.position_epoch = batch.epoch;
     }
-    reader.memory.group.commits = reader.config.group_offsets.has_value();
+    const ConsumerConfig& config = reader.config;
+    if (config.group_offsets && !(config.stores_commits() && config.enable_auto_commit))
+      reader.memory.group.commits = true;
   }
 }
 
@@ -54,6 +56,10 @@ void look_for_leader(Reader& reader, ConsumerPartition& partition, PartitionId i
 
 // FetchCollector.handleInitializeErrors.
 void take_fetch_error(Reader& reader, ConsumerPartition& partition, PartitionId id, ErrorCode error) {
+  if (reader.config.library == Library::librdkafka) {
+    partition.waits = true;
+    reader.context.arm(of_partition(reader, TimerKind::position_retry, id), reader.config.fetch_error_backoff);
+  }
   if (error == ErrorCode::unknown_leader_epoch) return;  // the broker will know the epoch soon: the consumer asks again
   if (error != ErrorCode::offset_out_of_range) return look_for_leader(reader, partition, id);
   // A follower that lags may not have the offset yet. Only the leader's answer resets the position.
@@ -141,6 +147,9 @@ void take_fetched(Reader& reader, NodeId from, const FetchPartition& asked, cons
   // The answer is ignored if the position has moved since the fetch (FetchCollector.initialize).
   const bool is_there = partition.position == asked.fetch_offset || !reader.context.rules.consumers_check_fetch_offset;
   if (partition.state != PositionState::fetching || !is_there) return;
+  // librdkafka also discards the answer of a broker that no longer serves it (rd_kafka_fetch_reply_handle_partition).
+  if (reader.config.library == Library::librdkafka && from != partition.position_leader && from != partition.preferred)
+    return;
   if (data.error != ErrorCode::none) return take_fetch_error(reader, partition, asked.partition, data.error);
   if (data.preferred_read_replica != kNoNode) {
     partition.preferred = data.preferred_read_replica;

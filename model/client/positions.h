@@ -1,5 +1,5 @@
 // The positions of a consumer: how they are reset, validated after a change of the leader, and moved by fetched records
-// (clients SubscriptionState, OffsetFetcher, FetchCollector). Used by consumer.cpp only.
+// (clients SubscriptionState, OffsetFetcher, FetchCollector). Used by the consumer's files only.
 #pragma once
 
 #include "model/client/consumer.h"
@@ -12,6 +12,7 @@ struct Reader {
   const ConsumerConfig& config;
   NodeId id;
   ConsumerMemory& memory;
+  Commits& commits;
 };
 
 ConsumerPartition& partition_of(Reader& reader, PartitionId id);  // of its topic; it must have metadata

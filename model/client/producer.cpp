@@ -28,12 +28,14 @@ Network network_of(Client& client) {
           client.config.reconnect_backoff_max,
           client.config.request_timeout,
           client.context.rules.connects_time_out,
-          client.memory.connections};
+          client.memory.connections,
+          client.config.library};
 }
 
 bool has_room(const Client& client, const ProducerLink& link) {
+  constexpr std::int32_t kFullSocket = 1'000;  // librdkafka has no limit of its own, but TCP has
   return link.state == LinkState::open &&
-         link.in_flight.size() < static_cast<std::size_t>(std::max(client.config.max_in_flight, 1));
+         link.in_flight.size() < static_cast<std::size_t>(std::clamp(client.config.max_in_flight, 1, kFullSocket));
 }
 
 void arm_producer_id_backoff(Client& client) {
@@ -64,7 +66,7 @@ bool send_batches(Client& client, ProducerLink& link) {
   if (batches.empty()) return false;
   ProduceRequest body;
   body.acks = client.config.acks;
-  body.timeout = client.config.request_timeout;
+  body.timeout = client.is_java() ? client.config.request_timeout : client.config.ack_timeout;
   for (const ProducerBatch& batch : batches) {
     ProduceData& data = body.partitions.emplace_back();
     data.partition = batch.partition;
@@ -86,7 +88,19 @@ bool send_batches(Client& client, ProducerLink& link) {
   return true;
 }
 
+// Without a connection, librdkafka first tries the brokers that it has never tried (rd_kafka_connect_any).
+[[gnu::noinline]] void connect_to_untried_broker(Client& client) {
+  SmallVec<ProducerLink*, 8> untried;
+  for (ProducerLink& link : client.memory.links) {
+    if (has_connection(link)) return;
+    if (link.connection == 0 && client.memory.brokers.contains(link.broker)) untried.push_back(&link);
+  }
+  if (!untried.empty())
+    connect(network_of(client), *untried[client.context.choices.below(static_cast<std::uint32_t>(untried.size()))]);
+}
+
 ProducerLink* least_loaded(Client& client) {
+  if (!client.is_java()) connect_to_untried_broker(client);
   return least_loaded(network_of(client), client.memory.links, client.memory.brokers,
                       [&](const ProducerLink& link) { return has_room(client, link); });
 }
@@ -115,6 +129,7 @@ void ask_for_producer_id(Client& client) {
 // BufferPool. An empty buffer takes any burst.
 bool has_buffer(const Client& client) {
   const std::int64_t buffered = client.memory.next_value - client.memory.done_records;
+  if (client.config.buffer_records > 0 && buffered >= client.config.buffer_records) return false;
   return buffered == 0 || (buffered + next_burst(client)) * record_bytes(client.context.config, client.config) <=
                               client.config.buffer_memory;
 }
@@ -148,6 +163,8 @@ bool is_unsettled(const ProducerPartition& partition) { return partition.unresol
 // What Sender.sendProducerData does. Returns whether the thread looks again at once.
 bool send_and_expire(Client& client, std::size_t& in_vain) {
   ProducerMemory& memory = client.memory;
+  if (memory.has_fatal_error) [[unlikely]]
+    fail_waiting_batches(client, ErrorCode::out_of_order_sequence_number);
   if (has_any(memory.partitions, is_unsettled)) [[unlikely]]
     settle_sequences(client);
   if (client.config.enable_idempotence && !memory.has_producer_id) {  // it connects to no leader before it has one
@@ -192,7 +209,7 @@ void start(Client& client) {
   memory.due_records = next_burst(client);
   if (client.config.count > memory.due_records)
     client.context.arm(kPace, client.config.pause_before(memory.due_records));
-  client.context.arm(kBlocked, client.config.max_block);
+  client.context.arm(kBlocked, client.is_java() ? client.config.max_block : client.config.delivery_timeout);
 }
 
 // The connection is gone, whichever side closed it. The outcome of its requests is unknown.
@@ -311,7 +328,10 @@ void fail_blocked_record(Client& client) {
   memory.next_value += count;
   memory.done_records += count;
   memory.buffer_is_full = false;
-  if (memory.next_value < client.config.count) client.context.arm(kBlocked, client.config.max_block);
+  if (memory.next_value >= client.config.count) return;
+  // Without metadata, librdkafka queues the records, so they expire at the pace at which they were sent.
+  const bool is_queued = !client.is_java() && memory.partitions.empty();
+  client.context.arm(kBlocked, is_queued ? client.config.pause_before(memory.next_value) : client.config.max_block);
 }
 
 // NetworkClient.handleTimedOutRequests: when a request takes too long, the client closes its connection. All other
@@ -320,8 +340,14 @@ void close_timed_out_links(Client& client) {
   if (!client.context.rules.requests_time_out) return;
   for (ProducerLink& link : client.memory.links) {
     if (link.in_flight.empty()) continue;
-    if (!client.context.clock.has_elapsed(link.in_flight.front().sent, client.config.request_timeout)) continue;
+    const ProducerRequest& oldest = link.in_flight.front();
+    const bool has_expired = !client.is_java() && !oldest.expired.empty();
+    if (!has_expired && !client.context.clock.has_elapsed(oldest.sent, client.config.request_timeout)) continue;
     close_link(client, link, client.context.rules.error_of_timed_out_request);
+    // librdkafka counts its back-off from the last attempt, so it reconnects before it turns to another broker.
+    if (client.is_java()) continue;
+    client.context.disarm(timer_of(TimerKind::client_backoff, link));
+    connect(network_of(client), link);
   }
 }
 
@@ -379,7 +405,10 @@ bool sleeps_through(Client& client, const TimerKey& key) {
     hand_over_due_records(client);
     run_sender(client);
   }
-  if (has_requests_in_flight(client)) return context.arm(kSenderPoll, client.config.request_timeout + milliseconds(1));
+  if (!client.is_java()) client.memory.oversleeps = false;
+  if (has_requests_in_flight(client))
+    return context.arm(kSenderPoll,
+                       client.is_java() ? client.config.request_timeout + milliseconds(1) : librdkafka::kTimeoutScan);
   // No sleep is longer (NetworkClient.poll).
   const auto has_batches = [](const ProducerPartition& partition) { return !partition.accumulated.empty(); };
   if (client.memory.oversleeps && has_any(client.memory.partitions, has_batches))

@@ -29,10 +29,11 @@ struct ProducerBatch {
   bool sequence_was_reset = false;      // since it was last sent
   LeaderEpoch leader_epoch = kNoEpoch;  // of its partition, when it was last sent
   Elsewhere elsewhere{};
-  Instant created;  // delivery.timeout.ms counts from here
-  Instant queued;   // for the first time, or again after a failure
+  Instant created;                 // delivery.timeout.ms counts from here
+  Instant queued;                  // for the first time, or again after a failure
+  std::int32_t free_attempts = 0;  // of `attempts`, those that do not count against `retries`
   FIELDS(partition, first_value, count, first_sequence, producer_epoch, attempts, retry_slot, lingering, maybe_appended,
-         sequence_was_reset, leader_epoch, elsewhere, created, queued);
+         sequence_was_reset, leader_epoch, elsewhere, created, queued, free_attempts);
 };
 
 // The batches of a produce request may expire while it is in flight. The application has been told their outcome then,
@@ -95,10 +96,13 @@ struct ProducerMemory {
   // batches only `awaited` wake it (Sender.sendProducerData).
   bool oversleeps = false;
   SmallVec<TimerKey, 1> awaited;
+  // Only librdkafka has these.
+  Instant chosen_at;
+  bool has_fatal_error = false;
   FIELDS(started, has_producer_id, producer_id_backing_off, producer_epoch, metadata_needed, metadata_backing_off,
          equal_metadata, delivery_timer_armed, has_overdue_batch, connections, requests, due_records, next_value,
          done_records, buffer_is_full, turn, chosen, chosen_bytes, brokers, partitions, links, drain_turns, oversleeps,
-         awaited);
+         awaited, chosen_at, has_fatal_error);
 };
 
 struct Producer {

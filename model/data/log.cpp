@@ -41,4 +41,12 @@ void truncate(Log& log, Offset offset) {
   log.flushed = std::min(log.flushed, offset);
 }
 
+const Batch* last_commit(const Log& log, std::size_t consumer, Offset below) {
+  for (std::size_t i = first_batch_at(log, below); i-- > 0;) {
+    const Batch& batch = log.batches[i];
+    if (batch.is_commit() && static_cast<std::size_t>(batch.producer_epoch) == consumer) return &batch;
+  }
+  return nullptr;
+}
+
 }  // namespace model

@@ -30,6 +30,11 @@ struct Batch {
   // The log had these records when the run began. No producer wrote them, and a fetch may take any part of them.
   bool is_held() const { return first_sequence == kHeld; }
   static constexpr std::int32_t kHeld = -2;
+  // A consumer's commit in __consumer_offsets. producer_epoch is the consumer's index, and first_value the number of
+  // the commit (client/commits.h).
+  bool is_commit() const { return first_sequence == kCommit; }
+  static constexpr std::int32_t kCommit = -3;
+  bool has_producer() const { return !is_held() && !is_commit(); }
   FIELDS(base_offset, count, epoch, first_value, first_sequence, producer_epoch, producer, elsewhere);
   bool operator==(const Batch&) const = default;
 };
@@ -108,5 +113,8 @@ template <typename Batches>
 [[gnu::always_inline]] inline std::size_t first_batch_at(const Log& log, Offset from) {
   return first_batch_in(log.batches, from);
 }
+
+// The last commit of the consumer with that index below an offset; null: there is none.
+const Batch* last_commit(const Log& log, std::size_t consumer, Offset below);
 
 }  // namespace model

@@ -67,6 +67,7 @@ enum class ResetReason : std::uint8_t {
   no_position,   // it had no position
   out_of_range,  // the leader's log ends before the position, or begins after it
   truncated,     // the records before its position are not its leader's (KIP-320)
+  committed,     // a new process resumes from its group's commit
 };
 std::string_view name_of(ResetReason reason);
 struct PositionReset {
@@ -88,6 +89,40 @@ struct LatestOffsetAnswered {
   PartitionId partition{};
   NodeId consumer = kNoNode;
   Offset offset = 0;
+  FIELDS(partition, consumer, offset);
+};
+
+// librdkafka's idempotent producer has had a fatal error. Every record fails from now on.
+struct ProducerFailed {
+  PartitionId partition{};
+  FIELDS(partition);
+};
+
+// A consumer has the acknowledgement of a commit that changes its offset in this partition.
+struct OffsetCommitted {
+  PartitionId partition{};
+  Offset offset = 0;
+  FIELDS(partition, offset);
+};
+// In the following facts, the partition and the offset are those of __consumer_offsets.
+// A consumer cannot commit or fetch its offsets. It tells this once, until the coordinator has served it again.
+struct CoordinatorLost {
+  PartitionId partition{};
+  ErrorCode error = ErrorCode::none;
+  FIELDS(partition, error);
+};
+// A coordinator acknowledges a commit.
+struct CommitStored {
+  PartitionId partition{};
+  NodeId consumer = kNoNode;
+  Offset offset = 0;
+  FIELDS(partition, consumer, offset);
+};
+// A coordinator answers a consumer that asks for its last commit.
+struct CommitLoaded {
+  PartitionId partition{};
+  NodeId consumer = kNoNode;
+  Offset offset = kUnknownOffset;  // unknown: there is no commit
   FIELDS(partition, consumer, offset);
 };
 

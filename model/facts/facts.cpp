@@ -38,6 +38,8 @@ std::string_view name_of(ResetReason reason) {
       return "out_of_range";
     case ResetReason::truncated:
       return "truncated";
+    case ResetReason::committed:
+      return "committed";
   }
   return "";
 }
@@ -200,6 +202,14 @@ constexpr std::array<FactRow, kFactKinds> kRows{{
     {"record_reordered", "A leader committed records behind a record that their producer sent later."},
     {"gap_opened", "A situation began in which Kafka itself does not keep some invariants."},
     {"invariant_suspended", "An invariant did not hold, and an open gap explains why."},
+    {"halted", "A server could not write to its failed disk, and its process ended."},
+    {"log_recovery_started", "A broker began to recover its logs after an unclean stop."},
+    {"log_recovered", "A broker finished the recovery of its logs."},
+    {"producer_failed", "An idempotent librdkafka producer found a gap in its sequences, which is fatal."},
+    {"offset_committed", "A consumer's commit of an offset was acknowledged."},
+    {"coordinator_lost", "A consumer could not commit or fetch its offsets."},
+    {"commit_stored", "A group coordinator acknowledged a commit at this offset of __consumer_offsets."},
+    {"commit_loaded", "A group coordinator looked up a consumer's last commit; the offset is -1 if there is none."},
 }};
 
 }  // namespace

@@ -108,6 +108,15 @@ struct ZnodeDeleted {
 
 // --- a broker's life ---------------------------------------------------------------------------
 
+struct Halted {  // a write to a failed disk has ended the process
+  NO_FIELDS();
+};
+struct LogRecoveryStarted {
+  NO_FIELDS();
+};
+struct LogRecovered {
+  NO_FIELDS();
+};
 struct StartFailed {  // the process exits: its id is still registered by an older session
   NO_FIELDS();
 };
@@ -415,7 +424,8 @@ using Fact = OneOf<std::variant<
     VoteAnswered, MetadataAppended, MetadataTruncated, MetadataHighWatermarkMoved, MetadataSnapshot, MetadataLogLost,
     QuorumFailed, RegistrationRefused, ConsumerStarted, FetchesFrom, ReadReplicaPreferred, RecordsConsumed,
     PositionReset, ConsumerFailed, LatestOffsetAnswered, ControllerRaceLost, VotersChanged, VoterChangeRefused,
-    RecordDuplicated, RecordReordered, GapOpened, InvariantSuspended>>;
+    RecordDuplicated, RecordReordered, GapOpened, InvariantSuspended, Halted, LogRecoveryStarted, LogRecovered,
+    ProducerFailed, OffsetCommitted, CoordinatorLost, CommitStored, CommitLoaded>>;
 extern template class OneOf<Fact::Alternatives>;
 
 // The same as visit_some, for the facts that come with each write.

@@ -67,6 +67,16 @@ constexpr std::array kRecoveryDefects{
     Defect{"out-of-range-above-high-watermark", Modes::both,
            "A replica tells a consumer that an offset between its high watermark and its log end is out of range.",
            [](Rules& rules) { rules.recovery.range_ends_at_log_end = false; }},
+    Defect{"flush-only-on-leader", Modes::both, "A follower ignores flush.messages.",
+           [](Rules& rules) { rules.recovery.followers_flush = false; }},
+    Defect{"flush-one-record-late", Modes::both,
+           "A log is flushed only when it has more unflushed records than flush.messages.",
+           [](Rules& rules) { rules.recovery.flushes_at_limit = false; }},
+    Defect{"commit-answered-at-append", Modes::both,
+           "A group coordinator acknowledges a commit before its followers have the commit.",
+           [](Rules& rules) { rules.recovery.commit_waits_for_high_watermark = false; }},
+    Defect{"commit-not-loaded", Modes::both, "A new group coordinator does not load the commits of earlier leaders.",
+           [](Rules& rules) { rules.recovery.coordinator_loads_older_epochs = false; }},
 };
 
 }  // namespace

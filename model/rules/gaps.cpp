@@ -26,7 +26,8 @@ std::vector<std::string_view> loss_of_records_and(std::initializer_list<std::str
   std::vector<std::string_view> names{"acked-record-not-lost", "leader-complete",    "no-committed-rewrite",
                                       "truncation-bound",      "zombie-harmless",    "isr-complete",
                                       "believed-isr-complete", "committed-reads",    "repeatable-reads",
-                                      "positions-kept",        "latest-offset-kept", "eligible-replicas-complete"};
+                                      "positions-kept",        "latest-offset-kept", "eligible-replicas-complete",
+                                      "commit-not-forgotten"};
   names.insert(names.end(), others);
   return names;
 }

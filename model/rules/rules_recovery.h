@@ -30,6 +30,15 @@ struct RecoveryRules {
   bool last_known_leader_waits_for_elr = true;  // it is elected only when the ELR is empty
   bool elr_outlives_empty_isr = true;           // its members stay when the last one of the ISR joins them
 
+  // --- flush.messages ---
+  bool followers_flush = true;
+  bool flushes_at_limit = true;  // false: only beyond it
+
+  // --- committed offsets ---
+  bool commit_waits_for_high_watermark = true;
+  bool coordinator_loads_older_epochs = true;
+  bool commit_is_appended_below_min_isr = true;  // CoordinatorPartitionWriter.append uses acks=1
+
   // --- consumers ---
   bool position_epoch_follows_records = true;  // false: it stays that of the first record
   bool validates_for_same_leader = true;       // it may have lost records between its two epochs

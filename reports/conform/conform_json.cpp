@@ -73,6 +73,14 @@ struct FactWriter {
   void operator()(const model::RecordsConsumed&) const {}
   void operator()(const model::PositionReset&) const {}
   void operator()(const model::ConsumerFailed&) const {}
+  void operator()(const model::Halted&) const {}
+  void operator()(const model::LogRecoveryStarted&) const {}
+  void operator()(const model::LogRecovered&) const {}
+  void operator()(const model::ProducerFailed&) const {}
+  void operator()(const model::OffsetCommitted&) const {}
+  void operator()(const model::CoordinatorLost&) const {}
+  void operator()(const model::CommitStored&) const {}
+  void operator()(const model::CommitLoaded&) const {}
   void operator()(const model::LatestOffsetAnswered&) const {}
   void operator()(const model::TopicConfigChanged&) const {}
   void operator()(const model::TopicConfigApplied&) const {}
@@ -252,6 +260,7 @@ struct FactWord {
   std::string_view operator()(const model::ZnodeDeleted&) const { return "zk_delete"; }
   std::string_view operator()(const model::StartFailed&) const { return "start_failed"; }
   std::string_view operator()(const model::Stopped&) const { return "stopped"; }
+  std::string_view operator()(const model::Halted&) const { return "halted"; }
   std::string_view operator()(const model::IsrCheckStarted&) const { return "isr_check_starts"; }
   std::string_view operator()(const model::ZkSessionExpiredSeen&) const { return "zk_session_expired_seen"; }
   std::string_view operator()(const model::BelievesController&) const { return "believes_controller"; }

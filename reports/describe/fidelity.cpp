@@ -80,8 +80,8 @@ void add_disturbances(std::vector<TableRow>& rows) {
            "which runs every {} at its own phase. Linux tracks the age of files instead, and then writes a whole file.",
            short_seconds(model::microseconds(sim::Writeback::kDirtyFor)),
            short_seconds(model::microseconds(sim::Writeback::kWakesEvery))),
-       "A power loss destroys the records of the last 30 to 35 s. On a real machine it destroys at most the last 35 s. "
-       "flush.messages and flush.ms are not modelled."});
+       "A power loss destroys the records of the last 30 to 35 s. On a real machine it destroys at most the last 35 "
+       "s."});
   rows.push_back({"config-changes",
                   "ZooKeeper mode: upon a notification a broker reads the configuration of every topic, not only the "
                   "topic that the notification names; notifications are never deleted.",
@@ -136,10 +136,10 @@ void add_machines(std::vector<TableRow>& rows) {
                        range(startup.ready_min, startup.ready_max),
                        range(startup.quorum_ask_min, startup.quorum_ask_max),
                        range(startup.quorum_serve_min, startup.quorum_serve_max)),
-       "These are the times of a small machine. Recovery of large logs is not modelled."});
+       "These are the times of a small machine."});
   rows.push_back({"disk",
-                  "Appends are visible at once and a flush takes no time, unless a fault slows the disk; disks never "
-                  "fill and never return an error.",
+                  "Appends are visible at once and a flush takes no time, unless a fault slows the disk. A disk does "
+                  "not fill by itself.",
                   "A crash keeps what was appended, as the page cache of a running machine does."});
   rows.push_back({"clocks", "All nodes share one virtual clock; clock_rate makes a node's timers run faster or slower.",
                   "Clocks never jump; a pause stops a process, never its clock."});
@@ -175,13 +175,40 @@ void add_data(std::vector<TableRow>& rows) {
        "a scenario can expect in_sync(b1)."});
 }
 
+void add_disks_and_clients(std::vector<TableRow>& rows) {
+  rows.push_back({"flush-settings",
+                  "A forced flush takes no time, and alter_config cannot change flush.messages or flush.ms.",
+                  "The model shows what flushing saves, but not what it costs."});
+  rows.push_back({"failed-disk",
+                  "Every write that arrives later fails, and the process halts at once. Rehearsed with I/O "
+                  "errors; a full disk was not rehearsed.",
+                  "A real full disk may take small writes for a little longer."});
+  rows.push_back(
+      {"hung-disk",
+       "Not rehearsed. Writes block, reads come from the page cache, and a broker has 8 request threads. A blocked "
+       "write holds no lock.",
+       "Real requests for the same partition may block earlier, and a leader may be unable to change its ISR."});
+  rows.push_back({"log-recovery", "Not rehearsed. Each unclean stop costs the stated time, whatever the logs hold.",
+                  "A KRaft broker accepts connections meanwhile, although its port is closed since Kafka 3.5."});
+  rows.push_back({"committed-offsets",
+                  "A group has one member. A commit is one record, never expires and is loaded in no time. Commits "
+                  "below min.insync.replicas were not rehearsed.",
+                  "A real coordinator with a large log needs longer to take over."});
+  rows.push_back({"librdkafka",
+                  "The client has librdkafka 2's keys, defaults, timeouts and retries, and otherwise the rules of the "
+                  "newest Java client. Its fatal errors, full queue and partitioners were not rehearsed.",
+                  "It may ask another broker for metadata than the real library does. Only consistent_random and "
+                  "murmur2_random are modelled."});
+}
+
 void add_cluster(std::vector<TableRow>& rows) {
   const model::ClusterConfig config;
   rows.push_back({"zookeeper-server",
                   fmt::format("One server, tickTime {}. Its client waits 1 s more before each reconnect, because it "
                               "has cycled through its list of servers.",
                               short_seconds(config.zookeeper_tick)),
-                  "ZooKeeper mode: an ensemble's leader elections and lagging followers cannot be studied."});
+                  "ZooKeeper mode: a crash stands for an ensemble's lost quorum or election (not rehearsed). Lagging "
+                  "followers and the loss of one site cannot be studied."});
   rows.push_back(
       {"records",
        fmt::format(
@@ -197,12 +224,11 @@ void add_cluster(std::vector<TableRow>& rows) {
       {"handlers",
        "A broker handles a request in one step, so applying LeaderAndIsr to many partitions cannot be interrupted.",
        "Races between threads inside one broker are not explored."});
-  rows.push_back(
-      {"consumers",
-       "A consumer reads all partitions of one topic, as by assign(): no groups, no committed offsets, no "
-       "fetch.max.bytes. Its application takes what arrives at once, and is gone after an exception.",
-       "Rebalances and lag from slow processing cannot be studied. A member of a real group stops reading while its "
-       "coordinator's broker is dead or paused, wherever it reads from. Here only the consumers in recordings do so."});
+  rows.push_back({"consumers",
+                  "A consumer reads all partitions of one topic, as by assign(): no rebalances and no "
+                  "fetch.max.bytes. Its application takes what arrives at once, and is gone after an exception.",
+                  "Rebalances and lag from slow processing cannot be studied. A consumer that subscribes may stop "
+                  "while its coordinator is away even with automatic commits. Here it reads on."});
   rows.push_back({"racks",
                   "Latencies between racks are drawn uniformly for each packet; no bandwidth limits a whole rack, and "
                   "a controller or client without a rack is equally near to everybody.",
@@ -212,11 +238,6 @@ void add_cluster(std::vector<TableRow>& rows) {
        "A real link with a long round trip is much slower, unless the keys that end in buffer.bytes are -1."});
   rows.push_back({"transactions", "No transactions and no transaction coordinator; idempotent producers are modelled.",
                   "Read-committed isolation cannot be studied."});
-  rows.push_back({"flush-settings",
-                  "flush.messages and flush.ms are not modelled, and neither are the broker's "
-                  "log.flush.interval.messages and log.flush.interval.ms.",
-                  "A power loss destroys unflushed records as if these settings had their defaults, so a cluster that "
-                  "sets them may lose fewer records than the model."});
   rows.push_back({"log-retention",
                   "No segments, retention, compaction or tiered storage: a log always starts at offset 0.",
                   "Followers never fall behind the start of their leader's log."});
@@ -224,8 +245,8 @@ void add_cluster(std::vector<TableRow>& rows) {
                   "ZooKeeper mode: in all versions the controller tries a preferred election only if it knows the "
                   "replica to be in sync, as since 2.6.",
                   "An older Kafka may give the leadership back one check earlier."});
-  rows.push_back({"log-directories", "One log directory for each broker (no JBOD), which never fails.",
-                  "LogDirFailure and moves between directories cannot be studied."});
+  rows.push_back({"log-directories", "One log directory for each broker (no JBOD).",
+                  "Offline directories and moves between directories cannot be studied."});
   rows.push_back(
       {"reassignment",
        "The tool's request reaches the controller at once and is not repeated if no broker acts as one. "
@@ -306,6 +327,7 @@ Table fidelity_table() {
   add_machines(table.rows);
   add_data(table.rows);
   add_cluster(table.rows);
+  add_disks_and_clients(table.rows);
   add_kraft(table.rows);
   for (const model::Gap& gap : model::gaps()) table.rows.push_back(gap_row(gap));
   return table;

@@ -36,8 +36,10 @@ std::string records_headline(const sim::Impact& impact) {
   };
   if (impact.has_lost_metadata) parts.emplace_back("Metadata is lost");
   add(harms[static_cast<std::size_t>(EpisodeKind::records_lost)], "lost");
+  add(harms[static_cast<std::size_t>(EpisodeKind::records_skipped)], "skipped");
   add(harms[static_cast<std::size_t>(EpisodeKind::records_failed)], "given up");
   add(harms[static_cast<std::size_t>(EpisodeKind::records_duplicated)], "duplicated");
+  add(harms[static_cast<std::size_t>(EpisodeKind::records_read_again)], "read again");
   add(harms[static_cast<std::size_t>(EpisodeKind::records_reordered)], "out of order");
   constexpr auto kStuck =
       std::ranges::find(sim::kHarmMeasures, "records_stuck", &sim::HarmMeasure::key) - sim::kHarmMeasures.begin();
@@ -118,12 +120,28 @@ const sim::Episode* worst_wait(const sim::Impact& impact) {
 }
 
 std::string_view title_of(sim::PhaseKind kind) {
-  constexpr auto kTitles = std::to_array<std::string_view>(
-      {"The failure goes unnoticed", "A new controller takes over", "New leaders take over",
-       "A follower holds up the ISR", "No replica may lead", "The ISR is too small", "A request hangs",
-       "A connection hangs", "The quorum has no majority", "A link stays cut", "A process stays away",
-       "A broker has old metadata", "TCP waits to retransmit", "A follower backs off", "A disk or a link is slow",
-       "The network is saturated", "A disk is saturated", "The client catches up", "Other waits"});
+  constexpr auto kTitles = std::to_array<std::string_view>({"The failure goes unnoticed",
+                                                            "A new controller takes over",
+                                                            "New leaders take over",
+                                                            "A follower holds up the ISR",
+                                                            "No replica may lead",
+                                                            "The ISR is too small",
+                                                            "A request hangs",
+                                                            "A connection hangs",
+                                                            "The quorum has no majority",
+                                                            "The group coordinator is away",
+                                                            "A broker recovers its logs",
+                                                            "A disk hangs",
+                                                            "A link stays cut",
+                                                            "A process stays away",
+                                                            "A broker has old metadata",
+                                                            "TCP waits to retransmit",
+                                                            "A follower backs off",
+                                                            "A disk or a link is slow",
+                                                            "The network is saturated",
+                                                            "A disk is saturated",
+                                                            "The client catches up",
+                                                            "Other waits"});
   static_assert(kTitles.size() == static_cast<std::size_t>(sim::PhaseKind::other) + 1);
   return kTitles[static_cast<std::size_t>(kind)];
 }

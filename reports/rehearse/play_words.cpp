@@ -95,7 +95,8 @@ std::string harm_clause(const sim::Forecast& forecast, const sim::Review& review
 }  // namespace
 
 std::string_view name_of(sim::RehearsedHarm harm) {
-  constexpr auto kNames = std::to_array<std::string_view>({"loss", "duplication", "reordering", "stall"});
+  constexpr auto kNames =
+      std::to_array<std::string_view>({"loss", "skipping", "duplication", "rereading", "reordering", "stall"});
   return kNames.at(static_cast<std::size_t>(harm));
 }
 

@@ -146,6 +146,7 @@ std::string text_of_consumer(const sim::Plan& plan, const sim::Outcome& outcome,
   std::string text = fmt::format("{}: {} of {} read", plan.config.consumers[i].name, number(figures.read),
                                  counted(figures.committed, "record"));
   if (figures.read_again > 0) text += fmt::format(", {} of them again", number(figures.read_again));
+  if (figures.skipped > 0) text += fmt::format(", {} skipped", number(figures.skipped));
   if (figures.read > 0) {
     text += fmt::format(", end to end {} (median) and {} (p99), at most {} behind{}", short_seconds(figures.median),
                         short_seconds(figures.p99), number(figures.most_behind),
@@ -224,6 +225,7 @@ void write_clients(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
     json.member("records", figures.committed);
     json.member("read", figures.read);
     json.member("read_again", figures.read_again);
+    json.member("skipped", figures.skipped);
     json.member("most_behind", figures.most_behind);
     write_way(json, figures, figures.read > 0, plan.place_of(consumer_node(plan.config, i)));
     write_silence(json, plan, outcome, figures.silence);

@@ -13,17 +13,18 @@
 namespace reports {
 namespace {
 
-// The model has no consumer groups, so its consumers read on where a real group would not. Empty: no group would stop.
+// Consumers without a group.id read on where a group would not. Empty: no group would stop.
 std::string groups_line(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::vector<model::PartitionId> partitions;
   for (const sim::PartitionOutage& outage : outcome.impact.outages) {
     if (outage.longest() < kNoticed || plan.config.topic_of(outage.partition).name != "__consumer_offsets") continue;
     partitions.push_back(outage.partition);
   }
-  if (partitions.empty()) return "";
+  if (partitions.empty() || std::ranges::any_of(plan.config.consumers, &model::ConsumerConfig::stores_commits))
+    return "";
   return fmt::format(
       "consumer groups that keep their offsets in {} stand still while their partition has no leader or refuses "
-      "writes, because they can neither commit nor rebalance (groups are not simulated)",
+      "writes, because they can neither commit nor rebalance (give a consumer a group.id to simulate its commits)",
       partitions_text(partitions, plan.config));
 }
 

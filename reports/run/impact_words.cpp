@@ -72,6 +72,13 @@ std::string harm_clause(const model::ClusterConfig& config, const Episode& episo
     case EpisodeKind::records_lost:
       if (std::ranges::none_of(episode.clients, has_no_answers)) return records("acknowledged record", "lost");
       return records("record", "lost") + " (counting those sent with acks=0)";
+    case EpisodeKind::records_skipped:
+      return fmt::format("{} skipped {} of {} by {}", client_names(config, episode), counted(episode.records, "record"),
+                         harmed_partitions(config, episode), rounded(episode.until));
+    case EpisodeKind::records_read_again:
+      return fmt::format("{} read {} of {} again by {}", client_names(config, episode),
+                         counted(episode.records, "record"), harmed_partitions(config, episode),
+                         rounded(episode.until));
     case EpisodeKind::records_failed:
       return records("record", "given up");
     case EpisodeKind::records_duplicated:
@@ -138,6 +145,12 @@ std::string awaited(const sim::Phase& phase, const std::set<std::string>& nodes)
       return fmt::format("waiting for a connection attempt of {} to time out", node);
     case sim::PhaseKind::quorum_majority:
       return "waiting for a majority of the controllers";
+    case sim::PhaseKind::group_coordinator:
+      return fmt::format("waiting for the group coordinator of {}, which needs __consumer_offsets", node);
+    case sim::PhaseKind::log_recovery:
+      return "waiting for the log recovery of " + node;
+    case sim::PhaseKind::hung_disk:
+      return "waiting for the hung disk of " + node;
     case sim::PhaseKind::link_repair:
       return fmt::format("waiting for a cut link of {} to heal", node);
     case sim::PhaseKind::fault_end:
@@ -164,6 +177,11 @@ std::string awaited(const sim::Phase& phase, const std::set<std::string>& nodes)
   return "";
 }
 
+bool waits_for_librdkafka(const Episode& episode) {
+  return std::ranges::any_of(episode.phases,
+                             [](const sim::Phase& phase) { return phase.setting.ends_with("socket.timeout.ms"); });
+}
+
 // The worst episode of each group comes first, and so does the worst group.
 std::vector<std::vector<const Episode*>> repeated_harms(const std::vector<Episode>& episodes, bool keeps_apart) {
   std::vector<const Episode*> sorted;
@@ -174,7 +192,9 @@ std::vector<std::vector<const Episode*>> repeated_harms(const std::vector<Episod
   std::size_t of_kind = 0;
   for (const Episode* episode : sorted) {
     if (!groups.empty() && groups.back().front()->kind != episode->kind) of_kind = 0;
-    const bool is_other_harm = of_kind == 1 && groups.back().front()->faults != episode->faults;
+    const bool is_other_harm =
+        of_kind == 1 && (groups.back().front()->faults != episode->faults ||
+                         waits_for_librdkafka(*groups.back().front()) != waits_for_librdkafka(*episode));
     if (keeps_apart || of_kind == 0 || is_other_harm) {
       groups.emplace_back();
       ++of_kind;
@@ -286,14 +306,14 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
   const sim::Impact& impact = outcome.impact;
   std::vector<std::string> lines;
   // The faults and the longest waits whose phases are shown.
-  std::set<std::pair<std::vector<std::int32_t>, sim::PhaseKind>> explained;
+  std::set<std::tuple<std::vector<std::int32_t>, sim::PhaseKind, bool>> explained;
   for (const auto& group : repeated_harms(impact.episodes, lists_all)) {
     const Episode& worst = *group.front();
     lines.push_back(episode_sentence(plan, outcome, worst) + repetitions(group));
     const auto longest =
         std::ranges::max_element(worst.phases, {}, [](const sim::Phase& one) { return one.until - one.from; });
     const bool is_news = !worst.phases.empty() && (explained.empty() || !worst.clients.empty()) &&
-                         explained.emplace(worst.faults, longest->kind).second;
+                         explained.emplace(worst.faults, longest->kind, waits_for_librdkafka(worst)).second;
     if (!is_news && !lists_all) continue;
     for (std::string& line : phase_lines(plan, worst)) lines.push_back(std::move(line));
   }

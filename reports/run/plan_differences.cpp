@@ -84,7 +84,13 @@ class Differences {
       const char* verb = who.size() == 1 || who.size() == count ? "has" : "have";
       say(fmt::format("{} {} {}={} in A and {}={} in B", names, verb, row.key, row.a, row.key, row.b));
     }
+    differ("log recovery takes", short_seconds(a_.config.startup.log_recovery),
+           short_seconds(b_.config.startup.log_recovery));
     compare("the quorum", settings_of(a_.config.quorum), settings_of(b_.config.quorum));
+  }
+
+  static std::string library_text(model::Library library) {
+    return library == model::Library::java ? "the Java client" : "librdkafka";
   }
 
   static std::string listed(const std::vector<std::string>& settings) {
@@ -110,11 +116,15 @@ class Differences {
     }
   }
 
-  static std::tuple<bool, bool, std::string, std::string> own(const sim::Plan& plan, const model::TopicConfig& topic) {
+  static std::tuple<bool, bool, std::string, std::string, std::int64_t, std::int64_t> own(
+      const sim::Plan& plan, const model::TopicConfig& topic) {
     const model::BrokerSettings& broker = plan.config.brokers.front();
     return {topic.min_insync_replicas != broker.min_insync_replicas,
             topic.unclean_leader_election_enable != broker.unclean_leader_election_enable,
-            topic.leader_replication_throttled_replicas, topic.follower_replication_throttled_replicas};
+            topic.leader_replication_throttled_replicas,
+            topic.follower_replication_throttled_replicas,
+            topic.flush_messages,
+            topic.flush_ms};
   }
 
   void topics() {
@@ -136,6 +146,7 @@ class Differences {
     by_name("producer", a_.config.producers, b_.config.producers,
             [&](const model::ProducerConfig& a, const model::ProducerConfig& b) {
               compare(a.name, settings_of(a), settings_of(b));
+              differ(a.name + " uses", library_text(a.library), library_text(b.library));
               differ(a.name + " writes to", destination_text(a_.config, a), destination_text(b_.config, b));
               differ("a record of " + a.name + " has", model::bytes_text(model::record_bytes(a_.config, a)),
                      model::bytes_text(model::record_bytes(b_.config, b)));
@@ -151,6 +162,7 @@ class Differences {
               };
               compare(a.name, rack(a), rack(b));
               compare(a.name, settings_of(a), settings_of(b));
+              differ(a.name + " uses", library_text(a.library), library_text(b.library));
               differ(a.name + " reads", topic_of(a_, a.topic), topic_of(b_, b.topic));
             });
   }

@@ -8,6 +8,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "model/client/librdkafka.h"
 #include "model/data/sizes.h"
 #include "model/rules/rules.h"
 #include "reports/text/words.h"
@@ -29,7 +30,9 @@ std::string value_text(std::string_view field, model::Duration d) {
   return std::to_string(d.us / (field == "leader_imbalance_check_interval" ? 1'000'000 : 1'000));
 }
 std::string value_text(std::string_view, bool truth) { return truth ? "true" : "false"; }
-std::string value_text(std::string_view, std::integral auto number) { return std::to_string(number); }
+std::string value_text(std::string_view field, std::integral auto number) {
+  return field.find("flush") != std::string_view::npos && std::cmp_less(number, 0) ? "not set" : std::to_string(number);
+}
 std::string value_text(std::string_view, model::Acks acks) {
   return acks == model::Acks::all ? "all" : std::to_string(static_cast<int>(acks));
 }
@@ -42,11 +45,12 @@ std::string value_text(std::string_view, model::OffsetReset reset) {
   return reset == model::OffsetReset::earliest ? "earliest" : "latest";
 }
 
-// False for members of the model that are no settings of Kafka.
+// False for members of the model that are no settings of Kafka or its Java clients.
 bool is_kafka_setting(std::string_view field) {
   return field != "name" && field != "topic" && field != "interval" && field != "count" && field != "batch_records" &&
          field != "metadata_record_bytes" && field != "first_metadata_max" && field != "group_join" &&
-         field != "record_bytes" && field != "burst";
+         field != "record_bytes" && field != "burst" && field != "ack_timeout" && field != "buffer_records" &&
+         field != "fetch_error_backoff";
 }
 
 template <typename T>
@@ -59,6 +63,18 @@ std::vector<Setting> rows_of(const T& settings) {
       rows.push_back({key_of(field, std::is_same_v<Held, model::Duration>), value_text(field, held)});
     }
   });
+  return rows;
+}
+
+// Gives the rows of a Java client the keys of librdkafka, and appends those that only librdkafka has.
+std::vector<Setting> librdkafka_rows(std::vector<Setting> rows, const std::vector<Setting>& own) {
+  std::erase_if(rows, [](const Setting& row) { return row.key == "buffer.memory" || row.key == "max.block.ms"; });
+  for (Setting& row : rows) {
+    if (row.key == "request.timeout.ms") row.key = "socket.timeout.ms";
+    if (row.key == "metadata.max.age.ms") row.key = "topic.metadata.refresh.interval.ms";
+    if (row.key == "fetch.max.wait.ms") row.key = "fetch.wait.max.ms";
+  }
+  rows.insert(rows.end(), own.begin(), own.end());
   return rows;
 }
 
@@ -130,8 +146,21 @@ class Owners {
 }  // namespace
 
 std::vector<Setting> settings_of(const model::BrokerSettings& settings) { return rows_of(settings); }
-std::vector<Setting> settings_of(const model::ProducerConfig& producer) { return rows_of(producer); }
-std::vector<Setting> settings_of(const model::ConsumerConfig& consumer) { return rows_of(consumer); }
+std::vector<Setting> settings_of(const model::ProducerConfig& producer) {
+  if (producer.library == model::Library::java) return rows_of(producer);
+  return librdkafka_rows(
+      rows_of(producer),
+      {{"request.timeout.ms", value_text("", producer.ack_timeout)},
+       {"queue.buffering.max.messages", std::to_string(producer.buffer_records)},
+       {"queue.buffering.max.kbytes", std::to_string(producer.buffer_memory / 1'024)},
+       {"partitioner", producer.key_hash == model::KeyHash::crc32 ? "consistent_random" : "murmur2_random"}});
+}
+std::vector<Setting> settings_of(const model::ConsumerConfig& consumer) {
+  std::vector<Setting> rows = rows_of(consumer);
+  rows.push_back({"group.id", consumer.group_id.empty() ? "none" : consumer.group_id});
+  if (consumer.library == model::Library::java) return rows;
+  return librdkafka_rows(rows, {{"fetch.error.backoff.ms", value_text("", consumer.fetch_error_backoff)}});
+}
 std::vector<Setting> settings_of(const model::QuorumSettings& settings) { return rows_of(settings); }
 
 std::vector<Setting> settings_of(const model::TopicConfig& topic) {
@@ -139,7 +168,9 @@ std::vector<Setting> settings_of(const model::TopicConfig& topic) {
   return {{"min.insync.replicas", std::to_string(topic.min_insync_replicas)},
           {"unclean.leader.election.enable", value_text("", topic.unclean_leader_election_enable)},
           {"leader.replication.throttled.replicas", list(topic.leader_replication_throttled_replicas)},
-          {"follower.replication.throttled.replicas", list(topic.follower_replication_throttled_replicas)}};
+          {"follower.replication.throttled.replicas", list(topic.follower_replication_throttled_replicas)},
+          {"flush.messages", value_text("flush_messages", topic.flush_messages)},
+          {"flush.ms", value_text("flush_ms", topic.flush_ms)}};
 }
 
 std::vector<std::string> changed_settings(const sim::Plan& plan) {
@@ -186,6 +217,8 @@ std::vector<std::string> data_texts(const sim::Plan& plan) {
     }
     by_rate.append_to(texts, "broker", plan.config.brokers.size());
   }
+  if (plan.config.startup.log_recovery.us > 0)
+    texts.push_back("log recovery takes " + short_seconds(plan.config.startup.log_recovery));
   Owners by_size;
   for (const model::TopicConfig& topic : plan.config.topics) {
     if (topic.held_records > 0)
@@ -210,8 +243,10 @@ std::string producer_text(const sim::Plan& plan, const model::ProducerConfig& pr
   text += ", " + counted(producer.count, "record");
   if (producer.record_bytes > 0) text += " of " + model::bytes_text(producer.record_bytes);
   const model::NodeId id = named(plan, producer.name);
-  text += version_text(plan, id);
-  model::ProducerConfig defaults = defaults_of(sim::version_of(plan, id)).producer;
+  const bool is_java = producer.library == model::Library::java;
+  text += is_java ? version_text(plan, id) : ", librdkafka";
+  model::ProducerConfig defaults =
+      is_java ? defaults_of(sim::version_of(plan, id)).producer : model::librdkafka::producer_defaults();
   defaults.acks = producer.acks;
   for (const std::string& changed : differences(settings_of(producer), settings_of(defaults))) text += ", " + changed;
   return text;
@@ -220,9 +255,11 @@ std::string producer_text(const sim::Plan& plan, const model::ProducerConfig& pr
 std::string consumer_text(const sim::Plan& plan, const model::ConsumerConfig& consumer) {
   std::string text = fmt::format("{} ← {}", consumer.name, plan.config.topics[model::index(consumer.topic)].name);
   const model::NodeId id = named(plan, consumer.name);
-  text += version_text(plan, id);
+  const bool is_java = consumer.library == model::Library::java;
+  text += is_java ? version_text(plan, id) : ", librdkafka";
   if (!consumer.client_rack.empty()) text += ", client.rack=" + consumer.client_rack;
-  const std::vector<Setting> usual = settings_of(defaults_of(sim::version_of(plan, id)).consumer);
+  const std::vector<Setting> usual =
+      settings_of(is_java ? defaults_of(sim::version_of(plan, id)).consumer : model::librdkafka::consumer_defaults());
   for (const std::string& changed : differences(settings_of(consumer), usual)) {
     text += ", " + changed;
   }

@@ -20,6 +20,11 @@ class FactScale {
   int operator()(const model::RecordReordered&) const { return 71; }
   int operator()(const model::QuorumFailed&) const { return 90; }
   int operator()(const model::StartFailed&) const { return 85; }
+  int operator()(const model::Halted&) const { return 85; }
+  int operator()(const model::ProducerFailed&) const { return 85; }
+  int operator()(const model::CoordinatorLost&) const { return 70; }
+  int operator()(const model::LogRecoveryStarted&) const { return 70; }
+  int operator()(const model::LogRecovered&) const { return 60; }
   int operator()(const model::ConsumerFailed&) const { return 85; }
   int operator()(const model::PositionReset& f) const { return f.reason == model::ResetReason::no_position ? 5 : 80; }
   int operator()(const model::ControllerMoved&) const { return 94; }

@@ -166,6 +166,8 @@ void ServerPast::on_fact(NodeId node, const model::Fact& fact) {
         closed->expired ? "session expired" : "session closed";
   } else if (std::holds_alternative<model::Stopped>(fact)) {
     lives[static_cast<std::size_t>(node)].ending = "shut down";
+  } else if (std::holds_alternative<model::Halted>(fact)) {
+    lives[static_cast<std::size_t>(node)].ending = "halted";
   } else if (std::holds_alternative<model::StartFailed>(fact)) {
     lives[static_cast<std::size_t>(node)].ending = "failed to start";
   } else if (const auto* raised = std::get_if<model::ControllerEpochChanged>(&fact)) {

@@ -86,6 +86,9 @@ std::vector<LinkView> impaired_links(const sim::Plan& plan, const std::vector<si
 std::vector<std::string> Sight::marks_of(model::NodeId node) const {
   std::vector<std::string> marks;
   if (impairments.has(node, sim::Impairment::Kind::slow_disk)) marks.emplace_back("slow disk");
+  if (impairments.has(node, sim::Impairment::Kind::failed_disk)) marks.emplace_back("failed disk");
+  if (impairments.has(node, sim::Impairment::Kind::hung_disk)) marks.emplace_back("hung disk");
+  if (impairments.has(node, sim::Impairment::Kind::recovering)) marks.emplace_back("log recovery");
   const sim::LocalClock& clock = world.clock_of(node);
   if (!clock.is_as_usual()) marks.push_back("clock at " + per_mille_text(clock.per_mille()));
   return marks;

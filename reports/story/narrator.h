@@ -166,6 +166,9 @@ class Narrator {
   void operator()(const model::TopicCreated&);
   void operator()(const model::PartitionStateChanged&);
   void operator()(const model::StartFailed&);
+  void operator()(const model::Halted&);
+  void operator()(const model::LogRecoveryStarted&);
+  void operator()(const model::LogRecovered&);
   void operator()(const model::Stopped&);
   void operator()(const model::ZkConnectionLost&);
   void operator()(const model::ZkSessionExpiredSeen&);
@@ -214,6 +217,9 @@ class Narrator {
   void operator()(const model::RecordsConsumed&);
   void operator()(const model::PositionReset&);
   void operator()(const model::ConsumerFailed&);
+  void operator()(const model::ProducerFailed&);
+  void operator()(const model::CoordinatorLost&);
+  void operator()(const model::CommitLoaded&);
   // Followed from the lines about what caused them.
   void operator()(const model::GapOpened&) {}
   void operator()(const model::InvariantSuspended&) {}
@@ -230,6 +236,8 @@ class Narrator {
   void operator()(const model::IsrCommitted&) {}
   void operator()(const model::ControlRequestApplied&) {}
   void operator()(const model::AcksAllAnswered&) {}
+  void operator()(const model::OffsetCommitted&) {}
+  void operator()(const model::CommitStored&) {}
   void operator()(const model::MetadataAppended&) {}
   void operator()(const model::MetadataHighWatermarkMoved&) {}
 
@@ -350,7 +358,8 @@ class Narrator {
   std::array<std::vector<std::size_t>, model::kFactKinds> places_;  // by kind of fact
   model::Replicas voters_;                                          // of the metadata quorum
   std::vector<PartitionStory> partitions_;
-  std::vector<ProcessStory> processes_;  // by node
+  std::vector<ProcessStory> processes_;                 // by node
+  std::set<model::NodeId> recovering_, commit_askers_;  // both outlive a process
   sim::Impairments impairments_;
   std::size_t since_fault_ = 0;                   // the first line after the last fault or act
   std::vector<MemberStory> members_;              // by node

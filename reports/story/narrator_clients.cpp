@@ -17,6 +17,8 @@ std::string reset_text(model::ResetReason reason) {
   switch (reason) {
     case model::ResetReason::no_position:
       return "";
+    case model::ResetReason::committed:
+      return "its group's last commit";
     case model::ResetReason::out_of_range:
       return "the leader's log does not hold its position";
     case model::ResetReason::truncated:
@@ -228,8 +230,14 @@ void Narrator::operator()(const model::RecordsConsumed& f) {
 }
 
 void Narrator::operator()(const model::PositionReset& f) {
-  const bool is_first = f.reason == model::ResetReason::no_position;
+  const bool resumes = f.reason == model::ResetReason::committed;
+  const bool is_first = resumes || f.reason == model::ResetReason::no_position;
   const auto wording = [&](const std::string& offset) {
+    if (resumes)
+      return Wording(
+          "<who> [resumes|resume]",
+          fmt::format("The [consumer|consumers] *<who> [resumes|resume]* <partitions>{}, from the last commit.",
+                      offset));
     if (is_first) {
       return Wording("<who> [starts|start] to read",
                      fmt::format("The [consumer|consumers] *<who> [starts|start] to read* <partitions>{}.", offset));
@@ -259,6 +267,30 @@ void Narrator::operator()(const model::ConsumerFailed& f) {
                   fmt::format("The [consumer|consumers] *<who> [stops|stop] with an error*, because {}.",
                               reset_words(f.reason)),
                   "auto.offset.reset=none forbids a reset."}});
+}
+
+void Narrator::operator()(const model::ProducerFailed&) {
+  say(teller(), "has a fatal error, because the leader lacks acknowledged records",
+      {"<who> [gives|give] up",
+       "The [producer|producers] *<who> [stops|stop] with a fatal error*, because the leader lacks acknowledged "
+       "records."},
+      Ink::red);
+}
+
+void Narrator::operator()(const model::CoordinatorLost& f) {
+  tell({.what = "cannot use its group coordinator, the leader of " + config_.name_of(f.partition),
+        .why = std::string(model::name_of(f.error)),
+        .plain = {"commits fail", "The [consumer|consumers] *<who> cannot commit or fetch offsets*.",
+                  fmt::format("The group coordinator is the leader of {}.", config_.name_of(f.partition))}});
+}
+
+// A first start has no commit either, which needs no line.
+void Narrator::operator()(const model::CommitLoaded& f) {
+  if (commit_askers_.insert(f.consumer).second || f.offset != model::kUnknownOffset) return;
+  say(teller(), fmt::format("has no commit of {}, so auto.offset.reset decides", name(f.consumer)),
+      {"there is no commit", fmt::format("The group coordinator *<who> [has|have] no commit* of {}.", name(f.consumer)),
+       "auto.offset.reset decides where the consumer continues."},
+      Ink::red);
 }
 
 }  // namespace reports

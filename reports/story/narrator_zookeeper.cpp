@@ -161,6 +161,25 @@ void Narrator::operator()(const model::TopicCreated& f) {
 
 // --- a broker's life and the controller's beliefs ------------------------------------------------
 
+void Narrator::operator()(const model::Halted&) {
+  say(teller(), "halts, because a write to its disk has failed",
+      {"<who> [halts|halt]", "*<who> [halts|halt]*, because a write to [its disk|their disks] has failed."}, Ink::red);
+}
+
+void Narrator::operator()(const model::LogRecoveryStarted&) {
+  const std::string takes = short_seconds(config_.startup.log_recovery);
+  const std::string_view again =
+      !recovering_.insert(now_->node).second ? " from the beginning again" : " after an unclean stop";
+  say(teller(), fmt::format("starts log recovery{}, which takes {}", again, takes),
+      {"log recovery starts", fmt::format("*<who> [starts|start] log recovery*{}.", again),
+       fmt::format("[It serves|They serve] nobody for {}.", takes)});
+}
+
+void Narrator::operator()(const model::LogRecovered&) {
+  recovering_.erase(now_->node);
+  say(teller(), "has recovered its logs", {"log recovery ends", "*<who> [has|have] recovered* [its|their] logs."});
+}
+
 void Narrator::operator()(const model::StartFailed&) {
   if (config_.is_kraft()) {
     const std::string timeout = short_seconds(config_.quorum.initial_broker_registration_timeout);

@@ -12,6 +12,7 @@
 #include "reports/story/fault_words.h"
 #include "reports/text/words.h"
 #include "sim/run/fates.h"
+#include "sim/run/impairment_spans.h"
 
 namespace reports {
 namespace {
@@ -149,6 +150,10 @@ std::string ending_line(const sim::Plan& plan, const sim::Outcome& outcome) {
   const sim::Ending& ending = outcome.impact.ending;
   std::vector<std::string> parts;
   if (!ending.down.empty()) parts.push_back(absences_text(ending.down, config, false));
+  for (const sim::ImpairmentSpan& span : sim::spans_of(outcome.impairments)) {
+    if (span.what.kind == sim::Impairment::Kind::recovering && span.until == sim::kNoEnd)
+      parts.push_back(config.name_of(span.what.node) + " is still recovering its logs");
+  }
   if (ending.lacks_majority) {
     parts.emplace_back("the metadata quorum has no majority, so no leader or ISR can change");
   } else if (ending.controller == model::kNoNode) {

@@ -164,6 +164,11 @@ Wording onset_wording(const FaultParts& parts) {
     case FaultKind::wipe:
       return {"<nodes> [n:loses its disk|lose their disks]",
               parts.subject + " [n:goes|go] down and *[n:loses its disk|lose their disks]*."};
+    case FaultKind::fail_disk:
+      return {"a disk fails", "The [n:disk|disks] of <nodes> *[n:is|are] full or broken*.",
+              "The next write will fail."};
+    case FaultKind::hang_disk:
+      return {"a disk hangs", "The [n:disk|disks] of <nodes> *[n:hangs|hang]*.", "Writes block, but heartbeats go on."};
     case FaultKind::slow_disk:
       return slow_disk_wording(parts);
     case FaultKind::clock_rate:
@@ -203,6 +208,8 @@ Wording undo_wording(const FaultParts& parts) {
   if (kind == FaultKind::lose) {
     return {"the packet loss ends", fmt::format("The network *no longer drops packets* {}.", parts.way())};
   }
+  if (kind == FaultKind::fail_disk || kind == FaultKind::hang_disk)
+    return {"the disk works again", "The [n:disk|disks] of <nodes> *[n:works|work] again*."};
   if (kind == FaultKind::slow_disk) {
     return {"the disk is fast again", "The [n:disk|disks] of <nodes> [n:works|work] *at normal speed* again."};
   }

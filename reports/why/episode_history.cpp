@@ -31,6 +31,8 @@ class EpisodeHistory {
     if (episode.kind == records_reordered) follow_first<model::RecordReordered>();
     if (episode.kind == metadata_lost) follow_metadata();
     if (!episode.phases.empty()) follow_wait();
+    if (is_misreading(episode.kind)) follow_position();
+    follow_disks();
   }
 
   std::string heading, moral;
@@ -163,6 +165,12 @@ class EpisodeHistory {
     steps.emplace(found.at,
                   fmt::format("{} gives up the record with {}.", name(found.node), model::name_of(failed.error)));
     const model::ProducerConfig& producer = config_.producer(found.node);
+    if (producer.library == model::Library::librdkafka) {
+      moral = fmt::format(
+          "The producer's limits are message.timeout.ms={}, queue.buffering.max.messages={} and retries={}.",
+          producer.delivery_timeout.us / 1'000, producer.buffer_records, producer.retries);
+      return;
+    }
     moral = fmt::format("The producer's limits are delivery.timeout.ms={}, max.block.ms={} and retries={}.{}",
                         producer.delivery_timeout.us / 1'000, producer.max_block.us / 1'000, producer.retries,
                         failed.outcome_unknown ? " A leader may have appended the record nevertheless." : "");
@@ -194,9 +202,85 @@ class EpisodeHistory {
     steps.emplace(episode_.from, "The quorum elects a leader whose log lacks committed records.");
   }
 
+  void follow_disks() {
+    for (const sim::RecordedFact& told : outcome_.facts) {
+      if (told.at > episode_.until || told.at < episode_.from - sim::kLate) continue;
+      const auto tell = [&](std::string_view does) {
+        if (std::ranges::count(episode_.impairments, told.node, &sim::Impairment::node) > 0)
+          steps.emplace(told.at, fmt::format("{} {}.", name(told.node), does));
+      };
+      if (std::holds_alternative<model::Halted>(told.fact)) tell("halts, because a write to its disk has failed");
+      if (std::holds_alternative<model::LogRecoveryStarted>(told.fact))
+        tell("starts log recovery from the beginning, which takes " + rounded(config_.startup.log_recovery));
+      if (std::holds_alternative<model::LogRecovered>(told.fact)) tell("has recovered its logs");
+    }
+    if (episode_.time_in(sim::PhaseKind::hung_disk).us > 0)
+      moral = "Heartbeats need no disk, so the controller does not replace a leader whose disk hangs.";
+    if (episode_.time_in(sim::PhaseKind::log_recovery).us > 0)
+      moral = "A broker serves nobody during log recovery, and starts again if it is killed meanwhile.";
+  }
+
+  void follow_position() {
+    const model::NodeId client = episode_.clients.front();
+    const model::ConsumerConfig& consumer = config_.consumer(client);
+    partition_ = episode_.partitions.front();
+    heading =
+        fmt::format("This is the history of the position of {} in {}:", name(client), config_.name_of(partition_));
+    std::pair<sim::Time, std::string> commit, read;
+    model::Offset committed = model::kUnknownOffset;
+    bool has_reset = false, has_lost_commit = false, was_truncated = false;
+    for (const sim::RecordedFact& told : outcome_.facts) {
+      if (told.node != client || told.at > episode_.until) continue;
+      if (const auto* one = here<model::OffsetCommitted>(told); one != nullptr && !has_reset) {
+        committed = one->offset;
+        commit = {told.at, fmt::format("{} commits offset {}.", name(client), committed)};
+      }
+      if (const auto* one = here<model::RecordsConsumed>(told); one != nullptr && !has_reset)
+        read = {told.at, fmt::format("{} reaches offset {}.", name(client), one->base_offset + one->count)};
+      const auto* reset = here<model::PositionReset>(told);
+      if (reset == nullptr || told.at <= episode_.from) continue;
+      constexpr auto kReasons = std::to_array<std::string_view>(
+          {"has no commit, so auto.offset.reset takes it",
+           "has a position outside the log, so auto.offset.reset takes it",
+           "finds that the log was truncated, and goes", "asks for its last commit, and goes"});
+      steps.emplace(told.at, fmt::format("{} {} to offset {}.", name(client),
+                                         kReasons[static_cast<std::size_t>(reset->reason)], reset->to));
+      const bool is_restart =
+          reset->reason == model::ResetReason::no_position || reset->reason == model::ResetReason::committed;
+      has_lost_commit |= is_restart && committed != model::kUnknownOffset &&
+                         (reset->reason == model::ResetReason::no_position || reset->to < committed);
+      was_truncated |= !is_restart;
+      has_reset = true;
+    }
+    for (const auto& step : {commit, read}) {
+      if (!step.second.empty()) steps.insert(step);
+    }
+    if (has_lost_commit) {
+      partition_ = consumer.offsets_partition();
+      moral = fmt::format("The changes of leader and ISR are those of {}, whose new leader lacks the commit.",
+                          config_.name_of(partition_));
+    } else if (was_truncated || !has_reset) {
+      moral = "The new leader lacked records that the consumer had read, and gave their offsets to other records.";
+    } else {
+      moral = consumer.stores_commits() ? "A new process knows only what the old one had committed."
+                                        : "A consumer without a group.id forgets its position when it restarts.";
+      return;
+    }
+    follow_states(episode_.until);
+  }
+
   void follow_wait() {
     if (episode_.partitions.empty()) return;
     partition_ = (episode_.worst_hit.empty() ? episode_.partitions : episode_.worst_hit).front();
+    if (episode_.time_in(sim::PhaseKind::group_coordinator) * 2 > episode_.length()) {
+      const model::NodeId consumer =
+          std::ranges::find(episode_.phases, sim::PhaseKind::group_coordinator, &sim::Phase::kind)->node;
+      partition_ = config_.consumer(consumer).offsets_partition();
+      moral = fmt::format(
+          "The leader of {} coordinates the group of {}. A consumer reads nothing while it waits for a commit, or for "
+          "its offsets after a start.",
+          config_.name_of(partition_), name(consumer));
+    }
     heading = fmt::format("This is what happened to {}:", config_.name_of(partition_));
     follow_states(episode_.until);
     if (episode_.clients.empty()) return;

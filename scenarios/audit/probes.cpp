@@ -54,6 +54,12 @@ std::string replicas_shape(const sim::Plan& cluster, const model::Replicas& repl
   return shape;
 }
 
+std::string flush_members(const model::TopicConfig& topic) {
+  return (topic.flush_messages == model::kInherited ? ""
+                                                    : fmt::format(R"(, "flush.messages": {})", topic.flush_messages)) +
+         (topic.flush_ms == model::kInherited ? "" : fmt::format(R"(, "flush.ms": {})", topic.flush_ms));
+}
+
 // Empty: every replica is in the ISR.
 model::Replicas first_isr_of(const model::TopicConfig& topic, std::size_t number) {
   return number < topic.first_isr.size() ? topic.first_isr[number] : model::Replicas{};
@@ -118,6 +124,9 @@ void drop_unused_latencies(Value& cluster, const sim::Plan& plan) {
 AuditedCluster audited_cluster(sim::Plan plan, Value scenario, bool keeps_producer) {
   Value clients = tree_of_json(R"([{"producer": "p1", "acks": "all", "rate": "1/s"},
                                    {"producer": "p2", "acks": 1, "rate": "1/s"}])");
+  if (keeps_producer && plan.config.producers.front().library == model::Library::librdkafka) {
+    for (Value& client : clients.items) member_in(client, "library") = string_value("librdkafka");
+  }
   for (const char* key : {"config", "props"}) {
     const Value* settings = keeps_producer ? scenario.find("clients")->items.front().find(key) : nullptr;
     for (std::size_t i = 0; settings != nullptr && i < clients.items.size(); ++i) {
@@ -197,7 +206,8 @@ std::vector<PartitionClass> classes_of(const sim::Plan& cluster) {
   for (const model::TopicConfig& topic : cluster.config.topics) {
     const std::string settings =
         fmt::format("{} {} {} {} ", topic.min_insync_replicas, topic.unclean_leader_election_enable, topic.record_bytes,
-                    topic.held_records);
+                    topic.held_records) +
+        flush_members(topic);
     std::size_t fewest = model::kReplicasMax, outside = model::kReplicasMax;
     for (const model::Replicas& replicas : topic.assignment) {
       fewest = std::min(fewest, replicas.size());
@@ -234,8 +244,8 @@ std::optional<Probe> probe_of(const AuditedCluster& cluster, model::PartitionId 
   const model::Replicas isr = first_isr_of(topic, static_cast<std::size_t>(config.partitions[index(partition)].number));
   if (!isr.empty()) member_in(member_in(only, "isr"), "0") = partitions_value({isr}, config).items.front();
   member_in(only, "config") =
-      tree_of_json(fmt::format(R"({{"min.insync.replicas": {}, "unclean.leader.election.enable": {}}})",
-                               topic.min_insync_replicas, topic.unclean_leader_election_enable));
+      tree_of_json(fmt::format(R"({{"min.insync.replicas": {}, "unclean.leader.election.enable": {}{}}})",
+                               topic.min_insync_replicas, topic.unclean_leader_election_enable, flush_members(topic)));
   Value fewer = made;
   keep_brokers(fewer, config, probe_brokers(cluster.plan, replicas, other_brokers));
   if (std::optional<sim::Plan> plan = plan_of_tree(fewer)) return Probe{std::move(fewer), std::move(*plan)};

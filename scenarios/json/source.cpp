@@ -222,6 +222,11 @@ void Problems::drop(std::string_view code) {
   std::erase_if(errors_, [&](const Problem& problem) { return problem.code == code; });
 }
 
+void Problems::drop_warnings_at(const Position& at) {
+  std::erase_if(warnings_,
+                [&](const Problem& problem) { return problem.line == at.line && problem.column == at.column; });
+}
+
 void Problems::sort() {
   // The error that there are more errors stays last.
   std::stable_sort(errors_.begin(), is_full_ ? errors_.end() - 1 : errors_.end(), is_before);

@@ -63,6 +63,8 @@ class Problems {
   bool has_error(std::string_view code, const Value& within) const;
   // Errors that only follow from another one.
   void drop(std::string_view code);
+  // For a key that has an effect after all.
+  void drop_warnings_at(const Position& at);
 
   // The result of a load: `value` unless there are errors.
   template <typename T>

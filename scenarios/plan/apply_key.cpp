@@ -5,6 +5,7 @@
 #include <limits>
 #include <optional>
 
+#include "model/base/lower_case.h"
 #include "model/data/throttles.h"
 #include "model/rules/changes.h"
 #include "model/rules/rules.h"
@@ -79,8 +80,8 @@ constexpr auto kLibrdkafkaResets = std::to_array<LibrdkafkaName>({
 std::string advice_on_librdkafka(std::span<const LibrdkafkaName> names, KeyOwner owner, std::string_view word) {
   for (const LibrdkafkaName& name : names) {
     if (name.owner != owner || name.theirs != word) continue;
-    return "that is librdkafka's name, and the model has Java's clients: write \"" + std::string(name.java) + "\"" +
-           (name.java == "acks" ? " in the client itself" : "");
+    return "that is librdkafka's name: add \"library\": \"librdkafka\" to the client, or write \"" +
+           std::string(name.java) + "\"" + (name.java == "acks" ? " in the client itself" : "");
   }
   return {};
 }
@@ -89,6 +90,9 @@ template <typename Owner>
 Complaint read_value(const Setting<Owner>& row, std::string_view text, std::int64_t& value) {
   const std::string shown = text.size() <= 40 ? "\"" + std::string(text) + "\"" : "a long text";
   if (row.kind == SettingKind::boolean) {
+    // Stored scenarios may spell this value as Kafka allows, because older releases of Fencepost did not read it.
+    const std::string lower = model::lower_case(text);
+    if (row.key == "enable.auto.commit") text = lower;
     if (text == "true" || text == "false") {
       value = text == "true" ? 1 : 0;
       return {};
@@ -129,6 +133,8 @@ std::string hint_for_unknown(std::string_view key) {
   std::string java = advice_on_librdkafka(kLibrdkafkaAliases, keys_of<Owner>().owner, key);
   if (!java.empty()) return java;
   const std::string meant = meant_in_family(key);
+  if (keys_of<Owner>().owner >= KeyOwner::producer && std::ranges::binary_search(librdkafka_keys(), key))
+    return R"(that is a key of librdkafka: add "library": "librdkafka" to the client)";
   if (!meant.empty()) return "did you mean \"" + meant + "\"?";
   const KeyTable<Owner> table = keys_of<Owner>();
   std::vector<std::string_view> known(table.unmodelled.begin(), table.unmodelled.end());
@@ -216,6 +222,20 @@ Complaint not_modelled(std::string_view key) {
           {}};
 }
 
+template <typename Client>
+Complaint apply_to_librdkafka(std::string_view key, std::string_view text, Client& client) {
+  if (const Setting<Client>* row = find_in(keys_of(&client).modelled, key)) return apply(*row, text, client);
+  if (key == "acks" || key == "request.required.acks") return unknown_key<Client>("acks");
+  const std::string name = "\"" + std::string(key) + "\" is ";
+  if (std::ranges::binary_search(librdkafka_keys(), key))
+    return {true, true, "not-modelled", name + "a real key of librdkafka, but has no effect in the model", {}};
+  const auto alias = std::ranges::find(kLibrdkafkaAliases, key, &LibrdkafkaName::java);
+  return {false, true, "unknown-key", name + "not a key of librdkafka",
+          alias != kLibrdkafkaAliases.end()         ? "write \"" + std::string(alias->theirs) + "\""
+          : is_key_of(keys_of<Client>().owner, key) ? "only the Java client has it"
+                                                    : did_you_mean(key, librdkafka_keys())};
+}
+
 template <typename Owner>
 Complaint apply(std::string_view key, std::string_view text, Owner& owner) {
   if constexpr (std::is_same_v<Owner, BrokerSettings>) {
@@ -293,6 +313,9 @@ void settle_waits(std::string_view version, Client& client) {
 template <typename Owner>
 Complaint apply_in(std::string_view version, std::string_view key, std::string_view text, Owner&& owner) {
   using Kind = std::remove_cvref_t<Owner>;
+  if constexpr (requires { owner.library; }) {
+    if (owner.library == model::Library::librdkafka) return apply_to_librdkafka(key, text, owner);
+  }
   Complaint complaint = missing_in<Kind>(version, key);
   if (!complaint.message.empty()) return complaint;
   complaint = apply(key, text, owner);

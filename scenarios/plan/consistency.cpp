@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "model/client/librdkafka.h"
 #include "model/rules/changes.h"
 
 namespace scenarios {
@@ -29,9 +30,13 @@ std::string broker_conflict(const model::BrokerSettings& settings) {
 SettledProducer settle_producer(model::ProducerConfig& producer, ExplicitKeys set, std::string_view version) {
   constexpr std::int32_t kInFlightMax = 5;
   SettledProducer settled;
+  const bool is_java = producer.library == model::Library::java;
   if (producer.enable_idempotence) {
     const std::int32_t most = has_change(version, "KAFKA-5494") ? kInFlightMax : 1;
-    const bool is_default = !set.in_flight && producer.max_in_flight == model::ProducerConfig{}.max_in_flight;
+    const bool is_default =
+        !set.in_flight &&
+        producer.max_in_flight ==
+            (is_java ? model::ProducerConfig{} : model::librdkafka::producer_defaults()).max_in_flight;
     if (is_default) producer.max_in_flight = most;
     const bool is_too_much = producer.max_in_flight > most;
     std::string& conflict = settled.conflict;
@@ -49,6 +54,11 @@ SettledProducer settle_producer(model::ProducerConfig& producer, ExplicitKeys se
           (producer.enable_idempotence ? "anyway" : "without idempotence");
       settled.hint = "set it to at most " + std::to_string(most) + ", or enable.idempotence to false";
     }
+  }
+  if (!is_java) {
+    if (producer.delivery_timeout <= producer.linger)
+      settled.conflict = "message.timeout.ms must be greater than linger.ms";
+    return settled;
   }
   const model::Duration least = producer.linger + producer.request_timeout;
   if (producer.delivery_timeout < least) {

@@ -1,6 +1,5 @@
 // tests/scenarios/defaults_oracle_test.cpp writes this file.
 "allow.auto.create.topics",
-"auto.commit.interval.ms",
 "auto.include.jmx.reporter",
 "bootstrap.resolve.timeout.ms",
 "bootstrap.servers",
@@ -10,11 +9,9 @@
 "config.providers",
 "connections.max.idle.ms",
 "default.api.timeout.ms",
-"enable.auto.commit",
 "enable.metrics.push",
 "exclude.internal.topics",
 "fetch.max.bytes",
-"group.id",
 "group.instance.id",
 "group.protocol",
 "group.remote.assignor",

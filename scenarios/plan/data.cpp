@@ -136,8 +136,6 @@ void read_records(const ProducerParts& parts, model::Duration lasts, const model
     producer.partitions = {read_partition(*parts.partition, config, producer.topic, problems)};
   } else if (parts.keys != nullptr) {
     producer.keys = read_keys(*parts.keys, problems);
-    const auto count = static_cast<std::int32_t>(topic->assignment.size());
-    for (const std::string& key : producer.keys) producer.partitions.push_back(model::partition_for_key(key, count));
   }
 }
 

@@ -98,6 +98,8 @@ struct NeedsBroker {
 constexpr auto kNeedBrokers = std::to_array<NeedsBroker>({
     {FaultKind::stop, "is a broker's controlled shutdown", "use \"crash\"", false},
     {FaultKind::wipe, "empties a broker's disk", "", false},
+    {FaultKind::fail_disk, "fails the disk of a broker or a controller", "use \"crash\"", false},
+    {FaultKind::hang_disk, "hangs the disk of a broker or a controller", "use \"pause\"", false},
     {FaultKind::expire_session, "ends a broker's session with ZooKeeper", "", false},
     {FaultKind::slow_disk, "slows the disk of a broker or of ZooKeeper", "", true},
 });
@@ -124,6 +126,8 @@ void read_who(const Member& verb, Fault& fault, const FaultContext& context) {
   std::string what = verb.key;
   if (fault.kind == FaultKind::power_loss) what = "power loss of";
   if (fault.kind == FaultKind::slow_disk) what = "slow disk of";
+  if (fault.kind == FaultKind::fail_disk) what = "failed disk of";
+  if (fault.kind == FaultKind::hang_disk) what = "hung disk of";
   if (fault.kind == FaultKind::clock_rate) what = "clock of";
   if (fault.kind == FaultKind::expire_session) what = "expire the session of";
   fault.text = what + " " + text_of_targets(fault.who);
@@ -264,7 +268,7 @@ void read_alteration(const Member& verb, const Value& object, Fault& fault, cons
   // A key that is wrong has been reported, one without effect has been warned of.
   const auto has_no_effect = [](const Member& member) {
     const auto keys = unmodelled_topic_keys();
-    return std::find(keys.begin(), keys.end(), member.key) != keys.end();
+    return member.key.starts_with("flush.") || std::find(keys.begin(), keys.end(), member.key) != keys.end();
   };
   if (config->is_object() && std::all_of(config->members.begin(), config->members.end(), has_no_effect)) {
     problems.error("bad-value", *config, "no key with an effect is altered",
@@ -352,6 +356,11 @@ void read_altered_config(const Value& config, sim::Fault& fault, Problems& probl
   model::AlterConfig& alteration = fault.alteration;
   model::TopicConfig altered;
   apply_config(config, altered, problems);
+  for (const Member& member : config.members) {
+    if (member.key == "flush.messages" || member.key == "flush.ms")
+      problems.warning_at_key("not-modelled", member, "the model cannot alter " + member.key + " during a run",
+                              "set it in the \"config\" of the topic");
+  }
   if (config.find(kThrottledLeaders) != nullptr)
     fault.throttled_leaders = altered.leader_replication_throttled_replicas;
   if (config.find(kThrottledFollowers) != nullptr)
@@ -372,6 +381,8 @@ void read_action(const Member& verb, const Value& object, sim::Fault& fault, con
     case FaultKind::pause:
     case FaultKind::resume:
     case FaultKind::wipe:
+    case FaultKind::fail_disk:
+    case FaultKind::hang_disk:
     case FaultKind::expire_session:
       return read_who(verb, fault, context);
     case FaultKind::slow_disk:

@@ -29,7 +29,7 @@ std::string hint_for_unknown_fault(const std::string& key) {
     std::string_view key, hint;
   };
   constexpr std::string_view kOfDisks =
-      R"(a full or failing disk is not modelled; the nearest is "crash", because such a broker stops, or "wipe")";
+      R"(write "fail_disk" for a full or failed disk, or "hang_disk" for one that blocks)";
   constexpr std::string_view kOfVersions =
       R"(mixed versions are not modelled; the nearest is a "stop" of each broker, run once with each --kafka-version)";
   constexpr auto kUnmodelled = std::to_array<Unmodelled>({

@@ -22,10 +22,14 @@ inline KeyTable<model::BrokerSettings> keys_of(const model::BrokerSettings*) {
 inline KeyTable<model::TopicConfig> keys_of(const model::TopicConfig*) {
   return {KeyOwner::topic, topic_settings(), unmodelled_topic_keys()};
 }
-inline KeyTable<model::ProducerConfig> keys_of(const model::ProducerConfig*) {
+inline KeyTable<model::ProducerConfig> keys_of(const model::ProducerConfig* client) {
+  if (client != nullptr && client->library == model::Library::librdkafka)
+    return {KeyOwner::producer, producer_settings(client->library), librdkafka_keys()};
   return {KeyOwner::producer, producer_settings(), unmodelled_producer_keys()};
 }
-inline KeyTable<model::ConsumerConfig> keys_of(const model::ConsumerConfig*) {
+inline KeyTable<model::ConsumerConfig> keys_of(const model::ConsumerConfig* client) {
+  if (client != nullptr && client->library == model::Library::librdkafka)
+    return {KeyOwner::consumer, consumer_settings(client->library), librdkafka_keys()};
   return {KeyOwner::consumer, consumer_settings(), unmodelled_consumer_keys()};
 }
 template <typename Owner>

@@ -4,9 +4,11 @@
 #include <array>
 #include <limits>
 
+#include "model/client/librdkafka.h"
 #include "model/rules/rules.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
+#include "scenarios/plan/client_partitions.h"
 #include "scenarios/plan/consistency.h"
 #include "scenarios/plan/data.h"
 #include "scenarios/plan/names.h"
@@ -98,6 +100,10 @@ void read_brokers(const ClusterParts& parts, const model::Profile& profile, sim:
     const auto others = read_integer(*parts.other_partitions, "\"other_partitions\"", 0, kOtherPartitionsMax, problems);
     config.other_partitions.count = static_cast<std::int32_t>(others.value_or(0));
   }
+  if (parts.log_recovery != nullptr)
+    config.startup.log_recovery =
+        read_duration(*parts.log_recovery, "\"log_recovery\"", {{0}, model::seconds(86'400)}, problems)
+            .value_or(model::Duration{});
   const std::string conflict = broker_conflict(settings);
   if (!conflict.empty() && parts.config != nullptr) problems.error("conflict", *parts.config, conflict);
 }
@@ -299,6 +305,9 @@ std::string read_client_name(const Value& at, std::string_view what, const Clust
 model::TopicId read_client_topic(const Value* topic, const Value& client, const std::string& question,
                                  const ClusterConfig& config, Problems& problems) {
   if (topic == nullptr) {
+    for (std::size_t i = 0; config.topics.size() == 2 && i < 2; ++i) {
+      if (config.topics[i].name == model::kOffsetsTopic) return model::topic_id(1 - i);
+    }
     if (config.topics.size() != 1) problems.error("missing-key", client, question, "add \"topic\"");
     return {};
   }
@@ -337,11 +346,32 @@ sim::Time read_client_start(const Value* start, const ClusterParts& cluster, con
   return {at.value_or(model::Duration{0}).us};
 }
 
+bool is_librdkafka(const Value* library, const Value* version, Problems& problems) {
+  constexpr auto kLibraries = std::to_array<std::string_view>({"java", "librdkafka"});
+  const std::string word = library == nullptr ? "java" : read_text(*library, "\"library\"", problems).value_or("java");
+  if (library == nullptr || word == "java") return false;
+  if (word != "librdkafka") {
+    problems.error("bad-value", *library, describe(*library) + " is not a client library",
+                   did_you_mean_or_list(word, kLibraries, "known"));
+  } else if (version != nullptr) {
+    problems.error("conflict", *version, "\"version\" chooses a release of the Java client",
+                   "leave it out; the model has librdkafka 2");
+  }
+  return true;
+}
+
 // nullopt: the client has the cluster's version.
-std::optional<model::Profile> read_client_version(const Value* version, const ClusterParts& cluster, model::NodeId node,
-                                                  sim::Plan& plan, Problems& problems) {
-  if (version == nullptr) return std::nullopt;
-  std::optional<model::Profile> profile = read_client_release(*version, cluster.without, problems);
+std::optional<model::Profile> read_client_version(const Value* library, const Value* version,
+                                                  const ClusterParts& cluster, model::NodeId node, sim::Plan& plan,
+                                                  Problems& problems) {
+  std::optional<model::Profile> profile;
+  if (is_librdkafka(library, version, problems)) {
+    profile = newest(true);
+    profile->producer = model::librdkafka::producer_defaults();
+    profile->consumer = model::librdkafka::consumer_defaults();
+  } else if (version != nullptr) {
+    profile = read_client_release(*version, cluster.without, problems);
+  }
   if (!profile) return profile;
   // A consumer validates positions only with a broker that supports it (hasUsableOffsetForLeaderEpochVersion).
   model::Rules rules = profile->rules;
@@ -355,7 +385,7 @@ void read_producer(const ProducerParts& parts, const ClusterParts& cluster, cons
   sim::Start start;
   start.node = static_cast<model::NodeId>(1 + plan.config.brokers.size() + plan.config.producers.size());
   ProducerConfig producer =
-      read_client_version(parts.version, cluster, start.node, plan, problems).value_or(profile).producer;
+      read_client_version(parts.library, parts.version, cluster, start.node, plan, problems).value_or(profile).producer;
   producer.name = read_client_name(*parts.name, "a producer's name", plan.config, problems);
   producer.topic =
       read_client_topic(parts.topic, *parts.name, "which topic does the producer write to?", plan.config, problems);
@@ -374,11 +404,12 @@ void read_consumer(const ConsumerParts& parts, const ClusterParts& cluster, cons
   sim::Start start;
   start.node = static_cast<model::NodeId>(plan.config.node_count());
   ConsumerConfig consumer =
-      read_client_version(parts.version, cluster, start.node, plan, problems).value_or(profile).consumer;
+      read_client_version(parts.library, parts.version, cluster, start.node, plan, problems).value_or(profile).consumer;
   consumer.name = read_client_name(*parts.name, "a consumer's name", plan.config, problems);
   consumer.topic =
       read_client_topic(parts.topic, *parts.name, "which topic does the consumer read?", plan.config, problems);
   if (parts.props != nullptr) apply_config(*parts.props, consumer, problems, sim::version_of(plan, start.node));
+  if (cluster.ignores_groups) consumer.group_id.clear();
   if (parts.seek != nullptr) consumer.seek = read_integer(*parts.seek, "\"seek\"", 0, kOffsetMax, problems);
   start.at = read_client_start(parts.start, cluster, plan, problems);
   plan.config.consumers.push_back(std::move(consumer));
@@ -410,13 +441,15 @@ void build_cluster(const ClusterParts& parts, sim::Plan& plan, Problems& problem
   const model::BrokerSettings usual = plan.config.brokers.front();
   read_per_broker(parts, plan.version, plan.config, problems);
   read_racks(parts, plan.config, problems);
-  read_topics(parts, usual, plan.config, problems);
+  read_topics_with_offsets(parts, usual, plan.config, problems);
   const std::size_t producers = count_of(parts.producers, kProducersMax, "producers", problems);
   const std::size_t consumers = count_of(parts.consumers, kConsumersMax, "consumers", problems);
   for (std::size_t i = 0; i < producers; ++i) read_producer(parts.producers[i], parts, known, plan, problems);
   plan.config.producers.insert(plan.config.producers.end(), parts.loads, known.producer);
   read_voters(parts, plan.config, problems);
   for (std::size_t i = 0; i < consumers; ++i) read_consumer(parts.consumers[i], parts, known, plan, problems);
+  assign_client_partitions(plan.config);
+  warn_of_idle_settings(parts, plan.config, problems);
   read_places(parts, plan, problems);
   read_bandwidths(parts, plan, problems);
 }

@@ -48,6 +48,7 @@ struct ProducerParts {
   const Value* partition = nullptr;
   const Value* keys = nullptr;
   const Value* also_at = nullptr;
+  const Value* library = nullptr;
 };
 struct ConsumerParts {
   const Value* name = nullptr;
@@ -57,6 +58,7 @@ struct ConsumerParts {
   const Value* rack = nullptr;  // where it stands; null: in its client.rack
   const Value* seek = nullptr;
   const Value* version = nullptr;  // as a producer's
+  const Value* library = nullptr;
 };
 // Where each part stands in the file; null if it is left out.
 struct ClusterParts {
@@ -74,6 +76,7 @@ struct ClusterParts {
   const Value* bootstrap_servers = nullptr;      // controller.quorum.bootstrap.servers; null: the voters
   const Value* tick_ms = nullptr;
   const Value* other_partitions = nullptr;
+  const Value* log_recovery = nullptr;
   const Value* config = nullptr;
   const Value* per_broker = nullptr;
   const Value* racks = nullptr;    // {"us-east": [1, 2]}
@@ -83,8 +86,9 @@ struct ClusterParts {
   std::vector<TopicParts> topics;
   std::vector<ProducerParts> producers;
   std::vector<ConsumerParts> consumers;
-  std::size_t loads = 0;       // so many idle producers follow the others, for the loads of a recording
-  bool plain_seconds = false;  // recordings write durations as numbers of seconds
+  std::size_t loads = 0;        // so many idle producers follow the others, for the loads of a recording
+  bool plain_seconds = false;   // recordings write durations as numbers of seconds
+  bool ignores_groups = false;  // the recording was made without the consumers' group.id
   // A client program's own defaults (VerifiableProducer has 0 for both); empty: the version's.
   std::optional<std::int32_t> producer_retries;
   std::optional<model::Duration> producer_linger;

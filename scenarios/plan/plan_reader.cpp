@@ -37,27 +37,10 @@ constexpr auto kScenarioKeys = std::to_array<std::string_view>({
     "until",
 });
 constexpr auto kClusterKeys = std::to_array<std::string_view>({
-    "boot",
-    "boots_first",
-    "bootstrap_servers",
-    "brokers",
-    "config",
-    "controllers",
-    "disk",
-    "down",
-    "ephemeral",
-    "latency",
-    "mode",
-    "network",
-    "note",
-    "other_partitions",
-    "per_broker",
-    "racks",
-    "topics",
-    "version",
-    "voters",
-    "without",
-    "zookeeper_tick_ms",
+    "boot",    "boots_first", "bootstrap_servers", "brokers",           "config",       "controllers",
+    "disk",    "down",        "ephemeral",         "latency",           "log_recovery", "mode",
+    "network", "note",        "other_partitions",  "per_broker",        "racks",        "topics",
+    "version", "voters",      "without",           "zookeeper_tick_ms",
 });
 constexpr auto kProducerKeys = std::to_array<std::string_view>({
     "acks",
@@ -65,6 +48,7 @@ constexpr auto kProducerKeys = std::to_array<std::string_view>({
     "config",
     "count",
     "keys",
+    "library",
     "note",
     "partition",
     "producer",
@@ -78,7 +62,7 @@ constexpr auto kProducerKeys = std::to_array<std::string_view>({
 constexpr auto kTopicKeys =
     std::to_array<std::string_view>({"config", "holds", "isr", "note", "partitions", "record_size", "replicas"});
 constexpr auto kConsumerKeys = std::to_array<std::string_view>(
-    {"config", "consumer", "note", "props", "rack", "seek", "start", "topic", "version"});
+    {"config", "consumer", "library", "note", "props", "rack", "seek", "start", "topic", "version"});
 
 bool is_in(std::span<const std::string_view> keys, std::string_view key) {
   return std::find(keys.begin(), keys.end(), key) != keys.end();
@@ -212,6 +196,7 @@ void read_cluster_parts(const Value& cluster, ClusterParts& parts, bool& togethe
   parts.bootstrap_servers = cluster.find("bootstrap_servers");
   parts.tick_ms = cluster.find("zookeeper_tick_ms");
   parts.other_partitions = cluster.find("other_partitions");
+  parts.log_recovery = cluster.find("log_recovery");
   parts.config = cluster.find("config");
   parts.per_broker = cluster.find("per_broker");
   parts.racks = cluster.find("racks");
@@ -252,7 +237,7 @@ void read_client(const Value& client, ClusterParts& parts, Problems& problems) {
     check_members(client, kConsumerKeys, "a consumer", KeyOwner::consumer, problems);
     parts.consumers.push_back({client.find("consumer"), client.find("topic"), client.find("start"),
                                config_of(client, problems), client.find("rack"), client.find("seek"),
-                               client.find("version")});
+                               client.find("version"), client.find("library")});
     return;
   }
   check_members(client, kProducerKeys, "a client", KeyOwner::producer, problems);
@@ -267,6 +252,7 @@ void read_client(const Value& client, ClusterParts& parts, Problems& problems) {
   producer.partition = client.find("partition");
   producer.also_at = client.find("also_at");
   producer.keys = client.find("keys");
+  producer.library = client.find("library");
   producer.rack = client.find("rack");
   producer.version = client.find("version");
   if (producer.name == nullptr) {

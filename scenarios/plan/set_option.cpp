@@ -6,6 +6,7 @@
 #include "model/rules/rules.h"
 #include "scenarios/json/lookalikes.h"
 #include "scenarios/plan/apply_key.h"
+#include "scenarios/plan/client_partitions.h"
 #include "scenarios/plan/consistency.h"
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/plan/release.h"
@@ -31,10 +32,26 @@ Problem option_problem(const Complaint& complaint) {
 
 Complaint conflict(std::string message) { return {false, true, "conflict", std::move(message), {}}; }
 
+template <typename Client>
+bool is_key_of_librdkafka_client(const std::vector<Client>& clients, std::string_view key) {
+  return std::ranges::any_of(clients, [&](const Client& client) {
+    return client.library == model::Library::librdkafka && find_in(keys_of(&client).modelled, key) != nullptr;
+  });
+}
+
+// A client that only serves to check the key and its value.
+template <typename Client>
+Client probe_for(const std::vector<Client>& clients, std::string_view key) {
+  const bool has_java = clients.empty() || std::ranges::count(clients, model::Library::java, &Client::library) > 0;
+  Client probe;
+  if (!has_java || is_key_of_librdkafka_client(clients, key)) probe.library = model::Library::librdkafka;
+  return probe;
+}
+
 // A mistake is one even if there are no clients.
 Complaint apply_to_producers(const sim::Plan& plan, model::ClusterConfig& config, std::string_view key,
                              std::string_view text) {
-  ProducerConfig probe;
+  ProducerConfig probe = probe_for(config.producers, key);
   Complaint complaint = apply_key(plan.version, key, text, probe);
   const ExplicitKeys set{key == "enable.idempotence", key == "delivery.timeout.ms",
                          key == "max.in.flight.requests.per.connection"};
@@ -67,7 +84,8 @@ Complaint apply_acks(sim::Plan& plan, model::ClusterConfig& config, std::string_
     const model::Profile* profile = model::find_profile(sim::version_of(plan, config.producer_id(i)));
     const bool is_usual =
         profile != nullptr ? profile->producer.enable_idempotence : ProducerConfig{}.enable_idempotence;
-    if (producer.acks != model::Acks::all) producer.enable_idempotence = is_usual;
+    if (producer.acks != model::Acks::all)
+      producer.enable_idempotence = is_usual && producer.library == model::Library::java;
     producer.acks = *acks;
     settle_producer(producer, {}, sim::version_of(plan, config.producer_id(i)));
   }
@@ -76,8 +94,9 @@ Complaint apply_acks(sim::Plan& plan, model::ClusterConfig& config, std::string_
 
 Complaint apply_to_consumers(const sim::Plan& plan, model::ClusterConfig& config, std::string_view key,
                              std::string_view text) {
-  ConsumerConfig probe;
+  ConsumerConfig probe = probe_for(config.consumers, key);
   for (std::size_t i = 0; i < config.consumers.size(); ++i) {
+    if (config.consumers[i].stores_commits()) config.consumers[i].group_offsets.reset();  // it is assigned anew
     apply_key(sim::version_of(plan, config.consumer_id(i)), key, text, config.consumers[i]);
   }
   return apply_key(plan.version, key, text, probe);
@@ -115,8 +134,10 @@ Complaint apply_to_cluster(const sim::Plan& plan, model::ClusterConfig& config, 
     return apply_to_consumers(plan, config, key.substr(kConsumerPrefix.size()), text);
   }
   // A client's key that has an effect goes before one that has none: producers have a client.rack too.
-  if (find_setting<ProducerConfig>(key) != nullptr) return apply_to_producers(plan, config, key, text);
-  if (find_setting<ConsumerConfig>(key) != nullptr) return apply_to_consumers(plan, config, key, text);
+  if (find_setting<ProducerConfig>(key) != nullptr || is_key_of_librdkafka_client(config.producers, key))
+    return apply_to_producers(plan, config, key, text);
+  if (find_setting<ConsumerConfig>(key) != nullptr || is_key_of_librdkafka_client(config.consumers, key))
+    return apply_to_consumers(plan, config, key, text);
   if (is_key_of(KeyOwner::producer, key)) return apply_to_producers(plan, config, key, text);
   if (is_key_of(KeyOwner::consumer, key)) return apply_to_consumers(plan, config, key, text);
   if (is_key_of(KeyOwner::topic, key)) {
@@ -139,6 +160,15 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
     const std::string_view key = assignment.substr(0, equals), text = assignment.substr(equals + 1);
     const bool is_acks = key == "acks" || key == "producer.acks";
     complaint = is_acks ? apply_acks(plan, config, text) : apply_to_cluster(plan, config, key, text);
+    if (!assign_client_partitions(config))
+      complaint = {true, true, "no-effect", "group.id has no effect without the topic __consumer_offsets",
+                   "add that topic to the cluster"};
+    // The loader has sized __consumer_offsets (LoadOptions::settings).
+    if ((key == "offsets.topic.replication.factor" || key == "offsets.topic.num.partitions") &&
+        std::ranges::any_of(config.consumers, &ConsumerConfig::stores_commits)) {
+      const auto& offsets = std::ranges::find(config.topics, model::kOffsetsTopic, &TopicConfig::name)->assignment;
+      if (text == std::to_string(key.ends_with("factor") ? offsets.front().size() : offsets.size())) return {};
+    }
     if (complaint.message.empty() || complaint.is_applied) plan.config = std::move(config);
     sim::note_data(plan);
     if (complaint.message.empty()) {

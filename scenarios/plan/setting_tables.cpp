@@ -98,6 +98,9 @@ constexpr Setting<B> kBrokerSettings[] = {
     secs<B, &B::leader_imbalance_check_interval>("leader.imbalance.check.interval.seconds"),
     integer<B, &B::leader_imbalance_per_broker_percentage>("leader.imbalance.per.broker.percentage", 0, 100),
     bytes<B, &B::leader_replication_throttled_rate>("leader.replication.throttled.rate", 0, model::kUnthrottled),
+    bytes<B, &B::log_flush_interval_messages>("log.flush.interval.messages", 1, model::kNoFlush),
+    bytes<B, &B::log_flush_interval_ms>("log.flush.interval.ms", 0, model::kNoFlush),
+    bytes<B, &B::log_flush_scheduler_interval_ms>("log.flush.scheduler.interval.ms", 1, model::kNoFlush),
     integer<B, &B::min_insync_replicas>("min.insync.replicas", 1),
     integer<B, &B::num_replica_fetchers>("num.replica.fetchers", 1, 64),
     ms<B, &B::replica_fetch_backoff>("replica.fetch.backoff.ms", 0),
@@ -139,6 +142,8 @@ constexpr Setting<Q> kQuorumSettings[] = {
 
 using T = TopicConfig;
 constexpr Setting<T> kTopicSettings[] = {
+    bytes<T, &T::flush_messages>("flush.messages", 0, model::kNoFlush),
+    bytes<T, &T::flush_ms>("flush.ms", 0, model::kNoFlush),
     {.key = kThrottledFollowers, .kind = SettingKind::text, .text = &T::follower_replication_throttled_replicas},
     {.key = kThrottledLeaders, .kind = SettingKind::text, .text = &T::leader_replication_throttled_replicas},
     integer<T, &T::min_insync_replicas>("min.insync.replicas", 1),
@@ -162,7 +167,7 @@ constexpr Setting<ProducerConfig> batch_size() {
             const std::int64_t least = model::kBatchHeaderBytes + producer.batch_records * kRecordBytes;
             const std::int64_t most = least + kRecordBytes - 1;
             const std::int64_t round = most / kKilobyte * kKilobyte;
-            return round >= least ? round : least;
+            return round >= least ? round : std::max(least, most / 1'000 * 1'000);
           }};
 }
 
@@ -195,10 +200,13 @@ constexpr Setting<P> kProducerSettings[] = {
 
 using C = ConsumerConfig;
 constexpr Setting<C> kConsumerSettings[] = {
+    ms<C, &C::auto_commit_interval>("auto.commit.interval.ms", 0, kInt),
     word<C, &C::auto_offset_reset>("auto.offset.reset", kOffsetResets),
     {.key = "client.rack", .kind = SettingKind::text, .text = &C::client_rack},
+    boolean<C, &C::enable_auto_commit>("enable.auto.commit"),
     ms<C, &C::fetch_max_wait>("fetch.max.wait.ms", 0),
     integer<C, &C::fetch_min_bytes>("fetch.min.bytes", 0),
+    {.key = "group.id", .kind = SettingKind::text, .text = &C::group_id},
     integer<C, &C::max_partition_fetch_bytes>("max.partition.fetch.bytes", 1),
     ms<C, &C::metadata_max_age>("metadata.max.age.ms", 1),
     ms<C, &C::reconnect_backoff_max>("reconnect.backoff.max.ms", 0),
@@ -208,12 +216,89 @@ constexpr Setting<C> kConsumerSettings[] = {
     ms<C, &C::retry_backoff>("retry.backoff.ms", 0),
 };
 
+// --- librdkafka: each alias has a row ---------------------------------------------------------------
+
+// 0 and -1 mean no limit, and no run lasts longer than a day.
+template <typename Owner, Duration Owner::*kMember>
+constexpr Setting<Owner> limit_ms(std::string_view key, std::int64_t min, std::int64_t max) {
+  Setting<Owner> row = ms<Owner, kMember>(key, min, max);
+  row.set = [](Owner& owner, std::int64_t value) {
+    owner.*kMember = model::milliseconds(value <= 0 ? kDayMs : std::min(value, kDayMs));
+  };
+  row.get = [](const Owner& owner) { return (owner.*kMember).us / 1'000 % kDayMs; };
+  return row;
+}
+
+// The words repeat the order of the enumeration, which has `kValues` values.
+template <typename Owner, auto kMember, std::int64_t kValues>
+constexpr Setting<Owner> synonyms(std::string_view key, std::span<const std::string_view> words) {
+  Setting<Owner> row = word<Owner, kMember>(key, words);
+  row.set = [](Owner& owner, std::int64_t value) {
+    owner.*kMember = static_cast<std::remove_cvref_t<decltype(owner.*kMember)>>(value % kValues);
+  };
+  return row;
+}
+
+constexpr std::string_view kPartitioners[] = {"murmur2_random", "consistent_random"};  // in the order of model::KeyHash
+constexpr std::string_view kResetSynonyms[] = {"latest",   "earliest", "error", "largest",
+                                               "smallest", "none",     "end",   "beginning"};
+
+constexpr Setting<P> kLibrdkafkaProducerSettings[] = {
+    batch_size(),
+    limit_ms<P, &P::delivery_timeout>("delivery.timeout.ms", 0, kInt),
+    boolean<P, &P::enable_idempotence>("enable.idempotence"),
+    ms<P, &P::linger>("linger.ms", 0, 900'000),
+    integer<P, &P::max_in_flight>("max.in.flight", 1, 1'000'000),
+    integer<P, &P::max_in_flight>("max.in.flight.requests.per.connection", 1, 1'000'000),
+    integer<P, &P::retries>("message.send.max.retries", 0),
+    limit_ms<P, &P::delivery_timeout>("message.timeout.ms", 0, kInt),
+    word<P, &P::key_hash>("partitioner", kPartitioners),
+    {"queue.buffering.max.kbytes", SettingKind::integer, 1, kInt,
+     [](P& producer, std::int64_t value) { producer.buffer_memory = value * 1'024; },
+     [](const P& producer) { return producer.buffer_memory / 1'024; }},
+    integer<P, &P::buffer_records>("queue.buffering.max.messages", 0),
+    ms<P, &P::linger>("queue.buffering.max.ms", 0, 900'000),
+    ms<P, &P::reconnect_backoff_max>("reconnect.backoff.max.ms", 0, 3'600'000),
+    ms<P, &P::reconnect_backoff>("reconnect.backoff.ms", 0, 3'600'000),
+    ms<P, &P::ack_timeout>("request.timeout.ms", 1, 900'000),
+    integer<P, &P::retries>("retries", 0),
+    ms<P, &P::retry_backoff_max>("retry.backoff.max.ms", 1, 300'000),
+    ms<P, &P::retry_backoff>("retry.backoff.ms", 1, 300'000),
+    ms<P, &P::request_timeout>("socket.timeout.ms", 10, 300'000),
+    limit_ms<P, &P::metadata_max_age>("topic.metadata.refresh.interval.ms", -1, 3'600'000),
+};
+
+constexpr Setting<C> kLibrdkafkaConsumerSettings[] = {
+    ms<C, &C::auto_commit_interval>("auto.commit.interval.ms", 0),
+    synonyms<C, &C::auto_offset_reset, 3>("auto.offset.reset", kResetSynonyms),
+    {.key = "client.rack", .kind = SettingKind::text, .text = &C::client_rack},
+    boolean<C, &C::enable_auto_commit>("enable.auto.commit"),
+    ms<C, &C::fetch_error_backoff>("fetch.error.backoff.ms", 0, 300'000),
+    integer<C, &C::max_partition_fetch_bytes>("fetch.message.max.bytes", 1),
+    integer<C, &C::fetch_min_bytes>("fetch.min.bytes", 1),
+    ms<C, &C::fetch_max_wait>("fetch.wait.max.ms", 0, 300'000),
+    {.key = "group.id", .kind = SettingKind::text, .text = &C::group_id},
+    integer<C, &C::max_partition_fetch_bytes>("max.partition.fetch.bytes", 1),
+    ms<C, &C::reconnect_backoff_max>("reconnect.backoff.max.ms", 0, 3'600'000),
+    ms<C, &C::reconnect_backoff>("reconnect.backoff.ms", 0, 3'600'000),
+    ms<C, &C::retry_backoff_max>("retry.backoff.max.ms", 1, 300'000),
+    ms<C, &C::retry_backoff>("retry.backoff.ms", 1, 300'000),
+    ms<C, &C::request_timeout>("socket.timeout.ms", 10, 300'000),
+    limit_ms<C, &C::metadata_max_age>("topic.metadata.refresh.interval.ms", -1, 3'600'000),
+};
+
 }  // namespace
 
 std::span<const Setting<BrokerSettings>> broker_settings() { return kBrokerSettings; }
 std::span<const Setting<QuorumSettings>> quorum_settings() { return kQuorumSettings; }
 std::span<const Setting<TopicConfig>> topic_settings() { return kTopicSettings; }
-std::span<const Setting<ProducerConfig>> producer_settings() { return kProducerSettings; }
-std::span<const Setting<ConsumerConfig>> consumer_settings() { return kConsumerSettings; }
+std::span<const Setting<ProducerConfig>> producer_settings(model::Library library) {
+  if (library == model::Library::librdkafka) return kLibrdkafkaProducerSettings;
+  return kProducerSettings;
+}
+std::span<const Setting<ConsumerConfig>> consumer_settings(model::Library library) {
+  if (library == model::Library::librdkafka) return kLibrdkafkaConsumerSettings;
+  return kConsumerSettings;
+}
 
 }  // namespace scenarios

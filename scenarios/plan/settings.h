@@ -36,20 +36,23 @@ std::string value_text(const Setting<Owner>& row, const Owner& owner) {
   if (row.kind == SettingKind::text) return owner.*(row.text);
   const std::int64_t value = row.get(owner);
   if (row.kind == SettingKind::word) return std::string(row.words[static_cast<std::size_t>(value)]);
+  if (value == model::kInherited && row.min >= 0) return "";
   return row.kind == SettingKind::boolean ? (value != 0 ? "true" : "false") : std::to_string(value);
 }
 // Keys that the model implements, alphabetically.
 std::span<const Setting<model::BrokerSettings>> broker_settings();
 std::span<const Setting<model::QuorumSettings>> quorum_settings();  // keys of brokers and controllers of KRaft mode
 std::span<const Setting<model::TopicConfig>> topic_settings();
-std::span<const Setting<model::ProducerConfig>> producer_settings();
-std::span<const Setting<model::ConsumerConfig>> consumer_settings();
+std::span<const Setting<model::ProducerConfig>> producer_settings(model::Library library = model::Library::java);
+std::span<const Setting<model::ConsumerConfig>> consumer_settings(model::Library library = model::Library::java);
 
 // Real keys of Kafka without effect in the model, alphabetically: they warn.
 std::span<const std::string_view> unmodelled_broker_keys();
 std::span<const std::string_view> unmodelled_topic_keys();
 std::span<const std::string_view> unmodelled_producer_keys();
 std::span<const std::string_view> unmodelled_consumer_keys();
+// Every key of librdkafka, alphabetically. A producer accepts the keys of a consumer too, and ignores them.
+std::span<const std::string_view> librdkafka_keys();
 
 // Whose configuration a key may stand in.
 enum class KeyOwner : std::uint8_t { cluster, topic, producer, consumer };

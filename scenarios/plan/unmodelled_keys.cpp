@@ -16,6 +16,9 @@ constexpr std::string_view kBrokerKeys[] = {
 constexpr std::string_view kIdleProducerKeys[] = {
 #include "scenarios/plan/producer_keys.inc"
 };
+constexpr std::string_view kKeysOfLibrdkafka[] = {
+#include "scenarios/plan/librdkafka_keys.inc"
+};
 constexpr std::string_view kIdleConsumerKeys[] = {
 #include "scenarios/plan/consumer_keys.inc"
 };
@@ -51,8 +54,6 @@ constexpr std::string_view kIdleTopicKeys[] = {
     "compression.zstd.level",
     "delete.retention.ms",
     "file.delete.delay.ms",
-    "flush.messages",
-    "flush.ms",
     "index.interval.bytes",
     "local.retention.bytes",
     "local.retention.ms",
@@ -134,6 +135,7 @@ std::span<const std::string_view> unmodelled_broker_keys() {
 std::span<const std::string_view> unmodelled_topic_keys() { return kIdleTopicKeys; }
 std::span<const std::string_view> unmodelled_producer_keys() { return kIdleProducerKeys; }
 std::span<const std::string_view> unmodelled_consumer_keys() { return kIdleConsumerKeys; }
+std::span<const std::string_view> librdkafka_keys() { return kKeysOfLibrdkafka; }
 
 std::span<const std::string_view> key_families(KeyOwner owner) {
   const std::span<const std::string_view> all(kFamilies);

@@ -240,7 +240,7 @@ void read_node_facts(const Value& rows, sim::Observed& observed, RecordingReader
       const auto partition = name != nullptr ? reader.partition_named(*name) : std::nullopt;
       const auto members = to != nullptr ? reader.brokers_numbered(*to) : std::nullopt;
       if (partition && members) observed.shrinks.push_back({*t, *partition, *members});
-    } else if (fact->text == "raft" || fact->text == "stopped") {
+    } else if (fact->text == "raft" || fact->text == "stopped" || fact->text == "halted") {
       read_server_event(row, *t, observed, reader);
     } else {
       check_fact_name(*fact, kJudgedNodeFacts, kOtherNodeFacts, reader);

@@ -19,6 +19,7 @@ namespace scenarios {
 namespace {
 
 constexpr auto kNodeFaultKeys = std::to_array<std::string_view>({"t", "what", "who"});
+constexpr auto kDiskFaultKeys = std::to_array<std::string_view>({"t", "until", "what", "who"});
 constexpr auto kCutKeys = std::to_array<std::string_view>({"from", "oneway", "t", "to", "until", "what"});
 // `t` is when the tool had returned, `asked` when it was called: the replay elects at `t`.
 constexpr auto kElectKeys = std::to_array<std::string_view>({"asked", "partition", "t", "topic", "type", "what"});
@@ -189,13 +190,22 @@ void read_who(const Value& row, sim::Fault& fault, RecordingReader& reader) {
   fault.text += names_of(fault.who);
 }
 
+void read_until(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+  if (const auto until = reader.maybe_millis(row, "until"))
+    fault.lasts = std::max(sim::time_of(*until) - fault.at, model::microseconds(1));
+}
+
+void read_disk_fault(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+  read_who(row, fault, reader);
+  read_until(row, fault, reader);
+}
+
 void read_cut(const Value& row, sim::Fault& fault, RecordingReader& reader) {
   fault.from = read_nodes(row, "from", reader);
   fault.to = read_nodes(row, "to", reader);
   if (const Value* one_way = reader.maybe(row, "oneway", Value::Kind::boolean)) fault.one_way = one_way->boolean;
   fault.text += names_of(fault.from) + (fault.one_way ? " to" : " from") + names_of(fault.to);
-  if (const auto until = reader.maybe_millis(row, "until"))
-    fault.lasts = std::max(sim::time_of(*until) - fault.at, model::microseconds(1));
+  read_until(row, fault, reader);
 }
 
 void read_delay(const Value& row, sim::Fault& fault, RecordingReader& reader) {
@@ -244,6 +254,7 @@ constexpr auto kFaults = std::to_array<FaultWord>({
     {"pause", sim::FaultKind::pause, kNodeFaultKeys, read_who},
     {"resume", sim::FaultKind::resume, kNodeFaultKeys, read_who},
     {"wipe", sim::FaultKind::wipe, kNodeFaultKeys, read_who},
+    {"fail_disk", sim::FaultKind::fail_disk, kDiskFaultKeys, read_disk_fault},
     {"cut", sim::FaultKind::cut, kCutKeys, read_cut},
     {"heal", sim::FaultKind::heal, kCutKeys, read_heal},
     {"delay", sim::FaultKind::delay, kDelayKeys, read_delay},

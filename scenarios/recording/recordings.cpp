@@ -150,6 +150,7 @@ ClusterParts parts_of(const Value& recording, RecordingReader::Unknown& unknown,
   parts.config = recording.find("broker_config");
   parts.per_broker = recording.find("per_broker");
   parts.plain_seconds = true;
+  parts.ignores_groups = true;
   if (const Value* faults = recording.find("faults")) parts.loads = count_loads(*faults);
   parts.producer_retries = 0;
   parts.producer_linger = model::Duration{};

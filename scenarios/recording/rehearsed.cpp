@@ -88,6 +88,12 @@ bool read_rehearsed_set_up(const Value& recording, const std::string& version, s
   check_keys(*written, kRehearsedKeys, "the scenario of a recording", reader.problems());
   if (reader.problems().has_errors()) return false;
   Value scenario = *written;
+  // The rehearsals that did not settle did not play group.id either.
+  if (recording.find("settling") == nullptr && scenario.find("clients") != nullptr) {
+    for (Value& client : member_in(scenario, "clients").items) {
+      for (Member& part : client.members) erase_member(part.value, "group.id");
+    }
+  }
   // A client may start at the scenario's last instant, which the recorder may have noted a little early.
   Value& until = member_in(scenario, "until");
   until.kind = Value::Kind::string;

@@ -16,16 +16,15 @@ constexpr auto kSpeltOutKeys = std::to_array<std::string_view>(
     {"delivery.timeout.ms", "enable.idempotence", "linger.ms", "max.in.flight.requests.per.connection", "retries"});
 
 // A key is not played if it has one of these parts, or is one of the whole keys below.
-constexpr auto kUnplayedParts =
-    std::to_array<std::string_view>({".class",     "advertised.",       "authorizer.", "bootstrap.servers",
-                                     "confluent.", "delegation.token.", "listener",    "log.dir",
-                                     "metrics",    "migration",         "password.",   "providers",
-                                     "remote.",    "reporter",          "rlmm.",       "rsm.",
-                                     "sasl.",      "security.",         "serializer",  "ssl."});
+constexpr auto kUnplayedParts = std::to_array<std::string_view>(
+    {".class",     "plugin.",           "broker.list", "advertised.", "authorizer.", "bootstrap.servers",
+     "confluent.", "delegation.token.", "listener",    "log.dir",     "metrics",     "migration",
+     "password.",  "providers",         "remote.",     "reporter",    "rlmm.",       "rsm.",
+     "sasl.",      "security.",         "serializer",  "ssl."});
 constexpr auto kUnplayedKeys = std::to_array<std::string_view>(
-    {"broker.id", "client.id", "controller.quorum.voters", "eligible.leader.replicas.version", "group.id",
-     "group.instance.id", "host.name", "kraft.version", "metadata.version", "node.id", "port", "process.roles",
-     "transactional.id", "zookeeper.clientCnxnSocket", "zookeeper.connect", "zookeeper.set.acl"});
+    {"broker.id", "client.id", "controller.quorum.voters", "eligible.leader.replicas.version", "group.instance.id",
+     "host.name", "kraft.version", "metadata.version", "node.id", "port", "process.roles", "transactional.id",
+     "zookeeper.clientCnxnSocket", "zookeeper.connect", "zookeeper.set.acl"});
 
 Value& config_of_client(Value& client) {
   return member_in(client, client.find("props") != nullptr ? "props" : "config");
@@ -77,6 +76,7 @@ void spell_out_clients(const sim::Plan& plan, Value& clients) {
     member_in(client, "count") = integer_value(producer.count);
     member_in(client, "acks") =
         producer.acks == model::Acks::all ? string_value("all") : integer_value(static_cast<int>(producer.acks));
+    if (producer.library != model::Library::java) continue;  // its defaults do not depend on the release
     for (const std::string_view key : kSpeltOutKeys) {
       const std::string text = value_text(*find_setting<model::ProducerConfig>(key), producer);
       member_in(config_of_client(client), key) = tree_of_json(text);

@@ -44,6 +44,8 @@ void refuse_in_cluster(const sim::Plan& plan, const Value& cluster, RefusalList&
   }
   if (model::has_any(plan.config.producers, [](const auto& producer) { return !producer.extra_records.empty(); }))
     refusals.add("also_at", "send single records at given times");
+  if (plan.config.startup.log_recovery.us > 0)
+    refusals.add("log_recovery", "make the recovery of a log take a given time");
   if (plan.config.other_partitions.count > 0) refusals.add("other_partitions", "add partitions that are only a count");
   if (const Value* boot = cluster.find("boot"); boot != nullptr && boot->text == "together") {
     refusals.add("boot", "play the boot itself, because it begins with a cluster that is up");

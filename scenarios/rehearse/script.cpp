@@ -179,6 +179,7 @@ class ScriptWriter {
       member_in(row, "topic") = string_value(config_.topics[model::index(topic)].name);
       member_in(row, "version") =
           written.find("version") == nullptr ? Value{} : string_value(sim::version_of(plan_, node));
+      if (const Value* library = written.find("library")) member_in(row, "library") = *library;
       member_in(row, "start_ms") = millis_value(std::ranges::find(plan_.starts, node, &sim::Start::node)->at);
       if (is_producer) {
         write_records(config_.producer(node), row);

@@ -11,6 +11,7 @@
 #include "scenarios/plan/places.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/schema.h"
+#include "scenarios/write/cuts.h"
 
 namespace scenarios {
 namespace {
@@ -115,6 +116,7 @@ void write_settings(std::span<const Setting<Owner>> rows, const Owner& wanted, c
   for (const Setting<Owner>& row : rows) {
     const std::string text = value_text(row, wanted);
     if (text == value_text(row, read)) continue;
+    if (text.empty() && row.kind == SettingKind::integer) continue;  // inherited
     const bool is_words = row.kind == SettingKind::text || row.kind == SettingKind::word;
     member_in(place(row), row.key) = is_words ? string_value(text) : tree_of_json(text);
   }
@@ -144,7 +146,8 @@ void write_clients(const model::ClusterConfig& wanted, const model::ClusterConfi
       return member_in(client, client.find("props") != nullptr ? "props" : "config");
     };
     if (client.find("consumer") != nullptr) {
-      write_settings(consumer_settings(), wanted.consumers[consumers], read.consumers[consumers], config);
+      write_settings(consumer_settings(wanted.consumers[consumers].library), wanted.consumers[consumers],
+                     read.consumers[consumers], config);
       ++consumers;
       continue;
     }
@@ -155,7 +158,7 @@ void write_clients(const model::ClusterConfig& wanted, const model::ClusterConfi
       member_in(client, "acks") =
           producer.acks == model::Acks::all ? string_value("all") : integer_value(static_cast<int>(producer.acks));
     }
-    write_settings(producer_settings(), producer, was, config);
+    write_settings(producer_settings(producer.library), producer, was, config);
   }
 }
 
@@ -176,9 +179,14 @@ void write_release(const sim::Plan& plan, Value& cluster) {
   }
 }
 
-// A topic may be written as its partitions alone.
-void spell_out_topics(Value& cluster) {
+// A topic may be written as its partitions alone, and __consumer_offsets may be implied.
+void spell_out_topics(const model::ClusterConfig& config, Value& cluster) {
   if (cluster.find("topics") == nullptr) return;
+  if (!config.topics.empty() && config.topics.back().name == model::kOffsetsTopic &&
+      cluster.find("topics")->find(model::kOffsetsTopic) == nullptr) {
+    member_in(member_in(cluster, "topics"), model::kOffsetsTopic) =
+        partitions_value(config.topics.back().assignment, config);
+  }
   for (Member& topic : member_in(cluster, "topics").members) {
     if (!topic.value.is_object()) topic.value = tree_of_json("{\"partitions\": " + json_of(topic.value) + "}");
   }
@@ -221,7 +229,7 @@ Value scenario_of(const sim::Plan& plan, const Value& origin) {
   }
   write_release(plan, member_in(scenario, "cluster"));
   if (scenario.find("pins") != nullptr) erase_member(member_in(scenario, "cluster"), "boots_first");
-  spell_out_topics(member_in(scenario, "cluster"));
+  spell_out_topics(plan.config, member_in(scenario, "cluster"));
   if (!plan.defects.empty()) member_in(scenario, "defects") = strings_value(plan.defects);
   Value& faults = member_in(scenario, "faults") = tree_of_json("[]");
   for (const sim::Fault& fault : plan.faults) {

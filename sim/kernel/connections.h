@@ -100,6 +100,10 @@ class Connections {
   const model::ConnectionId& connection_of(std::uint32_t packet) const {
     return connections_[packets_[packet].connection].id;
   }
+  // Null if the packet carries no message.
+  const model::Body* next_message(std::uint32_t packet) const {
+    return packets_[packet].type == PacketType::data ? &packets_[packet].body : nullptr;
+  }
   // The process that the packet is for; kNoNode if none will notice it.
   model::NodeId receiver(std::uint32_t packet) const;
   // The receiver is paused: the packet waits, and so does what arrives behind it until it is delivered.

@@ -62,6 +62,7 @@ Engine::Engine(const Plan& run, Observer* watcher)
 
 [[gnu::flatten]] bool Engine::advance(std::int64_t limit_us) {
   Delivery delivery;
+  const std::uint64_t before = events;
   for (Event event; queue.pop_until(limit_us, event);) {
     if (queue.has_coming()) [[unlikely]]
       prefetch_events(*this, queue.take_coming());
@@ -69,11 +70,13 @@ Engine::Engine(const Plan& run, Observer* watcher)
     now_us = event.at_us;
     switch (event.wake()) {
       case Wake::packet:
-        if (!begin_packet(event, delivery)) continue;
-        break;
+        if (begin_packet(event, delivery)) break;
+        if (events != before) return true;  // the process has halted
+        continue;
       case Wake::timer:
-        if (!begin_timer(event, delivery)) continue;
-        break;
+        if (begin_timer(event, delivery)) break;
+        if (events != before) return true;
+        continue;
       case Wake::control:
         carry_out_control(*this, event.slot());
         return true;
@@ -115,7 +118,7 @@ bool Engine::begin_packet(const Event& event, Delivery& delivery) {
   delivery.packet = event.slot();
   const Arrival arrival = connections.plain_arrival(event.slot());
   if (arrival.body == nullptr || transfers || wants_causes || process(arrival.node).paused ||
-      process(arrival.node).raft_waits_until_us > now_us) [[unlikely]]
+      process(arrival.node).has_disk_fault || process(arrival.node).raft_waits_until_us > now_us) [[unlikely]]
     return begin_unusual_packet(event, delivery);
   begin_message(arrival, delivery);
   return true;
@@ -138,6 +141,7 @@ bool Engine::begin_packet(const Event& event, Delivery& delivery) {
       return false;
     }
     if (connections.must_wait(now_us, packet)) return false;
+    if (there.has_disk_fault && there.running && disk_stops_packet(*this, receiver, packet)) return false;
   }
   // What no process sees, an attempt to connect or a retransmission, hands on what it began with.
   if (wants_causes) origins.now = origins.of_packet(packet);
@@ -176,6 +180,8 @@ bool Engine::begin_timer(const Event& event, Delivery& delivery) {
     timers.postpone(event.slot(), there.raft_waits_until_us);
     return false;
   }
+  if (there.has_disk_fault && disk_stops_timer(*this, node, event.slot())) [[unlikely]]
+    return false;
   if (wants_causes) [[unlikely]]
     origins.now = origins.of_timer(event.slot());
   const model::TimerKey key = timers.take(event.slot());
@@ -284,7 +290,10 @@ void Engine::carry_out(model::NodeId node) {
 
 [[gnu::noinline, gnu::cold]] void Engine::open_and_close(model::NodeId node) {
   for (const model::ConnectionId& id : effects.closes) {
-    if (published && id.kind == model::ChannelKind::client && id.client == node && !effects.exits) {
+    // A consumer that turns to another coordinator has not waited for the old one.
+    const auto* consumer = std::get_if<model::Consumer>(&nodes[static_cast<std::size_t>(node)]);
+    const bool is_switch = consumer != nullptr && id.index != 0 && consumer->memory.group.link.broker != id.server;
+    if (published && id.kind == model::ChannelKind::client && id.client == node && !effects.exits && !is_switch) {
       observer->on_timeout({now(), node, id.server, connections.is_unanswered(id)});
     }
     // Only the network knows that the answer was on its way.
@@ -318,6 +327,11 @@ void Engine::tell(model::NodeId node, const model::Fact& fact) {
     writeback.on_shorter(node, deleted->partition, 0);
   } else if (const auto* cut = std::get_if<model::MetadataTruncated>(&fact)) {
     writeback.on_shorter_metadata(node, cut->to);
+  } else if (std::holds_alternative<model::LogRecoveryStarted>(fact) ||
+             std::holds_alternative<model::LogRecovered>(fact)) {
+    process(node).is_recovering = std::holds_alternative<model::LogRecoveryStarted>(fact);
+    publish_machines(*this);
+    if (observer != nullptr) observer->on_aftermath(now());
   }
 }
 

@@ -12,6 +12,7 @@
 #include "sim/kernel/committed_metadata.h"
 #include "sim/kernel/connections.h"
 #include "sim/kernel/dice.h"
+#include "sim/kernel/disk_faults.h"
 #include "sim/kernel/event_queue.h"
 #include "sim/kernel/local_clock.h"
 #include "sim/kernel/observer.h"
@@ -41,6 +42,8 @@ struct ImpairmentCauses {
 struct Process {
   bool running = false, has_run = false;
   bool paused = false;
+  bool is_recovering = false;                     // its logs
+  bool has_disk_fault = false;                    // repeats `disk` beside the members that every event reads
   bool has_plain_timers = true;                   // no pins are left, and its clock runs as usual
   std::int32_t paused_by = Connections::kNoRow;   // fault row
   std::int32_t stopped_by = Connections::kNoRow;  // fault row that asked it to end
@@ -53,6 +56,7 @@ struct Process {
   Dice choices, resume, exit;
   const model::Rules* rules = nullptr;
   ImpairmentCauses causes;
+  DiskCondition disk;
   void note_timers() { has_plain_timers = clock.is_as_usual() && !pins.any(); }
 };
 
@@ -127,6 +131,8 @@ struct Engine {
   bool end_process(model::NodeId node, std::int32_t row, ProcessEnd how);
   bool pause(model::NodeId node, std::int32_t row);
   bool resume(model::NodeId node);
+  // A write has failed. The end of the process is an event.
+  void halt(model::NodeId node, DiskFault fault);
   // False: no process is there. A paused one gets it when it wakes.
   bool act(model::NodeId node, const model::Act& what);
   // The disk of a process that has ended: what it lost is told and returned, in records.

@@ -332,6 +332,33 @@ constexpr auto kTraits = std::to_array<FaultTraits>({
                     "throttled reassignment has named.",
      .vacuous_if = "no replica is named",
      .example = R"j({"at": "10s", "throttle": "10MB/s"})j"},
+    {.kind = FaultKind::fail_disk,
+     .name = "fail_disk",
+     .noun = "failed disk",
+     .subject = FaultSubject::nodes,
+     .nodes = kKafkaServers,
+     .label = "Fill or fail the disk",
+     .summary = "The server halts at its next write, and cannot start until the disk is repaired.",
+     .description = "The disk is full or has failed, and keeps its data. The broker or controller halts at its next "
+                    "write: an append, a metadata record, or the checkpoint of the high watermarks. Every start halts "
+                    "too. A wipe replaces the disk.",
+     .undoing = "repairs the disk, and starts a process that has halted",
+     .vacuous_if = "there was no write",
+     .example = R"j({"at": "10s", "fail_disk": "b1", "for": "30s"})j"},
+    {.kind = FaultKind::hang_disk,
+     .name = "hang_disk",
+     .noun = "hung disk",
+     .subject = FaultSubject::nodes,
+     .nodes = kKafkaServers,
+     .label = "Hang the disk",
+     .summary = "Writes block, but the broker stays registered and keeps leading.",
+     .description =
+         "Every write blocks. Heartbeats go on, so a broker stays registered and keeps leading. Each blocked "
+         "connection holds one of 8 request threads, and with all 8 blocked the broker answers nothing. Replica "
+         "fetchers, the member of the metadata quorum, a start and a shutdown block too. A wipe replaces the disk.",
+     .undoing = "lets the blocked writes finish",
+     .vacuous_if = "there was no write",
+     .example = R"j({"at": "10s", "hang_disk": "b1", "for": "30s"})j"},
 });
 static_assert(kTraits.size() == kFaultKinds && std::ranges::is_sorted(kTraits, {}, &FaultTraits::kind));
 

@@ -33,8 +33,10 @@ enum class FaultKind : std::uint8_t {
   add_voter,
   remove_voter,
   throttle,
+  fail_disk,
+  hang_disk,
 };
-inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::throttle) + 1;
+inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::hang_disk) + 1;
 
 // What the fault's key has as its value in a scenario.
 enum class FaultSubject : std::uint8_t { nodes, sides, partition, topic, flag, rate };

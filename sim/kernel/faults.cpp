@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/kernel/engine.h"
+#include "sim/kernel/operator_acts.h"
 #include "sim/kernel/roles.h"
 #include "sim/kernel/triggers.h"
 
@@ -66,7 +67,12 @@ bool stop(Engine& engine, model::NodeId node, std::int32_t row) {
 
 // The process first, if there is one: no disk goes from under a running process.
 bool wipe(Engine& engine, model::NodeId node, std::int32_t row) {
-  const bool ended = engine.end_process(node, row, ProcessEnd::kill);
+  Process& there = engine.process(node);
+  const bool has_halted = std::ranges::count(there.disk.faults, there.causes.down, &DiskFault::number) > 0;
+  const bool ended = engine.end_process(node, row, ProcessEnd::kill) || has_halted;
+  if (has_halted) there.causes.down = engine.current_fault;
+  there.disk = {};
+  there.has_disk_fault = false;
   engine.process(node).causes.empty_disk = engine.current_fault;
   publish_machines(engine);
   engine.fault_effects[static_cast<std::size_t>(row)].wiped += engine.wipe(node);
@@ -124,6 +130,8 @@ bool hit(Engine& engine, const Fault& fault, model::NodeId node, std::int32_t ro
     case FaultKind::add_voter:
     case FaultKind::remove_voter:
     case FaultKind::throttle:
+    case FaultKind::fail_disk:
+    case FaultKind::hang_disk:
       return false;  // not about single processes
   }
   return false;
@@ -208,75 +216,9 @@ AppliedFault resolved(const Engine& engine, std::size_t row) {
   return applied;
 }
 
-// Kafka's tools do it: in KRaft mode they ask the controller for what they otherwise write to ZooKeeper.
-// Who answers a tool of KRaft mode now: an active controller, awake. kNoNode: nobody.
-model::NodeId answering_controller(Engine& engine) {
-  const model::NodeId leader = controller_of(engine.view());
-  if (leader == model::kNoNode || engine.process(leader).paused) return model::kNoNode;
-  const model::QuorumMember member = member_of(engine.nodes[static_cast<std::size_t>(leader)]);
-  return member.controller != nullptr && model::is_active(*member.controller) ? leader : model::kNoNode;
-}
-
-// What a tool asks, whichever the mode.
-std::vector<model::Act> acts_of(const Fault& fault, const Nodes& who) {
-  if (fault.kind == FaultKind::elect) return {model::Elect{fault.partition, fault.unclean}};
-  if (fault.kind == FaultKind::create_topic) return {model::CreateTopic{fault.topic}};
-  if (fault.kind == FaultKind::alter_config) return {fault.alteration};
-  if (fault.kind == FaultKind::reassign) return {model::Reassign{fault.partition, fault.replicas}};
-  std::vector<model::Act> changes;
-  for (const model::NodeId node : who) {
-    changes.emplace_back(model::ChangeVoter{node, fault.kind == FaultKind::add_voter});
-  }
-  return changes;
-}
-
-// kNoNode: nobody answers.
-model::NodeId tool_asks(Engine& engine, const Fault& fault, const AppliedFault& applied) {
-  if (engine.committed) return answering_controller(engine);
-  if (fault.kind == FaultKind::create_topic || fault.kind == FaultKind::alter_config) return model::kZooKeeper;
-  if (fault.kind == FaultKind::add_voter || fault.kind == FaultKind::remove_voter) return model::kNoNode;  // no quorum
-  return applied.who.empty() ? model::kNoNode : applied.who.front();
-}
-
-// A tool sets its throttles before it asks for the rest.
-void set_throttles(Engine& engine, const Fault& fault) {
-  if (!engine.throttles) return;
-  model::Throttles& throttles = *engine.throttles;
-  const model::ClusterConfig& config = engine.plan.config;
-  const bool is_missed = fault.kind == FaultKind::create_topic && !fault.is_old_topic && !config.is_kraft();
-  for (std::size_t id = 1; id <= config.brokers.size(); ++id) {
-    if (is_missed) model::set_known(throttles, fault.topic, model::node_id(id), false);
-    if (fault.kind == FaultKind::alter_config)
-      model::set_known(throttles, fault.alteration.topic, model::node_id(id), true);
-  }
-  const std::size_t topic = model::index(fault.alteration.topic);
-  if (fault.throttled_leaders)
-    throttles.leader.replicas[topic] = *model::throttled_replicas_of(*fault.throttled_leaders);
-  if (fault.throttled_followers)
-    throttles.follower.replicas[topic] = *model::throttled_replicas_of(*fault.throttled_followers);
-  if (!fault.throttle) return;
-  if (fault.kind == FaultKind::throttle) {
-    for (std::size_t id = 1; id <= config.brokers.size(); ++id)
-      model::set_rate(throttles, model::node_id(id), *fault.throttle);
-    return;
-  }
-  model::throttle_reassignment(throttles, config, fault.partition, assignment_of(engine.view(), fault.partition),
-                               fault.replicas, *fault.throttle);
-}
-
-// Whether somebody answered.
-bool ask(Engine& engine, const Fault& fault, const AppliedFault& applied) {
-  const model::NodeId asked = tool_asks(engine, fault, applied);
-  if (asked == model::kNoNode) return false;
-  set_throttles(engine, fault);
-  bool any = false;
-  for (const model::Act& act : acts_of(fault, applied.who)) any |= engine.act(asked, act);
-  return any;
-}
-
 // Of an operator's act or of ZooKeeper: whether it reached somebody.
 bool act(Engine& engine, const Fault& fault, const AppliedFault& applied) {
-  if (traits_of(fault.kind).is_asked) return ask(engine, fault, applied);
+  if (traits_of(fault.kind).is_asked) return ask_cluster(engine, fault, applied);
   if (fault.kind == FaultKind::throttle) {
     set_throttles(engine, fault);
     return engine.throttles.has_value();
@@ -311,6 +253,9 @@ void disturb(Engine& engine, std::size_t row, AppliedFault& applied) {
       });
     case FaultKind::reset:
       return reset(engine, row, applied);
+    case FaultKind::fail_disk:
+    case FaultKind::hang_disk:
+      return begin_disk_fault(engine, applied);
     case FaultKind::slow_disk:
       for (const model::NodeId node : applied.who) {
         engine.connections.disturbances().add_disk(applied.number, row, fault, node);
@@ -392,6 +337,11 @@ void undo(Engine& engine, const Control& control) {
     case FaultKind::wipe:
     case FaultKind::stop:
       for (const model::NodeId node : who) engine.start_process(node, pins_of(fault));
+      return;
+    case FaultKind::fail_disk:
+    case FaultKind::hang_disk:
+      for (const model::NodeId node : end_disk_fault(engine, control.applied))
+        engine.start_process(node, pins_of(fault));
       return;
     case FaultKind::cut:
     case FaultKind::delay:

@@ -27,6 +27,9 @@ struct Impairment {
     delayed,
     lossy,
     reset,  // ends at the moment when it begins
+    failed_disk,
+    hung_disk,
+    recovering,  // a broker recovers its logs
   };
   model::NodeId node{};
   model::NodeId peer = model::kNoNode;  // for a link, the receiver of the packets that `node` sends

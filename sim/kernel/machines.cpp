@@ -59,7 +59,8 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
 [[gnu::noinline]] bool Engine::end_process(model::NodeId node, std::int32_t row, ProcessEnd how) {
   Process& ending = process(node);
   if (!ending.running) return false;
-  ending.running = ending.paused = false;
+  ending.running = ending.paused = ending.is_recovering = ending.disk.has_blocked_fetcher = false;
+  ending.disk.blocked_requests = 0;
   ending.causes.down = how == ProcessEnd::exit ? ending.causes.stopping : current_fault;
   ending.pins = {};
   ending.raft_waits_until_us = INT64_MIN;
@@ -88,6 +89,17 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
   }
   judge_states(*this);
   return true;
+}
+
+void Engine::halt(model::NodeId node, DiskFault fault) {
+  origins.now = Cause::fault(fault.number);
+  begin({{now_us}, 0, EventKind::act, node, model::kNoNode, {}, nullptr, {}});
+  tell(node, model::Halted{});
+  if (observer != nullptr) observer->on_step_over(now());
+  current_fault = fault.number;
+  end_process(node, static_cast<std::int32_t>(fault.row), ProcessEnd::kill);
+  current_fault = 0;
+  if (observer != nullptr) observer->on_aftermath(now());
 }
 
 // --- disks and clocks --------------------------------------------------------------------------------

@@ -118,6 +118,8 @@ class Observer {
   virtual void before_control_request(model::NodeId, const model::Body&) {}
   virtual void after_control_request(Time) {}
   virtual void on_fault(const AppliedFault&) {}
+  // An earlier fault has a late effect: a process halts, or log recovery begins or ends.
+  virtual void on_aftermath(Time) {}
   // The kernel asks once, at the start. It reports changes after their fault, and before what follows from them.
   virtual bool wants_impairments() const { return false; }
   virtual void on_impairments(std::span<const ImpairmentChange>) {}

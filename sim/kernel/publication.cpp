@@ -43,6 +43,9 @@ void publish_difference(Engine& engine, std::vector<Impairment>& before, std::ve
     if (!engine.connections.has_power(node)) add(Kind::no_power, process.causes.no_power);
     if (process.causes.empty_disk != 0) add(Kind::empty_disk, process.causes.empty_disk);
     if (!process.clock.is_as_usual()) add(Kind::skewed_clock, process.causes.skewed_clock);
+    if (process.is_recovering) add(Kind::recovering, process.causes.down);
+    for (const DiskFault& fault : process.disk.faults)
+      add(fault.kind == FaultKind::fail_disk ? Kind::failed_disk : Kind::hung_disk, fault.number);
   }
   engine.connections.disturbances().list_disks(now);
   publish_difference(engine, engine.published->machines, std::move(now));

@@ -43,8 +43,10 @@ bool World::is_disturbed() const {
   const auto& processes = engine_->processes;
   Connections& connections = engine_->connections;
   return connections.any_cut() || connections.disturbances().any() ||
-         std::any_of(processes.begin(), processes.end(),
-                     [](const Process& process) { return process.paused || !process.clock.is_as_usual(); });
+         std::any_of(processes.begin(), processes.end(), [](const Process& process) {
+           return process.paused || !process.clock.is_as_usual() || process.is_recovering ||
+                  (process.running && process.has_disk_fault);
+         });
 }
 bool World::has_late_packets() const {
   constexpr model::Duration kUsual = model::milliseconds(500);  // of a packet between continents, with its processing

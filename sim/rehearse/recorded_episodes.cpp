@@ -28,8 +28,21 @@ class RecordedEpisodes {
       add_records(outcome_.clients[i], observed_.clients[i]);
       add_waits(config_.producer_id(i), config_.producers[i].topic, late_writes(i));
     }
-    for (std::size_t i = 0; i < observed_.readers.size(); ++i)
+    for (std::size_t i = 0; i < observed_.readers.size(); ++i) {
       add_waits(config_.consumer_id(i), config_.consumers[i].topic, observed_.readers[i].late);
+      const CheckedReads reads = observed_.readers[i].checked.value_or(CheckedReads{});
+      for (const auto& [kind, records] : {std::pair(EpisodeKind::records_skipped, reads.skipped),
+                                          std::pair(EpisodeKind::records_read_again, reads.repeated)}) {
+        if (records > 0)
+          episodes_.push_back({kind,
+                               Time{0},
+                               time_of(outcome_.end),
+                               true,
+                               {config_.consumer_id(i)},
+                               partitions_of(config_.consumers[i].topic),
+                               records});
+      }
+    }
     for (std::size_t i = 0; i < outcome_.partitions.size(); ++i) add_partition(model::partition_id(i));
     for (const SilentWindow& vacancy : outcome_.vacancies) add_outage(EpisodeKind::no_controller, vacancy, {});
     std::erase_if(episodes_, [](const Episode& one) { return one.clients.empty() && one.length() < kNoticed; });

@@ -59,8 +59,21 @@ bool has_harm(const ObservedOutcome& outcome, RehearsedHarm harm, const model::C
   if (harm == RehearsedHarm::loss) return totals.lost > 0;
   if (harm == RehearsedHarm::duplication) return totals.duplicated > 0;
   if (harm == RehearsedHarm::reordering) return totals.reordered > 0;
+  if (harm != RehearsedHarm::stall) {
+    return std::ranges::any_of(outcome.clients, [&](const ClientOutcome& client) {
+      return client.checked &&
+             (harm == RehearsedHarm::skipping ? client.checked->skipped : client.checked->repeated) > 0;
+    });
+  }
   for (const ClientOutcome& client : outcome.clients) {
-    if (!config.is_producer(client.client)) continue;  // a consumer is also silent when there is nothing to read
+    if (!config.is_producer(client.client)) {
+      // A consumer is also silent when there is nothing to read, so records must have waited too.
+      const auto stalls = [](const Flow& flow) {
+        return std::ranges::any_of(flow.silences, [&](SilentWindow one) { return is_stall(flow, one); });
+      };
+      if (client.slowest > kSpanTolerance && std::ranges::any_of(client.flows, stalls)) return true;
+      continue;
+    }
     if (client.slowest > kSpanTolerance + config.producer(client.client).linger.us / 1'000) return true;
     for (const Flow& flow : client.flows) {
       if (std::ranges::any_of(flow.silences, [&](SilentWindow one) { return is_stall(flow, one); })) return true;
@@ -92,8 +105,8 @@ Forecast forecast_of(const Plan& plan) {
                       std::ssize(setup.config.topics[model::index(producer.topic)].assignment.front());
   }
   std::ranges::stable_sort(forecast.likely, std::ranges::greater{}, &Forecast::Likely::seeds);
-  for (const RehearsedHarm harm :
-       {RehearsedHarm::loss, RehearsedHarm::duplication, RehearsedHarm::reordering, RehearsedHarm::stall}) {
+  for (const RehearsedHarm harm : {RehearsedHarm::loss, RehearsedHarm::skipping, RehearsedHarm::duplication,
+                                   RehearsedHarm::rereading, RehearsedHarm::reordering, RehearsedHarm::stall}) {
     forecast.seeds_harmed =
         std::ranges::count_if(outcomes, [&](const ObservedOutcome& one) { return has_harm(one, harm, plan.config); });
     if (forecast.seeds_harmed == 0) continue;

@@ -19,7 +19,7 @@ namespace sim {
 inline constexpr std::int64_t kForecastSeeds = 20;
 
 // The worst comes first.
-enum class RehearsedHarm : std::uint8_t { loss, duplication, reordering, stall };
+enum class RehearsedHarm : std::uint8_t { loss, skipping, duplication, rereading, reordering, stall };
 bool has_harm(const ObservedOutcome& outcome, RehearsedHarm harm, const model::ClusterConfig& config);
 
 // A plan as a rehearsal plays it: after the plan's end, the cluster settles for kSettling.

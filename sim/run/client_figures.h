@@ -50,6 +50,7 @@ struct ConsumerFigures {
   std::int64_t most_behind = 0;
   std::int64_t bytes_across_racks = 0;  // served by a broker of another rack than its own
   Silence silence;                      // the longest time without a record, while it lived and there was one to read
+  std::int64_t skipped = 0;             // committed records that a reset of its position jumped over
   bool operator==(const ConsumerFigures&) const = default;
 };
 

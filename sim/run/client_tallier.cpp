@@ -119,10 +119,26 @@ void ClientTallier::note_harm(EpisodeKind kind, Time at, model::NodeId producer,
   evidence_->add({kind, producer, records.partition, due(producer, records.first_value, at), at, true, records.count});
 }
 
+void ClientTallier::note_misread(EpisodeKind kind, Time at, model::NodeId consumer, model::PartitionId partition,
+                                 std::int64_t records) {
+  Reader& reader = consumers_[config_.consumer_index(consumer)];
+  const Reading& reading = reader.reading[index(partition)];
+  (kind == EpisodeKind::records_skipped ? reader.figures.skipped : reader.figures.read_again) += records;
+  if (evidence_ != nullptr)
+    evidence_->add({kind, consumer, partition, reading.left_off, at, true, records}).follows_truncation |=
+        reading.was_truncated;
+}
+
+void ClientTallier::end_hold(Time at, model::NodeId consumer) {
+  const Time since = std::exchange(consumers_[config_.consumer_index(consumer)].held_since, std::nullopt).value_or(at);
+  if (evidence_ != nullptr && at - since >= kNoticed) evidence_->of(consumer).coordinator_waits[at] = since;
+}
+
 void ClientTallier::end_waits(Time at, model::NodeId client, Evidence::Fate fate) {
   if (evidence_ == nullptr) return;
   if (config_.is_consumer(client)) {
     Reader& reader = consumers_[config_.consumer_index(client)];
+    end_hold(at, client);
     for (std::size_t i = 0; reader.has_started && i < reader.reading.size(); ++i) {
       const model::Offset position = reader.reading[i].position;
       if (position != model::kUnknownOffset) note_read(at, client, model::partition_id(i), position, fate);
@@ -196,6 +212,8 @@ void ClientTallier::on_fact(Time at, model::NodeId node, const model::Fact& fact
     producer.done = 0;
     producer.unheard.set(config_.producer(node).count > 0, at);
   }
+  if (std::holds_alternative<model::OffsetCommitted>(fact)) end_hold(at, node);
+  if (const auto* loaded = std::get_if<model::CommitLoaded>(&fact)) end_hold(at, loaded->consumer);
   if (std::holds_alternative<model::ConsumerFailed>(fact)) on_process(at, node, false);
   if (const auto* lost = std::get_if<model::RecordLost>(&fact)) {
     sending(lost->producer).figures.lost += lost->count;
@@ -281,11 +299,13 @@ void ClientTallier::told(Time at, model::NodeId node, const model::ConsumerStart
   const model::ConsumerConfig& config = config_.consumer(node);
   Reader& reader = consumers_[config_.consumer_index(node)];
   end_waits(at, node, Evidence::Fate::given_up);
+  const bool asks_group = config.stores_commits() && !config.seek, resumes = asks_group && reader.has_started;
+  if (asks_group) reader.held_since = at;
   reader.acts = reader.has_started = true;
   const model::Offset first = config.auto_offset_reset == model::OffsetReset::earliest ? 0 : model::kUnknownOffset;
   for (std::size_t i = 0; i < committed_.size(); ++i) {
     if (config_.partitions[i].topic != config.topic) continue;
-    reader.reading[i].position = config.seek.value_or(first);
+    if (!resumes) reader.reading[i].position = config.seek.value_or(first);
     reader.reading[i].since = at + config.group_join;
     look_for_more(at, reader, model::partition_id(i));
   }
@@ -297,7 +317,16 @@ void ClientTallier::told(Time at, model::NodeId node, const model::RecordsConsum
   const model::Offset end = fact.base_offset + fact.count;
   const std::int64_t known = std::clamp<std::int64_t>(reading.seen - fact.base_offset, 0, fact.count);
   reader.figures.read += fact.count - known;
-  reader.figures.read_again += known;
+  if (known > 0) note_misread(EpisodeKind::records_read_again, at, node, fact.partition, known);
+  const model::ConsumerConfig& config = config_.consumer(node);
+  if (!config.enable_auto_commit && config.stores_commits() && !reader.held_since) reader.held_since = at;
+  // Without leader epochs, a consumer does not notice that other records have taken the offsets below its position.
+  if (reading.passed != model::kUnknownOffset && fact.base_offset > reading.passed) {
+    reading.left_off = reading.last_read;
+    reading.was_truncated = true;
+    note_misread(EpisodeKind::records_skipped, at, node, fact.partition, fact.base_offset - reading.passed);
+  }
+  reading.passed = std::max(reading.passed, end);
   reader.figures.bytes_across_racks +=
       bytes_between(node, fact.broker, fact.count * model::record_bytes(config_, fact.partition, fact.producer));
   reading.seen = std::max(reading.seen, end);
@@ -327,6 +356,7 @@ void ClientTallier::told(Time at, model::NodeId node, const model::BecameLeader&
   for (Reader& reader : consumers_) {
     Reading& reading = reader.reading[index(fact.partition)];
     reading.seen = std::min(reading.seen, committed.end);
+    reading.passed = std::min(reading.passed, fact.log_end_offset);
     look_for_more(at, reader, fact.partition);
   }
 }
@@ -351,6 +381,15 @@ void ClientTallier::told(Time at, model::NodeId node, const model::PositionReset
   Reading& reading = reader.reading[index(fact.partition)];
   const Committed& committed = committed_[index(fact.partition)];
   if (!reading.before) reading.before = committed.ever - (committed.end - fact.to);
+  reading.left_off = reading.last_read;
+  reading.was_truncated =
+      fact.reason == model::ResetReason::out_of_range || fact.reason == model::ResetReason::truncated;
+  // A commit beyond the log skips nothing yet, because the consumer validates it first.
+  if (fact.reason != model::ResetReason::committed) {
+    if (reading.passed != model::kUnknownOffset && fact.to > reading.passed)
+      note_misread(EpisodeKind::records_skipped, at, node, fact.partition, fact.to - reading.passed);
+    reading.passed = std::max(reading.passed, fact.to);
+  }
   if (reading.next != model::kUnknownOffset) reading.next = fact.to;
   // Records that are read again have not waited since their commit.
   if (fact.reason != model::ResetReason::no_position && time_of(committed.ends, fact.to, at) <= reading.last_read)
@@ -361,7 +400,7 @@ void ClientTallier::told(Time at, model::NodeId node, const model::PositionReset
 
 void ClientTallier::on_log(model::PartitionId partition, const model::Log& log) {
   for (const model::Batch& batch : log.batches) {
-    if (batch.is_held() || config_.partitions[index(partition)].topic != config_.producer(batch.producer).topic)
+    if (!batch.has_producer() || config_.partitions[index(partition)].topic != config_.producer(batch.producer).topic)
       continue;
     Sending& producer = sending(batch.producer);
     for_each_burst(batch.producer, partition, batch, [&](std::size_t burst, std::int32_t records) {

@@ -75,13 +75,17 @@ class ClientTallier {
     bool has_more = false;                           // there is one
     Time since;                                      // no record has waited for the reader from before this time
     Time last_read;
+    model::Offset passed = model::kUnknownOffset;  // it has read or skipped every offset below this one
+    Time left_off;                                 // `last_read` at the last reset
+    bool was_truncated = false;                    // that reset came from the log, not from a restart
   };
   struct Reader {
     ConsumerFigures figures;
     std::vector<Latencies> latencies;
     std::vector<Reading> reading;  // by PartitionId
     bool acts = false, has_started = false;
-    std::int32_t with_more = 0;  // partitions that have a record for it
+    std::optional<Time> held_since;  // it waits for its group coordinator
+    std::int32_t with_more = 0;      // partitions that have a record for it
     Stopwatch unheard;
   };
   struct Committed {
@@ -118,6 +122,9 @@ class ClientTallier {
   // The consumer has waited for that offset until `at`.
   void note_read(Time at, model::NodeId consumer, model::PartitionId partition, model::Offset offset,
                  Evidence::Fate fate);
+  void note_misread(EpisodeKind kind, Time at, model::NodeId consumer, model::PartitionId partition,
+                    std::int64_t records);
+  void end_hold(Time at, model::NodeId consumer);
   void note_promise(Time at, const model::RecordsAcknowledged& fact);
   template <typename Records>
   void note_harm(EpisodeKind kind, Time at, model::NodeId producer, const Records& records);

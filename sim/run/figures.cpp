@@ -20,7 +20,8 @@ constexpr model::FactSet kOfTheCluster =
 constexpr model::FactSet kOfClients =
     model::facts_of<model::RecordsConsumed, model::RecordsAcknowledged, model::HighWatermarkMoved, model::BecameLeader,
                     model::PositionReset, model::RecordsFailed, model::ConsumerStarted, model::ProducerStarted,
-                    model::ConsumerFailed, model::RecordLost, model::RecordDuplicated, model::RecordReordered>();
+                    model::ConsumerFailed, model::RecordLost, model::RecordDuplicated, model::RecordReordered,
+                    model::OffsetCommitted, model::CommitLoaded>();
 
 // Returns a round time between samples. Alert rules think in seconds, and a chart needs fewer points than they do.
 model::Duration sample_step(Time until, bool for_metrics) {

@@ -37,7 +37,8 @@ AbsentBroker OutageTallier::absence(NodeId node, NodeId other) const {
 }
 
 void OutageTallier::measure_controller(Time at) {
-  const bool is_vacant = !has_taken_over_ || !impairments_.acts(in_office_);
+  const bool is_vacant = !has_taken_over_ || !impairments_.acts(in_office_) ||
+                         (config_.is_kraft() && impairments_.has(in_office_, Impairment::Kind::hung_disk));
   if (!is_vacant) last_controller_ = in_office_;
   if (is_vacant == without_controller_.is_running()) return;
   without_controller_.set(is_vacant, at);
@@ -268,7 +269,8 @@ Ending OutageTallier::ending() const {
   }
   std::set<std::int32_t> at_work;
   for (const Impairment& one : impairments_.all()) {
-    if (one.is_of_link() || one.kind == Impairment::Kind::slow_disk || one.kind == Impairment::Kind::skewed_clock)
+    if (one.is_of_link() || one.kind == Impairment::Kind::slow_disk || one.kind == Impairment::Kind::skewed_clock ||
+        one.kind == Impairment::Kind::hung_disk || one.kind == Impairment::Kind::failed_disk)
       at_work.insert(static_cast<std::int32_t>(one.fault) - 1);
   }
   ending.at_work.assign(at_work.begin(), at_work.end());

@@ -6,8 +6,11 @@ namespace sim {
 
 void Quiet::on_fault(const Plan& plan, const AppliedFault& applied) {
   // Topics that are created are part of a cluster's ordinary life.
-  if (plan.faults[applied.row].kind == FaultKind::create_topic) return;
-  last_fault_.us = applied.at.us;
+  if (plan.faults[applied.row].kind != FaultKind::create_topic) restart(applied.at);
+}
+
+void Quiet::restart(Time at) {
+  last_fault_.us = at.us;
   is_known_ = false;  // it is told before it does anything
 }
 

@@ -11,6 +11,7 @@ namespace sim {
 class Quiet {
  public:
   void on_fault(const Plan& plan, const AppliedFault& applied);
+  void restart(Time at);
   // Asks the world only after a fault, since only a fault can end the quiet.
   const model::Moment& at(Time now, const World& world);
   // No fault has come since at() was called: only the time has changed.

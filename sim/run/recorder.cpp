@@ -16,6 +16,7 @@ bool is_record_fact(const model::Fact& fact) {
          std::holds_alternative<model::RecordsAppended>(fact) ||
          std::holds_alternative<model::RecordsAcknowledged>(fact) ||
          std::holds_alternative<model::RecordsConsumed>(fact) || std::holds_alternative<model::AcksAllAnswered>(fact) ||
+         std::holds_alternative<model::OffsetCommitted>(fact) || std::holds_alternative<model::CommitStored>(fact) ||
          std::holds_alternative<model::ControlRequestApplied>(fact);
 }
 
@@ -135,9 +136,10 @@ void Recorder::after_control_request(Time at) {
 
 void Recorder::on_fault(const AppliedFault& applied) {
   tell(*judge_, plan_, applied);
-  // A trigger aims at the middle of a change, when liveness cannot be expected.
+  // A trigger aims at the middle of a change, when liveness cannot be expected. A late packet is a fault at work.
   const Fault& fault = plan_.faults[applied.row];
-  if (applied.at > Time{0} && quiet_.is_known() && (applied.undo || (!fault.when && !fault.when_state))) {
+  if (applied.at > Time{0} && quiet_.is_known() && (applied.undo || (!fault.when && !fault.when_state)) &&
+      !world_->has_late_packets()) {
     judge_->judge_liveness(quiet_.known_length(applied.at));
     take_verdicts(applied.at, false);
   }

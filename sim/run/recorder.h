@@ -55,6 +55,7 @@ class Recorder final : public Observer {
   void on_timeout(const ClientTimeout& timeout) override {
     if (figures_) figures_->on_timeout(timeout);
   }
+  void on_aftermath(Time at) override { quiet_.restart(at); }
   void on_retransmission(const Retransmission& repetition) override {
     if (figures_) figures_->on_retransmission(repetition);
   }

@@ -9,6 +9,7 @@ namespace {
 // Facts that have no line in any story, unless they are milestones.
 bool is_never_told(const model::Fact& fact) {
   return std::holds_alternative<model::RecordsAppended>(fact) || std::holds_alternative<model::AcksAllAnswered>(fact) ||
+         std::holds_alternative<model::OffsetCommitted>(fact) || std::holds_alternative<model::CommitStored>(fact) ||
          std::holds_alternative<model::ControlRequestApplied>(fact) ||
          std::holds_alternative<model::MetadataAppended>(fact) ||
          std::holds_alternative<model::MetadataHighWatermarkMoved>(fact);

@@ -57,6 +57,13 @@ class Catalogue {
       add_act(FaultKind::elect, p, "an unclean leader of " + config_.name_of(p) + " is elected").unclean = true;
     }
     for (const model::TopicId topic : topics) add_settings(topic);
+    for (std::size_t i = 0; i < config_.consumers.size(); ++i) {
+      if (config_.consumers[i].stores_commits()) add_of(config_.consumer_id(i), FaultKind::crash, " crashes");
+    }
+    for (const model::NodeId node : is_about_disks(plan_) ? machines_ : Machines{}) {
+      add_of(node, FaultKind::fail_disk, " has a failed disk");
+      add_of(node, FaultKind::hang_disk, " has a hung disk");
+    }
     if (!config_.is_kraft()) {
       add_of(model::kZooKeeper, FaultKind::crash, " crashes");
       add_of(model::kZooKeeper, FaultKind::pause, " pauses");
@@ -217,7 +224,25 @@ std::vector<model::PartitionId> used_partitions(const model::ClusterConfig& conf
   for (std::size_t p = 0; p < config.partitions.size(); ++p) {
     if (topics.empty() || topics.contains(config.partitions[p].topic)) used.push_back(model::partition_id(p));
   }
+  for (const model::ConsumerConfig& consumer : config.consumers) {
+    if (consumer.stores_commits() && std::ranges::count(used, consumer.offsets_partition()) == 0)
+      used.push_back(consumer.offsets_partition());
+  }
   return used;
+}
+
+bool is_about_disks(const Plan& plan) {
+  const auto flushes = [](const model::TopicConfig& topic) {
+    return topic.flush_messages != model::kInherited || topic.flush_ms != model::kInherited;
+  };
+  const auto flushes_all = [](const model::BrokerSettings& broker) {
+    return broker.log_flush_interval_messages != model::kNoFlush || broker.log_flush_interval_ms != model::kInherited;
+  };
+  const auto hits_disk = [](const Fault& fault) {
+    return fault.kind == FaultKind::fail_disk || fault.kind == FaultKind::hang_disk;
+  };
+  return plan.config.startup.log_recovery.us > 0 || model::has_any(plan.config.topics, flushes) ||
+         model::has_any(plan.config.brokers, flushes_all) || model::has_any(plan.faults, hits_disk);
 }
 
 std::vector<model::NodeId> servers_of(const model::ClusterConfig& config) {

@@ -30,6 +30,9 @@ inline const model::Replicas& first_replicas(const model::ClusterConfig& config,
 }
 // The partitions that clients use; all of them if there are no clients.
 std::vector<model::PartitionId> used_partitions(const model::ClusterConfig& config);
+// Whether the scenario has flush settings, log recovery, or a failed or hung disk. Only then does a search fail and
+// hang disks, so that stored seeds of other scenarios keep their runs.
+bool is_about_disks(const Plan& plan);
 // Of the controllers, of the brokers with used partitions, and of their racks. The commonest come first.
 std::vector<Failure> single_failures(const Plan& plan);
 // What else can be done to a cluster: elections, changed settings and voters, and the failures of a whole ZooKeeper.

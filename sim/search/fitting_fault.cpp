@@ -59,6 +59,11 @@ class FaultDraw {
   Drawn pause() { return lasting(on_nodes(FaultKind::pause, {victim()})); }
 
   Drawn slow_disk() {
+    if (is_about_disks(plan_) && chance(80)) {
+      const model::NodeId node = victim();
+      if (node == model::kZooKeeper) return std::nullopt;
+      return lasting(on_nodes(chance(50) ? FaultKind::fail_disk : FaultKind::hang_disk, {node}));
+    }
     Fault fault = lasting(on_nodes(FaultKind::slow_disk, {victim()}));
     fault.by = draw_magnitude(dice_, model::milliseconds(20), noticed());
     return fault;

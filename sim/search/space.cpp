@@ -25,7 +25,7 @@ model::Duration time_to_settle(const Plan& plan, const Goal& goal, bool is_patie
     const bool counts = goal.invariant ? *goal.invariant == model::id_of(row) : is_patient || !row.is_periodic;
     if (counts) most = std::max(most, row.settles(plan.config));
   }
-  return most;
+  return most + plan.config.startup.log_recovery;
 }
 
 }  // namespace

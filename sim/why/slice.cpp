@@ -447,7 +447,7 @@ bool is_routine(const model::Fact& fact) {
   constexpr FactSet kRoutine =
       facts_of<HighWatermarkMoved, RecordsAppended, RecordsAcknowledged, AcksAllAnswered, ControlRequestApplied,
                IsrCheckStarted, MetadataAppended, MetadataHighWatermarkMoved, ZnodeCreated, ZnodeDeleted,
-               RecordsConsumed, LatestOffsetAnswered>();
+               RecordsConsumed, LatestOffsetAnswered, OffsetCommitted>();
   return contains(kRoutine, fact.index());
 }
 

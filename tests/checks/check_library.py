@@ -112,7 +112,7 @@ def check_scenario(program, library, name):
 
 
 def check_complete(library, listed):
-    for kind, names in (("tests/meson.build", listed), ("tests/checks/library_awake.json", list(library.awake))):
+    for kind, names in (("tests/library/meson.build", listed), ("tests/checks/library_awake.json", list(library.awake))):
         for name in library.names():
             if name not in names:
                 yield f"{name} is missing in {kind}"
@@ -120,7 +120,7 @@ def check_complete(library, listed):
             if name not in library.names():
                 yield f"{kind} names {name}, which is no file"
     if listed != sorted(set(listed)):
-        yield "the list in tests/meson.build is not sorted"
+        yield "the list in tests/library/meson.build is not sorted"
     titles = {}
     for name in library.names():
         title = library.read(name).get("title")
@@ -187,7 +187,7 @@ def self_test(program):
         ("has the title of", is_called("The same"), both, ["copy", name]),
         ("nothing in tests/checks/library_awake.json", nothing, {name: []}, [name]),
         ("missing in tests/checks/library_awake.json", nothing, {}, [name]),
-        ("missing in tests/meson.build", nothing, good, []),
+        ("missing in tests/library/meson.build", nothing, good, []),
         ("which is no file", nothing, good, ["absent", name]),
         ("not sorted", nothing, both, [name, "copy"]),
         ("exit code 64", nothing, {name: [{"defect": "no-such-defect"}]}, [name]),

@@ -197,8 +197,8 @@ def listed(root, paths):
                 if f"'{name}'" not in build.partition("with_rules = files(")[2].partition(")")[0]:
                     yield path, 1, f"includes model/rules/rules.h, but is not among with_rules in {folder}/meson.build"
         elif path.startswith("scenarios/library/") and path.endswith(".json"):
-            if f"'{os.path.basename(path)[:-5]}'" not in builds.get("tests/meson.build", ""):
-                yield path, 1, "not listed in tests/meson.build"
+            if f"'{os.path.basename(path)[:-5]}'" not in builds.get("tests/library/meson.build", ""):
+                yield path, 1, "not listed in tests/library/meson.build"
     for path, text in builds.items():
         for match in re.finditer(r"(?:files\(|\w+ = \[|'\w+': \[)\n((?:\s*'[^'\n]+',\n)+)\s*[)\]]", text):
             names = re.findall(r"'([^']+)'", match.group(1))

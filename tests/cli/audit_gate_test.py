@@ -142,7 +142,8 @@ def test_reading():
     ]
     flushed = write_topics(PLACE, "state.txt", {"t": ("flush.messages=1", ["1,2,3"])})
     ended = PLACE.run("new", "made", "--story", "rolling-restart", "--from", *files, flushed)
-    has(ended.out + ended.err, "used for brokers 2, 3", '"flush.messages" is ignored')
+    has(ended.out + ended.err, "used for brokers 2, 3")
+    has(PLACE.read("made.json"), '"flush.messages": 1')
 
 
 if __name__ == "__main__":

@@ -130,10 +130,10 @@ def test_sum_of_partitions():
 
 
 def test_unmodelled_fault():
-    """A failure that the model lacks gets a hint at the nearest fault"""
+    """Another name for a failure gets a hint at the nearest fault"""
     result = run("run", write({}, [{"at": "1s", "disk_full": "b1"}], "5s"))
     same(result.returncode, 65)
-    has(result.err, 'is not modelled; the nearest is "crash"')
+    has(result.err, 'write "fail_disk"')
 
 
 if __name__ == "__main__":

@@ -62,12 +62,12 @@ def test_loss_is_kept():
         mode, version = draw.choice([("zookeeper", "2.8"), ("zookeeper", "3.9"), ("kraft", "3.9"), ("kraft", "4.4")])
         config = {"min.insync.replicas": draw.randint(1, 2), "unclean.leader.election.enable": draw.random() < 0.3}
         topic = {"partitions": [draw.sample([1, 2, 3], draw.randint(2, 3))], "config": config}
-        client = {"producer": "p1", "acks": draw.choice([1, "all"]), "rate": draw.choice([1, 5, 20])}
+        client = {"producer": "p1", "acks": 1 if seed % 2 else "all", "rate": draw.choice([1, 5, 20])}
         cluster = {"mode": mode, "version": version, "topics": {"t": topic}}
         PLACE.write("drawn.json", json.dumps({"cluster": cluster, "clients": [client]}))
         folder = Path(PLACE.path(f"results-{seed}"))
         folder.mkdir()
-        PLACE.run("find", "drawn.json", "--runs", "500", "--seed", str(seed), "--out", str(folder / "found"))
+        PLACE.run("find", "drawn.json", "--lost", "--runs", "500", "--seed", str(seed), "--out", str(folder / "found"))
         if seed % 20 == 0:  # an audit takes much longer
             PLACE.run("audit", "drawn.json", "--out", str(folder))
         for path in sorted(folder.rglob("*.json")):

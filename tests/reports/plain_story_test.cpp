@@ -63,7 +63,9 @@ std::string flaw_of(const Line& line, const sim::Plan& plan) {
   if (!sentence.ends_with('.') || label.ends_with('.')) return "the full stop";
   if (!has(sentence, stress)) return "the stress";
   // The statement of an invariant may have any character.
-  const std::string own = sentence.substr(0, sentence.find(" It demands")) + " | " + label;
+  std::string own = sentence.substr(0, sentence.find(" It demands")) + " | " + label;
+  while (has(own, "__consumer_offsets"))
+    own.replace(own.find(model::kOffsetsTopic), model::kOffsetsTopic.size(), "offsets");
   for (const char* mark :
        {"<", ">", "[", "]", "*", "{", "·", "×", "_", "  ", " ,", " .", "..", "until 1", " isr ", " isr.", "none "}) {
     if (has(own, mark)) return fmt::format("\"{}\"", mark);

@@ -103,7 +103,7 @@ void check_release(Part part, const Keys& keys, const model::Profile& profile, c
     if (kafkas) CHECK(shown == kafkas->text);
     // The model takes racks of consumers from 2.4 on, when brokers began to look at them (KIP-392).
     const bool is_early = row.key == "client.rack" && profile.version == "2.3";
-    CHECK(is_told_without_effect(part, profile, row.key, own.empty() ? "r1" : own) == (!kafkas || is_early));
+    CHECK(is_told_without_effect(part, profile, row.key, own.empty() ? "1" : own) == (!kafkas || is_early));
   }
 }
 

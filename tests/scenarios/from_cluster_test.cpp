@@ -246,7 +246,7 @@ TEST_CASE("files that do not belong together are told from those that do") {
 
 TEST_CASE("keys are told apart: modelled, real without effect, of the other mode, of nobody") {
   const ClusterFiles from =
-      one("broker.id=1\nlisteners=x\nreplica.lag.tme.max.ms=1\nlog.flush.interval.messages=1\nbroker.session.timeout."
+      one("broker.id=1\nlisteners=x\nreplica.lag.tme.max.ms=1\noffsets.commit.required.acks=1\nbroker.session.timeout."
           "ms=9000\n"
           "unclean.leader.election.enable = TRUE \nnum.replica.fetchers=+2\nreplica.selector.class=com.example.Mine\n"
           "auto.create.topics.enable=False\nport=9092\nquota.producer.default=1\n");
@@ -258,7 +258,7 @@ TEST_CASE("keys are told apart: modelled, real without effect, of the other mode
           "server.properties:3:1: warning[unknown-key]: \"replica.lag.tme.max.ms\" is not a broker key of Kafka; did "
           "you "
           "mean \"replica.lag.time.max.ms\"?",
-          "server.properties:4:1: warning[not-modelled]: \"log.flush.interval.messages\" is a real key of Kafka, but "
+          "server.properties:4:1: warning[not-modelled]: \"offsets.commit.required.acks\" is a real key of Kafka, but "
           "has no "
           "effect in the model",
           "server.properties:5:1: warning[no-effect]: \"broker.session.timeout.ms\" has no effect in ZooKeeper mode",

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 
+#include "model/client/librdkafka.h"
 #include "model/invariants/invariant.h"
 #include "model/rules/gaps.h"
 #include "model/rules/rules.h"
@@ -104,7 +105,7 @@ Json schema_of(const Setting<Owner>& row, const Owner& owner) {
           {"minimum", row.min},
           {"maximum", row.max},
           {"pattern", "^-?[0-9]+$"},
-          {"default", row.get(owner)}};
+          {"default", value_text(row, owner).empty() ? row.max : row.get(owner)}};
 }
 
 // "^(confluent\.|listener\.name\.)."
@@ -122,7 +123,8 @@ Json config_of(KeyOwner whose, std::span<const Setting<Owner>> modelled, std::sp
                const Owner& owner) {
   Json properties = Json::object();
   for (const Setting<Owner>& row : modelled) properties.set(row.key, schema_of(row, owner));
-  for (const std::string_view key : unmodelled) properties.set(key, reference("unmodelled"));
+  for (const std::string_view key : unmodelled)
+    if (!properties.contains(key)) properties.set(key, reference("unmodelled"));
   const Json families = Json::Members{{pattern_of(key_families(whose)), reference("unmodelled")}};
   return {
       {"type", "object"}, {"additionalProperties", false}, {"patternProperties", families}, {"properties", properties}};
@@ -162,6 +164,10 @@ Json generated() {
            config_of(KeyOwner::consumer, consumer_settings(), unmodelled_consumer_keys(), model::ConsumerConfig{})},
           {"producer_config",
            config_of(KeyOwner::producer, producer_settings(), unmodelled_producer_keys(), model::ProducerConfig{})},
+          {"librdkafka_consumer_config", config_of(KeyOwner::consumer, consumer_settings(model::Library::librdkafka),
+                                                   librdkafka_keys(), model::librdkafka::consumer_defaults())},
+          {"librdkafka_producer_config", config_of(KeyOwner::producer, producer_settings(model::Library::librdkafka),
+                                                   librdkafka_keys(), model::librdkafka::producer_defaults())},
           {"fields_by_fact", {{"allOf", fields_by_fact()}}}};
 }
 

@@ -72,7 +72,7 @@ void check_table(std::span<const Setting<Owner>> rows, std::span<const std::stri
     CAPTURE(row.key);
     CHECK_FALSE(std::binary_search(unmodelled.begin(), unmodelled.end(), row.key));
     const Owner untouched;
-    if (row.kind == SettingKind::text) continue;
+    if (row.kind == SettingKind::text || value_text(row, untouched).empty()) continue;
     CHECK(row.get(untouched) >= row.min);
     CHECK(row.get(untouched) <= row.max);
   }

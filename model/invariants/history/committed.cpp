@@ -16,7 +16,7 @@ std::int32_t& end_of_values(PartitionHistory& past, const ClusterConfig& config,
 }
 
 void note_committed_values(PartitionHistory& past, const ClusterConfig& config, const Batch& batch) {
-  if (batch.is_held()) return;
+  if (!batch.has_producer()) return;
   std::int32_t& end = end_of_values(past, config, batch.producer);
   end = std::max(end, end_index(batch));
 }
@@ -86,7 +86,7 @@ const Batch* find_copy(const PartitionHistory& past, NodeId producer, std::int32
     batch.first_value += skipped;
     if (batch.first_sequence >= 0) batch.first_sequence += skipped;
     batch.count = static_cast<std::int32_t>(end - batch.base_offset);
-    if (batch.is_held()) continue;
+    if (!batch.has_producer()) continue;
     const std::int32_t highest = end_of_values(past, view.config, batch.producer);
     if (first_index(batch) < highest) [[unlikely]]
       note_misplaced(past, view, p, leader, highest);
@@ -98,6 +98,7 @@ const Batch* find_copy(const PartitionHistory& past, NodeId producer, std::int32
 void cut_committed(PartitionHistory& past, const View& view, PartitionId p, Offset end) {
   if (end >= past.committed.end()) return;
   truncate(past.committed, end);
+  past.lowest_cut = std::min(past.lowest_cut, end);
   std::erase_if(past.late_batches, [end](Offset offset) { return offset >= end; });
   std::fill(past.committed_values.begin(), past.committed_values.end(), 0);
   for (const Batch& batch : past.committed.batches) note_committed_values(past, view.config, batch);

@@ -93,6 +93,8 @@ void take_stock(History& history, const View& view, PartitionId p, NodeId broker
     const bool is_short = log_at(view, p, broker).end() < past.committed.end();
     const InvariantId broken = id_of(*find_invariant(is_short ? "leader-complete" : "no-committed-rewrite"));
     if (!suspend(history, view, broken, {broker, true, p, {}})) return;
+    if (past.committed.batches.back().is_commit())
+      suspend(history, view, id_of(*find_invariant("commit-not-forgotten")), {broker, true, p, {}});
   }
   cut_committed(past, view, p, held);
   if (!is_decided) return;

@@ -100,7 +100,8 @@ void observe(ReaderHistory& history, const ClusterConfig& config, Instant now, N
     progress = {config.consumer(teller).seek.value_or(progress.next), now, false};
   }
   if (const auto* reset = std::get_if<PositionReset>(&fact)) {
-    progress_of(history, config, teller, reset->partition) = {reset->to, now, true};
+    progress_of(history, config, teller, reset->partition) = {reset->to, now, true, kNoEpoch,
+                                                              reset->reason == ResetReason::committed};
   }
   if (const auto* answered = std::get_if<LatestOffsetAnswered>(&fact)) {
     Offset& end = history.shown_end[index(answered->partition)];

@@ -22,6 +22,7 @@ struct ReaderProgress {
   Instant waiting_since;
   bool has_moved = false;             // the consumer's present process has read records or reset its position
   LeaderEpoch last_epoch = kNoEpoch;  // of the record before `next`, if the consumer has just read that record
+  bool is_from_commit = false;        // `next` comes from an earlier process
 };
 
 struct ReaderHistory {

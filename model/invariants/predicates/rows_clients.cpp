@@ -45,7 +45,7 @@ bool each_newly_committed(const View& view, const Told& told, Visit&& visit) {
     batch.first_value += skipped;
     batch.count = static_cast<std::int32_t>(end - batch.base_offset);
     // Nearly every batch passes, so it is cheaper to ask last whether the broker's high watermark counts.
-    if (batch.count > 0 && !batch.is_held() && !visit(batch))
+    if (batch.count > 0 && batch.has_producer() && !visit(batch))
       return !defines_committed(view, moved.partition, told.teller);
   }
   return true;

@@ -98,7 +98,11 @@ bool position_is_kept(const View& view, const Told& told, Breach& breach) {
   // The application may seek to an offset that does not exist. The consumer has had no position then.
   const bool is_sought = reason == ResetReason::out_of_range && position == view.config.consumer(told.teller).seek &&
                          !progress_of(view.history.readers, view.config, told.teller, p).has_moved;
-  if (reason == ResetReason::no_position || is_sought) return true;
+  if (reason == ResetReason::no_position || reason == ResetReason::committed || is_sought) return true;
+  // A commit can outlive both its records and the gap that took them.
+  if (progress_of(view.history.readers, view.config, told.teller, p).is_from_commit &&
+      position > history_of(view, p).lowest_cut)
+    return true;
   breach = {kNoNode, true, p, {}};
   breach.what = name_of(view, told.teller) + " loses its position " + offset_text(position) +
                 ", although no election or failure was allowed to lose records";
@@ -160,8 +164,10 @@ bool consumers_make_progress(const View& view, PartitionId p, Breach& breach) {
     const ConsumerConfig& consumer = view.config.consumers[i];
     const NodeId id = node_id(view.config.first_consumer() + i);
     const Duration stands = standstill_of(view, i, p);
+    if (stands <= read_time(view.config, consumer)) continue;
     // A member of a group also needs its coordinator, which is no matter of this partition.
-    if (stands <= read_time(view.config, consumer) || consumer.group_offsets) continue;
+    const ConsumerMemory& memory = std::get<Consumer>(view.nodes[static_cast<std::size_t>(id)]).memory;
+    if (consumer.stores_commits() ? is_held_by_group(consumer, memory) : consumer.group_offsets.has_value()) continue;
     const NodeId leader = current_leader(view, p);
     breach.broker = id;
     breach.what = name_of(view, id) + " has read nothing for " + std::to_string(stands.us / 1'000'000) +

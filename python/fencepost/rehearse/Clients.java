@@ -16,6 +16,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -49,7 +50,7 @@ public final class Clients {
     List<Client> clients = new ArrayList<>();
     for (String name : names) {
       Properties task = read(name + ".task");
-      PrintStream out = new PrintStream(new FileOutputStream(task.getProperty("output")), true);
+      PrintStream out = new PrintStream(new FileOutputStream(task.getProperty("output"), true), true);
       clients.add(new Client(read(name + ".properties"), task, out));
     }
     long zero = Long.parseLong(new BufferedReader(new InputStreamReader(System.in)).readLine());
@@ -119,7 +120,18 @@ public final class Clients {
     return "error " + e.getClass().getSimpleName();
   }
 
-  // The consumer is in no group, like the simulated one.
+  private static void commit(KafkaConsumer<String, String> consumer) {
+    while (true) {
+      try {
+        consumer.commitSync();
+        return;
+      } catch (TimeoutException e) {
+        e.printStackTrace();
+      }
+    }
+  }
+
+  // Like the simulated consumer, this one assigns itself all partitions and uses its group only for commits.
   private static void consume(Client client) {
     var consumer = new KafkaConsumer<>(client.settings(), new StringDeserializer(), new StringDeserializer());
     String topic = client.task().getProperty("topic");
@@ -137,6 +149,9 @@ public final class Clients {
             line.append(' ').append(one.partition()).append(':').append(one.offset()).append(':').append(one.value().trim());
           }
           client.report(line.toString());
+          if (client.settings().containsKey("group.id") && "false".equals(client.settings().get("enable.auto.commit"))) {
+            commit(consumer);
+          }
         }
       }
     } catch (KafkaException e) {

@@ -31,6 +31,8 @@ def _client_versions(script: Script) -> set[str]:
 def _releases(script: Script, home: Path | None, own_classes: list[Path]) -> dict[str | None, Kafka]:
     servers = distribution.from_home(home) if home else distribution.from_maven(script.version)
     servers = dataclasses.replace(servers, own_classes=tuple(own_classes))
+    if any(client.library == "librdkafka" for client in script.clients):
+        distribution.confluent_kafka_folder()
     return {None: servers, **{version: distribution.from_maven(version) for version in _client_versions(script)}}
 
 
@@ -46,7 +48,7 @@ def _check(paths: list[Path], home: Path | None) -> int:
     if playable:
         versions = {v for script in playable for v in [*_client_versions(script), *([] if home else [script.version])]}
         tools = [] if all(map(distribution.is_cached, versions)) else ["mvn"]
-        if any(step.do == "power_loss" for script in playable for step in script.steps):
+        if any(script.needs_disks for script in playable):
             tools.append("mkfs.ext4")
         machine.require_tools(tools)
         refused = refusals(machine.can_mount_disks(machine.isolating_command()))

@@ -26,6 +26,7 @@ _ASKED_MAX = 60  # for each partition
 _FETCH = re.compile(
     r"fetch request for partition (\S+) at position FetchPosition\{offset=(\d+).* to node \S+ \(id: (\d+)"
 )
+_LIBRDKAFKA_FETCH = re.compile(r"/(\d+): Fetch topic (\S+) \[(\d+)\] at offset (\d+)")
 _PREFERRED = re.compile(r"Updating preferred read replica for partition (\S+) to (-?\d+)")
 
 
@@ -99,6 +100,14 @@ def producer_result(
     return {"partitions": partitions, "errors": errors}
 
 
+def _fetch_in(line: str) -> dict[str, Any] | None:
+    if found := _FETCH.search(line):
+        return {"partition": found[1], "asks": int(found[3]), "offset": int(found[2])}
+    if found := _LIBRDKAFKA_FETCH.search(line):
+        return {"partition": f"{found[2]}-{found[3]}", "asks": int(found[1]), "offset": int(found[4])}
+    return None
+
+
 def consumer_result(events: Sequence[Event], log_lines: Iterable[str], zero: float, end: float) -> dict[str, Any]:
     """`log_lines` are the lines that this consumer has logged."""
     asked: list[dict[str, Any]] = []
@@ -109,11 +118,11 @@ def consumer_result(events: Sequence[Event], log_lines: Iterable[str], zero: flo
         time = time_of_line(line)
         if time is None or (t := round(time - zero, 3)) > end:
             continue
-        if found := _FETCH.search(line):
-            brokers = sources.setdefault(found[1], [])
-            if brokers[-1:] != [int(found[3])] and len(brokers) < _ASKED_MAX:
-                brokers.append(int(found[3]))
-                asked.append({"t": t, "partition": found[1], "asks": int(found[3]), "offset": int(found[2])})
+        if fetch := _fetch_in(line):
+            brokers = sources.setdefault(fetch["partition"], [])
+            if brokers[-1:] != [fetch["asks"]] and len(brokers) < _ASKED_MAX:
+                brokers.append(fetch["asks"])
+                asked.append({"t": t, **fetch})
         elif found := _PREFERRED.search(line):
             last = last_preferred.get(found[1])
             if last and last["prefers"] == int(found[2]) and t - last["last"] < _SAME_ANSWER:

@@ -1,13 +1,15 @@
-"""Runs the producers and consumers. Clients that no cut or delay separates share one host and one JVM."""
+"""Runs the producers and consumers. Clients that no fault separates share one host and one process."""
 
 from __future__ import annotations
 
+import json
 import os
 import subprocess
+import sys
 from collections.abc import Mapping
 from pathlib import Path
 
-from fencepost.rehearse.distribution import Kafka
+from fencepost.rehearse.distribution import Kafka, confluent_kafka_folder
 from fencepost.rehearse.java import HERE, java_command, properties_text
 from fencepost.rehearse.machine import run
 from fencepost.rehearse.network import Network
@@ -29,7 +31,14 @@ def hosts_of_clients(script: Script) -> dict[str, str]:
         distances = (
             (row.destination, row.by_us, row.jitter_us) for row in script.latencies if row.source == client.name
         )
-        key = (client.version, *(Target(node=client.name) in side for side in sides), *distances)
+        is_hit = any(Target(node=client.name) in step.who for step in script.steps)
+        key = (
+            is_hit and client.name,
+            client.library,
+            client.version,
+            *(Target(node=client.name) in side for side in sides),
+            *distances,
+        )
         return hosts.setdefault(key, f"clients-{len(hosts) + 1}")
 
     return {client.name: host_of(client) for client in script.clients}
@@ -55,7 +64,9 @@ def _task_of(script: Script, client: Producer | Consumer) -> dict[str, object]:
 class Clients:
     def __init__(self, script: Script, releases: Mapping[str | None, Kafka], network: Network, logs: Path) -> None:
         """Starts the JVMs, which then wait for `begin`. `releases` has the jars by a client's version."""
-        self._processes: list[subprocess.Popen[bytes]] = []
+        self._processes: dict[str, subprocess.Popen[bytes]] = {}  # by host
+        self._hosts, self._logs, self._zero = hosts_of_clients(script), logs, 0.0
+        self._commands: dict[str, list[str]] = {}
         self._outputs = [logs / f"{client_id(script, client.name)}.txt" for client in script.clients]
         if not script.clients:
             return
@@ -65,29 +76,62 @@ class Clients:
         for client, output in zip(script.clients, self._outputs):
             name = client_id(script, client.name)
             settings = {**client.config, "bootstrap.servers": brokers, "client.id": name}
-            Path(f"{name}.properties").write_text(properties_text(settings))
-            Path(f"{name}.task").write_text(properties_text({**_task_of(script, client), "output": output}))
-        hosts = hosts_of_clients(script)
-        for host in dict.fromkeys(hosts.values()):
-            there = [client for client in script.clients if hosts[client.name] == host]
+            task = {**_task_of(script, client), "output": str(output)}
+            if client.library == "java":
+                Path(f"{name}.properties").write_text(properties_text(settings))
+                Path(f"{name}.task").write_text(properties_text(task))
+            else:
+                Path(f"{name}.json").write_text(json.dumps({"settings": settings, **task}))
+        for host in dict.fromkeys(self._hosts.values()):
+            there = [client for client in script.clients if self._hosts[client.name] == host]
             names = [client_id(script, client.name) for client in there]
-            command = [*network.inside(host), *java_command(releases[there[0].version], "Clients", names)]
-            with (logs / f"{host}.log").open("ab") as log:
-                self._processes.append(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=log, stderr=log))
+            if there[0].library == "java":
+                command = java_command(releases[there[0].version], "Clients", names)
+            else:
+                program = str(HERE / "librdkafka_clients.py")
+                command = [sys.executable, "-I", "-B", program, str(confluent_kafka_folder()), *names]
+            self._commands[host] = [*network.inside(host), *command]
+            self._launch(host)
+
+    def _launch(self, host: str) -> None:
+        with (self._logs / f"{host}.log").open("ab") as log:
+            self._processes[host] = subprocess.Popen(
+                self._commands[host], stdin=subprocess.PIPE, stdout=log, stderr=log
+            )
+
+    def _release(self, process: subprocess.Popen[bytes]) -> None:
+        assert process.stdin is not None
+        process.stdin.write(f"{round(self._zero * 1000)}\n".encode())
+        process.stdin.close()
 
     def are_ready(self) -> bool:
         return all(output.exists() for output in self._outputs)
 
     def have_failed(self) -> bool:
-        return any(process.poll() not in (None, 0) for process in self._processes)
+        return any(process.poll() not in (None, 0) for process in self._processes.values())
 
     def begin(self, zero: float) -> None:
         """`zero` is the wall-clock time of the scenario's 0, in seconds."""
-        for process in self._processes:
-            assert process.stdin is not None
-            process.stdin.write(f"{round(zero * 1000)}\n".encode())
-            process.stdin.close()
+        self._zero = zero
+        for process in self._processes.values():
+            self._release(process)
+
+    def inject(self, what: str, consumers: list[str]) -> list[str]:
+        """Crashes or starts consumers, and returns those that it has changed."""
+        hit = []
+        for name in consumers:
+            process = self._processes[self._hosts[name]]
+            is_running = process.stdin is not None and process.stdin.closed
+            if what == "crash" and is_running:
+                process.kill()
+                process.wait()
+                self._launch(self._hosts[name])  # the next process waits, so that its start takes no time
+                hit.append(name)
+            elif what == "start" and not is_running:
+                self._release(process)
+                hit.append(name)
+        return hit
 
     def end(self) -> None:
-        for process in self._processes:
+        for process in self._processes.values():
             process.kill()

@@ -1,4 +1,4 @@
-"""File systems that can lose power: ext4 on a loop device, one for each server. Mounting them needs root."""
+"""File systems that can lose power or fail: ext4 on a loop device, one for each server. Mounting them needs root."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from fencepost.rehearse.machine import run
 
 _SIZE = 1 << 30  # of a sparse file
 _EXT4_IOC_SHUTDOWN = 0x8004587D
+_EXT4_GOING_FLAGS_DEFAULT = 0  # writes everything first
 _EXT4_GOING_FLAGS_NOLOGFLUSH = 2  # writes neither data nor the journal
 # Linux's defaults of vm.dirty_expire_centisecs and vm.dirty_writeback_centisecs, in seconds.
 _DIRTY_EXPIRE, _WRITEBACK_INTERVAL = 30, 5
@@ -34,6 +35,7 @@ class Disk:
         self._written: dict[Path, int] = {}  # each file's modification time when it was last flushed
         self._dirty_since: dict[Path, float] = {}
         self._next_writeback = 0.0
+        self.has_failed = False
         with self._image.open("wb") as image:
             image.truncate(_SIZE)
         run("mkfs.ext4", "-q", "-E", "lazy_journal_init=1", self._image)
@@ -60,7 +62,7 @@ class Disk:
 
     def write_back(self, now: float) -> None:
         """Flushes old changes as Linux does by default, even if this machine is configured to keep them for longer."""
-        if now < self._next_writeback:
+        if self.has_failed or now < self._next_writeback:
             return
         self._next_writeback = now + _WRITEBACK_INTERVAL
         for path, modified in self._modification_times().items():
@@ -71,13 +73,24 @@ class Disk:
                 del self._dirty_since[path]
 
     def lose_power(self) -> None:
+        if not self.has_failed:
+            self._shut_down(_EXT4_GOING_FLAGS_NOLOGFLUSH)
+
+    def fail(self) -> None:
+        """The disk keeps its data, but every access fails with EIO until `recover`."""
+        if not self.has_failed:
+            self._shut_down(_EXT4_GOING_FLAGS_DEFAULT)
+        self.has_failed = True
+
+    def _shut_down(self, flags: int) -> None:
         # The request would stop any ext4 file system, so make sure that the folder has its own.
         assert os.path.ismount(self._folder)
         with _opened(self._folder) as descriptor:
-            fcntl.ioctl(descriptor, _EXT4_IOC_SHUTDOWN, struct.pack("I", _EXT4_GOING_FLAGS_NOLOGFLUSH))
+            fcntl.ioctl(descriptor, _EXT4_IOC_SHUTDOWN, struct.pack("I", flags))
 
     def recover(self) -> None:
-        """Mounts what has survived the power loss. The server's process must have ended."""
+        """Mounts what has survived. The server's process must have ended."""
+        self.has_failed = False
         run("umount", self._folder)
         self._mount()
         self._note_clean()

@@ -6,6 +6,7 @@ import fcntl
 import os
 import re
 import shutil
+import subprocess
 import sys
 from dataclasses import dataclass
 from pathlib import Path
@@ -115,3 +116,15 @@ def from_maven(version: str) -> Kafka:
                 f"cannot write to {folder.parent}: {error.strerror}; set XDG_CACHE_HOME to a folder of your own"
             ) from error
     return Kafka(release_of(version), sorted(folder.glob("*.jar")))
+
+
+def confluent_kafka_folder() -> Path:
+    """Has the package confluent-kafka, which contains librdkafka. pip fetches it, unless the cache has it."""
+    version = "2.16.0"
+    folder = cache_folder() / f"confluent-kafka-{version}-{sys.implementation.cache_tag}"
+    if not (folder / "confluent_kafka").is_dir():
+        command = [sys.executable, "-m", "pip", "install", "-q", "--only-binary=:all:", "--target", str(folder)]
+        done = subprocess.run([*command, f"confluent-kafka=={version}"], capture_output=True, text=True, check=False)
+        if done.returncode != 0:
+            raise UnavailableError(f"pip cannot fetch confluent-kafka {version}: {done.stderr.strip()}")
+    return folder

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
@@ -164,6 +165,14 @@ class MetadataFollower:
         self._decoder = MetadataDecoder()
 
     def _log_of(self, node: int) -> list[Batch]:
+        try:
+            return self._read(node)
+        except OSError as error:
+            if error.errno != errno.EIO:
+                raise
+            return self._logs[node][1]  # a failed disk keeps what it had
+
+    def _read(self, node: int) -> list[Batch]:
         version = []
         for segment in self._folders[node].glob("*.log"):
             with contextlib.suppress(FileNotFoundError):

@@ -39,6 +39,7 @@ class Observer:
         for name, log in self._nodes.items():
             facts += node_facts(name, log.new_lines())
         facts += [{"t": time.time(), "node": each.name, "fact": "stopped"} for each in exits if each.was_told_to]
+        facts += [{"t": time.time(), "node": each.name, "fact": "halted"} for each in exits if each.has_halted]
         for fact in facts:
             self.state.apply(fact)
         self.state.set_running({name for name in self._nodes if self._servers.is_running(name)})

@@ -15,7 +15,7 @@ from fencepost.rehearse.cluster import POLL_INTERVAL, Cluster
 from fencepost.rehearse.cuts import Cuts, directions_of
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.progress import Progress
-from fencepost.rehearse.script import Latency, Step
+from fencepost.rehearse.script import ZOOKEEPER, Latency, Step
 from fencepost.rehearse.triggers import Trigger
 
 # The program has checked that the outcome survives moving a step by this many seconds.
@@ -30,7 +30,7 @@ class Play:
     zero: float
     end: float = 0
     faults: list[dict[str, Any]] = field(default_factory=list)  # rows of a recording's "faults"
-    stops: list[Fact] = field(default_factory=list)  # processes that ended after SIGTERM, in wall-clock seconds
+    stops: list[Fact] = field(default_factory=list)  # processes that stopped or halted, in wall-clock seconds
     deviations: list[str] = field(default_factory=list)  # how the play departed from the script
 
 
@@ -112,10 +112,33 @@ class Player:
             self._requests += operator_requests.send(self._cluster, step)
         elif step.do in ("cut", "heal", "delay"):
             self._change_links(step)
+        elif step.do == "fail_disk":
+            self._fail_disks(step)
         elif step.do == "start":
             self._start(self._state.resolve(step.who))
         else:
             self._hit(step)
+
+    def _fail_disks(self, step: Step) -> None:
+        for name in self._state.resolve(step.who):
+            if name == ZOOKEEPER:  # it shares a rack with the servers
+                continue
+            t = self._now()
+            self._servers.disks[name].fail()
+            self._note({"what": step.do, "who": [name]}, t)
+            if step.for_ms is not None:
+                repair = partial(self._repair_disk, name, self._play.faults[-1], len(self._cluster.observer.exits))
+                self._plan(t + step.for_ms / 1000, f"repair the disk of {name}", repair)
+
+    def _repair_disk(self, name: str, row: dict[str, Any], earlier_exits: int) -> None:
+        if not self._servers.has_failed_disk(name):
+            return
+        if self._servers.crash([name]):
+            self._play.deviations.append(f"{name} had not halted, so it was killed for the repair of its disk")
+        self._servers.repair_disk(name)
+        if any(each.name == name for each in self._cluster.observer.exits[earlier_exits:]):
+            self._start([name])
+        row["until"] = round(self._now() + 0.002, 3)  # after the row of the start, which has the real timing
 
     def _hit(self, step: Step) -> None:
         t, who = self._now(), self._state.resolve(step.who)
@@ -139,7 +162,8 @@ class Player:
             "power_loss": servers.power_loss,
         }[what]
         t = self._now()
-        hit = inject(who)
+        hit = inject([name for name in who if name in self._script.processes])
+        hit += self._cluster.clients.inject(what, [name for name in who if name not in self._script.processes])
         # A disk can be lost while no process runs on it.
         if affected := who if what in ("wipe", "power_loss") else hit:
             self._note({"what": what, "who": affected}, t)
@@ -209,9 +233,11 @@ class Player:
         self._servers.pause(self._script.processes)  # so that no server sees another one die
         observer.poll()
         self._servers.crash(self._script.processes)
+        for name in self._script.processes:
+            self._servers.repair_disk(name)
         self._progress.clear()
         play.end = until
-        play.stops = [fact for fact in observer.facts if fact["fact"] == "stopped"]
+        play.stops = [fact for fact in observer.facts if fact["fact"] in ("stopped", "halted")]
         for request in self._requests:
             if request.sent_at is not None:
                 self._note(request.row, request.sent_at - play.zero)
@@ -223,6 +249,6 @@ class Player:
         play.deviations += [f'"{each.step.text}" was never triggered' for each in self._triggers if each.fired == 0]
         play.deviations += [f"{name} was still shutting down when it was to start" for name in self._starts_after_stop]
         # Kafka may exit by itself, and the model does so too. A signal comes from elsewhere.
-        killed = (each for each in observer.exits if each.code < 0 and not each.was_told_to)
+        killed = (each for each in observer.exits if each.code < 0 and not each.was_told_to and not each.has_halted)
         play.deviations += [f"signal {-each.code} from outside the rehearsal ended {each.name}" for each in killed]
         return play

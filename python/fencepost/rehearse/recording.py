@@ -18,7 +18,7 @@ from fencepost.rehearse.observer import SAVED_METADATA
 from fencepost.rehearse.overload import signs_of_overload
 from fencepost.rehearse.player import Play
 from fencepost.rehearse.record_batches import Batch, batches_of, read_log
-from fencepost.rehearse.script import Script
+from fencepost.rehearse.script import OFFSETS_TOPIC, Script, split_partition
 from fencepost.rehearse.settings import data_folder
 from fencepost.rehearse.state import State
 from fencepost.rehearse.text_log import GrowingFile
@@ -83,6 +83,16 @@ def _within_play(facts: Sequence[Fact], play: Play) -> list[Fact]:
     return [fact for fact in shifted if fact["t"] <= play.end]
 
 
+def _is_halt_at_start(fact: Fact, play: Play) -> bool:
+    """The fact "halted" stands for such a failed start."""
+    return fact["fact"] == "start_failed" and any(
+        row["what"] == "fail_disk"
+        and fact["node"] in row["who"]
+        and row["t"] <= fact["t"] <= row.get("until", play.end)
+        for row in play.faults
+    )
+
+
 def _first_time(facts: Sequence[Fact], **members: object) -> float | None:
     return next((fact["t"] for fact in facts if members.items() <= fact.items()), None)
 
@@ -138,12 +148,17 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
     stored = _within_play(_metadata_facts(script, logs), play)
     logged = [f for each in script.servers for f in node_facts(each.name, _lines(logs / f"{each.name}.log"))]
     believed = _within_play(sorted([*logged, *play.stops], key=lambda fact: fact["t"]), play)
+    believed = [fact for fact in believed if not _is_halt_at_start(fact, play)]
     _require_leaders(script, stored, believed)
     state = State(script)
     for fact in stored:
         state.apply(fact)
     final_logs = _final_logs(script, play, state, logs)
-    records = {p: {name: identities_in(log) for name, log in held.items()} for p, held in final_logs.items()}
+    records = {
+        p: {name: identities_in(log) for name, log in held.items()}
+        for p, held in final_logs.items()
+        if split_partition(p)[0] != OFFSETS_TOPIC
+    }
     deciding = {p: _deciding_log(held, state.partitions[p].leader) for p, held in records.items()}
     deviations = list(play.deviations)
     producers, consumers = {}, {}

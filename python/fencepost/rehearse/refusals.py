@@ -18,6 +18,7 @@ _UNPLAYABLE = {
     "lose": "lose a share of the packets",
     "reset": "reset connections",
     "slow_disk": "slow a disk down",
+    "hang_disk": "make a disk hang",
     "clock_rate": "change the rate of a clock",
     "expire_session": "end the ZooKeeper session of another process",
     "throttle": "set replication throttles",
@@ -42,10 +43,19 @@ def _of_release(script: Script, release: str) -> Iterator[str]:
 def _of_cluster(script: Script) -> Iterator[str]:
     configs = [each.config for each in script.servers] + [each.config for each in script.topics]
     configs += [each.config for each in script.producers]
-    if any(config.get("compression.type", "none") not in ("none", "producer", "uncompressed") for config in configs):
+    if any(
+        config.get("compression.type", config.get("compression.codec", "none"))
+        not in ("none", "producer", "uncompressed")
+        for config in configs
+    ):
         yield '"compression.type": a rehearsal cannot read compressed records'
     if script.delays_packets and not os.access(TUN, os.R_OK | os.W_OK):
         yield f'"{"latency" if script.latencies else "delay"}": a rehearsal needs access to {TUN} to delay packets'
+    groups = [each.config["group.id"] for each in script.consumers if each.config.get("group.id")]
+    if len(set(groups)) < len(groups):
+        yield '"group.id": a rehearsal cannot play a group with several members'
+    if any(each.library == "librdkafka" and not each.config.get("group.id") for each in script.consumers):
+        yield '"library": a real consumer of librdkafka needs a group.id'
     used = {node_id for topic in script.topics if topic.at_boot for row in topic.assignment for node_id in row}
     for server in script.servers:
         if script.is_kraft and server.down and server.id in used:
@@ -68,8 +78,10 @@ def _of_step(script: Script, step: Step, can_mount_disks: bool) -> Iterator[str]
         yield f'"{step.do}": a rehearsal cannot {_UNPLAYABLE[step.do]}'
     elif step.do == "power_loss" and not can_mount_disks:
         yield '"power_loss": a rehearsal needs root and loop devices to cut the power of a disk'
-    elif named & {client.name for client in script.clients}:
-        yield f'"{step.do}": a rehearsal can cut clients off, but cannot start, stop or pause them'
+    elif step.do == "fail_disk" and not can_mount_disks:
+        yield '"fail_disk": a rehearsal needs root and loop devices to fail a disk'
+    elif named & {client.name for client in (script.producers if step.do in ("crash", "start") else script.clients)}:
+        yield f'"{step.do}": a rehearsal can cut clients off, and can crash and start only consumers'
     elif step.do == "wipe" and ZOOKEEPER in named:
         yield '"wipe": the recording is made from the disk of ZooKeeper, so that disk cannot be replaced'
     if step.at_ms is not None and step.at_ms < 0:

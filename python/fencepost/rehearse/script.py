@@ -13,6 +13,7 @@ from typing import Any
 from fencepost.rehearse.errors import UnavailableError
 
 FORMAT = 1
+OFFSETS_TOPIC = "__consumer_offsets"
 ZOOKEEPER = "zk"
 
 
@@ -58,6 +59,7 @@ class Producer:
     value_bytes: int
     partitions: list[int]  # bursts go to these in turn; empty: the partitioner chooses
     config: dict[str, str]
+    library: str = "java"
 
     def due(self, value: int) -> float:
         """When the application is to send that record, in seconds."""
@@ -72,6 +74,7 @@ class Consumer:
     start_ms: int
     seek: int | None
     config: dict[str, str]
+    library: str = "java"
 
 
 @dataclass(frozen=True)
@@ -175,6 +178,11 @@ class Script:
     @property
     def clients(self) -> list[Producer | Consumer]:
         return [*self.producers, *self.consumers]
+
+    @property
+    def needs_disks(self) -> bool:
+        """Whether each server needs a file system of its own."""
+        return any(step.do in ("power_loss", "fail_disk") for step in self.steps)
 
     @property
     def processes(self) -> list[str]:

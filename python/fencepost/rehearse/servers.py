@@ -36,6 +36,7 @@ class Exit:
     name: str
     code: int  # negative: the number of a signal
     was_told_to: bool
+    has_halted: bool = False  # its disk had failed
 
 
 class Servers:
@@ -47,8 +48,7 @@ class Servers:
         self.storage = Storage(script, kafka, network.addresses) if script.is_kraft else None
         for name in script.processes:
             Path(name).mkdir()
-        may_lose_power = any(step.do == "power_loss" for step in script.steps)
-        self.disks = {name: Disk(Path(name)) for name in script.processes} if may_lose_power else {}
+        self.disks = {name: Disk(Path(name)) for name in script.processes} if script.needs_disks else {}
         for server in script.servers:
             settings = server_settings(script, server, network.addresses)
             Path(f"{server.name}.properties").write_text(properties_text(settings))
@@ -65,10 +65,19 @@ class Servers:
     def is_stopping(self, name: str) -> bool:
         return name in self._processes and self._processes[name].is_stopping
 
+    def has_failed_disk(self, name: str) -> bool:
+        return name in self.disks and self.disks[name].has_failed
+
+    def repair_disk(self, name: str) -> None:
+        """The server's process must have ended or been killed."""
+        if self.has_failed_disk(name):
+            self._await_death(name)
+            self.disks[name].recover()
+
     def exits(self) -> list[Exit]:
         """The processes that have ended since the last call."""
         ended = [
-            Exit(name, code, process.is_stopping)
+            Exit(name, code, process.is_stopping, self.has_failed_disk(name))
             for name, process in self._processes.items()
             if (code := process.handle.poll()) is not None
         ]
@@ -128,7 +137,8 @@ class Servers:
         hit = self.crash(powered)
         for name in powered:
             self._await_death(name)
-            self.disks[name].recover()
+            if not self.has_failed_disk(name):
+                self.disks[name].recover()
         return hit
 
     def _set_paused(self, names: Sequence[str], is_paused: bool) -> list[str]:
@@ -143,6 +153,7 @@ class Servers:
             self._killed.pop(name).wait()
 
     def _replace_disk(self, name: str) -> None:
+        self.repair_disk(name)
         shutil.rmtree(data_folder(name), ignore_errors=True)
         self._prepare_disk(name, is_first_disk=False)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-from fencepost.rehearse.script import ZOOKEEPER, Script, Server
+from fencepost.rehearse.script import OFFSETS_TOPIC, ZOOKEEPER, Script, Server
 
 BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT = 9092, 9093, 2181
 CONTROLLER_LISTENER = "CONTROLLER"
@@ -61,6 +61,9 @@ def server_settings(script: Script, server: Server, addresses: Mapping[str, str]
         "log.dirs": data_folder(server.name),
         "auto.create.topics.enable": "false",  # the model creates no topic that the scenario does not list
     }
+    for topic in script.topics:
+        if topic.name == OFFSETS_TOPIC:  # a coordinator counts the partitions before the topic exists
+            settings["offsets.topic.num.partitions"] = len(topic.assignment)
     if script.is_kraft:
         return {**settings, **_quorum_settings(script, server, addresses)}
     return {**settings, "broker.id": server.id, "zookeeper.connect": f"{addresses[ZOOKEEPER]}:{ZOOKEEPER_PORT}"}

@@ -157,11 +157,6 @@ class Chooser {
         input_.knowledge.not_understood.push_back("The topic setting " + config.key +
                                                   " may affect replication, but is not simulated.");
       if (is_unmodelled<model::TopicConfig>(config.key)) {
-        if (config.key.starts_with("flush.") && config.value != std::to_string(INT64_MAX)) {
-          problems.warning(
-              "not-modelled", at, config.key_end,
-              "\"" + config.key + "\" is ignored, so a power loss takes more records than in your cluster");
-        }
         without_effect_.insert(config.key);
       } else if (!is_modelled) {
         problems.warning("unknown-key", at, config.key_end, "this is not a topic key of Kafka",

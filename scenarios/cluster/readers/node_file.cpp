@@ -39,8 +39,6 @@ constexpr auto kReplicationKeys = std::to_array<std::string_view>({
     kAutoCreate,
     "broker.id.generation.enable",
     "eligible.leader.replicas.enable",
-    "log.flush.interval.messages",
-    "log.flush.interval.ms",
     "metadata.max.retention.ms",
     "offsets.commit.required.acks",
     "remote.log.storage.system.enable",

@@ -7,6 +7,7 @@
 
 #include "model/base/lower_case.h"
 #include "model/base/small_vec.h"
+#include "model/client/librdkafka.h"
 #include "model/rules/rules.h"
 #include "scenarios/cluster/readers/text_lines.h"
 #include "scenarios/plan/apply_key.h"
@@ -25,12 +26,10 @@ constexpr auto kProducerAliases = std::to_array<ProducerAlias>({
     {"max.in.flight", kInFlightKey},
     {"message.send.max.retries", "retries"},
     {"message.timeout.ms", "delivery.timeout.ms"},
-    {"queue.buffering.max.kbytes", "buffer.memory"},
     {"queue.buffering.max.ms", "linger.ms"},
     {"request.required.acks", "acks"},
-    {"topic.metadata.refresh.interval.ms", "metadata.max.age.ms"},
 });
-// Keys without effect in the model that show which library reads the file.
+// More keys that show which library reads the file.
 constexpr auto kLibrdkafkaKeys = std::to_array<std::string_view>({
     "api.version.request",
     "batch.num.messages",
@@ -41,6 +40,7 @@ constexpr auto kLibrdkafkaKeys = std::to_array<std::string_view>({
     "enable.gapless.guarantee",
     "metadata.broker.list",
     "partitioner",
+    "queue.buffering.max.kbytes",
     "queue.buffering.max.messages",
     "sasl.mechanisms",
     "sasl.password",
@@ -51,23 +51,8 @@ constexpr auto kLibrdkafkaKeys = std::to_array<std::string_view>({
     "ssl.certificate.location",
     "ssl.key.location",
     "statistics.interval.ms",
+    "topic.metadata.refresh.interval.ms",
 });
-struct ProducerDefault {
-  std::string_view key, value;
-};
-// The defaults of librdkafka 2 that differ from those of some Java client.
-constexpr auto kLibrdkafkaDefaults = std::to_array<ProducerDefault>({
-    {"batch.size", "1000000"},
-    {"buffer.memory", "1073741824"},
-    {"delivery.timeout.ms", "300000"},
-    {"enable.idempotence", "false"},
-    {"linger.ms", "5"},
-    {kInFlightKey, "1000000"},
-    {"reconnect.backoff.max.ms", "10000"},
-    {"reconnect.backoff.ms", "100"},
-    {"retries", "2147483647"},
-});
-
 // Applications that embed a producer put one of these prefixes before its keys.
 std::string_view without_producer_prefix(std::string_view key) {
   for (const std::string_view prefix : {"kafka.producer.", "producer.override.", "producer."}) {
@@ -100,9 +85,10 @@ class ProducerReader {
       is_librdkafka_ = is_librdkafka_ || java_key_of(key) != key || model::is_among(kLibrdkafkaKeys, key);
     }
     for (const StatedSetting& setting : part_.settings) collect(setting);
-    if (is_librdkafka_) add_librdkafka_defaults();
+    if (is_librdkafka_) add_implied_idempotence();
     SketchProducer producer;
-    model::ProducerConfig config = profile_.producer;
+    model::ProducerConfig config = is_librdkafka_ ? model::librdkafka::producer_defaults() : profile_.producer;
+    producer.library = config.library;
     config.acks = producer.acks = acks_.value_or(model::Acks::all);
     for (const auto& [key, value] : values_) {
       const Complaint complaint = apply_key(profile_.version, key, value.text, config);
@@ -113,7 +99,8 @@ class ProducerReader {
       return std::any_of(producer.config.begin(), producer.config.end(),
                          [&](const auto& row) { return row.key == key; });
     };
-    if (is_set("delivery.timeout.ms") && config.delivery_timeout < config.linger + config.request_timeout) {
+    if (!is_librdkafka_ && is_set("delivery.timeout.ms") &&
+        config.delivery_timeout < config.linger + config.request_timeout) {
       values_.at("delivery.timeout.ms")
           .place.warning("conflict",
                          "delivery.timeout.ms must be at least linger.ms + request.timeout.ms; it is taken as not set");
@@ -135,14 +122,15 @@ class ProducerReader {
     InputPlace place;
   };
 
+  const Setting<model::ProducerConfig>* row_of(std::string_view key) const {
+    return find_in(producer_settings(is_librdkafka_ ? model::Library::librdkafka : model::Library::java), key);
+  }
+
   // People write huge numbers to mean "no limit". The model's largest value means the same within a run.
   void set(std::string_view key, std::string text, const InputPlace& place) {
-    const auto* row = find_setting<model::ProducerConfig>(key);
+    const auto* row = row_of(key);
     const std::optional<std::int64_t> number = whole_number<std::int64_t>(text);
-    const bool is_endless =
-        is_librdkafka_ && number <= 0 && (key == "delivery.timeout.ms" || key == "metadata.max.age.ms");
-    if (number && row->kind != SettingKind::boolean)
-      text = std::to_string(is_endless ? row->max : std::min(*number, row->max));
+    if (number && row->kind != SettingKind::boolean) text = std::to_string(std::min(*number, row->max));
     values_[std::string(key)] = {std::move(text), place};
   }
 
@@ -154,40 +142,19 @@ class ProducerReader {
       if (!acks) return setting.value_place().error("bad-value", "acks is 0, 1, all or -1");
       if (!acks_ || strength_of(*acks) < strength_of(*acks_)) acks_ = acks;  // several keys can set it
     }
-    // In librdkafka, metadata.max.age.ms limits a cache and does not start a refresh.
-    const bool is_cache_age = is_librdkafka_ && without_producer_prefix(setting.property.key) == "metadata.max.age.ms";
-    if (find_setting<model::ProducerConfig>(key) == nullptr || is_cache_age) return;
+    // The generated client has no keys, so its partitioner does not matter.
+    if (row_of(key) == nullptr || key == "partitioner") return;
     if (key == "linger.ms" && is_librdkafka_) text.resize(std::min(text.find('.'), text.size()));  // it takes 0.5
-    const std::optional<std::int32_t> kilobytes = whole_number<std::int32_t>(text);
-    if (setting.property.key.ends_with("kbytes") && kilobytes) text = std::to_string(std::int64_t{*kilobytes} * 1'024);
     set(key, std::move(text), setting.value_place());
   }
 
-  std::int64_t number(const std::string& key, std::int64_t by_default) const {
-    const auto value = values_.find(key);
-    return value == values_.end() ? by_default : whole_number<std::int64_t>(value->second.text).value_or(by_default);
-  }
-
-  void add_librdkafka_defaults() {
+  void add_implied_idempotence() {
     // rd_kafka_conf_finalize turns idempotence on for a transactional producer.
     const auto is_transactional = [](const StatedSetting& setting) {
       return java_key_of(setting.property.key) == "transactional.id" && !setting.property.value.empty();
     };
     if (model::has_any(part_.settings, is_transactional) && !values_.contains("enable.idempotence"))
       set("enable.idempotence", "true", part_.place);
-    const auto idempotence = values_.find("enable.idempotence");
-    const bool is_idempotent = idempotence != values_.end() && idempotence->second.text == "true";
-    for (const auto& [key, value] : kLibrdkafkaDefaults) {
-      // With idempotence, librdkafka limits the requests in flight as the Java client does.
-      if (values_.contains(std::string(key)) || (is_idempotent && key == kInFlightKey)) continue;
-      set(key, std::string(value), part_.place);
-    }
-    // librdkafka shortens a request to the time that its messages have left. The Java client refuses such settings.
-    const std::int64_t left =
-        std::max<std::int64_t>(number("delivery.timeout.ms", 0), 0) - std::max<std::int64_t>(number("linger.ms", 0), 0);
-    if (left > 0 && left < number("request.timeout.ms", profile_.producer.request_timeout.us / 1'000)) {
-      set("request.timeout.ms", std::to_string(left), part_.place);
-    }
   }
 
   const ProcessPart& part_;
@@ -208,7 +175,8 @@ bool is_producer_key(const std::string& key) {
 }
 
 bool is_used_producer_key(std::string_view key) {
-  return java_key_of(key) == "acks" || find_setting<model::ProducerConfig>(java_key_of(key)) != nullptr;
+  return java_key_of(key) == "acks" || find_setting<model::ProducerConfig>(java_key_of(key)) != nullptr ||
+         find_in(producer_settings(model::Library::librdkafka), java_key_of(key)) != nullptr;
 }
 
 std::optional<SketchProducer> read_producer(const model::Profile& profile, ClusterInput& input) {
@@ -235,6 +203,7 @@ void use_producer(const SketchProducer& producer, ClusterStory& story) {
   constexpr std::string_view kAll = R"("acks": "all")";
   const bool is_all = producer.acks == model::Acks::all;
   std::string members = is_all ? std::string(kAll) : "\"acks\": " + std::to_string(strength_of(producer.acks));
+  if (producer.library == model::Library::librdkafka) members += R"(, "library": "librdkafka")";
   std::string config;
   for (const SketchSetting& setting : producer.config) {
     config += (config.empty() ? "" : ",\n                ") + quoted(setting.key) + ": " + setting.value;

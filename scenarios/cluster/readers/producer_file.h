@@ -24,10 +24,11 @@ bool is_used_producer_key(std::string_view key);
 
 struct SketchProducer {
   model::Acks acks = model::Acks::all;
-  std::vector<SketchSetting> config{};  // by the keys of the Java client
+  std::vector<SketchSetting> config{};
+  model::Library library = model::Library::java;
 };
 // Returns the producer with the weakest acks, or nullopt if no file is a producer's. A file with a key that only
-// librdkafka has gets librdkafka's defaults. Keys that the client of `profile` does not have yet are left out.
+// librdkafka has selects that library. Keys that the client of `profile` does not have yet are left out.
 std::optional<SketchProducer> read_producer(const model::Profile& profile, ClusterInput& input);
 
 // Gives the story's first client the producer's settings, and removes the expectations that hold only with acks=all.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/base/ensure.h"
+#include "model/client/librdkafka.h"
 
 namespace sim {
 namespace {
@@ -10,6 +11,7 @@ namespace {
 Phase open_phase(PhaseKind kind, model::NodeId node = model::kNoNode) { return {kind, {}, kNoEnd, node}; }
 
 Phase until_repair(const Impairment& impairment, model::NodeId node) {
+  if (impairment.kind == Impairment::Kind::hung_disk) return open_phase(PhaseKind::hung_disk, node);
   return open_phase(impairment.is_of_link() ? PhaseKind::link_repair : PhaseKind::fault_end, node);
 }
 
@@ -235,6 +237,21 @@ std::optional<Phase> Diagnosis::until_timeout(const Moment& now) const {
     if (found.empty() && !now.status.replicas.contains(timeout->broker)) continue;
     blame(found, now.causes);
     if (timeout->is_connecting) return Phase{PhaseKind::connection_timeout, {}, timeout->at, harmed.node};
+    if ((writes ? config_.producer(harmed.node).library : config_.consumer(harmed.node).library) ==
+        model::Library::librdkafka) {
+      // The new connection that followed the previous timeout has had no answer either.
+      const auto earlier = std::ranges::lower_bound(
+          timeouts, timeout->at - model::librdkafka::kApiVersionsTimeout - kLate, {}, &ClientTimeout::at);
+      if (std::any_of(earlier, timeout, [&](const ClientTimeout& one) {
+            return one.client == harmed.node && one.broker == timeout->broker;
+          }))
+        return Phase{PhaseKind::connection_timeout, {}, timeout->at, harmed.node};
+      if (writes && config_.producer(harmed.node).delivery_timeout < limit)
+        return timed_phase(PhaseKind::request_timeout, timeout->at, harmed.node, "message.timeout.ms",
+                           config_.producer(harmed.node).delivery_timeout);
+      return timed_phase(PhaseKind::request_timeout, timeout->at, harmed.node,
+                         writes ? "socket.timeout.ms" : "consumer.socket.timeout.ms", limit);
+    }
     // Brokers have a request.timeout.ms too, so the name has the prefix that --set needs.
     return timed_phase(PhaseKind::request_timeout, timeout->at, harmed.node,
                        writes ? "producer.request.timeout.ms" : "consumer.request.timeout.ms", limit);
@@ -290,6 +307,53 @@ Phase Diagnosis::phase_at(const Moment& now) const {
   return until_informed(now).value_or(open_phase(PhaseKind::leader_election));
 }
 
+Phase Diagnosis::with_log_recovery(const Moment& now, Phase phase) const {
+  if (phase.kind != PhaseKind::eligible_replica && phase.kind != PhaseKind::isr_growth &&
+      phase.kind != PhaseKind::fault_end)
+    return phase;
+  Spans found;
+  for (const model::NodeId replica : now.status.replicas) {
+    if (phase.node == model::kNoNode || phase.node == replica) index_.of_node(replica, now.at, now.at, found);
+  }
+  for (const ImpairmentSpan* span : found) {
+    if (span->what.kind == Impairment::Kind::recovering) return open_phase(PhaseKind::log_recovery, span->what.node);
+  }
+  return phase;
+}
+
+// A commit has the obstacles of a write with acks=all to the group's partition of __consumer_offsets.
+std::optional<Phase> Diagnosis::until_coordinator(const Moment& now, Time& next) const {
+  const model::NodeId consumer = now.harmed.node;
+  if (!config_.is_consumer(consumer)) return std::nullopt;
+  const std::map<Time, Time>& waits = evidence_.of(consumer).coordinator_waits;
+  const auto wait = waits.upper_bound(now.at);
+  if (wait == waits.end()) return std::nullopt;
+  next = std::min(next, wait->second > now.at ? wait->second : wait->first);
+  Harmed commit = now.harmed;
+  commit.partition = config_.consumer(consumer).offsets_partition();
+  commit.awaits_commit = true;
+  const auto statuses = statuses_from(commit.partition, now.at);
+  if (wait->second > now.at || statuses.empty() || statuses.front().at > now.at) return std::nullopt;
+  if (statuses.size() > 1) next = std::min(next, statuses[1].at);
+  const Phase inner = phase_at({commit, now.at, statuses.front(), now.causes});
+  return inner.node == consumer ? inner : Phase{PhaseKind::group_coordinator, {}, inner.until, consumer};
+}
+
+Causes Diagnosis::of_misreading(const Harmed& harmed) const {
+  if (harmed.follows_truncation) return around(harmed);
+  Causes causes;
+  Spans own;
+  index_.of_node(harmed.node, harmed.from, harmed.until, own);
+  for (const ImpairmentSpan* span : own) {
+    if (span->what.kind == Impairment::Kind::down) causes.insert(span->what);
+  }
+  for (const auto& [until, from] : evidence_.of(harmed.node).commit_troubles) {
+    if (harmed.from <= until && until <= harmed.until)
+      causes.merge(around({harmed.kind, harmed.node, config_.consumer(harmed.node).offsets_partition(), from, until}));
+  }
+  return causes;
+}
+
 Diagnosed Diagnosis::of(const Harmed& harmed) const {
   Diagnosed found;
   for (Time at = harmed.from; at < harmed.until; at = found.phases.back().until) {
@@ -299,7 +363,9 @@ Diagnosed Diagnosis::of(const Harmed& harmed) const {
       phase = without_controller(at, found.causes).value_or(phase);
     } else if (auto statuses = statuses_from(harmed.partition, at); !statuses.empty()) {
       if (statuses.front().at <= at) {
-        phase = phase_at({harmed, at, statuses.front(), found.causes});
+        const Moment now{harmed, at, statuses.front(), found.causes};
+        const std::optional<Phase> held = until_coordinator(now, next);
+        phase = held ? *held : with_log_recovery(now, phase_at(now));
         statuses = statuses.subspan(1);
       }
       if (!statuses.empty()) next = std::min(next, statuses.front().at);

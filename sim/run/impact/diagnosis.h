@@ -22,6 +22,8 @@ class Diagnosis {
   Diagnosed of(const Harmed& harmed) const;
   // For a harm without an obstacle: the impairments of the partition's replicas and of their links in that period.
   Causes around(const Harmed& harmed) const;
+  // What made a consumer skip records or read them again.
+  Causes of_misreading(const Harmed& harmed) const;
   // Whether the partition was being reassigned when the harm began.
   bool was_moving(const Harmed& harmed) const;
   // What had taken the metadata log from voters before that time.
@@ -39,6 +41,9 @@ class Diagnosis {
 
   // Each returns a phase whose `until` is the latest time at which it may end.
   Phase phase_at(const Moment& now) const;
+  Phase with_log_recovery(const Moment& now, Phase phase) const;
+  // Lowers `next` to the time at which such a wait begins or changes.
+  std::optional<Phase> until_coordinator(const Moment& now, Time& next) const;
   Phase behind_obstacle(const Moment& now, const Spans& obstacles) const;
   Phase without_replicas(const Moment& now, Phase phase) const;
   Phase at_client(const Moment& now) const;

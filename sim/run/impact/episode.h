@@ -26,8 +26,10 @@ inline constexpr std::int64_t kSaturatedPercent = 90;
 enum class EpisodeKind : std::uint8_t {
   metadata_lost,  // a leader of the quorum lacks committed metadata
   records_lost,
+  records_skipped,  // a consumer's position jumped over committed records
   records_failed,
   records_duplicated,
+  records_read_again,
   records_reordered,
   writes_stopped,  // records were late, and one partition acknowledged nothing for at least half of the episode
   reads_stopped,
@@ -44,6 +46,9 @@ std::string_view name_of(EpisodeKind kind);
 constexpr bool counts_records(EpisodeKind kind) {
   return EpisodeKind::records_lost <= kind && kind <= EpisodeKind::records_reordered;
 }
+constexpr bool is_misreading(EpisodeKind kind) {
+  return kind == EpisodeKind::records_skipped || kind == EpisodeKind::records_read_again;
+}
 
 // What was waited for. Where partitions wait for different things, the kinds after fault_end count less and less.
 enum class PhaseKind : std::uint8_t {
@@ -56,6 +61,9 @@ enum class PhaseKind : std::uint8_t {
   request_timeout,
   connection_timeout,
   quorum_majority,
+  group_coordinator,  // a consumer could not commit, or fetch its commit
+  log_recovery,
+  hung_disk,
   link_repair,     // the cluster did not work around a cut
   fault_end,       // the cluster did not work around an absent process
   stale_broker,    // a broker had not learned the current leader epoch

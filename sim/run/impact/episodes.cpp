@@ -106,6 +106,22 @@ bool keeps_growing(const std::vector<std::int64_t>& lags, std::size_t first) {
   return 10 * peaks[1] > 11 * peaks[0] && 10 * peaks[2] > 11 * peaks[1];
 }
 
+// A healthy partition's records are retried too when their connection times out, so the producer's wait explains them.
+void share_causes(std::vector<Episode>& episodes) {
+  for (Episode& harm : episodes) {
+    const bool is_of_retries = harm.kind == EpisodeKind::records_duplicated ||
+                               harm.kind == EpisodeKind::records_reordered || harm.kind == EpisodeKind::records_failed;
+    if (!is_of_retries || !harm.faults.empty() || !harm.impairments.empty()) continue;
+    const auto wait = std::ranges::find_if(episodes, [&](const Episode& one) {
+      return !counts_records(one.kind) && one.clients == harm.clients && one.from <= harm.until &&
+             harm.from <= one.until;
+    });
+    if (wait == episodes.end()) continue;
+    harm.faults = wait->faults;
+    harm.impairments = wait->impairments;
+  }
+}
+
 class EpisodeFinder {
  public:
   EpisodeFinder(const Plan& plan, const Evidence& evidence, const Outcome& outcome,
@@ -153,6 +169,7 @@ class EpisodeFinder {
       Episode episode = episode_of({first, next});
       if (!is_warm_up(episode)) episodes.push_back(std::move(episode));
     }
+    share_causes(episodes);
     return episodes;
   }
 
@@ -185,7 +202,7 @@ class EpisodeFinder {
     for (const Harmed& one : periods) {
       // A loss needs no obstacle, and may follow the write by minutes.
       if (one.kind == EpisodeKind::records_lost) break;
-      Diagnosed found = diagnosis_.of(one);
+      Diagnosed found = is_misreading(one.kind) ? Diagnosed{{}, diagnosis_.of_misreading(one)} : diagnosis_.of(one);
       episode.impairments.merge(found.causes);
       if (!counts_records(one.kind) && !found.phases.empty()) waits.push_back(std::move(found.phases));
     }

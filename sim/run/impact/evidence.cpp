@@ -52,6 +52,17 @@ void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   } else if (std::holds_alternative<model::ProducerStarted>(fact) ||
              std::holds_alternative<model::ConsumerStarted>(fact)) {
     of(node).starts.push_back(at);
+  } else if (const auto* stored = std::get_if<model::CommitStored>(&fact)) {
+    NodeEvents& consumer = of(stored->consumer);
+    consumer.last_commit_at = at;
+    consumer.last_commit = stored->offset;
+    consumer.has_failed_commit = false;
+  } else if (std::holds_alternative<model::CoordinatorLost>(fact)) {
+    of(node).has_failed_commit |= of(node).starts.size() == 1 || of(node).starts.back() < of(node).last_commit_at;
+  } else if (const auto* loaded = std::get_if<model::CommitLoaded>(&fact)) {
+    NodeEvents& consumer = of(loaded->consumer);
+    if (consumer.has_failed_commit || loaded->offset < consumer.last_commit)
+      consumer.commit_troubles[at] = consumer.last_commit_at;
   } else if (shows_lost_metadata(fact)) {
     metadata_lost = metadata_lost.value_or(at);
   }

@@ -21,6 +21,7 @@ struct Harmed {
   model::Duration longest_wait{};
   Time stall_from{}, stall_until{};  // the longest time without progress
   bool awaits_commit = false;        // a consumer has waited for records that were acknowledged but not committed
+  bool follows_truncation = false;   // a consumer's position was not in the leader's log
 };
 
 // The committed state of a partition from `at` until its next status.
@@ -59,6 +60,12 @@ struct NodeEvents {
   BusyTimes busy;                      // at the last sample
   std::vector<Time> hanging_connects;  // a client before KIP-601 keeps waiting for a connection
   std::vector<std::int64_t> lags;      // of a consumer, one for each sample
+  // Of a consumer with a group.id. The maps have the end of a period as the key, and its beginning as the value.
+  std::map<Time, Time> coordinator_waits;  // it fetched nothing
+  std::map<Time, Time> commit_troubles;  // its last commit failed or was lost; the period ends when a new process asks
+  Time last_commit_at;
+  model::Offset last_commit = model::kUnknownOffset;
+  bool has_failed_commit = false;
 };
 
 class Evidence {

@@ -40,7 +40,6 @@ Harms harms_of(const Impact& impact) {
     raise(harm_index("write_p99_us"), producer.p99);
   }
   for (const ConsumerFigures& consumer : impact.consumers) {
-    harms[harm_index("records_read_again")] += consumer.read_again;
     raise(harm_index("read_median_us"), consumer.median);
     raise(harm_index("read_p99_us"), consumer.p99);
   }

@@ -19,8 +19,10 @@ struct HarmMeasure {
 inline constexpr auto kHarmMeasures = std::to_array<HarmMeasure>({
     {"metadata_lost_us", "time with lost metadata"},
     {"records_lost", "records lost"},
+    {"records_skipped", "records skipped"},
     {"records_failed", "records given up"},
     {"records_duplicated", "records duplicated"},
+    {"records_read_again", "records read again"},
     {"records_reordered", "records out of order"},
     {"writes_stopped_us", "time with stopped writes"},
     {"reads_stopped_us", "time with stopped reads"},
@@ -31,7 +33,6 @@ inline constexpr auto kHarmMeasures = std::to_array<HarmMeasure>({
     {"below_min_isr_us", "time below min.insync.replicas"},
     {"no_controller_us", "time without a controller"},
     {"partitions_harmed", "partitions affected"},
-    {"records_read_again", "records read again"},
     {"records_stuck", "records stuck at the end"},
     // These are the values of the client that fared worst.
     {"longest_wait_us", "longest wait of a late record"},

@@ -104,6 +104,10 @@ bool is_chosen(const model::Defect& defect) {
 using Scenarios = std::vector<std::string>;
 
 Scenarios scenarios_of(const model::Defect& defect) {
+  // No other scenario flushes or commits offsets.
+  if (defect.name.starts_with("flush-") || defect.name == "commit-not-loaded" ||
+      defect.name == "commit-answered-at-append")
+    return {"durability"};
   Scenarios names;
   const auto add = [&](const auto& some) { names.insert(names.end(), std::begin(some), std::end(some)); };
   if (model::applies_in(defect.modes, false)) add(kZooKeeperMode);

@@ -291,7 +291,7 @@ class AskedProducer {
     }
     chosen_ = chosen;
     for (std::size_t i = 0; i < states.size(); ++i) driven_.producer.memory.links[i].state = states[i];
-    give(TimerFired{of_broker(TimerKind::client_backoff, kB1)});
+    give(TimerFired{TimerKey{TimerKind::client_backoff, static_cast<std::uint32_t>(kB1)}});
   }
   std::size_t count_led() const {
     const auto& partitions = driven_.producer.memory.partitions;
@@ -359,7 +359,7 @@ class AskedProducer {
   }
   // A connection that was lost is there again at once, without a back-off. The producer's thread looks.
   void open_again(NodeId id) {
-    const TimerKey backoff = of_broker(TimerKind::client_backoff, id);
+    const TimerKey backoff = TimerKey{TimerKind::client_backoff, static_cast<std::uint32_t>(id)};
     std::erase_if(driven_.timers, [&](const auto& timer) { return timer.key == backoff; });
     if (down_.count(id) == 0 && link(id).state != LinkState::open) {
       link(id).state = LinkState::open;

@@ -83,6 +83,14 @@ const std::vector<Unshown>& unshown() {
       {kKind<model::IsrChangeRefused>, "error", "of the answer; many errors leave the change pending"},
       {kKind<model::RecordsFailed>, "outcome_unknown", "what earlier attempts came to goes with the batch"},
       {kKind<model::RecordsFailed>, "error", "without an answer it is the client's own"},
+      {kKind<model::Halted>, "", "the kernel tells it, and the state is that of a crash"},
+      {kKind<model::LogRecoveryStarted>, "", "disks_test.py compares it with the time without service"},
+      {kKind<model::LogRecovered>, "", "as log_recovery_started"},
+      {kKind<model::ProducerFailed>, "", "librdkafka_test.py compares it with the failed records"},
+      {kKind<model::OffsetCommitted>, "", "commits_test.py compares it with the position after a restart"},
+      {kKind<model::CoordinatorLost>, "", "it repeats the error of an answer"},
+      {kKind<model::CommitStored>, "", "an answer changes no state"},
+      {kKind<model::CommitLoaded>, "", "an answer changes no state"},
   };
   return kUnshown;
 }

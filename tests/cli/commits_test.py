@@ -1,0 +1,86 @@
+#!/usr/bin/env python3
+"""Committed offsets. `commits_test.py PROGRAM`; speaks TAP."""
+
+import collections
+import json
+import random
+import sys
+
+import drawn
+import tap
+from place import Place
+from tap import has, same
+from traced import library, named, run_traced
+
+PLACE = Place(sys.argv[1])
+
+
+def restarting(seed):
+    scenario, draw = drawn.with_faults(seed), random.Random(f"group {seed}")
+    scenario["clients"][1]["props"] |= {
+        "group.id": f"g{seed}",
+        "enable.auto.commit": seed % 4 > 0,
+        "auto.commit.interval.ms": 60000 if seed % 4 == 1 else draw.randint(500, 2000),
+        "auto.offset.reset": "latest",
+    }
+    scenario["cluster"]["config"]["offsets.topic.num.partitions"] = draw.randint(1, 5)
+    scenario["faults"].append({"at": f"{draw.randint(4000, 8000)}ms", "crash": "r", "for": "3s"})
+    return scenario
+
+
+def test_against_trace():
+    """A consumer resumes at or after its acknowledged commit, and the impact equals a count from the trace"""
+    seen = collections.Counter()
+    for seed in drawn.seeds(4):
+        result, facts = run_traced(PLACE, restarting(seed))
+        reads, positions, commits = collections.Counter(), collections.defaultdict(list), {}
+        for fact in facts:
+            partition = fact.get("partition")
+            if fact["fact"] == "offset_committed":
+                commits[partition] = fact["offset"]
+            elif fact["fact"] == "position_reset":
+                positions[partition].append(fact["to"])
+                if partition in commits:
+                    same((seed, fact["reason"], fact["to"] >= commits[partition]), (seed, "committed", True))
+            elif fact["fact"] == "records_consumed":
+                reads.update((partition, fact["base_offset"] + i) for i in range(fact["count"]))
+        counted = {
+            "read_again": sum(reads.values()) - len(reads),
+            "skipped": sum((p, i) not in reads for p, rows in positions.items() for i in range(rows[0], max(rows))),
+        }
+        for harm, count in counted.items():
+            episodes = [one for one in result["impact"]["episodes"] if one["kind"] == f"records_{harm}"]
+            same((seed, result["consumers"][0][harm], sum(one["records"] for one in episodes)), (seed, count, count))
+            assert all(one["faults"] for one in episodes), seed
+        seen.update(counted)
+    same(sorted(+seen), ["read_again", "skipped"])
+
+
+def test_partition_of_group():
+    """A group's partition follows from Java's hash of its id"""
+    for group in ("billing", "a-longer-group-name", "größe-\U0001f600", "polygenelubricants"):
+        code, units = 0, group.encode("utf-16-be")
+        for i in range(0, len(units), 2):
+            code = (code * 31 + int.from_bytes(units[i : i + 2], "big")) % 2**32
+        scenario = {"cluster": {"topics": {"t": [[1]]}}, "clients": [{"consumer": "r"}], "until": "2s"}
+        _, facts = run_traced(PLACE, scenario, "--set", f"group.id={group}", "--set", "offsets.topic.num.partitions=50")
+        same(
+            named(facts, "commit_loaded")[0]["partition"], f"__consumer_offsets-{min(code, 2**32 - code) % 2**31 % 50}"
+        )
+
+
+def test_two_members():
+    """A second member of a group gets a warning"""
+    scenario = library("coordinator-dies")
+    scenario["clients"][2]["config"]["group.id"] = "billing"
+    has(PLACE.run("run", PLACE.write("s.json", json.dumps(scenario))).err, "r2 has the group.id of r1")
+
+
+def test_answers():
+    """`run` and `why` name the coordinator and the lost commit"""
+    has(PLACE.run("run", "coordinator-dies").out, "the crash of b3", "waiting for the group coordinator of r")
+    has(PLACE.run("why", "consumer-skips-backlog").out, "r1 skipped", "although it was not in the ISR", "has no commit")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))

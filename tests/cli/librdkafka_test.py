@@ -1,0 +1,75 @@
+#!/usr/bin/env python3
+"""Clients with "library": "librdkafka". `librdkafka_test.py PROGRAM`; speaks TAP."""
+
+import collections
+import json
+import sys
+import zlib
+
+import tap
+from place import Place
+from tap import has, same
+from traced import SECOND, library, named, run_traced
+
+PLACE = Place(sys.argv[1])
+
+
+def with_client(**client):
+    return {
+        "cluster": {"topics": {"t": {"partitions": 7}}},
+        "clients": [{"library": "librdkafka", **client}],
+        "until": "3s",
+    }
+
+
+def test_keys():
+    """Keys are hashed with CRC32, or as in Java with partitioner=murmur2_random"""
+
+    def counts(*options, **client):
+        _, facts = run_traced(PLACE, with_client(producer="p1", keys=40, count=40, **client), *options)
+        acknowledged = named(facts, "records_acknowledged")
+        return collections.Counter(fact["partition"] for fact in acknowledged for _ in range(fact["count"]))
+
+    same(counts(), collections.Counter(f"t-{zlib.crc32(str(key).encode()) % 7}" for key in range(40)))
+    same(counts("--set", "partitioner=murmur2_random"), counts(library="java"))
+
+
+def test_limits():
+    """Records fail after message.timeout.ms, or at once when the queue is full"""
+    for setting, second in (("message.timeout.ms=5000", 15), ("queue.buffering.max.messages=20", 12)):
+        _, facts = run_traced(PLACE, library("librdkafka-paused-leader"), "--set", setting)
+        same(named(facts, "records_failed", node="java"), [])
+        same(round(named(facts, "records_failed")[0]["t_us"] / SECOND - 0.3), second)
+
+
+def test_fatal_error():
+    """An idempotent producer gives up for good when the leader has lost some of its records"""
+    scenario = with_client(producer="p1", partition=0, config={"enable.idempotence": True})
+    scenario |= {"faults": [{"at": "4s", "power_loss": "brokers", "for": "25s"}], "until": "120s"}
+    _, facts = run_traced(PLACE, scenario, "--set", "flush.messages=50")
+    failed = named(facts, "producer_failed")[0]["t_us"]
+    assert named(facts, "records_acknowledged")[-1]["t_us"] < failed < named(facts, "records_failed")[-1]["t_us"]
+
+
+def test_answer():
+    """The result names the timeout of each library"""
+    has(PLACE.run("run", "librdkafka-paused-leader").out, "socket.timeout.ms=60000", "request.timeout.ms=30000")
+
+
+def test_mistakes():
+    """A key of the other library gets a hint"""
+    for client, hint in (
+        ({"producer": "p1", "config": {"max.block.ms": 1}}, "only the Java client has it"),
+        ({"consumer": "r", "config": {"fetch.max.wait.ms": 1}}, 'write "fetch.wait.max.ms"'),
+        ({"producer": "p1", "library": "java", "config": {"socket.timeout.ms": 10}}, 'add "library": "librdkafka"'),
+        ({"producer": "p1", "library": "rdkafka"}, "is not a client library"),
+        ({"producer": "p1", "version": "3.9"}, "a release of the Java client"),
+        ({"producer": "p1", "acks": 1, "config": {"enable.idempotence": True}}, 'needs acks "all"'),
+    ):
+        ended = PLACE.run("run", PLACE.write("s.json", json.dumps(with_client(**client))))
+        same(ended.out, "")
+        has(ended.err, hint)
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,0 +1,27 @@
+"""Runs a scenario and returns its facts too."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parents[2]
+SECOND = 1_000_000
+Json = dict[str, Any]
+
+
+def library(name: str) -> Json:
+    scenario = json.loads(Path(ROOT, "scenarios", "library", f"{name}.json").read_text())
+    return {key: value for key, value in scenario.items() if key not in ("expect", "exposes")}
+
+
+def run_traced(place: Any, scenario: Json, *options: str) -> tuple[Json, list[Json]]:
+    """The result and the facts of a run that must pass."""
+    file = place.write("s.json", json.dumps(scenario))
+    ended = place.run("run", file, "--format", "json", "--trace", "trace.jsonl", *options)
+    assert ended.returncode == 0, (json.dumps(scenario), ended.err, ended.out[:1000])
+    lines = place.read("trace.jsonl").splitlines()
+    return json.loads(ended.out), [json.loads(line) for line in lines if '"fact":' in line]
+
+
+def named(facts: list[Json], name: str, **members: object) -> list[Json]:
+    return [fact for fact in facts if fact["fact"] == name and members.items() <= fact.items()]
