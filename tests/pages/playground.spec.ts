@@ -139,6 +139,46 @@ test('a fault is moved by mouse and keyboard, and removed, with undo and redo', 
   expect(await savedFaults(page)).toEqual([{ at: '9.9s', crash: 'b1' }]);
 });
 
+/** Holds back the page's requests to the engine. The returned function lets the next request through. */
+async function holdRequests(page: Page): Promise<() => Promise<void>> {
+  const held = await page.evaluateHandle(() => {
+    const post = Worker.prototype.postMessage as (this: Worker, message: object) => void;
+    const requests: (() => void)[] = [];
+    Worker.prototype.postMessage = function (this: Worker, message: object) {
+      requests.push(() => post.call(this, message));
+    };
+    return requests;
+  });
+  return async () => {
+    await page.waitForFunction((requests) => requests.length > 0, held);
+    await held.evaluate((requests) => requests.shift()?.());
+  };
+}
+
+test('arrow keys add up when a run arrives between them', async ({ page }) => {
+  await open(page, `${linkOf(JSON.stringify({ cluster: CLUSTER, faults: [{ at: '5s', crash: 'b1' }] }))}&t=5500000`);
+  const release = await holdRequests(page);
+  await band(page).focus();
+  await press(page, 'ArrowRight ArrowRight');
+  await release();
+  await expect(curtain(page)).toContainText('Fault moved to 6.000 s');
+  await press(page, 'Shift+ArrowLeft');
+  await release();
+  await release();
+  await expect(curtain(page)).toContainText('Fault moved to 6.900 s');
+});
+
+test('a late key on a removed fault does not move the next fault', async ({ page }) => {
+  const faults = [{ at: '5s', crash: 'b1' }, { at: '20s', crash: 'b3' }];
+  await open(page, `${linkOf(JSON.stringify({ cluster: CLUSTER, faults }))}&t=5500000`);
+  const release = await holdRequests(page);
+  for (const key of ['Delete', 'ArrowRight']) await band(page).press(key);
+  await release();
+  await release();
+  await expect(page.locator('.toast')).toHaveCount(0);
+  expect(await savedFaults(page)).toEqual(faults.slice(1));
+});
+
 test('a fault that the loader refuses is explained, and changes nothing', async ({ page }) => {
   await open(page, '#new');
   await node(page, 'b3').click();

@@ -1,9 +1,9 @@
 // The playground: a run that the user changes by clicking, or by editing its text.
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import './playground.css';
 import type { Engine } from '../engine/client.ts';
-import type { Edit, Embedded } from '../engine/requests.ts';
+import type { Edit, Embedded, PlannedFault } from '../engine/requests.ts';
 import type { FaultEditor } from '../stage/band.tsx';
 import { useDocumentTitle, useIsNarrow } from '../stage/hooks.ts';
 import { Sheet } from '../stage/sheet.tsx';
@@ -37,13 +37,16 @@ interface RunningProps extends PlaygroundProps, Draft {
 
 function faultEditorOf(shown: Shown, apply: Experiment['apply'], open: (dialog: Dialog) => void): FaultEditor {
   const { faults } = shown.answer;
+  // After a removal, a late click or key must not change the fault that has moved into the removed fault's place.
+  const edit = (of: number, change: (now: Shown, fault: PlannedFault) => Change) => apply((now) => {
+    const fault = now.answer.faults.find(({ index }) => index === faults[of].index);
+    return fault && now.answer.faults.length >= faults.length ? change(now, fault) : typing(now, now.text);
+  });
   return {
     fresh: faults.findIndex((fault) => fault.index === shown.fresh),
     canEdit: (of) => faults[of].index >= 0,
-    move: (of, at) => apply((now) => movingFault(now, faults[of].index, { at, lasts: faults[of].lasts })),
-    // A second click on the same band must not remove the fault that has moved into its place.
-    remove: (of) => apply((now) => (now.answer.faults.length < faults.length ? typing(now, now.text)
-      : removingFault(now, faults[of].index))),
+    move: (of, to) => edit(of, (now, { index, at, lasts }) => movingFault(now, index, { at: to(at), lasts })),
+    remove: (of) => edit(of, (now, { index }) => removingFault(now, index)),
     open: (of, place) => open({ name: 'Fault', of, place }),
   };
 }
@@ -73,7 +76,7 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
   const title = revealed && data.title ? data.title : 'Playground';
   useDocumentTitle(`${title} · Fencepost`);
   useAddress(shown, first);
-  useEffect(() => setDialog((now) => (now?.name === 'Fault' ? undefined : now)), [answer]);
+  useLayoutEffect(() => setDialog((now) => (now?.name === 'Fault' ? undefined : now)), [answer]);
   const opener = (popup: 'Library' | 'Settings' | 'Faults' | 'Share') => ({
     'aria-haspopup': 'dialog' as const,
     onClick: (event: { currentTarget: Element }) =>

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useMemo, useRef, useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import type { PlacedBand } from './rail.ts';
 import { SECOND } from './words.ts';
 
@@ -8,7 +8,8 @@ export interface FaultEditor {
   /** The fault that was changed last. The curtain does not hide it, because the user has just placed it. */
   fresh?: number;
   canEdit: (of: number) => boolean;
-  move: (of: number, t: number) => void;
+  /** `to` gets the fault's time after all earlier changes, so quick moves add up. A fault with "when" has no time. */
+  move: (of: number, to: (t?: number) => number) => void;
   remove: (of: number) => void;
   open: (of: number, place: DOMRect) => void;
 }
@@ -31,15 +32,14 @@ function EditableBand({ band, editor }: { band: PlacedBand; editor: FaultEditor 
   const { of } = band.fault;
   const press = useRef<{ x: number; isDrag: boolean }>(null);
   const [pixels, setPixels] = useState<number>();
-  // Keys that are pressed before the next run arrives add up.
-  const wanted = useMemo(() => ({ t: band.t }), [band.fault]);
   const dragged = (event: PointerEvent) => {
     if (!press.current || event.buttons === 0) return;
     press.current.isDrag ||= Math.abs(event.clientX - press.current.x) > DRAG_THRESHOLD;
     if (press.current.isDrag) setPixels(event.clientX - press.current.x);
   };
   const released = (event: PointerEvent) => {
-    if (press.current?.isDrag) editor.move(of, timeAfterDrag(band.t, event.clientX - press.current.x));
+    const start = press.current;
+    if (start?.isDrag) editor.move(of, () => timeAfterDrag(band.t, event.clientX - start.x));
     setPixels(undefined);
   };
   const remove = () => {
@@ -54,8 +54,7 @@ function EditableBand({ band, editor }: { band: PlacedBand; editor: FaultEditor 
     if (by === 0 && event.key !== 'Delete' && event.key !== 'Backspace') return;
     event.preventDefault();
     if (by === 0) return remove();
-    wanted.t = Math.max(0, wanted.t + by * (event.shiftKey ? TENTH : SECOND));
-    editor.move(of, wanted.t);
+    editor.move(of, (t = band.t) => Math.max(0, t + by * (event.shiftKey ? TENTH : SECOND)));
   };
   return (
     <div class="band-body" style={{ translate: `${pixels ?? 0}px` }}>
