@@ -39,7 +39,7 @@ bool take_expectation(const std::string& words, Searched& searched) {
 scenarios::Value origin_of(const std::string& text, const RunArguments& run, const sim::Plan& plan) {
   scenarios::Value origin = scenarios::tree_of_json(text);
   const bool is_kraft = plan.config.is_kraft();
-  if (const std::optional<std::string> level = scenarios::feature_level_in(run.settings, is_kraft)) {
+  if (const auto level = scenarios::last_value_in(run.settings, scenarios::feature_level_key(is_kraft))) {
     scenarios::Value& config = member_in(member_in(origin, "cluster"), "config");
     member_in(config, std::string(scenarios::feature_level_key(is_kraft))) = scenarios::string_value(*level);
   }

@@ -326,6 +326,15 @@ Complaint apply_in(std::string_view version, std::string_view key, std::string_v
 
 }  // namespace
 
+std::optional<std::string> last_value_in(const std::vector<std::string>& settings, std::string_view key) {
+  const std::string prefix = std::string(key) + "=";
+  std::optional<std::string> last;
+  for (const std::string& setting : settings) {
+    if (setting.starts_with(prefix)) last = setting.substr(prefix.size());
+  }
+  return last;
+}
+
 std::string advice_on_broker_key(std::string_view key) { return hint_for_unknown<BrokerSettings>(key); }
 
 Complaint apply_key(std::string_view version, std::string_view key, std::string_view text, NodeSettings settings) {

@@ -1,8 +1,10 @@
 // One key of Kafka with its value, applied to the settings that it is about.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "scenarios/plan/settings.h"
 
@@ -21,6 +23,9 @@ struct Complaint {
 
 // "did you mean \"log.dirs\"?", for a key that brokers do not have. May be empty.
 std::string advice_on_broker_key(std::string_view key);
+
+// Returns the value that the last of these "key=value" settings gives to the key.
+std::optional<std::string> last_value_in(const std::vector<std::string>& settings, std::string_view key);
 
 // As the Kafka of `version` reads it; empty: it has all keys. With a complaint the settings are as they were.
 Complaint apply_key(std::string_view version, std::string_view key, std::string_view text, NodeSettings settings);

@@ -1,5 +1,7 @@
 #include "scenarios/plan/client_partitions.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 
@@ -13,29 +15,36 @@
 namespace scenarios {
 namespace {
 
-std::optional<std::string> asked_value(const ClusterParts& parts, const std::string& key) {
-  std::optional<std::string> value;
-  for (const std::string& setting : parts.asked_settings) {
-    if (setting.starts_with(key + "=")) value = setting.substr(key.size() + 1);
-  }
-  return value;
-}
+constexpr std::string_view kOffsetsPartitions = "offsets.topic.num.partitions";
+constexpr std::string_view kOffsetsReplicas = "offsets.topic.replication.factor";
 
 bool has_groups(const ClusterParts& parts) {
+  const auto is_asked = [&](std::string_view key) {
+    return !last_value_in(parts.asked_settings, key).value_or("").empty();
+  };
   return !parts.ignores_groups && std::ranges::any_of(parts.consumers, [&](const ConsumerParts& consumer) {
     const Value* id = consumer.props == nullptr ? nullptr : consumer.props->find("group.id");
-    return (id != nullptr && !id->text.empty()) || asked_value(parts, "group.id") ||
-           asked_value(parts, "consumer.group.id");
+    return (id != nullptr && !id->text.empty()) || is_asked("group.id") || is_asked("consumer.group.id");
   });
 }
 
-Value offsets_setting(const ClusterParts& parts, const std::string& key, std::int64_t usual, std::int64_t most,
-                      Problems& problems) {
-  const Member* written = parts.config == nullptr ? nullptr : parts.config->find_member(key);
-  if (written != nullptr) problems.drop_warnings_at(written->key_at);
-  const std::string text = asked_value(parts, key).value_or(written == nullptr ? "" : written->value.text);
+Value offsets_setting(const ClusterParts& parts, std::string_view key, std::int64_t usual, std::int64_t most) {
+  const Value* written = parts.config == nullptr ? nullptr : parts.config->find(key);
+  const std::string text = last_value_in(parts.asked_settings, key).value_or(written == nullptr ? "" : written->text);
   return tree_of_json(
-      std::to_string(std::clamp<std::int64_t>(whole_number<std::int64_t>(text).value_or(usual), 1, most)));
+      std::to_string(std::clamp<std::int64_t>(whole_number<std::int64_t>(trimmed(text)).value_or(usual), 1, most)));
+}
+
+void warn_of_offsets_settings(const ClusterParts& parts, const model::ClusterConfig& config, Problems& problems) {
+  if (parts.config == nullptr || !has_groups(parts)) return;
+  for (const std::string_view key : {kOffsetsPartitions, kOffsetsReplicas}) {
+    const Member* written = parts.config->find_member(key);
+    if (written == nullptr) continue;
+    problems.drop_warnings_at(written->key_at);
+    const std::optional<Complaint> complaint = check_offsets_setting(config, key, written->value.text);
+    if (complaint && !complaint->message.empty() && !last_value_in(parts.asked_settings, key))
+      problems.warning(complaint->code, written->value, complaint->message, complaint->hint);
+  }
 }
 
 }  // namespace
@@ -46,12 +55,26 @@ void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSett
       std::ranges::count(parts.topics, model::kOffsetsTopic, &TopicParts::name) > 0)
     return read_topics(parts, usual, config, problems);
   const auto most = static_cast<std::int64_t>(std::min(config.brokers.size(), model::kReplicasMax));
-  const Value partitions = offsets_setting(parts, "offsets.topic.num.partitions", 1, 10'000, problems);
-  const Value replicas = offsets_setting(parts, "offsets.topic.replication.factor", 3, most, problems);
+  const Value partitions = offsets_setting(parts, kOffsetsPartitions, 1, 10'000);
+  const Value replicas = offsets_setting(parts, kOffsetsReplicas, 3, most);
   ClusterParts more = parts;
   more.topics.push_back({std::string(model::kOffsetsTopic), parts.topics.back().name_at, parts.topics.back().name_end,
                          &partitions, nullptr, &replicas});
   read_topics(more, usual, config, problems);
+}
+
+std::optional<Complaint> check_offsets_setting(const model::ClusterConfig& config, std::string_view key,
+                                               std::string_view text) {
+  if (key != kOffsetsPartitions && key != kOffsetsReplicas) return std::nullopt;
+  const auto topic = std::ranges::find(config.topics, model::kOffsetsTopic, &model::TopicConfig::name);
+  if (topic == config.topics.end() || topic->assignment.empty()) return std::nullopt;
+  const std::size_t used = key == kOffsetsReplicas ? topic->assignment.front().size() : topic->assignment.size();
+  const std::optional<std::size_t> asked = whole_number<std::size_t>(trimmed(text));
+  if (asked == used) return Complaint{};
+  return Complaint{true, false, "no-effect", fmt::format("the run uses {}={} instead of this value", key, used),
+                   key == kOffsetsReplicas && asked > config.brokers.size()
+                       ? "with too few brokers, a real Kafka does not create __consumer_offsets, and no group can read"
+                       : "the value must fit the limits of a topic, and a listed __consumer_offsets keeps its size"};
 }
 
 bool assign_client_partitions(model::ClusterConfig& config) {
@@ -76,6 +99,7 @@ bool assign_client_partitions(model::ClusterConfig& config) {
 }
 
 void warn_of_idle_settings(const ClusterParts& parts, const model::ClusterConfig& config, Problems& problems) {
+  warn_of_offsets_settings(parts, config, problems);
   std::map<std::string, std::string> members;
   for (std::size_t i = 0; i < config.consumers.size(); ++i) {
     const model::ConsumerConfig& consumer = config.consumers[i];

@@ -1,6 +1,10 @@
 // The partitions that follow from a client's settings: those of its keys, and the one of __consumer_offsets.
 #pragma once
 
+#include <optional>
+#include <string_view>
+
+#include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/plan_builder.h"
 
 namespace scenarios {
@@ -9,9 +13,13 @@ namespace scenarios {
 // has one partition unless offsets.topic.num.partitions is set, because a group uses only one.
 void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSettings& usual,
                               model::ClusterConfig& config, Problems& problems);
+// Warns if __consumer_offsets does not have the size that the setting asks for. A bad value is no error, because stored
+// scenarios may have one. Returns nullopt if the key does not size that topic, or if the cluster lacks the topic.
+std::optional<Complaint> check_offsets_setting(const model::ClusterConfig& config, std::string_view key,
+                                               std::string_view text);
 // Returns false if a group has no __consumer_offsets.
 bool assign_client_partitions(model::ClusterConfig& config);
-// Warns of a group with several members, and of a flush.ms that nothing checks.
+// Warns of a group with several members, a flush.ms that nothing checks, and an unused size of __consumer_offsets.
 void warn_of_idle_settings(const ClusterParts& parts, const model::ClusterConfig& config, Problems& problems);
 
 }  // namespace scenarios

@@ -90,7 +90,7 @@ bool runs_in_mode(const Profile& profile, const std::string& name, const Cluster
 std::optional<Release> read_level(const ClusterParts& parts, const Release& release, bool is_kraft,
                                   Problems& problems) {
   const std::string_view key = feature_level_key(is_kraft);
-  if (const auto asked = feature_level_in(parts.asked_settings, is_kraft)) return feature_level_of(*asked);
+  if (const auto asked = last_value_in(parts.asked_settings, key)) return feature_level_of(*asked);
   const Value* level = parts.config != nullptr && parts.config->is_object() ? parts.config->find(key) : nullptr;
   if (level == nullptr) return std::nullopt;
   // apply_config() has reported a value that is an object or a list.
@@ -148,15 +148,6 @@ std::optional<Release> feature_level_of(std::string_view text) {
 }
 
 std::string_view feature_level_key(bool is_kraft) { return is_kraft ? kMetadataVersion : kProtocolVersion; }
-
-std::optional<std::string> feature_level_in(const std::vector<std::string>& settings, bool is_kraft) {
-  const std::string prefix = std::string(feature_level_key(is_kraft)) + "=";
-  std::optional<std::string> last;
-  for (const std::string& setting : settings) {
-    if (setting.starts_with(prefix)) last = setting.substr(prefix.size());
-  }
-  return last;
-}
 
 Complaint check_feature_level(std::string_view text, const Release& release, bool is_kraft) {
   const std::string key(feature_level_key(is_kraft));

@@ -35,8 +35,6 @@ std::vector<std::string> known_versions();              // without patch numbers
 std::optional<model::Release> feature_level_of(std::string_view text);
 // Returns the key that sets the feature level in this mode.
 std::string_view feature_level_key(bool is_kraft);
-// Returns the value that the last of these "key=value" settings gives to that key.
-std::optional<std::string> feature_level_in(const std::vector<std::string>& settings, bool is_kraft);
 // Complains if the text is no feature level, or if it is newer than the release.
 Complaint check_feature_level(std::string_view text, const model::Release& release, bool is_kraft);
 

@@ -108,6 +108,7 @@ Complaint apply_to_brokers(const sim::Plan& plan, model::ClusterConfig& config, 
     // The loader has applied it (LoadOptions::settings).
     return check_feature_level(text, model::release_of(plan.version).value(), config.is_kraft());
   }
+  if (const std::optional<Complaint> complaint = check_offsets_setting(config, key, text)) return *complaint;
   BrokerSettings probe;
   Complaint complaint = apply_key(plan.version, key, text, NodeSettings{probe, &config.quorum, config.is_kraft()});
   for (BrokerSettings& broker : config.brokers) {
@@ -163,12 +164,6 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
     if (!assign_client_partitions(config))
       complaint = {true, true, "no-effect", "group.id has no effect without the topic __consumer_offsets",
                    "add that topic to the cluster"};
-    // The loader has sized __consumer_offsets (LoadOptions::settings).
-    if ((key == "offsets.topic.replication.factor" || key == "offsets.topic.num.partitions") &&
-        std::ranges::any_of(config.consumers, &ConsumerConfig::stores_commits)) {
-      const auto& offsets = std::ranges::find(config.topics, model::kOffsetsTopic, &TopicConfig::name)->assignment;
-      if (text == std::to_string(key.ends_with("factor") ? offsets.front().size() : offsets.size())) return {};
-    }
     if (complaint.message.empty() || complaint.is_applied) plan.config = std::move(config);
     sim::note_data(plan);
     if (complaint.message.empty()) {

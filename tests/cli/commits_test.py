@@ -69,6 +69,26 @@ def test_partition_of_group():
         )
 
 
+def test_size_of_topic():
+    """A size that __consumer_offsets does not get causes one warning, in the file and with --set"""
+    scenario = {"clients": [{"consumer": "r", "config": {"group.id": "g"}}], "until": "1s"}
+    for name, value, listed, used in (
+        ("replication.factor", 2, {}, None),
+        ("num.partitions", " 4 ", {}, None),
+        ("replication.factor", 5, {}, 3),
+        ("num.partitions", "fifty", {}, 1),
+        ("num.partitions", 0, {}, 1),
+        ("replication.factor", 3, {"__consumer_offsets": [[1, 2]]}, 2),
+    ):
+        key = f"offsets.topic.{name}"
+        for written, options in ((value, []), (1, ["--set", f"{key}={value}"])):
+            scenario["cluster"] = {"brokers": 3, "topics": {"t": [[1]], **listed}, "config": {key: written}}
+            ended = PLACE.run("run", PLACE.write("s.json", json.dumps(scenario)), *options)
+            same((key, value, ended.returncode, ended.err.count("warning")), (key, value, 0, int(used is not None)))
+            if used:
+                has(ended.err, f"the run uses {key}={used} instead")
+
+
 def test_two_members():
     """A second member of a group gets a warning"""
     scenario = library("coordinator-dies")
