@@ -19,6 +19,14 @@ def phases_of(file, *options):
     return [(one, phase) for one in json.loads(ended.out)["impact"]["episodes"] for phase in one["phases"]]
 
 
+def last_part(episode, phase):
+    """If another fault interrupts a wait, the timeout ends only the part after that fault."""
+    later = [one for one in episode["phases"] if one["from_us"] >= phase["until_us"]]
+    if len(later) < 2 or later[0]["kind"] != "fault_end":
+        return phase
+    return later[1] if all(later[1][key] == phase[key] for key in ("kind", "node", "setting")) else phase
+
+
 def grows(file, episode, phase):
     """A small raise may vanish in a timer's period, and another timeout may overtake a large one."""
     return any(
@@ -36,7 +44,7 @@ def test_library():
         first = {}  # a change shifts the later phases of its setting
         for episode, phase in sorted(phases_of(file), key=lambda pair: pair[1]["from_us"]):
             if (phase["setting"] or "").endswith(".ms") and phase["until_us"] - phase["from_us"] >= SECOND // 2:
-                first.setdefault(phase["setting"], (episode, phase))
+                first.setdefault(phase["setting"], (episode, last_part(episode, phase)))
         results |= {(file.stem, setting): grows(file, *found) for setting, found in first.items()}
     print(f"# {len(results)} phases")
     same([case for case, has_grown in results.items() if not has_grown], [])
