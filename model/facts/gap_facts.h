@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "model/base/bits.h"
 #include "model/base/value.h"
 #include "model/ids.h"
 
@@ -83,9 +84,9 @@ enum class GapId : std::uint8_t {
 // "gap-skipped-epoch", or "none".
 std::string_view name_of(GapId gap);
 
-using GapSet = std::uint64_t;
+using GapSet = Bits;
 constexpr GapSet set_of(GapId gap) { return GapSet{1} << static_cast<unsigned>(gap); }
-static_assert(static_cast<unsigned>(GapId::count) <= 64);
+static_assert(static_cast<unsigned>(GapId::count) <= kBits);
 
 // A gap has opened. It is reported again only if it has closed in between. The gap's scope decides whether the fact
 // names a node, a partition, both or neither.
