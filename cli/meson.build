@@ -1,3 +1,8 @@
+# These read the nodes' state. They share a unity group, so that an edit of that state recompiles few others.
+with_nodes = files(
+  'commands/cmd_why.cpp',
+  'commands/step_session_shows.cpp',
+)
 # These include model/rules/rules.h. They share their unity groups, so that a new rule recompiles few others.
 with_rules = files(
   'arguments/shared_options.cpp',
@@ -7,7 +12,7 @@ with_rules = files(
   'describe_topics.cpp',
   'known_words.cpp',
 )
-cli_sources = with_rules + files(
+cli_sources = with_nodes + with_rules + files(
   'arguments/completion.cpp',
   'arguments/parser.cpp',
   'arguments/unknown_argument.cpp',
@@ -42,7 +47,6 @@ cli_sources = with_rules + files(
   'commands/cmd_twice.cpp',
   'commands/cmd_validate.cpp',
   'commands/cmd_welcome.cpp',
-  'commands/cmd_why.cpp',
   'commands/event_name.cpp',
   'commands/line_reader.cpp',
   'commands/protocol_gate.cpp',
@@ -50,7 +54,6 @@ cli_sources = with_rules + files(
   'commands/searching.cpp',
   'commands/step_session.cpp',
   'commands/step_session_forks.cpp',
-  'commands/step_session_shows.cpp',
   'folder_contents.cpp',
   'folder_extras.cpp',
   'huge_pages.cpp',

@@ -70,4 +70,7 @@ inline bool same_set(const Replicas& a, const Replicas& b) {
 // Any brokers of the cluster, such as the live ones.
 using Brokers = SmallVec<NodeId, 4>;
 
+// What a broker does with its replica of a partition.
+enum class Role : std::uint8_t { none, follower, leader };
+
 }  // namespace model

@@ -2,20 +2,18 @@
 #pragma once
 
 #include <string>
-#include <variant>
 #include <vector>
 
-#include "model/base/one_of.h"
 #include "model/broker/broker.h"
 #include "model/client/consumer.h"
 #include "model/client/producer.h"
+#include "model/node_declaration.h"
 #include "model/quorum/controller_server.h"
 #include "model/step.h"
 #include "model/zookeeper/server.h"
 
 namespace model {
 
-using Node = OneOf<std::variant<ZooKeeper, Broker, Producer, ControllerServer, Consumer>>;
 extern template class OneOf<Node::Alternatives>;
 
 // The nodes of a cluster, by NodeId: ZooKeeper, brokers, producers, controllers without the broker role, consumers.

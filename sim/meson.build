@@ -22,8 +22,20 @@ run_sources = files(
   'search/goal.cpp',
   'search/scout.cpp',
 )
+# These read the nodes' state. They share a unity group, so that an edit of that state recompiles few others.
+with_nodes = files(
+  'replay/committed_story.cpp',
+  'replay/readers.cpp',
+  'replay/replay.cpp',
+  'run/impact/node_metrics.cpp',
+  'search/fitting_fault.cpp',
+  'search/moments.cpp',
+  'why/divergence.cpp',
+  'why/wrong_step.cpp',
+  'why/wrong_value.cpp',
+)
 # These files prepare runs and read their results, so they need less optimisation.
-sim_sources = files(
+sim_sources = with_nodes + files(
   'audit/loss_causes.cpp',
   'audit/loss_sizes.cpp',
   'audit/risks.cpp',
@@ -36,20 +48,16 @@ sim_sources = files(
   'rehearse/shown_states.cpp',
   'rehearse/timing.cpp',
   'replay/client_judge.cpp',
-  'replay/committed_story.cpp',
   'replay/conform.cpp',
   'replay/judge.cpp',
   'replay/outcome.cpp',
   'replay/outcome_judge.cpp',
-  'replay/readers.cpp',
-  'replay/replay.cpp',
   'replay/replay_plan.cpp',
   'run/impact/diagnosis.cpp',
   'run/impact/episode.cpp',
   'run/impact/episodes.cpp',
   'run/impact/harms.cpp',
   'run/impact/impairment_index.cpp',
-  'run/impact/node_metrics.cpp',
   'run/impact/open_path.cpp',
   'search/aim.cpp',
   'search/cluster_search.cpp',
@@ -57,14 +65,11 @@ sim_sources = files(
   'search/election_window.cpp',
   'search/exhaustive.cpp',
   'search/failures.cpp',
-  'search/fitting_fault.cpp',
-  'search/moments.cpp',
   'search/reactive_faults.cpp',
   'search/record.cpp',
   'search/search.cpp',
   'search/space.cpp',
   'why/causes.cpp',
-  'why/divergence.cpp',
   'why/explain.cpp',
   'why/hindrance.cpp',
   'why/needs.cpp',
@@ -72,8 +77,6 @@ sim_sources = files(
   'why/repairs.cpp',
   'why/slice.cpp',
   'why/time_machine.cpp',
-  'why/wrong_step.cpp',
-  'why/wrong_value.cpp',
 )
 
 sim_run_lib = static_library(

@@ -7,6 +7,7 @@
 #include "cli/commands/event_name.h"
 #include "cli/commands/step_session.h"
 #include "model/facts/facts.h"
+#include "model/node.h"
 #include "reports/state/state_fields.h"
 #include "reports/text/colour.h"
 #include "reports/text/words.h"

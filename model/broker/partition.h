@@ -33,8 +33,6 @@ struct Remote {
   FIELDS(replica, log_end, last_fetch_leader_end, last_fetch, last_caught_up, broker_epoch, rest);
 };
 
-enum class Role : std::uint8_t { none, follower, leader };
-
 // An ISR change that the leader has proposed and that is not committed yet, as far as it knows.
 enum class PendingIsr : std::uint8_t { none, expand, shrink };
 

@@ -216,4 +216,19 @@ constexpr std::array<FactRow, kFactKinds> kRows{{
 
 const std::array<FactRow, kFactKinds>& fact_rows() { return kRows; }
 
+const PartitionId* partition_of_any(const Fact& fact) {
+  return std::visit(
+      [](const auto& held) -> const PartitionId* {
+        if constexpr (requires { held.partition; }) {
+          if constexpr (requires { held.has_partition; }) {
+            if (!held.has_partition) return nullptr;
+          }
+          return &held.partition;
+        } else {
+          return nullptr;
+        }
+      },
+      fact);
+}
+
 }  // namespace model

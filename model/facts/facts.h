@@ -434,6 +434,13 @@ template <typename Visit>
   return visit_some<RecordsAppended, HighWatermarkMoved, AcksAllAnswered, RecordsAcknowledged>(visit, fact);
 }
 
+// The partition that a fact is about.
+const PartitionId* partition_of_any(const Fact& fact);
+[[gnu::always_inline]] inline const PartitionId* partition_of(const Fact& fact) {
+  const PartitionId* p = nullptr;
+  return visit_write_fact([&](const auto& held) { p = &held.partition; }, fact) ? p : partition_of_any(fact);
+}
+
 inline constexpr std::size_t kFactKinds = Fact::kSize;
 using FactSet = Bits;  // bit i: the i-th kind of fact
 static_assert(kFactKinds <= kBits);

@@ -41,19 +41,4 @@ bool is_election(const View& view, const Told& told) {
          changed.state.leader != past.stored.leader;
 }
 
-const PartitionId* partition_of_any(const Fact& fact) {
-  return std::visit(
-      [](const auto& held) -> const PartitionId* {
-        if constexpr (requires { held.partition; }) {
-          if constexpr (requires { held.has_partition; }) {
-            if (!held.has_partition) return nullptr;
-          }
-          return &held.partition;
-        } else {
-          return nullptr;
-        }
-      },
-      fact);
-}
-
 }  // namespace model

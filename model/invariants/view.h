@@ -79,12 +79,6 @@ inline std::int32_t value_at(const View& view, PartitionId p, NodeId producer, s
   const Producer& sender = std::get<Producer>(view.nodes[static_cast<std::size_t>(producer)]);
   return sender.numbers.value_at(view.config.partitions[index(p)].number, record);
 }
-// The partition that a fact is about.
-const PartitionId* partition_of_any(const Fact& fact);
-[[gnu::always_inline]] inline const PartitionId* partition_of(const Fact& fact) {
-  const PartitionId* p = nullptr;
-  return visit_write_fact([&](const auto& held) { p = &held.partition; }, fact) ? p : partition_of_any(fact);
-}
 
 // "b2". Only a breach needs it: `cold` keeps the words of breaches out of the code that runs with each record.
 [[gnu::cold]] inline std::string name_of(const View& view, NodeId id) { return view.config.name_of(id); }

@@ -5,7 +5,6 @@
 #include <type_traits>
 #include <utility>
 
-#include "model/invariants/view.h"
 #include "model/text.h"
 #include "reports/export/trace_line.h"
 #include "reports/text/enumerators.h"

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "model/facts/facts.h"
-#include "model/invariants/view.h"
 #include "reports/story/narrate.h"
 #include "reports/story/step_words.h"
 #include "reports/text/words.h"

@@ -3,5 +3,4 @@
 
 #include <algorithm>
 
-#include "model/node.h"
 #include "sim/run/run.h"

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "model/invariants/view.h"
 #include "model/text.h"
 #include "reports/text/words.h"
 #include "sim/why/slice.h"

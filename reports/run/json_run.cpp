@@ -1,6 +1,5 @@
 #include "reports/run/json_run.h"
 
-#include "model/invariants/view.h"
 #include "model/text.h"
 #include "reports/run/client_summary.h"
 #include "reports/run/gaps.h"

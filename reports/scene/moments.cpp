@@ -9,7 +9,6 @@
 
 #include "model/data/sizes.h"
 #include "model/invariants/invariant.h"
-#include "model/invariants/view.h"
 #include "reports/scene/move_words.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/plain_faults.h"

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "model/invariants/view.h"
 #include "reports/scene/log_cells.h"
 #include "reports/scene/message_words.h"
 #include "reports/scene/move_words.h"

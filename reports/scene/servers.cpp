@@ -6,6 +6,7 @@
 
 #include "model/invariants/invariant.h"
 #include "reports/text/words.h"
+#include "sim/kernel/committed_metadata.h"
 
 namespace reports::scene {
 namespace {

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "model/node.h"
 #include "reports/scene/views.h"
 #include "sim/kernel/world.h"
 #include "sim/run/run.h"

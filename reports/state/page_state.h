@@ -7,8 +7,12 @@
 #include <string_view>
 #include <vector>
 
+#include "model/broker/broker.h"
 #include "model/broker/partition.h"
+#include "model/client/consumer.h"
+#include "model/client/producer.h"
 #include "model/facts/facts.h"
+#include "model/node.h"
 #include "reports/state/page_columns.h"
 #include "sim/kernel/world.h"
 

@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "model/node.h"
 #include "reports/state/state_flattener.h"
 
 namespace reports {

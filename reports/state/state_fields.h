@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "model/config.h"
-#include "model/node.h"
+#include "model/node_declaration.h"
 
 namespace reports {
 

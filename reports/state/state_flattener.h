@@ -10,6 +10,7 @@
 #include "model/base/one_of.h"
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
+#include "model/broker/broker.h"
 #include "model/text.h"
 #include "model/time.h"
 #include "reports/state/state_fields.h"

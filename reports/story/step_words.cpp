@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "model/invariants/view.h"
 #include "model/text.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/narrate.h"

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "model/node.h"
 #include "model/text.h"
 #include "reports/run/plan_differences.h"
 #include "reports/story/fault_words.h"

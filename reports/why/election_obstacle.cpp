@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "model/node.h"
 #include "reports/text/words.h"
 
 namespace reports {

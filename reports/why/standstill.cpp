@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "model/invariants/invariant.h"
+#include "model/node.h"
 #include "reports/story/fault_words.h"
 #include "reports/text/words.h"
 #include "reports/why/election_obstacle.h"

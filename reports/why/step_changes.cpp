@@ -12,7 +12,6 @@
 #include <variant>
 
 #include "model/facts/facts.h"
-#include "model/invariants/view.h"
 #include "model/text.h"
 #include "reports/state/state_fields.h"
 #include "reports/state/state_flattener.h"

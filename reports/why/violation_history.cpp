@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <map>
 
-#include "model/invariants/view.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/narrate.h"
 #include "reports/story/step_words.h"

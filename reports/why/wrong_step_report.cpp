@@ -12,6 +12,7 @@
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "reports/why/step_changes.h"
+#include "sim/why/wrong_step.h"
 
 namespace reports {
 namespace {

@@ -7,7 +7,10 @@
 #include "reports/text/json_writer.h"
 #include "sim/kernel/plan.h"
 #include "sim/why/causes.h"
-#include "sim/why/wrong_step.h"
+
+namespace sim {
+struct WrongStep;
+}
 
 namespace reports {
 

@@ -4,6 +4,7 @@
 #include <array>
 #include <string>
 
+#include "model/node.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"

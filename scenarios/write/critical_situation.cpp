@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "model/invariants/view.h"
 #include "model/text.h"
 #include "scenarios/write/writer.h"
 

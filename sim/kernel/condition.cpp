@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/facts/facts.h"
+#include "model/node.h"
 #include "sim/kernel/roles.h"
 
 namespace sim {

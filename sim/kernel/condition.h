@@ -10,7 +10,6 @@
 #include "model/config.h"
 #include "model/facts/facts.h"
 #include "model/ids.h"
-#include "model/node.h"
 
 namespace sim {
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/node.h"
 #include "model/zookeeper/tree.h"
 
 namespace sim {

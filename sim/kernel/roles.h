@@ -5,11 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "model/node.h"
-#include "sim/kernel/committed_metadata.h"
+#include "model/node_declaration.h"
 #include "sim/kernel/plan.h"
 
 namespace sim {
+
+class CommittedMetadata;
 
 // Lent for the length of a call.
 struct ClusterView {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "model/node.h"
+#include "model/node_declaration.h"
 #include "sim/kernel/local_clock.h"
 #include "sim/kernel/observer.h"
 #include "sim/kernel/plan.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "model/config.h"
-#include "model/node.h"
+#include "model/node_declaration.h"
 #include "sim/replay/recording.h"
 #include "sim/run/run.h"
 

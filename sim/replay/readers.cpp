@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/node.h"
 #include "sim/replay/replay.h"
 
 namespace sim {

@@ -7,7 +7,7 @@
 
 #include "model/base/ensure.h"
 #include "model/errors.h"
-#include "model/invariants/view.h"
+#include "model/node.h"
 #include "sim/kernel/world.h"
 #include "sim/replay/committed_story.h"
 #include "sim/replay/readers.h"

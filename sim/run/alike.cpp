@@ -4,8 +4,6 @@
 #include <map>
 #include <tuple>
 
-#include "model/invariants/view.h"
-
 namespace sim {
 namespace {
 

@@ -3,8 +3,6 @@
 #include <optional>
 #include <type_traits>
 
-#include "model/invariants/view.h"
-
 namespace sim {
 
 using model::Hasher;

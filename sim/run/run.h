@@ -9,7 +9,6 @@
 #include "sim/kernel/observer.h"
 #include "sim/kernel/plan.h"
 #include "sim/kernel/trace_ring.h"
-#include "sim/kernel/world.h"
 #include "sim/run/impact/impact.h"
 #include "sim/run/impairment_spans.h"
 
@@ -82,6 +81,7 @@ struct RunOptions {
 Outcome run(const Plan& plan, const RunOptions& options);
 
 class Recorder;
+class World;
 // The rest of run(), for a world that the recorder watches. The world may have begun if the plan has no expectations.
 void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& outcome);
 

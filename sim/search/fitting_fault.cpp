@@ -4,6 +4,7 @@
 #include <array>
 #include <bit>
 
+#include "model/node.h"
 #include "sim/search/draw.h"
 #include "sim/search/ephemeral_voters.h"
 

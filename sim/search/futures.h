@@ -8,6 +8,7 @@
 #include <list>
 #include <optional>
 
+#include "sim/kernel/world.h"
 #include "sim/run/run.h"
 #include "sim/search/scout.h"
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "model/invariants/invariant.h"
-#include "model/invariants/view.h"
 
 namespace sim {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "model/node.h"
+#include "model/node_declaration.h"
 #include "sim/kernel/plan.h"
 #include "sim/why/causes.h"
 

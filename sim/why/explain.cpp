@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "model/invariants/invariant.h"
-#include "model/invariants/view.h"
 #include "sim/kernel/world.h"
 
 namespace sim {

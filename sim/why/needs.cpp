@@ -7,7 +7,6 @@
 #include <string_view>
 #include <utility>
 
-#include "model/invariants/view.h"
 #include "model/text.h"
 #include "sim/kernel/world.h"
 #include "sim/why/slice.h"

@@ -7,7 +7,6 @@
 #include <set>
 #include <utility>
 
-#include "model/invariants/view.h"
 #include "sim/why/hindrance.h"
 
 namespace sim {

@@ -53,7 +53,7 @@ ROOMS = {
                      "reports/run", "reports/scene", "reports/export", "reports/why"],
     "reports/search": ["sim/run", "sim/search", "reports/text"],
     "reports/audit": ["model", "sim/audit", "reports/text"],
-    "reports/precompiled": ["model", "sim/run"],
+    "reports/precompiled": ["sim/run"],
 
     "playground": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
                    "reports/text", "reports/lesson", "reports/page"],

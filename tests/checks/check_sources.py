@@ -194,7 +194,7 @@ def listed(root, paths):
             if f"'{name}'" not in build and f"'{area}'" not in build:
                 yield path, 1, f"not listed in {folder}/meson.build"
             elif "with_rules" in build and '#include "model/rules/rules.h"' in read(root, path):
-                if f"'{name}'" not in build.partition("with_rules = files(")[2].partition(")")[0]:
+                if f"'{name}'" not in "".join(re.findall(r"with_(?:rules|nodes) = files\([^)]*", build)):
                     yield path, 1, f"includes model/rules/rules.h, but is not among with_rules in {folder}/meson.build"
         elif path.startswith("scenarios/library/") and path.endswith(".json"):
             if f"'{os.path.basename(path)[:-5]}'" not in builds.get("tests/library/meson.build", ""):

@@ -4,4 +4,6 @@
 
 #include <algorithm>
 
+#include "model/node.h"
+#include "sim/kernel/world.h"
 #include "sim/run/run.h"

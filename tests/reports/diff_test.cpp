@@ -6,6 +6,7 @@
 
 #include "model/broker/partition.h"
 #include "model/config.h"
+#include "model/node.h"
 #include "model/raft/raft.h"
 #include "model/rules/rules.h"
 #include "reports/state/state_fields.h"

@@ -13,6 +13,7 @@
 #include "scenarios/json/text_file.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/settings.h"
+#include "sim/kernel/world.h"
 #include "sim/replay/replay.h"
 #include "sim/search/aim.h"
 #include "sim/search/draw.h"

@@ -7,6 +7,7 @@
 
 #include <doctest/doctest.h>
 
+#include "model/node.h"
 #include "scenarios/loader.h"
 #include "sim/kernel/local_clock.h"
 #include "sim/kernel/world.h"

@@ -6,6 +6,7 @@
 
 #include <doctest/doctest.h>
 
+#include "model/node.h"
 #include "model/rules/defect.h"
 #include "scenarios/write/random_cluster.h"
 #include "scenarios/write/writer.h"

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/base/value.h"
+#include "model/node.h"
 #include "reports/why/step_view.h"
 #include "scenarios/loader.h"
 #include "sim/run/run.h"

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "model/node.h"
+
 namespace sim {
 namespace {
 

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/broker/broker.h"
 #include "sim/kernel/world.h"
 #include "sim/run/impact/impact.h"
 

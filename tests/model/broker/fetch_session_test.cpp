@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include "model/node.h"
 #include "sim/kernel/world.h"
 #include "tests/support/model/broker/following_broker.h"
 #include "tests/support/scenarios/plan_of_text.h"
