@@ -1,5 +1,5 @@
-// The fingerprints that the lessons' runs had in release 0.2.0 and in commit a12ec77. The model has changed since, and
-// `lab grade` must not call a sheet of those releases invented.
+// The fingerprints that the lessons' runs had in release 0.2.0 and in commits a12ec77 and 2bd8c9a. When the model
+// changes, `lab grade` must not call a sheet of those releases invented.
 #pragma once
 
 #include <algorithm>
@@ -94,6 +94,56 @@ inline constexpr auto kReleasedLessonRuns = std::to_array<ReleasedLessonRun>({
     {"13-one-vote-in-an-epoch", "2", "9d0fdeab963c9bef"},
     {"14-a-controller-whose-time-is-over", "1", "eafff17e9a8e0a7f"},
     {"14-a-controller-whose-time-is-over", "2", "7844aa42302a9e90"},
+    // commit 2bd8c9a
+    {"01-a-log-and-its-leader", "1", "e8e2cbf041b0fb5b"},
+    {"01-a-log-and-its-leader", "2", "0534ee9ec1ed1c31"},
+    {"02-the-fetch-loop", "1", "e29d8ce642f9afe0"},
+    {"02-the-fetch-loop", "2", "2ca41d070ff1464a"},
+    {"03-in-sync-is-about-time", "1", "5eb109ac4d424bd5"},
+    {"03-in-sync-is-about-time", "2", "37bf1a93baedd9f0"},
+    {"04-acks-and-min-insync", "1", "dce14acf1fb1cf40"},
+    {"04-acks-and-min-insync", "2", "719a28b043929f72"},
+    {"05-the-price-of-an-unclean-election", "1", "9d97797666a2bc7b"},
+    {"05-the-price-of-an-unclean-election", "2", "5b02a7d403359a70"},
+    {"06-who-is-the-controller", "1", "da82f18d598b94f1"},
+    {"06-who-is-the-controller", "2", "2f71610335e2e7f4"},
+    {"07-a-leader-that-was-asleep", "1", "c673e1520e3d03e5"},
+    {"07-a-leader-that-was-asleep", "2", "b43d0fdad7d74a78"},
+    {"08-why-leader-epochs-exist", "1", "817faf9bd13e4934"},
+    {"08-why-leader-epochs-exist", "2", "5370652caee53282"},
+    {"09-two-logs-that-part", "1", "b419f64a3a4b5e6d"},
+    {"09-two-logs-that-part", "2", "0349f3ab5234f452"},
+    {"10-the-other-quorum", "1", "52941ec07108dc1b"},
+    {"10-the-other-quorum", "2", "d5414dc5af999c4d"},
+    {"100-writing-a-record", "1", "6842f3a061fa7690"},
+    {"100-writing-a-record", "2", "25b78017c18f7193"},
+    {"101-noticing-a-dead-broker", "1", "0c916e854f23cfb6"},
+    {"101-noticing-a-dead-broker", "2", "8337cdaf4674fc68"},
+    {"102-electing-the-controller", "1", "80267d07f2d0ffc2"},
+    {"102-electing-the-controller", "2", "113b3aa184b4ef80"},
+    {"103-when-the-leader-dies", "1", "6d2462feb3bcdab8"},
+    {"103-when-the-leader-dies", "2", "e38f8358de427378"},
+    {"104-two-controllers", "1", "52997f1c6d944adb"},
+    {"104-two-controllers", "2", "991d92f1a67d5553"},
+    {"105-failover-with-kraft", "1", "1bd16c297449b43c"},
+    {"105-failover-with-kraft", "2", "c725bac159fd99c9"},
+    {"107-staying-in-sync", "1", "69f3f7cf79150eb2"},
+    {"107-staying-in-sync", "2", "aa6a20417d61314a"},
+    {"108-outside-the-isr", "1", "8af2871718d4fd7d"},
+    {"108-outside-the-isr", "2", "5f149c6f29e10f11"},
+    {"109-reading-nearby", "1", "10255e005d7ce8c8"},
+    {"109-reading-nearby", "2", "ec4a4ad0a520bd53"},
+    {"11-reading-from-a-follower", "1", "2b691baa3bad4fe5"},
+    {"11-reading-from-a-follower", "2", "592112dca6129fcb"},
+    {"110-acknowledged-and-lost", "1", "6b46f125b5a35790"},
+    {"110-acknowledged-and-lost", "2", "70c5d5db5dbe6f95"},
+    {"12-design-an-outage", "1a", "9efcabe70b52e094"},
+    {"12-design-an-outage", "1b", "684ae29424800469"},
+    {"12-design-an-outage", "2a", "fc85592cc78b9beb"},
+    {"13-one-vote-in-an-epoch", "1", "594c44641d702b7a"},
+    {"13-one-vote-in-an-epoch", "2", "8efe787a99eee9a8"},
+    {"14-a-controller-whose-time-is-over", "1", "42a8f88c149cc2af"},
+    {"14-a-controller-whose-time-is-over", "2", "812ce80e7ffbbef8"},
 });
 
 inline bool is_released(const ReleasedLessonRun& run) {

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Programs and files made for b67fbb9 and a12ec77 keep working. `released_outputs_test.py PROGRAM`; speaks TAP.
+"""Programs and files made for released commits keep working. `released_outputs_test.py PROGRAM`; speaks TAP.
 
 The programs of those commits wrote the folders of tests/released, which are never edited. Runs may change, so the tests
 compare no events and no fingerprints.
@@ -20,9 +20,11 @@ from tap import has, same
 
 PLACE = Place(sys.argv[1])
 shutil.copytree(os.path.join(ROOT, "tests", "released", "b67fbb9"), PLACE.name, dirs_exist_ok=True)
-# The calls of a12ec77 also use the inputs of b67fbb9.
-shutil.copytree(os.path.join(ROOT, "tests", "released", "a12ec77"), PLACE.path("a12ec77"))
-FOLDERS = [".", "a12ec77"]
+# The calls of a release also use the inputs of the releases before it.
+LATER = ["a12ec77", "2bd8c9a"]
+for release in LATER:
+    shutil.copytree(os.path.join(ROOT, "tests", "released", release), PLACE.path(release))
+FOLDERS = [".", *LATER]
 LESSONS = 14
 TYPES = {bool: "boolean", int: "number", float: "number", str: "string", list: "list", dict: "object"}
 
@@ -52,9 +54,9 @@ def called(*arguments):
     return PLACE.run(*arguments, env=rehearsing.environment(PLACE, plays=plays))
 
 
-def outputs_then_and_now(name):
-    [call] = [call for call in stored("a12ec77/calls.json") if call["output"] == name]
-    return stored("a12ec77/json/" + name), json.loads(called(*call["arguments"]).out)
+def outputs_then_and_now(name, folder="a12ec77"):
+    [call] = [call for call in stored(f"{folder}/calls.json") if call["output"] == name]
+    return stored(f"{folder}/json/{name}"), json.loads(called(*call["arguments"]).out)
 
 
 def output_of(*arguments):
@@ -95,10 +97,12 @@ def test_checked_sheets():
 
 
 def test_genuine_runs():
-    """The runs in the checked sheets of a12ec77 still count as genuine"""
-    graded = output_of("lab", "grade", "a12ec77/sheets/checked")["sheets"]
-    same(len(graded), len(json.loads(PLACE.read("a12ec77/answers.json"))))
-    same([sheet["lesson"] for sheet in graded if not sheet["proved"] or sheet["now"] != sheet["of"]], [])
+    """The runs in the checked sheets of a12ec77 and 2bd8c9a still count as genuine, and their answers as right"""
+    for folder in LATER:
+        graded = output_of("lab", "grade", f"{folder}/sheets/checked")["sheets"]
+        answers = stored(f"{folder}/answers.json")
+        same({sheet["lesson"]: sheet["now"] for sheet in graded}, {name: len(answers[name]) for name in answers})
+        same([sheet["lesson"] for sheet in graded if not sheet["proved"] or sheet["now"] != sheet["of"]], [])
 
 
 def test_blank_sheets():
@@ -115,6 +119,28 @@ def test_course_sheet():
     old, new = (output["sheets"][0] for output in outputs_then_and_now("lab-grade-course.json"))
     for key in ("lesson", "first", "now", "unreadable"):
         same((key, new[key]), (key, old[key]))
+
+
+def test_sheet_of_several_lessons():
+    """A file with the sheets of the course and of a teacher's lesson keeps its scores, and the course's proofs"""
+    old, new = (output["sheets"] for output in outputs_then_and_now("lab-grade-own.json", "2bd8c9a"))
+    for key in ("lesson", "name", "sentence", "first", "now", "of", "unreadable"):
+        same((key, [sheet[key] for sheet in new]), (key, [sheet[key] for sheet in old]))
+    # The program cannot know which fingerprints a teacher's lesson had in an earlier model.
+    same([sheet["proved"] for sheet in new if sheet["lesson"] != "our-lesson"], [True, True])
+
+
+def test_teachers_lesson():
+    """A teacher's lesson still gives a sheet and a playground"""
+    same(PLACE.run("lab", "start", "2bd8c9a/lessons/our-lesson.json").returncode, 0)
+    has(PLACE.run("playground", "2bd8c9a/lessons", "-o", "-").out, '"our-lesson"')
+
+
+def test_invariants_and_group():
+    """A file of invariants and the expectations of a scenario with a group.id each keep their result"""
+    for name in ("run-group.json", "run-invariants.json", "run-invariants-broken.json"):
+        old, new = ([row["met"] for row in run["expectations"]] for run in outputs_then_and_now(name, "2bd8c9a"))
+        same((name, new), (name, old))
 
 
 def test_answers():
@@ -166,6 +192,13 @@ def test_campaign_is_resumed():
     search = ["scenarios/leader-crash.json", "--defect", "controller-epoch-reused", "--all", "--runs", "600"]
     has(PLACE.run("find", *search, "--out", "resumed", "--shard", "2/2").err, "continuing after 100 runs")
     same(output_of("merge", "resumed")["runs"], 600)
+
+
+def test_half_finished_campaign():
+    """A search of random clusters that version 0.2.0 began is finished in its own file"""
+    search = ["--seed", "3", "--kafka-version", "4.3", "--all", "--runs", "200", "--shard", "1/1"]
+    has(PLACE.run("find", *search, "--out", "2bd8c9a/campaign").err, "continuing after 100 runs")
+    same([stored(name)["runs"] for name in glob.glob("2bd8c9a/campaign/*.campaign", root_dir=PLACE.name)], [200])
 
 
 if __name__ == "__main__":
