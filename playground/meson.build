@@ -16,7 +16,7 @@ playground_sources = with_rules + files(
 # The module is committed, so building Fencepost needs no compiler for WebAssembly.
 module_asset = custom_target(
   'module_asset',
-  input: files('dist/engine.wasm.gz', 'dist/licences.txt'),
+  input: files('dist/engine.js', 'dist/licences.txt'),
   output: 'module_asset.cpp',
   command: [find_program('python3'), files('file/embed_module.py'), '@INPUT@', '@OUTPUT@'],
 )

@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Writes the source file that defines module_asset(). Usage: `embed_module.py MODULE LICENCES OUT`."""
 
-import base64
 import json
 import sys
 from pathlib import Path
@@ -22,7 +21,7 @@ def main() -> None:
     module, licences, out = (Path(argument) for argument in sys.argv[1:])
     # JSON writes plain text as a literal that C++ reads in the same way.
     literal = json.dumps(licences.read_text(encoding="utf-8"), ensure_ascii=False)
-    encoded = base64.b64encode(module.read_bytes()).decode("ascii")
+    _, encoded, _ = module.read_text(encoding="ascii").split('"')  # the script's only string
     out.write_text(SOURCE.format(module=encoded, licences=literal), encoding="utf-8")
 
 

@@ -31,7 +31,8 @@ const hashOf = (data) => createHash('sha256').update(data).digest('hex').slice(0
 
 /** @returns {Engine} */
 function startEngine() {
-  const module = new WebAssembly.Module(new Uint8Array(gunzipSync(read('playground/dist/engine.wasm.gz'))));
+  const [, encoded] = read('playground/dist/engine.js').toString().split('"'); // the script's only string
+  const module = new WebAssembly.Module(new Uint8Array(gunzipSync(Buffer.from(encoded, 'base64'))));
   // The module calls the system only when it fails.
   const calls = WebAssembly.Module.imports(module).map(({ name }) => [
     name,

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Tests `fencepost playground`, and the check for a stale module. `playground_test.py PROGRAM`; speaks TAP."""
 
-import base64
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -24,7 +24,7 @@ def embedded(page):
 
 def policy(page):
     text = re.search(r'http-equiv="Content-Security-Policy" content="([^"]*)"', page)[1]
-    return re.sub(r"'sha256-[^']*'", "HASH", text)
+    return re.sub(r"'sha256-[^']*'", "HASH", " ".join(text.split()))
 
 
 def test_file():
@@ -36,7 +36,7 @@ def test_file():
     assert len(page.encode()) <= 3_000_000, len(page.encode())
     same(run("playground", "-o", "-").out == page, True)
     data = embedded(page)
-    same(base64.b64decode(data["module"]) == Path(ROOT, "playground/dist/engine.wasm.gz").read_bytes(), True)
+    same(source("playground/dist/engine.js").endswith(f'fencepostModule = "{data["module"]}";\n'), True)
     has(data["licences"], "wasi-libc")
     has([fault["kind"] for fault in data["catalogue"]["faults"]], "crash", "throttle")
     for key, folder in (("library", Path(LIBRARY)), ("lessons", Path(ROOT, "scenarios/lessons"))):
@@ -54,6 +54,29 @@ def test_policy():
     same((opened, opened != policy(page)), (policy(report), True))
     has(policy(report), "default-src 'none'; script-src HASH; ", *rest.split("; "))
     same(embedded(page)["module"][:100] in report, False)
+
+
+def test_contents_of_clone():
+    """playground/index.html has the same catalogue, library and lessons as the page that the program writes"""
+    data = embedded(run("playground", "-o", "-").out)
+    del data["module"], data["licences"]
+    rewrite = "ACCEPT=1 tests/run playground"
+    script = f"// Written by `{rewrite}`.\nglobalThis.fencepostContents = {json.dumps(data, indent=1)};\n"
+    committed = Path(ROOT, "playground/dist/contents.js")
+    if os.environ.get("ACCEPT") == "1" and committed.read_text() != script:
+        committed.write_text(script)
+    assert committed.read_text() == script, f"playground/dist/contents.js is out of date; run {rewrite}"
+
+
+def test_page_of_clone():
+    """playground/index.html has the head of the page that the program writes, and loads that page's script and style"""
+    committed, written = source("playground/index.html"), run("playground", "-o", "-").out
+    same(policy(committed).replace("'self' file:", "HASH"), policy(written))
+    head = [line for line in written.split("<style>")[0].splitlines() if "Content-Security-Policy" not in line]
+    has(committed, *head, '<div id="page">')
+    style, *data, script = re.findall(r'(?:src|href)="([^":]+)"', committed)
+    same(data, ["dist/engine.js", "dist/contents.js"])
+    same([path for path in (style, script) if source("playground", path) not in written], [])
 
 
 def test_opening():
@@ -102,7 +125,7 @@ def test_stale_module():
         return check.returncode == 0
 
     same(is_fresh_after("sim/search/search.cpp"), True)
-    for path in ("model/step.h", "reports/story/narrator.cpp", "playground/dist/engine.wasm.gz"):
+    for path in ("model/step.h", "reports/story/narrator.cpp", "playground/dist/engine.js"):
         same((path, is_fresh_after(path)), (path, False))
     (copy / "model/step.h").write_text("")
     build = subprocess.run([copy / "packaging/build"], capture_output=True, text=True, check=False)

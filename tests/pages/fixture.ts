@@ -6,8 +6,10 @@ export { expect };
 export * from './pages.ts';
 
 /** A test fails if its page logs an error, throws, opens an alert, or requests anything but a page on the disk. */
-export const test = base.extend({
-  page: async ({ page, context }, use) => {
+export const test = base.extend<{ readableFolder: string | null }>({
+  // The URL of a folder from which the page may also load scripts and styles.
+  readableFolder: [null, { option: true }],
+  page: async ({ page, context, readableFolder }, use) => {
     const complaints: string[] = [];
     context.on('console', (message) => message.type() === 'error' && complaints.push(message.text()));
     context.on('weberror', (error) => complaints.push(error.error().stack ?? error.error().message));
@@ -18,7 +20,8 @@ export const test = base.extend({
     context.on('request', (request) => {
       const url = request.url();
       const isPage = url.startsWith('file:') && request.isNavigationRequest();
-      if (!isPage && !/^(blob|data):/.test(url)) complaints.push(`request to ${url}`);
+      const isReadable = readableFolder !== null && url.startsWith(readableFolder);
+      if (!isPage && !isReadable && !/^(blob|data):/.test(url)) complaints.push(`request to ${url}`);
     });
     await context.setOffline(true);
     await use(page);

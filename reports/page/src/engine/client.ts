@@ -28,10 +28,18 @@ function stopped(code: string, problem: string, hint: string): Reply<never> {
   return { kind: 'problems', problems: [{ line: 0, column: 0, width: 1, code, problem, hint }] };
 }
 
-/** Returns what `fencepost playground` embedded, or null in a page of `report`. */
+/** What the scripts in playground/dist define for playground/index.html. */
+interface CloneScripts {
+  fencepostContents?: Omit<Embedded, 'module'>;
+  fencepostModule?: string;
+}
+
+/** Returns what `fencepost playground` embedded or playground/index.html loaded, or null in a page of `report`. */
 export function readEmbedded(): Embedded | null {
   const text = document.getElementById('playground')?.textContent;
-  return text ? (JSON.parse(text) as Embedded) : null;
+  if (text) return JSON.parse(text) as Embedded;
+  const { fencepostContents: contents, fencepostModule: module } = globalThis as CloneScripts;
+  return contents && module ? { ...contents, module } : null;
 }
 
 export class Engine {

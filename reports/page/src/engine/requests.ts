@@ -149,8 +149,8 @@ export interface EmbeddedScenario {
 export interface Embedded {
   /** The WebAssembly module, compressed with gzip and encoded in base64. */
   module: string;
-  /** The licences of the libraries that the module contains. */
-  licences: string;
+  /** The licences of the libraries that the module contains. A clone has them in a separate file. */
+  licences?: string;
   catalogue: Catalogue;
   library: EmbeddedScenario[];
   lessons: EmbeddedScenario[];
