@@ -17,13 +17,13 @@ jobs:
   build:
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 40
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
       - name: Write the playground
         run: |
           apt-get update && apt-get install -y --no-install-recommends nodejs python3
-          playground/renew --check
+          playground/renew --if-stale
           node playground/wasm/check_module.mjs
           mkdir site
           ./fencepost playground -o site/index.html

@@ -107,15 +107,20 @@ def test_mistakes():
     same((PLACE.exists("no.html"), read("mine.json")), (False, json.dumps(SMALL)))
 
 
-def test_stale_module():
-    """packaging/build refuses a module whose sources have changed, and other changes do not make the module stale"""
-    copy = Path(PLACE.path("copy"))
+def sources_with_fresh_module(name):
+    copy = Path(PLACE.path(name))
     for folder in ("model", "sim", "scenarios", "reports", "playground", "packaging"):
         shutil.copytree(Path(ROOT, folder), copy / folder, ignore=shutil.ignore_patterns("node_modules"))
     shutil.copy(Path(ROOT, "meson.build"), copy)
     # The committed module may be stale between releases, so the copy is first marked as fresh.
     mark = "import runpy; runpy.run_path('renew')['write_results']({})"
     subprocess.run([sys.executable, "-c", mark], cwd=copy / "playground", check=True)
+    return copy
+
+
+def test_stale_module():
+    """A change to the module or to its sources makes the module stale, and other changes do not"""
+    copy = sources_with_fresh_module("copy")
 
     def is_fresh_after(path):
         before = (copy / path).read_bytes()
@@ -127,10 +132,35 @@ def test_stale_module():
     same(is_fresh_after("sim/search/search.cpp"), True)
     for path in ("model/step.h", "reports/story/narrator.cpp", "playground/dist/engine.js"):
         same((path, is_fresh_after(path)), (path, False))
+
+
+def test_packaging_renews():
+    """packaging/build rebuilds a stale module and then the program, unless it is told to keep the module"""
+    copy = sources_with_fresh_module("packaged")
+    # These stand-ins only log their names. The one for `meson install` ends the script.
+    tools = {
+        "tests/set-up-build": "",
+        "tests/install-packages": "",
+        "bin/ninja": "",
+        "bin/ccache": "",
+        "bin/clang++-22": "echo new >build/wasm/engine.wasm",
+        "bin/node": "echo {}",
+        "bin/meson": "exit 1",
+    }
+    for path, action in tools.items():
+        write(f"packaged/{path}", f'#!/bin/sh\necho "called ${{0##*/}}" >&2\n{action}\n')
+        (copy / path).chmod(0o755)
+    renew = copy / "playground/renew"
+    renew.write_text(re.sub(r"(?m)^CONTAINED = .*", "CONTAINED = ()", renew.read_text()))  # they may not be installed
+
+    def steps(*options):
+        result = Place(copy / "packaging/build").run(*options, env={"PATH": f"{copy}/bin:{os.environ['PATH']}"})
+        return re.findall(r"^called (ninja|clang|node|meson)", result.err, re.M)
+
     (copy / "model/step.h").write_text("")
-    build = subprocess.run([copy / "packaging/build"], capture_output=True, text=True, check=False)
-    same((build.returncode, (copy / "build-packages").exists()), (1, False))
-    has(build.stderr, "stale", "playground/renew")
+    same(steps("--allow-stale-module"), ["ninja", "meson"])
+    same(steps(), ["ninja", "clang", "node", "ninja", "meson"])
+    same(steps(), ["ninja", "ninja", "meson"])
 
 
 if __name__ == "__main__":
