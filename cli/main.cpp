@@ -9,6 +9,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/output.h"
+#include "cli/version.h"
 
 namespace {
 
@@ -35,7 +36,7 @@ int main(int argc, char** argv) {
   std::signal(SIGINT, leave_interrupted);
   // Scripts ask for the version often; the parser takes longer to set up than to answer.
   if (argc == 2 && std::string_view(argv[1]) == "--version") {
-    return cli::print(std::string("fencepost ") + cli::kVersion + "\n") ? cli::kGood : cli::kUsage;
+    return cli::print(std::string(cli::version_line()) + "\n") ? cli::kGood : cli::kUsage;
   }
   try {
     return run(argc, argv);

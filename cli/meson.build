@@ -74,10 +74,32 @@ cli_sources = with_nodes + with_rules + files(
   'templates.cpp',
 )
 
+# A separate library keeps this file out of the unity groups, so that a new commit recompiles nothing else.
+version_source = custom_target(
+  'version_source',
+  output: 'version.cpp',
+  command: [
+    find_program('python3'),
+    files('embed_version.py'),
+    meson.project_source_root(),
+    meson.project_version(),
+    '@OUTPUT@',
+  ],
+  build_always_stale: true,
+)
+version_lib = static_library(
+  'version',
+  version_source,
+  include_directories: root,
+  implicit_include_directories: false,
+  override_options: ['unity=off'],
+)
+
 fencepost = executable(
   'fencepost',
   cli_sources,
   install: true,
+  link_with: version_lib,
   cpp_pch: 'precompiled/precompiled.h',
   include_directories: root,
   implicit_include_directories: false,

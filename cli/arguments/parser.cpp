@@ -10,6 +10,7 @@
 #include "cli/known_words.h"
 #include "cli/output.h"
 #include "cli/paths.h"
+#include "cli/version.h"
 #include "model/base/value.h"
 #include "reports/text/wrap.h"
 #include "sim/run/exit_codes.h"
@@ -54,7 +55,7 @@ std::string program_of(std::string_view called) {
 void set_up_program(CLI::App& app) {
   app.footer(exit_code_table() + kFirstSteps);
   app.get_formatter()->label("SUBCOMMAND", "COMMAND");
-  app.set_version_flag("--version", std::string("fencepost ") + kVersion, kVersionFlagAbout);
+  app.set_version_flag("--version", std::string(version_line()), kVersionFlagAbout);
   app.set_help_flag("--help,-h", kHelpFlagAbout);
   app.allow_extras();
 }

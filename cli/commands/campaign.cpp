@@ -25,6 +25,10 @@
 namespace cli {
 namespace {
 
+// A campaign's id hashes this text, which is the release that introduced the format. With another text, `find` would no
+// longer resume stored campaigns, and `merge` would refuse to combine their shards with new shards.
+constexpr const char* kCampaignFormat = "0.2.0";
+
 sim::SearchOptions options_of(const SearchArguments& arguments, std::int64_t budget, std::int64_t blocks_done) {
   const auto wide = [](std::int64_t number) { return static_cast<std::uint64_t>(number); };
   return {arguments.failures,     wide(budget),      arguments.finds_all, wide(arguments.shard),
@@ -214,8 +218,8 @@ sim::SearchRecord empty_record(const SearchArguments& arguments, const Campaign&
   record.failures = arguments.failures;
   record.shards = arguments.shards;
   record.shards_seen = {arguments.shard};
-  const std::string all = fmt::format("{} {} {} {} {} {} {}", kVersion, campaign.subject, record.goal, record.failures,
-                                      record.budget, record.shards, arguments.finds_all);
+  const std::string all = fmt::format("{} {} {} {} {} {} {}", kCampaignFormat, campaign.subject, record.goal,
+                                      record.failures, record.budget, record.shards, arguments.finds_all);
   record.campaign = reports::hex16(model::hash_of(all + arguments.baseline)).substr(0, 10);
   return record;
 }

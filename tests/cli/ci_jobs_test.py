@@ -19,6 +19,7 @@ from place import ROOT, Place, source
 from tap import has, same
 
 PROGRAM = os.path.abspath(sys.argv[1])
+VERSION_LINE = subprocess.check_output([PROGRAM, "--version"], text=True)
 RELEASE = Release(PROGRAM)
 FETCH = os.path.join(ROOT, "packaging", "fetch")
 GREEN = source("scenarios", "library", "leader-crash.json")
@@ -72,7 +73,7 @@ def test_github():
         place = checkout(name)
         github = GitHub(place.name, "file://" + RELEASE.root)
         code, out, err = github.uses({})
-        same((name, code, out.splitlines()[0], out.splitlines()[-1]), (name, exit_code, f"fencepost {VERSION}", totals))
+        same((name, code, out.splitlines()[0], out.splitlines()[-1]), (name, exit_code, VERSION_LINE.strip(), totals))
         same(err, "")
         check_report(place, totals)
         with open(github.summary, encoding="utf-8") as file:
@@ -94,7 +95,7 @@ def test_inputs():
     same((code, out.splitlines()[-1], place.exists("junit.xml")), (11, "0 passed, 2 failed", False))
     has(out, "--seed 3 --set min.insync.replicas=1 --never controller_elected\n")
     github = GitHub(place.name, "file://" + RELEASE.root)
-    same(github.uses({"scenarios": ""}), (0, f"fencepost {VERSION}\n", ""))
+    same(github.uses({"scenarios": ""}), (0, VERSION_LINE, ""))
     same(github.step("fencepost run other/one.json --seeds 1:2", "bash", {})[0], 0)
 
 
@@ -224,12 +225,12 @@ def test_folder():
     url = archive(place, "one.tar.gz", {"fencepost-1/bin/fencepost": "#!/bin/sh\necho one\n", "fencepost-1/share/x": ""})
     same(fetch(place, url).stdout, "one\n")
     same(sorted(os.listdir(place.path("program"))), ["bin", "share"])
-    same(fetch(place, RELEASE.url).stdout, f"fencepost {VERSION}\n")
+    same(fetch(place, RELEASE.url).stdout, VERSION_LINE)
     same(place.exists("program/share/fencepost/scenarios/library"), True)
     # A failure leaves the earlier one in its place.
     same(fetch(place, url, "0" * 64).returncode, 69)
     program = place.path("program", "bin", "fencepost")
-    same(subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout, f"fencepost {VERSION}\n")
+    same(subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout, VERSION_LINE)
     shutil.rmtree(place.path("program"))
     place.write("program/precious", "")
     result = fetch(place, url)
@@ -256,7 +257,7 @@ def check_download(client):
             os.symlink(shutil.which(tool), place.path("tools", tool))
         path = {"PATH": place.path("tools")}
         good = fetch(place, base + TARBALL + "?download=1", environment=path)
-        same((client, good.returncode, good.stdout), (client, 0, f"fencepost {VERSION}\n"))
+        same((client, good.returncode, good.stdout), (client, 0, VERSION_LINE))
         bad = fetch(place, base + "none.tar.gz", environment=path)
         same((client, bad.returncode), (client, 69))
         has(bad.stderr, f"fencepost: cannot download {base}none.tar.gz\n")

@@ -45,7 +45,7 @@ def test_schema():
     os.makedirs(os.path.dirname(alone))
     shutil.copy(PLACE.program, alone)
     printed = subprocess.run([alone, "schema"], cwd="/", capture_output=True, check=True).stdout
-    release = run("--version").out.strip().replace("fencepost", "Fencepost")
+    release = "Fencepost " + run("--version").out.split()[1]
     same(printed.decode() == COMMITTED.replace('"$comment": "Fencepost"', f'"$comment": "{release}"'), True)
     same(json.loads(printed)["$comment"], release)
     same(json.loads(printed)["$id"], NAME)

@@ -3,6 +3,7 @@
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 
@@ -94,8 +95,30 @@ def test_finished_program():
 def test_version():
     """The version stands in meson.build, and is the newest release of the changelog"""
     version = re.search(r"^  version: '(.*)',$", source("meson.build"), re.M).group(1)
-    same(PLACE.run("--version").out, f"fencepost {version}\n")
+    same(re.sub(r" \([0-9a-f]{8}\)$", "", PLACE.run("--version").out), f"fencepost {version}\n")
     same(re.search(r"^## (?!Unreleased$)(.*)$", source("CHANGELOG.md"), re.M).group(1), version)
+
+
+def test_commit():
+    """The version names the commit only in a checkout, and its source file changes only with the commit"""
+    tap.need("git")
+    git = Place(shutil.which("git"), env={"PATH": os.environ["PATH"]})
+    out = git.path("version.cpp")
+
+    def generated(root, env=None):
+        subprocess.run([sys.executable, os.path.join(ROOT, "cli/embed_version.py"), root, "1.2.3", out], env=env, check=True)
+        return git.read(out)
+
+    git.run("init")
+    for message in ("first", "second"):
+        git.run("-c", "user.name=Test", "-c", "user.email=test@localhost", "commit", "--allow-empty", "-m", message)
+        has(generated(git.name), f'"fencepost 1.2.3 ({git.run("rev-parse", "HEAD").out[:8]})"')
+    os.utime(out, (0, 0))
+    generated(git.name)
+    same(os.path.getmtime(out), 0)
+    os.mkdir(git.path("unpacked"))
+    has(generated(git.path("unpacked")), '"fencepost 1.2.3"')
+    has(generated(git.name, env={"PATH": git.path("unpacked")}), '"fencepost 1.2.3"')
 
 
 if __name__ == "__main__":
