@@ -7,6 +7,12 @@ install_subdir('../scenarios/findings', install_dir: share / 'scenarios')
 install_subdir('../scenarios/lessons', install_dir: share / 'scenarios')
 install_data('../scenarios/scenario.schema.json', install_dir: share / 'scenarios')
 install_subdir('../tests/recordings', install_dir: share / 'tests', exclude_files: 'meson.build')
+# `rehearse` runs this package. It is private to the program, so it suits every version of Python.
+install_subdir(
+  '../python/fencepost',
+  install_dir: share / 'python',
+  exclude_directories: ['__pycache__', 'rehearse/__pycache__'],
+)
 
 # The manual is made of what the program says of itself (manual.py); a completion asks it for the rest.
 install_man('fencepost.1')

@@ -74,6 +74,12 @@ class Installed:
                   "topics.txt")
         has(self.good("run", "ours-attack.json"), "LOSS")
 
+    def starts_the_player(self):
+        """Needs Python but no Java: the player itself reports that the folder holds no Kafka."""
+        result = self.call("rehearse", "leader-crash", "--kafka-home", ".")
+        has(result.err, "has no kafka_2.13-VERSION.jar")
+        same(result.returncode, 64)
+
     def writes_pages(self):
         self.good("report", "mine.json", "--out", "mine.html")
         self.good("playground", "mine.json", "--out", "playground.html")

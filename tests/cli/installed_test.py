@@ -6,6 +6,7 @@ import re
 import shutil
 import subprocess
 import sys
+from pathlib import Path
 
 import tap
 from installed import Installed
@@ -46,6 +47,14 @@ def test_cluster():
     """New makes scenarios of a cluster's files, and report writes their pages"""
     USER.makes_scenarios_of_a_cluster()
     USER.writes_pages()
+
+
+def test_rehearse():
+    """Rehearse starts the installed player, which has all of its files and leaves no cache behind"""
+    USER.starts_the_player()
+    sources, installed = Path(ROOT, "python/fencepost"), Path(SHARE, "fencepost/python/fencepost")
+    wanted = {path.relative_to(sources) for path in sources.rglob("*") if "__pycache__" not in path.parts}
+    same(wanted ^ {path.relative_to(installed) for path in installed.rglob("*")}, set())
 
 
 def test_welcome():
