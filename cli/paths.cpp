@@ -1,6 +1,10 @@
 #include "cli/paths.h"
 
+#ifdef __APPLE__
+#include <mach-o/dyld.h>
+#else
 #include <sys/auxv.h>
+#endif
 
 #include <algorithm>
 #include <array>
@@ -101,6 +105,15 @@ class Finder {
 constexpr std::string_view kScenarios = "scenarios/", kLibrary = "scenarios/library", kLessons = "scenarios/lessons",
                            kRecordings = "tests/recordings", kShare = "share/fencepost";
 
+#ifdef __APPLE__
+fs::path program_file() {
+  std::uint32_t size = 0;
+  _NSGetExecutablePath(nullptr, &size);  // fails, and sets the size that the path needs
+  std::vector<char> called(size);
+  std::error_code error;
+  return _NSGetExecutablePath(called.data(), &size) == 0 ? fs::canonical(called.data(), error) : fs::path();
+}
+#else
 // Without /proc, as in a bare chroot, the kernel still says by which path the program was called.
 fs::path program_file() {
   std::error_code error;
@@ -109,6 +122,7 @@ fs::path program_file() {
   const auto* called = reinterpret_cast<const char*>(getauxval(AT_EXECFN));
   return called == nullptr ? fs::path() : fs::canonical(called, error);
 }
+#endif
 
 // In the program's folder or one above it, or in share/fencepost of one of these; empty: nowhere.
 std::string with_program(const fs::path& wanted) {

@@ -13,6 +13,8 @@
 #include <csignal>
 #include <string_view>
 
+#include "cli/environment.h"
+
 namespace cli {
 namespace {
 
@@ -54,7 +56,11 @@ class HeldSignals {
 
 class ToolPipe {
  public:
-  ToolPipe() : error_(pipe2(ends_.data(), O_CLOEXEC) == 0 ? 0 : errno) {}
+  // macOS lacks pipe2. Setting the flag afterwards is safe, because no other thread starts a process meanwhile.
+  ToolPipe() : error_(pipe(ends_.data()) == 0 ? 0 : errno) {
+    if (error_ != 0) return;
+    for (const int end : ends_) fcntl(end, F_SETFD, FD_CLOEXEC);
+  }
   ~ToolPipe() {
     close_end(ends_[0]);
     close_end(ends_[1]);
@@ -115,7 +121,7 @@ class ToolGroup {
 // has.
 std::vector<char*> tool_environment() {
   std::vector<char*> variables;
-  for (char** variable = environ; *variable != nullptr; ++variable) {
+  for (char** variable = environment_variables(); *variable != nullptr; ++variable) {
     if (!std::string_view(*variable).starts_with("JMX_PORT=")) variables.push_back(*variable);
   }
   variables.push_back(nullptr);

@@ -13,6 +13,7 @@
 #include <filesystem>
 #include <string_view>
 
+#include "cli/environment.h"
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "scenarios/json/json_value.h"
@@ -39,7 +40,7 @@ std::vector<std::string> environment_of(const Player& player) {
   constexpr std::string_view kPath = "PYTHONPATH=";
   std::vector<std::string> variables{"PYTHONDONTWRITEBYTECODE=1"};
   std::string path = player.packages;
-  for (char** variable = environ; *variable != nullptr; ++variable) {
+  for (char** variable = environment_variables(); *variable != nullptr; ++variable) {
     const std::string_view text(*variable);
     if (!text.starts_with(kPath)) {
       variables.emplace_back(text);
@@ -51,14 +52,31 @@ std::vector<std::string> environment_of(const Player& player) {
   return variables;
 }
 
+struct ArrivedSignal {
+  int number = 0;
+  bool is_from_terminal = false;  // only Linux can tell
+};
+
+ArrivedSignal wait_for_signal(const sigset_t& awaited) {
+  ArrivedSignal arrived;
+#ifdef __linux__
+  siginfo_t info{};
+  arrived.number = sigwaitinfo(&awaited, &info);
+  arrived.is_from_terminal = info.si_code == SI_KERNEL;
+#else
+  sigwait(&awaited, &arrived.number);
+#endif
+  return arrived;
+}
+
 // Waits with SIGCHLD and SIGINT blocked. The terminal sends Ctrl-C to the child itself, but `kill` may not.
 int wait_for_player(pid_t child, const sigset_t& awaited) {
   bool is_interrupted = false;
   int status = 0;
   while (waitpid(child, &status, WNOHANG) == 0) {
-    siginfo_t info{};
-    if (sigwaitinfo(&awaited, &info) != SIGINT) continue;
-    if (!is_interrupted && info.si_code != SI_KERNEL) kill(child, SIGINT);
+    const ArrivedSignal arrived = wait_for_signal(awaited);
+    if (arrived.number != SIGINT) continue;
+    if (!is_interrupted && !arrived.is_from_terminal) kill(child, SIGINT);
     is_interrupted = true;
   }
   if (is_interrupted) return kInterrupted;
@@ -157,6 +175,12 @@ PlayerRefusals check_in_folder(const Player& player, const std::vector<std::stri
 }  // namespace
 
 std::optional<Player> find_player(const std::string& kafka_home, const std::vector<std::string>& classpath) {
+#ifndef __linux__
+  print_error(
+      "fencepost rehearse: this command needs Linux, because it runs each Kafka node in a network namespace; run it in "
+      "a Linux virtual machine\n");
+  return std::nullopt;
+#endif
   Player player{"python3", python_folder(), kafka_home.empty() ? "" : absolute_path(kafka_home), classpath};
   if (const char* named = std::getenv("FENCEPOST_PYTHON"); named != nullptr && *named != '\0') {
     player.python = std::strchr(named, '/') == nullptr ? named : absolute_path(named);

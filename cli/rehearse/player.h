@@ -16,7 +16,7 @@ struct Player {
 };
 
 // FENCEPOST_PYTHON names the interpreter. Without that variable, an installed program takes the interpreter beside it.
-// nullopt: Python or the package is missing, and standard error has said what to install.
+// nullopt: the system is not Linux, or Python or the package is missing. Standard error has said what to do.
 std::optional<Player> find_player(const std::string& kafka_home, const std::vector<std::string>& classpath);
 
 struct PlayerRefusals {
