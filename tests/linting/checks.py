@@ -57,13 +57,18 @@ def results(project: Project, base: str, additions_base: str, takes_all: bool) -
             yield attempt(f"{tool.name}, the files that pyproject.toml lists", partial(tool.check, project, []))
     try:
         found = history.read(project, base)
-        added = [] if takes_all else additions.unrecorded(project, additions_base)
+        added = additions.read(project, additions_base)
     except UnavailableError as reason:
         yield unavailable("new files", reason)
         return
-    others = replace(found, new=[path for path in found.new if path not in added])
+    due = [] if takes_all else additions.due(added, found.turn)
+    others = replace(
+        found,
+        new=[path for path in found.new if path not in due],
+        recent=[path for path in found.recent if path not in added.passed],
+    )
     for tool in TOOLS:
         yield from check_new_files(project, tool, others, takes_all)
-    if added:
-        name = f"clang-tidy, every added file ({len(added)})"
-        yield attempt(name, partial(additions.check, project, added, cpp_tools.clang_tidy))
+    if due:
+        name = f"clang-tidy, {len(due)} of {len(added.unrecorded + added.changed)} unrecorded or changed files"
+        yield attempt(name, partial(additions.check, project, due, cpp_tools.clang_tidy))

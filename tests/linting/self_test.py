@@ -172,9 +172,9 @@ def check_additions(build: Path) -> str:
         for number in range(history.RECENT_COMMITS + 1):
             write(project, "notes", str(number))
             commit(project)
-        additions.record(project, base, refuse)
-        early = additions.check(project, additions.unrecorded(project, base), refuse)
-        additions.record(project, base, lambda *_: "")
+        additions.record(project, base, [], refuse)
+        early = additions.check(project, additions.read(project, base).unrecorded, refuse)
+        additions.record(project, base, [], lambda *_: "")
         change(project, "mv", "early.h", "recorded-and-moved.h")
         many = [f"{number:03}.h" for number in range(additions.MOST_FILES + 1)]
         for path in many:
@@ -182,9 +182,31 @@ def check_additions(build: Path) -> str:
         commit(project)
         return (
             difference("checked many commits later", early, "early.h")
-            + difference("left after --record", additions.unrecorded(project, base), many)
+            + difference("left after --record", additions.read(project, base).unrecorded, many)
             + difference("checked at the limit", additions.check(project, many[1:], refuse).split(), many[1:])
             + difference("too many files fail", "--record" in additions.check(project, many, lambda *_: ""), True)
+        )
+
+
+def check_changes(build: Path) -> str:
+    files = [f"{number:03}.h" for number in range(2 * additions.MOST_FILES)]
+    with repository(build) as project:
+        write(project, additions.LIST, "# A comment.\n")
+        base = commit(project)
+        for path in ["same.h", *files]:
+            write(project, path, path)
+        additions.record(project, base, [], lambda *_: "")
+        for path in ["added.h", *files]:
+            write(project, path, f"edited {path}")
+        found = additions.read(project, base)
+        turns = [additions.due(found, turn) for turn in range(len(files))]
+        additions.record(project, base, files[:2], lambda _, paths: "a finding" if files[1] in paths else "")
+        return (
+            difference("after the edits", found, additions.Additions(["added.h"], files, ["same.h"]))
+            + difference("files per turn", {len(due) for due in turns}, {1 + additions.MOST_CHANGED_FILES})
+            + difference("files never chosen", set(files).difference(*turns), set())
+            + difference("many changes fail", additions.check(project, turns[0], lambda *_: ""), "")
+            + difference("left after --record", additions.read(project, base).changed, files[1:])
         )
 
 
@@ -205,6 +227,7 @@ def results(build: Path) -> Iterator[Result]:
     yield attempt("data is not linted and test code needs no types", check_kinds)
     yield attempt("the rotation prefers recent files and reaches every file", check_rotation)
     yield attempt("clang-tidy gets each added file until it has passed", partial(check_additions, build))
+    yield attempt("clang-tidy gets a recorded file again after a change", partial(check_changes, build))
     yield attempt("tsc knows the members of the page's Run class", partial(check_run_types, build))
     for tool in TOOLS:
         yield attempt(f"{tool.name} reports mistakes in new files only", partial(check_tool, build, tool))
