@@ -12,8 +12,8 @@ import sys
 import time
 
 import tap
-from place import ROOT, Place
-from tap import same
+from place import ROOT, Place, source
+from tap import has, same
 
 PLACE = Place(sys.argv[1])
 FOLDERS = ["cli", "model", "playground", "reports", "scenarios", "sim"]
@@ -64,6 +64,33 @@ def test_no_needless_build():
     builds()
     same(builds(), False)
     same(builds_after_edit("scenarios/library/leader-crash.json"), False)
+
+
+def test_one_build_at_a_time():
+    """No other process can take the lock during a build"""
+    ninja = PLACE.read("bin/ninja")
+    PLACE.write("bin/ninja", "#!/bin/sh\nflock --nonblock build/fencepost.lock true || touch build/built\n")
+    was_locked = builds_after_edit("meson.build")
+    PLACE.write("bin/ninja", ninja)
+    same(was_locked, True)
+
+
+def test_homebrew():
+    """On macOS, the script names the missing Homebrew packages, which are those that the workflow installs"""
+    mac = Place(os.path.join(ROOT, "tests/install-packages"), env={})
+    os.symlink(shutil.which("bash"), mac.path("bash"))
+
+    def run_with(stand_ins):
+        for name, line in stand_ins.items():
+            os.chmod(mac.path(mac.write(name, f"#!/bin/sh\n{line}\n")), 0o755)
+        return mac.run("program", env={"PATH": mac.name, "BASH_COMPAT": "3.2"})
+
+    has(run_with({"uname": "echo Darwin"}).err, "xcode-select --install")
+    bare = run_with({"c++": 'read -r line; [ "$line" = "#include <version>" ] || [ "$CPATH" = /brew/include ]'})
+    same(bare.returncode, 69)
+    has(source(".github/workflows/tests.yml"), "run: " + bare.err.split('"')[1] + "\n")
+    ready = run_with({"brew": "echo /brew", "meson": "", "ninja": "", "pkg-config": ""})
+    same((ready.returncode, ready.err), (0, ""))
 
 
 if __name__ == "__main__":

@@ -1,0 +1,59 @@
+# Runs the tests on Linux. On macOS, it runs the library and compares the fingerprints with those from Linux.
+name: tests
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: tests-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  linux:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --init # reaps the processes that tests leave without a parent
+    timeout-minutes: 60
+    steps:
+      - name: Install git
+        run: |
+          apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      # GitHub sets CI=true, so a test whose tool is missing fails.
+      - run: tests/install-packages ci
+      - run: tests/run
+      - run: tests/checks/fingerprints build/cli/fencepost >linux.txt
+      - uses: actions/upload-artifact@v7
+        with:
+          name: fingerprints
+          path: linux.txt
+          if-no-files-found: error
+
+  macos:
+    needs: linux
+    runs-on: macos-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: brew install meson ninja pkgconf fmt nlohmann-json cli11 utf8cpp libyaml
+      - name: Build the program and run the library
+        run: /bin/bash ./fencepost test scenarios/library --seeds 1:20
+      - uses: actions/download-artifact@v8
+        with:
+          name: fingerprints
+      - name: Compare the fingerprints
+        run: |
+          tests/checks/fingerprints build/cli/fencepost >macos.txt
+          diff linux.txt macos.txt
