@@ -112,7 +112,7 @@ bool count_children(ExhaustiveSpace& all, std::size_t added, int jobs) {
   std::vector<std::uint64_t> counts(all.count(added));
   for_each_on_threads((counts.size() + kBlockRuns - 1) / kBlockRuns, jobs, [&](std::size_t part) {
     ExhaustiveSchedules schedules(all);
-    for (std::size_t i = part * kBlockRuns; i < std::min((part + 1) * kBlockRuns, counts.size()); ++i)
+    for (std::size_t i = part * kBlockRuns; i < std::min<std::size_t>((part + 1) * kBlockRuns, counts.size()); ++i)
       counts[i] = schedules.children_of(added, i).size();
   });
   if (std::ranges::any_of(counts, [](std::uint64_t count) { return count > kExhaustiveParentsMax; })) return false;
