@@ -185,9 +185,15 @@ Found find_scenarios(const std::vector<std::string>& paths) {
 
 std::string library_folder() { return nearest_folder(kLibrary); }
 std::string lessons_folder() { return nearest_folder(kLessons); }
-std::string findings_folder() { return nearest_folder("scenarios/findings"); }
-std::string history_folder() { return nearest_folder("scenarios/history"); }
 std::string recordings_folder() { return nearest_folder(kRecordings); }
+
+std::string built_in_folder(std::string_view name) {
+  const fs::path wanted = fs::path(kScenarios) / name;
+  const std::string own = with_program(wanted);
+  std::error_code error;
+  // At the top of a clone, the relative path names the same folder and reads better in reports.
+  return own.empty() || fs::equivalent(own, wanted, error) ? nearest_folder(wanted) : own;
+}
 
 std::string program_folder() { return program_file().parent_path().generic_string(); }
 

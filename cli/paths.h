@@ -24,9 +24,11 @@ Found find_scenarios(const std::vector<std::string>& paths);
 // share/fencepost of one, as installed. Empty: nowhere.
 std::string library_folder();
 std::string lessons_folder();     // scenarios/lessons, found in the same places
-std::string findings_folder();    // scenarios/findings, found in the same places
-std::string history_folder();     // scenarios/history, found in the same places
 std::string recordings_folder();  // tests/recordings, found in the same places
+
+// Returns the folder scenarios/NAME that came with the program. The working directory counts only if the program has no
+// such folder, as after a build outside the clone. Empty: nowhere.
+std::string built_in_folder(std::string_view name);
 
 std::string program_folder();  // that holds the program's file
 // The folder that holds the Python package: python/ of the clone in which the program was built. Empty: the program was

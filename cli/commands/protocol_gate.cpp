@@ -133,7 +133,7 @@ struct GateStages {
   bool election_passes(const GateElection& election) {
     FindArguments find{.search = {}, .is_exhaustive = true};
     RunArguments& own = find.search.run = run;
-    own.files = {library_folder() + "/" + election.scenario + ".json"};
+    own.files = {built_in_folder("library") + "/" + election.scenario + ".json"};
     own.version = election.version;
     find.search.failures = 1;
     const std::string variant = own.version.empty() ? "" : ", Kafka " + own.version;
@@ -161,8 +161,9 @@ std::optional<GateResult> run_gate(RunArguments run, const std::string& baseline
   RunArguments built_in = run;
   built_in.invariants.clear();
   GateStages first{built_in, baseline, test};
-  bool goes_on = first.folder_passes("library", library_folder()) && first.folder_passes("history", history_folder()) &&
-                 first.folder_passes("saved findings", findings_folder());
+  bool goes_on = first.folder_passes("library", built_in_folder("library")) &&
+                 first.folder_passes("history", built_in_folder("history")) &&
+                 first.folder_passes("saved findings", built_in_folder("findings"));
   GateStages stages{run, baseline, test, std::move(first.result), first.has_failed};
   goes_on = goes_on && (own_files.empty() || stages.scenarios_pass("your scenarios", own_files));
   for (const GateElection& election : kGateElections) goes_on = goes_on && stages.election_passes(election);

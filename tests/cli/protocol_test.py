@@ -99,6 +99,18 @@ def test_gate():
     assert ElementTree.parse(PLACE.path("gate.xml")).findall(".//failure")
 
 
+def test_own_folders():
+    """A project's own scenarios/library, history and findings do not replace the gate's folders"""
+    project = Place(PLACE.program)
+    for folder in ("library", "history", "findings"):
+        project.write(f"scenarios/{folder}/ours.json", "no scenario")
+    # The failing scenario ends the gate before its long searches.
+    failing = project.write("failing.json", "no scenario")
+    ended = project.run("test", "--protocol", failing)
+    stages = re.findall(r"^PASS  ([a-z ]+):", ended.out, re.M)
+    same(stages, ["library", "history", "saved findings"])
+
+
 def test_late_breach():
     """The gate also shrinks a scenario whose liveness invariant breaks only after its end"""
     ended = PLACE.run("test", "--protocol", "--defect", "never-rejoins-isr")
