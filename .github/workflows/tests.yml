@@ -31,7 +31,7 @@ jobs:
           persist-credentials: false
       # GitHub sets CI=true, so a test whose tool is missing fails.
       - run: tests/install-packages ci
-      - run: tests/run
+      - run: tests/run --all
       - run: tests/checks/fingerprints build/cli/fencepost >linux.txt
       - uses: actions/upload-artifact@v7
         with:

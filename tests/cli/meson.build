@@ -13,7 +13,7 @@ foreach area : called
     protocol: 'tap',
     workdir: source_root,
     timeout: 300,
-    suite: 'unit',
+    suite: area in slow_areas ? 'slow' : 'unit',
   )
 endforeach
 

@@ -12,7 +12,7 @@ test(
   python,
   args: [files('audits.py'), fencepost, '1', '2', '--runs', '30'],
   timeout: 600,
-  suite: 'unit',
+  suite: 'slow',
 )
 test(
   'known gaps break no invariant, and hide no defect',
