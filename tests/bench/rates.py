@@ -33,12 +33,12 @@ def row(program: str, label: str, fault: dict[str, str], rate: int, seconds: int
     return f"| {label} | {rate:,} | {seconds} s | {time:.1f} s | {megabytes:,} MB |"
 
 
-def main(program: str) -> None:
-    print("| fault | records per second | simulated | time | memory |\n|---|---:|---:|---:|---:|")
-    for label, fault in [("one broker down for 10 s", CRASH), ("all brokers down for 40 s", OUTAGE)]:
-        for rate, seconds in [(1_000, 60), (10_000, 60), (100_000, 60)] + [(100_000, 120)] * (fault is CRASH):
-            print(row(program, label, fault, rate, seconds), flush=True)
+def table(program: str) -> str:
+    lines = ["| fault | records per second | simulated | time | memory |", "|---|---:|---:|---:|---:|"]
+    lines += [row(program, "one broker down for 10 s", CRASH, rate, 60) for rate in (1_000, 10_000)]
+    lines.append(row(program, "all brokers down for 40 s", OUTAGE, 10_000, 60))
+    return "\n".join(lines)
 
 
 if __name__ == "__main__":
-    main(sys.argv[1])
+    print(table(sys.argv[1]))

@@ -28,6 +28,7 @@ SIZES = [
     (300, 300, 300),
     (300, 2_000, 100_000),
 ]  # brokers, topics, partitions
+HEADING = "| brokers | partitions | events | time | memory | per event |\n|---:|---:|---:|---:|---:|---:|"
 
 
 @dataclass(frozen=True)
@@ -63,22 +64,23 @@ def run(program: str, brokers: int, topics: int, partitions: int) -> Run:
     return Run(usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024, int(events[1].replace(",", "")))
 
 
+def row(program: str, brokers: int, topics: int, partitions: int) -> str:
+    done = run(program, brokers, topics, partitions)
+    return (
+        f"| {brokers} | {partitions:,} | {done.events:,} | {done.seconds:.2f} s | {done.megabytes:,.0f} MB "
+        f"| {1e6 * done.seconds / done.events:.1f} µs |"
+    )
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", help="an optimised build of fencepost")
     parser.add_argument("--up-to", type=int, default=SIZES[-1][0], metavar="N", help="only clusters of so many brokers")
     options = parser.parse_args()
-    print("| brokers | partitions | events | time | memory | per event |")
-    print("|---:|---:|---:|---:|---:|---:|", flush=True)
+    print(HEADING, flush=True)
     for brokers, topics, partitions in SIZES:
-        if brokers > options.up_to:
-            continue
-        done = run(options.program, brokers, topics, partitions)
-        print(
-            f"| {brokers} | {partitions:,} | {done.events:,} | {done.seconds:.2f} s | {done.megabytes:,.0f} MB "
-            f"| {1e6 * done.seconds / done.events:.1f} µs |",
-            flush=True,
-        )
+        if brokers <= options.up_to:
+            print(row(options.program, brokers, topics, partitions), flush=True)
 
 
 if __name__ == "__main__":
