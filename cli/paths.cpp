@@ -198,8 +198,9 @@ std::string built_in_folder(std::string_view name) {
 std::string program_folder() { return program_file().parent_path().generic_string(); }
 
 std::string python_folder() {
-  const fs::path build = program_file().parent_path().parent_path(), python = build.parent_path() / "python";
-  return is_there(build / "meson-info") && is_there(python / "fencepost/rehearse") ? python.generic_string() : "";
+  const fs::path above = program_file().parent_path().parent_path();  // a build folder, or an installation's prefix
+  const fs::path python = (is_there(above / "meson-info") ? above.parent_path() : above / kShare) / "python";
+  return is_there(python / "fencepost/rehearse") ? python.generic_string() : "";
 }
 
 std::string scenario_named(const std::string& word) { return file_named(word, kScenarios, kLibrary); }

@@ -31,8 +31,9 @@ std::string recordings_folder();  // tests/recordings, found in the same places
 std::string built_in_folder(std::string_view name);
 
 std::string program_folder();  // that holds the program's file
-// The folder that holds the Python package: python/ of the clone in which the program was built. Empty: the program was
-// not built in a clone. Code is never taken from the working directory, or from other folders above the program.
+// The folder that holds the Python package: python/ of the clone in which the program was built, or
+// share/fencepost/python of its installation. Empty: there is none. Code is never taken from the working directory, or
+// from other folders above the program.
 std::string python_folder();
 
 // What a scenario's name on the command line means: a file or folder of that name, the same with .json, else the one of
