@@ -7,7 +7,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 # Stored data and built files.
-NOT_LINTED = re.compile(r"^(tests/released|reports/page/dist)/|(^|/)recordings/")
+NOT_LINTED = re.compile(r"^(tests/released|reports/page/dist|playground/dist)/|(^|/)recordings/")
 EXTENSIONS = {
     "c++": (".cpp", ".h"),
     "css": (".css",),
