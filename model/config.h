@@ -168,10 +168,13 @@ struct ProducerConfig {
   // Only librdkafka has these. The first is its request.timeout.ms, which only the broker enforces.
   Duration ack_timeout = seconds(30);
   std::int32_t buffer_records = 0;  // queue.buffering.max.messages; 0: no limit
+  Duration socket_connection_setup_timeout = seconds(10), socket_connection_setup_timeout_max = seconds(30);
+  Duration api_version_request_timeout = seconds(10);  // only librdkafka has one
   FIELDS(name, topic, acks, interval, count, enable_idempotence, retries, max_in_flight, batch_records, linger,
          request_timeout, delivery_timeout, retry_backoff, retry_backoff_max, reconnect_backoff, reconnect_backoff_max,
          metadata_max_age, buffer_memory, max_block, record_bytes, burst, partitions, keys, extra_records, library,
-         key_hash, ack_timeout, buffer_records);
+         key_hash, ack_timeout, buffer_records, socket_connection_setup_timeout, socket_connection_setup_timeout_max,
+         api_version_request_timeout);
   bool operator==(const ProducerConfig&) const = default;
 
   // From the start of the process until the application sends that record.
@@ -223,10 +226,13 @@ struct ConsumerConfig {
   Duration auto_commit_interval = seconds(5);
   Library library = Library::java;
   Duration fetch_error_backoff{};  // only librdkafka has one
+  Duration socket_connection_setup_timeout = seconds(10), socket_connection_setup_timeout_max = seconds(30);
+  Duration api_version_request_timeout = seconds(10);  // only librdkafka has one
   FIELDS(name, topic, auto_offset_reset, fetch_max_wait, fetch_min_bytes, max_partition_fetch_bytes, request_timeout,
          retry_backoff, retry_backoff_max, reconnect_backoff, reconnect_backoff_max, metadata_max_age, client_rack,
          seek, first_metadata_max, group_join, group_offsets, group_id, enable_auto_commit, auto_commit_interval,
-         library, fetch_error_backoff);
+         library, fetch_error_backoff, socket_connection_setup_timeout, socket_connection_setup_timeout_max,
+         api_version_request_timeout);
   bool operator==(const ConsumerConfig&) const = default;
 
   // A group without an id comes from a recording or from pins. Its commits are answered, but not stored.

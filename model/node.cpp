@@ -65,9 +65,12 @@ void crash(const ClusterConfig&, Node& node) {
       [](auto& held) {
         // A client has no disk. Its port numbers must not repeat, or it would get the answers to its last process.
         if constexpr (requires { held.memory.connections; }) {
-          const std::uint32_t connections = held.memory.connections;
-          held.memory = {};
-          held.memory.connections = connections;
+          const auto before = std::exchange(held.memory, {});
+          held.memory.connections = before.connections;
+          // A new producer gets a new producer id. The model has one id for each node, so it takes the next epoch.
+          if constexpr (requires { before.producer_epoch; })
+            held.memory.producer_epoch =
+                static_cast<std::int16_t>(std::min(before.producer_epoch + (before.started ? 1 : 0), INT16_MAX));
         } else {
           held.memory = {};
         }

@@ -17,6 +17,7 @@
 
 namespace model {
 
+struct ClientReports;
 class ReplayCache;
 struct Rules;
 struct Throttles;
@@ -249,6 +250,7 @@ struct Context {
   Effects& out;
   const Throttles* throttles = nullptr;  // null: no replica is ever throttled
   ReplayCache* replays = nullptr;        // saves time and changes no result; may be null
+  ClientReports* reports = nullptr;      // null: nobody reads them (client/reports.h)
 
   template <typename B>
   void send(const ConnectionId& via, B&& body) const {

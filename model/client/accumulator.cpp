@@ -47,7 +47,7 @@ void stop_waiting(Client& client, ProducerBatch& batch) {
   batch.partition = partition;
   batch.first_value = value;
   batch.count = burst_at(client, value);
-  batch.elsewhere = client.numbers.add(number_of(client, partition), value, batch.count);
+  batch.elsewhere = number_records(client, partition, value, batch.count);
   batch.created = client.context.clock.now();
   batch.queued = batch.created;
   batch.lingering = client.config.linger > Duration{} && !is_full(client, batch);

@@ -25,6 +25,11 @@ struct Client {
 inline std::int32_t number_of(const Client& client, PartitionId partition) {
   return client.context.config.partitions[index(partition)].number;
 }
+// send() has taken these records, which get the partition's next indexes.
+inline Elsewhere number_records(Client& client, PartitionId partition, std::int32_t value, std::int32_t count) {
+  report(client.context, RecordsSent{partition});
+  return client.numbers.add(number_of(client, partition), value, count);
+}
 // What a producer knows of a partition of its topic.
 inline ProducerPartition& state_of(Client& client, PartitionId partition) {
   return client.memory.partitions[static_cast<std::size_t>(number_of(client, partition))];
@@ -88,7 +93,7 @@ bool append(Client& client, PartitionId partition, std::int32_t value);
 // The same as append, for the batch that open_batch has returned.
 [[gnu::always_inline]] inline bool append_to(Client& client, ProducerBatch& batch, std::int32_t value) {
   const std::int32_t count = burst_at(client, value);
-  client.numbers.add(number_of(client, batch.partition), value, count);
+  number_records(client, batch.partition, value, count);
   batch.count += count;
   if (!is_full(client, batch)) return &state_of(client, batch.partition).accumulated.front() != &batch;
   batch.lingering = false;

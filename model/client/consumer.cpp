@@ -15,17 +15,6 @@ constexpr TimerKey kPoll{TimerKind::client_timeout, 0};
 constexpr TimerKey kFirstMetadata{TimerKind::group_join, 0};
 constexpr TimerKey kGroupJoined{TimerKind::group_join, 1};
 
-Network network_of(Reader& reader) {
-  return {reader.context,
-          reader.id,
-          reader.config.reconnect_backoff,
-          reader.config.reconnect_backoff_max,
-          reader.config.request_timeout,
-          reader.context.rules.connects_time_out,
-          reader.memory.connections,
-          reader.config.library};
-}
-
 bool has_in_flight(const ConsumerLink& link, ConsumerRequest::Kind kind) {
   return std::any_of(link.in_flight.begin(), link.in_flight.end(),
                      [kind](const ConsumerRequest& request) { return request.kind == kind; });
@@ -159,6 +148,7 @@ void ask_anybody(Reader& reader, ConsumerRequest::Kind kind) {
   ConsumerLink* link =
       least_loaded(network_of(reader), memory.links, memory.brokers, [](const ConsumerLink&) { return true; });
   if (link == nullptr) return;
+  if (kind == ConsumerRequest::Kind::metadata) report(reader.context, MetadataAsked{link->broker});
   ConsumerRequest request;
   request.kind = kind;
   enqueue(reader, *link, std::move(request));
@@ -240,6 +230,7 @@ void fail_link(Reader& reader, ConsumerLink& link) {
 }
 
 void close_link(Reader& reader, ConsumerLink& link) {
+  report(reader.context, TimedOut{link.broker, link.state, link.is_to_coordinator, request_limit(network_of(reader))});
   reader.context.out.closes.push_back(connection_of(reader.id, link));
   fail_link(reader, link);
 }
@@ -324,6 +315,16 @@ void disconnected(Reader& reader, const Disconnected& input) {
 
 // --- timers ----------------------------------------------------------------------------------
 
+ReadsBegin terms_of(const ConsumerConfig& config) {
+  ReadsBegin terms{config.topic, config.seek, config.seek.has_value()};
+  if (!config.seek && config.auto_offset_reset == OffsetReset::earliest) terms.first = 0;
+  if (config.stores_commits()) terms.offsets = config.group_offsets;
+  terms.awaits_commits = config.stores_commits() && !config.enable_auto_commit;
+  terms.joining = config.group_join;
+  if (config.fetch_min_bytes > 1) terms.gathering = config.fetch_max_wait;
+  return terms;
+}
+
 void start(Reader& reader) {
   if (reader.memory.started) return;
   reader.memory.started = true;
@@ -334,6 +335,7 @@ void start(Reader& reader) {
     reader.context.arm(kGroupJoined, reader.config.group_join);
   }
   reader.context.tell(ConsumerStarted{});
+  report(reader.context, terms_of(reader.config));
   add_links(reader.context, reader.memory.links);
   start_commits(reader);
 }
@@ -359,7 +361,8 @@ void fire(Reader& reader, const TimerKey& key) {
   if (key.kind == TimerKind::position_retry) memory.partitions[key.about].waits = false;
   ConsumerLink* link = key.about == 0 ? &memory.group.link : find_link(memory.links, key.about);
   if (link == nullptr) return;
-  if (key.kind == TimerKind::client_backoff && link->state == LinkState::backing_off) link->state = LinkState::closed;
+  if (key.kind == TimerKind::client_backoff && link->state == LinkState::backing_off)
+    enter_state(network_of(reader), *link, LinkState::closed);
   if (key.kind == TimerKind::client_connect_timeout && gives_up_attempt(network_of(reader), *link))
     close_link(reader, *link);
 }

@@ -12,6 +12,7 @@ Config common_defaults() {
   config.request_timeout = seconds(60);
   config.reconnect_backoff = milliseconds(100);
   config.reconnect_backoff_max = seconds(10);
+  config.socket_connection_setup_timeout = seconds(30);
   return config;
 }
 

@@ -14,8 +14,6 @@
 
 namespace model::librdkafka {
 
-inline constexpr Duration kConnectionSetup = seconds(30);     // socket.connection.setup.timeout.ms
-inline constexpr Duration kApiVersionsTimeout = seconds(10);  // api.version.request.timeout.ms
 inline constexpr Duration kTimeoutScan = seconds(1);
 inline constexpr Duration kStickyTime = milliseconds(10);  // sticky.partitioning.linger.ms
 

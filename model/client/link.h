@@ -11,14 +11,13 @@
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
 #include "model/client/librdkafka.h"
+#include "model/client/reports.h"
 #include "model/data/backoff.h"
 #include "model/ids.h"
 #include "model/rules/gaps.h"
 #include "model/step.h"
 
 namespace model {
-
-enum class LinkState : std::uint8_t { closed, backing_off, connecting, checking_api_versions, open };
 
 template <typename Request>
 struct ClientLink {
@@ -44,7 +43,37 @@ struct Network {
   bool connects_time_out;      // as in Rules
   std::uint32_t& connections;  // counts the connections to all brokers, so that no number is used twice
   Library library = Library::java;
+  Duration setup_timeout, setup_timeout_max, api_versions_timeout;
 };
+// `Client` is a producer or a consumer, with its context, config and memory.
+template <typename Client>
+Network network_of(Client& client) {
+  const auto& config = client.config;
+  return {client.context,
+          client.id,
+          config.reconnect_backoff,
+          config.reconnect_backoff_max,
+          config.request_timeout,
+          client.context.rules.connects_time_out,
+          client.memory.connections,
+          config.library,
+          config.socket_connection_setup_timeout,
+          config.socket_connection_setup_timeout_max,
+          config.api_version_request_timeout};
+}
+
+inline Limit request_limit(const Network& network) {
+  const bool writes = network.context.config.is_producer(network.self);
+  if (network.library == Library::librdkafka)
+    return limit_of(writes ? "socket.timeout.ms" : "consumer.socket.timeout.ms", network.request_timeout);
+  return limit_of(writes ? "producer.request.timeout.ms" : "consumer.request.timeout.ms", network.request_timeout);
+}
+
+template <typename Link>
+void enter_state(const Network& network, Link& link, LinkState state, Limit limit = {}) {
+  link.state = state;
+  report(network.context, LinkChanged{link.broker, state, link.is_to_coordinator, limit});
+}
 
 // No broker has the number 0, which therefore names the link to the coordinator.
 template <typename Link>
@@ -87,14 +116,20 @@ void add_links(const Context& context, Links& links) {
 
 template <typename Link>
 void connect(const Network& network, Link& link) {
-  link.state = LinkState::connecting;
   link.connection = ++network.connections;
   network.context.out.connects.push_back(connection_of(network.self, link));
   link.is_left_to_tcp = false;
-  if (network.library == Library::librdkafka)
-    return network.context.arm(timer_of(TimerKind::client_connect_timeout, link), librdkafka::kConnectionSetup);
-  const Backoff timeout =
-      network.connects_time_out ? connect_timeout(link.failed_connects) : Backoff{kConnectTimeout, kConnectTimeout};
+  Backoff timeout{network.setup_timeout, network.setup_timeout};
+  Limit limit = limit_of("socket.connection.setup.timeout.ms", network.setup_timeout);
+  if (!network.connects_time_out) {
+    timeout = {kConnectTimeout, kConnectTimeout};
+    limit = {};
+  } else if (network.library == Library::java) {
+    timeout = backoff(network.setup_timeout, network.setup_timeout_max, link.failed_connects);
+    if (timeout.longest >= network.setup_timeout_max)
+      limit = limit_of("socket.connection.setup.timeout.max.ms", network.setup_timeout_max);
+  }
+  enter_state(network, link, LinkState::connecting, limit);
   network.context.arm(timer_of(TimerKind::client_connect_timeout, link), timeout.shortest, timeout.longest);
 }
 
@@ -114,18 +149,21 @@ bool gives_up_attempt(const Network& network, Link& link) {
 template <typename Link>
 void check_api_versions(const Network& network, Link& link) {
   if (link.state != LinkState::connecting) return;
-  link.state = LinkState::checking_api_versions;
+  const bool is_java = network.library == Library::java;
+  enter_state(
+      network, link, LinkState::checking_api_versions,
+      is_java ? request_limit(network) : limit_of("api.version.request.timeout.ms", network.api_versions_timeout));
   link.failed_connects = 0;
   network.context.send(connection_of(network.self, link), ApiVersionsRequest{});
   network.context.arm(timer_of(TimerKind::client_connect_timeout, link),
-                      network.library == Library::java ? network.request_timeout : librdkafka::kApiVersionsTimeout);
+                      is_java ? network.request_timeout : network.api_versions_timeout);
 }
 
 // The kernel of a paused machine still opens connections. So the reconnect back-off begins anew only when the broker
 // has answered ApiVersions (ClusterConnectionStates.ready).
 template <typename Link>
 void note_ready(const Network& network, Link& link) {
-  link.state = LinkState::open;
+  enter_state(network, link, LinkState::open, request_limit(network));
   link.failures = 0;
   network.context.disarm(timer_of(TimerKind::client_connect_timeout, link));
 }
@@ -148,6 +186,7 @@ void leave_bootstrap_servers(const Network& network, Links& links) {
     network.context.disarm(timer_of(TimerKind::client_connect_timeout, link));
     network.context.disarm(timer_of(TimerKind::client_backoff, link));
     link = {.broker = link.broker, .idle_connection = has_connection(link) ? link.connection : 0, .in_flight = {}};
+    enter_state(network, link, LinkState::closed);
   }
 }
 
@@ -166,7 +205,10 @@ template <typename Link>
 void note_lost(const Network& network, Link& link) {
   const Backoff wait = count_failure(link, link.state == LinkState::connecting, network.reconnect_backoff,
                                      network.reconnect_backoff_max);
-  link.state = LinkState::backing_off;
+  enter_state(network, link, LinkState::backing_off,
+              wait.longest >= network.reconnect_backoff_max
+                  ? limit_of("reconnect.backoff.max.ms", network.reconnect_backoff_max)
+                  : limit_of("reconnect.backoff.ms", network.reconnect_backoff));
   network.context.arm(timer_of(TimerKind::client_backoff, link), wait.shortest, wait.longest);
   network.context.disarm(timer_of(TimerKind::client_connect_timeout, link));
 }

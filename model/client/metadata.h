@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 
 #include "model/client/link.h"
 #include "model/message.h"
@@ -20,6 +21,7 @@ inline constexpr TimerKey kMetadataAge{TimerKind::metadata_refresh, 1};
 // metadata.max.age.ms have passed. That is no sign that there is nothing new.
 template <typename Client>
 void note_metadata_age(Client& client) {
+  report(client.context, MetadataExpired{});
   client.memory.metadata_needed = true;
   client.memory.equal_metadata = 0;
 }
@@ -60,7 +62,8 @@ void take_partition(Client& client, const MetadataPartition& entry, OnNewLeader&
   if (entry.leader_epoch > partition.leader_epoch) client.memory.equal_metadata = 0;
   const bool is_new_leader = usable && entry.leader_epoch > partition.leader_epoch;
   partition.leader_epoch = entry.leader_epoch;
-  partition.leader = usable ? entry.leader : kNoNode;
+  const NodeId leader = usable ? entry.leader : kNoNode;
+  if (std::exchange(partition.leader, leader) != leader) report(client.context, LeaderKnown{entry.partition, leader});
   if (is_new_leader) on_new_leader(entry.partition);
 }
 
@@ -68,6 +71,10 @@ void take_partition(Client& client, const MetadataPartition& entry, OnNewLeader&
 template <typename Client, typename OnFirst, typename OnNewLeader>
 void take_metadata(Client& client, const MetadataResponse& answer, OnFirst on_first, OnNewLeader on_new_leader) {
   auto& memory = client.memory;
+  const bool is_java = client.config.library == Library::java;
+  report(client.context, MetadataReceived{answer.brokers, limit_of(is_java ? "metadata.max.age.ms"
+                                                                           : "topic.metadata.refresh.interval.ms",
+                                                                   client.config.metadata_max_age)});
   const auto await_next = [&] {
     arm_metadata_backoff(client);
     client.context.arm(kMetadataAge, client.config.metadata_max_age);

@@ -60,7 +60,8 @@ bool may_try_again(const Client& client, const ProducerBatch& batch) {
   return !client.context.rules.batches_have_delivery_timeout || !is_too_old(client, batch);
 }
 
-void tell_failure(Client& client, const ProducerBatch& batch, ErrorCode error) {
+void tell_failure(Client& client, const ProducerBatch& batch, ErrorCode error, Limit limit = {}) {
+  report(client.context, GaveUp{batch.partition, batch.count, error, limit});
   client.memory.done_records += batch.count;
   client.context.tell(
       RecordsFailed{batch.partition, batch.first_value, batch.count, error, batch.maybe_appended, batch.elsewhere});
@@ -69,7 +70,7 @@ void tell_failure(Client& client, const ProducerBatch& batch, ErrorCode error) {
 void expire(Client& client, ProducerBatch batch, bool in_flight) {
   // The timer of its back-off stays: the sending thread has chosen before how long it will sleep.
   batch.maybe_appended |= in_flight;
-  tell_failure(client, batch, ErrorCode::request_timed_out);
+  tell_failure(client, batch, ErrorCode::request_timed_out, delivery_limit(client));
   if (batch.attempts > 0) note_unresolved(client, batch);
 }
 
@@ -134,6 +135,12 @@ bool expire_in_flight(Client& client, PartitionId partition) {
 
 }  // namespace
 
+Limit delivery_limit(const Client& client) {
+  if (!client.context.rules.batches_have_delivery_timeout)
+    return limit_of("producer.request.timeout.ms", client.config.request_timeout);
+  return limit_of(client.is_java() ? "delivery.timeout.ms" : "message.timeout.ms", client.config.delivery_timeout);
+}
+
 bool is_retriable(ErrorCode error) {
   constexpr std::array kRetriable{ErrorCode::not_enough_replicas, ErrorCode::not_enough_replicas_after_append,
                                   ErrorCode::request_timed_out, ErrorCode::unknown_leader_epoch};
@@ -161,7 +168,10 @@ void complete(Client& client, ProducerBatch batch, ErrorCode error, Offset base_
     return;
   }
   const bool has_gap = recovery == Recovery::fail_with_gap;
-  tell_failure(client, batch, has_gap ? ErrorCode::out_of_order_sequence_number : error);
+  Limit limit;
+  if (!may_try_again(client, batch))
+    limit = has_retries ? delivery_limit(client) : Limit{"retries", client.config.retries};
+  tell_failure(client, batch, has_gap ? ErrorCode::out_of_order_sequence_number : error, limit);
   // Once its retries are used up, an earlier attempt may have been appended. So the sequences stay as they are, and the
   // leader misses them if none was (Sender.completeBatch).
   note_failed(client, batch, error, has_retries && !has_gap);

@@ -6,6 +6,9 @@
 
 namespace model {
 
+// The setting by which this producer's batches expire.
+Limit delivery_limit(const Client& client);
+
 inline constexpr TimerKey kExpiry{TimerKind::delivery_timeout, 0};
 
 // RetriableException and its subclasses, as far as a produce request can fail with them.

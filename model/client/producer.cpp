@@ -21,17 +21,6 @@ constexpr TimerKey kBlocked{TimerKind::metadata_timeout, 0};
 constexpr TimerKey kSenderPoll{TimerKind::client_timeout, 0};
 constexpr TimerKey kProducerIdRetry{TimerKind::producer_id_retry, 0};
 
-Network network_of(Client& client) {
-  return {client.context,
-          client.id,
-          client.config.reconnect_backoff,
-          client.config.reconnect_backoff_max,
-          client.config.request_timeout,
-          client.context.rules.connects_time_out,
-          client.memory.connections,
-          client.config.library};
-}
-
 bool has_room(const Client& client, const ProducerLink& link) {
   constexpr std::int32_t kFullSocket = 1'000;  // librdkafka has no limit of its own, but TCP has
   return link.state == LinkState::open &&
@@ -113,6 +102,7 @@ void ask_for_metadata(Client& client) {
   ProducerLink* link = least_loaded(client);
   if (link == nullptr) return;
   client.context.send(connection_of(client.id, *link), MetadataRequest{client.config.topic});
+  report(client.context, MetadataAsked{link->broker});
   await_answer(client, *link).metadata = true;
 }
 
@@ -143,6 +133,7 @@ inline bool hand_over_due_records(Client& client) {
   while (memory.next_value < memory.due_records) {
     if (!has_buffer(client)) [[unlikely]] {
       if (std::exchange(memory.buffer_is_full, true)) break;
+      report(client.context, BufferFull{});
       client.context.arm(kBlocked, client.config.max_block);
       // No batch lingers while the application waits for room (RecordAccumulator.batchReady).
       for (ProducerPartition& partition : memory.partitions) end_linger(partition);
@@ -197,18 +188,33 @@ void run_sender(Client& client) {
   ask_for_producer_id(client);
 }
 
+// The application wants to send its next burst. Returns whether another one follows.
+bool make_due(Client& client) {
+  ProducerMemory& memory = client.memory;
+  const std::int32_t first = memory.due_records;
+  memory.due_records += std::min(client.config.burst, client.config.count - first);
+  const bool has_more = memory.due_records < client.config.count;
+  if (client.context.reports != nullptr) {
+    const Duration late{client.context.clock.now().us - memory.first_due.us - client.config.due_after(first).us};
+    report(client.context, RecordsDue{memory.due_records - first, std::max(late, Duration{}), !has_more});
+  }
+  return has_more;
+}
+
+// A new process continues behind the last record that send() has taken, so no record is used twice.
 void start(Client& client) {
   ProducerMemory& memory = client.memory;
+  const ProducerConfig& config = client.config;
   if (memory.started) return;
   memory.started = true;
-  client.numbers.restart();
+  memory.due_records = memory.next_value = memory.done_records = client.numbers.next_value();
+  memory.first_due = {client.context.clock.now().us - config.due_after(memory.next_value).us};
   client.context.tell(ProducerStarted{});
+  report(client.context, WritesBegin{config.topic, config.acks, !config.keys.empty(), config.linger});
   add_links(client.context, memory.links);
-  if (client.config.count == 0) return;
+  if (memory.next_value >= config.count) return;
   memory.metadata_needed = true;
-  memory.due_records = next_burst(client);
-  if (client.config.count > memory.due_records)
-    client.context.arm(kPace, client.config.pause_before(memory.due_records));
+  if (make_due(client)) client.context.arm(kPace, config.pause_before(memory.due_records));
   client.context.arm(kBlocked, client.is_java() ? client.config.max_block : client.config.delivery_timeout);
 }
 
@@ -226,7 +232,8 @@ void fail_link(Client& client, ProducerLink& link, ErrorCode error) {
   }
 }
 
-void close_link(Client& client, ProducerLink& link, ErrorCode error) {
+void close_link(Client& client, ProducerLink& link, ErrorCode error, Limit expired = {}) {
+  report(client.context, TimedOut{link.broker, link.state, false, expired});
   client.context.out.closes.push_back(connection_of(client.id, link));
   fail_link(client, link, error);
 }
@@ -238,6 +245,7 @@ void take_new_leader(Client& client, const ProduceResult& result) {
   if (result.leader == kNoNode || !client.context.rules.refusals_name_new_leader) return;
   ProducerPartition& partition = state_of(client, result.partition);
   if (result.leader_epoch <= partition.leader_epoch) return;
+  report(client.context, LeaderKnown{result.partition, result.leader});
   partition.leader = result.leader;
   partition.leader_epoch = result.leader_epoch;
   if (client.context.rules.new_leader_ends_retry_backoff) end_retry_backoffs(client, result.partition);
@@ -259,7 +267,12 @@ void take_produce_answer(Client& client, const ProducerRequest& request, const P
 void take_metadata(Client& client, const MetadataResponse& answer) {
   const bool ends_backoffs = client.context.rules.new_leader_ends_retry_backoff;
   take_metadata(
-      client, answer, [&] { client.context.disarm(kBlocked); },
+      client, answer,
+      [&] {
+        client.context.disarm(kBlocked);
+        for (ProducerPartition& partition : client.memory.partitions)
+          partition.producer_epoch = client.memory.producer_epoch;
+      },
       [&](PartitionId partition) {
         if (ends_backoffs) end_retry_backoffs(client, partition);
       });
@@ -309,28 +322,29 @@ void disconnected(Client& client, const Disconnected& input) {
 
 // --- timers ----------------------------------------------------------------------------------
 
-void next_record(Client& client) {
-  ProducerMemory& memory = client.memory;
-  memory.due_records += std::min(client.config.burst, client.config.count - memory.due_records);
-  if (memory.due_records < client.config.count)
-    client.context.arm_on_grid(kPace, client.config.pause_before(memory.due_records));
-}
-
 // send() has waited for metadata or for room for too long. The record fails, and the next one waits just as long.
 void fail_blocked_record(Client& client) {
   ProducerMemory& memory = client.memory;
   if (memory.next_value >= memory.due_records) return;
   const std::int32_t count = next_burst(client);
   const std::int32_t number = tied_partition(client).value_or(0);
-  client.context.tell(RecordsFailed{client.context.config.partition_of(client.config.topic, number), memory.next_value,
-                                    count, ErrorCode::request_timed_out, false,
-                                    client.numbers.add(number, memory.next_value, count)});
+  const PartitionId partition = client.context.config.partition_of(client.config.topic, number);
+  // Without metadata, librdkafka queues the records, so they expire at the pace at which they were sent.
+  const bool is_queued = !client.is_java() && memory.partitions.empty();
+  Limit limit = client.is_java() ? limit_of("max.block.ms", client.config.max_block) : delivery_limit(client);
+  if (!client.is_java() && !is_queued) {
+    const std::int32_t most = client.config.buffer_records;
+    limit = most > 0 && memory.next_value - memory.done_records >= most
+                ? Limit{"queue.buffering.max.messages", most}
+                : Limit{"queue.buffering.max.kbytes", client.config.buffer_memory / 1'024};
+  }
+  client.context.tell(RecordsFailed{partition, memory.next_value, count, ErrorCode::request_timed_out, false,
+                                    number_records(client, partition, memory.next_value, count)});
+  report(client.context, GaveUp{partition, count, ErrorCode::request_timed_out, limit, client.is_java()});
   memory.next_value += count;
   memory.done_records += count;
   memory.buffer_is_full = false;
   if (memory.next_value >= client.config.count) return;
-  // Without metadata, librdkafka queues the records, so they expire at the pace at which they were sent.
-  const bool is_queued = !client.is_java() && memory.partitions.empty();
   client.context.arm(kBlocked, is_queued ? client.config.pause_before(memory.next_value) : client.config.max_block);
 }
 
@@ -343,7 +357,8 @@ void close_timed_out_links(Client& client) {
     const ProducerRequest& oldest = link.in_flight.front();
     const bool has_expired = !client.is_java() && !oldest.expired.empty();
     if (!has_expired && !client.context.clock.has_elapsed(oldest.sent, client.config.request_timeout)) continue;
-    close_link(client, link, client.context.rules.error_of_timed_out_request);
+    close_link(client, link, client.context.rules.error_of_timed_out_request,
+               has_expired ? delivery_limit(client) : request_limit(network_of(client)));
     // librdkafka counts its back-off from the last attempt, so it reconnects before it turns to another broker.
     if (client.is_java()) continue;
     client.context.disarm(timer_of(TimerKind::client_backoff, link));
@@ -356,7 +371,7 @@ void fire_of_broker(Client& client, const TimerKey& key) {
   if (link == nullptr) return;
   const LinkState state = link->state;
   if (key.kind == TimerKind::client_backoff && state == LinkState::backing_off) {
-    link->state = LinkState::closed;
+    enter_state(network_of(client), *link, LinkState::closed);
   }
   if (key.kind == TimerKind::client_connect_timeout && gives_up_attempt(network_of(client), *link)) {
     close_link(client, *link, ErrorCode::network_exception);
@@ -421,7 +436,7 @@ void step(const Context& context, Producer& producer, const Input& input) {
   Client client{context, context.config.producer(producer.id), producer.id, producer.memory, producer.numbers};
   const TimerFired* fired = std::get_if<TimerFired>(&input);
   if (fired != nullptr && fired->key.kind == kPace.kind) [[likely]] {
-    next_record(client);
+    if (make_due(client)) context.arm_on_grid(kPace, client.config.pause_before(client.memory.due_records));
     if (hand_over_due_records(client)) wake_sender(client);
     return;
   }

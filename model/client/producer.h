@@ -96,13 +96,14 @@ struct ProducerMemory {
   // batches only `awaited` wake it (Sender.sendProducerData).
   bool oversleeps = false;
   SmallVec<TimerKey, 1> awaited;
+  Instant first_due;  // when record 0 would have been due at the pace of this process
   // Only librdkafka has these.
   Instant chosen_at;
   bool has_fatal_error = false;
   FIELDS(started, has_producer_id, producer_id_backing_off, producer_epoch, metadata_needed, metadata_backing_off,
          equal_metadata, delivery_timer_armed, has_overdue_batch, connections, requests, due_records, next_value,
          done_records, buffer_is_full, turn, chosen, chosen_bytes, brokers, partitions, links, drain_turns, oversleeps,
-         awaited, chosen_at, has_fatal_error);
+         awaited, first_due, chosen_at, has_fatal_error);
 };
 
 struct Producer {

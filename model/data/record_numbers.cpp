@@ -15,9 +15,10 @@ std::int32_t RecordNumbers::value_at(std::int32_t partition, std::int32_t index)
   return next == numbered.runs.begin() ? index : index + (next - 1)->elsewhere.records;
 }
 
-void RecordNumbers::restart() {
-  has_restarted_ = has_restarted_ || !partitions_.empty();
-  partitions_.clear();
+std::int32_t RecordNumbers::next_value() const {
+  std::int32_t all = 0;
+  for (const Numbered& numbered : partitions_) all += numbered.count;
+  return all;
 }
 
 // The runs never influence a step, and there can be millions of them.

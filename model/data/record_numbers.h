@@ -55,10 +55,8 @@ class RecordNumbers {
   // An index that has not been given yet continues the latest values.
   std::int32_t value_at(std::int32_t partition, std::int32_t index) const;
 
-  // A new process sends the same values again, and counts its indexes from 0. Without keys, it may choose other
-  // partitions, so the table no longer describes the records of earlier processes.
-  void restart();
-  bool has_restarted() const { return has_restarted_; }
+  // How many records all processes of the producer have numbered.
+  std::int32_t next_value() const;
 
   friend void hash_append(Hasher& hasher, const RecordNumbers& numbers);
 
@@ -73,7 +71,6 @@ class RecordNumbers {
     SmallVec<Run, 1> runs;  // before the first run, each value equals its index
   };
   std::vector<Numbered> partitions_;
-  bool has_restarted_ = false;
 };
 
 }  // namespace model

@@ -84,6 +84,7 @@ class Judge {
 
   const std::vector<RowVerdict>& verdicts() const { return verdicts_; }  // by InvariantId
   const History& history() const { return history_; }
+  const View& view() const { return view_; }
 
  private:
   bool holds_now(const Invariant& row) const;

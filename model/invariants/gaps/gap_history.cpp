@@ -70,7 +70,7 @@ void accept_losses(History& history, const View& view, PartitionId p, std::vecto
   const Offset high_watermark = leader_at(view, p, leader)->high_watermark;
   find_lost(history, view, p, leader, lost);
   look_at_replica(past, view, p, leader);
-  cut_committed(past, view, p, replica_of(past, leader).committed_held);
+  cut_committed(history, view, p, replica_of(past, leader).committed_held);
   commit(past, view, p, leader, high_watermark);
   write_off(past, view, p, leader);
   if (history.readers.shown.empty()) return;

@@ -95,8 +95,11 @@ const Batch* find_copy(const PartitionHistory& past, NodeId producer, std::int32
   look_at_replicas(past, view, p);
 }
 
-void cut_committed(PartitionHistory& past, const View& view, PartitionId p, Offset end) {
+void cut_committed(History& history, const View& view, PartitionId p, Offset end) {
+  PartitionHistory& past = history.partitions[index(p)];
   if (end >= past.committed.end()) return;
+  const auto& batches = past.committed.batches;
+  history.cuts.push_back({p, end, {batches.begin() + first_batch_at(past.committed, end), batches.end()}});
   truncate(past.committed, end);
   past.lowest_cut = std::min(past.lowest_cut, end);
   std::erase_if(past.late_batches, [end](Offset offset) { return offset >= end; });

@@ -11,7 +11,7 @@ void look_at_replica(PartitionHistory& past, const View& view, PartitionId p, No
 // keep their records, also if the leader has others there: then an invariant is broken, and has to see it.
 void commit(PartitionHistory& past, const View& view, PartitionId p, NodeId leader, Offset high_watermark);
 // A legitimate loss took all records from `end` on.
-void cut_committed(PartitionHistory& past, const View& view, PartitionId p, Offset end);
+void cut_committed(History& history, const View& view, PartitionId p, Offset end);
 // Whether the producer's record is committed. `end` is lowered to where that answer ends to be true of the indexes that
 // follow.
 bool is_committed(const PartitionHistory& past, NodeId producer, std::int32_t record, std::int32_t& end);

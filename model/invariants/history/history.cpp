@@ -96,7 +96,7 @@ void take_stock(History& history, const View& view, PartitionId p, NodeId broker
     if (past.committed.batches.back().is_commit())
       suspend(history, view, id_of(*find_invariant("commit-not-forgotten")), {broker, true, p, {}});
   }
-  cut_committed(past, view, p, held);
+  cut_committed(history, view, p, held);
   if (!is_decided) return;
   write_off(past, view, p, broker);
   limit_gaps_of_election(history, p);

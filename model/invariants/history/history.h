@@ -150,6 +150,13 @@ struct BrokerHistory {
   ControllerEpoch elected = 0;                   // of its last election as controller
 };
 
+// A loss that a gap explains has taken these batches, from `end` on, out of a partition's committed log.
+struct CommittedCut {
+  PartitionId partition{};
+  Offset end = 0;
+  std::vector<Batch> batches;  // the first may begin below `end`
+};
+
 struct History {
   bool has_partitions = false;  // a fact has named one; until then hundreds of brokers boot without a look at each
   std::vector<PartitionHistory> partitions;  // by PartitionId
@@ -157,6 +164,7 @@ struct History {
   ControllerEpoch controller_epoch = 0;      // stored
   NodeId controller = kNoNode;               // the broker that holds /controller
   std::vector<NodeId> controller_of_epoch;   // by epoch
+  std::vector<CommittedCut> cuts;
   CopyHistory copies;
   GapHistory gaps;
   QuorumHistory quorum;

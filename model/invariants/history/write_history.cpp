@@ -49,8 +49,9 @@ struct WriteFold {
   }
 
   void operator()(const ProducerStarted&) {
-    std::optional<Instant>& started = history.started[index_of_producer(view.config, teller)];
-    if (!started) started = now();
+    const std::int32_t first = std::get<Producer>(view.nodes[static_cast<std::size_t>(teller)]).numbers.next_value();
+    history.started[index_of_producer(view.config, teller)] =
+        Instant{now().us - view.config.producer(teller).due_after(first).us};
   }
   void operator()(const PartitionStateChanged& f) { look_at(f.partition); }
   void operator()(const AssignmentChanged& f) { look_at(f.partition); }

@@ -36,9 +36,10 @@ struct WriteHistory {
   Duration settles;  // after a fault
   // The same if no record waits for replication, so that only the controller and the producers have to recover.
   Duration settles_if_idle;
-  Instant last_progress;                        // of any log or high watermark
-  std::vector<PartitionWrites> partitions;      // by PartitionId
-  std::vector<std::optional<Instant>> started;  // by ClusterConfig::producers; nullopt: not yet
+  Instant last_progress;                    // of any log or high watermark
+  std::vector<PartitionWrites> partitions;  // by PartitionId
+  // By ClusterConfig::producers: when record 0 was due at the pace of the latest process. nullopt: none has started.
+  std::vector<std::optional<Instant>> started;
   // Whether the producer's clock has run too fast or too slow: then its times are not those of the observer.
   std::vector<bool> other_clock;  // by ClusterConfig::producers
   bool has_undisturbed = false;   // a record of acks=all has had an outcome that no fault delayed

@@ -104,7 +104,7 @@ void ProducerLedger::check(const model::Producer& now, bool running, const model
                            model::NodeId from, const Facts& told, Wrongs& wrong) {
   if (!running) {
     started_ = false;
-    fates_.clear();
+    for (Fate& fate : fates_) fate.open = false;
     next_answered_.clear();
     open_ = 0;
     return;
