@@ -266,12 +266,6 @@ bool Connections::attempt_is_blocked(const Connection& c) {
   return is_cut(c, kClient) || is_cut(c, kServer) || host(c.id.server) == Host::dark;
 }
 
-bool Connections::is_unanswered(const model::ConnectionId& id) const {
-  return std::ranges::any_of(sockets_[static_cast<std::size_t>(id.client)], [&](const Socket& socket) {
-    return connections_[socket.connection].id == id && connections_[socket.connection].attempt_waits;
-  });
-}
-
 bool Connections::is_answer_in_transfer(const model::ConnectionId& id) const {
   return std::ranges::any_of(sockets_[static_cast<std::size_t>(id.client)], [&](const Socket& socket) {
     const Connection& c = connections_[socket.connection];

@@ -63,8 +63,6 @@ class Connections {
   void lose_power(std::int64_t now_us, model::NodeId node, std::int32_t row);
   bool has_power(model::NodeId node) const { return hosts_[static_cast<std::size_t>(node)] != Host::dark; }
 
-  // Whether a cut or a machine without power keeps this attempt to connect waiting.
-  bool is_unanswered(const model::ConnectionId& id) const;
   // Whether records from the server are still taking their time on this connection.
   bool is_answer_in_transfer(const model::ConnectionId& id) const;
 

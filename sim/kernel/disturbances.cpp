@@ -28,8 +28,13 @@ void Disturbances::add_disk(std::uint32_t id, std::size_t row, const Fault& faul
 
 void Disturbances::list_ways(std::vector<Impairment>& all) const {
   for (const Way& way : ways_) {
-    all.push_back(
-        {way.from, way.to, way.lost_per_mille > 0 ? Impairment::Kind::lossy : Impairment::Kind::delayed, way.id});
+    using enum Impairment::Kind;
+    constexpr std::int32_t kEveryPacket = 1'000;
+    all.push_back({way.from, way.to,
+                   way.lost_per_mille >= kEveryPacket ? cut
+                   : way.lost_per_mille > 0           ? lossy
+                                                      : delayed,
+                   way.id});
   }
 }
 

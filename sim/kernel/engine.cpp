@@ -229,7 +229,7 @@ void Engine::begin(const EventView& view) {
 
 [[gnu::noinline]] void Engine::renew_context(const model::Rules& rules) {
   context.emplace(model::Context{rules, plan.config, clock, choices, effects, throttles ? &*throttles : nullptr,
-                                 replays ? &*replays : nullptr});
+                                 replays ? &*replays : nullptr, published ? &reports : nullptr});
 }
 
 void Engine::take_step(model::NodeId node, const model::Input& input) {
@@ -255,7 +255,6 @@ void Engine::take_step(model::NodeId node, const model::Input& input) {
 [[gnu::noinline]] void Engine::read_first_value(model::RecordsConsumed& consumed) const {
   if (consumed.producer == model::kNoNode) return;
   const auto& numbers = std::get<model::Producer>(nodes[static_cast<std::size_t>(consumed.producer)]).numbers;
-  if (numbers.has_restarted()) return;
   const std::int32_t first = first_index(consumed);
   consumed.first_value = numbers.value_at(plan.config.partitions[index(consumed.partition)].number, first);
   consumed.elsewhere = {consumed.first_value - first};
@@ -276,6 +275,10 @@ void Engine::take_step(model::NodeId node, const model::Input& input) {
 
 void Engine::carry_out(model::NodeId node) {
   if (committed) note_committed(node);
+  if (!reports.all.empty()) {
+    observer->on_reports(now(), node, reports);
+    reports.all.clear();
+  }
   if (!effects.facts.empty() || !effects.gaps.empty()) [[likely]]
     tell_facts(node);
   if (!effects.closes.empty() || !effects.connects.empty()) open_and_close(node);
@@ -290,12 +293,6 @@ void Engine::carry_out(model::NodeId node) {
 
 [[gnu::noinline, gnu::cold]] void Engine::open_and_close(model::NodeId node) {
   for (const model::ConnectionId& id : effects.closes) {
-    // A consumer that turns to another coordinator has not waited for the old one.
-    const auto* consumer = std::get_if<model::Consumer>(&nodes[static_cast<std::size_t>(node)]);
-    const bool is_switch = consumer != nullptr && id.index != 0 && consumer->memory.group.link.broker != id.server;
-    if (published && id.kind == model::ChannelKind::client && id.client == node && !effects.exits && !is_switch) {
-      observer->on_timeout({now(), node, id.server, connections.is_unanswered(id)});
-    }
     // Only the network knows that the answer was on its way.
     if (transfers && observer != nullptr && id.kind == model::ChannelKind::fetch && id.client == node &&
         connections.is_answer_in_transfer(id))

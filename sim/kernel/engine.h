@@ -39,6 +39,13 @@ struct ImpairmentCauses {
   std::uint32_t down = 0, stopping = 0, paused = 0, no_power = 0, empty_disk = 0, skewed_clock = 0;
 };
 
+// An application of a fault that keeps a process down or paused until the fault ends.
+struct Hold {
+  FaultKind kind{};
+  std::size_t row = 0;
+  std::uint32_t number = 0;  // of the AppliedFault
+};
+
 struct Process {
   bool running = false, has_run = false;
   bool paused = false;
@@ -57,16 +64,18 @@ struct Process {
   const model::Rules* rules = nullptr;
   ImpairmentCauses causes;
   DiskCondition disk;
+  std::vector<Hold> holds;
+  bool awaits_release = false;  // it would have started by now, but for its holds
   void note_timers() { has_plain_timers = clock.is_as_usual() && !pins.any(); }
 };
 
-// A fault, or the end of one, or a planned start, or an operator's next attempt, that waits for its time. power_on is
-// the end of a power loss for a machine that had no process, and gets none.
+// A fault, or the end of one, or a planned start, or an operator's next attempt, that waits for its time.
 struct Control {
-  enum class What : std::uint8_t { start, fault, undo, retry, power_on };
+  enum class What : std::uint8_t { start, fault, undo, retry };
   What what = What::fault;
-  std::size_t row = 0;   // of Plan::starts or Plan::faults
-  AppliedFault applied;  // undo, power_on, a deferred start: its nodes; retry: its first time
+  std::size_t row = 0;                // of Plan::starts or Plan::faults
+  AppliedFault applied;               // undo, a deferred start: its nodes; retry: its first time
+  std::vector<model::NodeId> held{};  // undo: the other nodes that it holds, which were down or paused already
 };
 
 struct WaitingAct {
@@ -99,7 +108,8 @@ struct Engine {
   std::vector<FaultEffect> fault_effects;
   Timers timers;
   Connections connections;
-  model::Effects effects;  // of the step that is being carried out
+  model::Effects effects;        // of the step that is being carried out
+  model::ClientReports reports;  // of that step, if the observer wants impairments
   Writeback writeback;
   std::optional<Transfers> transfers;         // if the plan has bandwidths
   std::optional<model::Throttles> throttles;  // if it has throttled replicas

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/kernel/engine.h"
+#include "sim/kernel/holds.h"
 #include "sim/kernel/operator_acts.h"
 #include "sim/kernel/roles.h"
 #include "sim/kernel/triggers.h"
@@ -80,8 +81,8 @@ bool wipe(Engine& engine, model::NodeId node, std::int32_t row) {
 }
 
 // A machine keeps the page cache of a process that has ended, so a power loss hurts it too. Returns whether a process
-// ended: only that one is started again when the power returns.
-bool lose_power(Engine& engine, const Fault& fault, model::NodeId node, std::int32_t row) {
+// ended.
+bool lose_power(Engine& engine, model::NodeId node, std::int32_t row) {
   if (engine.process(node).running) return engine.end_process(node, row, ProcessEnd::power_loss);
   if (!engine.connections.has_power(node)) return false;
   engine.connections.lose_power(engine.now_us, node, row);
@@ -89,11 +90,6 @@ bool lose_power(Engine& engine, const Fault& fault, model::NodeId node, std::int
   publish_machines(engine);
   engine.fault_effects[static_cast<std::size_t>(row)].wiped += engine.cut_to_flushed(node);
   judge_states(engine);
-  if (fault.lasts) {
-    Control power_on{Control::What::power_on, static_cast<std::size_t>(row), {}};
-    power_on.applied.who = {node};
-    schedule(engine, engine.now_us + fault.lasts->us, std::move(power_on));
-  }
   return false;
 }
 
@@ -103,7 +99,7 @@ bool hit(Engine& engine, const Fault& fault, model::NodeId node, std::int32_t ro
     case FaultKind::crash:
       return engine.end_process(node, row, ProcessEnd::kill);
     case FaultKind::power_loss:
-      return lose_power(engine, fault, node, row);
+      return lose_power(engine, node, row);
     case FaultKind::wipe:
       return wipe(engine, node, row);
     case FaultKind::stop:
@@ -178,12 +174,14 @@ bool expire_sessions(Engine& engine, const Nodes& owners) {
   return any;
 }
 
-// The nodes that were hit: only they come back when the fault ends.
-Nodes hit_each(Engine& engine, std::size_t row, const Nodes& who) {
+// Returns the nodes whose processes have changed. `held` gets the other nodes that the fault holds.
+Nodes hit_each(Engine& engine, std::size_t row, const Nodes& who, Nodes& held) {
   const Fault& fault = engine.plan.faults[row];
   Nodes changed;
   for (const model::NodeId node : who) {
-    if (hit(engine, fault, node, static_cast<std::int32_t>(row))) changed.push_back(node);
+    const bool has_hit = hit(engine, fault, node, static_cast<std::int32_t>(row));
+    if (has_hit) changed.push_back(node);
+    if (add_hold(engine, row, node, has_hit) && !has_hit) held.push_back(node);
   }
   // Of a pause, what it holds back shows whether it did anything.
   if (!changed.empty() && fault.kind != FaultKind::pause) engine.fault_effects[row].acted = true;
@@ -231,7 +229,7 @@ bool act(Engine& engine, const Fault& fault, const AppliedFault& applied) {
 }
 
 // What lasts, or hits processes.
-void disturb(Engine& engine, std::size_t row, AppliedFault& applied) {
+void disturb(Engine& engine, std::size_t row, AppliedFault& applied, Nodes& held) {
   const Fault& fault = engine.plan.faults[row];
   switch (fault.kind) {
     case FaultKind::crash:
@@ -241,7 +239,7 @@ void disturb(Engine& engine, std::size_t row, AppliedFault& applied) {
     case FaultKind::pause:
     case FaultKind::resume:
     case FaultKind::wipe:
-      applied.who = hit_each(engine, row, applied.who);
+      applied.who = hit_each(engine, row, applied.who, held);
       return;
     case FaultKind::cut:
       return for_each_way(fault, applied,
@@ -299,6 +297,7 @@ bool defer_starts(Engine& engine, Control control, Nodes& who) {
     Process& there = engine.process(node);
     if (!there.running || there.stopped_by == Connections::kNoRow) return false;
     control.applied.who = {node};
+    control.held.clear();
     there.restart = static_cast<std::uint32_t>(engine.controls.size());
     engine.controls.push_back(control);
     return true;
@@ -314,16 +313,19 @@ void apply(Engine& engine, const Control& control) {
   if (!control.applied.who.empty()) applied.who = control.applied.who;
   if (fault.kind == FaultKind::start && defer_starts(engine, control, applied.who)) return;
   announce(engine, applied);
-  disturb(engine, row, applied);
+  Nodes held;
+  disturb(engine, row, applied, held);
   attempt(engine, row, applied);
-  if (fault.lasts && !(applied.who.empty() && applied.from.empty())) {
-    schedule(engine, engine.now_us + fault.lasts->us, {Control::What::undo, row, std::move(applied)});
+  if (fault.lasts && !(applied.who.empty() && applied.from.empty() && held.empty())) {
+    schedule(engine, engine.now_us + fault.lasts->us, {Control::What::undo, row, std::move(applied), std::move(held)});
   }
 }
 
 void undo(Engine& engine, const Control& control) {
   const Fault& fault = engine.plan.faults[control.row];
-  Nodes who = control.applied.who;
+  const bool holds_nodes = traits_of(fault.kind).ends_process || fault.kind == FaultKind::pause;
+  Nodes who = holds_nodes ? release_holds(engine, control) : control.applied.who;
+  if (holds_nodes && who.empty()) return;
   if (fault.kind == FaultKind::stop && defer_starts(engine, control, who)) return;
   AppliedFault ending{engine.now(), control.row, true, who, control.applied.from, control.applied.to, {}};
   ending.cause = Cause::fault(control.applied.number);
@@ -340,8 +342,9 @@ void undo(Engine& engine, const Control& control) {
       return;
     case FaultKind::fail_disk:
     case FaultKind::hang_disk:
-      for (const model::NodeId node : end_disk_fault(engine, control.applied))
-        engine.start_process(node, pins_of(fault));
+      for (const model::NodeId node : end_disk_fault(engine, control.applied)) {
+        if (may_start(engine, node)) engine.start_process(node, pins_of(fault));
+      }
       return;
     case FaultKind::cut:
     case FaultKind::delay:
@@ -415,6 +418,7 @@ void schedule_plan(Engine& engine) {
     case Control::What::start: {
       engine.origins.now = {};
       const Start& start = engine.plan.starts[control.row];
+      if (!may_start(engine, start.node)) return publish_machines(engine);
       engine.start_process(start.node, {start.connect, start.registration, start.isr_check});
       return;
     }
@@ -427,14 +431,6 @@ void schedule_plan(Engine& engine) {
     case Control::What::retry:
       engine.origins.now = Cause::fault(control.applied.number);
       attempt(engine, control.row, control.applied);
-      return;
-    case Control::What::power_on:
-      if (const model::NodeId node = control.applied.who.front(); !engine.connections.has_power(node)) {
-        engine.origins.now = control.applied.cause;
-        engine.connections.start(engine.now_us, node);
-        engine.connections.stop_listening(node);
-        publish_machines(engine);
-      }
       return;
   }
 }

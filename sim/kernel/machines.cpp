@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sim/kernel/engine.h"
+#include "sim/kernel/holds.h"
 #include "sim/kernel/triggers.h"
 
 namespace sim {
@@ -39,6 +40,8 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
   starting.running = starting.has_run = true;
   starting.causes.stopping = starting.causes.empty_disk = 0;
   starting.stopped_by = Connections::kNoRow;
+  starting.holds.clear();
+  starting.awaits_release = false;
   starting.pins = pins;
   starting.note_timers();
   for (std::size_t topic = 0; throttles && topic < plan.config.topics.size(); ++topic) {
@@ -46,8 +49,8 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
   }
   const Cause cause = origins.now;  // a fault may have more to do
   connections.start(now_us, node);
-  publish_machines(*this);
   if (observer != nullptr) observer->on_start(now(), node);
+  publish_machines(*this);
   begin({{now_us}, 0, EventKind::started, node, model::kNoNode, {}, nullptr, {}});
   take_step(node, model::Started{});
   carry_out(node);
@@ -62,6 +65,7 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
   ending.running = ending.paused = ending.is_recovering = ending.disk.has_blocked_fetcher = false;
   ending.disk.blocked_requests = 0;
   ending.causes.down = how == ProcessEnd::exit ? ending.causes.stopping : current_fault;
+  drop_pauses(ending);
   ending.pins = {};
   ending.raft_waits_until_us = INT64_MIN;
   // If another fault ends the shutdown, that fault decides when the process returns.
@@ -77,7 +81,7 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
     connections.end_process(now_us, node, row,
                             how == ProcessEnd::kill ? ending.exit.range(0, plan.links.exit_max.us) : 0);
   }
-  publish_machines(*this);  // the observer can still read the memory of the process
+  publish_machines(*this);
   model::crash(plan.config, state);
   for (const Event& event : std::exchange(ending.waiting, {})) {
     if (event.wake() == Wake::packet) connections.drop(event.slot());
@@ -182,6 +186,7 @@ bool Engine::pause(model::NodeId node, std::int32_t row) {
 bool Engine::resume(model::NodeId node) {
   Process& waking = process(node);
   if (!waking.paused) return false;
+  drop_pauses(waking);
   waking.paused = false;
   waking.paused_by = Connections::kNoRow;
   const Waking& takes = waking_of(plan.config, node);

@@ -10,6 +10,7 @@ sim_kernel_sources = files(
   'engine.cpp',
   'fault_kind.cpp',
   'faults.cpp',
+  'holds.cpp',
   'impairments.cpp',
   'machines.cpp',
   'operator_acts.cpp',

@@ -83,13 +83,6 @@ inline void hash_append(model::Hasher& hasher, const EventView& event) {
   if (event.body != nullptr) model::hash_append(hasher, *event.body);
 }
 
-// A client has closed a connection on which it had waited in vain.
-struct ClientTimeout {
-  Time at;
-  model::NodeId client{}, broker{};
-  bool is_connecting = false;  // the broker's machine had not answered the attempt to connect
-};
-
 // The way between two nodes is open again, but TCP waits for its timer before it repeats a packet.
 struct Retransmission {
   Time sent, repeated;
@@ -123,8 +116,9 @@ class Observer {
   // The kernel asks once, at the start. It reports changes after their fault, and before what follows from them.
   virtual bool wants_impairments() const { return false; }
   virtual void on_impairments(std::span<const ImpairmentChange>) {}
-  // These two also come only if it wants impairments. A retransmission is told when its time is known.
-  virtual void on_timeout(const ClientTimeout&) {}
+  // These two also come only if it wants impairments. A client's reports come before the facts of its step, and a
+  // retransmission is told when its time is known.
+  virtual void on_reports(Time, model::NodeId, const model::ClientReports&) {}
   virtual void on_retransmission(const Retransmission&) {}
   virtual bool wants_events() const { return false; }
   // That EventView::cause is filled in, which takes memory for each message and timer. Asked once, at the start.

@@ -35,7 +35,8 @@ void publish_difference(Engine& engine, std::vector<Impairment>& before, std::ve
     const Process& process = engine.processes[i];
     const auto add = [&](Kind kind, std::uint32_t fault) { now.push_back({node, model::kNoNode, kind, fault}); };
     if (!process.running) {
-      const bool is_missed = process.has_run || std::ranges::binary_search(engine.plan.down, node);
+      const bool is_missed =
+          process.has_run || process.awaits_release || std::ranges::binary_search(engine.plan.down, node);
       add(is_missed ? Kind::down : Kind::not_started, process.causes.down);
     }
     if (process.running && process.causes.stopping != 0) add(Kind::stopping, process.causes.stopping);

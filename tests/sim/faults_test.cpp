@@ -72,6 +72,48 @@ const model::Broker& broker(const sim::World& world, NodeId id) {
 
 }  // namespace
 
+TEST_CASE("a node stays down or paused until the last fault that holds it has ended") {
+  const auto returns_at = [](const std::string& faults) {
+    const sim::Plan plan = plan_of(faults);
+    sim::World world(plan);
+    for (std::int64_t second = 14; second < 30; ++second) {
+      world.run_until(Time{0} + model::seconds(second));
+      if (world.is_running(NodeId{2}) && !world.is_paused(NodeId{2})) return second;
+    }
+    return std::int64_t{-1};
+  };
+  const auto fault = [](const std::string& kind, int from, int lasts) {
+    const std::string end = lasts == 0 ? "" : R"(, "for": ")" + std::to_string(lasts) + "s\"";
+    return "{\"" + kind + R"(": "b2", "at": ")" + std::to_string(from) + "s\"" + end + "}";
+  };
+  for (const std::string first : {"crash", "power_loss", "stop", "wipe", "fail_disk"}) {
+    for (const std::string second : {"crash", "power_loss", "stop", "wipe"}) {
+      CAPTURE(first);
+      CAPTURE(second);
+      CHECK(returns_at(fault(first, 10, 5) + "," + fault(second, 12, 10)) == 22);
+      if (first != "fail_disk" || second != "wipe")
+        CHECK(returns_at(fault(first, 10, 15) + "," + fault(second, 12, 3)) == 25);
+    }
+  }
+  CHECK(returns_at(fault("pause", 10, 5) + "," + fault("pause", 12, 10)) == 22);
+  CHECK(returns_at(fault("crash", 10, 5) + "," + fault("crash", 12, 0)) == -1);
+  CHECK(returns_at(fault("crash", 10, 5) + "," + fault("wipe", 12, 0)) == 15);
+  CHECK(returns_at(fault("pause", 10, 0) + "," + fault("crash", 12, 5)) == 17);
+  CHECK(returns_at(fault("crash", 10, 9) + "," + fault("power_loss", 12, 10) + "," + fault("start", 16, 0)) == 16);
+  CHECK(returns_at(fault("pause", 10, 9) + "," + fault("pause", 12, 10) + "," + fault("resume", 16, 0)) == 16);
+}
+
+TEST_CASE("a restarted producer continues with its next record, and its first batch is no duplicate") {
+  const sim::Outcome outcome = run_of(plan_of(R"({"at": "1150ms", "crash": "p1", "for": "2s"})"));
+  const sim::ProducerFigures& producer = outcome.impact.producers.front();
+  CHECK(outcome.verdict == sim::Verdict::passed);
+  CHECK(outcome.impact.imbalances.empty());
+  CHECK(producer.duplicated + producer.failed == 0);
+  CHECK(producer.in_log >= producer.acknowledged);
+  CHECK(std::get<model::RecordsAcknowledged>(told<model::RecordsAcknowledged>(outcome, Time{3'000'000}).front().fact)
+            .first_value == 2);
+}
+
 TEST_CASE("a delayed leader acknowledges later, by the delay there and back") {
   const sim::Plan plan =
       plan_of(R"j({"at": "500ms", "delay": [["b1"], ["p1"]], "by": "300ms", "for": "20s"})j", "10s", "1");
