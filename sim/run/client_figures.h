@@ -13,7 +13,7 @@ namespace sim {
 struct PartitionWrites {
   model::PartitionId partition{};
   std::int64_t acknowledged = 0, failed = 0;
-  std::int64_t open = 0;      // in the producer when the run ended
+  std::int64_t open = 0;      // in the producer when the run or its process ended
   model::Duration slowest{};  // the longest that a record was due and had no outcome
   bool operator==(const PartitionWrites&) const = default;
 };
@@ -29,11 +29,12 @@ struct ProducerFigures {
   std::int64_t lost = 0;
   model::Duration median, p99;          // from the moment at which a record was due to its acknowledgement
   std::int64_t bytes_across_racks = 0;  // of acknowledged records whose leader stands in another rack
-  Silence silence;                      // the longest time without an acknowledgement, while it lived and had records
-  std::int64_t blocked = 0;             // were due when the run ended, and send() had not taken them
+  Silence silence;           // the longest time in which records waited for a partition that acknowledged none
+  std::int64_t blocked = 0;  // were due when the run ended, and send() had not taken them
   std::vector<PartitionWrites> partitions{};  // ascending; only of a producer with keys
   std::int64_t duplicated = 0;                // committed copies of records that were committed before
   std::int64_t reordered = 0;                 // records committed behind a later record of the same partition
+  std::int64_t abandoned = 0;                 // of `open`, those that died with a process
   bool operator==(const ProducerFigures&) const = default;
 };
 
@@ -49,8 +50,9 @@ struct ConsumerFigures {
   // How many committed records of one partition it had not been given yet, at most, once it had been given its first.
   std::int64_t most_behind = 0;
   std::int64_t bytes_across_racks = 0;  // served by a broker of another rack than its own
-  Silence silence;                      // the longest time without a record, while it lived and there was one to read
+  Silence silence;                      // the longest time in which records were due in a partition that gave it none
   std::int64_t skipped = 0;             // committed records that a reset of its position jumped over
+  std::int64_t read_then_lost = 0;      // of `read`, those that are no longer stored at the end
   bool operator==(const ConsumerFigures&) const = default;
 };
 

@@ -1,5 +1,6 @@
 #include "sim/run/figures.h"
 #include "model/data/sizes.h"
+#include "model/node.h"
 
 #include <algorithm>
 #include <utility>
@@ -10,18 +11,14 @@ using model::NodeId;
 
 namespace {
 
-// Most facts come with each record. Only these are looked at: by outages...
+constexpr model::FactSet kOfEachRecord = model::facts_of<model::HighWatermarkMoved, model::AcksAllAnswered,
+                                                         model::RecordsAcknowledged, model::RecordsConsumed>();
+// Only these can begin or end an outage.
 constexpr model::FactSet kOfTheCluster =
     model::facts_of<model::BelievesController, model::ControlRequestApplied, model::ControllerResigned,
                     model::ControllerVacated, model::QuorumRoleChanged, model::PartitionStateChanged,
                     model::TopicConfigChanged, model::BecameLeader, model::BecameFollower, model::AssignmentChanged,
-                    model::BrokerRegistered>();
-// ...and by clients.
-constexpr model::FactSet kOfClients =
-    model::facts_of<model::RecordsConsumed, model::RecordsAcknowledged, model::HighWatermarkMoved, model::BecameLeader,
-                    model::PositionReset, model::RecordsFailed, model::ConsumerStarted, model::ProducerStarted,
-                    model::ConsumerFailed, model::RecordLost, model::RecordDuplicated, model::RecordReordered,
-                    model::OffsetCommitted, model::CommitLoaded>();
+                    model::BrokerRegistered, model::ReplicaDeleted>();
 
 // Returns a round time between samples. Alert rules think in seconds, and a chart needs fewer points than they do.
 model::Duration sample_step(Time until, bool for_metrics) {
@@ -35,65 +32,82 @@ model::Duration sample_step(Time until, bool for_metrics) {
 
 }  // namespace
 
-Figures::Figures(const Plan& plan, const RunOptions& options)
+Figures::Figures(const Plan& plan, const model::History& history, const std::vector<model::Node>& nodes,
+                 const RunOptions& options)
     : plan_(plan),
+      history_(history),
+      nodes_(nodes),
       impairments_(plan.config.node_count()),
       evidence_(options.totals_only ? std::nullopt : std::optional<Evidence>(plan.config)),
-      outages_(plan, impairments_, evidence_ ? &*evidence_ : nullptr),
-      clients_(plan, evidence_ ? &*evidence_ : nullptr) {
+      outages_(plan, history, impairments_, evidence_ ? &*evidence_ : nullptr),
+      ledger_(plan, history, evidence_ ? &*evidence_ : nullptr) {
   series_.step = sample_step(plan.until, options.keep_metrics);
   if (options.keep_metrics) scraper_.emplace(plan);
 }
 
 std::optional<Time> Figures::next_sample() const {
-  const Time at = Time{0} + series_.step * std::ssize(series_.samples);
-  return evidence_ && at <= plan_.until ? std::optional(at) : std::nullopt;
+  return evidence_ && next_look_ <= plan_.until ? std::optional(next_look_) : std::nullopt;
 }
 
-void Figures::measure(const World& world, Time at, Sample& sample) const {
-  clients_.measure(at, sample);
-  outages_.count_partitions(sample);
-  for (std::size_t i = 0; i < plan_.config.partitions.size(); ++i) {
-    const model::PartitionId id = model::partition_id(i);
-    const OutageTallier::Partition& partition = outages_.partition(id);
-    const auto log_of = [&](NodeId broker) -> const model::Log& {
-      return std::get<model::Broker>(world.nodes()[static_cast<std::size_t>(broker)]).log(id);
-    };
-    // Without a leader, the longest log counts.
-    const model::Replicas& replicas = partition.assignment.replicas;
-    const model::Log* leading = partition.leader == model::kNoNode ? nullptr : &log_of(partition.leader);
-    if (leading == nullptr)
-      leading = &log_of(*std::ranges::max_element(replicas, {}, [&](NodeId one) { return log_of(one).end(); }));
-    if (leading->end() == 0) continue;
-    for (const NodeId replica : replicas) {
-      const model::Offset end = log_of(replica).end();
-      if (partition.assignment.adding.contains(replica)) {
-        const std::int64_t lacks = model::bytes_of(plan_.config, id, leading->batches, end);
-        sample.bytes_to_move = std::min(sample.bytes_to_move, INT64_MAX - lacks) + lacks;
-      } else {
-        sample.follower_lag = std::max(sample.follower_lag, leading->end() - end);
-      }
+const model::Log& Figures::log_of(NodeId broker, model::PartitionId partition) const {
+  return std::get<model::Broker>(nodes_[static_cast<std::size_t>(broker)]).log(partition);
+}
+
+void Figures::measure_copies(model::PartitionId id, Sample& sample, bool with_bytes) const {
+  const model::PartitionHistory& partition = outages_.past(id);
+  const model::Replicas& replicas = partition.assignment.replicas;
+  // Without a leader, the longest log counts.
+  NodeId leader = partition.stored.leader;
+  if (leader == model::kNoNode)
+    leader = *std::ranges::max_element(replicas, {}, [&](NodeId one) { return log_of(one, id).end(); });
+  const model::Log& leading = log_of(leader, id);
+  if (leading.end() == 0) return;
+  for (const NodeId replica : replicas) {
+    const model::Offset end = log_of(replica, id).end();
+    if (!partition.assignment.adding.contains(replica)) {
+      sample.follower_lag = std::max(sample.follower_lag, leading.end() - end);
+    } else if (with_bytes) {
+      const std::int64_t lacks = model::bytes_of(plan_.config, id, leading.batches, end);
+      sample.bytes_to_move = std::min(sample.bytes_to_move, INT64_MAX - lacks) + lacks;
     }
   }
 }
 
+void Figures::measure(Time at, Sample& sample) const {
+  ledger_.measure(at, sample);
+  outages_.count_partitions(sample);
+  for (std::size_t i = 0; i < plan_.config.partitions.size(); ++i) measure_copies(model::partition_id(i), sample, true);
+}
+
 void Figures::take_sample(const World& world) {
-  Sample sample = clients_.take_sample();
-  measure(world, *next_sample(), sample);
+  constexpr std::int64_t kScrapesPerSample = 50;
+  const Time at = next_look_;
+  const bool is_sample = at.us % series_.step.us == 0;
+  next_look_ = at + (scraper_ ? std::max(series_.step / kScrapesPerSample, model::seconds(1)) : series_.step);
+  if (scraper_) scraper_->scrape(world, is_sample);
+  if (!is_sample) return;
+  Sample sample = ledger_.take_sample();
+  measure(at, sample);
+  outages_.take_peaks(sample);
+  sample.peak_follower_lag = std::max(std::exchange(highest_.follower_lag, sample.follower_lag), sample.follower_lag);
   sample.bytes_moved = bytes_moved_ - bytes_sampled_;
   bytes_sampled_ = bytes_moved_;
   series_.samples.push_back(sample);
   for (std::size_t i = 0; evidence_ && i < plan_.links.bandwidths.size(); ++i)
     evidence_->on_load(model::node_id(i), world.now(), series_.step, world.busy_times(model::node_id(i)));
-  if (scraper_) scraper_->scrape(world);
 }
 
-void Figures::on_gap(Time at, NodeId node, model::GapId gap) {
-  if (evidence_ && gap == model::GapId::no_connect_timeout) evidence_->of(node).hanging_connects.push_back(at);
+void Figures::on_reports(Time at, NodeId client, const model::ClientReports& reports) {
+  for (const model::ClientReport& report : reports.all) {
+    ledger_.on_report(at, client, report);
+    if (evidence_) evidence_->on_report(at, client, report);
+  }
 }
 
-void Figures::on_timeout(const ClientTimeout& timeout) {
-  if (evidence_) evidence_->timeouts.push_back(timeout);
+void Figures::on_last_leader(model::PartitionId partition, NodeId leader) {
+  if (leader != model::kNoNode) return ledger_.on_last_log(partition, log_of(leader, partition), true);
+  for (const NodeId host : outages_.past(partition).hosts)
+    ledger_.on_last_log(partition, log_of(host, partition), false);
 }
 
 void Figures::on_retransmission(const Retransmission& repetition) {
@@ -108,24 +122,31 @@ void Figures::on_last_metadata(const World& world) {
   for (std::size_t i = 0; i < evidence_->statuses.size(); ++i) {
     if (evidence_->statuses[i].empty() || (i < known.size() && known[i].exists)) continue;
     forgotten_.partitions.push_back(model::partition_id(i));
-    forgotten_.records += clients_.committed(model::partition_id(i));
+    forgotten_.records += history_.partitions[i].committed.end();
   }
 }
 
-void Figures::on_fact(Time at, NodeId node, const model::Fact& fact) {
-  if (evidence_) evidence_->on_fact(at, node, fact);
-  has_lost_metadata_ = has_lost_metadata_ || shows_lost_metadata(fact);
-  if (scraper_) scraper_->on_fact(at, node, fact);
-  if (model::contains(kOfTheCluster, fact.index())) outages_.on_fact(at, node, fact);
-  if (model::contains(kOfClients, fact.index())) clients_.on_fact(at, node, fact);
-  const auto* copy = std::get_if<model::RecordsAppended>(&fact);
-  if (copy == nullptr || nodes_ == nullptr || copy->as_leader ||
-      !outages_.partition(copy->partition).assignment.adding.contains(node))
-    return;
-  const model::Log& log = std::get<model::Broker>((*nodes_)[static_cast<std::size_t>(node)]).log(copy->partition);
-  const std::size_t batch = model::first_batch_at(log, copy->base_offset);
+void Figures::on_append(Time at, NodeId broker, const model::RecordsAppended& append) {
+  const model::PartitionHistory& partition = outages_.past(append.partition);
+  if (evidence_) evidence_->on_append(at, broker, append, partition.stored.isr);
+  if (evidence_ && append.as_leader) measure_copies(append.partition, highest_, false);
+  if (append.as_leader || !partition.assignment.adding.contains(broker)) return;
+  const model::Log& log = log_of(broker, append.partition);
+  const std::size_t batch = model::first_batch_at(log, append.base_offset);
   if (batch < log.batches.size())
-    bytes_moved_ += copy->count * model::record_bytes(plan_.config, copy->partition, log.batches[batch].producer);
+    bytes_moved_ += append.count * model::record_bytes(plan_.config, append.partition, log.batches[batch].producer);
+}
+
+void Figures::on_fact(Time at, NodeId node, const model::Fact& fact) {
+  if (scraper_) scraper_->on_fact(at, node, fact);
+  if (const auto* append = std::get_if<model::RecordsAppended>(&fact)) return on_append(at, node, *append);
+  ledger_.on_fact(at, node, fact);
+  if (model::contains(kOfEachRecord, fact.index())) return;
+  has_lost_metadata_ = has_lost_metadata_ || shows_lost_metadata(fact);
+  if (model::contains(kOfTheCluster, fact.index())) outages_.on_fact(at, node, fact);
+  if (!evidence_) return;
+  evidence_->on_fact(at, node, fact);
+  if (const model::PartitionId* partition = model::partition_of(fact)) measure_copies(*partition, highest_, false);
 }
 
 void Figures::on_impairments(std::span<const ImpairmentChange> changes) {
@@ -135,12 +156,10 @@ void Figures::on_impairments(std::span<const ImpairmentChange> changes) {
     const bool is_end = begins && what.kind == Impairment::Kind::down;
     if (is_end) {
       outages_.on_end(what.node);
-      if (plan_.config.is_producer(what.node)) clients_.end_waits(at, what.node, Evidence::Fate::given_up);
+      if (plan_.config.is_producer(what.node)) ledger_.on_producer_down(at, what.node);
       if (scraper_) scraper_->on_end(what.node);
     }
     if (what.kind == Impairment::Kind::cut) outages_.on_cut_changed();
-    if (is_end || what.kind == Impairment::Kind::paused)
-      clients_.on_process(at, what.node, impairments_.acts(what.node));
   }
   if (changes.front().what.kind != Impairment::Kind::reset) outages_.measure_all(changes.front().at);
 }
@@ -152,12 +171,13 @@ void Figures::conclude(Time end, Outcome& outcome) {
   outages_.conclude(end);
   outcome.impact.controller = outages_.controller();
   outcome.impact.outages = outages_.partitions();
-  outcome.impact.producers = clients_.producers(end);
-  outcome.impact.consumers = clients_.consumers(end);
+  outcome.impact.under_replicated = outages_.under_replicated();
+  ledger_.conclude(end, outcome.impact);
+  // A broken protocol may lose or invent records in any way.
+  if (std::ranges::any_of(outcome.invariants, &InvariantResult::broken)) outcome.impact.imbalances.clear();
 
   if (!evidence_) return;
-  for (std::size_t i = 0; i < plan_.config.node_count(); ++i)
-    clients_.end_waits(end, model::node_id(i), Evidence::Fate::open);
+  evidence_->on_end(end);
   if (scraper_) series_.metrics = scraper_->metrics();
   outcome.impact.series = std::move(series_);
   add_episodes(plan_, *evidence_, forgotten_, outcome);

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "model/data/log.h"
-#include "sim/run/client_tallier.h"
 #include "sim/run/impact/episodes.h"
 #include "sim/run/impact/node_metrics.h"
+#include "sim/run/ledger/ledger.h"
 #include "sim/run/outage_tallier.h"
 #include "sim/run/run.h"
 
@@ -12,19 +12,16 @@ namespace sim {
 
 class Figures {
  public:
-  explicit Figures(const Plan& plan, const RunOptions& options = {});  // the plan outlives it
+  // The plan, the history and the nodes outlive it. The history learns each fact first.
+  Figures(const Plan& plan, const model::History& history, const std::vector<model::Node>& nodes,
+          const RunOptions& options = {});
   // A copy still refers to members of the original. It may only be kept, and copied back to that address.
   explicit Figures(const Figures&) = default;
   Figures& operator=(const Figures&) = delete;
 
-  void watch(const std::vector<model::Node>& nodes) {
-    nodes_ = &nodes;
-    clients_.watch(nodes);
-  }
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
   void on_impairments(std::span<const ImpairmentChange> changes);
-  void on_gap(Time at, model::NodeId node, model::GapId gap);
-  void on_timeout(const ClientTimeout& timeout);
+  void on_reports(Time at, model::NodeId client, const model::ClientReports& reports);
   void on_retransmission(const Retransmission& repetition);
   void on_event(const EventView& event) {
     if (scraper_) scraper_->on_event(event);
@@ -32,32 +29,36 @@ class Figures {
   std::optional<Time> next_sample() const;
   void take_sample(const World& world);
   // Sets the values of a sample that are true at a time. No event may lie between the world's time and `at`.
-  void measure(const World& world, Time at, Sample& sample) const;
+  void measure(Time at, Sample& sample) const;
   const OutageTallier& outages() const { return outages_; }
-  const ClientTallier& clients() const { return clients_; }
+  const Ledger& ledger() const { return ledger_; }
   std::int64_t bytes_moved() const { return bytes_moved_; }  // by all reassignments so far
-  // A producer's process is about to end, or the run is over. `records`: how many its application had handed to it.
-  void on_sent(model::NodeId producer, std::int64_t records) { clients_.on_sent(producer, records); }
-  // The run is over: the log of a partition's leader, once for each partition.
-  void on_end(Time at, const model::Producer& producer) { clients_.on_end(at, producer); }
-  void on_log(model::PartitionId partition, const model::Log& log) { clients_.on_log(partition, log); }
+  // The run is over. `leader`: who leads the partition in the eyes of the invariant checker, or kNoNode.
+  void on_last_leader(model::PartitionId partition, model::NodeId leader);
   void on_last_metadata(const World& world);
 
   // Fills in the figures of an outcome that has its faults already.
   void conclude(Time end, Outcome& outcome);
 
  private:
+  const model::Log& log_of(model::NodeId broker, model::PartitionId partition) const;
+  void on_append(Time at, model::NodeId broker, const model::RecordsAppended& append);
+  void measure_copies(model::PartitionId id, Sample& sample, bool with_bytes) const;
+
   const Plan& plan_;
-  const std::vector<model::Node>* nodes_ = nullptr;
+  const model::History& history_;
+  const std::vector<model::Node>& nodes_;
   Impairments impairments_;
   std::optional<Evidence> evidence_;  // unless only totals are wanted
   std::optional<MetricScraper> scraper_;
   Series series_;
+  Time next_look_;  // Kafka's metrics are scraped between the samples too
   Forgotten forgotten_;
   bool has_lost_metadata_ = false;
   std::int64_t bytes_moved_ = 0, bytes_sampled_ = 0;
+  Sample highest_;  // its follower_lag, since the previous sample
   OutageTallier outages_;
-  ClientTallier clients_;
+  Ledger ledger_;
 };
 
 }  // namespace sim

@@ -11,18 +11,14 @@ using model::Fact;
 using model::NodeId;
 using model::PartitionId;
 
-OutageTallier::OutageTallier(const Plan& plan, const Impairments& impairments, Evidence* evidence)
+OutageTallier::OutageTallier(const Plan& plan, const model::History& history, const Impairments& impairments,
+                             Evidence* evidence)
     : plan_(plan),
       config_(plan.config),
+      history_(history),
       impairments_(impairments),
       evidence_(evidence),
       partitions_(plan.config.partitions.size()) {
-  for (std::size_t i = 0; i < partitions_.size(); ++i) {
-    const auto id = model::partition_id(i);
-    const model::TopicConfig& topic = config_.topic_of(id);
-    partitions_[i].assignment.replicas = topic.assignment[static_cast<std::size_t>(config_.partitions[i].number)];
-    partitions_[i].min_insync_replicas = topic.min_insync_replicas;
-  }
   measure_controller(Time{0});
 }
 
@@ -36,8 +32,20 @@ AbsentBroker OutageTallier::absence(NodeId node, NodeId other) const {
   return {node, is_cut ? Absence::cut_off : Absence::behind};
 }
 
+// It cannot store a decision, or it can tell no other broker.
+bool OutageTallier::is_isolated(NodeId controller) const {
+  if (!impairments_.is_cut_off(controller)) return false;
+  const auto is_cut = [&](NodeId other) { return impairments_.is_cut_off(controller, other); };
+  const model::Replicas& voters = history_.quorum.voters;
+  if (config_.is_kraft() ? 2 * std::ranges::count_if(voters, is_cut) >= std::ssize(voters) : is_cut(model::kZooKeeper))
+    return true;
+  std::size_t unreached = 0;
+  for (std::size_t i = 1; i <= config_.brokers.size(); ++i) unreached += is_cut(model::node_id(i)) ? 1U : 0U;
+  return unreached > 0 && unreached + (config_.is_broker(controller) ? 1U : 0U) == config_.brokers.size();
+}
+
 void OutageTallier::measure_controller(Time at) {
-  const bool is_vacant = !has_taken_over_ || !impairments_.acts(in_office_) ||
+  const bool is_vacant = !has_taken_over_ || !impairments_.acts(in_office_) || is_isolated(in_office_) ||
                          (config_.is_kraft() && impairments_.has(in_office_, Impairment::Kind::hung_disk));
   if (!is_vacant) last_controller_ = in_office_;
   if (is_vacant == without_controller_.is_running()) return;
@@ -69,39 +77,55 @@ bool OutageTallier::is_unreachable(NodeId leader, model::TopicId topic) const {
   return known->second = brokers > 0 && 2 * brokers >= config_.brokers.size() - (clients > 0 ? 1 : 0);
 }
 
-// Replicas that a reassignment adds are not missed yet.
-bool OutageTallier::is_under_replicated(const Partition& partition) {
-  return partition.isr.size() + partition.assignment.adding.size() < partition.assignment.replicas.size();
+void OutageTallier::count_partitions(Sample& sample) const {
+  sample.under_replicated = counts_.under_replicated;
+  sample.leaderless = counts_.leaderless;
+  sample.below_min_isr = counts_.below_min_isr;
 }
 
-void OutageTallier::count_partitions(Sample& sample) const {
-  for (const Partition& partition : partitions_) {
-    if (partition.exists && is_under_replicated(partition)) ++sample.under_replicated;
-    if (partition.leaderless.watch.is_running()) ++sample.leaderless;
-    if (partition.below_min_isr.watch.is_running()) ++sample.below_min_isr;
-  }
+void OutageTallier::take_peaks(Sample& sample) {
+  sample.peak_under_replicated = std::exchange(counts_.peak_under_replicated, counts_.under_replicated);
+  sample.peak_leaderless = std::exchange(counts_.peak_leaderless, counts_.leaderless);
+  sample.peak_below_min_isr = std::exchange(counts_.peak_below_min_isr, counts_.below_min_isr);
+}
+
+bool OutageTallier::has_taken_role(PartitionId id) const {
+  const NodeId leader = past(id).stored.leader;
+  if (!impairments_.lives(leader)) return false;
+  const model::ReplicaHistory& replica = past(id).replicas[static_cast<std::size_t>(leader)];
+  return replica.reign_high_watermark != model::kUnknownOffset && replica.highest_epoch >= past(id).elected_in;
+}
+
+// A restarted broker can take a role from old metadata, but it serves no client before it has registered.
+bool OutageTallier::serves(PartitionId id, NodeId broker) const {
+  const auto at = static_cast<std::size_t>(broker);
+  return impairments_.acts(broker) && past(id).replicas[at].reign_high_watermark != model::kUnknownOffset &&
+         history_.brokers[at].process_broker_epoch >= 0;
 }
 
 // Until the next leader has taken the role, the previous one still leads if it is alive and can be reached.
-bool OutageTallier::is_led(const Partition& partition) const {
-  if (partition.leader == model::kNoNode) return false;
-  if (partition.has_taken_role && !unregistered_.contains(partition.leader) && impairments_.acts(partition.leader)) {
-    return !is_unreachable(partition.leader, config_.partitions[model::index(id_of(partition))].topic);
-  }
-  if (!impairments_.acts(partition.outgoing) || unregistered_.contains(partition.outgoing)) return false;
-  return absence(partition.outgoing, model::kNoNode).how != Absence::cut_off;
+bool OutageTallier::is_led(PartitionId id) const {
+  const model::PartitionHistory& partition = past(id);
+  const NodeId leader = partition.stored.leader;
+  if (leader == model::kNoNode) return false;
+  if (has_taken_role(id))
+    return serves(id, leader) && !is_unreachable(leader, config_.partitions[model::index(id)].topic);
+  if (partition.replicas[static_cast<std::size_t>(leader)].highest_epoch >= partition.elected_in) return false;
+  return model::has_any(partition.hosts,
+                        [&](NodeId host) { return serves(id, host) && !impairments_.is_cut_off(host); });
 }
 
 // As the leader counts it.
-bool OutageTallier::is_below_min_isr(const Partition& partition) const {
+bool OutageTallier::is_below_min_isr(const model::PartitionHistory& partition) const {
   const auto replicas = static_cast<std::int32_t>(partition.assignment.replicas.size());
   const std::int32_t wanted = partition.min_insync_replicas;
   const std::int32_t needed = plan_.rules->min_isr_capped_by_replicas ? std::min(wanted, replicas) : wanted;
-  return static_cast<std::int32_t>(partition.isr.size()) < needed;
+  return static_cast<std::int32_t>(partition.stored.isr.size()) < needed;
 }
 
 // The former leader, or all brokers that could lead. Empty: the role goes from one live broker to another.
-std::vector<AbsentBroker> OutageTallier::missing_leaders(const Partition& partition, NodeId before) const {
+std::vector<AbsentBroker> OutageTallier::missing_leaders(const model::PartitionHistory& partition,
+                                                         NodeId before) const {
   std::vector<AbsentBroker> missing;
   const auto note = [&](NodeId broker) {
     if (broker == model::kNoNode) return;
@@ -110,14 +134,14 @@ std::vector<AbsentBroker> OutageTallier::missing_leaders(const Partition& partit
   };
   note(before);
   if (!missing.empty()) return missing;
-  for (const NodeId member : partition.isr) note(member);
+  for (const NodeId member : partition.stored.isr) note(member);
   return missing;
 }
 
-std::vector<AbsentBroker> OutageTallier::missing_replicas(const Partition& partition) const {
+std::vector<AbsentBroker> OutageTallier::missing_replicas(const model::PartitionHistory& partition) const {
   std::vector<AbsentBroker> missing;
   for (const NodeId replica : partition.assignment.replicas) {
-    if (!partition.isr.contains(replica)) missing.push_back(absence(replica, partition.leader));
+    if (!partition.stored.isr.contains(replica)) missing.push_back(absence(replica, partition.stored.leader));
   }
   std::sort(missing.begin(), missing.end());
   return missing;
@@ -135,23 +159,36 @@ void OutageTallier::set(Timed& kind, bool is_out, Time at, Absent begins) {
   if (kind.watch.outage().longest > longest) kind.longest = std::move(kind.now);
 }
 
-void OutageTallier::measure(Time at, Partition& partition, NodeId before) {
-  if (!partition.exists) return;
-  set(partition.leaderless, !is_led(partition), at, [&] { return missing_leaders(partition, before); });
-  set(partition.below_min_isr, is_below_min_isr(partition), at, [&] { return missing_replicas(partition); });
+void OutageTallier::measure(Time at, PartitionId id, NodeId before) {
+  const model::PartitionHistory& partition = past(id);
+  if (!partition.created) return;
+  const model::ReplicaAssignment& assignment = partition.assignment;
+  const bool has_leader = is_led(id), is_below = is_below_min_isr(partition);
+  // Replicas that a reassignment adds are not missed yet.
+  const bool lacks_copy = partition.stored.isr.size() + assignment.adding.size() < assignment.replicas.size();
+  const auto count = [&](std::int64_t& now, std::int64_t& peak, bool was, bool is) {
+    now += static_cast<int>(is) - static_cast<int>(was);
+    peak = at < Time{0} ? now : std::max(peak, now);
+  };
+  Partition& timed = partitions_[model::index(id)];
+  count(counts_.leaderless, counts_.peak_leaderless, is_leaderless(id), !has_leader);
+  count(counts_.below_min_isr, counts_.peak_below_min_isr, timed.below_min_isr.watch.is_running(), is_below);
+  count(counts_.under_replicated, counts_.peak_under_replicated, std::exchange(timed.is_under_replicated, lacks_copy),
+        lacks_copy);
+  under_replicated_.set(counts_.under_replicated > 0, at);
+  set(timed.leaderless, !has_leader, at, [&] { return missing_leaders(partition, before); });
+  set(timed.below_min_isr, is_below, at, [&] { return missing_replicas(partition); });
   if (evidence_ == nullptr) return;
-  evidence_->on_status(id_of(partition),
-                       {at, partition.leader, partition.has_taken_role, !partition.leaderless.watch.is_running(),
-                        partition.below_min_isr.watch.is_running(), is_under_replicated(partition),
-                        partition.min_insync_replicas, partition.isr, partition.assignment.replicas,
-                        partition.leader_epoch, model::is_being_reassigned(partition.assignment)});
+  evidence_->on_status(id, {at, partition.stored.leader, has_taken_role(id), has_leader, is_below, lacks_copy,
+                            partition.min_insync_replicas, partition.stored.isr, assignment.replicas,
+                            partition.stored.leader_epoch, model::is_being_reassigned(assignment)});
 }
 
 // A fault gives no broker a role, so an outage lasts until a fact says that a broker has taken over.
 void OutageTallier::measure_all(Time at) {
   measure_controller(at);
-  if (!has_partitions_) return;
-  for (Partition& partition : partitions_) measure(at, partition, partition.leader);
+  for (std::size_t i = 0; history_.has_partitions && i < partitions_.size(); ++i)
+    measure(at, model::partition_id(i), history_.partitions[i].stored.leader);
 }
 
 // --- what happens to processes -------------------------------------------------------------------
@@ -160,15 +197,6 @@ void OutageTallier::office_ends(NodeId holder) {
   if (in_office_ != holder) return;
   in_office_ = model::kNoNode;
   has_taken_over_ = false;
-}
-
-void OutageTallier::on_end(NodeId node) {
-  office_ends(node);
-  unregistered_.insert(node);
-  for (Partition& partition : partitions_) {
-    if (partition.leader == node) partition.has_taken_role = false;
-    if (partition.outgoing == node) partition.outgoing = model::kNoNode;
-  }
 }
 
 // --- what they tell ------------------------------------------------------------------------------
@@ -195,72 +223,34 @@ bool OutageTallier::controller_told(NodeId node, const Fact& fact) {
   return true;
 }
 
-void OutageTallier::state_changes(Time at, const model::PartitionStateChanged& changed) {
-  Partition& partition = partitions_[model::index(changed.partition)];
-  partition.exists = has_partitions_ = true;
-  const NodeId before = std::exchange(partition.leader, changed.state.leader);
-  if (before != partition.leader && std::exchange(partition.has_taken_role, false)) partition.outgoing = before;
-  partition.isr = changed.state.isr;
-  partition.leader_epoch = changed.state.leader_epoch;
-  measure(at, partition, before);
-}
-
-void OutageTallier::topic_changes(Time at, const model::TopicConfigChanged& changed) {
-  const model::TopicConfig& topic = config_.topics[model::index(changed.topic)];
-  for (std::size_t i = 0; i < topic.assignment.size(); ++i) {
-    Partition& partition = partitions_[static_cast<std::size_t>(topic.first_partition) + i];
-    partition.min_insync_replicas = changed.min_insync_replicas;
-    measure(at, partition, partition.leader);
-  }
-}
-
-void OutageTallier::partition_told(Time at, NodeId node, const Fact& fact) {
-  if (const auto* changed = std::get_if<model::PartitionStateChanged>(&fact)) return state_changes(at, *changed);
-  if (const auto* changed = std::get_if<model::TopicConfigChanged>(&fact)) return topic_changes(at, *changed);
-  if (const auto* leads = std::get_if<model::BecameLeader>(&fact)) {
-    Partition& partition = partitions_[model::index(leads->partition)];
-    if (partition.leader != node) return;
-    partition.has_taken_role = true;
-    partition.outgoing = model::kNoNode;
-    measure(at, partition, node);
-  } else if (const auto* follows = std::get_if<model::BecameFollower>(&fact)) {
-    Partition& partition = partitions_[model::index(follows->partition)];
-    if (partition.outgoing != node) return;
-    partition.outgoing = model::kNoNode;
-    measure(at, partition, node);
-  } else if (const auto* assigned = std::get_if<model::AssignmentChanged>(&fact)) {
-    Partition& partition = partitions_[model::index(assigned->partition)];
-    partition.assignment = {assigned->replicas, assigned->adding, assigned->removing};
-    measure(at, partition, partition.leader);
-  }
-}
-
 void OutageTallier::on_fact(Time at, NodeId node, const Fact& fact) {
-  const auto* registered = std::get_if<model::BrokerRegistered>(&fact);
-  if (registered != nullptr && unregistered_.erase(registered->broker) > 0) measure_all(at);
-  if (controller_told(node, fact)) {
-    measure_controller(at);
-  } else {
-    partition_told(at, node, fact);
+  if (controller_told(node, fact)) return measure_controller(at);
+  if (const auto* changed = std::get_if<model::TopicConfigChanged>(&fact)) {
+    for (std::int32_t i = 0; i < std::ssize(config_.topics[model::index(changed->topic)].assignment); ++i)
+      measure(at, config_.partition_of(changed->topic, i), model::kNoNode);
+  } else if (std::holds_alternative<model::BrokerRegistered>(fact)) {
+    measure_all(at);
+  } else if (const PartitionId* id = model::partition_of(fact)) {
+    measure(at, *id, std::holds_alternative<model::PartitionStateChanged>(fact) ? past(*id).before.leader : node);
   }
 }
 
 // --- what came of it -----------------------------------------------------------------------------
 
 MovingPartition OutageTallier::moving(PartitionId id) const {
-  const Partition& partition = partitions_[model::index(id)];
+  const model::PartitionHistory& partition = past(id);
   MovingPartition moving{id, model::target_of(partition.assignment), {}};
   const bool needs_all =
       !config_.is_kraft() || model::needs_all_targets(plan_.rules->kraft.reassignment_needs, partition.assignment);
   for (const NodeId replica : needs_all ? moving.to : partition.assignment.adding) {
-    if (!partition.isr.contains(replica)) moving.waits_for.push_back(absence(replica, partition.leader));
+    if (!partition.stored.isr.contains(replica)) moving.waits_for.push_back(absence(replica, partition.stored.leader));
   }
   return moving;
 }
 
 Ending OutageTallier::ending() const {
   Ending ending;
-  if (has_taken_over_ && impairments_.acts(in_office_)) ending.controller = in_office_;
+  if (!lacks_controller()) ending.controller = in_office_;
   for (std::size_t i = config_.is_kraft() ? 1 : 0; i < config_.first_consumer(); ++i) {
     const auto node = model::node_id(i);
     const bool belongs = !impairments_.has(node, Impairment::Kind::not_started);
@@ -275,19 +265,18 @@ Ending OutageTallier::ending() const {
   }
   ending.at_work.assign(at_work.begin(), at_work.end());
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
-    const Partition& partition = partitions_[i];
-    if (!partition.exists) continue;
     const auto id = model::partition_id(i);
-    if (!is_led(partition)) ending.leaderless.push_back(id);
-    if (is_below_min_isr(partition)) ending.below_min_isr.push_back(id);
-    if (is_under_replicated(partition)) ending.under_replicated.push_back(id);
-    if (model::is_being_reassigned(partition.assignment)) ending.moving.push_back(moving(id));
+    if (is_leaderless(id)) ending.leaderless.push_back(id);
+    if (partitions_[i].below_min_isr.watch.is_running()) ending.below_min_isr.push_back(id);
+    if (partitions_[i].is_under_replicated) ending.under_replicated.push_back(id);
+    if (model::is_being_reassigned(past(id).assignment)) ending.moving.push_back(moving(id));
   }
   return ending;
 }
 
 void OutageTallier::conclude(Time end) {
   without_controller_.set(false, end);
+  under_replicated_.set(false, end);
   for (Partition& partition : partitions_) {
     for (Timed* kind : {&partition.leaderless, &partition.below_min_isr}) {
       const bool is_out = kind->watch.is_running();

@@ -1,6 +1,6 @@
 #include "sim/run/quiet.h"
 
-#include "model/data/backoff.h"
+#include <algorithm>
 
 namespace sim {
 
@@ -22,11 +22,16 @@ const model::Moment& Quiet::at(Time now, const World& world) {
   if (!world.is_disturbed()) moment_.quiet_since = last_fault_;
   // A client may try each such machine before it asks one that answers. The timeout has doubled up to its maximum by
   // then.
-  constexpr std::int32_t kManyAttempts = 8;
+  const model::ClusterConfig& config = world.view().config;
+  model::Duration attempt = model::ProducerConfig().socket_connection_setup_timeout_max;
+  const auto include = [&](const auto& client) {
+    attempt = std::max({attempt, client.socket_connection_setup_timeout, client.socket_connection_setup_timeout_max});
+  };
+  std::ranges::for_each(config.producers, include);
+  std::ranges::for_each(config.consumers, include);
   moment_.client_detours = {};
-  for (std::size_t id = 1; id <= world.view().config.brokers.size(); ++id) {
-    if (!world.has_power(model::node_id(id)))
-      moment_.client_detours = moment_.client_detours + model::connect_timeout(kManyAttempts).longest;
+  for (std::size_t id = 1; id <= config.brokers.size(); ++id) {
+    if (!world.has_power(model::node_id(id))) moment_.client_detours = moment_.client_detours + attempt;
   }
   return moment_;
 }

@@ -79,15 +79,18 @@ Recorder::Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome
       story_(story),
       expectations_(plan) {
   outcome_.invariants.resize(model::invariants().size());
-  if (options.keep_facts || options.keep_figures) figures_.emplace(plan, options);
-  takes_facts_ = !plan.expectations.empty() || figures_ || story != nullptr || options.keep_record_facts ||
+  takes_facts_ = !plan.expectations.empty() || wants_impairments() || story != nullptr || options.keep_record_facts ||
                  options.observer != nullptr;
 }
 
 void Recorder::watch(const World& world) {
   world_ = &world;
-  if (figures_) figures_->watch(world.nodes());
   judge_.emplace(plan_.config, plan_.rules, world.nodes());
+  if (wants_impairments()) {
+    figures_.emplace(plan_, judge_->history(), world.nodes(), options_);
+    // The world has published its first impairments while it was made.
+    for (const RecordedImpairment& recorded : outcome_.impairments) figures_->on_impairments({&recorded.change, 1});
+  }
   for (std::size_t i = 0; i < plan_.config.consumers.size(); ++i) {
     const model::NodeId consumer = plan_.config.consumer_id(i);
     if (rules_of(plan_, consumer).consumers_validate_positions) judge_->on_validating_consumer(consumer);
@@ -119,7 +122,6 @@ void Recorder::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
 void Recorder::on_gap(Time at, model::NodeId node, const model::GapOpened& gap) {
   judge_->on_time(quiet_.at(at, *world_));
   judge_->on_gap(node, gap);
-  if (figures_) figures_->on_gap(at, node, gap.gap);
 }
 
 void Recorder::on_step_over(Time at) {
@@ -153,10 +155,8 @@ void Recorder::on_impairments(std::span<const ImpairmentChange> changes) {
   if (is_past_end_) return;
   for (const ImpairmentChange& change : changes) {
     outcome_.impairments.push_back({change, outcome_.facts.size(), outcome_.faults.size()});
-    const bool is_end = change.begins && change.what.kind == Impairment::Kind::down;
-    if (is_end && plan_.config.is_producer(change.what.node)) note_sent(change.what.node);
   }
-  figures_->on_impairments(changes);
+  if (figures_) figures_->on_impairments(changes);
   if (observer_ != nullptr) observer_->on_impairments(changes);
 }
 
@@ -172,7 +172,6 @@ void Recorder::conclude() {
   judge_->on_time(quiet_.at(at, *world_));
   undecided_ = judge_->conclude(outcome_.quiet);
   take_news(at);
-  if (figures_) sum_up();
   const auto& verdicts = judge_->verdicts();
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     outcome_.invariants[i].exposures = verdicts[i].exposures;
@@ -184,6 +183,7 @@ void Recorder::conclude() {
     }
   }
   outcome_.gaps = judge_->history().gaps.all;
+  if (figures_) sum_up();
 }
 
 void Recorder::decide_liveness(World& world) {
@@ -221,24 +221,11 @@ void Recorder::decide_liveness(World& world) {
   }
 }
 
-void Recorder::note_sent(model::NodeId producer) {
-  const model::Node& node = world_->nodes()[static_cast<std::size_t>(producer)];
-  figures_->on_sent(producer, std::get<model::Producer>(node).memory.next_value);
-}
-
 void Recorder::sum_up() {
   for (std::size_t i = 0; i < plan_.config.partitions.size(); ++i) {
-    const auto id = model::partition_id(i);
-    const model::PartitionState* state = world_->partition_state(id);
-    if (state == nullptr || (state->leader == model::kNoNode && state->isr.empty())) continue;
-    // Without a leader a member of the ISR stands for it.
-    const model::NodeId holder = state->leader != model::kNoNode ? state->leader : state->isr.front();
-    figures_->on_log(id, std::get<model::Broker>(world_->nodes()[static_cast<std::size_t>(holder)]).log(id));
-  }
-  for (std::size_t i = 0; i < plan_.config.producers.size(); ++i) {
-    const model::NodeId id = plan_.config.producer_id(i);
-    note_sent(id);
-    figures_->on_end(plan_.until, std::get<model::Producer>(world_->nodes()[static_cast<std::size_t>(id)]));
+    const model::NodeId leader = model::current_leader(judge_->view(), model::partition_id(i));
+    const bool is_known = leader != model::kNoNode && model::is_known_to_cluster(judge_->view(), leader);
+    figures_->on_last_leader(model::partition_id(i), is_known ? leader : model::kNoNode);
   }
   figures_->on_last_metadata(*world_);
   figures_->conclude(plan_.until, outcome_);

@@ -40,6 +40,7 @@ class Recorder final : public Observer {
   model::RowSet tested_by_recovery() const { return judge_->tested_by_recovery(); }
   Expectations& expectations() { return expectations_; }
   const model::History& history() const { return judge_->history(); }
+  const Figures& figures() const { return *figures_; }  // after watch(), if the options keep them
 
   void on_start(Time at, model::NodeId node) override;
   void on_fact(Time at, model::NodeId node, const model::Fact& fact) override;
@@ -50,16 +51,16 @@ class Recorder final : public Observer {
     judge_->before_control_request(broker, request);
   }
   void after_control_request(Time at) override;
-  bool wants_impairments() const override { return figures_.has_value(); }
+  bool wants_impairments() const override { return options_.keep_facts || options_.keep_figures; }
   void on_impairments(std::span<const ImpairmentChange> changes) override;
-  void on_timeout(const ClientTimeout& timeout) override {
-    if (figures_) figures_->on_timeout(timeout);
+  void on_reports(Time at, model::NodeId client, const model::ClientReports& reports) override {
+    if (figures_) figures_->on_reports(at, client, reports);
   }
   void on_aftermath(Time at) override { quiet_.restart(at); }
   void on_retransmission(const Retransmission& repetition) override {
     if (figures_) figures_->on_retransmission(repetition);
   }
-  bool wants_events() const override { return (figures_ && options_.keep_metrics) || passes_events_on(); }
+  bool wants_events() const override { return options_.keep_metrics || passes_events_on(); }
   bool wants_causes() const override { return observer_ != nullptr && observer_->wants_causes(); }
   void on_event(const EventView& event) override {
     if (figures_) figures_->on_event(event);
@@ -75,7 +76,6 @@ class Recorder final : public Observer {
   void take_news(Time at);
   void take_gap_news(Time at);
   void take_verdicts(Time at, bool is_of_step);
-  void note_sent(model::NodeId producer);
   void sum_up();
 
   const Plan& plan_;

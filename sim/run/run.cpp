@@ -96,14 +96,14 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
     recorder.take_sample();
   }
   recorder.expectations().run(world);
+  const std::vector<FaultEffect> effects = world.fault_effects();
+  for (RecordedFault& fault : outcome.faults) fault.effect = effects[fault.applied.row];
   recorder.conclude();
 
   outcome.seed = plan.seed;
   outcome.fingerprint = world.fingerprint();
   outcome.events = world.events();
   outcome.simulated = plan.until - plan.begins;
-  const std::vector<FaultEffect> effects = world.fault_effects();
-  for (RecordedFault& fault : outcome.faults) fault.effect = effects[fault.applied.row];
   recorder.decide_liveness(world);
   outcome.expectations = recorder.expectations().conclude();
   outcome.verdict = judge(plan, outcome, effects);

@@ -4,9 +4,9 @@
 
 #include "reports/run/compare.h"
 #include "scenarios/plan/plan_builder.h"
-#include "sim/run/figures.h"
 #include "tests/support/json.h"
 #include "tests/support/sim/cluster_fixture.h"
+#include "tests/support/sim/told_figures.h"
 #include "tests/support/sim/written_impairments.h"
 
 namespace tally_test {
@@ -35,7 +35,7 @@ struct Scene {
 
 struct Tallied {
   Scene& told;
-  sim::Figures figures{told.plan};
+  ToldFigures figures{told.plan};
   sim::Outcome outcome;
 
   explicit Tallied(Scene& cluster) : told(cluster) {}
@@ -108,6 +108,17 @@ TEST_CASE("a zombie is no controller once its office has ended, whatever it beli
   CHECK(tally.controller.longest == milliseconds(6'030));
 }
 
+TEST_CASE("a controller that reaches no other broker, or not ZooKeeper, counts as none") {
+  Scene cluster;
+  for (const NodeId second : {kB3, kZooKeeper}) {
+    Tallied run(cluster);
+    run.controller(-5'000, kB1, 1);
+    run.cut(10'000, kB1, kB2);
+    run.cut(20'000, kB1, second);
+    CHECK(run.conclude().controller.total == seconds(40));
+  }
+}
+
 TEST_CASE("a cluster that never has a controller is without one for the whole run, the boot left out") {
   Scene cluster;
   Tallied run(cluster);
@@ -172,7 +183,7 @@ TEST_CASE("a partition does not miss a leader before it exists") {
   CHECK(run.conclude().partitions[0].total == milliseconds(20));
 }
 
-TEST_CASE("a producer's silence counts while it has records to send, and lives") {
+TEST_CASE("a producer's silence lasts from one acknowledgement to the next while records wait or fail") {
   Scene cluster;
   Tallied run(cluster);
   run.tell(1'000, kP1, ProducerStarted{});
@@ -185,12 +196,13 @@ TEST_CASE("a producer's silence counts while it has records to send, and lives")
   run.tell(53'000, kB1, RecordLost{kT0, kP1, 3, 2, -1, LossReason::none});
   run.tell(54'000, kB1, RecordLost{kT0, kP1, 9, 1, -1, LossReason::power_loss});
   const Tally tally = run.conclude();
-  CHECK(tally.silences == std::vector<Duration>{milliseconds(13'000)});
+  CHECK(tally.silences == std::vector<Duration>{seconds(44)});
   CHECK(tally.acknowledged == 95);
   CHECK(tally.lost == 3);
 
   Tallied waiting(cluster);
   waiting.tell(10'000, kP1, ProducerStarted{});
+  waiting.figures.report(at_s(10), kP1, RecordsDue{1});
   CHECK(waiting.conclude().silences == std::vector<Duration>{seconds(50)});
 }
 

@@ -4,15 +4,10 @@
 #include <utility>
 
 #include "model/invariants/invariant.h"
+#include "sim/run/impact/mechanisms.h"
 
 namespace sim {
 namespace {
-
-model::Duration patience_of(const model::ClusterConfig& config, model::NodeId client) {
-  if (config.is_producer(client)) return kLate + config.producer(client).linger;
-  const model::ConsumerConfig& consumer = config.consumer(client);
-  return consumer.fetch_min_bytes > 1 ? kLate + consumer.fetch_max_wait : kLate;
-}
 
 template <typename Finding>
 bool is_about_lost_metadata(const model::Fact& fact) {
@@ -23,7 +18,7 @@ bool is_about_lost_metadata(const model::Fact& fact) {
 }  // namespace
 
 Evidence::Evidence(const model::ClusterConfig& config)
-    : statuses(config.partitions.size()), nodes(config.node_count()), config_(config), last_served_(nodes.size()) {}
+    : statuses(config.partitions.size()), nodes(config.node_count()), lagging_(statuses.size()) {}
 
 void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   if (const auto* closed = std::get_if<model::ZkSessionClosed>(&fact)) {
@@ -35,7 +30,10 @@ void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   } else if (const auto* proposed = std::get_if<model::IsrShrinkProposed>(&fact)) {
     shrink_proposals[proposed->partition].push_back(at);
   } else if (const auto* source = std::get_if<model::FetchesFrom>(&fact)) {
-    sources[{node, source->partition}][at] = source->broker;
+    auto& preferred = routes[{node, source->partition}].replicas;
+    if (!preferred.empty() && preferred.rbegin()->second != source->broker) preferred[at] = model::kNoNode;
+  } else if (const auto* redirect = std::get_if<model::ReadReplicaPreferred>(&fact)) {
+    routes[{node, redirect->partition}].replicas[at] = redirect->broker;
   } else if (const auto* leads = std::get_if<model::BecameLeader>(&fact)) {
     replicas[{node, leads->partition}].roles.push_back({at, leads->leader_epoch, true});
   } else if (const auto* follows = std::get_if<model::BecameFollower>(&fact)) {
@@ -49,9 +47,9 @@ void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
     controllers[at] = node;
   } else if (std::holds_alternative<model::MetadataLogLost>(fact)) {
     of(node).metadata_losses.push_back(at);
-  } else if (std::holds_alternative<model::ProducerStarted>(fact) ||
-             std::holds_alternative<model::ConsumerStarted>(fact)) {
-    of(node).starts.push_back(at);
+  } else if (std::holds_alternative<model::ProducerFailed>(fact) ||
+             std::holds_alternative<model::ConsumerFailed>(fact)) {
+    of(node).fatal_errors.push_back(at);
   } else if (const auto* stored = std::get_if<model::CommitStored>(&fact)) {
     NodeEvents& consumer = of(stored->consumer);
     consumer.last_commit_at = at;
@@ -98,36 +96,95 @@ void Evidence::on_load(model::NodeId node, Time at, model::Duration step, const 
 
 Harmed& Evidence::add(const Harmed& more) {
   const auto [latest, is_first] = latest_.try_emplace({more.kind, more.node, more.partition}, 0);
-  if (is_first || harmed[latest->second].until + (counts_records(more.kind) ? kLate : model::Duration{}) < more.from) {
+  const model::Duration pause = counts_records(more.kind) ? kLate : model::Duration{};
+  if (is_first || harmed[latest->second].until + pause < more.from ||
+      more.until + pause < harmed[latest->second].from) {
     latest->second = harmed.size();
+    if (more.kind == EpisodeKind::writes_slow) routes[{more.node, more.partition}].waits.push_back(harmed.size());
     return harmed.emplace_back(more);
   }
   Harmed& known = harmed[latest->second];
   known.from = std::min(known.from, more.from);
   known.until = std::max(known.until, more.until);
-  known.ended = more.ended;
+  known.ended = known.ended && more.ended;
+  known.longest_wait = std::max(known.longest_wait, more.longest_wait);
+  if (more.stall() > known.stall())
+    std::tie(known.stall_from, known.stall_until) = std::pair(more.stall_from, more.stall_until);
   known.records += more.records;
   return known;
 }
 
-void Evidence::on_wait(model::NodeId client, model::PartitionId partition, Time since, Time at, Fate fate,
-                       bool awaits_commit) {
-  std::vector<Time>& served = last_served_[static_cast<std::size_t>(client)];
-  const auto number = static_cast<std::size_t>(config_.partitions[model::index(partition)].number);
-  if (served.size() <= number) served.resize(number + 1);
-  since = std::max(since, Time{0});
-  if (at - since >= kLate && at - since >= patience_of(config_, client)) {
-    const EpisodeKind kind = config_.is_producer(client) ? EpisodeKind::writes_slow : EpisodeKind::reads_slow;
-    Harmed& wait = add({kind, client, partition, since, at, fate != Fate::open});
-    wait.longest_wait = std::max(wait.longest_wait, at - since);
-    wait.awaits_commit = wait.awaits_commit || awaits_commit;
-    const Time stalled = std::max(wait.from, served[number]);
-    if (at - stalled > wait.stall_until - wait.stall_from) {
-      wait.stall_from = stalled;
-      wait.stall_until = at;
-    }
+void Evidence::on_report(Time at, model::NodeId client, const model::ClientReport& report) {
+  NodeEvents& own = of(client);
+  if (const auto* link = std::get_if<model::LinkChanged>(&report)) {
+    own.links[link->is_to_coordinator ? model::kNoNode : link->broker][at] = *link;
+    const bool was_asked = !own.metadata_sources.empty() && own.metadata_sources.rbegin()->second == link->broker;
+    if (was_asked && !link->is_to_coordinator) own.metadata_sources[at] = model::kNoNode;
+  } else if (const auto* timeout = std::get_if<model::TimedOut>(&report)) {
+    const auto& [since, state] = *own.links.at(timeout->is_to_coordinator ? model::kNoNode : timeout->broker).rbegin();
+    const bool is_open = timeout->state == model::LinkState::open;
+    const model::Limit limit = is_open ? timeout->limit : state.limit;
+    // A client notices a timeout only when its thread wakes, which may take as long again.
+    const Time began = is_open ? std::max(since, at - model::milliseconds(limit.value) * 2 - kLate) : since;
+    timeouts.push_back(
+        {at, client, timeout->broker, !is_open, began, limit.setting, limit.value, timeout->is_to_coordinator});
+  } else if (const auto* known = std::get_if<model::LeaderKnown>(&report)) {
+    routes[{client, known->partition}].leaders[at] = known->leader;
+  } else if (const auto* asked = std::get_if<model::MetadataAsked>(&report)) {
+    own.metadata_sources[at] = asked->broker;
+  } else if (const auto* metadata = std::get_if<model::MetadataReceived>(&report)) {
+    own.metadata_sources[at] = model::kNoNode;
+    own.metadata_age = metadata->age;
+    if (!metadata->brokers.empty()) own.brokers[at] = metadata->brokers;
+  } else if (std::holds_alternative<model::MetadataExpired>(report)) {
+    own.metadata_expiries.push_back(at);
+  } else if (const auto* failure = std::get_if<model::GaveUp>(&report)) {
+    own.failures.emplace_back(at, *failure);
+  } else if (const auto* writes = std::get_if<model::WritesBegin>(&report)) {
+    own.acks = writes->acks;
+    on_start(at, client);
+  } else if (const auto* reads = std::get_if<model::ReadsBegin>(&report)) {
+    own.offsets = reads->offsets.value_or(own.offsets);
+    on_start(at, client);
   }
-  if (fate == Fate::served) served[number] = at;
+}
+
+// A new process knows nothing.
+void Evidence::on_start(Time at, model::NodeId client) {
+  NodeEvents& own = of(client);
+  own.starts.push_back(at);
+  own.metadata_sources[at] = model::kNoNode;
+  own.brokers[at] = {};
+  for (auto& [broker, states] : own.links) states[at] = {broker, model::LinkState::closed};
+  for (auto route = routes.lower_bound({client, {}}); route != routes.end() && route->first.first == client; ++route)
+    route->second.leaders[at] = route->second.replicas[at] = model::kNoNode;
+}
+
+void Evidence::on_append(Time at, model::NodeId broker, const model::RecordsAppended& append,
+                         const model::Replicas& isr) {
+  std::vector<Lagging>& lagging = lagging_[model::index(append.partition)];
+  if (const auto own = std::ranges::find(lagging, broker, &Lagging::follower); own != lagging.end()) {
+    if (at - own->since >= kLate / 2) replicas[{broker, append.partition}].stalls[at] = own->since;
+    lagging.erase(own);
+  }
+  if (!append.as_leader) return;
+  for (const model::NodeId member : isr) {
+    if (member != broker && std::ranges::count(lagging, member, &Lagging::follower) == 0)
+      lagging.push_back({member, at});
+  }
+}
+
+void Evidence::on_end(Time at) {
+  for (std::size_t i = 0; i < lagging_.size(); ++i) {
+    while (!lagging_[i].empty()) on_append(at, lagging_[i].front().follower, {model::partition_id(i)}, {});
+  }
+}
+
+bool is_within(const Periods& periods, Time at, Time& next) {
+  const auto period = periods.upper_bound(at);
+  if (period == periods.end()) return false;
+  next = std::min(next, period->second > at ? period->second : period->first);
+  return period->second <= at;
 }
 
 }  // namespace sim

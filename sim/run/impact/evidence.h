@@ -6,6 +6,7 @@
 #include <tuple>
 #include <vector>
 
+#include "model/client/reports.h"
 #include "sim/run/impact/impact.h"
 
 namespace sim {
@@ -20,8 +21,9 @@ struct Harmed {
   std::int64_t records = 0;
   model::Duration longest_wait{};
   Time stall_from{}, stall_until{};  // the longest time without progress
-  bool awaits_commit = false;        // a consumer has waited for records that were acknowledged but not committed
+  bool awaits_commit = false;        // a consumer waits for records that are not committed yet
   bool follows_truncation = false;   // a consumer's position was not in the leader's log
+  model::Duration stall() const { return stall_until - stall_from; }
 };
 
 // The committed state of a partition from `at` until its next status.
@@ -42,6 +44,27 @@ struct Saturation {
   PhaseKind kind{};
 };
 
+// Periods that do not overlap. The key is the end of a period, and the value its beginning.
+using Periods = std::map<Time, Time>;
+
+// Returns the value that holds at that time, or null. `next` is lowered to the time of the next value.
+template <typename Value>
+const Value* value_at(const std::map<Time, Value>& values, Time at, Time& next) {
+  const auto later = values.upper_bound(at);
+  if (later != values.end()) next = std::min(next, later->first);
+  return later == values.begin() ? nullptr : &std::prev(later)->second;
+}
+// Returns whether a period includes that time. `next` is lowered to the time at which the answer changes.
+bool is_within(const Periods& periods, Time at, Time& next);
+
+// How one client reaches one partition.
+struct Route {
+  std::map<Time, model::NodeId> leaders;   // that it believes in, from each time on
+  std::map<Time, model::NodeId> replicas;  // that the leader has told a consumer to read from; kNoNode: none
+  Periods backlogs;                        // a consumer had committed records to read, or no position
+  std::vector<std::size_t> waits;          // indexes into Evidence::harmed
+};
+
 struct ReplicaEvents {
   struct Role {
     Time at;
@@ -50,6 +73,7 @@ struct ReplicaEvents {
   };
   std::vector<Role> roles;
   std::vector<Time> early_fetches;  // the leader refused them, because it did not know their epoch yet
+  Periods stalls;                   // it lacked records of its leader, and appended none
 };
 
 // When something happened to a node, ascending.
@@ -57,12 +81,20 @@ struct NodeEvents {
   std::vector<Time> starts, registrations, session_ends, metadata_losses;
   std::vector<Time> refused_registrations;  // the session of the previous process had not ended
   std::vector<Saturation> saturations;
-  BusyTimes busy;                      // at the last sample
-  std::vector<Time> hanging_connects;  // a client before KIP-601 keeps waiting for a connection
-  std::vector<std::int64_t> lags;      // of a consumer, one for each sample
-  // Of a consumer with a group.id. The maps have the end of a period as the key, and its beginning as the value.
-  std::map<Time, Time> coordinator_waits;  // it fetched nothing
-  std::map<Time, Time> commit_troubles;  // its last commit failed or was lost; the period ends when a new process asks
+  BusyTimes busy;                  // at the last sample
+  std::vector<std::int64_t> lags;  // of a consumer, one for each sample
+  // What a client has reported. The maps have the value from each time on.
+  model::Acks acks = model::Acks::leader;
+  std::map<model::NodeId, std::map<Time, model::LinkChanged>> links;  // by broker; kNoNode: to the coordinator
+  std::map<Time, model::NodeId> metadata_sources;                     // that it waits for; kNoNode: none
+  std::map<Time, model::Brokers> brokers;                             // that it knows
+  std::vector<Time> metadata_expiries, fatal_errors;
+  model::Limit metadata_age;
+  std::vector<std::pair<Time, model::GaveUp>> failures;
+  // Of a consumer with a group.id.
+  model::PartitionId offsets{};
+  Periods coordinator_waits;  // it fetched nothing
+  Periods commit_troubles;    // its last commit failed or was lost; the period ends when a new process asks
   Time last_commit_at;
   model::Offset last_commit = model::kUnknownOffset;
   bool has_failed_commit = false;
@@ -70,15 +102,15 @@ struct NodeEvents {
 
 class Evidence {
  public:
-  explicit Evidence(const model::ClusterConfig& config);  // outlives it
+  explicit Evidence(const model::ClusterConfig& config);
 
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
+  void on_report(Time at, model::NodeId client, const model::ClientReport& report);
+  // `isr`: the replicas that should copy what a leader appends.
+  void on_append(Time at, model::NodeId broker, const model::RecordsAppended& append, const model::Replicas& isr);
+  void on_end(Time at);
   void on_status(model::PartitionId partition, PartitionStatus status);
   void on_load(model::NodeId node, Time at, model::Duration step, const BusyTimes& busy);
-  enum class Fate : std::uint8_t { served, given_up, open };
-  // The oldest record of a batch, or of a backlog, has waited from `since` until `at`.
-  void on_wait(model::NodeId client, model::PartitionId partition, Time since, Time at, Fate fate,
-               bool awaits_commit = false);
   // Adds a period, or extends the last one of the same kind, node and partition if the two overlap.
   Harmed& add(const Harmed& more);
 
@@ -89,8 +121,7 @@ class Evidence {
   std::vector<Harmed> vacancies;                       // every time without a controller, ascending
   std::vector<std::vector<PartitionStatus>> statuses;  // by PartitionId
   std::map<model::PartitionId, std::vector<Time>> shrink_proposals;
-  // The broker from which a consumer reads a partition, from each time on.
-  std::map<std::pair<model::NodeId, model::PartitionId>, std::map<Time, model::NodeId>> sources;
+  std::map<std::pair<model::NodeId, model::PartitionId>, Route> routes;
   std::map<std::pair<model::NodeId, model::PartitionId>, ReplicaEvents> replicas;
   std::map<Time, model::NodeId> controllers;  // from each time on
   // The long ones, by the two nodes in ascending order.
@@ -100,8 +131,13 @@ class Evidence {
   std::optional<Time> metadata_lost;
 
  private:
-  const model::ClusterConfig& config_;
-  std::vector<std::vector<Time>> last_served_;  // by NodeId and partition number
+  void on_start(Time at, model::NodeId client);
+
+  struct Lagging {
+    model::NodeId follower{};
+    Time since;
+  };
+  std::vector<std::vector<Lagging>> lagging_;  // by PartitionId
   std::map<std::tuple<EpisodeKind, model::NodeId, model::PartitionId>, std::size_t> latest_;
 };
 

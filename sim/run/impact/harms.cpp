@@ -28,6 +28,8 @@ Harms harms_of(const Impact& impact) {
   }
   harms[harm_index("partitions_harmed")] = std::ssize(partitions);
   const auto raise = [&](std::size_t harm, model::Duration to) { harms[harm] = std::max(harms[harm], to.us); };
+  raise(harm_index("under_replicated_us"), impact.under_replicated.total);
+  raise(harm_index("recovery_us"), impact.recovery);
   bool is_stuck = false;
   for (const Episode& episode : impact.episodes) {
     raise(harm_index("longest_wait_us"), episode.longest_wait);
@@ -35,11 +37,12 @@ Harms harms_of(const Impact& impact) {
       is_stuck |= !episode.ended;
   }
   for (const ProducerFigures& producer : impact.producers) {
-    if (is_stuck) harms[harm_index("records_stuck")] += producer.open + producer.blocked;
+    if (is_stuck) harms[harm_index("records_stuck")] += producer.open - producer.abandoned + producer.blocked;
     raise(harm_index("write_median_us"), producer.median);
     raise(harm_index("write_p99_us"), producer.p99);
   }
   for (const ConsumerFigures& consumer : impact.consumers) {
+    raise(harm_index("records_read_then_lost"), {consumer.read_then_lost});
     raise(harm_index("read_median_us"), consumer.median);
     raise(harm_index("read_p99_us"), consumer.p99);
   }

@@ -34,6 +34,9 @@ inline constexpr auto kHarmMeasures = std::to_array<HarmMeasure>({
     {"no_controller_us", "time without a controller"},
     {"partitions_harmed", "partitions affected"},
     {"records_stuck", "records stuck at the end"},
+    {"under_replicated_us", "time with reduced redundancy"},
+    {"recovery_us", "time to recover"},
+    {"records_read_then_lost", "records read and later lost"},
     // These are the values of the client that fared worst.
     {"longest_wait_us", "longest wait of a late record"},
     {"write_median_us", "write latency, median"},

@@ -19,13 +19,26 @@ struct RecordedFact {
   model::Fact fact;
 };
 
+// A client has closed a connection on which it had waited in vain.
+struct ClientTimeout {
+  Time at;
+  model::NodeId client{}, broker{};
+  bool is_connecting = false;  // it had not sent a request yet
+  Time began{};
+  std::string_view setting{};  // that has expired; may be empty
+  std::int64_t value = 0;
+  bool is_to_coordinator = false;
+};
+
 // The whole cluster at one time.
 struct Sample {
   // These cover the time since the previous sample.
   std::int64_t acknowledged = 0, read = 0;                 // records
   std::int64_t write_latency_us = 0, read_latency_us = 0;  // the highest, from the record's scheduled time
-  std::int64_t peak_waiting = 0;  // the highest `waiting`, at the sample or when a late record got its outcome
-  std::int64_t bytes_moved = 0;   // copied by the replicas that a reassignment adds
+  std::int64_t bytes_moved = 0;                            // copied by the replicas that a reassignment adds
+  // The highest values of the gauges below.
+  std::int64_t peak_waiting = 0, peak_lag = 0, peak_under_replicated = 0, peak_leaderless = 0, peak_below_min_isr = 0;
+  std::int64_t peak_wait_us = 0, peak_follower_lag = 0;
   // These are true at the time of the sample.
   std::int64_t waiting = 0;  // records that are due and have no outcome
   std::int64_t lag = 0;      // committed records that running consumers have not read, summed
@@ -53,6 +66,12 @@ inline constexpr auto kSampleColumns = std::to_array<SampleColumn>({
     {"follower_lag", &Sample::follower_lag},
     {"bytes_to_move", &Sample::bytes_to_move},
     {"bytes_moved", &Sample::bytes_moved},
+    {"peak_lag", &Sample::peak_lag},
+    {"peak_under_replicated", &Sample::peak_under_replicated},
+    {"peak_leaderless", &Sample::peak_leaderless},
+    {"peak_below_min_isr", &Sample::peak_below_min_isr},
+    {"peak_wait_us", &Sample::peak_wait_us},
+    {"peak_follower_lag", &Sample::peak_follower_lag},
 });
 
 // One of Kafka's metrics, as one server would report it. A dead or paused server reports nothing.
@@ -80,6 +99,9 @@ struct Impact {
   std::vector<PartitionOutage> outages;    // by PartitionId, of those that had one
   Ending ending;
   bool has_lost_metadata = false;
+  Outage under_replicated;  // some ISR lacked a replica
+  // Totals of the ledger that do not add up, although no invariant is broken. Each shows a bug of this program.
+  std::vector<std::string> imbalances;
 
   // Such a run also has these, and the faults behind outages and silences, unless RunOptions::totals_only is set.
   std::vector<Episode> episodes;  // in the order of their beginnings
@@ -87,6 +109,8 @@ struct Impact {
   Series series;
   // From this time on there is no episode and no impaired server or link, and every ISR is full. Empty: never.
   std::optional<Time> healthy_from;
+  // From the last time when a fault began or ended until `healthy_from`, or else until the end of the run.
+  model::Duration recovery;
 };
 
 }  // namespace sim

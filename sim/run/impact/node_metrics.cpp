@@ -93,8 +93,12 @@ void MetricScraper::on_fact(Time at, model::NodeId node, const model::Fact& fact
 
 void MetricScraper::report(std::string_view name, model::NodeId node, std::int64_t value) {
   auto& values = values_[{name, node}];
-  values.resize(scrapes_);
-  values.emplace_back(static_cast<std::int32_t>(std::min<std::int64_t>(value, INT32_MAX)));
+  values.resize(scrapes_ + 1);
+  const auto now = static_cast<std::int32_t>(std::min<std::int64_t>(value, INT32_MAX));
+  const bool less_is_worse =
+      name == "up" || name.ends_with("_leadercount") || name.find("_active") != std::string_view::npos;
+  const std::int32_t before = values.back().value_or(now);
+  values.back() = less_is_worse ? std::min(before, now) : std::max(before, now);
 }
 
 void MetricScraper::scrape_replicas(const model::Broker& broker) {
@@ -154,7 +158,7 @@ void MetricScraper::scrape_controller(model::NodeId node, const model::Node& sta
          counters_[static_cast<std::size_t>(node)].unclean_elections);
 }
 
-void MetricScraper::scrape(const World& world) {
+void MetricScraper::scrape(const World& world, bool ends_sample) {
   for (std::size_t i = 1; i < plan_.config.node_count(); ++i) {
     const model::NodeId node = model::node_id(i);
     if (!plan_.config.is_broker(node) && !plan_.config.is_controller(node)) continue;
@@ -167,7 +171,7 @@ void MetricScraper::scrape(const World& world) {
     }
     scrape_controller(node, world.nodes()[i]);
   }
-  ++scrapes_;
+  if (ends_sample) ++scrapes_;
 }
 
 std::vector<NodeMetric> MetricScraper::metrics() const {

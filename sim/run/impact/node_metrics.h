@@ -22,7 +22,8 @@ class MetricScraper {
   void on_event(const EventView& event);
   // Counters restart with the process.
   void on_end(model::NodeId node) { counters_[static_cast<std::size_t>(node)] = {}; }
-  void scrape(const World& world);
+  // A sample keeps the worst value of all scrapes since the previous sample.
+  void scrape(const World& world, bool ends_sample);
   // Returns the series, ordered by name and node.
   std::vector<NodeMetric> metrics() const;
 

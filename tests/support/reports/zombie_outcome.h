@@ -4,8 +4,8 @@
 
 #include "model/rules/rules.h"
 #include "sim/kernel/plan.h"
-#include "sim/run/figures.h"
 #include "sim/run/run.h"
+#include "tests/support/sim/told_figures.h"
 
 namespace tests {
 
@@ -128,7 +128,7 @@ inline std::vector<sim::InvariantResult> judged() {
 }
 
 // The story leaves out that a new leader takes its role, and that brokers obey a new controller.
-inline void tell_what_follows(sim::Figures& figures, const sim::RecordedFact& told) {
+inline void tell_what_follows(sim::test::ToldFigures& figures, const sim::RecordedFact& told) {
   using namespace model;
   if (const auto* changed = std::get_if<PartitionStateChanged>(&told.fact)) {
     BecameLeader leads;
@@ -144,7 +144,7 @@ inline void tell_what_follows(sim::Figures& figures, const sim::RecordedFact& to
 // As the run would have gathered them: everybody lives from the start.
 inline void add_figures(sim::Outcome& outcome) {
   const sim::Plan plan = zombie_plan();
-  sim::Figures figures(plan);
+  sim::test::ToldFigures figures(plan);
   auto next = outcome.impairments.begin();
   for (const sim::RecordedFact& told : outcome.facts) {
     for (; next != outcome.impairments.end() && next->change.at <= told.at; ++next)
@@ -152,7 +152,6 @@ inline void add_figures(sim::Outcome& outcome) {
     figures.on_fact(told.at, told.node, told.fact);
     tell_what_follows(figures, told);
   }
-  figures.on_sent(kP1, 480);
   figures.conclude(plan.until, outcome);
 }
 

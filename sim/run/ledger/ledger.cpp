@@ -1,0 +1,165 @@
+#include "sim/run/ledger/ledger.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace sim {
+namespace {
+
+// The smallest latency that `per_mille` of the records do not exceed. Selection takes linear time, and reorders the
+// list.
+model::Duration quantile(std::span<Latencies> latencies, std::int64_t per_mille) {
+  const auto records_in = [](std::span<const Latencies> part) {
+    std::int64_t records = 0;
+    for (const Latencies& some : part) records += some.records;
+    return records;
+  };
+  std::int64_t rank = (records_in(latencies) * per_mille + 999) / 1000;
+  while (latencies.size() > 1) {
+    const std::span<Latencies> lower = latencies.first(latencies.size() / 2);
+    std::nth_element(latencies.begin(), latencies.begin() + std::ssize(lower), latencies.end(),
+                     [](const Latencies& a, const Latencies& b) { return a.took < b.took; });
+    const std::int64_t below = records_in(lower);
+    latencies = rank <= below ? lower : latencies.subspan(lower.size());
+    if (rank > below) rank -= below;
+  }
+  return latencies.empty() ? model::Duration{} : latencies.front().took;
+}
+
+template <typename Client>
+auto with_quantiles(Client& client) {
+  client.figures.median = quantile(client.latencies, 500);
+  client.figures.p99 = quantile(client.latencies, 990);
+  return client.figures;
+}
+
+template <typename Records>
+RecordRange written_by(model::NodeId producer, const Records& fact) {
+  return {producer, model::first_index(fact), model::end_index(fact)};
+}
+
+}  // namespace
+
+Ledger::Ledger(const Plan& plan, const model::History& history, Evidence* evidence)
+    : plan_(plan),
+      config_(plan.config),
+      history_(history),
+      evidence_(evidence),
+      writers_(config_.producers.size()),
+      readers_(config_.consumers.size()),
+      partitions_(config_.partitions.size()) {
+  for (std::size_t i = 0; i < readers_.size(); ++i) readers_[i].id = config_.consumer_id(i);
+}
+
+void Ledger::on_report(Time at, model::NodeId client, const model::ClientReport& report) {
+  if (const auto* due = std::get_if<model::RecordsDue>(&report)) {
+    writer(client).unsent.push_back({.due = at - due->late, .count = due->count});
+    writer(client).has_more = !due->are_last;
+    waiting_ += due->count;
+    sample_.peak_waiting = std::max(sample_.peak_waiting, waiting_);
+  } else if (const auto* sent = std::get_if<model::RecordsSent>(&report)) {
+    note_sent(client, sent->partition);
+  } else if (std::holds_alternative<model::BufferFull>(report)) {
+    writer(client).is_buffer_full = true;
+  } else if (const auto* writes = std::get_if<model::WritesBegin>(&report)) {
+    writer(client).terms = *writes;
+    writer(client).streams.resize(config_.topics[index(writes->topic)].assignment.size());
+  } else if (const auto* reads = std::get_if<model::ReadsBegin>(&report)) {
+    note_cuts(at);
+    begin_reads(at, reader(client), *reads);
+  }
+}
+
+void Ledger::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
+  if (cuts_seen_ < history_.cuts.size()) note_cuts(at);
+  if (const auto* moved = std::get_if<model::HighWatermarkMoved>(&fact)) {
+    if (moved->as_leader) note_commit(at, moved->partition);
+  } else if (const auto* consumed = std::get_if<model::RecordsConsumed>(&fact)) {
+    note_read(at, reader(node), *consumed);
+  } else if (const auto* answer = std::get_if<model::RecordsAcknowledged>(&fact)) {
+    note_outcome(at, answer->partition, written_by(node, *answer),
+                 writer(node).terms.acks == model::Acks::none ? Fate::unanswered : Fate::acknowledged);
+  } else if (const auto* failed = std::get_if<model::RecordsFailed>(&fact)) {
+    note_outcome(at, failed->partition, written_by(node, *failed), Fate::failed);
+  } else if (const auto* leads = std::get_if<model::BecameLeader>(&fact)) {
+    note_commit(at, leads->partition);
+  } else if (const auto* reset = std::get_if<model::PositionReset>(&fact)) {
+    note_reset(at, reader(node), *reset);
+  } else if (std::holds_alternative<model::OffsetCommitted>(fact)) {
+    end_hold(at, reader(node));
+  } else if (const auto* loaded = std::get_if<model::CommitLoaded>(&fact)) {
+    end_hold(at, reader(loaded->consumer));
+  } else if (const auto* lost = std::get_if<model::RecordLost>(&fact)) {
+    note_harm(EpisodeKind::records_lost, at, lost->partition, written_by(lost->producer, *lost));
+  } else if (const auto* twice = std::get_if<model::RecordDuplicated>(&fact)) {
+    note_harm(EpisodeKind::records_duplicated, at, twice->partition, written_by(twice->producer, *twice));
+  } else if (const auto* late = std::get_if<model::RecordReordered>(&fact)) {
+    note_harm(EpisodeKind::records_reordered, at, late->partition, written_by(late->producer, *late));
+  }
+}
+
+void Ledger::note_wait(Harmed wait, Time served, model::Duration patience, Silence& silence) {
+  wait.from = std::max(wait.from, Time{0});
+  wait.stall_from = std::max(wait.from, served);
+  wait.stall_until = wait.until;
+  if (wait.stall() > silence.lasted) silence = {wait.stall(), wait.stall_from};
+  wait.longest_wait = std::min(wait.longest_wait, wait.until - wait.from);
+  if (evidence_ != nullptr && wait.until - wait.from >= kLate + patience) evidence_->add(wait);
+}
+
+void Ledger::note_imbalance(model::NodeId client, model::PartitionId partition, std::string_view what) {
+  constexpr std::size_t kMostImbalances = 5;
+  const std::string text = config_.name_of(client) + " in " + config_.name_of(partition) + ": " + std::string(what);
+  if (imbalances_.size() < kMostImbalances && std::ranges::count(imbalances_, text) == 0) imbalances_.push_back(text);
+}
+
+void Ledger::measure(Time at, Sample& sample) const {
+  sample.waiting = waiting_;
+  sample.lag = lag_;
+  Time oldest = at;
+  for (const Writer& one : writers_) {
+    if (!one.unsent.empty()) oldest = std::min(oldest, one.unsent.front().due);
+    for (const Stream& stream : one.streams) {
+      if (stream.oldest < stream.entries.size()) oldest = std::min(oldest, stream.entries[stream.oldest].due);
+    }
+  }
+  sample.oldest_wait_us = (at - oldest).us;
+  sample.peak_wait_us = std::max(sample.peak_wait_us, sample.oldest_wait_us);
+}
+
+Sample Ledger::take_sample() {
+  for (const Reader& one : readers_) evidence_->of(one.id).lags.push_back(one.lag);
+  return std::exchange(sample_, {.peak_waiting = waiting_, .peak_lag = lag_});
+}
+
+void Ledger::on_last_log(model::PartitionId partition, const model::Log& log, bool leads) {
+  Partition& records = partitions_[index(partition)];
+  records.stored.add(log);
+  if (!leads) records.stored.remove(records.lost);
+}
+
+void Ledger::conclude(Time end, Impact& impact) {
+  note_cuts(end);
+  for (std::size_t i = 0; i < writers_.size(); ++i) {
+    end_writes(end, config_.producer_id(i), true);
+    balance_writes(end, config_.producer_id(i));
+    impact.producers.push_back(with_quantiles(writers_[i]));
+  }
+  for (Reader& one : readers_) {
+    end_hold(end, one);
+    for (std::int32_t number = 0; number < std::ssize(one.readings); ++number) {
+      end_reads(end, one, config_.partition_of(one.terms.topic, number));
+      balance_reads(one, config_.partition_of(one.terms.topic, number));
+    }
+    impact.consumers.push_back(with_quantiles(one));
+  }
+  impact.imbalances = imbalances_;
+}
+
+std::int64_t Ledger::bytes_between(model::NodeId a, model::NodeId b, std::int64_t bytes) const {
+  if (plan_.places.empty() || b == model::kNoNode) return 0;
+  const std::string_view here = plan_.place_of(a), there = plan_.place_of(b);
+  return here.empty() || there.empty() || here == there ? 0 : bytes;
+}
+
+}  // namespace sim

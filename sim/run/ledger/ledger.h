@@ -1,0 +1,159 @@
+// The one account of a run's records: when each was due, what its producer was told, who read it, and whether it is
+// stored at the end. The clients' totals, their silences and the waits behind episodes all come from this account.
+//
+// The ledger learns what clients did from their facts and reports (model/client/reports.h). The invariant checker's
+// history says who leads and what is committed. writes.cpp has the producers' side, and reads.cpp the consumers'.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "model/client/reports.h"
+#include "model/invariants/history/history.h"
+#include "sim/run/impact/evidence.h"
+#include "sim/run/ledger/record_set.h"
+
+namespace sim {
+
+// Records that are sent this shortly before the end of a run may still be on their way.
+inline constexpr model::Duration kStillOnTheWay = model::seconds(2);
+
+// How many records took that long.
+struct Latencies {
+  model::Duration took;
+  std::int32_t records = 0;
+};
+
+class Ledger {
+ public:
+  // All arguments outlive it, and `evidence` may be null. The history learns each fact before the ledger does.
+  Ledger(const Plan& plan, const model::History& history, Evidence* evidence);
+
+  void on_report(Time at, model::NodeId client, const model::ClientReport& report);
+  void on_fact(Time at, model::NodeId node, const model::Fact& fact);
+  void on_producer_down(Time at, model::NodeId producer);
+
+  // Returns what the clients did since the previous sample. Needs the evidence.
+  Sample take_sample();
+  // Sets the clients' values that are true at a time.
+  void measure(Time at, Sample& sample) const;
+  const ProducerFigures& so_far(std::size_t producer) const { return writers_[producer].figures; }
+
+  // The run is over. This is the log of the partition's leader, or one of its replicas' logs if it has no leader.
+  void on_last_log(model::PartitionId partition, const model::Log& log, bool leads);
+  // Fills in the producers, the consumers and the imbalances. Silence::fault is left open.
+  void conclude(Time end, Impact& impact);
+
+ private:
+  enum class Fate : std::uint8_t { waiting, acknowledged, unanswered, failed, lost, abandoned };
+  // Records that were due together. They stay in one batch, so they share their fate.
+  struct Entry {
+    Time due, sealed{};  // `sealed`: when they met their fate
+    std::int32_t first = 0, count = 0;
+    Fate fate = Fate::waiting;
+    bool continues_outage = false;  // in which the previous entry failed
+  };
+  // A partition has let records fail, and has acknowledged none since.
+  struct Failures {
+    Time from, until;
+    model::Duration last_wait;
+    std::optional<model::PartitionEpoch> unwritable_in;
+  };
+  struct Stream {  // of one producer into one partition
+    std::vector<Entry> entries;
+    std::size_t oldest = 0;  // no earlier entry waits
+    Time served;
+    std::optional<Failures> failures;
+    PartitionWrites totals;
+  };
+  struct Writer {
+    ProducerFigures figures;
+    model::WritesBegin terms;
+    std::deque<Entry> unsent;
+    std::vector<Stream> streams;  // by partition number
+    std::vector<Latencies> latencies;
+    bool has_more = false, is_buffer_full = false;
+  };
+  struct Reading {  // of one partition by one consumer
+    // These are offsets of the committed log. They are unknown until the consumer has had a position.
+    model::Offset first = model::kUnknownOffset, position = model::kUnknownOffset;
+    model::Offset passed = model::kUnknownOffset;  // it has read or skipped every offset from `first` to here
+    Ranges read_offsets, skipped_offsets;
+    RecordSet read;
+    RecordSet removed;                                 // from the committed log, at or behind `first`
+    std::int64_t count = 0, lag = 0;                   // records that it has read, and that it has yet to read
+    std::map<model::NodeId, std::int32_t> next_index;  // by producer: it waits for no earlier record
+    std::optional<Time> backlog_since;
+    Time served, left_off;       // its last read, and its last read before its last reset
+    bool was_truncated = false;  // that reset came from the log, not from a restart
+  };
+  struct Reader {
+    model::NodeId id{};
+    ConsumerFigures figures;
+    model::ReadsBegin terms;
+    Time since;                     // no record has waited for it before this time
+    std::vector<Reading> readings;  // by partition number; empty until it has started
+    std::vector<Latencies> latencies;
+    std::optional<Time> held_since;  // it waits for its group coordinator
+    std::int64_t lag = 0;
+  };
+  struct Partition {
+    RecordSet lost, removed, stored;  // `removed`: from the committed log; `stored`: at the end
+  };
+
+  // ledger.cpp
+  const model::PartitionHistory& past(model::PartitionId id) const { return history_.partitions[index(id)]; }
+  std::size_t number_of(model::PartitionId id) const {
+    return static_cast<std::size_t>(config_.partitions[index(id)].number);
+  }
+  // `served`: when the client last made progress in that partition.
+  void note_wait(Harmed wait, Time served, model::Duration patience, Silence& silence);
+  void note_imbalance(model::NodeId client, model::PartitionId partition, std::string_view what);
+  std::int64_t bytes_between(model::NodeId a, model::NodeId b, std::int64_t bytes) const;  // 0 within a rack
+
+  // writes.cpp
+  Writer& writer(model::NodeId id) { return writers_[model::index_of_producer(config_, id)]; }
+  std::span<Entry> entries_of(model::PartitionId partition, const RecordRange& records);
+  void note_sent(model::NodeId producer, model::PartitionId partition);
+  void note_outcome(Time at, model::PartitionId partition, const RecordRange& records, Fate fate);
+  void note_harm(EpisodeKind kind, Time at, model::PartitionId partition, const RecordRange& records);
+  bool continues(const Failures& failures, model::PartitionId partition, Time until, model::Duration pause) const;
+  void end_writes(Time at, model::NodeId producer, bool is_end_of_run);
+  void balance_writes(Time end, model::NodeId producer);
+
+  // reads.cpp
+  Reader& reader(model::NodeId id) { return readers_[config_.consumer_index(id)]; }
+  Reading* reading_of(Reader& reader, model::PartitionId partition);  // null: it does not read that partition
+  void begin_reads(Time at, Reader& reader, const model::ReadsBegin& terms);
+  void note_read(Time at, Reader& reader, const model::RecordsConsumed& fact);
+  void note_reset(Time at, Reader& reader, const model::PositionReset& fact);
+  void note_commit(Time at, model::PartitionId partition);
+  void note_cuts(Time at);
+  void update_lag(Time at, Reader& reader, model::PartitionId partition);
+  void pass(Time at, Reader& reader, model::PartitionId partition, model::Offset to);
+  void note_misread(EpisodeKind kind, Time at, Reader& reader, model::PartitionId partition, std::int64_t records);
+  void note_read_wait(Reader& reader, model::NodeId producer, Harmed wait);
+  // The consumer stops waiting for the producer's records below that index. Returns when the last of these waits began.
+  Time pass_over(Time at, Reader& reader, model::PartitionId partition, model::NodeId producer, std::int32_t end);
+  void end_hold(Time at, Reader& reader);
+  void end_reads(Time end, Reader& reader, model::PartitionId partition);
+  void balance_reads(Reader& reader, model::PartitionId partition);
+
+  const Plan& plan_;
+  const model::ClusterConfig& config_;
+  const model::History& history_;
+  Evidence* evidence_;
+  std::vector<Writer> writers_;
+  std::vector<Reader> readers_;
+  std::vector<Partition> partitions_;
+  std::size_t cuts_seen_ = 0;
+  std::int64_t waiting_ = 0, lag_ = 0;  // records, over all clients
+  Sample sample_;
+  std::vector<std::string> imbalances_;
+};
+
+}  // namespace sim

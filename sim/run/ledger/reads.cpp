@@ -1,0 +1,254 @@
+// The consumers' side of the Ledger.
+#include <algorithm>
+
+#include "model/data/sizes.h"
+#include "sim/run/ledger/ledger.h"
+
+namespace sim {
+
+Ledger::Reading* Ledger::reading_of(Reader& reader, model::PartitionId partition) {
+  const bool reads = !reader.readings.empty() && config_.partitions[index(partition)].topic == reader.terms.topic;
+  return reads ? &reader.readings[number_of(partition)] : nullptr;
+}
+
+void Ledger::begin_reads(Time at, Reader& reader, const model::ReadsBegin& terms) {
+  const bool is_first = reader.readings.empty();
+  end_hold(at, reader);
+  if (terms.offsets && !terms.seeks) reader.held_since = at;
+  if (is_first) reader.since = at + terms.joining;
+  reader.terms = terms;
+  reader.readings.resize(config_.topics[index(terms.topic)].assignment.size());
+  for (std::int32_t number = 0; number < std::ssize(reader.readings); ++number) {
+    const model::PartitionId partition = config_.partition_of(terms.topic, number);
+    Reading& reading = reader.readings[number_of(partition)];
+    if (is_first) reading.position = terms.first.value_or(model::kUnknownOffset);
+    for (std::size_t i = 0; is_first && i < writers_.size(); ++i) {
+      if (const std::int32_t committed = past(partition).committed_values[i]; committed > 0)
+        reading.next_index[config_.producer_id(i)] = committed;
+    }
+    if (terms.seeks) note_reset(at, reader, {partition, model::kUnknownOffset, terms.first.value_or(0)});
+    update_lag(at, reader, partition);
+  }
+}
+
+void Ledger::update_lag(Time at, Reader& reader, model::PartitionId partition) {
+  Reading& reading = reader.readings[number_of(partition)];
+  const bool has_position = reading.position != model::kUnknownOffset;
+  const std::int64_t lag =
+      has_position ? std::max<std::int64_t>(past(partition).committed.end() - reading.position, 0) : 0;
+  const std::int64_t growth = lag - std::exchange(reading.lag, lag);
+  reader.lag += growth;
+  lag_ += growth;
+  sample_.peak_lag = std::max(sample_.peak_lag, lag_);
+  if (lag > 0 || !has_position) {
+    reading.backlog_since = reading.backlog_since.value_or(at);
+  } else if (const Time since = std::exchange(reading.backlog_since, std::nullopt).value_or(at);
+             evidence_ != nullptr && at - since >= kNoticed) {
+    evidence_->routes[{reader.id, partition}].backlogs[at] = since;
+  }
+}
+
+void Ledger::note_commit(Time at, model::PartitionId partition) {
+  for (Reader& one : readers_) {
+    const Reading* reading = reading_of(one, partition);
+    if (reading == nullptr) continue;
+    update_lag(at, one, partition);
+    if (reading->count > 0) one.figures.most_behind = std::max(one.figures.most_behind, reading->lag);
+  }
+}
+
+// The records that take the offsets of removed records are new to every consumer.
+void Ledger::note_cuts(Time at) {
+  for (; cuts_seen_ < history_.cuts.size(); ++cuts_seen_) {
+    const auto& [partition, end, batches] = history_.cuts[cuts_seen_];
+    for (const model::Batch& batch : batches) partitions_[index(partition)].removed.add(records_of(batch, end));
+    for (Reader& one : readers_) {
+      Reading* reading = reading_of(one, partition);
+      if (reading == nullptr) continue;
+      for (const model::Batch& batch : batches) {
+        if (reading->first != model::kUnknownOffset)
+          reading->removed.add(records_of(batch, std::max(end, reading->first)));
+      }
+      for (model::Offset* offset : {&reading->first, &reading->position, &reading->passed})
+        *offset = std::min(*offset, end);
+      reading->read_offsets.remove(end, INT64_MAX);
+      reading->skipped_offsets.remove(end, INT64_MAX);
+      update_lag(at, one, partition);
+    }
+  }
+}
+
+void Ledger::note_misread(EpisodeKind kind, Time at, Reader& reader, model::PartitionId partition,
+                          std::int64_t records) {
+  const Reading& reading = reader.readings[number_of(partition)];
+  (kind == EpisodeKind::records_skipped ? reader.figures.skipped : reader.figures.read_again) += records;
+  if (evidence_ != nullptr && records > 0)
+    evidence_->add({kind, reader.id, partition, reading.left_off, at, true, records}).follows_truncation |=
+        reading.was_truncated;
+}
+
+// The consumer continues at `to`, and so skips the committed records before that offset which it has not read.
+void Ledger::pass(Time at, Reader& reader, model::PartitionId partition, model::Offset to) {
+  Reading& reading = reader.readings[number_of(partition)];
+  const model::Log& committed = past(partition).committed;
+  to = std::min(to, committed.end());
+  if (reading.first == model::kUnknownOffset) reading.first = reading.passed = to;
+  if (to < reading.first) reading.skipped_offsets.add(to, std::exchange(reading.first, to));
+  if (to <= reading.passed) return;
+  std::int64_t skipped = to - reading.passed;
+  for (std::size_t i = model::first_batch_at(committed, reading.passed);
+       i < committed.batches.size() && committed.batches[i].base_offset < to; ++i)
+    skipped -= reading.read.count(records_of(committed.batches[i], reading.passed, to));
+  note_misread(EpisodeKind::records_skipped, at, reader, partition, skipped);
+  reading.skipped_offsets.add(std::exchange(reading.passed, to), to);
+}
+
+void Ledger::note_read_wait(Reader& reader, model::NodeId producer, Harmed wait) {
+  wait.kind = EpisodeKind::reads_slow;
+  wait.node = reader.id;
+  wait.from = std::max(wait.from, reader.since);
+  const model::Duration linger = producer == model::kNoNode ? model::Duration{} : writer(producer).terms.linger;
+  note_wait(wait, reader.readings[number_of(wait.partition)].served, reader.terms.gathering + linger,
+            reader.figures.silence);
+}
+
+// A consumer also waits for a record that never comes, until the record has failed or is known to be lost.
+Time Ledger::pass_over(Time at, Reader& reader, model::PartitionId partition, model::NodeId producer,
+                       std::int32_t end) {
+  std::int32_t& next = reader.readings[number_of(partition)].next_index[producer];
+  std::optional<Harmed> wait;
+  for (const Entry& entry : entries_of(partition, {producer, next, end})) {
+    const Time until = entry.fate == Fate::waiting || entry.fate == Fate::acknowledged ? at : entry.sealed;
+    if (wait && !entry.continues_outage && entry.due > wait->until + kLate) {
+      note_read_wait(reader, producer, *wait);
+      wait.reset();
+    }
+    if (!wait) wait = Harmed{.partition = partition, .from = entry.due, .until = until};
+    wait->until = std::max(wait->until, until);
+    wait->ended = end != INT32_MAX || wait->until < at;
+    wait->longest_wait = std::max(wait->longest_wait, until - entry.due);
+  }
+  next = std::max(next, end);
+  if (!wait) return at;
+  note_read_wait(reader, producer, *wait);
+  return wait->from;
+}
+
+void Ledger::note_read(Time at, Reader& reader, const model::RecordsConsumed& fact) {
+  const model::PartitionId partition = fact.partition;
+  Reading& reading = reader.readings[number_of(partition)];
+  const RecordRange records = records_of(fact);
+  const model::Offset end = fact.base_offset + fact.count;
+  const std::int64_t known = reading.read.count(records),
+                     removed = partitions_[index(partition)].removed.count(records);
+  // A second copy in the log is the producer's duplicate, so the consumer has not read that copy before.
+  const std::int64_t again =
+      known == 0 ? 0 : std::min(known, reading.read_offsets.count(fact.base_offset, end) + removed);
+  if (again > 0) note_misread(EpisodeKind::records_read_again, at, reader, partition, again);
+  // A deposed leader, or an answer that was on its way, may deliver records that are no longer committed.
+  const model::Log& committed = past(partition).committed;
+  if (fact.base_offset < committed.end() &&
+      (removed == 0 || committed.batches[model::first_batch_at(committed, fact.base_offset)].epoch == fact.epoch)) {
+    // Without leader epochs, a consumer does not notice that other records have taken the offsets below its position.
+    if (fact.base_offset > reading.passed) {
+      reading.left_off = reading.served;
+      reading.was_truncated = true;
+    }
+    pass(at, reader, partition, fact.base_offset);
+    reading.position = std::min(end, committed.end());
+    reading.passed = std::max(reading.passed, reading.position);
+    reading.read_offsets.add(fact.base_offset, reading.position);
+    reading.skipped_offsets.remove(fact.base_offset, end);
+    update_lag(at, reader, partition);
+  }
+  const std::span<const Entry> entries = entries_of(partition, {records.producer, records.first + again, records.end});
+  for (const Entry& entry : entries) reader.latencies.push_back({at - entry.due, entry.count});
+  if (!entries.empty()) sample_.read_latency_us = std::max(sample_.read_latency_us, (at - entries.front().due).us);
+  if (known < fact.count) {
+    const Time due = entries.empty() ? reader.since : entries.front().due;
+    Time from = due;
+    if (!entries.empty()) {
+      const Time earlier = pass_over(at, reader, partition, fact.producer, entries.front().first);
+      if (entries.front().continues_outage) from = std::min(from, earlier);
+      std::int32_t& next = reading.next_index[fact.producer];
+      next = std::max(next, model::end_index(fact));
+    }
+    note_read_wait(reader, fact.producer,
+                   {.partition = partition, .from = from, .until = at, .longest_wait = at - due});
+  }
+  reading.read.add(records);
+  reading.count += fact.count - again;
+  reading.served = at;
+  if (reader.terms.awaits_commits && !reader.held_since) reader.held_since = at;
+  reader.figures.bytes_across_racks +=
+      bytes_between(reader.id, fact.broker, fact.count * model::record_bytes(config_, partition, fact.producer));
+  sample_.read += fact.count;
+}
+
+void Ledger::note_reset(Time at, Reader& reader, const model::PositionReset& fact) {
+  const model::PartitionId partition = fact.partition;
+  Reading& reading = reader.readings[number_of(partition)];
+  reading.left_off = reading.served;
+  reading.was_truncated =
+      fact.reason == model::ResetReason::out_of_range || fact.reason == model::ResetReason::truncated;
+  const model::Offset passed = reading.passed;
+  // A commit beyond the log skips nothing yet, because the consumer validates it first.
+  if (fact.reason != model::ResetReason::committed || passed == model::kUnknownOffset)
+    pass(at, reader, partition, fact.to);
+  for (std::size_t i = 0; reading.passed > passed && i < writers_.size(); ++i) {
+    if (const std::int32_t committed = past(partition).committed_values[i]; committed > 0)
+      pass_over(at, reader, partition, config_.producer_id(i), committed);
+  }
+  reading.position = std::min(fact.to, reading.passed);
+  update_lag(at, reader, partition);
+}
+
+void Ledger::end_hold(Time at, Reader& reader) {
+  const Time since = std::exchange(reader.held_since, std::nullopt).value_or(at);
+  if (evidence_ != nullptr && at - since >= kNoticed) evidence_->of(reader.id).coordinator_waits[at] = since;
+}
+
+void Ledger::end_reads(Time end, Reader& reader, model::PartitionId partition) {
+  const Reading& reading = reader.readings[number_of(partition)];
+  const auto waits_since = [&](model::NodeId producer, Time due) {
+    note_read_wait(reader, producer,
+                   {.partition = partition, .from = due, .until = end, .ended = false, .longest_wait = end - due});
+  };
+  update_lag(end, reader, partition);
+  if (evidence_ != nullptr && reading.backlog_since)
+    evidence_->routes[{reader.id, partition}].backlogs[end] = *reading.backlog_since;
+  for (std::size_t i = 0; i < writers_.size(); ++i) {
+    if (writers_[i].terms.topic != reader.terms.topic) continue;
+    pass_over(end, reader, partition, config_.producer_id(i), INT32_MAX);
+    if (!writers_[i].unsent.empty()) waits_since(config_.producer_id(i), writers_[i].unsent.front().due);
+  }
+  const model::Log& committed = past(partition).committed;
+  const model::Offset wanted = std::max(reading.position, reading.passed);
+  // After a bug of an old release, the history may still hold records that no log has.
+  if (wanted == model::kUnknownOffset || wanted >= committed.end()) return;
+  const RecordRange next = records_of(committed.batches[model::first_batch_at(committed, wanted)], wanted, wanted + 1);
+  if (partitions_[index(partition)].stored.count(next) == 0 || reading.read.count(next) > 0) return;
+  const std::span<const Entry> entries = entries_of(partition, next);
+  waits_since(next.producer, entries.empty() ? reader.since : entries.front().due);
+}
+
+void Ledger::balance_reads(Reader& reader, model::PartitionId partition) {
+  Reading& reading = reader.readings[number_of(partition)];
+  const model::Log& committed = past(partition).committed;
+  const model::Offset first =
+      reading.first != model::kUnknownOffset ? reading.first : reader.terms.first.value_or(committed.end());
+  RecordSet in_log;
+  in_log.add(committed);
+  reading.removed.add(reading.read);
+  const std::int64_t there = committed.end() - first + reading.removed.count_outside(in_log);
+  reader.figures.read += reading.count;
+  // A cut may have removed one of two copies, both of which the consumer has read.
+  reader.figures.committed += std::max(there, reading.count);
+  reader.figures.read_then_lost += reading.read.count_outside(partitions_[index(partition)].stored);
+  if (reading.read_offsets.count() + reading.skipped_offsets.count() != reading.passed - reading.first)
+    note_imbalance(reader.id, partition, "offsets behind the consumer were neither read nor skipped");
+  if (past(partition).gaps.empty() && reading.count != reading.read_offsets.count())
+    note_imbalance(reader.id, partition, "the records that were read are not the committed ones");
+}
+
+}  // namespace sim
