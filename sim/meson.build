@@ -3,12 +3,15 @@ subdir('kernel')
 # These files handle the events and facts of every run.
 run_sources = files(
   'run/alike.cpp',
-  'run/client_tallier.cpp',
   'run/expect.cpp',
   'run/fates.cpp',
   'run/figures.cpp',
   'run/impact/evidence.cpp',
   'run/impairment_spans.cpp',
+  'run/ledger/ledger.cpp',
+  'run/ledger/reads.cpp',
+  'run/ledger/record_set.cpp',
+  'run/ledger/writes.cpp',
   'run/milestones.cpp',
   'run/node_digests.cpp',
   'run/outage_tallier.cpp',
@@ -21,6 +24,18 @@ run_sources = files(
   'search/futures.cpp',
   'search/goal.cpp',
   'search/scout.cpp',
+)
+# These explain the harms of a finished run.
+impact_sources = files(
+  'run/impact/client_waits.cpp',
+  'run/impact/diagnosis.cpp',
+  'run/impact/episode.cpp',
+  'run/impact/episodes.cpp',
+  'run/impact/harms.cpp',
+  'run/impact/impairment_index.cpp',
+  'run/impact/open_path.cpp',
+  'run/impact/reasons.cpp',
+  'why/causes_of_episodes.cpp',
 )
 # These read the nodes' state. They share a unity group, so that an edit of that state recompiles few others.
 with_nodes = files(
@@ -53,12 +68,6 @@ sim_sources = with_nodes + files(
   'replay/outcome.cpp',
   'replay/outcome_judge.cpp',
   'replay/replay_plan.cpp',
-  'run/impact/diagnosis.cpp',
-  'run/impact/episode.cpp',
-  'run/impact/episodes.cpp',
-  'run/impact/harms.cpp',
-  'run/impact/impairment_index.cpp',
-  'run/impact/open_path.cpp',
   'search/aim.cpp',
   'search/cluster_search.cpp',
   'search/draw.cpp',
@@ -86,10 +95,18 @@ sim_run_lib = static_library(
   implicit_include_directories: false,
   dependencies: [sim_kernel_dep, threads_dep],
 )
+sim_impact_lib = static_library(
+  'sim_impact',
+  impact_sources,
+  include_directories: root,
+  implicit_include_directories: false,
+  override_options: not_hot,
+  dependencies: sim_kernel_dep,
+)
 sim_lib = static_library(
   'sim',
   sim_sources,
-  link_whole: sim_run_lib,
+  link_whole: [sim_run_lib, sim_impact_lib],
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,

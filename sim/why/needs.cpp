@@ -14,9 +14,6 @@
 namespace sim {
 namespace {
 
-// Events of all runs together: some seconds.
-constexpr std::uint64_t kEventsMost = 2'000'000;
-
 // A fact that comes with each record may come a moment earlier or later in another run.
 constexpr model::Duration kSameTime = model::seconds(1);
 constexpr model::Duration kMoment = model::milliseconds(100);
@@ -73,14 +70,11 @@ class Trials {
   Trials(const Plan& plan, const Finding& finding, std::uint64_t events)
       : plan_(plan), finding_(finding), events_(std::max<std::uint64_t>(events, 1)) {}
 
-  bool can_go_on() const { return spent_ + events_ <= kEventsMost; }
+  bool can_go_on() const { return spent_ + events_ <= kRerunEvents; }
 
   const Instead& found() const { return found_; }  // by the last run
   bool finds_without(const std::set<std::size_t>& left_out) {
-    Plan plan = plan_;
-    for (auto row = left_out.rbegin(); row != left_out.rend(); ++row) {
-      plan.faults.erase(plan.faults.begin() + static_cast<std::ptrdiff_t>(*row));
-    }
+    const Plan plan = without_faults(plan_, left_out);
     spent_ += events_;
     switch (finding_.kind) {
       case Finding::Kind::none:
@@ -127,6 +121,12 @@ class Trials {
 };
 
 }  // namespace
+
+Plan without_faults(Plan plan, const std::set<std::size_t>& rows) {
+  for (auto row = rows.rbegin(); row != rows.rend(); ++row)
+    plan.faults.erase(plan.faults.begin() + static_cast<std::ptrdiff_t>(*row));
+  return plan;
+}
 
 Finding finding_of_fact(const Plan& plan, const CausalRun& run, std::size_t fact) {
   const RecordedFact& told = run.outcome.facts[fact];

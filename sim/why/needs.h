@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,12 @@
 #include "sim/why/causes.h"
 
 namespace sim {
+
+// The reruns for one question may have this many events together, which takes a few seconds.
+inline constexpr std::uint64_t kRerunEvents = 2'000'000;
+
+// Returns the plan without these rows of Plan::faults.
+Plan without_faults(Plan plan, const std::set<std::size_t>& rows);
 
 // What a run showed, in a form that can be looked for in another run.
 struct Finding {

@@ -3,29 +3,14 @@
 #include <algorithm>
 
 #include "model/base/ensure.h"
-#include "model/client/librdkafka.h"
 
 namespace sim {
 namespace {
 
 Phase open_phase(PhaseKind kind, model::NodeId node = model::kNoNode) { return {kind, {}, kNoEnd, node}; }
 
-Phase until_repair(const Impairment& impairment, model::NodeId node) {
-  if (impairment.kind == Impairment::Kind::hung_disk) return open_phase(PhaseKind::hung_disk, node);
-  return open_phase(impairment.is_of_link() ? PhaseKind::link_repair : PhaseKind::fault_end, node);
-}
-
 Phase timed_phase(PhaseKind kind, Time until, model::NodeId node, std::string_view setting, model::Duration value) {
   return {kind, {}, until, node, setting, value.us / 1'000};
-}
-
-ImpairmentIndex::Spans only(bool (*is_wanted)(const Impairment&), ImpairmentIndex::Spans spans) {
-  std::erase_if(spans, [&](const ImpairmentSpan* span) { return !is_wanted(span->what); });
-  return spans;
-}
-
-bool swallows_packets(const Impairment& one) {
-  return one.kind == Impairment::Kind::no_power || one.kind == Impairment::Kind::cut;
 }
 
 model::NodeId other_end(const Impairment& impairment, model::NodeId leader) {
@@ -34,19 +19,31 @@ model::NodeId other_end(const Impairment& impairment, model::NodeId leader) {
 
 }  // namespace
 
+Phase until_repair(const Impairment& impairment, model::NodeId node) {
+  if (impairment.kind == Impairment::Kind::hung_disk) return open_phase(PhaseKind::hung_disk, node);
+  return open_phase(impairment.is_of_link() ? PhaseKind::link_repair : PhaseKind::fault_end, node);
+}
+
+ImpairmentIndex::Spans only(bool (*is_wanted)(const Impairment&), ImpairmentIndex::Spans spans) {
+  std::erase_if(spans, [&](const ImpairmentSpan* span) { return !is_wanted(span->what); });
+  return spans;
+}
+
 void blame(const ImpairmentIndex::Spans& spans, Causes& causes) {
   const ImpairmentIndex::Spans blocking = only(blocks, spans);
   for (const ImpairmentSpan* span : blocking.empty() ? spans : blocking) causes.insert(span->what);
 }
 
 void append_phase(std::vector<Phase>& phases, const Phase& next) {
-  if (phases.empty() || phases.back().kind != next.kind || phases.back().node != next.node)
+  if (phases.empty() || phases.back().kind != next.kind || phases.back().node != next.node ||
+      phases.back().setting != next.setting)
     return phases.push_back(next);
   phases.back().until = next.until;
 }
 
-Diagnosis::Diagnosis(const Plan& plan, const Evidence& evidence, const std::vector<ImpairmentSpan>& spans)
-    : config_(plan.config), evidence_(evidence), index_(plan.config, spans, evidence) {
+Diagnosis::Diagnosis(const Plan& plan, const Evidence& evidence, const std::vector<ImpairmentSpan>& spans,
+                     const std::vector<model::OpenGap>& gaps)
+    : config_(plan.config), evidence_(evidence), gaps_(gaps), index_(plan.config, spans, evidence) {
   if (!config_.is_kraft()) deciders_.push_back(model::kZooKeeper);
   for (std::size_t i = 1; i < config_.node_count(); ++i) {
     const model::NodeId node = model::node_id(i);
@@ -64,17 +61,14 @@ std::span<const PartitionStatus> Diagnosis::statuses_from(model::PartitionId par
 
 bool Diagnosis::needs_isr(const Harmed& harmed) const {
   if (harmed.kind == EpisodeKind::below_min_isr || harmed.awaits_commit) return true;
-  return config_.is_producer(harmed.node) && config_.producer(harmed.node).acks == model::Acks::all;
+  return config_.is_producer(harmed.node) && evidence_.of(harmed.node).acks == model::Acks::all;
 }
 
-// A consumer with a rack may read from a follower.
-model::NodeId Diagnosis::server_of(const Moment& now) const {
-  const auto sources = evidence_.sources.find({now.harmed.node, now.harmed.partition});
-  if (sources == evidence_.sources.end()) return now.status.leader;
-  const auto next = sources->second.upper_bound(now.at);
-  if (next == sources->second.begin()) return now.status.leader;
-  const model::NodeId source = std::prev(next)->second;
-  return now.status.isr.contains(source) ? source : now.status.leader;
+bool Diagnosis::is_down(model::NodeId node, Time at) const {
+  Spans found;
+  index_.of_node(node, at, at, found);
+  return std::ranges::any_of(found,
+                             [](const ImpairmentSpan* span) { return span->what.kind == Impairment::Kind::down; });
 }
 
 Diagnosis::Spans Diagnosis::on_path(const Moment& now) const {
@@ -136,13 +130,19 @@ std::optional<Phase> Diagnosis::without_controller(Time at, Causes& causes) cons
   const model::NodeId former = vacancy->node;
   Spans own;
   of_broker(former, model::kNoNode, vacancy->from, vacancy->from, own);
+  if (only(blocks, own).empty())
+    index_.of_link(former, model::node_id(former == model::node_id(1) ? 2 : 1), vacancy->from, vacancy->from, own);
   blame(own, causes);
   blame(found, causes);
-  const auto is_back_first = [&](const ImpairmentSpan* span) { return span->until == vacancy->until; };
-  if (std::ranges::any_of(own, is_back_first)) return open_phase(PhaseKind::fault_end, former);
+  for (const ImpairmentSpan* span : own) {
+    const bool stays = !vacancy->ended && span->until == kNoEnd && span->what.is_of_link();
+    if (span->until == vacancy->until || stays) return until_repair(span->what, former);
+  }
   if (!config_.is_kraft()) {
     const Time expiry = former == model::kNoNode ? kNoEnd : first_after(evidence_.of(former).session_ends, at);
-    return expiry <= vacancy->until ? session_phase(former, expiry) : open_phase(PhaseKind::controller_election);
+    if (expiry > vacancy->until) return open_phase(PhaseKind::controller_election);
+    const Time last_ping = expiry - config_.broker(former).zookeeper_session_timeout - config_.zookeeper_tick - kLate;
+    return at < last_ping ? Phase{PhaseKind::fault_end, {}, last_ping, former} : session_phase(former, expiry);
   }
   std::set<model::NodeId> absent;
   for (const ImpairmentSpan* span : only(blocks, found)) {
@@ -156,6 +156,34 @@ std::optional<Phase> Diagnosis::without_controller(Time at, Causes& causes) cons
     return open_phase(PhaseKind::controller_election);
   return timed_phase(PhaseKind::controller_election, kNoEnd, model::kNoNode, "controller.quorum.fetch.timeout.ms",
                      config_.quorum.controller_quorum_fetch_timeout);
+}
+
+// A session runs out only while its broker sends no heartbeats, and only within about one timeout before it ends.
+std::optional<Phase> Diagnosis::until_expiry(const Moment& now, model::NodeId broker, Time expiry) const {
+  const Phase phase = session_phase(broker, expiry);
+  Spans found;
+  of_broker(broker, model::kNoNode, now.at, now.at, found);
+  std::erase_if(found, [](const ImpairmentSpan* span) { return span->what.kind == Impairment::Kind::hung_disk; });
+  if (only(blocks, found).empty()) return std::nullopt;
+  // The check for expired sessions is periodic, and a refused registration is repeated only with the next heartbeat.
+  const model::Duration longest =
+      model::milliseconds(phase.value) * 9 / 8 +
+      (config_.is_kraft() ? config_.quorum.broker_heartbeat_interval : config_.zookeeper_tick);
+  // A session begins anew after a time without a controller.
+  const Time end = std::min(expiry, first_after(controller_changes_, now.at));
+  if (now.at >= end - longest) return phase;
+  now.next = std::min(now.next, end - longest);
+  return std::nullopt;
+}
+
+// Whether a controller would find enough working members of the ISR.
+bool Diagnosis::could_fail_over(const Moment& now) const {
+  const auto works = [&](model::NodeId member) {
+    Spans found;
+    index_.of_node(member, now.at, now.at, found);
+    return only(blocks, found).empty();
+  };
+  return std::ranges::count_if(now.status.isr, works) >= (needs_isr(now.harmed) ? now.status.min_insync_replicas : 1);
 }
 
 // Only the obstacles that last longest count: without the others, the wait would be just as long.
@@ -174,8 +202,9 @@ Phase Diagnosis::behind_obstacle(const Moment& now, const Spans& obstacles) cons
   if (end == last.until) {
     const bool is_locked_out = last.what.kind == Impairment::Kind::down &&
                                first_after(evidence_.of(absent).refused_registrations, last.from) < end;
-    return without_controller(now.at, now.causes)
-        .value_or(is_locked_out ? session_phase(absent, end) : until_repair(last.what, absent));
+    std::optional<Phase> phase = could_fail_over(now) ? without_controller(now.at, now.causes) : std::nullopt;
+    if (!phase && is_locked_out) phase = until_expiry(now, absent, end);
+    return phase.value_or(until_repair(last.what, absent));
   }
 
   // KRaft commits the fencing behind the changes of the partitions, sometimes a whole fetch later.
@@ -196,7 +225,9 @@ Phase Diagnosis::behind_obstacle(const Moment& now, const Spans& obstacles) cons
   if (!awaits_expiry || config_.is_kraft() || !only(blocks, of_zookeeper).empty()) {
     if (const auto phase = without_controller(now.at, now.causes)) return *phase;
   }
-  if (awaits_expiry) return session_phase(absent, expiry);
+  if (awaits_expiry) return until_expiry(now, absent, expiry).value_or(until_repair(last.what, absent));
+  // Something else has ended the obstacle, such as an operator or a shutdown.
+  if (!expires && now.at < end - kLate) return until_repair(last.what, absent);
   return open_phase(is_replaced ? PhaseKind::leader_election : PhaseKind::other);
 }
 
@@ -219,82 +250,16 @@ Phase Diagnosis::without_replicas(const Moment& now, Phase phase) const {
   return phase;
 }
 
-std::optional<Phase> Diagnosis::until_timeout(const Moment& now) const {
-  const Harmed& harmed = now.harmed;
-  const auto& timeouts = evidence_.timeouts;
-  auto timeout = std::ranges::upper_bound(timeouts, now.at, {}, &ClientTimeout::at);
-  // A batch that expires at the timeout ends its wait at the same instant.
-  for (; timeout != timeouts.end() && timeout->at <= harmed.stall_until; ++timeout) {
-    if (timeout->client != harmed.node) continue;
-    Spans found;
-    const bool writes = config_.is_producer(harmed.node);
-    const model::Duration limit =
-        writes ? config_.producer(harmed.node).request_timeout : config_.consumer(harmed.node).request_timeout;
-    // The fault that swallowed the request may be over by now.
-    const Time sent = timeout->is_connecting ? now.at : std::min(now.at, timeout->at - limit);
-    index_.of_node(timeout->broker, sent, now.at, found);
-    index_.of_link(harmed.node, timeout->broker, sent, now.at, found);
-    if (found.empty() && !now.status.replicas.contains(timeout->broker)) continue;
-    blame(found, now.causes);
-    if (timeout->is_connecting) return Phase{PhaseKind::connection_timeout, {}, timeout->at, harmed.node};
-    if ((writes ? config_.producer(harmed.node).library : config_.consumer(harmed.node).library) ==
-        model::Library::librdkafka) {
-      // The new connection that followed the previous timeout has had no answer either.
-      const auto earlier = std::ranges::lower_bound(
-          timeouts, timeout->at - model::librdkafka::kApiVersionsTimeout - kLate, {}, &ClientTimeout::at);
-      if (std::any_of(earlier, timeout, [&](const ClientTimeout& one) {
-            return one.client == harmed.node && one.broker == timeout->broker;
-          }))
-        return Phase{PhaseKind::connection_timeout, {}, timeout->at, harmed.node};
-      if (writes && config_.producer(harmed.node).delivery_timeout < limit)
-        return timed_phase(PhaseKind::request_timeout, timeout->at, harmed.node, "message.timeout.ms",
-                           config_.producer(harmed.node).delivery_timeout);
-      return timed_phase(PhaseKind::request_timeout, timeout->at, harmed.node,
-                         writes ? "socket.timeout.ms" : "consumer.socket.timeout.ms", limit);
-    }
-    // Brokers have a request.timeout.ms too, so the name has the prefix that --set needs.
-    return timed_phase(PhaseKind::request_timeout, timeout->at, harmed.node,
-                       writes ? "producer.request.timeout.ms" : "consumer.request.timeout.ms", limit);
-  }
-  if (harmed.node != model::kNoNode &&
-      first_after(evidence_.of(harmed.node).hanging_connects, harmed.from) < harmed.until) {
-    Spans found;
-    for (std::size_t i = 1; i <= config_.brokers.size(); ++i) {
-      index_.of_node(model::node_id(i), now.at, now.at, found);
-      index_.of_link(harmed.node, model::node_id(i), now.at, now.at, found);
-    }
-    found = only(swallows_packets, found);
-    blame(found, now.causes);
-    if (!found.empty()) return open_phase(PhaseKind::connection_timeout, harmed.node);
-  }
-  return std::nullopt;
-}
-
-// The cluster is ready for the client.
-Phase Diagnosis::at_client(const Moment& now) const {
-  if (const auto phase = until_timeout(now)) return *phase;
-  const Harmed& harmed = now.harmed;
-  // A request to the former leader hangs until that broker answers, even though the partition has a new leader.
-  const model::NodeId former = statuses_from(harmed.partition, harmed.stall_from).front().leader;
-  Spans hanging;
-  if (former != now.status.leader) of_broker(former, now.status.leader, now.at, now.at, hanging);
-  index_.of_link(harmed.node, former, now.at, now.at, hanging);
-  for (const ImpairmentSpan* span : only(blocks, hanging)) {
-    const bool outlasts = span->until <= harmed.stall_until || (!harmed.ended && harmed.node != model::kNoNode);
-    if (span->what.kind == Impairment::Kind::down || !outlasts) continue;
-    now.causes.insert(span->what);
-    return until_repair(span->what, former);
-  }
-  if (const Spans slow = only(slows, on_path(now)); !slow.empty()) {
-    blame(slow, now.causes);
-    const Impairment& first = slow.front()->what;
-    return open_phase(PhaseKind::slow_path, first.is_of_link() ? model::kNoNode : first.node);
-  }
-  return on_open_path(now);
-}
-
 Phase Diagnosis::phase_at(const Moment& now) const {
   const PartitionStatus& status = now.status;
+  if (now.harmed.node != model::kNoNode) {
+    const NodeEvents& client = evidence_.of(now.harmed.node);
+    for (const Time error : client.fatal_errors) {
+      const Time restart = first_after(client.starts, error);
+      if (error > now.at) now.next = std::min(now.next, error);
+      if (error <= now.at && now.at < restart) return {PhaseKind::client_error, {}, restart, now.harmed.node};
+    }
+  }
   if (status.is_below_min_isr && needs_isr(now.harmed) &&
       (status.leader != model::kNoNode || now.harmed.node == model::kNoNode)) {
     return without_replicas(
@@ -321,24 +286,6 @@ Phase Diagnosis::with_log_recovery(const Moment& now, Phase phase) const {
   return phase;
 }
 
-// A commit has the obstacles of a write with acks=all to the group's partition of __consumer_offsets.
-std::optional<Phase> Diagnosis::until_coordinator(const Moment& now, Time& next) const {
-  const model::NodeId consumer = now.harmed.node;
-  if (!config_.is_consumer(consumer)) return std::nullopt;
-  const std::map<Time, Time>& waits = evidence_.of(consumer).coordinator_waits;
-  const auto wait = waits.upper_bound(now.at);
-  if (wait == waits.end()) return std::nullopt;
-  next = std::min(next, wait->second > now.at ? wait->second : wait->first);
-  Harmed commit = now.harmed;
-  commit.partition = config_.consumer(consumer).offsets_partition();
-  commit.awaits_commit = true;
-  const auto statuses = statuses_from(commit.partition, now.at);
-  if (wait->second > now.at || statuses.empty() || statuses.front().at > now.at) return std::nullopt;
-  if (statuses.size() > 1) next = std::min(next, statuses[1].at);
-  const Phase inner = phase_at({commit, now.at, statuses.front(), now.causes});
-  return inner.node == consumer ? inner : Phase{PhaseKind::group_coordinator, {}, inner.until, consumer};
-}
-
 Causes Diagnosis::of_misreading(const Harmed& harmed) const {
   if (harmed.follows_truncation) return around(harmed);
   Causes causes;
@@ -349,7 +296,7 @@ Causes Diagnosis::of_misreading(const Harmed& harmed) const {
   }
   for (const auto& [until, from] : evidence_.of(harmed.node).commit_troubles) {
     if (harmed.from <= until && until <= harmed.until)
-      causes.merge(around({harmed.kind, harmed.node, config_.consumer(harmed.node).offsets_partition(), from, until}));
+      causes.merge(around({harmed.kind, harmed.node, evidence_.of(harmed.node).offsets, from, until}));
   }
   return causes;
 }
@@ -358,14 +305,13 @@ Diagnosed Diagnosis::of(const Harmed& harmed) const {
   Diagnosed found;
   for (Time at = harmed.from; at < harmed.until; at = found.phases.back().until) {
     Time next = std::min({harmed.until, index_.next_change(at), first_after(controller_changes_, at)});
-    Phase phase = open_phase(PhaseKind::other);
+    Phase phase = open_phase(PhaseKind::topic_creation);
     if (harmed.kind == EpisodeKind::no_controller) {
-      phase = without_controller(at, found.causes).value_or(phase);
+      phase = without_controller(at, found.causes).value_or(open_phase(PhaseKind::other));
     } else if (auto statuses = statuses_from(harmed.partition, at); !statuses.empty()) {
       if (statuses.front().at <= at) {
-        const Moment now{harmed, at, statuses.front(), found.causes};
-        const std::optional<Phase> held = until_coordinator(now, next);
-        phase = held ? *held : with_log_recovery(now, phase_at(now));
+        const Moment now{harmed, at, statuses.front(), found.causes, next};
+        phase = with_log_recovery(now, config_.is_consumer(harmed.node) ? of_consumer(now) : phase_at(now));
         statuses = statuses.subspan(1);
       }
       if (!statuses.empty()) next = std::min(next, statuses.front().at);

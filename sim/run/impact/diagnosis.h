@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "sim/run/impact/impairment_index.h"
+#include "sim/run/impact/mechanisms.h"
+#include "sim/run/run.h"
 
 namespace sim {
 
@@ -16,8 +18,9 @@ struct Diagnosed {
 
 class Diagnosis {
  public:
-  // The plan and the evidence outlive it.
-  Diagnosis(const Plan& plan, const Evidence& evidence, const std::vector<ImpairmentSpan>& spans);
+  // The plan, the evidence and the gaps outlive it.
+  Diagnosis(const Plan& plan, const Evidence& evidence, const std::vector<ImpairmentSpan>& spans,
+            const std::vector<model::OpenGap>& gaps);
 
   Diagnosed of(const Harmed& harmed) const;
   // For a harm without an obstacle: the impairments of the partition's replicas and of their links in that period.
@@ -28,42 +31,67 @@ class Diagnosis {
   bool was_moving(const Harmed& harmed) const;
   // What had taken the metadata log from voters before that time.
   Causes of_lost_metadata(Time at) const;
+  std::vector<EpisodeReason> reasons_of(const Episode& episode) const;
 
  private:
   using Spans = ImpairmentIndex::Spans;
-  // One moment of a harm. The functions that take it add the impairments that they blame to `causes`.
+  // One moment of a harm. The functions that take it add the impairments that they blame to `causes`, and lower
+  // `next` to the time at which their answer may change.
   struct Moment {
     const Harmed& harmed;
     Time at;
     const PartitionStatus& status;
     Causes& causes;
+    Time& next;
   };
 
   // Each returns a phase whose `until` is the latest time at which it may end.
   Phase phase_at(const Moment& now) const;
   Phase with_log_recovery(const Moment& now, Phase phase) const;
-  // Lowers `next` to the time at which such a wait begins or changes.
-  std::optional<Phase> until_coordinator(const Moment& now, Time& next) const;
+  std::optional<Phase> until_expiry(const Moment& now, model::NodeId broker, Time expiry) const;
+  bool could_fail_over(const Moment& now) const;
   Phase behind_obstacle(const Moment& now, const Spans& obstacles) const;
   Phase without_replicas(const Moment& now, Phase phase) const;
-  Phase at_client(const Moment& now) const;
-  std::optional<Phase> until_timeout(const Moment& now) const;
   std::optional<Phase> without_controller(Time at, Causes& causes) const;
   Phase session_phase(model::NodeId broker, Time until) const;
   Phase eviction_phase(model::NodeId leader, model::NodeId follower, Time until) const;
+
+  // In client_waits.cpp.
+  Phase of_consumer(const Moment& now) const;
+  Phase at_client(const Moment& now) const;
+  std::optional<Phase> until_coordinator(const Moment& now) const;
+  std::optional<Phase> until_answer(const Moment& now, model::NodeId link) const;
+  std::optional<Phase> until_reconnect(const Moment& now, model::NodeId link) const;
+  std::optional<Phase> until_metadata(const Moment& now) const;
+  std::optional<Phase> behind_stale_replica(const Moment& now) const;
+  const Route& route_of(model::NodeId client, model::PartitionId partition) const;
+  model::NodeId known_leader(const Moment& now) const;
+  model::NodeId read_replica(const Moment& now) const;  // kNoNode: the client turns to the leader
+  model::NodeId server_of(const Moment& now) const;
+
+  // In reasons.cpp.
+  bool gap_at(model::GapId id, const Harmed& harmed) const;
+  EpisodeReason of_failures(const Episode& episode, Time& middle) const;
+  void add_placement(const Episode& episode, model::PartitionId partition, Time at,
+                     std::vector<EpisodeReason>& reasons) const;
+  void add_read_replica(const Episode& episode, model::PartitionId partition, Time at,
+                        std::vector<EpisodeReason>& reasons) const;
+  void add_preferred_election(const Episode& episode, model::PartitionId partition,
+                              std::vector<EpisodeReason>& reasons) const;
 
   // In open_path.cpp: the waits in which no impairment lies between the client, the leader and the ISR.
   Phase on_open_path(const Moment& now) const;
   std::optional<Phase> until_eviction(const Moment& now) const;
   std::optional<Phase> until_informed(const Moment& now) const;
   std::optional<Phase> until_retransmission(const Moment& now) const;
-  // These two lower `next` to the time at which such a wait begins.
-  std::optional<Phase> until_next_fetch(const Moment& now, Time& next) const;
-  std::optional<Phase> while_saturated(const Moment& now, Time& next) const;
+  std::optional<Phase> retransmission_between(const Moment& now, model::NodeId a, model::NodeId b) const;
+  std::optional<Phase> until_copied(const Moment& now) const;
+  std::optional<Phase> until_next_fetch(const Moment& now) const;
+  std::optional<Phase> while_saturated(const Moment& now) const;
   Spans towards_controller(model::NodeId broker, Time from, Time until) const;
 
   bool needs_isr(const Harmed& harmed) const;
-  model::NodeId server_of(const Moment& now) const;
+  bool is_down(model::NodeId node, Time at) const;
   Spans on_path(const Moment& now) const;
   Time end_of_obstacle(const Moment& now, const ImpairmentSpan& obstacle) const;
   void of_broker(model::NodeId broker, model::NodeId leader, Time from, Time until, Spans& found) const;
@@ -72,10 +100,16 @@ class Diagnosis {
 
   const model::ClusterConfig& config_;
   const Evidence& evidence_;
+  const std::vector<model::OpenGap>& gaps_;
+  Route no_route_;
   ImpairmentIndex index_;
   std::vector<model::NodeId> deciders_;  // ZooKeeper, or the controllers of KRaft mode
   std::vector<Time> controller_changes_;
 };
+
+ImpairmentIndex::Spans only(bool (*is_wanted)(const Impairment&), ImpairmentIndex::Spans spans);
+// The wait for the end of an impairment of that node, or of one of its links.
+Phase until_repair(const Impairment& impairment, model::NodeId node);
 
 // Adds the impairments that block, or else all. A slow link does not explain a wait while something blocks the way.
 void blame(const ImpairmentIndex::Spans& spans, Causes& causes);

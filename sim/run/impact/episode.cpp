@@ -3,6 +3,8 @@
 #include <array>
 #include <tuple>
 
+#include "sim/run/impact/mechanisms.h"
+
 namespace sim {
 
 std::string_view name_of(EpisodeKind kind) {
@@ -15,18 +17,44 @@ std::string_view name_of(EpisodeKind kind) {
 }
 
 std::string_view name_of(PhaseKind kind) {
-  constexpr auto kNames = std::to_array<std::string_view>({"session_expiry",   "controller_election",
-                                                           "leader_election",  "isr_eviction",
-                                                           "eligible_replica", "isr_growth",
-                                                           "request_timeout",  "connection_timeout",
-                                                           "quorum_majority",  "group_coordinator",
-                                                           "log_recovery",     "hung_disk",
-                                                           "link_repair",      "fault_end",
-                                                           "stale_broker",     "retransmission",
-                                                           "fetch_backoff",    "slow_path",
-                                                           "network_limit",    "disk_limit",
-                                                           "catch_up",         "other"});
+  constexpr auto kNames = std::to_array<std::string_view>({"session_expiry",
+                                                           "controller_election",
+                                                           "leader_election",
+                                                           "isr_eviction",
+                                                           "eligible_replica",
+                                                           "isr_growth",
+                                                           "request_timeout",
+                                                           "connection_timeout",
+                                                           "quorum_majority",
+                                                           "group_coordinator",
+                                                           "log_recovery",
+                                                           "hung_disk",
+                                                           "bootstrap",
+                                                           "metadata_age",
+                                                           "client_error",
+                                                           "topic_creation",
+                                                           "link_repair",
+                                                           "fault_end",
+                                                           "stale_broker",
+                                                           "retransmission",
+                                                           "fetch_backoff",
+                                                           "reconnect_backoff",
+                                                           "client_metadata",
+                                                           "slow_path",
+                                                           "network_limit",
+                                                           "disk_limit",
+                                                           "follower_fetch",
+                                                           "catch_up",
+                                                           "other"});
   static_assert(kNames.size() == static_cast<std::size_t>(PhaseKind::other) + 1);
+  return kNames[static_cast<std::size_t>(kind)];
+}
+
+std::string_view name_of(ReasonKind kind) {
+  constexpr auto kNames = std::to_array<std::string_view>(
+      {"no_broker", "one_replica", "too_few_replicas", "no_spare_replica", "replica_copying", "only_dead_brokers",
+       "unreachable_replica", "stale_replica", "send_blocked", "limit_expired", "preferred_election", "open_gap"});
+  static_assert(kNames.size() == static_cast<std::size_t>(ReasonKind::open_gap) + 1);
   return kNames[static_cast<std::size_t>(kind)];
 }
 
@@ -39,7 +67,12 @@ model::Duration Episode::time_in(PhaseKind wait) const {
 }
 
 bool is_worse(const Episode& a, const Episode& b) {
-  return std::tuple(a.kind, b.records, b.length()) < std::tuple(b.kind, a.records, a.length());
+  const auto rank = [](const Episode& one) {
+    const bool is_slow = is_client_wait(one.kind) && !is_stop(one.kind);
+    return std::tuple(is_client_wait(one.kind) ? EpisodeKind::writes_stopped : one.kind, -one.records,
+                      -(is_slow ? one.longest_wait : one.length()).us, one.kind);
+  };
+  return rank(a) < rank(b);
 }
 
 }  // namespace sim

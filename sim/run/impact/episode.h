@@ -11,9 +11,8 @@
 
 namespace sim {
 
-// A record is late if it waits this long: a write from its scheduled time until its outcome, and a read from the commit
-// or an earlier acknowledgement until the consumer has the record. A wait that the client has asked for (linger.ms,
-// fetch.min.bytes) is added.
+// A record is late if it waits this long from the time when it was due at its producer: a write until its outcome, and
+// a read until the consumer has the record. A wait that a client has asked for (linger.ms, fetch.min.bytes) is added.
 inline constexpr model::Duration kLate = model::seconds(1);
 // A shorter time without a leader or a controller is an ordinary handover.
 inline constexpr model::Duration kNoticed = model::milliseconds(100);
@@ -22,7 +21,7 @@ inline constexpr model::Duration kWarmUp = model::seconds(5);
 // A network card or disk is saturated if it works for this share of the time between two samples.
 inline constexpr std::int64_t kSaturatedPercent = 90;
 
-// The kinds are ordered by severity, the worst first.
+// Harmed records come first, the worst first. The waits of clients and the states of the cluster follow.
 enum class EpisodeKind : std::uint8_t {
   metadata_lost,  // a leader of the quorum lacks committed metadata
   records_lost,
@@ -46,35 +45,20 @@ std::string_view name_of(EpisodeKind kind);
 constexpr bool counts_records(EpisodeKind kind) {
   return EpisodeKind::records_lost <= kind && kind <= EpisodeKind::records_reordered;
 }
+constexpr bool is_client_wait(EpisodeKind kind) {
+  return EpisodeKind::writes_stopped <= kind && kind <= EpisodeKind::reads_slow;
+}
+constexpr bool is_stop(EpisodeKind kind) {
+  return kind == EpisodeKind::writes_stopped || kind == EpisodeKind::reads_stopped;
+}
 constexpr bool is_misreading(EpisodeKind kind) {
   return kind == EpisodeKind::records_skipped || kind == EpisodeKind::records_read_again;
 }
 
-// What was waited for. Where partitions wait for different things, the kinds after fault_end count less and less.
-enum class PhaseKind : std::uint8_t {
-  session_expiry,
-  controller_election,
-  leader_election,
-  isr_eviction,
-  eligible_replica,  // no replica that may lead is available
-  isr_growth,        // the ISR is smaller than min.insync.replicas
-  request_timeout,
-  connection_timeout,
-  quorum_majority,
-  group_coordinator,  // a consumer could not commit, or fetch its commit
-  log_recovery,
-  hung_disk,
-  link_repair,     // the cluster did not work around a cut
-  fault_end,       // the cluster did not work around an absent process
-  stale_broker,    // a broker had not learned the current leader epoch
-  retransmission,  // TCP's timer outlasted the fault
-  fetch_backoff,   // a follower paused after a refused fetch
-  slow_path,       // a slow disk, a slow or lossy link, or a skewed clock
-  network_limit,
-  disk_limit,
-  catch_up,  // the client's next retry, and its backlog
-  other,
-};
+// mechanisms.h lists the values of these two.
+enum class PhaseKind : std::uint8_t;
+enum class ReasonKind : std::uint8_t;
+std::string_view name_of(ReasonKind kind);
 std::string_view name_of(PhaseKind kind);
 
 struct Phase {
@@ -84,6 +68,18 @@ struct Phase {
   std::string_view setting{};           // the Kafka setting that governs the wait; may be empty
   std::int64_t value = 0;               // of the setting, in the setting's own unit
   bool operator==(const Phase&) const = default;
+};
+
+// A placement, a setting or an open gap that lets the harm happen.
+struct EpisodeReason {
+  ReasonKind kind{};
+  model::NodeId node = model::kNoNode;
+  std::optional<model::PartitionId> partition{};  // the first of the episode's partitions to which it applies
+  std::string_view setting{};
+  std::int64_t value = 0, count = 0;
+  model::ErrorCode error = model::ErrorCode::none;
+  model::GapId gap = model::GapId::none;
+  bool operator==(const EpisodeReason&) const = default;
 };
 
 using Causes = std::set<Impairment>;
@@ -99,16 +95,23 @@ struct Episode {
   // Both are empty if the cause is unknown. An operator's act has no impairment, and a process may be down without a
   // fault.
   Causes impairments{};
-  std::vector<std::int32_t> faults{};           // ascending indexes into Outcome::faults
-  std::vector<Phase> phases{};                  // they cover a wait without gaps; empty for harmed records
-  std::vector<model::PartitionId> worst_hit{};  // those of `partitions` that suffered for at least half of the episode
+  std::vector<std::int32_t> faults{};  // ascending indexes into Outcome::faults
+  std::vector<Phase> phases{};         // they cover a wait without gaps; empty for harmed records
+  // Those of `partitions` that suffered for four fifths of the episode, and the longest period of any other one.
+  std::vector<model::PartitionId> worst_hit{};
+  model::Duration others_waited{};
+  std::vector<EpisodeReason> reasons{};
+  // Reruns have confirmed `faults` (sim/why/causes_of_episodes.h), or a single fault stood in the way. Otherwise
+  // `faults` has only candidates.
+  bool is_proven = false;
 
   model::Duration length() const { return until - from; }
   model::Duration time_in(PhaseKind wait) const;
   bool operator==(const Episode&) const = default;
 };
 
-// Orders by kind, and then by the number of records or the length.
+// Harmed records come first, by kind and number. The waits of clients follow, by the time for which a stop lasted or a
+// slow record waited, and then the states of the cluster.
 bool is_worse(const Episode& a, const Episode& b);
 
 }  // namespace sim

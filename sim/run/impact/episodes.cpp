@@ -81,15 +81,6 @@ std::vector<Phase> without_slivers(std::vector<Phase> phases) {
   return kept;
 }
 
-// Beside a blocked path, a slow one is no cause unless it takes longer than a client's ordinary back-off.
-void acquit_slowness(Episode& episode) {
-  if (episode.time_in(PhaseKind::slow_path) >= kLate * 2 || std::ranges::none_of(episode.impairments, blocks)) return;
-  std::erase_if(episode.impairments, slows);
-  for (Phase& phase : episode.phases) {
-    if (phase.kind == PhaseKind::slow_path) phase = {PhaseKind::other, phase.from, phase.until};
-  }
-}
-
 template <typename Id>
 void sort_unique(std::vector<Id>& ids) {
   std::sort(ids.begin(), ids.end());
@@ -126,7 +117,7 @@ class EpisodeFinder {
  public:
   EpisodeFinder(const Plan& plan, const Evidence& evidence, const Outcome& outcome,
                 const std::vector<ImpairmentSpan>& spans)
-      : plan_(plan), evidence_(evidence), outcome_(outcome), diagnosis_(plan, evidence, spans) {
+      : plan_(plan), evidence_(evidence), outcome_(outcome), diagnosis_(plan, evidence, spans, outcome.gaps) {
     for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
       const AppliedFault& applied = outcome.faults[i].applied;
       const FaultKind kind = plan.faults[applied.row].kind;
@@ -147,8 +138,13 @@ class EpisodeFinder {
       if (one.kind != EpisodeKind::no_controller) episode.partitions.push_back(one.partition);
     }
     for (const Harmed& one : periods) {
-      if (!episode.clients.empty() && (one.until - one.from) * 2 >= episode.length())
+      if (is_client_wait(episode.kind) && (one.until - one.from) * 5 >= episode.length() * 4)
         episode.worst_hit.push_back(one.partition);
+    }
+    sort_unique(episode.worst_hit);
+    for (const Harmed& one : periods) {
+      if (!std::ranges::binary_search(episode.worst_hit, one.partition))
+        episode.others_waited = std::max(episode.others_waited, one.until - one.from);
     }
     explain(periods, episode);
     if (first.kind == EpisodeKind::writes_slow || first.kind == EpisodeKind::reads_slow) classify(periods, episode);
@@ -180,13 +176,23 @@ class EpisodeFinder {
     return episode;
   }
 
-  // The fault that started a harm is the last one that had come by then.
-  std::int32_t trigger_of(const Episode& episode, Time from) const {
-    std::int32_t trigger = kNoFault;
-    for (const std::int32_t fault : episode.faults) {
-      if (trigger == kNoFault || outcome_.faults[static_cast<std::size_t>(fault)].applied.at <= from) trigger = fault;
+  // Adds what needs the whole episode.
+  void complete(Episode& episode) const {
+    episode.reasons = diagnosis_.reasons_of(episode);
+    const auto comes_earlier = [&](const RecordedFault& one) {
+      return !one.applied.undo && Time{0} <= one.applied.at && one.applied.at <= episode.until &&
+             plan_.faults[one.applied.row].kind != FaultKind::start;
+    };
+    const std::int64_t earlier = std::ranges::count_if(outcome_.faults, comes_earlier);
+    if (episode.faults.size() != 1) {
+      episode.is_proven = earlier == 0;
+      return;
     }
-    return trigger;
+    // A wait that is older than its only candidate has another cause too.
+    const bool is_wait = !counts_records(episode.kind) || episode.kind == EpisodeKind::records_failed;
+    const bool is_older =
+        is_wait && episode.from + kLate < outcome_.faults[static_cast<std::size_t>(episode.faults.front())].applied.at;
+    episode.is_proven = !is_older && (episode.is_proven || earlier == 1);
   }
 
  private:
@@ -207,8 +213,8 @@ class EpisodeFinder {
       if (!counts_records(one.kind) && !found.phases.empty()) waits.push_back(std::move(found.phases));
     }
     episode.phases = overlaid(std::move(waits));
-    acquit_slowness(episode);
     const bool has_obstacle = !episode.impairments.empty();
+    episode.is_proven = !episode.phases.empty() && std::ranges::any_of(episode.impairments, blocks);
     for (const Harmed& one : periods) {
       if (!has_obstacle && (counts_records(one.kind) || one.from <= episode.from + kLate || one.until == episode.until))
         episode.impairments.merge(diagnosis_.around(one));
@@ -243,8 +249,8 @@ class EpisodeFinder {
 
   void classify(std::span<const Harmed> periods, Episode& episode) const {
     const bool is_read = episode.kind == EpisodeKind::reads_slow;
-    const bool stalls = std::ranges::any_of(
-        periods, [&](const Harmed& one) { return (one.stall_until - one.stall_from) * 2 >= episode.length(); });
+    const bool stalls =
+        std::ranges::any_of(periods, [&](const Harmed& one) { return one.stall() * 2 >= episode.length(); });
     const bool is_only_slowed = std::ranges::any_of(episode.phases, [&](const Phase& phase) {
       return PhaseKind::slow_path <= phase.kind && phase.kind <= PhaseKind::disk_limit &&
              (phase.until - phase.from) * 2 >= episode.length();
@@ -261,8 +267,10 @@ class EpisodeFinder {
 
   bool is_warm_up(const Episode& episode) const {
     if (counts_records(episode.kind) || !episode.impairments.empty() || !episode.faults.empty()) return false;
-    return episode.ended && std::ranges::any_of(evidence_.of(episode.clients.front()).starts, [&](Time start) {
-             return start <= episode.from && episode.until <= start + kWarmUp;
+    // A consumer also waits while a producer connects.
+    return episode.ended && std::ranges::any_of(evidence_.nodes, [&](const NodeEvents& client) {
+             return std::ranges::any_of(
+                 client.starts, [&](Time start) { return start <= episode.from && episode.until <= start + kWarmUp; });
            });
   }
 
@@ -273,17 +281,25 @@ class EpisodeFinder {
   std::vector<std::size_t> acts_;  // of Outcome::faults
 };
 
-void blame_silence(const EpisodeFinder& finder, const std::vector<Episode>& episodes, model::NodeId client,
-                   Silence& silence) {
+// The fault that started a harm is the last one that had come by then.
+std::int32_t trigger_of(const Outcome& outcome, const Episode& episode, Time from) {
+  std::int32_t trigger = kNoFault;
+  for (const std::int32_t fault : episode.faults) {
+    if (trigger == kNoFault || outcome.faults[static_cast<std::size_t>(fault)].applied.at <= from) trigger = fault;
+  }
+  return trigger;
+}
+
+void blame_silence(const Outcome& outcome, model::NodeId client, Silence& silence) {
   if (silence.lasted <= kLate) return;
   model::Duration most = silence.lasted / 2;
-  for (const Episode& episode : episodes) {
+  for (const Episode& episode : outcome.impact.episodes) {
     const bool is_wait = !counts_records(episode.kind) || episode.kind == EpisodeKind::records_failed;
     const model::Duration shared =
         std::min(episode.until, silence.from + silence.lasted) - std::max(episode.from, silence.from);
     if (!is_wait || shared <= most || !std::ranges::binary_search(episode.clients, client)) continue;
     most = shared;
-    silence.fault = finder.trigger_of(episode, silence.from + kLate);
+    silence.fault = trigger_of(outcome, episode, silence.from + kLate);
   }
 }
 
@@ -334,6 +350,8 @@ std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::v
     same->faults.insert(same->faults.end(), next.faults.begin(), next.faults.end());
     sort_unique(same->faults);
     same->worst_hit.insert(same->worst_hit.end(), next.worst_hit.begin(), next.worst_hit.end());
+    same->others_waited = std::max(same->others_waited, next.others_waited);
+    same->is_proven = same->is_proven && next.is_proven;
     same->records += next.records;
     same->longest_wait = std::max(same->longest_wait, next.longest_wait);
     same->impairments.merge(next.impairments);
@@ -350,26 +368,63 @@ std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::v
 
 void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& forgotten, Outcome& outcome) {
   const std::vector<ImpairmentSpan> spans = spans_of(outcome.impairments);
-  const EpisodeFinder finder(plan, evidence, outcome, spans);
+  std::vector<ImpairmentSpan> felt = spans;
+  std::erase_if(felt, [&](const ImpairmentSpan& span) {
+    return span.what.fault != 0 && !is_measurable(plan, outcome.faults[span.what.fault - 1]);
+  });
+  const EpisodeFinder finder(plan, evidence, outcome, felt);
   std::vector<Episode> episodes = finder.of_clients();
   for (const Harmed& harmed : cluster_harms(evidence, plan.until)) episodes.push_back(finder.episode_of({&harmed, 1}));
   if (evidence.metadata_lost) episodes.push_back(finder.of_metadata(*evidence.metadata_lost, forgotten));
 
   Impact& impact = outcome.impact;
   impact.episodes = joined_episodes(std::move(episodes), outcome.faults);
+  for (Episode& episode : impact.episodes) finder.complete(episode);
   impact.timeouts = evidence.timeouts;
   impact.healthy_from = time_of_recovery(plan, evidence, spans, impact);
+  if (!outcome.faults.empty() && outcome.faults.back().applied.at >= Time{0})
+    impact.recovery =
+        std::max(impact.healthy_from.value_or(plan.until) - outcome.faults.back().applied.at, model::Duration{});
   for (PartitionOutage& outage : impact.outages) {
     const EpisodeKind kind =
         outage.kind == OutageKind::leaderless ? EpisodeKind::no_leader : EpisodeKind::below_min_isr;
     const Harmed harmed{kind, model::kNoNode, outage.partition, outage.from, outage.from + outage.longest()};
-    outage.why.fault = finder.trigger_of(finder.episode_of({&harmed, 1}), outage.from);
+    outage.why.fault = trigger_of(outcome, finder.episode_of({&harmed, 1}), outage.from);
+  }
+  name_triggers(plan, outcome);
+}
+
+bool is_measurable(const Plan& plan, const RecordedFault& recorded) {
+  const Fault& fault = plan.faults[recorded.applied.row];
+  constexpr std::int32_t kAsUsual = 1'000;
+  if (fault.kind == FaultKind::clock_rate) return 5 * std::abs(fault.per_mille - kAsUsual) >= kAsUsual;
+  if (fault.kind == FaultKind::lose) return recorded.effect.dropped > 0;
+  if (fault.kind != FaultKind::delay && fault.kind != FaultKind::slow_disk) return true;
+  if (fault.per_mille > kAsUsual && plan.config.data_takes_time) return true;
+  const model::Duration each =
+      fault.by + fault.jitter + plan.links.zk_write_max * std::max(fault.per_mille - kAsUsual, 0) / kAsUsual;
+  const std::int64_t held_up = recorded.effect.delayed + recorded.effect.slowed;
+  return held_up > 0 &&
+         (each * 10 >= kNoticed || each * held_up * 2 >= fault.lasts.value_or(plan.until - recorded.applied.at));
+}
+
+void name_triggers(const Plan& plan, Outcome& outcome) {
+  Impact& impact = outcome.impact;
+  for (const Episode& episode : impact.episodes) {
+    if (episode.kind != EpisodeKind::no_leader && episode.kind != EpisodeKind::below_min_isr) continue;
+    for (const model::PartitionId partition : episode.partitions) {
+      const auto outage = std::ranges::lower_bound(impact.outages, partition, {}, &PartitionOutage::partition);
+      if (outage != impact.outages.end() && outage->partition == partition && episode.from <= outage->from &&
+          outage->from < episode.until &&
+          (outage->kind == OutageKind::leaderless) == (episode.kind == EpisodeKind::no_leader))
+        outage->why.fault = trigger_of(outcome, episode, outage->from);
+    }
   }
   for (std::size_t i = 0; i < impact.producers.size(); ++i) {
-    blame_silence(finder, impact.episodes, plan.config.producer_id(i), impact.producers[i].silence);
+    blame_silence(outcome, plan.config.producer_id(i), impact.producers[i].silence);
   }
   for (std::size_t i = 0; i < impact.consumers.size(); ++i) {
-    blame_silence(finder, impact.episodes, plan.config.consumer_id(i), impact.consumers[i].silence);
+    blame_silence(outcome, plan.config.consumer_id(i), impact.consumers[i].silence);
   }
 }
 

@@ -18,5 +18,11 @@ std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::v
 // Adds the episodes, the time of recovery and the faults behind outages and silences. The outcome must have its
 // faults, impairments, totals and series.
 void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& forgotten, Outcome& outcome);
+// Takes the faults behind outages and silences from the episodes again.
+void name_triggers(const Plan& plan, Outcome& outcome);
+
+// False for a fault that is too weak to be proposed as a cause: a clock that is off by less than a fifth, a lossy link
+// that has lost nothing, or delays of less than 10 ms each that add up to less than half of the fault's time.
+bool is_measurable(const Plan& plan, const RecordedFault& recorded);
 
 }  // namespace sim

@@ -12,8 +12,7 @@ bool blocks(const Impairment& impairment) {
 
 bool slows(const Impairment& impairment) {
   using enum Impairment::Kind;
-  return impairment.kind == slow_disk || impairment.kind == delayed || impairment.kind == lossy ||
-         impairment.kind == skewed_clock;
+  return impairment.kind == slow_disk || impairment.kind == delayed || impairment.kind == lossy;
 }
 
 Time first_after(const std::vector<Time>& times, Time at) {

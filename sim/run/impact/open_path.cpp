@@ -57,37 +57,49 @@ std::optional<Phase> Diagnosis::until_informed(const Moment& now) const {
   return std::nullopt;
 }
 
-std::optional<Phase> Diagnosis::until_retransmission(const Moment& now) const {
-  std::vector<std::pair<model::NodeId, model::NodeId>> links;
-  for (const model::NodeId replica : now.status.replicas) {
-    links.emplace_back(now.harmed.node, replica);
-    if (replica == server_of(now) || (needs_isr(now.harmed) && now.status.isr.contains(replica)))
-      links.emplace_back(now.status.leader, replica);
-  }
-  for (const auto& [a, b] : links) {
-    const auto all = evidence_.retransmissions.find(std::minmax(a, b));
-    if (all == evidence_.retransmissions.end()) continue;
-    for (const Retransmission& one : all->second) {
-      const bool ends_wait = !now.harmed.ended || one.repeated <= now.harmed.until;
-      if (one.sent > now.at || one.repeated <= now.at || !ends_wait) continue;
-      Spans found;
-      index_.of_link(a, b, one.sent, now.at, found);
-      if (found.empty()) index_.of_node(b, one.sent, now.at, found);
-      blame(found, now.causes);
-      return Phase{PhaseKind::retransmission, {}, one.repeated, b};
-    }
+std::optional<Phase> Diagnosis::retransmission_between(const Moment& now, model::NodeId a, model::NodeId b) const {
+  const auto all = evidence_.retransmissions.find(std::minmax(a, b));
+  if (all == evidence_.retransmissions.end()) return std::nullopt;
+  for (const Retransmission& one : all->second) {
+    const bool ends_wait = !now.harmed.ended || one.repeated <= now.harmed.until;
+    if (one.sent > now.at || one.repeated <= now.at || !ends_wait) continue;
+    Spans found;
+    index_.of_link(a, b, one.sent, now.at, found);
+    if (found.empty()) index_.of_node(b, one.sent, now.at, found);
+    blame(found, now.causes);
+    return Phase{PhaseKind::retransmission, {}, one.repeated, b};
   }
   return std::nullopt;
 }
 
-std::optional<Phase> Diagnosis::until_next_fetch(const Moment& now, Time& next) const {
+std::optional<Phase> Diagnosis::until_retransmission(const Moment& now) const {
+  for (const model::NodeId replica : now.status.replicas) {
+    std::optional<Phase> phase = retransmission_between(now, now.harmed.node, replica);
+    if (!phase && (replica == server_of(now) || (needs_isr(now.harmed) && now.status.isr.contains(replica))))
+      phase = retransmission_between(now, now.status.leader, replica);
+    if (phase) return phase;
+  }
+  return std::nullopt;
+}
+
+std::optional<Phase> Diagnosis::until_copied(const Moment& now) const {
+  for (const model::NodeId follower : now.status.isr) {
+    const auto events = evidence_.replicas.find({follower, now.harmed.partition});
+    if (!needs_isr(now.harmed) || follower == now.status.leader || events == evidence_.replicas.end()) continue;
+    if (is_within(events->second.stalls, now.at, now.next))
+      return Phase{PhaseKind::follower_fetch, {}, kNoEnd, follower};
+  }
+  return std::nullopt;
+}
+
+std::optional<Phase> Diagnosis::until_next_fetch(const Moment& now) const {
   for (const model::NodeId follower : now.status.isr) {
     const auto events = evidence_.replicas.find({follower, now.harmed.partition});
     if (!needs_isr(now.harmed) || events == evidence_.replicas.end()) continue;
     const model::Duration backoff = config_.broker(follower).replica_fetch_backoff;
     const Time refusal = first_after(events->second.early_fetches, now.at - backoff);
     if (refusal > now.at) {
-      next = std::min(next, refusal);
+      now.next = std::min(now.next, refusal);
     } else if (!now.harmed.ended || refusal + backoff <= now.harmed.until) {
       return Phase{PhaseKind::fetch_backoff, {}, refusal + backoff, follower, "replica.fetch.backoff.ms",
                    backoff.us / 1'000};
@@ -96,32 +108,40 @@ std::optional<Phase> Diagnosis::until_next_fetch(const Moment& now, Time& next) 
   return std::nullopt;
 }
 
-std::optional<Phase> Diagnosis::while_saturated(const Moment& now, Time& next) const {
+std::optional<Phase> Diagnosis::while_saturated(const Moment& now) const {
   std::vector<model::NodeId> machines{server_of(now), now.harmed.node};
   if (needs_isr(now.harmed)) machines.insert(machines.end(), now.status.isr.begin(), now.status.isr.end());
   for (const model::NodeId machine : machines) {
     const std::vector<Saturation>& all = evidence_.of(machine).saturations;
     const auto found = std::ranges::upper_bound(all, now.at, {}, &Saturation::until);
     if (found == all.end()) continue;
-    if (found->from <= now.at) return Phase{found->kind, {}, std::min(next, found->until), machine};
-    next = std::min(next, found->from);
+    if (found->from <= now.at) return Phase{found->kind, {}, found->until, machine};
+    now.next = std::min(now.next, found->from);
   }
   return std::nullopt;
 }
 
 Phase Diagnosis::on_open_path(const Moment& now) const {
   const Harmed& harmed = now.harmed;
-  Time next = kNoEnd;
-  if (harmed.node == model::kNoNode) return {PhaseKind::other, {}, next};
+  if (harmed.node == model::kNoNode) return {PhaseKind::other, {}, kNoEnd};
+  const Spans slow = only(slows, on_path(now));
   std::optional<Phase> phase = until_eviction(now);
   if (!phase) phase = until_informed(now);
   if (!phase) phase = until_retransmission(now);
-  if (!phase) phase = until_next_fetch(now, next);
-  if (!phase) phase = while_saturated(now, next);
+  if (!phase) phase = until_next_fetch(now);
+  if (!phase && slow.empty()) phase = while_saturated(now);
   if (phase) return *phase;
   // Kafka's clients back off for about a second at most.
   const bool catches_up = !now.causes.empty() && harmed.ended && harmed.stall_until - now.at <= kLate * 2;
-  return catches_up ? Phase{PhaseKind::catch_up, {}, next, harmed.node} : Phase{PhaseKind::other, {}, next};
+  if (!catches_up && !harmed.awaits_commit && known_leader(now) != now.status.leader)
+    return {PhaseKind::client_metadata, {}, kNoEnd, harmed.node};
+  if (!slow.empty()) {
+    blame(slow, now.causes);
+    const Impairment& first = slow.front()->what;
+    return {PhaseKind::slow_path, {}, kNoEnd, first.is_of_link() ? model::kNoNode : first.node};
+  }
+  return until_copied(now).value_or(catches_up ? Phase{PhaseKind::catch_up, {}, kNoEnd, harmed.node}
+                                               : Phase{PhaseKind::other, {}, kNoEnd});
 }
 
 }  // namespace sim

@@ -1,0 +1,205 @@
+// The part of the Diagnosis for moments at which the cluster is ready, and the client's own reports explain its wait.
+#include <algorithm>
+
+#include "sim/run/impact/diagnosis.h"
+
+namespace sim {
+
+const Route& Diagnosis::route_of(model::NodeId client, model::PartitionId partition) const {
+  const auto route = evidence_.routes.find({client, partition});
+  return route == evidence_.routes.end() ? no_route_ : route->second;
+}
+
+model::NodeId Diagnosis::known_leader(const Moment& now) const {
+  const model::NodeId* leader = value_at(route_of(now.harmed.node, now.harmed.partition).leaders, now.at, now.next);
+  return leader == nullptr ? model::kNoNode : *leader;
+}
+
+model::NodeId Diagnosis::read_replica(const Moment& now) const {
+  const model::NodeId* replica = value_at(route_of(now.harmed.node, now.harmed.partition).replicas, now.at, now.next);
+  return replica == nullptr || now.harmed.awaits_commit ? model::kNoNode : *replica;
+}
+
+model::NodeId Diagnosis::server_of(const Moment& now) const {
+  const model::NodeId replica = read_replica(now);
+  return now.status.isr.contains(replica) ? replica : now.status.leader;
+}
+
+// The broker kNoNode stands for a consumer's connection to its coordinator.
+std::optional<Phase> Diagnosis::until_answer(const Moment& now, model::NodeId link) const {
+  const Harmed& harmed = now.harmed;
+  const auto states = evidence_.of(harmed.node).links.find(link);
+  if (states == evidence_.of(harmed.node).links.end()) return std::nullopt;
+  Time change = kNoEnd;
+  const model::LinkChanged* state = value_at(states->second, now.at, change);
+  now.next = std::min(now.next, change);
+  if (state == nullptr || state->state < model::LinkState::connecting) return std::nullopt;
+  const auto between = [&](Time from) {
+    Spans found;
+    index_.of_node(state->broker, from, now.at, found);
+    index_.of_link(harmed.node, state->broker, from, now.at, found);
+    return found;
+  };
+  for (const ClientTimeout& timeout : std::ranges::equal_range(evidence_.timeouts, change, {}, &ClientTimeout::at)) {
+    // A batch that expires at the timeout ends its wait at the same instant, or when the client next looks.
+    if (timeout.client != harmed.node || timeout.broker != state->broker || timeout.at > harmed.until) continue;
+    if (timeout.began > now.at) {
+      now.next = std::min(now.next, timeout.began);
+      continue;
+    }
+    // The fault that swallowed the request may be over by now.
+    const Spans found =
+        between(std::min(now.at, std::max(timeout.began, timeout.at - model::milliseconds(timeout.value))));
+    if (found.empty() && now.at < timeout.at - model::milliseconds(timeout.value) - kLate && !timeout.is_connecting) {
+      now.next = std::min(now.next, timeout.at - model::milliseconds(timeout.value) - kLate);
+      continue;
+    }
+    blame(found, now.causes);
+    return Phase{timeout.is_connecting ? PhaseKind::connection_timeout : PhaseKind::request_timeout,
+                 {},
+                 timeout.at,
+                 harmed.node,
+                 timeout.setting,
+                 timeout.value};
+  }
+  for (const ImpairmentSpan* span : between(now.at)) {
+    if (!blocks(span->what) || span->what.kind == Impairment::Kind::down ||
+        (harmed.ended && span->until > harmed.until))
+      continue;
+    now.causes.insert(span->what);
+    if (state->state == model::LinkState::connecting && span->until > harmed.until)
+      return Phase{PhaseKind::connection_timeout, {}, kNoEnd, harmed.node};
+    return until_repair(span->what, state->broker);
+  }
+  // TCP repeats an attempt to connect at growing intervals, too.
+  const Time since = std::prev(states->second.upper_bound(now.at))->first;
+  if (state->state != model::LinkState::connecting || change < since + kLate || (harmed.ended && change > harmed.until))
+    return retransmission_between(now, harmed.node, state->broker);
+  blame(between(since), now.causes);
+  return Phase{PhaseKind::retransmission, {}, change, state->broker};
+}
+
+std::optional<Phase> Diagnosis::until_reconnect(const Moment& now, model::NodeId link) const {
+  const auto& links = evidence_.of(now.harmed.node).links;
+  const auto states = links.find(link);
+  if (states == links.end()) return std::nullopt;
+  Time change = kNoEnd;
+  const model::LinkChanged* state = value_at(states->second, now.at, change);
+  if (state == nullptr || state->state != model::LinkState::backing_off) return std::nullopt;
+  // A shorter pause is part of catching up.
+  if (change <= std::prev(states->second.upper_bound(now.at))->first + kLate) return std::nullopt;
+  return Phase{PhaseKind::reconnect_backoff, {}, change, now.harmed.node, state->limit.setting, state->limit.value};
+}
+
+// The client has the wrong leader, or none.
+std::optional<Phase> Diagnosis::until_metadata(const Moment& now) const {
+  const model::NodeId client = now.harmed.node;
+  const NodeEvents& own = evidence_.of(client);
+  const model::NodeId* asked = value_at(own.metadata_sources, now.at, now.next);
+  if (asked != nullptr && *asked != model::kNoNode) return until_answer(now, *asked);
+  const model::Brokers* known = value_at(own.brokers, now.at, now.next);
+  Spans dead;
+  const auto is_dead = [&](model::NodeId broker) {
+    index_.of_node(broker, now.at, now.at, dead);
+    return is_down(broker, now.at);
+  };
+  Time answer = kNoEnd;
+  value_at(own.brokers, now.at, answer);
+  if (known != nullptr && !known->empty() && answer > now.at + kLate &&
+      gap_at(model::GapId::no_rebootstrap, now.harmed) && std::ranges::all_of(*known, is_dead)) {
+    blame(dead, now.causes);
+    return Phase{PhaseKind::bootstrap, {}, kNoEnd, client};
+  }
+  // A client opens no other connection for metadata while one attempt is under way (NetworkClient.leastLoadedNode).
+  for (const auto& [link, states] : own.links) {
+    Time change = kNoEnd;
+    const model::LinkChanged* state = value_at(states, now.at, change);
+    now.next = std::min(now.next, change);
+    if (state == nullptr || state->state == model::LinkState::open || change > answer) continue;
+    if (const auto phase = until_answer(now, link)) return phase;
+  }
+  const Time expiry = first_after(own.metadata_expiries, now.at);
+  const bool is_content = known_leader(now) != model::kNoNode && !is_down(known_leader(now), now.at);
+  if (is_content && expiry <= answer &&
+      (expiry <= now.harmed.until || (!now.harmed.ended && now.harmed.until > now.at + kWarmUp))) {
+    blame(towards_controller(known_leader(now), now.at, now.at), now.causes);
+    return Phase{PhaseKind::metadata_age, {}, expiry, client, own.metadata_age.setting, own.metadata_age.value};
+  }
+  return std::nullopt;
+}
+
+// A follower that has left the ISR keeps answering, so only the end of the lease takes the consumer away (KIP-392).
+std::optional<Phase> Diagnosis::behind_stale_replica(const Moment& now) const {
+  const model::NodeId replica = read_replica(now), client = now.harmed.node;
+  if (replica == model::kNoNode || replica == now.status.leader) return std::nullopt;
+  Spans own, upstream;
+  index_.of_node(client, now.at, now.at, own);
+  index_.of_node(replica, now.at, now.at, own);
+  index_.of_link(client, replica, now.at, now.at, own);
+  index_.of_link(now.status.leader, replica, now.at, now.at, upstream);
+  if (!only(blocks, own).empty() || (now.status.isr.contains(replica) && only(blocks, upstream).empty()))
+    return std::nullopt;
+  if (only(blocks, upstream).empty()) {
+    return retransmission_between(now, now.status.leader, replica)
+        .value_or(Phase{PhaseKind::follower_fetch, {}, kNoEnd, replica});
+  }
+  blame(upstream, now.causes);
+  const model::Limit age = evidence_.of(client).metadata_age;
+  return Phase{PhaseKind::metadata_age, {}, kNoEnd, client, age.setting, age.value};
+}
+
+Phase Diagnosis::at_client(const Moment& now) const {
+  const model::NodeId client = now.harmed.node, leader = known_leader(now), replica = read_replica(now);
+  const bool is_commit = config_.is_consumer(client) && now.harmed.awaits_commit;
+  std::optional<Phase> phase;
+  if (client != model::kNoNode && (!is_commit || now.harmed.partition == evidence_.of(client).offsets)) {
+    const model::NodeId target = is_commit ? model::kNoNode : replica == model::kNoNode ? leader : replica;
+    // A request to a former leader hangs until that broker answers, even though the client knows the new leader.
+    Time unused;
+    const model::NodeId* former =
+        value_at(route_of(client, now.harmed.partition).leaders, now.harmed.stall_from, unused);
+    if (is_commit || target != model::kNoNode) phase = until_answer(now, target);
+    if (!phase && former != nullptr && *former != model::kNoNode) phase = until_answer(now, *former);
+    if (!phase && leader != now.status.leader) phase = until_metadata(now);
+    if (!phase && (is_commit || leader == now.status.leader)) phase = until_reconnect(now, target);
+  }
+  return phase ? *phase : on_open_path(now);
+}
+
+// A commit has the obstacles of a write with acks=all to the group's partition of __consumer_offsets.
+std::optional<Phase> Diagnosis::until_coordinator(const Moment& now) const {
+  const model::NodeId consumer = now.harmed.node;
+  if (!is_within(evidence_.of(consumer).coordinator_waits, now.at, now.next)) return std::nullopt;
+  Harmed commit = now.harmed;
+  commit.partition = evidence_.of(consumer).offsets;
+  commit.awaits_commit = true;
+  const auto statuses = statuses_from(commit.partition, now.at);
+  if (statuses.empty() || statuses.front().at > now.at) return std::nullopt;
+  if (statuses.size() > 1) now.next = std::min(now.next, statuses[1].at);
+  const Phase inner = phase_at({commit, now.at, statuses.front(), now.causes, now.next});
+  return inner.node == consumer ? inner : Phase{PhaseKind::group_coordinator, {}, inner.until, consumer};
+}
+
+// A consumer that has read every committed record waits for whatever holds up the next write.
+Phase Diagnosis::of_consumer(const Moment& now) const {
+  const Harmed& harmed = now.harmed;
+  if (const auto phase = behind_stale_replica(now)) return *phase;
+  if (is_within(route_of(harmed.node, harmed.partition).backlogs, now.at, now.next)) {
+    const std::optional<Phase> held = until_coordinator(now);
+    return held ? *held : phase_at(now);
+  }
+  for (std::size_t i = 0; i < config_.producers.size(); ++i) {
+    const std::vector<std::size_t>& waits = route_of(config_.producer_id(i), harmed.partition).waits;
+    const auto wait =
+        std::ranges::upper_bound(waits, now.at, {}, [&](std::size_t one) { return evidence_.harmed[one].until; });
+    if (wait == waits.end()) continue;
+    const Harmed& write = evidence_.harmed[*wait];
+    now.next = std::min(now.next, write.from > now.at ? write.from : write.until);
+    if (write.from <= now.at) return phase_at({write, now.at, now.status, now.causes, now.next});
+  }
+  Harmed commit = harmed;
+  commit.awaits_commit = true;
+  return phase_at({commit, now.at, now.status, now.causes, now.next});
+}
+
+}  // namespace sim

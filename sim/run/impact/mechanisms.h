@@ -1,0 +1,57 @@
+// The ways in which a fault hurts: what clients wait for, and what in the cluster or the client lets the harm happen.
+#pragma once
+
+#include "sim/run/impact/episode.h"
+
+namespace sim {
+
+// What was waited for. Where partitions wait for different things, the kinds after fault_end count less and less.
+enum class PhaseKind : std::uint8_t {
+  session_expiry,
+  controller_election,
+  leader_election,
+  isr_eviction,
+  eligible_replica,  // no replica that may lead is available
+  isr_growth,        // the ISR is smaller than min.insync.replicas
+  request_timeout,
+  connection_timeout,
+  quorum_majority,
+  group_coordinator,  // a consumer could not commit, or fetch its commit
+  log_recovery,
+  hung_disk,
+  bootstrap,     // the client knows only dead brokers, and does not return to its bootstrap servers
+  metadata_age,  // the client has an old leader or read replica, and no error makes it ask again
+  client_error,  // the client has ended with a fatal error
+  topic_creation,
+  link_repair,        // the cluster did not work around a cut
+  fault_end,          // the cluster did not work around an absent process
+  stale_broker,       // a broker had not learned the current leader epoch
+  retransmission,     // TCP's timer outlasted the fault
+  fetch_backoff,      // a follower paused after a refused fetch
+  reconnect_backoff,  // the client pauses between attempts to connect
+  client_metadata,    // the client has not learned the leader yet
+  slow_path,          // a slow disk, or a slow or lossy link
+  network_limit,
+  disk_limit,
+  follower_fetch,  // a member of the ISR has not copied the records
+  catch_up,        // the client's next retry, and its backlog
+  other,
+};
+
+// The comments name the members of EpisodeReason that each kind sets.
+enum class ReasonKind : std::uint8_t {
+  no_broker,            // every broker is down
+  one_replica,          // `partition` has one replica, on `node`
+  too_few_replicas,     // `partition` has `count` replicas, fewer than `setting` demands
+  no_spare_replica,     // `partition` has `count` replicas, and `setting` demands all of them
+  replica_copying,      // `node` runs, but is not yet back in the ISR of `partition`
+  only_dead_brokers,    // the client `node` knows only dead brokers; `gap`
+  unreachable_replica,  // the leader sent the consumer to `node`, which the consumer cannot reach
+  stale_replica,        // the consumer keeps reading from `node`, which has left the ISR, until `setting` expires
+  send_blocked,         // send() blocked until `setting` expired, for `count` of the failed records
+  limit_expired,        // `count` of the failed records ended with `error`, at the limit `setting` if there is one
+  preferred_election,   // the controller gave `partition` back to `node`, as `setting` tells it to
+  open_gap,             // `gap`
+};
+
+}  // namespace sim

@@ -1,0 +1,152 @@
+// The part of the Diagnosis that finds the placements, settings and gaps behind an episode.
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "model/rules/gaps.h"
+#include "sim/run/impact/diagnosis.h"
+
+namespace sim {
+namespace {
+
+void add_reason(std::vector<EpisodeReason>& reasons, const EpisodeReason& reason) {
+  if (std::ranges::count(reasons, reason.kind, &EpisodeReason::kind) == 0) reasons.push_back(reason);
+}
+
+bool is_open_during(const model::OpenGap& gap, Time from, Time until) {
+  return gap.since.us <= until.us && (!gap.until || gap.until->us >= from.us);
+}
+
+}  // namespace
+
+bool Diagnosis::gap_at(model::GapId id, const Harmed& harmed) const {
+  return std::ranges::any_of(gaps_, [&](const model::OpenGap& gap) {
+    return gap.what.gap == id && is_open_during(gap, harmed.from, harmed.until);
+  });
+}
+
+// Returns the commonest way in which the episode's records failed, and sets `middle` to the time of a typical failure.
+EpisodeReason Diagnosis::of_failures(const Episode& episode, Time& middle) const {
+  struct Tally {
+    EpisodeReason reason;
+    std::vector<Time> times;
+  };
+  std::map<std::tuple<model::ErrorCode, std::string_view, std::int64_t>, Tally> ways;
+  for (const model::NodeId client : episode.clients) {
+    const auto& all = evidence_.of(client).failures;
+    auto next = std::ranges::lower_bound(all, episode.from, {}, [](const auto& one) { return one.first; });
+    for (; next != all.end() && next->first <= episode.until; ++next) {
+      const model::GaveUp& failure = next->second;
+      Tally& way = ways[{failure.error, failure.limit.setting, failure.limit.value}];
+      way.reason = {failure.was_blocked ? ReasonKind::send_blocked : ReasonKind::limit_expired,
+                    client,
+                    failure.partition,
+                    failure.limit.setting,
+                    failure.limit.value,
+                    way.reason.count + failure.count,
+                    failure.error};
+      way.times.push_back(next->first);
+    }
+  }
+  const auto most = std::ranges::max_element(ways, {}, [](const auto& way) { return way.second.reason.count; });
+  if (most == ways.end()) return {};
+  std::ranges::sort(most->second.times);
+  middle = most->second.times[most->second.times.size() / 2] - model::microseconds(1);
+  return most->second.reason;
+}
+
+void Diagnosis::add_placement(const Episode& episode, model::PartitionId partition, Time at,
+                              std::vector<EpisodeReason>& reasons) const {
+  const auto statuses = statuses_from(partition, at);
+  if (statuses.empty()) return;
+  const PartitionStatus& status = statuses.front();
+  const std::int64_t replicas = std::ssize(status.replicas), minimum = status.min_insync_replicas;
+  const bool is_wait =
+      is_stop(episode.kind) || episode.kind == EpisodeKind::records_failed || episode.kind == EpisodeKind::no_leader;
+  if (replicas == 1 && (episode.kind == EpisodeKind::records_lost || (is_wait && !status.is_led)))
+    add_reason(reasons, {ReasonKind::one_replica, status.replicas.front(), partition});
+  const bool needs_minimum = episode.kind == EpisodeKind::records_failed
+                                 ? evidence_.of(episode.clients.front()).acks == model::Acks::all
+                                 : episode.time_in(PhaseKind::isr_growth) * 2 > episode.length();
+  if (!status.is_below_min_isr || !needs_minimum) return;
+  if (replicas < minimum || (replicas == minimum && replicas > 1)) {
+    add_reason(reasons, {replicas < minimum ? ReasonKind::too_few_replicas : ReasonKind::no_spare_replica,
+                         model::kNoNode, partition, "min.insync.replicas", minimum, replicas});
+  }
+  for (const model::NodeId replica : model::without(status.replicas, status.isr)) {
+    Spans found;
+    of_broker(replica, status.leader, at - kLate, at + kLate, found);
+    if (config_.data_takes_time && status.is_led && only(blocks, found).empty())
+      add_reason(reasons, {ReasonKind::replica_copying, replica, partition});
+  }
+}
+
+void Diagnosis::add_read_replica(const Episode& episode, model::PartitionId partition, Time at,
+                                 std::vector<EpisodeReason>& reasons) const {
+  const model::NodeId client = episode.clients.front();
+  Time unused;
+  const model::NodeId* replica = value_at(route_of(client, partition).replicas, at, unused);
+  if (replica == nullptr || *replica == model::kNoNode) return;
+  Spans found;
+  index_.of_link(client, *replica, at, at, found);
+  const model::Limit age = evidence_.of(client).metadata_age;
+  if (!only(blocks, found).empty()) {
+    add_reason(reasons, {ReasonKind::unreachable_replica, *replica, partition});
+  } else if (episode.time_in(PhaseKind::metadata_age) * 2 > episode.length()) {
+    add_reason(reasons, {ReasonKind::stale_replica, *replica, partition, age.setting, age.value});
+  }
+}
+
+// Only a preferred election replaces a working leader by the first replica, and leaves the ISR as it is.
+void Diagnosis::add_preferred_election(const Episode& episode, model::PartitionId partition,
+                                       std::vector<EpisodeReason>& reasons) const {
+  const auto statuses = statuses_from(partition, episode.from - kLate);
+  for (std::size_t i = 1; i < statuses.size() && statuses[i].at <= episode.from + kLate; ++i) {
+    const PartitionStatus &before = statuses[i - 1], &after = statuses[i];
+    if (before.is_led && before.isr == after.isr && before.replicas == after.replicas &&
+        before.leader != after.leader && after.leader == after.replicas.front())
+      add_reason(reasons, {ReasonKind::preferred_election, after.leader, partition, "auto.leader.rebalance.enable", 1});
+  }
+}
+
+std::vector<EpisodeReason> Diagnosis::reasons_of(const Episode& episode) const {
+  std::vector<EpisodeReason> reasons;
+  Time middle = episode.from + episode.length() / 2;
+  const EpisodeReason limit =
+      episode.kind == EpisodeKind::records_failed ? of_failures(episode, middle) : EpisodeReason{};
+  bool has_broker = false;
+  for (std::size_t i = 1; i <= config_.brokers.size() && !has_broker; ++i)
+    has_broker = !is_down(model::node_id(i), middle);
+  if (!has_broker && (is_stop(episode.kind) || limit.count > 0)) reasons.push_back({ReasonKind::no_broker});
+  for (const model::PartitionId partition : episode.worst_hit.empty() ? episode.partitions : episode.worst_hit) {
+    if (has_broker) add_placement(episode, partition, middle, reasons);
+    if (is_client_wait(episode.kind)) add_read_replica(episode, partition, middle, reasons);
+    if (episode.faults.empty()) add_preferred_election(episode, partition, reasons);
+  }
+  std::vector<Phase> phases = episode.phases;
+  if (limit.partition)
+    phases = of({episode.kind, limit.node, *limit.partition, middle, middle + model::microseconds(1)}).phases;
+  for (const Phase& phase : phases) {
+    if (phase.kind == PhaseKind::bootstrap)
+      add_reason(reasons,
+                 {.kind = ReasonKind::only_dead_brokers, .node = phase.node, .gap = model::GapId::no_rebootstrap});
+    const bool is_left_to_tcp = phase.kind == PhaseKind::connection_timeout && phase.setting.empty();
+    if (is_left_to_tcp && gap_at(model::GapId::no_connect_timeout, {.from = phase.from, .until = phase.until}))
+      add_reason(reasons, {.kind = ReasonKind::open_gap, .gap = model::GapId::no_connect_timeout});
+  }
+  // A bug is a reason for a lasting wait if it has kept a liveness invariant from holding in one of its partitions.
+  for (const model::OpenGap& gap : gaps_) {
+    if (episode.ended || !gap.what.has_partition || !is_open_during(gap, middle, episode.until) ||
+        model::row_of(gap.what.gap).kind != model::GapKind::kafka_bug ||
+        !std::ranges::binary_search(episode.partitions, gap.what.partition))
+      continue;
+    for (std::size_t i = 0; i < model::invariants().size(); ++i) {
+      if (model::contains(gap.suspended, i) && model::invariants()[i].kind == model::InvariantKind::liveness)
+        add_reason(reasons, {.kind = ReasonKind::open_gap, .partition = gap.what.partition, .gap = gap.what.gap});
+    }
+  }
+  if (limit.count > 0) reasons.push_back(limit);
+  return reasons;
+}
+
+}  // namespace sim

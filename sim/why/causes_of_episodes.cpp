@@ -1,0 +1,167 @@
+#include "sim/why/causes_of_episodes.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "sim/run/impact/episodes.h"
+#include "sim/why/needs.h"
+
+namespace sim {
+namespace {
+
+using Rows = std::vector<std::size_t>;  // of Plan::faults
+
+// A wait that is just as long may count as slow in one run, and as stopped in another.
+EpisodeKind family_of(EpisodeKind kind) {
+  if (kind == EpisodeKind::writes_slow) return EpisodeKind::writes_stopped;
+  return kind == EpisodeKind::reads_slow || kind == EpisodeKind::lag_growing ? EpisodeKind::reads_stopped : kind;
+}
+
+// In another run, the same harm may come this much earlier or later.
+model::Duration slack_of(const Episode& episode) { return std::max(kLate, episode.length() / 5); }
+
+bool keeps_size(const Episode& episode, const std::vector<Episode>& others) {
+  const auto is_most = [](std::int64_t part, std::int64_t whole) { return 5 * part >= 4 * whole; };
+  const std::vector<model::PartitionId>& wanted = episode.worst_hit.empty() ? episode.partitions : episode.worst_hit;
+  std::set<model::PartitionId> hit;
+  std::int64_t records = 0;
+  model::Duration length, longest_wait;
+  Time covered = episode.from - slack_of(episode);
+  for (const Episode& other : others) {
+    const bool shares_client =
+        episode.clients.empty() || std::ranges::find_first_of(other.clients, episode.clients) != other.clients.end();
+    if (family_of(other.kind) != family_of(episode.kind) || !shares_client || other.from > episode.until + kLate ||
+        other.until < episode.from - kLate)
+      continue;
+    if (episode.kind == EpisodeKind::metadata_lost) return true;
+    std::vector<model::PartitionId> shared;
+    std::ranges::set_intersection(wanted, other.partitions, std::back_inserter(shared));
+    if (shared.empty() && !wanted.empty() && !counts_records(episode.kind)) continue;
+    hit.insert(shared.begin(), shared.end());
+    records += other.records;
+    longest_wait = std::max(longest_wait, other.longest_wait);
+    const Time from = std::max(other.from, covered);
+    covered = std::max(from, std::min(other.until, episode.until + slack_of(episode)));
+    length = length + (covered - from);
+  }
+  if (counts_records(episode.kind)) return is_most(records, episode.records);
+  // A long period of slightly late records is not the same harm as one long wait.
+  return is_most(length.us, episode.length().us) && longest_wait * 2 >= episode.longest_wait &&
+         is_most(std::ssize(hit), std::ssize(wanted));
+}
+
+class CauseProver {
+ public:
+  CauseProver(const Plan& plan, const Outcome& outcome) : plan_(plan), outcome_(outcome) {
+    for (const Episode& episode : outcome.impact.episodes) {
+      // A loss may be found at any later time.
+      if (!episode.is_proven)
+        until_ = std::max(until_, counts_records(episode.kind) ? plan.until : episode.until + slack_of(episode));
+    }
+    until_ = std::min(until_, plan.until);
+  }
+
+  void prove(Episode& episode) {
+    is_spent_ = false;
+    Rows candidates;
+    for (const std::int32_t fault : episode.faults) add_row(static_cast<std::size_t>(fault), candidates);
+    Rows needed = needed_of(candidates, episode);
+    // Faults without a measurable effect are tried only if no other fault explains the episode.
+    for (const bool wants_measurable : {true, false}) {
+      if (!needed.empty()) break;
+      for (std::size_t i = 0; i < outcome_.faults.size(); ++i) {
+        if (precedes(i, episode) && is_measurable(plan_, outcome_.faults[i]) == wants_measurable)
+          add_row(i, candidates);
+      }
+      if (!happens_without({candidates.begin(), candidates.end()}, episode)) needed = needed_of(candidates, episode);
+    }
+    if (!is_spent_) keep_only(needed, episode);
+  }
+
+ private:
+  std::size_t row_of(std::int32_t fault) const { return outcome_.faults[static_cast<std::size_t>(fault)].applied.row; }
+
+  void add_row(std::size_t fault, Rows& rows) const {
+    if (const std::size_t row = outcome_.faults[fault].applied.row; std::ranges::count(rows, row) == 0)
+      rows.push_back(row);
+  }
+
+  // Without a repair or a topic, the rerun would answer another question.
+  bool precedes(std::size_t fault, const Episode& episode) const {
+    const AppliedFault& applied = outcome_.faults[fault].applied;
+    const FaultKind kind = plan_.faults[applied.row].kind;
+    return !applied.undo && Time{0} <= applied.at && applied.at <= episode.until && kind != FaultKind::start &&
+           kind != FaultKind::resume && kind != FaultKind::heal && kind != FaultKind::create_topic;
+  }
+
+  bool happens_without(const std::set<std::size_t>& rows, const Episode& episode) {
+    if (rows.empty()) return true;
+    auto known = reruns_.find(rows);
+    if (known == reruns_.end()) {
+      is_spent_ = is_spent_ || events_ + outcome_.events > kRerunEvents;
+      if (is_spent_) return false;
+      Plan plan = without_faults(plan_, rows);
+      plan.seed = outcome_.seed;
+      plan.until = until_;
+      plan.expectations.clear();
+      Outcome rerun = run(plan, {.keep_figures = true});
+      // The set-up and the samples of a run cost about as much as one event for each partition and sample.
+      events_ += rerun.events + plan.config.partitions.size() * rerun.impact.series.samples.size();
+      known = reruns_.emplace(rows, std::move(rerun.impact.episodes)).first;
+    }
+    return keeps_size(episode, known->second);
+  }
+
+  // If two faults can replace each other, the one that comes first in `rows` stays.
+  Rows needed_of(const Rows& rows, const Episode& episode) {
+    std::set<std::size_t> removed;
+    Rows needed;
+    for (std::size_t i = rows.size(); i-- > 0;) {
+      removed.insert(rows[i]);
+      if (happens_without(removed, episode)) continue;
+      removed.erase(rows[i]);
+      needed.push_back(rows[i]);
+    }
+    return needed;
+  }
+
+  void keep_only(const Rows& needed, Episode& episode) const {
+    const auto is_dropped = [&](std::int32_t fault) { return std::ranges::count(needed, row_of(fault)) == 0; };
+    std::erase_if(episode.faults, is_dropped);
+    std::erase_if(episode.impairments, [&](const Impairment& one) {
+      return one.fault != 0 && is_dropped(static_cast<std::int32_t>(one.fault) - 1);
+    });
+    for (auto fault = static_cast<std::int32_t>(outcome_.faults.size()); fault-- > 0;) {
+      const auto has_same_row = [&](std::int32_t other) { return row_of(other) == row_of(fault); };
+      if (!is_dropped(fault) && precedes(static_cast<std::size_t>(fault), episode) &&
+          std::ranges::none_of(episode.faults, has_same_row))
+        episode.faults.push_back(fault);
+    }
+    std::ranges::sort(episode.faults);
+    episode.is_proven = true;
+  }
+
+  const Plan& plan_;
+  const Outcome& outcome_;
+  Time until_;
+  std::map<std::set<std::size_t>, std::vector<Episode>> reruns_;  // by the rows that are removed
+  std::uint64_t events_ = 0;
+  bool is_spent_ = false;  // the present episode has needed a rerun beyond the limit
+};
+
+}  // namespace
+
+void prove_causes(const Plan& plan, Outcome& outcome) {
+  std::vector<Episode*> unproven;
+  for (Episode& episode : outcome.impact.episodes) {
+    if (!episode.is_proven) unproven.push_back(&episode);
+  }
+  if (unproven.empty()) return;
+  std::ranges::stable_sort(unproven, [](const Episode* a, const Episode* b) { return is_worse(*a, *b); });
+  CauseProver prover(plan, outcome);
+  for (Episode* episode : unproven) prover.prove(*episode);
+  name_triggers(plan, outcome);
+}
+
+}  // namespace sim
