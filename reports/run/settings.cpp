@@ -50,7 +50,7 @@ bool is_kafka_setting(std::string_view field) {
   return field != "name" && field != "topic" && field != "interval" && field != "count" && field != "batch_records" &&
          field != "metadata_record_bytes" && field != "first_metadata_max" && field != "group_join" &&
          field != "record_bytes" && field != "burst" && field != "ack_timeout" && field != "buffer_records" &&
-         field != "fetch_error_backoff";
+         field != "fetch_error_backoff" && field != "api_version_request_timeout";
 }
 
 template <typename T>
@@ -68,7 +68,10 @@ std::vector<Setting> rows_of(const T& settings) {
 
 // Gives the rows of a Java client the keys of librdkafka, and appends those that only librdkafka has.
 std::vector<Setting> librdkafka_rows(std::vector<Setting> rows, const std::vector<Setting>& own) {
-  std::erase_if(rows, [](const Setting& row) { return row.key == "buffer.memory" || row.key == "max.block.ms"; });
+  std::erase_if(rows, [](const Setting& row) {
+    return row.key == "buffer.memory" || row.key == "max.block.ms" ||
+           row.key == "socket.connection.setup.timeout.max.ms";
+  });
   for (Setting& row : rows) {
     if (row.key == "request.timeout.ms") row.key = "socket.timeout.ms";
     if (row.key == "metadata.max.age.ms") row.key = "topic.metadata.refresh.interval.ms";
@@ -151,6 +154,7 @@ std::vector<Setting> settings_of(const model::ProducerConfig& producer) {
   return librdkafka_rows(
       rows_of(producer),
       {{"request.timeout.ms", value_text("", producer.ack_timeout)},
+       {"api.version.request.timeout.ms", value_text("", producer.api_version_request_timeout)},
        {"queue.buffering.max.messages", std::to_string(producer.buffer_records)},
        {"queue.buffering.max.kbytes", std::to_string(producer.buffer_memory / 1'024)},
        {"partitioner", producer.key_hash == model::KeyHash::crc32 ? "consistent_random" : "murmur2_random"}});
@@ -159,7 +163,9 @@ std::vector<Setting> settings_of(const model::ConsumerConfig& consumer) {
   std::vector<Setting> rows = rows_of(consumer);
   rows.push_back({"group.id", consumer.group_id.empty() ? "none" : consumer.group_id});
   if (consumer.library == model::Library::java) return rows;
-  return librdkafka_rows(rows, {{"fetch.error.backoff.ms", value_text("", consumer.fetch_error_backoff)}});
+  return librdkafka_rows(rows,
+                         {{"fetch.error.backoff.ms", value_text("", consumer.fetch_error_backoff)},
+                          {"api.version.request.timeout.ms", value_text("", consumer.api_version_request_timeout)}});
 }
 std::vector<Setting> settings_of(const model::QuorumSettings& settings) { return rows_of(settings); }
 

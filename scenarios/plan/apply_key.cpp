@@ -127,6 +127,8 @@ Complaint read_value(const Setting<Owner>& row, std::string_view text, std::int6
 }
 
 constexpr std::string_view kBrokerRack = "broker.rack";
+// The keys of KIP-601 begin with this text. Brokers and Java clients got them in the same release.
+constexpr std::string_view kSetupTimeouts = "socket.connection.setup.timeout.";
 
 template <typename Owner>
 std::string hint_for_unknown(std::string_view key) {
@@ -173,7 +175,9 @@ std::string full_key(std::string_view key) {
 // The change that brought a key which the version does not have yet; nullptr: it has the key.
 template <typename Owner>
 const model::Change* later_change(std::string_view version, std::string_view key) {
-  const model::Change* change = version.empty() ? nullptr : model::change_that_brought(full_key<Owner>(key));
+  if (version.empty()) return nullptr;
+  const model::Change* change = model::change_that_brought(full_key<Owner>(key));
+  if (change == nullptr && key.starts_with(kSetupTimeouts)) change = model::change_that_brought(key);
   const std::optional<model::Release> release = model::release_of(version);
   return change == nullptr || !release || model::has(*release, *change) ? nullptr : change;
 }
@@ -200,6 +204,14 @@ Complaint apply(const Setting<Owner>& row, std::string_view text, Owner& owner) 
   std::int64_t value = 0;
   Complaint complaint = read_value(row, text, value);
   if (complaint.message.empty()) row.set(owner, value);
+  if constexpr (requires { owner.library; }) {
+    // Stored scenarios may give these keys any value, because older releases of Fencepost did not read them.
+    const bool was_ignored = row.key.starts_with(kSetupTimeouts) || row.key == "api.version.request.timeout.ms";
+    if (was_ignored && !complaint.message.empty()) {
+      complaint.is_warning = true;
+      complaint.message += ", so the value is ignored";
+    }
+  }
   return complaint;
 }
 
@@ -330,7 +342,8 @@ std::optional<std::string> last_value_in(const std::vector<std::string>& setting
   const std::string prefix = std::string(key) + "=";
   std::optional<std::string> last;
   for (const std::string& setting : settings) {
-    if (setting.starts_with(prefix)) last = setting.substr(prefix.size());
+    if (setting.starts_with(prefix) || setting.starts_with("broker." + prefix))
+      last = setting.substr(setting.find('=') + 1);
   }
   return last;
 }

@@ -85,8 +85,6 @@
 "session.timeout.ms",
 "share.acknowledgement.mode",
 "share.acquire.mode",
-"socket.connection.setup.timeout.max.ms",
-"socket.connection.setup.timeout.ms",
 "ssl.cipher.suites",
 "ssl.enabled.protocols",
 "ssl.endpoint.identification.algorithm",

@@ -22,11 +22,12 @@ struct Home {
   KeyOwner owner{};
   std::string_view kind;   // "a broker key of Kafka"
   std::string_view whose;  // "the cluster"
+  std::string_view prefix;
 };
-constexpr std::array<Home, 4> kHomes{{{KeyOwner::cluster, "a broker key of Kafka", "the cluster"},
-                                      {KeyOwner::topic, "a topic key of Kafka", "a topic"},
-                                      {KeyOwner::producer, "a producer key of Kafka", "a producer"},
-                                      {KeyOwner::consumer, "a consumer key of Kafka", "a consumer"}}};
+constexpr std::array<Home, 4> kHomes{{{KeyOwner::cluster, "a broker key of Kafka", "the cluster", "broker."},
+                                      {KeyOwner::topic, "a topic key of Kafka", "a topic", "topic."},
+                                      {KeyOwner::producer, "a producer key of Kafka", "a producer", "producer."},
+                                      {KeyOwner::consumer, "a consumer key of Kafka", "a consumer", "consumer."}}};
 const Home* find_home(std::string_view key) {
   const auto home =
       std::find_if(kHomes.begin(), kHomes.end(), [&](const Home& row) { return is_key_of(row.owner, key); });
@@ -50,6 +51,17 @@ bool is_key_of(KeyOwner owner, std::string_view key) {
       return is_known<ConsumerConfig>(key);
   }
   return false;
+}
+
+ScopedKey scoped_key_of(std::string_view written) {
+  if (find_home(written) != nullptr) return {written};
+  for (const Home& home : kHomes) {
+    if (!written.starts_with(home.prefix)) continue;
+    const std::string_view key = written.substr(home.prefix.size());
+    // Many keys begin with "broker." or "topic.", and a misspelt one needs its whole name for the hint.
+    if (home.owner >= KeyOwner::producer || is_key_of(home.owner, key)) return {key, home.owner};
+  }
+  return {written};
 }
 
 std::string home_of_key(std::string_view key) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -60,6 +61,15 @@ bool is_unmodelled(std::string_view key) {
                      [&](std::string_view begin) { return key.size() > begin.size() && key.starts_with(begin); }) &&
          meant_in_family(key).empty();
 }
+
+// A key of `--set`, without the prefix that selects its owner: "broker.", "topic.", "producer." or "consumer.".
+struct ScopedKey {
+  std::string_view key;
+  std::optional<KeyOwner> only{};
+  bool reaches(KeyOwner owner) const { return !only || *only == owner; }
+};
+// A key of Kafka that begins like a prefix, such as broker.session.timeout.ms, stays whole.
+ScopedKey scoped_key_of(std::string_view written);
 
 // "a broker key of Kafka"
 std::string_view kind_of(KeyOwner owner);

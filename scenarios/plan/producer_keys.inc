@@ -83,8 +83,6 @@
 "security.protocol",
 "security.providers",
 "send.buffer.bytes",
-"socket.connection.setup.timeout.max.ms",
-"socket.connection.setup.timeout.ms",
 "ssl.cipher.suites",
 "ssl.enabled.protocols",
 "ssl.endpoint.identification.algorithm",

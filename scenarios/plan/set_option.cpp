@@ -33,44 +33,34 @@ Problem option_problem(const Complaint& complaint) {
 Complaint conflict(std::string message) { return {false, true, "conflict", std::move(message), {}}; }
 
 template <typename Client>
-bool is_key_of_librdkafka_client(const std::vector<Client>& clients, std::string_view key) {
-  return std::ranges::any_of(clients, [&](const Client& client) {
-    return client.library == model::Library::librdkafka && find_in(keys_of(&client).modelled, key) != nullptr;
-  });
+bool is_modelled_for(const Client& client, std::string_view key) {
+  return find_in(keys_of(&client).modelled, key) != nullptr;
 }
 
-// A client that only serves to check the key and its value.
+// Checks a key that has no effect on any of these clients. A mistake is reported even if there are no clients.
 template <typename Client>
-Client probe_for(const std::vector<Client>& clients, std::string_view key) {
-  const bool has_java = clients.empty() || std::ranges::count(clients, model::Library::java, &Client::library) > 0;
+Complaint check_client_key(const sim::Plan& plan, const std::vector<Client>& clients, std::string_view key,
+                           std::string_view text) {
   Client probe;
-  if (!has_java || is_key_of_librdkafka_client(clients, key)) probe.library = model::Library::librdkafka;
-  return probe;
+  if (!clients.empty() && std::ranges::count(clients, model::Library::java, &Client::library) == 0)
+    probe.library = model::Library::librdkafka;
+  return apply_key(plan.version, key, text, probe);
 }
 
-// A mistake is one even if there are no clients.
-Complaint apply_to_producers(const sim::Plan& plan, model::ClusterConfig& config, std::string_view key,
-                             std::string_view text) {
-  ProducerConfig probe = probe_for(config.producers, key);
-  Complaint complaint = apply_key(plan.version, key, text, probe);
+Complaint apply_to_producer(const std::string& version, ProducerConfig& producer, std::string_view key,
+                            std::string_view text) {
+  Complaint complaint = apply_key(version, key, text, producer);
+  if (!complaint.message.empty()) return complaint;
   const ExplicitKeys set{key == "enable.idempotence", key == "delivery.timeout.ms",
                          key == "max.in.flight.requests.per.connection"};
-  for (std::size_t i = 0; i < config.producers.size(); ++i) {
-    ProducerConfig& producer = config.producers[i];
-    const model::NodeId node = config.producer_id(i);
-    apply_key(sim::version_of(plan, node), key, text, producer);
-    SettledProducer settled = settle_producer(producer, set, sim::version_of(plan, node));
-    if (!settled.conflict.empty()) return conflict(producer.name + ": " + settled.conflict);
-    if (!settled.refusal.empty() && complaint.message.empty()) {
-      complaint = {
-          .is_warning = true,
+  SettledProducer settled = settle_producer(producer, set, version);
+  if (!settled.conflict.empty()) return conflict(producer.name + ": " + settled.conflict);
+  if (settled.refusal.empty()) return {};
+  return {.is_warning = true,
           .code = "conflict",
-          .message = producer.name + ": a producer of Kafka " + sim::version_of(plan, node) + " " + settled.refusal,
+          .message = producer.name + ": a producer of Kafka " + version + " " + settled.refusal,
           .hint = std::move(settled.hint),
           .is_applied = true};
-    }
-  }
-  return complaint;
 }
 
 // Idempotence is decided anew: fewer acks than all have turned off what the version's producers have by default.
@@ -92,16 +82,6 @@ Complaint apply_acks(sim::Plan& plan, model::ClusterConfig& config, std::string_
   return {};
 }
 
-Complaint apply_to_consumers(const sim::Plan& plan, model::ClusterConfig& config, std::string_view key,
-                             std::string_view text) {
-  ConsumerConfig probe = probe_for(config.consumers, key);
-  for (std::size_t i = 0; i < config.consumers.size(); ++i) {
-    if (config.consumers[i].stores_commits()) config.consumers[i].group_offsets.reset();  // it is assigned anew
-    apply_key(sim::version_of(plan, config.consumer_id(i)), key, text, config.consumers[i]);
-  }
-  return apply_key(plan.version, key, text, probe);
-}
-
 Complaint apply_to_brokers(const sim::Plan& plan, model::ClusterConfig& config, std::string_view key,
                            std::string_view text) {
   if (key == feature_level_key(config.is_kraft())) {
@@ -116,36 +96,80 @@ Complaint apply_to_brokers(const sim::Plan& plan, model::ClusterConfig& config, 
     std::string message = broker_conflict(broker);
     if (!message.empty()) return conflict(std::move(message));
   }
-  if (find_setting<TopicConfig>(key) != nullptr) {
-    for (TopicConfig& topic : config.topics) apply_key({}, key, text, topic);
-  }
   return complaint;
 }
 
-Complaint apply_to_cluster(const sim::Plan& plan, model::ClusterConfig& config, std::string_view key,
+Complaint apply_to_topics(model::ClusterConfig& config, std::string_view key, std::string_view text) {
+  for (TopicConfig& topic : config.topics) apply_key({}, key, text, topic);
+  TopicConfig probe;
+  return apply_key({}, key, text, probe);
+}
+
+// What one owner of a key says about the new value.
+struct OwnerReply {
+  std::string owner;
+  Complaint complaint;
+  bool is_accepted() const { return complaint.message.empty() || complaint.is_applied; }
+};
+
+std::vector<OwnerReply> apply_to_owners(const sim::Plan& plan, model::ClusterConfig& config, const ScopedKey& scoped,
+                                        std::string_view text) {
+  const std::string_view key = scoped.key;
+  std::vector<OwnerReply> replies;
+  if (scoped.reaches(KeyOwner::cluster) && is_key_of(KeyOwner::cluster, key))
+    replies.push_back({"the brokers", apply_to_brokers(plan, config, key, text)});
+  if (scoped.reaches(KeyOwner::topic) && is_key_of(KeyOwner::topic, key))
+    replies.push_back({"the topics", apply_to_topics(config, key, text)});
+  for (std::size_t i = 0; scoped.reaches(KeyOwner::producer) && i < config.producers.size(); ++i) {
+    ProducerConfig& producer = config.producers[i];
+    if (!is_modelled_for(producer, key)) continue;
+    replies.push_back(
+        {producer.name, apply_to_producer(sim::version_of(plan, config.producer_id(i)), producer, key, text)});
+  }
+  for (std::size_t i = 0; scoped.reaches(KeyOwner::consumer) && i < config.consumers.size(); ++i) {
+    ConsumerConfig& consumer = config.consumers[i];
+    if (!is_modelled_for(consumer, key)) continue;
+    if (consumer.stores_commits()) consumer.group_offsets.reset();  // it is assigned anew
+    replies.push_back({consumer.name, apply_key(sim::version_of(plan, config.consumer_id(i)), key, text, consumer)});
+  }
+  return replies;
+}
+
+// A conflict refuses the whole setting. An owner whose version lacks the key is skipped if another owner has the key.
+Complaint merge_replies(const std::vector<OwnerReply>& replies) {
+  for (const OwnerReply& reply : replies) {
+    if (reply.complaint.code == "conflict" && !reply.complaint.is_warning) return reply.complaint;
+  }
+  if (std::ranges::none_of(replies, &OwnerReply::is_accepted)) return replies.front().complaint;
+  for (const OwnerReply& reply : replies) {
+    Complaint complaint = reply.complaint;
+    if (complaint.message.empty() || complaint.code == "no-effect" || complaint.code == "not-modelled") continue;
+    if (!complaint.is_applied)
+      complaint.message = "the setting does not change " + reply.owner + ": " + complaint.message;
+    complaint.is_warning = complaint.is_applied = true;
+    return complaint;
+  }
+  return {};
+}
+
+Complaint apply_to_cluster(const sim::Plan& plan, model::ClusterConfig& config, const ScopedKey& scoped,
                            std::string_view text) {
-  constexpr std::string_view kProducerPrefix = "producer.";
-  constexpr std::string_view kConsumerPrefix = "consumer.";
-  // producer.id.expiration.ms is one
-  if (is_key_of(KeyOwner::cluster, key)) return apply_to_brokers(plan, config, key, text);
-  if (key.substr(0, kProducerPrefix.size()) == kProducerPrefix) {
-    return apply_to_producers(plan, config, key.substr(kProducerPrefix.size()), text);
+  const std::string_view key = scoped.key;
+  // A plan does not record which topics have inherited their value.
+  if (scoped.only == KeyOwner::cluster && find_setting<TopicConfig>(key) != nullptr) {
+    return {false, true, "conflict", "the brokers' " + std::string(key) + " is only the default of the topics",
+            R"(leave out "broker." to change every topic, or set the default in the "config" of the cluster)"};
   }
-  if (key.substr(0, kConsumerPrefix.size()) == kConsumerPrefix) {
-    return apply_to_consumers(plan, config, key.substr(kConsumerPrefix.size()), text);
-  }
+  const std::vector<OwnerReply> replies = apply_to_owners(plan, config, scoped, text);
+  if (!replies.empty()) return merge_replies(replies);
+  if (scoped.only == KeyOwner::producer) return check_client_key(plan, config.producers, key, text);
   // A client's key that has an effect goes before one that has none: producers have a client.rack too.
-  if (find_setting<ProducerConfig>(key) != nullptr || is_key_of_librdkafka_client(config.producers, key))
-    return apply_to_producers(plan, config, key, text);
-  if (find_setting<ConsumerConfig>(key) != nullptr || is_key_of_librdkafka_client(config.consumers, key))
-    return apply_to_consumers(plan, config, key, text);
-  if (is_key_of(KeyOwner::producer, key)) return apply_to_producers(plan, config, key, text);
-  if (is_key_of(KeyOwner::consumer, key)) return apply_to_consumers(plan, config, key, text);
-  if (is_key_of(KeyOwner::topic, key)) {
-    for (TopicConfig& topic : config.topics) apply_key({}, key, text, topic);
-    TopicConfig probe;
-    return apply_key({}, key, text, probe);
-  }
+  const bool is_for_consumers = scoped.only == KeyOwner::consumer || (find_setting<ConsumerConfig>(key) != nullptr &&
+                                                                      find_setting<ProducerConfig>(key) == nullptr);
+  if (!is_for_consumers && is_key_of(KeyOwner::producer, key))
+    return check_client_key(plan, config.producers, key, text);
+  if (is_for_consumers || is_key_of(KeyOwner::consumer, key))
+    return check_client_key(plan, config.consumers, key, text);
   return apply_to_brokers(plan, config, key, text);
 }
 
@@ -158,16 +182,17 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
     complaint = {false, true, "bad-value", "\"" + std::string(assignment) + "\" is not of the form key=value", {}};
   } else {
     model::ClusterConfig config = plan.config;
-    const std::string_view key = assignment.substr(0, equals), text = assignment.substr(equals + 1);
-    const bool is_acks = key == "acks" || key == "producer.acks";
-    complaint = is_acks ? apply_acks(plan, config, text) : apply_to_cluster(plan, config, key, text);
+    const ScopedKey scoped = scoped_key_of(assignment.substr(0, equals));
+    const std::string_view text = assignment.substr(equals + 1);
+    const bool is_acks = scoped.key == "acks" && scoped.reaches(KeyOwner::producer);
+    complaint = is_acks ? apply_acks(plan, config, text) : apply_to_cluster(plan, config, scoped, text);
     if (!assign_client_partitions(config))
       complaint = {true, true, "no-effect", "group.id has no effect without the topic __consumer_offsets",
                    "add that topic to the cluster"};
     if (complaint.message.empty() || complaint.is_applied) plan.config = std::move(config);
     sim::note_data(plan);
     if (complaint.message.empty()) {
-      complaint = {true, true, "no-effect", why_without_effect(key, plan), {}};
+      complaint = {true, true, "no-effect", why_without_effect(scoped.key, plan), {}};
     }
   }
   if (complaint.message.empty()) return {};

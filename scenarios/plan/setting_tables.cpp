@@ -196,6 +196,8 @@ constexpr Setting<P> kProducerSettings[] = {
     integer<P, &P::retries>("retries", 0),
     ms<P, &P::retry_backoff_max>("retry.backoff.max.ms", 0),
     ms<P, &P::retry_backoff>("retry.backoff.ms", 0),
+    ms<P, &P::socket_connection_setup_timeout_max>("socket.connection.setup.timeout.max.ms"),
+    ms<P, &P::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms"),
 };
 
 using C = ConsumerConfig;
@@ -214,6 +216,8 @@ constexpr Setting<C> kConsumerSettings[] = {
     ms<C, &C::request_timeout>("request.timeout.ms"),
     ms<C, &C::retry_backoff_max>("retry.backoff.max.ms", 0),
     ms<C, &C::retry_backoff>("retry.backoff.ms", 0),
+    ms<C, &C::socket_connection_setup_timeout_max>("socket.connection.setup.timeout.max.ms"),
+    ms<C, &C::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms"),
 };
 
 // --- librdkafka: each alias has a row ---------------------------------------------------------------
@@ -244,6 +248,7 @@ constexpr std::string_view kResetSynonyms[] = {"latest",   "earliest", "error", 
                                                "smallest", "none",     "end",   "beginning"};
 
 constexpr Setting<P> kLibrdkafkaProducerSettings[] = {
+    ms<P, &P::api_version_request_timeout>("api.version.request.timeout.ms", 1, 300'000),
     batch_size(),
     limit_ms<P, &P::delivery_timeout>("delivery.timeout.ms", 0, kInt),
     boolean<P, &P::enable_idempotence>("enable.idempotence"),
@@ -264,11 +269,13 @@ constexpr Setting<P> kLibrdkafkaProducerSettings[] = {
     integer<P, &P::retries>("retries", 0),
     ms<P, &P::retry_backoff_max>("retry.backoff.max.ms", 1, 300'000),
     ms<P, &P::retry_backoff>("retry.backoff.ms", 1, 300'000),
+    ms<P, &P::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms", 1'000, kInt),
     ms<P, &P::request_timeout>("socket.timeout.ms", 10, 300'000),
     limit_ms<P, &P::metadata_max_age>("topic.metadata.refresh.interval.ms", -1, 3'600'000),
 };
 
 constexpr Setting<C> kLibrdkafkaConsumerSettings[] = {
+    ms<C, &C::api_version_request_timeout>("api.version.request.timeout.ms", 1, 300'000),
     ms<C, &C::auto_commit_interval>("auto.commit.interval.ms", 0),
     synonyms<C, &C::auto_offset_reset, 3>("auto.offset.reset", kResetSynonyms),
     {.key = "client.rack", .kind = SettingKind::text, .text = &C::client_rack},
@@ -283,6 +290,7 @@ constexpr Setting<C> kLibrdkafkaConsumerSettings[] = {
     ms<C, &C::reconnect_backoff>("reconnect.backoff.ms", 0, 3'600'000),
     ms<C, &C::retry_backoff_max>("retry.backoff.max.ms", 1, 300'000),
     ms<C, &C::retry_backoff>("retry.backoff.ms", 1, 300'000),
+    ms<C, &C::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms", 1'000, kInt),
     ms<C, &C::request_timeout>("socket.timeout.ms", 10, 300'000),
     limit_ms<C, &C::metadata_max_age>("topic.metadata.refresh.interval.ms", -1, 3'600'000),
 };

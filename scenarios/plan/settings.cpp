@@ -60,8 +60,6 @@ std::optional<model::Acks> acks_of(std::string_view word) {
 }
 
 std::string why_without_effect(std::string_view key, const sim::Plan& plan) {
-  constexpr std::string_view kOfConsumers = "consumer.";
-  if (key.starts_with(kOfConsumers)) key.remove_prefix(kOfConsumers.size());
   const bool chooses_replica = key == "client.rack" || key == "replica.selector.class";
   if (!chooses_replica || plan.rules->consumers_read_from_followers) return {};
   return "\"" + std::string(key) + "\" chooses no replica in Kafka " + plan.version +

@@ -104,10 +104,10 @@ std::optional<model::Acks> acks_of(std::string_view word);
 // Why a real key has no effect with the plan's version. Empty: it may have one.
 std::string why_without_effect(std::string_view key, const sim::Plan& plan);
 
-// "key=value" for a whole plan, as of `--set`. A broker's key changes all brokers (and, where topics have
-// the same key, all topics); a producer's key, or `acks`, all producers, with `producer.` in front if brokers have
-// that key too; a consumer's key all consumers, with `consumer.` in front. Returns errors and warnings; with an error
-// the plan is as it was. A feature level is only checked here: the plan must have been loaded with it (LoadOptions).
+// Applies the "key=value" of `--set` to every broker, topic, producer and consumer that has the key. A prefix selects
+// one kind of owner (key_tables.h). An owner that rejects a value which others accept keeps its own, with a warning.
+// Returns errors and warnings; with an error the plan is as it was. A feature level is only checked here: the plan must
+// have been loaded with it (LoadOptions).
 std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment);
 
 }  // namespace scenarios

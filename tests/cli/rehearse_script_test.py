@@ -101,14 +101,18 @@ def test_options():
         "flush.messages=1",
         "num.io.threads=3",
         "producer.send.buffer.bytes=9",
+        "connections.max.idle.ms=70000",
+        "producer.socket.connection.setup.timeout.ms=3000",
     ]
     options = [word for setting in settings for word in ("--set", setting)]
     script = json.loads(dry_run("skipped-epoch-wide", "--as-written", "--kafka-version", "4.4", *options)[1])
     same((script["version"], script["features"]["eligible.leader.replicas.version"]), ("4.4", 1))
-    same(script["servers"][1]["config"], {"min.insync.replicas": "3", "num.io.threads": "3"})
+    shared = {"connections.max.idle.ms": "70000"}
+    same(script["servers"][1]["config"], {"min.insync.replicas": "3", "num.io.threads": "3", **shared})
     same(script["topics"][0]["config"], {"min.insync.replicas": "3", "flush.messages": "1"})
     producer = script["producers"][0]["config"]
     same([producer[key] for key in ("acks", "enable.idempotence", "send.buffer.bytes")], ["1", "false", "9"])
+    same([producer[key] for key in (*shared, "socket.connection.setup.timeout.ms")], ["70000", "3000"])
     judged_otherwise = dry_run("skipped-epoch-wide", "--model-version", "4.4", "--defect", "never-truncates")
     same(judged_otherwise[1], dry_run("skipped-epoch-wide")[1])
     same((judged_otherwise[0]["kafka_version"], judged_otherwise[0]["model_version"]), ("3.9", "4.4"))

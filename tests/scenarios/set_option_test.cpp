@@ -101,16 +101,19 @@ TEST_CASE("--set, the cluster's config and per_broker agree on every broker key,
                 {"broker.rack", "east"}};
   add_values(values, broker_settings(), unmodelled_broker_keys());
   add_values(values, quorum_settings(), {});
+  Values shared;
+  for (const auto& entry : values) {
+    if (is_key_of(KeyOwner::producer, entry.first) || is_key_of(KeyOwner::consumer, entry.first)) shared.insert(entry);
+  }
+  std::erase_if(values, [&](const auto& entry) { return shared.contains(entry.first); });
+  CHECK(compare_ways(shared, "broker.", {&Configs::cluster, &Configs::each_broker}) > 0);
   CHECK(compare_ways(values, "", {&Configs::cluster, &Configs::each_broker}) >= std::ssize(broker_settings()));
 }
 
 TEST_CASE("--set and a topic's config agree on every topic key, or report a problem") {
   Values values;
   add_values(values, topic_settings(), unmodelled_topic_keys());
-  // --set gives a key that brokers have too to the brokers, and the test of broker keys covers those.
-  std::erase_if(values, [](const auto& entry) { return is_key_of(KeyOwner::cluster, entry.first); });
-  REQUIRE_FALSE(values.empty());
-  compare_ways(values, "", {&Configs::topic});
+  CHECK(compare_ways(values, "topic.", {&Configs::topic}) > 0);
 }
 
 TEST_CASE("--set and a client's config agree on every client key, or report a problem") {

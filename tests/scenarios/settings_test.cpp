@@ -229,16 +229,19 @@ TEST_CASE("--set changes every broker, and topics that have the key") {
   CHECK(plan.config.brokers[2].replica_lag_time_max == model::seconds(12));
 }
 
-TEST_CASE("--set changes every producer, with a prefix where brokers have the key too") {
+TEST_CASE("--set changes every owner of a key, unless a prefix selects one") {
   sim::Plan plan = plan_of(kPlan);
   CHECK(apply_setting(plan, "linger.ms=5").empty());
   CHECK(plan.config.producers[1].linger == model::milliseconds(5));
   CHECK(apply_setting(plan, "producer.request.timeout.ms=20000").empty());
   CHECK(plan.config.producers[0].request_timeout == model::seconds(20));
   CHECK(plan.config.brokers[0].request_timeout == model::seconds(30));
-  CHECK(apply_setting(plan, "request.timeout.ms=10000").empty());
+  CHECK(apply_setting(plan, "broker.request.timeout.ms=10000").empty());
   CHECK(plan.config.producers[0].request_timeout == model::seconds(20));
   CHECK(plan.config.brokers[0].request_timeout == model::seconds(10));
+  CHECK(apply_setting(plan, "request.timeout.ms=5000").empty());
+  CHECK(plan.config.producers[0].request_timeout == model::seconds(5));
+  CHECK(plan.config.brokers[0].request_timeout == model::seconds(5));
 }
 
 TEST_CASE("--set changes acks, as a file would that says so") {
