@@ -77,14 +77,23 @@ def check_words(scenario):
         yield f"it exposes {exposes} invariants, not {EXPOSES[0]} to {EXPOSES[1]}"
 
 
+def first_imbalance(runs):
+    texts = (f"seed {run['seed']} has an imbalance: {text}" for run in runs for text in run["impact"]["imbalances"])
+    return next(texts, None)
+
+
 def exit_codes(program, path, extra):
-    """Of each seed; a string if the program did not get so far."""
+    """Of each seed; a string if the program did not get so far, or if the totals of a run do not balance."""
     command = [program, "run", str(path), "--seeds", f"1:{SEEDS}", "--format", "json"] + extra
     result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False, timeout=280)
     try:
-        codes = [run["exit"] for run in json.loads(result.stdout)["runs"]]
+        runs = json.loads(result.stdout)["runs"]
     except (ValueError, KeyError):
         return f"exit code {result.returncode}: {result.stderr.strip()[:300]}"
+    # A planted defect may invent records.
+    if "--defect" not in extra and (imbalance := first_imbalance(runs)):
+        return imbalance
+    codes = [run["exit"] for run in runs]
     return codes if len(codes) == SEEDS else f"{len(codes)} runs instead of {SEEDS}"
 
 

@@ -1,51 +1,127 @@
 #!/usr/bin/env python3
 """Checks the blamed faults by running without them. `blame_test.py PROGRAM`; speaks TAP."""
 
-import collections
+import functools
+import itertools
 import json
 import sys
 
 import drawn
 import tap
 from place import Place
+from traced import SECOND
 
 PLACE = Place(sys.argv[1])
+SEEDS = drawn.seeds(2)
+HARMLESS = [{"slow_disk": "b2", "by": "20us"}, {"delay": [["b1"]], "by": "20us"}, {"clock_rate": "b3", "rate": "101%"}]
+FAMILIES = {"writes_slow": "writes_stopped", "reads_slow": "reads_stopped", "lag_growing": "reads_stopped"}
 
 
-def run(scenario):
-    return json.loads(PLACE.run("run", PLACE.write("s.json", json.dumps(scenario)), "--format", "json").out)
+@functools.cache
+def scenario_of(seed):
+    scenario = drawn.with_faults(PLACE, drawn.default_cluster(seed))
+    scenario["faults"].append({"at": "2000ms", "for": "110000ms"} | HARMLESS[seed % 3])
+    return scenario
 
 
-def size(result, episode):
-    """Returns how much of the episode's harm the result has in the same period and partitions."""
-    total = 0
-    for one in result["impact"]["episodes"]:
-        shared = min(one["until_us"], episode["until_us"]) - max(one["from_us"], episode["from_us"])
-        is_there = not one["partitions"] or set(one["partitions"]) & set(episode["partitions"])
-        kinds = {each["kind"].replace("slow", "stopped") for each in (one, episode)}
-        if len(kinds) == 1 and shared >= 0 and is_there:
-            total += one["records"] or shared
-    return total
+def faults_of(seed):
+    """A fault is known by its time here, because no two drawn faults have the same one."""
+    return frozenset(drawn.period_of(fault)[0] for fault in scenario_of(seed)["faults"])
 
 
-def test_blame():
-    """Without the blamed faults, 95 % of the episodes shrink by a tenth or more; 90 % have a known cause"""
-    counts = collections.Counter()
-    for seed in drawn.seeds(200):
-        scenario = drawn.with_faults(seed)
-        result, without = run(scenario), {}
-        for episode in result["impact"]["episodes"]:
-            blamed = frozenset(f"{result['faults'][i]['t_us'] // 1000}ms" for i in episode["faults"])
-            if not blamed:
-                counts["unknown"] += 1
-                continue
-            if blamed not in without:
-                others = [fault for fault in scenario["faults"] if fault["at"] not in blamed]
-                without[blamed] = run({**scenario, "faults": others})
-            counts["right" if 10 * size(without[blamed], episode) <= 9 * size(result, episode) else "wrong"] += 1
-    print(f"# episodes by their blame: {dict(counts)}")
-    assert counts["right"] > 19 * counts["wrong"], counts
-    assert 10 * counts["unknown"] <= counts.total(), counts
+@functools.cache
+def episodes_without(seed, removed):
+    scenario = scenario_of(seed)
+    kept = [fault for fault in scenario["faults"] if drawn.period_of(fault)[0] not in removed]
+    result = drawn.run(PLACE, scenario | {"faults": kept})
+    return [
+        one | {"faults": {result["faults"][i]["t_us"] for i in one["faults"]}} for one in result["impact"]["episodes"]
+    ]
+
+
+def episodes_of(seed):
+    return episodes_without(seed, frozenset())
+
+
+def share_left(seed, removed, episode):
+    """Returns the share of the episode's size that a run without these faults has at about the same time."""
+    start, end = episode["from_us"], episode["until_us"]
+    alike = [
+        one
+        for one in episodes_without(seed, frozenset(removed))
+        if FAMILIES.get(one["kind"], one["kind"]) == FAMILIES.get(episode["kind"], episode["kind"])
+        and one["from_us"] <= end + SECOND
+        and one["until_us"] >= start - SECOND
+    ]
+    if not alike or episode["kind"] == "metadata_lost":
+        return len(alike)
+    if episode["records"]:
+        return sum(one["records"] for one in alike) / episode["records"]
+    slack = max(SECOND, (end - start) // 5)
+    spans = drawn.union((max(one["from_us"], start - slack), min(one["until_us"], end + slack)) for one in alike)
+    shares = [sum(until - since for since, until in spans) / (end - start)]
+    if partitions := set(episode["partitions"]):
+        shares.append(len(partitions & {name for one in alike for name in one["partitions"]}) / len(partitions))
+    has_same_waits = 2 * max(one["longest_wait_us"] for one in alike) >= episode["longest_wait_us"]
+    return min(shares) if has_same_waits else 0
+
+
+def is_needed(seed, fault, episode):
+    """A fault that is not blamed may replace this one, and the result does not say which faults were dropped."""
+    spare = sorted(faults_of(seed) - episode["faults"])
+    choices = (dropped for count in range(len(spare) + 1) for dropped in itertools.combinations(spare, count))
+    for dropped in choices:
+        left = share_left(seed, {fault, *dropped}, episode)
+        if left < 0.8 and left < share_left(seed, dropped, episode):
+            return True
+    return False
+
+
+def blames_needless_fault(seed, episode):
+    is_claimed = episode.get("faults_proven", True)
+    return is_claimed and not all(is_needed(seed, fault, episode) for fault in sorted(episode["faults"]))
+
+
+def blames_harmless_fault(_, episode):
+    return 2 * SECOND in episode["faults"]
+
+
+def breach_of(is_wrong, episodes=episodes_of, seeds=SEEDS):
+    """Describes the wrong episodes, unless at most 2 % of the scenarios have one, as races can cause."""
+    found = {seed: next((one for one in episodes(seed) if is_wrong(seed, one)), None) for seed in seeds}
+    lines = [
+        f"seed {seed}: {one['kind']} from {one['from_us']} us blames the faults at {sorted(one['faults'])} us\n"
+        + json.dumps(scenario_of(seed))
+        for seed, one in found.items()
+        if one
+    ]
+    return "\n".join([f"{len(lines)} scenarios", *lines]) if 50 * len(lines) > len(seeds) else ""
+
+
+def test_harmless():
+    """A harmless fault is not blamed"""
+    assert not (breach := breach_of(blames_harmless_fault)), breach
+
+
+def test_needed():
+    """Without a blamed fault, an episode keeps less than four fifths of its size"""
+    assert not (breach := breach_of(blames_needless_fault)), breach
+
+
+def test_known():
+    """90 % of the episodes have a proven cause"""
+    known = [bool(one["faults"]) and one["faults_proven"] for seed in SEEDS for one in episodes_of(seed)]
+    assert 10 * sum(known) >= 9 * len(known) > 0, (sum(known), len(known))
+
+
+def test_blames_all():
+    """A program that blames every fault breaks both laws"""
+
+    def blaming_all(seed):
+        return [one | {"faults": faults_of(seed)} for one in episodes_of(seed)]
+
+    assert breach_of(blames_harmless_fault, blaming_all, SEEDS[:10])
+    assert breach_of(blames_needless_fault, blaming_all, SEEDS[:10])
 
 
 if __name__ == "__main__":

@@ -16,7 +16,8 @@ PLACE = Place(sys.argv[1])
 
 
 def restarting(seed):
-    scenario, draw = drawn.with_faults(seed), random.Random(f"group {seed}")
+    scenario = drawn.with_faults(PLACE, drawn.cluster(seed), without=drawn.ERASING)
+    draw = random.Random(f"group {seed}")
     scenario["clients"][1]["props"] |= {
         "group.id": f"g{seed}",
         "enable.auto.commit": seed % 4 > 0,
@@ -32,7 +33,9 @@ def test_against_trace():
     """A consumer resumes at or after its acknowledged commit, and the impact equals a count from the trace"""
     seen = collections.Counter()
     for seed in drawn.seeds(4):
-        result, facts = run_traced(PLACE, restarting(seed))
+        result = drawn.run(PLACE, restarting(seed), "--trace", "trace.jsonl")
+        assert result["exit"] not in (10, 11), seed
+        facts = [json.loads(line) for line in PLACE.read("trace.jsonl").splitlines() if '"fact":' in line]
         reads, positions, commits = collections.Counter(), collections.defaultdict(list), {}
         for fact in facts:
             partition = fact.get("partition")

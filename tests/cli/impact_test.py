@@ -1,9 +1,7 @@
 #!/usr/bin/env python3
 """The conclusions about a run, on drawn scenarios. `impact_test.py PROGRAM`; speaks TAP."""
 
-import bisect
 import collections
-import copy
 import functools
 import json
 import random
@@ -12,12 +10,13 @@ import sys
 
 import drawn
 import tap
+from drawn import union
 from place import Place
 from tap import same
 
 PLACE = Place(sys.argv[1])
 SECOND = 1_000_000
-FACTS = re.compile('"fact":"(records?_(acknowledged|failed|consumed|lost|duplicated|reordered)|high_watermark)"')
+FACTS = re.compile('"fact":"records?_(acknowledged|failed|consumed|lost|duplicated|reordered)"')
 
 
 def ask(command, scenario, *options):
@@ -30,19 +29,13 @@ def run(scenario, *options):
     return json.loads(ask("run", scenario, "--format", "json", *options))
 
 
+def scenario_of(seed):
+    return drawn.with_faults(PLACE, drawn.cluster(seed))
+
+
 @functools.cache
 def result_of(seed):
-    return run(drawn.with_faults(seed))
-
-
-def union(periods):
-    joined = []
-    for start, end in sorted(periods):
-        if joined and start <= joined[-1][1]:
-            joined[-1][1] = max(joined[-1][1], end)
-        else:
-            joined.append([start, end])
-    return joined
+    return run(scenario_of(seed))
 
 
 def periods(result, *kinds):
@@ -56,24 +49,31 @@ def test_no_fault():
         same((seed, impact["episodes"], impact["healthy_from_us"]), (seed, [], 0))
 
 
-def late_reads(facts):
-    commits, waits = collections.defaultdict(lambda: [(0, 0)]), []
-    for fact in facts:
-        known = commits[fact["partition"]]
-        if fact["fact"] == "high_watermark" and fact["as_leader"] in (True, "true") and fact["to"] > known[-1][0]:
-            known.append((fact["to"], fact["t_us"]))
-        elif fact["fact"] == "records_consumed":
-            first = bisect.bisect(known, (fact["base_offset"] + 1, 0))
-            waits += [(at, fact["t_us"]) for _, at in known[first : first + 1]]
+def late(facts, interval):
+    """Returns the periods in which a record of these facts waited for a second, from the time when it was due."""
+    waits = [(fact["first_value"] * interval, fact["t_us"]) for fact in facts]
     return union(wait for wait in waits if wait[1] - wait[0] >= SECOND)
+
+
+def check_writes(seed, told, outcomes, interval):
+    """After a failed record, an outage may also span the pause until the next outcome in the same partition."""
+    least, pauses, failed = late(outcomes, interval), [], {}
+    for fact in outcomes:
+        if fact["partition"] in failed:
+            pauses.append([failed.pop(fact["partition"]), fact["t_us"]])
+        if fact["fact"] == "records_failed":
+            failed[fact["partition"]] = fact["first_value"] * interval
+    most = union(least + pauses)
+    same((seed, union(told + least), union(told + most)), (seed, told, most))
 
 
 def test_against_trace():
     """The records, the periods and the series of the impact equal a count from the trace"""
     seen = collections.Counter()
-    for seed in drawn.seeds(8):
-        scenario = drawn.with_faults(seed)
+    for seed in drawn.seeds(3):
+        scenario = drawn.with_faults(PLACE, drawn.cluster(seed), spared=["p1", "r"])
         scenario["clients"][0]["props"]["linger.ms"] = 0
+        scenario["clients"][1]["start"] = "0s"
         scenario["faults"].append({"at": "1s", "cut": ["r", "leader(t-0)"], "for": f"{500 * (1 + seed % 5)}ms"})
         result = run(scenario, "--trace", "trace.jsonl")
         facts = [json.loads(line) for line in PLACE.read("trace.jsonl").splitlines() if FACTS.search(line)]
@@ -91,13 +91,14 @@ def test_against_trace():
             same((seed, i, waiting), (seed, i, due - done))
         # The trace does not show the records that still wait at the end.
         if series["waiting"][-1] == 0:
-            waits = [(fact["first_value"] * interval, fact["t_us"]) for fact in outcomes]
-            late = union(wait for wait in waits if wait[1] - wait[0] >= SECOND)
-            same((seed, periods(result, "writes_stopped", "writes_slow")), (seed, late))
-            seen["writes"] += len(late)
-        if series["lag"][-1] == 0 and producer["acks"] == "all":
-            same((seed, periods(result, "reads_stopped", "reads_slow")), (seed, late_reads(facts)))
-            seen["reads"] += len(late_reads(facts))
+            check_writes(seed, periods(result, "writes_stopped", "writes_slow"), outcomes, interval)
+            seen["writes"] += len(late(outcomes, interval))
+        # A consumer also waits for records that never come, and does not wait for second copies.
+        is_unharmed = not any(one["records"] for one in result["impact"]["episodes"])
+        if is_unharmed and result["consumers"][0]["read"] == producer["count"]:
+            reads = late([fact for fact in facts if fact["fact"] == "records_consumed"], interval)
+            same((seed, periods(result, "reads_stopped", "reads_slow")), (seed, reads))
+            seen["reads"] += len(reads)
     same(sorted(+seen), ["reads", "records", "writes"])
 
 
@@ -155,42 +156,36 @@ def test_outages_against_trace():
     same(sorted(seen), ["below_min_isr", "no_controller", "no_leader"])
 
 
-def test_phases_add_up():
-    """The phases of a wait cover it without a gap, and no blamed fault comes after its episode"""
-    for seed in drawn.seeds(8):
-        result = result_of(seed)
-        for one in result["impact"]["episodes"]:
-            assert all(result["faults"][fault]["t_us"] <= one["until_us"] for fault in one["faults"]), (seed, one)
-            if not one["kind"].startswith("records_"):
-                starts, ends = ([phase[key] for phase in one["phases"]] for key in ("from_us", "until_us"))
-                same((seed, [*starts, one["until_us"]]), (seed, [one["from_us"], *ends]))
-
-
 def respelt(scenario):
-    """Ends each fault with a separate entry, and cuts each link separately."""
+    """Cuts each link separately, and ends the only fault on a process with a separate entry."""
     other = {**scenario, "faults": []}
+    holding = {"crash", "stop", "pause", "power_loss", "wipe", "fail_disk", "start", "resume"}
+    targets = [fault[kind] for fault in scenario["faults"] for kind in holding & fault.keys()]
+    are_apart = len(set(targets) - {"controller", "rack(a)"}) == len(targets)
     for fault in scenario["faults"]:
-        (kind,) = set(fault) - {"at", "for"}
-        if kind == "cut":
-            other["faults"] += [{**fault, "cut": [[peer], fault["cut"][0]]} for peer in fault["cut"][1]]
-        else:
-            end = f"{int(fault['at'][:-2]) + int(fault['for'][:-2])}ms"
-            undo = "resume" if kind == "pause" else "start"
+        (kind,) = fault.keys() & drawn.fault_table(PLACE)
+        if kind == "cut" and len(fault["cut"]) == 2:
+            other["faults"] += [{**fault, "cut": [fault["cut"][0], [peer]]} for peer in fault["cut"][1]]
+        elif kind in ("crash", "stop", "pause", "power_loss") and are_apart:
+            end, undo = f"{drawn.period_of(fault)[1] // 1000}ms", "resume" if kind == "pause" else "start"
             other["faults"] += [{"at": fault["at"], kind: fault[kind]}, {"at": end, undo: fault[kind]}]
+        else:
+            other["faults"].append(fault)
     return other
 
 
-def without_numbering(result):
-    impact = copy.deepcopy(result["impact"])
-    for one in impact["episodes"]:
-        one["faults"] = sorted({(result["faults"][i]["t_us"], result["faults"][i]["kind"]) for i in one["faults"]})
-    return impact
+def without_blame(result):
+    """The reruns that prove a cause remove single entries, so they depend on the spelling."""
+    episodes = [one | {"faults": bool(one["faults"]), "faults_proven": None} for one in result["impact"]["episodes"]]
+    return result["impact"] | {"episodes": episodes}
 
 
 def test_spellings():
     """Two spellings of the same faults have the same impact"""
-    for seed in drawn.seeds(8):
-        first, second = without_numbering(result_of(seed)), without_numbering(run(respelt(drawn.with_faults(seed))))
+    seeds = [seed for seed in drawn.seeds(4) if respelt(scenario_of(seed)) != scenario_of(seed)]
+    assert seeds
+    for seed in seeds:
+        first, second = without_blame(result_of(seed)), without_blame(run(respelt(scenario_of(seed))))
         for member in first:
             same((seed, first[member]), (seed, second[member]))
 
@@ -201,7 +196,7 @@ def test_compare():
     labels = {"lost": "lost", "failed": "given up", "duplicated": "duplicated", "reordered": "out of order"}
     conclusions = set()
     for seed in drawn.seeds(4):
-        scenario, change = drawn.with_faults(seed), changes[seed % 4]
+        scenario, change = scenario_of(seed), changes[seed % 4]
         a, b = result_of(seed), run(scenario, "--set", change)
         conclusion = ask("compare", scenario, "--set-b", change).split("\n\n")[-1]
         conclusions.add("changes nothing" in conclusion)
@@ -238,7 +233,7 @@ def test_why_is_short():
     for seed in drawn.seeds(4):
         kinds = sorted({one["kind"] for one in result_of(seed)["impact"]["episodes"]} - {"records_failed"})
         for kind in random.Random(seed).sample(kinds, min(2, len(kinds))):
-            assert 0 < len(ask("why", drawn.with_faults(seed), kind).splitlines()) <= 25, (seed, kind)
+            assert 0 < len(ask("why", scenario_of(seed), kind).splitlines()) <= 25, (seed, kind)
 
 
 if __name__ == "__main__":

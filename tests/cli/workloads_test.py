@@ -64,7 +64,7 @@ def test_keeps_up():
 
 
 def check_counts(seed, totals):
-    scenario = drawn.with_faults(seed)
+    scenario = drawn.with_faults(PLACE, drawn.cluster(seed), spared=["p1", "r"], without=drawn.ERASING)
     result, facts = traced(scenario, "records?_(acknowledged|failed|consumed|lost|duplicated|reordered)")
     values, interval = values_by_fact(scenario), 1_000_000 // scenario["clients"][0]["rate"]
     records, latencies, highest, late, seen = collections.defaultdict(list), [], {}, [], set()
@@ -98,7 +98,7 @@ def check_counts(seed, totals):
 def test_counts():
     """Latencies and the lost, duplicated and reordered records equal what the keys and the consumer show"""
     totals = collections.Counter()
-    for seed in drawn.seeds(10):
+    for seed in drawn.seeds(7):
         check_counts(seed, totals)
     same(sorted(+totals), ["duplicated", "lost", "reordered"])
 

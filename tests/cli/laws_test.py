@@ -1,0 +1,232 @@
+#!/usr/bin/env python3
+"""Laws that every answer obeys, on drawn scenarios. `laws_test.py PROGRAM`; speaks TAP.
+
+A law yields what is wrong with one result. An exact law allows no exception. A statistical law may fail in 2 % of the
+scenarios, because a race can decide it. blame_test.py has the laws about the blamed faults.
+"""
+
+import collections
+import functools
+import json
+import sys
+
+import drawn
+import tap
+from place import Place
+from tap import same
+from traced import SECOND
+
+PLACE = Place(sys.argv[1])
+KILLING = ("crash", "power_loss", "wipe")
+
+
+@functools.cache
+def case_of(seed):
+    scenario = drawn.with_faults(PLACE, drawn.default_cluster(seed))
+    return {"scenario": scenario, "result": drawn.run(PLACE, scenario)}
+
+
+def law(tolerated_percent):
+    def test_of(find_problems):
+        @functools.wraps(find_problems)
+        def test():
+            seeds = drawn.seeds(4)
+            found = {seed: problem for seed in seeds if (problem := next(find_problems(**case_of(seed)), None))}
+            lines = [
+                f"seed {seed}: {problem}\n{json.dumps(case_of(seed)['scenario'])}" for seed, problem in found.items()
+            ]
+            assert 100 * len(found) <= tolerated_percent * len(seeds), "\n".join([f"{len(found)} scenarios", *lines])
+
+        return test
+
+    return test_of
+
+
+exact, statistical = law(0), law(2)
+
+
+def length(span):
+    return span["until_us"] - span["from_us"]
+
+
+def phases_of(result):
+    return [phase for episode in result["impact"]["episodes"] for phase in episode["phases"]]
+
+
+def periods_of(scenario, result, *kinds):
+    """Yields the node, the start and the written end of each fault of these kinds."""
+    ends = dict(map(drawn.period_of, scenario["faults"]))
+    for fault in result["faults"]:
+        if fault["kind"] in kinds and not fault["undo"]:
+            yield from ((node, fault["t_us"], ends.get(fault["t_us"], fault["t_us"])) for node in fault["who"])
+
+
+def facts_between(result, node, start, end):
+    return [fact for fact in result["facts"] if fact["node"] == node and start < fact["t_us"] < end]
+
+
+def test_generator():
+    """The first 100 seeds draw every kind of fault, hit every kind of node, and often overlap on one node"""
+    kinds, victims, overlapping = set(), set(), 0
+    for seed in range(1, 101):
+        scenario, periods = drawn.with_faults(PLACE, drawn.default_cluster(seed)), collections.defaultdict(list)
+        libraries = dict(zip(["p1", "r"], (client["library"] for client in scenario["clients"])))
+        for fault in scenario["faults"]:
+            (kind,) = fault.keys() & drawn.fault_table(PLACE)
+            kinds.add(kind)
+            if kind in (*KILLING, "stop", "pause"):
+                victims.add((fault[kind], libraries.get(fault[kind])))
+                periods[fault[kind]].append(drawn.period_of(fault))
+        overlapping += any(a[0] < b[0] < a[1] for spans in periods.values() for a in spans for b in spans)
+    same(drawn.fault_table(PLACE).keys() - kinds, set())
+    wanted = {(client, library) for client in ("p1", "r") for library in ("java", "librdkafka")}
+    same((wanted | {(node, None) for node in ("b1", "c2", "zookeeper", "controller", "rack(a)")}) - victims, set())
+    assert overlapping >= 10, overlapping
+
+
+@exact
+def test_no_imbalance(result, **_):
+    """The program finds its own totals balanced"""
+    yield from result["impact"]["imbalances"]
+
+
+@exact
+def test_records_add_up(result, **_):
+    """No record is stored or read that was not sent, and each acknowledged record is stored or lost"""
+    (producer,), (consumer,) = result["producers"], result["consumers"]
+    sent, stored = producer["sent"], producer["in_log"]
+    if sent != producer["acknowledged"] + producer["failed"] + producer["open"]:
+        yield f"the outcomes do not add up to the {sent} sent records"
+    if not stored <= sent <= producer["records"] or producer["lost"] > producer["acknowledged"]:
+        yield f"{sent} records were sent, {stored} are stored and {producer['lost']} are lost"
+    if producer["acknowledged"] - producer["lost"] > stored and not result["end"]["leaderless"]:
+        yield f"{producer['acknowledged']} were acknowledged and {producer['lost']} lost, but {stored} are stored"
+    if consumer["records"] > sent + producer["duplicated"] and not producer["lost"]:
+        yield f"{consumer['records']} records were there to read, but {sent} were sent"
+    if consumer["read"] > consumer["records"]:
+        yield f"{consumer['read']} of {consumer['records']} records were read"
+
+
+@exact
+def test_totals_agree(result, **_):
+    """The episodes and the partitions add up to the totals of the clients"""
+    totals = result["producers"][0] | result["consumers"][0]
+    for harm in ("lost", "failed", "duplicated", "reordered", "skipped", "read_again"):
+        told = sum(one["records"] for one in result["impact"]["episodes"] if one["kind"] == f"records_{harm}")
+        if told != totals[harm]:
+            yield f"{harm}: the episodes have {told} records, and the client has {totals[harm]}"
+    for outcome in ("acknowledged", "failed", "open"):
+        if sum(partition[outcome] for partition in totals["partitions"]) != totals[outcome]:
+            yield f"{outcome}: the partitions do not add up to {totals[outcome]}"
+
+
+@exact
+def test_stays_down(scenario, result):
+    """A node stays down until its last fault ends, or until an explicit start"""
+    for node, start, end in periods_of(scenario, result, *KILLING):
+        starts = [at for who, at, _ in periods_of(scenario, result, "start") if who == node and at > start]
+        for fact in facts_between(result, node, start, min([end, *starts])):
+            if fact["fact"].endswith("started") or fact["fact"] in ("became_leader", "became_follower", "fetches_from"):
+                yield f"{node} is down from {start} us on, but emits {fact}"
+
+
+@exact
+def test_stays_paused(scenario, result):
+    """A paused node does nothing until its last pause ends, it is resumed, or its process ends"""
+    for node, start, end in periods_of(scenario, result, "pause"):
+        others = periods_of(scenario, result, *KILLING, "stop", "fail_disk", "resume")
+        ends = [at for who, at, until in others if who == node and until > start]
+        for fact in facts_between(result, node, start, min([end, *ends])):
+            if not fact["fact"].startswith(("gap_", "invariant_")):  # the checker emits these about a node
+                yield f"{node} is paused from {start} us on, but emits {fact}"
+
+
+@exact
+def test_phases_cover_the_wait(result, **_):
+    """The phases of a wait cover it without a gap"""
+    for one in result["impact"]["episodes"]:
+        starts, ends = ([phase[key] for phase in one["phases"]] for key in ("from_us", "until_us"))
+        is_wait = not one["kind"].startswith(("records_", "metadata_"))
+        if is_wait and [*starts, one["until_us"]] != [one["from_us"], *ends]:
+            yield f"{one['kind']} from {one['from_us']} us has a gap"
+
+
+@exact
+def test_causes_come_first(result, **_):
+    """No blamed fault comes after its episode, and no wait for an absent node begins before a fault on that node"""
+    for one in result["impact"]["episodes"]:
+        if any(result["faults"][fault]["t_us"] > one["until_us"] for fault in one["faults"]):
+            yield f"{one['kind']} from {one['from_us']} us blames a later fault"
+    for phase in phases_of(result):
+        # The first record of a wait may be on its way when the fault comes, and a shorter wait is not late yet.
+        earlier = [fault for fault in result["faults"] if 0 <= fault["t_us"] <= phase["from_us"] + SECOND]
+        if phase["kind"] in ("fault_end", "hung_disk", "log_recovery") and phase["node"]:
+            earlier = [one for one in earlier if phase["node"] in one["who"] + one.get("from", []) + one.get("to", [])]
+        if not earlier and phase["kind"] != "topic_creation":
+            yield f"{phase} begins before its cause"
+
+
+@exact
+def test_peaks(result, **_):
+    """A peak is at least its gauge"""
+    series = result["impact"]["series"]
+    gauges = {name: name.removeprefix("peak_") for name in series if name.startswith("peak_")}
+    for peak, gauge in (gauges | {"peak_wait_us": "oldest_wait_us"}).items():
+        if any(highest < now for highest, now in zip(series[peak], series[gauge], strict=True)):
+            yield f"{peak} is below {gauge}"
+
+
+@statistical
+def test_model_passes(result, **_):
+    """The model breaks no invariant without a planted defect"""
+    if result["exit"] in (10, 11):
+        yield f"broken: {[row['name'] for row in result['invariants'] if row['held'] is False]}"
+
+
+@statistical
+def test_waits_in_full(result, **_):
+    """A reported wait of reads covers the delay that the consumer saw"""
+    waits = [one["longest_wait_us"] for one in result["impact"]["episodes"] if one["kind"].startswith(("reads", "lag"))]
+    (producer,), (consumer,) = result["producers"], result["consumers"]
+    is_read_once = not consumer["read_again"] and not producer["duplicated"]
+    if is_read_once and (consumer["p99_us"] or 0) > max(waits, default=0) + 5 * SECOND:
+        yield f"reads waited {waits} us, but their 99th percentile is {consumer['p99_us']} us"
+
+
+@statistical
+def test_longest_harm(result, **_):
+    """The longest episode has a cause, and named phases cover three quarters of it"""
+    for one in sorted(result["impact"]["episodes"], key=length)[-1:]:
+        unnamed = sum(length(phase) for phase in one["phases"] if phase["kind"] == "other")
+        if not one["faults"] and not any(phase["kind"] == "topic_creation" for phase in one["phases"]):
+            yield f"{one['kind']} has no cause"
+        if unnamed > max(2 * SECOND, length(one) // 4):
+            yield f"{unnamed} us of {one['kind']} have no name"
+
+
+@statistical
+def test_sessions(result, **_):
+    """A session expires within twice its timeout"""
+    for phase in phases_of(result):
+        if phase["kind"] == "session_expiry" and length(phase) > 2000 * phase["value"] + 3 * SECOND:
+            yield f"{phase} is too long"
+
+
+@statistical
+def test_named_setting(scenario, result):
+    """Halving the timeout of the longest phase, by the name that Kafka gives it, changes that phase"""
+    timed = [one for one in phases_of(result) if (one["setting"] or "").endswith(".ms") and length(one) > 12 * SECOND]
+    for phase in sorted(timed, key=length)[-1:]:
+        key = phase["setting"].removeprefix("producer.").removeprefix("consumer.")
+        setting = f"{key}={min(phase['value'], length(phase) // 1000) // 2}"
+        ended = PLACE.run("run", "-", "--format", "json", "--set", setting, commands=json.dumps(scenario))
+        if "error[conflict]" in ended.err:  # Kafka forbids this combination of settings
+            return
+        assert ended.out, ended.err
+        for after in phases_of(json.loads(ended.out)):
+            if after["setting"] == phase["setting"] and abs(length(after) - length(phase)) < SECOND // 2:
+                yield f"--set {setting} leaves {phase} as long as it was"
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
