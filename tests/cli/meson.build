@@ -5,6 +5,7 @@ called += ['audit_assumptions', 'audit_findings', 'cluster_kinds', 'collect', 'h
 called += ['exhaustive', 'outcome', 'random_clusters', 'rehearse', 'rehearse_script', 'scenario_format']
 called += ['audit_commands', 'compose_rules', 'rehearse_scaling', 'disks', 'commits', 'librdkafka']
 called += ['docs_links', 'impact', 'incidents', 'own_invariants', 'protocol', 'workloads']
+called += ['answers', 'blame', 'laws', 'set_option']
 foreach area : called
   test(
     area,
@@ -48,11 +49,11 @@ test(
 test('the manual is current', python, args: [files('../../packaging/manual.py'), fencepost], suite: 'lint')
 
 # The player of `rehearse`, without Java.
-foreach area : ['parts', 'saved_logs']
+foreach area : ['overlaps', 'parts', 'saved_logs']
   test(
     'player_' + area,
     python,
-    args: ['-B', files('..' / 'player' / area + '_test.py')],
+    args: ['-B', files('..' / 'player' / area + '_test.py'), fencepost],
     protocol: 'tap',
     suite: 'unit',
   )

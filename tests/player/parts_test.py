@@ -20,7 +20,7 @@ from fencepost.rehearse.client_log import Event, consumer_result, count_reordere
 from fencepost.rehearse.clients import hosts_of_clients  # noqa: E402
 from fencepost.rehearse.cuts import Cuts, directions_of  # noqa: E402
 from fencepost.rehearse.delay_line import PacketQueue  # noqa: E402
-from fencepost.rehearse.deliveries import check_reads, checked_writes  # noqa: E402
+from fencepost.rehearse.deliveries import check_reads, checked_reads, checked_writes  # noqa: E402
 from fencepost.rehearse.errors import RehearsalError  # noqa: E402
 from fencepost.rehearse.java import java_command, properties_text  # noqa: E402
 from fencepost.rehearse.metadata_log import committed_batches  # noqa: E402
@@ -160,6 +160,15 @@ def test_reads():
     log = {offset: (0, offset) for offset in range(12)}
     reads = [(1, (0, 1)), (2, (0, 2)), (2, (0, 2)), (3, (1, 0)), (4, (1, 1)), (6, (0, 6))]
     same(check_reads(reads, log), {"repeated": 1, "skipped": 3, "vanished": 2, "unread": 5})
+
+
+def test_late_reads():
+    """A read waits from the time when its record was due, also if the record is never written"""
+    acks = [Event(6.0 if 20 <= n < 50 else P1.due(n), "ack", ["0", str(n)]) for n in range(90)]
+    reads = [Event(ack.t, "read", ["1", f"0:{n}:0:{n}"]) for n, ack in enumerate(acks)]
+    consumer = mock.Mock(topic="t", start_ms=0, config={})
+    late = checked_reads(consumer, [P1], {"p1": acks, consumer.name: reads}, {}, end=20.0)["late"]
+    same([(row["from"], row["to"]) for row in late], [(3.0, 6.0), (10.0, 20.0)])
 
 
 def test_late_writes():

@@ -38,17 +38,25 @@ def _late_periods(partition: str | None, waits: Sequence[_Wait], patience: float
         }
 
 
-def checked_writes(producer: Producer, events: Sequence[Event], end: float) -> dict[str, Any]:
+def _outcomes(producer: Producer, events: Sequence[Event], end: float) -> Iterator[tuple[int, str | None, Event]]:
+    """Yields the value, the partition if it is known, and the outcome of each record."""
     answers = {int(event.words[-1]): event for event in events if event.kind in ("ack", "error")}
-    waits: dict[str | None, list[_Wait]] = defaultdict(list)
     turns = producer.partitions or [-1]
     for value in range(producer.count):
         answer = answers.get(value, Event(end, "open", ["-1", str(value)]))
         number = max(int(answer.words[-2]), turns[value // producer.burst % len(turns)])
-        waits[f"{producer.topic}-{number}" if number >= 0 else None].append(
-            _Wait(producer.due(value), answer.t, answer.kind == "ack")
-        )
-    linger = float(producer.config.get("linger.ms", 0)) / 1000
+        yield value, f"{producer.topic}-{number}" if number >= 0 else None, answer
+
+
+def _linger(producer: Producer) -> float:
+    return float(producer.config.get("linger.ms", 0)) / 1000
+
+
+def checked_writes(producer: Producer, events: Sequence[Event], end: float) -> dict[str, Any]:
+    waits: dict[str | None, list[_Wait]] = defaultdict(list)
+    for value, partition, answer in _outcomes(producer, events, end):
+        waits[partition].append(_Wait(producer.due(value), answer.t, answer.kind == "ack"))
+    linger = _linger(producer)
     return {
         "slowest": max(
             (round(w.until - w.since, 3) for rows in waits.values() for w in rows if w.is_served), default=None
@@ -77,31 +85,36 @@ def checked_reads(
     end: float,
 ) -> dict[str, Any]:
     """`events` are those of all clients, by name. `logs` has the final log that counts for each partition."""
-    acknowledged = {
-        (number, int(event.words[1])): max(event.t, consumer.start_ms / 1000)
+    awaited = {
+        (number, value): (max(producer.due(value), consumer.start_ms / 1000), partition, answer)
         for number, producer in enumerate(producers)
-        for event in events[producer.name]
-        if event.kind == "ack"
+        if producer.topic == consumer.topic
+        for value, partition, answer in _outcomes(producer, events[producer.name], end)
     }
     reads: dict[str, list[tuple[int, Identity]]] = defaultdict(list)
-    waits: dict[str, list[_Wait]] = defaultdict(list)
+    waits: dict[str | None, list[_Wait]] = defaultdict(list)
     ages = []
     for event in events[consumer.name]:
         for word in event.words[1:] if event.kind == "read" else []:
             number, offset, producer, value = map(int, word.split(":"))
             partition = f"{consumer.topic}-{number}"
             reads[partition].append((offset, (producer, value)))
-            waits[partition].append(_Wait(acknowledged.pop((producer, value), event.t), event.t, True))
+            if (producer, value) in awaited:
+                waits[partition].append(_Wait(awaited.pop((producer, value))[0], event.t, True))
             ages.append(round(event.t - producers[producer].due(value), 3))
     checked = Counter(repeated=0, skipped=0, vanished=0, unread=0)
     for partition, rows in reads.items():
         log = logs.get(partition, {})
         checked.update(check_reads(rows, log))
-        waits[partition] += [
-            _Wait(acknowledged.get(log[offset], end), end, False) for offset in log if offset > rows[-1][0]
-        ]
+        unread = {record for offset, record in log.items() if offset > rows[-1][0]} & awaited.keys()
+        waits[partition] += [_Wait(awaited.pop(record)[0], end, False) for record in unread]
+    # A consumer also waits for a record that never comes, until the record has failed.
+    for since, destination, answer in awaited.values():
+        if answer.kind != "ack":
+            waits[destination].append(_Wait(since, answer.t, False))
     collects = int(consumer.config.get("fetch.min.bytes", 1)) > 1
     patience = int(consumer.config.get("fetch.max.wait.ms", 500)) / 1000 if collects else 0
+    patience += max((_linger(each) for each in producers if each.topic == consumer.topic), default=0)
     return {
         "checked": dict(checked),
         "slowest": max(ages, default=None),

@@ -14,6 +14,7 @@ from fencepost.rehearse import operator_requests
 from fencepost.rehearse.cluster import POLL_INTERVAL, Cluster
 from fencepost.rehearse.cuts import Cuts, directions_of
 from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.holds import KILLING, Hold, Holds
 from fencepost.rehearse.progress import Progress
 from fencepost.rehearse.script import ZOOKEEPER, Latency, Step
 from fencepost.rehearse.triggers import Trigger
@@ -43,6 +44,7 @@ class Player:
         self._order = itertools.count()
         self._triggers = [Trigger(step) for step in self._script.steps if step.at_ms is None]
         self._cuts = Cuts()
+        self._holds = Holds()
         self._delays: list[list[Latency]] = []  # of each step, as far as they have not ended
         self._requests: list[operator_requests.Request] = []
         self._starts_after_stop: dict[str, float] = {}  # when each was due
@@ -60,9 +62,7 @@ class Player:
             self._observe()
             while self._agenda and self._agenda[0][0] <= self._now():
                 due, _, text, action = heapq.heappop(self._agenda)
-                self._check_punctual(due, text)
-                self._progress.event(self._now(), text)
-                action()
+                self._perform(due, text, action)
             self._progress.tick(max(now, 0))
             wake = min(self._now() + POLL_INTERVAL, until, self._agenda[0][0] if self._agenda else until)
             time.sleep(max(wake - self._now(), 0))
@@ -76,6 +76,13 @@ class Player:
     def _plan(self, due: float, text: str, action: Callable[[], object]) -> None:
         if due <= self._last_step:
             heapq.heappush(self._agenda, (due, next(self._order), text, action))
+
+    def _perform(self, due: float, text: str, action: Callable[[], object]) -> None:
+        """An action without a text announces itself, if it has anything to do."""
+        if text:
+            self._check_punctual(due, text)
+            self._progress.event(self._now(), text)
+        action()
 
     def _note(self, row: dict[str, Any], t: float) -> None:
         self._play.faults.append({"t": max(round(t, 3), 0), **row})
@@ -137,18 +144,31 @@ class Player:
             self._play.deviations.append(f"{name} had not halted, so it was killed for the repair of its disk")
         self._servers.repair_disk(name)
         if any(each.name == name for each in self._cluster.observer.exits[earlier_exits:]):
-            self._start([name])
+            if self._holds.may_start(name):
+                self._start([name])
+            else:
+                self._play.deviations.append(f"the disk of {name} was repaired while another fault kept {name} down")
         row["until"] = round(self._now() + 0.002, 3)  # after the row of the start, which has the real timing
 
     def _hit(self, step: Step) -> None:
         t, who = self._now(), self._state.resolve(step.who)
         hit = self._inject(step.do, who)
-        if step.for_ms is not None and hit:
-            due, names = t + step.for_ms / 1000, " ".join(hit)
-            if step.do == "pause":
-                self._plan(due, f"resume {names}", partial(self._inject, "resume", hit))
-            else:
-                self._plan(due, f"start {names}", partial(self._start, hit))
+        if step.do == "resume":
+            return
+        hold = Hold(step.do, [name for name in who if step.do != "pause" or self._servers.is_running(name)], hit)
+        self._holds.add(hold, has_end=step.for_ms is not None)
+        if step.for_ms is not None:
+            self._plan(t + step.for_ms / 1000, "", partial(self._release, hold, t + step.for_ms / 1000))
+
+    def _release(self, hold: Hold, due: float) -> None:
+        names = self._holds.release(hold)
+        if names and hold.kind == "pause":
+            self._perform(due, f"resume {' '.join(names)}", partial(self._inject, "resume", names))
+        elif names:
+            self._perform(due, f"start {' '.join(names)}", partial(self._start, names))
+        for name in hold.nodes if hold.kind == "power_loss" else []:
+            if (kinds := self._holds.kinds_on(name) - {"pause"}) and "power_loss" not in kinds:
+                self._play.deviations.append(f"{name} stayed without power, because another fault kept it down")
 
     def _inject(self, what: str, who: list[str]) -> list[str]:
         servers = self._servers
@@ -164,6 +184,9 @@ class Player:
         t = self._now()
         hit = inject([name for name in who if name in self._script.processes])
         hit += self._cluster.clients.inject(what, [name for name in who if name not in self._script.processes])
+        self._holds.note(what, hit)
+        for name in hit if what in KILLING else []:  # the fault that ends a shutdown decides when the process returns
+            self._starts_after_stop.pop(name, None)
         # A disk can be lost while no process runs on it.
         if affected := who if what in ("wipe", "power_loss") else hit:
             self._note({"what": what, "who": affected}, t)

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from fencepost.rehearse.delay_line import TUN
 from fencepost.rehearse.distribution import numbers_of
-from fencepost.rehearse.script import ZOOKEEPER, Script, Step
+from fencepost.rehearse.script import ZOOKEEPER, Script, Step, Target
 from fencepost.rehearse.triggers import OBSERVABLE_FACTS, UNOBSERVABLE_STATES
 
 OLDEST_SERVER = (2, 6)  # older brokers do not log when they become followers
@@ -72,6 +72,30 @@ def _of_trigger(step: Step) -> Iterator[str]:
         yield f'"when": a real cluster does not show {step.when_state.word} while it runs'
 
 
+def _holds_at(script: Script, step: Step, target: Target, time_ms: int) -> bool:
+    if target not in step.who or step.at_ms is None or step.at_ms >= time_ms:
+        return False
+    starts = (each.at_ms for each in script.steps if each.do == "start" and target in each.who)
+    if any(at is None or step.at_ms <= at <= time_ms for at in starts):
+        return False
+    return step.do != "wipe" if step.for_ms is None else step.at_ms + step.for_ms > time_ms
+
+
+def _of_overlaps(script: Script, step: Step) -> Iterator[str]:
+    """A recording cannot hold a repair without a start. For roles and triggers, the player reports a deviation."""
+    if step.do not in ("power_loss", "fail_disk") or step.at_ms is None or step.for_ms is None:
+        return
+    end = step.at_ms + step.for_ms
+    for target in step.who if end <= script.until_ms else []:
+        kinds = {other.do for other in script.steps if target.node and _holds_at(script, other, target, end)}
+        if step.do == "power_loss":
+            stays_down = "power_loss" not in kinds and bool(kinds & {"crash", "stop", "wipe"})
+        else:
+            stays_down = bool(kinds & {"crash", "stop", "power_loss", "fail_disk"})
+        if stays_down:
+            yield f'"{step.do}": a rehearsal cannot end this fault while another fault keeps {target.node} down'
+
+
 def _of_step(script: Script, step: Step, can_mount_disks: bool) -> Iterator[str]:
     named = {target.node for target in step.who}
     if step.do in _UNPLAYABLE:
@@ -87,6 +111,7 @@ def _of_step(script: Script, step: Step, can_mount_disks: bool) -> Iterator[str]
     if step.at_ms is not None and step.at_ms < 0:
         yield f'"at": a rehearsal cannot play a fault before 0, during the boot ({step.text})'
     yield from _of_trigger(step)
+    yield from _of_overlaps(script, step)
 
 
 def refusals_of(script: Script, release: str, can_mount_disks: bool) -> list[str]:

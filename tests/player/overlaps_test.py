@@ -1,0 +1,106 @@
+#!/usr/bin/env python3
+"""The player treats overlapping faults as the simulator does. `overlaps_test.py PROGRAM`; speaks TAP."""
+
+import dataclasses
+import json
+import random
+import sys
+from pathlib import Path
+from unittest import mock
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+
+from parts_test import SCRIPT  # noqa: E402
+
+import drawn  # noqa: E402
+import tap  # noqa: E402
+from fencepost.rehearse import player  # noqa: E402
+from fencepost.rehearse.refusals import refusals_of  # noqa: E402
+from fencepost.rehearse.script import Step, Target  # noqa: E402
+from place import Place  # noqa: E402
+from tap import has, same  # noqa: E402
+
+PLACE = Place(sys.argv[1])
+CHANGES = {
+    **dict.fromkeys(["crash", "wipe", "power_loss"], (("up", "paused"), "down")),
+    "start": (("down",), "up"),
+    "pause": (("up",), "paused"),
+    "resume": (("paused",), "up"),
+}
+
+
+class Machine:
+    """Stands in for the clock, and for the servers of a cluster with one node."""
+
+    def __init__(self):
+        self.now, self.state, self.disks = 0.0, "up", {}
+        for what in [*CHANGES, "stop"]:
+            setattr(self, what, lambda names, what=what: self.change(what, names))
+        self.is_stopping = self.repair_disk = lambda _: False
+        self.is_running = lambda _: self.state != "down"
+        self.time = lambda: self.now
+
+    def sleep(self, seconds):
+        self.now += max(seconds, 0.25)
+
+    def change(self, what, names):
+        before, after = CHANGES[what]
+        if not names or self.state not in before:
+            return []
+        self.state = after
+        return list(names)
+
+
+def script_of(faults, node="b1"):
+    steps = [Step(do, do, at * 1000, for_ms=lasts and lasts * 1000, who=[Target(node)]) for do, at, lasts in faults]
+    return dataclasses.replace(SCRIPT, steps=steps, until_ms=40_000)
+
+
+def play(faults):
+    cluster = mock.Mock(script=script_of(faults), servers=Machine())
+    cluster.observer.facts = cluster.observer.exits = cluster.clients.inject.return_value = []
+    cluster.clients.have_failed.return_value = False
+    cluster.state.resolve.return_value = ["b1"]
+    with mock.patch.object(player, "time", cluster.servers):
+        return player.Player(cluster, mock.Mock()).run()
+
+
+def test_against_simulator():
+    """The player changes a process at the same times as the simulator"""
+    for seed in drawn.seeds(8):
+        draw, faults = random.Random(seed), []
+        times = draw.sample(range(1, 38), 8)
+        for i in range(0, 8, 2):
+            kind, (start, end) = draw.choice([*CHANGES, "pause", "pause"]), sorted(times[i : i + 2])
+            faults.append((kind, start, None if kind in ("start", "resume") or draw.random() < 0.2 else end - start))
+        rows = [{"at": f"{at}s", do: "b1"} | ({"for": f"{lasts}s"} if lasts else {}) for do, at, lasts in faults]
+        result = drawn.run(PLACE, {"cluster": {"mode": "kraft", "brokers": 1}, "faults": rows, "until": "40s"})
+        simulated = [
+            (row["t_us"] / 1e6, ("resume" if row["kind"] == "pause" else "start") if row["undo"] else row["kind"])
+            for row in result["faults"]
+        ]
+        played, changes = [(row["t"], row["what"]) for row in play(faults).faults], []
+        for events in (played, simulated):
+            machine = Machine()
+            changes.append([(round(t), what) for t, what in events if machine.change(what, ["b1"])])
+        assert changes[0] == changes[1], (json.dumps(rows), changes)
+
+
+def test_refusals():
+    """A producer's restart is refused, and so is a repair of the power or the disk while the node stays down"""
+
+    def refusals(faults, node="b1"):
+        return " ".join(refusals_of(script_of(faults, node), "3.9.1", True))
+
+    has(refusals([("crash", 1, 5)], "p1"), "can crash and start only consumers")
+    for kind in ("power_loss", "fail_disk"):
+        has(refusals([(kind, 1, 5), ("crash", 2, 10)]), "while another fault keeps b1 down")
+        same(refusals([(kind, 1, 20), ("crash", 2, 10)]), "")
+        same(refusals([("crash", 1, None), ("start", 2, None), (kind, 3, 5)]), "")
+    same(refusals([("power_loss", 1, 5), ("power_loss", 2, 10)]), "")
+    has(play([("power_loss", 1, 5), ("crash", 2, 10)]).deviations[0], "b1 stayed without power")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
