@@ -91,7 +91,6 @@ void Ledger::note_misread(EpisodeKind kind, Time at, Reader& reader, model::Part
 void Ledger::pass(Time at, Reader& reader, model::PartitionId partition, model::Offset to) {
   Reading& reading = reader.readings[number_of(partition)];
   const model::Log& committed = past(partition).committed;
-  to = std::min(to, committed.end());
   if (reading.first == model::kUnknownOffset) reading.first = reading.passed = to;
   if (to < reading.first) reading.skipped_offsets.add(to, std::exchange(reading.first, to));
   if (to <= reading.passed) return;
@@ -145,17 +144,18 @@ void Ledger::note_read(Time at, Reader& reader, const model::RecordsConsumed& fa
   const std::int64_t again =
       known == 0 ? 0 : std::min(known, reading.read_offsets.count(fact.base_offset, end) + removed);
   if (again > 0) note_misread(EpisodeKind::records_read_again, at, reader, partition, again);
-  // A deposed leader, or an answer that was on its way, may deliver records that are no longer committed.
+  // A deposed leader, or an answer that was on its way, may deliver records that are no longer committed. During a
+  // handover, the old leader also delivers records that the history counts as committed a moment later.
   const model::Log& committed = past(partition).committed;
-  if (fact.base_offset < committed.end() &&
-      (removed == 0 || committed.batches[model::first_batch_at(committed, fact.base_offset)].epoch == fact.epoch)) {
+  if (removed == 0 || (fact.base_offset < committed.end() &&
+                       committed.batches[model::first_batch_at(committed, fact.base_offset)].epoch == fact.epoch)) {
     // Without leader epochs, a consumer does not notice that other records have taken the offsets below its position.
     if (fact.base_offset > reading.passed) {
       reading.left_off = reading.served;
       reading.was_truncated = true;
     }
     pass(at, reader, partition, fact.base_offset);
-    reading.position = std::min(end, committed.end());
+    reading.position = end;
     reading.passed = std::max(reading.passed, reading.position);
     reading.read_offsets.add(fact.base_offset, reading.position);
     reading.skipped_offsets.remove(fact.base_offset, end);
