@@ -279,7 +279,12 @@ constexpr auto kUntil2 = std::to_array<Change>({
     {.since = {"2.8.0"},
      .id = "PR-10306",
      .what = "socket.connection.setup.timeout.max.ms is 30 s instead of 127 s.",
-     .undo = [](Profile& p) { p.broker.socket_connection_setup_timeout_max = seconds(127); },
+     .undo =
+         [](Profile& p) {
+           p.broker.socket_connection_setup_timeout_max = seconds(127);
+           p.producer.socket_connection_setup_timeout_max = p.consumer.socket_connection_setup_timeout_max =
+               seconds(127);
+         },
      .has_scenario = false},
 });
 
