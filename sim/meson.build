@@ -34,6 +34,7 @@ impact_sources = files(
   'run/impact/harms.cpp',
   'run/impact/impairment_index.cpp',
   'run/impact/open_path.cpp',
+  'run/impact/periods.cpp',
   'run/impact/reasons.cpp',
   'why/causes_of_episodes.cpp',
 )

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/rules/rules.h"
+#include "sim/run/reachability.h"
 
 namespace sim {
 
@@ -32,20 +33,10 @@ AbsentBroker OutageTallier::absence(NodeId node, NodeId other) const {
   return {node, is_cut ? Absence::cut_off : Absence::behind};
 }
 
-// It cannot store a decision, or it can tell no other broker.
-bool OutageTallier::is_isolated(NodeId controller) const {
-  if (!impairments_.is_cut_off(controller)) return false;
-  const auto is_cut = [&](NodeId other) { return impairments_.is_cut_off(controller, other); };
-  const model::Replicas& voters = history_.quorum.voters;
-  if (config_.is_kraft() ? 2 * std::ranges::count_if(voters, is_cut) >= std::ssize(voters) : is_cut(model::kZooKeeper))
-    return true;
-  std::size_t unreached = 0;
-  for (std::size_t i = 1; i <= config_.brokers.size(); ++i) unreached += is_cut(model::node_id(i)) ? 1U : 0U;
-  return unreached > 0 && unreached + (config_.is_broker(controller) ? 1U : 0U) == config_.brokers.size();
-}
-
 void OutageTallier::measure_controller(Time at) {
-  const bool is_vacant = !has_taken_over_ || !impairments_.acts(in_office_) || is_isolated(in_office_) ||
+  const bool is_vacant = !has_taken_over_ || !impairments_.acts(in_office_) ||
+                         (impairments_.is_cut_off(in_office_) &&
+                          is_isolated_controller(config_, impairments_, in_office_, history_.quorum.voters)) ||
                          (config_.is_kraft() && impairments_.has(in_office_, Impairment::Kind::hung_disk));
   if (!is_vacant) last_controller_ = in_office_;
   if (is_vacant == without_controller_.is_running()) return;
@@ -58,23 +49,11 @@ void OutageTallier::measure_controller(Time at) {
   evidence_->vacancies.back().ended = true;
 }
 
-// A client that is cut off alone does not make the leader unreachable, so the other brokers count too.
 bool OutageTallier::is_unreachable(NodeId leader, model::TopicId topic) const {
   if (!impairments_.is_cut_off(leader)) return false;
   const auto [known, is_new] = unreachable_.try_emplace({leader, topic}, false);
-  if (!is_new) return known->second;
-  std::size_t brokers = 0, clients = 0;
-  for (std::size_t i = 1; i < config_.node_count(); ++i) {
-    const NodeId node = model::node_id(i);
-    const bool is_cut = impairments_.is_cut_off(leader, node);
-    const bool is_user = (config_.is_producer(node) && config_.producer(node).topic == topic) ||
-                         (config_.is_consumer(node) && config_.consumer(node).topic == topic);
-    if (is_user && !is_cut) return false;
-    if (is_user) ++clients;
-    if (config_.is_broker(node) && is_cut) ++brokers;
-  }
-  // Without a client as a witness, the leader must be cut off from most brokers.
-  return known->second = brokers > 0 && 2 * brokers >= config_.brokers.size() - (clients > 0 ? 1 : 0);
+  if (is_new) known->second = is_unreachable_leader(config_, impairments_, leader, topic);
+  return known->second;
 }
 
 void OutageTallier::count_partitions(Sample& sample) const {

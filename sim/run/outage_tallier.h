@@ -65,7 +65,6 @@ class OutageTallier {
 
   // Why `node` does not do its part towards `other`, or towards anybody if `other` is kNoNode.
   AbsentBroker absence(model::NodeId node, model::NodeId other) const;
-  bool is_isolated(model::NodeId controller) const;
   bool serves(model::PartitionId id, model::NodeId broker) const;
   void measure_controller(Time at);
   bool is_unreachable(model::NodeId leader, model::TopicId topic) const;

@@ -166,7 +166,7 @@ TEST_CASE("the longest silence of a client is told with its beginning and its ca
   };
   is_told(writes, 10, "the pause of b1");
   // While nobody could write there was nothing to read.
-  is_told(reads, 60, "the cut between r and b1 b2 b3");
+  is_told(reads, 60, "the cut between r and {b1, b2, b3}");
   CHECK(slow.lasted >= milliseconds(900));
   CHECK(slow.lasted < seconds(2));
   CHECK(slow.fault == sim::kNoFault);

@@ -50,10 +50,10 @@ std::optional<Phase> Diagnosis::until_answer(const Moment& now, model::NodeId li
     // The fault that swallowed the request may be over by now.
     const Spans found =
         between(std::min(now.at, std::max(timeout.began, timeout.at - model::milliseconds(timeout.value))));
-    if (found.empty() && now.at < timeout.at - model::milliseconds(timeout.value) - kLate && !timeout.is_connecting) {
-      now.next = std::min(now.next, timeout.at - model::milliseconds(timeout.value) - kLate);
+    // A leader that is in good health has its own reason for not answering.
+    if (found.empty() && !timeout.is_connecting && state->broker == now.status.leader &&
+        timeout.at + kLate * 2 < harmed.stall_until)
       continue;
-    }
     blame(found, now.causes);
     return Phase{timeout.is_connecting ? PhaseKind::connection_timeout : PhaseKind::request_timeout,
                  {},
@@ -154,12 +154,14 @@ Phase Diagnosis::at_client(const Moment& now) const {
   std::optional<Phase> phase;
   if (client != model::kNoNode && (!is_commit || now.harmed.partition == evidence_.of(client).offsets)) {
     const model::NodeId target = is_commit ? model::kNoNode : replica == model::kNoNode ? leader : replica;
-    // A request to a former leader hangs until that broker answers, even though the client knows the new leader.
-    Time unused;
-    const model::NodeId* former =
-        value_at(route_of(client, now.harmed.partition).leaders, now.harmed.stall_from, unused);
     if (is_commit || target != model::kNoNode) phase = until_answer(now, target);
-    if (!phase && former != nullptr && *former != model::kNoNode) phase = until_answer(now, *former);
+    // A request to a former leader hangs until that broker answers, even though the client knows the new leader.
+    const auto& leaders = route_of(client, now.harmed.partition).leaders;
+    for (auto former = std::make_reverse_iterator(leaders.upper_bound(now.at)); !phase && former != leaders.rend();
+         ++former) {
+      if (former->second != model::kNoNode && former->second != target) phase = until_answer(now, former->second);
+      if (former->first <= std::max(now.harmed.from, now.at - now.harmed.longest_wait)) break;
+    }
     if (!phase && leader != now.status.leader) phase = until_metadata(now);
     if (!phase && (is_commit || leader == now.status.leader)) phase = until_reconnect(now, target);
   }

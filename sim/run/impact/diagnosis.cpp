@@ -43,7 +43,11 @@ void append_phase(std::vector<Phase>& phases, const Phase& next) {
 
 Diagnosis::Diagnosis(const Plan& plan, const Evidence& evidence, const std::vector<ImpairmentSpan>& spans,
                      const std::vector<model::OpenGap>& gaps)
-    : config_(plan.config), evidence_(evidence), gaps_(gaps), index_(plan.config, spans, evidence) {
+    : config_(plan.config),
+      latencies_(plan.links.by_way),
+      evidence_(evidence),
+      gaps_(gaps),
+      index_(plan.config, spans, evidence) {
   if (!config_.is_kraft()) deciders_.push_back(model::kZooKeeper);
   for (std::size_t i = 1; i < config_.node_count(); ++i) {
     const model::NodeId node = model::node_id(i);
@@ -139,8 +143,18 @@ std::optional<Phase> Diagnosis::without_controller(Time at, Causes& causes) cons
     if (span->until == vacancy->until || stays) return until_repair(span->what, former);
   }
   if (!config_.is_kraft()) {
-    const Time expiry = former == model::kNoNode ? kNoEnd : first_after(evidence_.of(former).session_ends, at);
-    if (expiry > vacancy->until) return open_phase(PhaseKind::controller_election);
+    bool is_reached = false;
+    for (std::size_t i = 1; i <= config_.brokers.size() && !is_reached; ++i) {
+      Spans link;
+      index_.of_link(model::kZooKeeper, model::node_id(i), at, at, link);
+      is_reached = only(blocks, link).empty();
+    }
+    if (!is_reached) return open_phase(PhaseKind::link_repair, model::kZooKeeper);
+    const Time expiry = former == model::kNoNode
+                            ? kNoEnd
+                            : first_after(evidence_.of(former).session_ends, vacancy->from - model::microseconds(1));
+    if (expiry <= at || expiry == kNoEnd || (expiry > vacancy->until && only(blocks, own).empty()))
+      return open_phase(PhaseKind::controller_election);
     const Time last_ping = expiry - config_.broker(former).zookeeper_session_timeout - config_.zookeeper_tick - kLate;
     return at < last_ping ? Phase{PhaseKind::fault_end, {}, last_ping, former} : session_phase(former, expiry);
   }
@@ -152,7 +166,8 @@ std::optional<Phase> Diagnosis::without_controller(Time at, Causes& causes) cons
   // Followers wait for their fetch timeout only if the leader has disappeared without resigning.
   const auto is_sudden = [&](const ImpairmentSpan* span) { return span->from == vacancy->from; };
   const bool has_timed_out = at > vacancy->from + config_.quorum.controller_quorum_fetch_timeout;
-  if (has_timed_out || std::ranges::none_of(only(blocks, own), is_sudden))
+  if (has_timed_out || first_after(evidence_.fetch_timeouts, vacancy->from) > vacancy->until ||
+      std::ranges::none_of(only(blocks, own), is_sudden))
     return open_phase(PhaseKind::controller_election);
   return timed_phase(PhaseKind::controller_election, kNoEnd, model::kNoNode, "controller.quorum.fetch.timeout.ms",
                      config_.quorum.controller_quorum_fetch_timeout);

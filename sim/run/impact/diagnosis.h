@@ -88,6 +88,9 @@ class Diagnosis {
   std::optional<Phase> until_copied(const Moment& now) const;
   std::optional<Phase> until_next_fetch(const Moment& now) const;
   std::optional<Phase> while_saturated(const Moment& now) const;
+  // Returns the far end of the longest link from the leader to the client or the ISR, or kNoNode if all are short.
+  model::NodeId farthest(model::NodeId client, const PartitionStatus& status) const;
+  model::Duration latency(model::NodeId a, model::NodeId b) const;
   Spans towards_controller(model::NodeId broker, Time from, Time until) const;
 
   bool needs_isr(const Harmed& harmed) const;
@@ -99,6 +102,7 @@ class Diagnosis {
   std::span<const PartitionStatus> statuses_from(model::PartitionId partition, Time at) const;
 
   const model::ClusterConfig& config_;
+  const std::vector<Latency>& latencies_;
   const Evidence& evidence_;
   const std::vector<model::OpenGap>& gaps_;
   Route no_route_;

@@ -39,11 +39,12 @@ std::string_view name_of(PhaseKind kind) {
                                                            "retransmission",
                                                            "fetch_backoff",
                                                            "reconnect_backoff",
-                                                           "client_metadata",
+
                                                            "slow_path",
                                                            "network_limit",
                                                            "disk_limit",
                                                            "follower_fetch",
+                                                           "client_metadata",
                                                            "catch_up",
                                                            "other"});
   static_assert(kNames.size() == static_cast<std::size_t>(PhaseKind::other) + 1);
@@ -51,9 +52,10 @@ std::string_view name_of(PhaseKind kind) {
 }
 
 std::string_view name_of(ReasonKind kind) {
-  constexpr auto kNames = std::to_array<std::string_view>(
-      {"no_broker", "one_replica", "too_few_replicas", "no_spare_replica", "replica_copying", "only_dead_brokers",
-       "unreachable_replica", "stale_replica", "send_blocked", "limit_expired", "preferred_election", "open_gap"});
+  constexpr auto kNames =
+      std::to_array<std::string_view>({"no_broker", "one_replica", "too_few_replicas", "no_spare_replica",
+                                       "replica_copying", "only_dead_brokers", "unreachable_replica", "stale_replica",
+                                       "send_blocked", "limit_expired", "preferred_election", "long_link", "open_gap"});
   static_assert(kNames.size() == static_cast<std::size_t>(ReasonKind::open_gap) + 1);
   return kNames[static_cast<std::size_t>(kind)];
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/run/impact/diagnosis.h"
+#include "sim/run/impact/periods.h"
 
 namespace sim {
 namespace {
@@ -152,17 +153,9 @@ class EpisodeFinder {
   }
 
   std::vector<Episode> of_clients() const {
-    std::vector<Harmed> all = evidence_.harmed;
-    std::ranges::stable_sort(all, {}, [](const Harmed& one) { return std::tuple(one.kind, one.node, one.from); });
     std::vector<Episode> episodes;
-    for (auto first = all.begin(), next = first; first != all.end(); first = next) {
-      const model::Duration pause = counts_records(first->kind) ? kLate : model::Duration{};
-      Time until = first->until;
-      for (; next != all.end() && next->kind == first->kind && next->node == first->node && next->from <= until + pause;
-           ++next) {
-        until = std::max(until, next->until);
-      }
-      Episode episode = episode_of({first, next});
+    for (const std::vector<Harmed>& periods : grouped_periods(evidence_.harmed)) {
+      Episode episode = episode_of(periods);
       if (!is_warm_up(episode)) episodes.push_back(std::move(episode));
     }
     share_causes(episodes);
@@ -303,10 +296,14 @@ void blame_silence(const Outcome& outcome, model::NodeId client, Silence& silenc
   }
 }
 
+// Trouble that is over within `ignored` does not count.
 std::optional<Time> time_of_recovery(const Plan& plan, const Evidence& evidence,
-                                     const std::vector<ImpairmentSpan>& spans, const Impact& impact) {
+                                     const std::vector<ImpairmentSpan>& spans, const Impact& impact,
+                                     model::Duration ignored = {}) {
   Time last;
-  const auto note = [&](Time, Time until, bool ended) { last = std::max(last, ended ? until : kNoEnd); };
+  const auto note = [&](Time from, Time until, bool ended) {
+    if (!ended || from + ignored <= until) last = std::max(last, ended ? until : kNoEnd);
+  };
   for (const Episode& episode : impact.episodes) note(episode.from, episode.until, episode.ended);
   for (const ImpairmentSpan& span : spans) {
     const bool is_client = plan.config.is_producer(span.what.node) || plan.config.is_consumer(span.what.node);
@@ -383,8 +380,9 @@ void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& f
   impact.timeouts = evidence.timeouts;
   impact.healthy_from = time_of_recovery(plan, evidence, spans, impact);
   if (!outcome.faults.empty() && outcome.faults.back().applied.at >= Time{0})
-    impact.recovery =
-        std::max(impact.healthy_from.value_or(plan.until) - outcome.faults.back().applied.at, model::Duration{});
+    impact.recovery = std::max(
+        time_of_recovery(plan, evidence, spans, impact, kLate).value_or(plan.until) - outcome.faults.back().applied.at,
+        model::Duration{});
   for (PartitionOutage& outage : impact.outages) {
     const EpisodeKind kind =
         outage.kind == OutageKind::leaderless ? EpisodeKind::no_leader : EpisodeKind::below_min_isr;

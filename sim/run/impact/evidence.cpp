@@ -41,8 +41,15 @@ void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   } else if (const auto* refusal = std::get_if<model::RequestFenced>(&fact)) {
     if (refusal->has_partition && refusal->error == model::ErrorCode::unknown_leader_epoch)
       replicas[{refusal->sender, refusal->partition}].early_fetches.push_back(at);
+    if (refusal->has_partition && refusal->error == model::ErrorCode::fenced_leader_epoch)
+      replicas[{refusal->sender, refusal->partition}].late_fetches.push_back(at);
   } else if (const auto* refused = std::get_if<model::RegistrationRefused>(&fact)) {
     if (refused->error == model::ErrorCode::duplicate_broker_registration) of(node).refused_registrations.push_back(at);
+  } else if (const auto* member = std::get_if<model::QuorumRoleChanged>(&fact)) {
+    using enum model::QuorumRole;
+    if (std::exchange(of(node).role, member->role) == follower &&
+        (member->role == prospective || member->role == candidate))
+      fetch_timeouts.push_back(at);
   } else if (std::holds_alternative<model::BelievesController>(fact)) {
     controllers[at] = node;
   } else if (std::holds_alternative<model::MetadataLogLost>(fact)) {
@@ -94,24 +101,31 @@ void Evidence::on_load(model::NodeId node, Time at, model::Duration step, const 
   past.back().until = at;
 }
 
-Harmed& Evidence::add(const Harmed& more) {
+void Harmed::extend(const Harmed& more) {
+  from = std::min(from, more.from);
+  until = std::max(until, more.until);
+  ended = ended && more.ended;
+  records += more.records;
+  longest_wait = std::max(longest_wait, more.longest_wait);
+  if (more.stall() > stall()) std::tie(stall_from, stall_until) = std::pair(more.stall_from, more.stall_until);
+}
+
+Harmed& Evidence::add(Harmed more) {
   const auto [latest, is_first] = latest_.try_emplace({more.kind, more.node, more.partition}, 0);
-  const model::Duration pause = counts_records(more.kind) ? kLate : model::Duration{};
-  if (is_first || harmed[latest->second].until + pause < more.from ||
-      more.until + pause < harmed[latest->second].from) {
-    latest->second = harmed.size();
-    if (more.kind == EpisodeKind::writes_slow) routes[{more.node, more.partition}].waits.push_back(harmed.size());
-    return harmed.emplace_back(more);
+  more.is_blocked = more.stall() >= kLate && more.stall() * 2 >= more.longest_wait;
+  if (!is_first) {
+    Harmed& known = harmed[latest->second];
+    const model::Duration pause = counts_records(more.kind) ? kLate : model::Duration{};
+    const bool is_backlog = known.is_blocked && more.from <= known.stall_until;
+    if (more.from <= known.until + pause && known.from <= more.until + pause &&
+        (is_backlog || known.is_blocked == more.is_blocked)) {
+      known.extend(more);
+      return known;
+    }
   }
-  Harmed& known = harmed[latest->second];
-  known.from = std::min(known.from, more.from);
-  known.until = std::max(known.until, more.until);
-  known.ended = known.ended && more.ended;
-  known.longest_wait = std::max(known.longest_wait, more.longest_wait);
-  if (more.stall() > known.stall())
-    std::tie(known.stall_from, known.stall_until) = std::pair(more.stall_from, more.stall_until);
-  known.records += more.records;
-  return known;
+  latest->second = harmed.size();
+  if (more.kind == EpisodeKind::writes_slow) routes[{more.node, more.partition}].waits.push_back(harmed.size());
+  return harmed.emplace_back(more);
 }
 
 void Evidence::on_report(Time at, model::NodeId client, const model::ClientReport& report) {

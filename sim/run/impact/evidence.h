@@ -23,7 +23,9 @@ struct Harmed {
   Time stall_from{}, stall_until{};  // the longest time without progress
   bool awaits_commit = false;        // a consumer waits for records that are not committed yet
   bool follows_truncation = false;   // a consumer's position was not in the leader's log
+  bool is_blocked = false;           // the records waited for a partition that made no progress
   model::Duration stall() const { return stall_until - stall_from; }
+  void extend(const Harmed& more);
 };
 
 // The committed state of a partition from `at` until its next status.
@@ -73,6 +75,7 @@ struct ReplicaEvents {
   };
   std::vector<Role> roles;
   std::vector<Time> early_fetches;  // the leader refused them, because it did not know their epoch yet
+  std::vector<Time> late_fetches;   // the leader refused them, because their epoch was over
   Periods stalls;                   // it lacked records of its leader, and appended none
 };
 
@@ -81,6 +84,7 @@ struct NodeEvents {
   std::vector<Time> starts, registrations, session_ends, metadata_losses;
   std::vector<Time> refused_registrations;  // the session of the previous process had not ended
   std::vector<Saturation> saturations;
+  model::QuorumRole role{};
   BusyTimes busy;                  // at the last sample
   std::vector<std::int64_t> lags;  // of a consumer, one for each sample
   // What a client has reported. The maps have the value from each time on.
@@ -112,7 +116,7 @@ class Evidence {
   void on_status(model::PartitionId partition, PartitionStatus status);
   void on_load(model::NodeId node, Time at, model::Duration step, const BusyTimes& busy);
   // Adds a period, or extends the last one of the same kind, node and partition if the two overlap.
-  Harmed& add(const Harmed& more);
+  Harmed& add(Harmed more);
 
   NodeEvents& of(model::NodeId node) { return nodes[static_cast<std::size_t>(node)]; }
   const NodeEvents& of(model::NodeId node) const { return nodes[static_cast<std::size_t>(node)]; }
@@ -128,6 +132,7 @@ class Evidence {
   std::map<std::pair<model::NodeId, model::NodeId>, std::vector<Retransmission>> retransmissions;
   std::vector<NodeEvents> nodes;
   std::vector<ClientTimeout> timeouts;
+  std::vector<Time> fetch_timeouts;  // a follower of the quorum began an election
   std::optional<Time> metadata_lost;
 
  private:

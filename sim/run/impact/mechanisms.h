@@ -29,12 +29,12 @@ enum class PhaseKind : std::uint8_t {
   retransmission,     // TCP's timer outlasted the fault
   fetch_backoff,      // a follower paused after a refused fetch
   reconnect_backoff,  // the client pauses between attempts to connect
-  client_metadata,    // the client has not learned the leader yet
   slow_path,          // a slow disk, or a slow or lossy link
   network_limit,
   disk_limit,
-  follower_fetch,  // a member of the ISR has not copied the records
-  catch_up,        // the client's next retry, and its backlog
+  follower_fetch,   // a member of the ISR has not copied the records
+  client_metadata,  // the client has not learned the leader yet
+  catch_up,         // the client's next retry, and its backlog
   other,
 };
 
@@ -51,6 +51,7 @@ enum class ReasonKind : std::uint8_t {
   send_blocked,         // send() blocked until `setting` expired, for `count` of the failed records
   limit_expired,        // `count` of the failed records ended with `error`, at the limit `setting` if there is one
   preferred_election,   // the controller gave `partition` back to `node`, as `setting` tells it to
+  long_link,            // a packet takes `value` ms between the leader of `partition` and `node`
   open_gap,             // `gap`
 };
 

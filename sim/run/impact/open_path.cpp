@@ -25,6 +25,8 @@ std::optional<Phase> Diagnosis::until_eviction(const Moment& now) const {
   const PartitionStatus& after = statuses_from(now.harmed.partition, proposal + kNoticed).front();
   const model::Replicas evicted = model::without(now.status.isr, after.isr);
   if (after.leader != leader || evicted.empty()) return std::nullopt;
+  const auto events = evidence_.replicas.find({evicted.front(), now.harmed.partition});
+  if (events == evidence_.replicas.end() || !is_within(events->second.stalls, now.at, now.next)) return std::nullopt;
   Spans found = towards_controller(evicted.front(), now.at, now.at);
   index_.of_link(leader, evicted.front(), now.harmed.from, now.at, found);
   blame(found, now.causes);
@@ -86,8 +88,13 @@ std::optional<Phase> Diagnosis::until_copied(const Moment& now) const {
   for (const model::NodeId follower : now.status.isr) {
     const auto events = evidence_.replicas.find({follower, now.harmed.partition});
     if (!needs_isr(now.harmed) || follower == now.status.leader || events == evidence_.replicas.end()) continue;
-    if (is_within(events->second.stalls, now.at, now.next))
-      return Phase{PhaseKind::follower_fetch, {}, kNoEnd, follower};
+    if (!is_within(events->second.stalls, now.at, now.next)) continue;
+    // A follower pauses after a fenced fetch only if it has learned the new epoch meanwhile.
+    const model::Duration backoff = config_.broker(follower).replica_fetch_backoff;
+    const Time pause = events->second.stalls.upper_bound(now.at)->first - backoff;
+    if (first_after(events->second.late_fetches, pause - kLate / 2) <= std::min(pause, now.at + kNoticed))
+      return Phase{PhaseKind::fetch_backoff, {}, kNoEnd, follower, "replica.fetch.backoff.ms", backoff.us / 1'000};
+    return Phase{PhaseKind::follower_fetch, {}, kNoEnd, follower};
   }
   return std::nullopt;
 }
@@ -121,6 +128,20 @@ std::optional<Phase> Diagnosis::while_saturated(const Moment& now) const {
   return std::nullopt;
 }
 
+model::Duration Diagnosis::latency(model::NodeId a, model::NodeId b) const {
+  if (latencies_.empty() || a == model::kNoNode || b == model::kNoNode) return {};
+  const Latency& way = latencies_[static_cast<std::size_t>(a) * config_.node_count() + static_cast<std::size_t>(b)];
+  return (way.min + way.max) / 2;
+}
+
+model::NodeId Diagnosis::farthest(model::NodeId client, const PartitionStatus& status) const {
+  model::NodeId far = client;
+  for (const model::NodeId member : status.isr) {
+    if (latency(status.leader, member) >= latency(status.leader, far)) far = member;
+  }
+  return latency(status.leader, far) * 10 >= kNoticed ? far : model::kNoNode;
+}
+
 Phase Diagnosis::on_open_path(const Moment& now) const {
   const Harmed& harmed = now.harmed;
   if (harmed.node == model::kNoNode) return {PhaseKind::other, {}, kNoEnd};
@@ -140,8 +161,20 @@ Phase Diagnosis::on_open_path(const Moment& now) const {
     const Impairment& first = slow.front()->what;
     return {PhaseKind::slow_path, {}, kNoEnd, first.is_of_link() ? model::kNoNode : first.node};
   }
-  return until_copied(now).value_or(catches_up ? Phase{PhaseKind::catch_up, {}, kNoEnd, harmed.node}
-                                               : Phase{PhaseKind::other, {}, kNoEnd});
+  if (const auto copying = until_copied(now)) return *copying;
+  if (catches_up) return {PhaseKind::catch_up, {}, kNoEnd, harmed.node};
+  // The high watermark also waits for a replica outside the ISR that has caught up lately
+  // (Partition.maybeIncrementLeaderHW).
+  for (const model::NodeId outsider : model::without(now.status.replicas, now.status.isr)) {
+    Spans found;
+    index_.of_link(now.status.leader, outsider, now.at, now.at, found);
+    if (!needs_isr(harmed) || only(blocks, found).empty() || harmed.stall() < kLate) continue;
+    blame(found, now.causes);
+    return {PhaseKind::follower_fetch, {}, kNoEnd, outsider};
+  }
+  const bool is_far =
+      (harmed.stall() < kLate || now.at < harmed.stall_from) && farthest(harmed.node, now.status) != model::kNoNode;
+  return {is_far ? PhaseKind::slow_path : PhaseKind::other, {}, kNoEnd};
 }
 
 }  // namespace sim

@@ -65,6 +65,11 @@ void Diagnosis::add_placement(const Episode& episode, model::PartitionId partiti
       is_stop(episode.kind) || episode.kind == EpisodeKind::records_failed || episode.kind == EpisodeKind::no_leader;
   if (replicas == 1 && (episode.kind == EpisodeKind::records_lost || (is_wait && !status.is_led)))
     add_reason(reasons, {ReasonKind::one_replica, status.replicas.front(), partition});
+  if (episode.impairments.empty() && episode.time_in(PhaseKind::slow_path) * 2 > episode.length()) {
+    const model::NodeId far = farthest(episode.clients.front(), status);
+    if (far != model::kNoNode)
+      add_reason(reasons, {ReasonKind::long_link, far, partition, {}, latency(status.leader, far).us / 1'000});
+  }
   const bool needs_minimum = episode.kind == EpisodeKind::records_failed
                                  ? evidence_.of(episode.clients.front()).acks == model::Acks::all
                                  : episode.time_in(PhaseKind::isr_growth) * 2 > episode.length();
@@ -118,7 +123,12 @@ std::vector<EpisodeReason> Diagnosis::reasons_of(const Episode& episode) const {
   for (std::size_t i = 1; i <= config_.brokers.size() && !has_broker; ++i)
     has_broker = !is_down(model::node_id(i), middle);
   if (!has_broker && (is_stop(episode.kind) || limit.count > 0)) reasons.push_back({ReasonKind::no_broker});
-  for (const model::PartitionId partition : episode.worst_hit.empty() ? episode.partitions : episode.worst_hit) {
+  std::vector<model::PartitionId> partitions = episode.worst_hit.empty() ? episode.partitions : episode.worst_hit;
+  // Commits always need the minimum, whereas a topic may have no producer with acks=all.
+  if (episode.kind == EpisodeKind::below_min_isr)
+    std::ranges::stable_sort(
+        partitions, {}, [&](model::PartitionId one) { return config_.topic_of(one).name != model::kOffsetsTopic; });
+  for (const model::PartitionId partition : partitions) {
     if (has_broker) add_placement(episode, partition, middle, reasons);
     if (is_client_wait(episode.kind)) add_read_replica(episode, partition, middle, reasons);
     if (episode.faults.empty()) add_preferred_election(episode, partition, reasons);
