@@ -88,15 +88,22 @@ int load_sides(const CompareArguments& arguments, std::vector<Sides>& files) {
 
 reports::ComparedMode run_side(const RunArguments& arguments, const sim::Plan& plan,
                                const reports::Comparison& comparison, Progress& progress) {
-  std::vector<sim::Tally> tallies;
-  for (std::uint64_t from = comparison.first_seed;; from += kComparedAtOnce) {
-    const std::uint64_t to =
-        comparison.last_seed - from < kComparedAtOnce ? comparison.last_seed : from + kComparedAtOnce - 1;
-    std::vector<sim::Tally> more = sim::run_tallied(plan, from, to, arguments.jobs);
-    std::move(more.begin(), more.end(), std::back_inserter(tallies));
-    progress.add(to - from + 1);
-    if (to == comparison.last_seed) return reports::compared(plan, tallies, comparison.first_seed);
+  sim::Plan seeded = plan;
+  seeded.seed = comparison.first_seed;
+  sim::MessageCounter counter;
+  sim::Outcome first = sim::run(seeded, {.keep_figures = true, .observer = &counter});
+  std::vector<sim::Tally> tallies{sim::tally_of(plan, first)};
+  tallies.front().messages = counter.messages();
+  progress.add(1);
+  for (std::uint64_t done = comparison.first_seed; done < comparison.last_seed;) {
+    const std::uint64_t count = std::min(comparison.last_seed - done, kComparedAtOnce);
+    std::ranges::move(sim::run_tallied(plan, done + 1, done + count, arguments.jobs), std::back_inserter(tallies));
+    progress.add(count);
+    done += count;
   }
+  reports::ComparedMode mode = reports::compared(plan, tallies, comparison.first_seed);
+  mode.first = std::move(first);
+  return mode;
 }
 
 const std::vector<std::string>& compare_formats() {
@@ -121,7 +128,7 @@ int print_comparison_page(const Sides& sides) {
       label.erase(at, std::string_view(" --set").size());
     return {plan, label.empty() ? "the file as it is" : label.substr(1)};
   };
-  const reports::ComparisonData data = reports::comparison_data({side(0), side(1)});
+  const reports::ComparisonData data = reports::comparison_data({side(0), side(1)}, true);
   return print(reports::html_of({.title = "Two runs · Fencepost",
                                  .fallback = "<p>" + reports::xml_text(data.headline) + "</p>\n",
                                  .data_id = "comparison",

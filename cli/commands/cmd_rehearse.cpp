@@ -32,7 +32,8 @@ class PlayList {
   // Returns false if the output cannot be written.
   bool add(reports::Play play) {
     const bool is_text = arguments_.run.format == Format::text;
-    const std::string text = reports::text_of_play(play, is_text && is_coloured(arguments_.run.colour), columns());
+    const std::string text =
+        reports::text_of_play(play, is_text && is_coloured(arguments_.run.colour), columns(), arguments_.run.verbose);
     if (!is_text && play.verdict == reports::PlayVerdict::refused) print_error(text);
     plays_.push_back(std::move(play));
     return !is_text || print(text);
@@ -85,7 +86,7 @@ int play_file(const RehearsedFile& file, const std::optional<Player>& player, co
     if (play.folder.empty() || !write_file(play.folder + "/script.json", prepared.script)) return kUsage;
     int exit = kGood;
     if (player && !arguments.dry_run) {
-      print_error(reports::text_before_play(play, columns()));
+      print_error(reports::text_before_play(play, columns(), arguments.run.verbose));
       exit = perform(*player, arguments, play);
     }
     if (exit == kInterrupted || exit == kUsage) return exit;
@@ -159,11 +160,14 @@ void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
   options.add({"--classpath", &rehearse.classpath_text, "PATH",
                "put these folders or jars, joined by ':', before Kafka's jars", FileKind::any});
   add_mode(options, run);
-  add_set(options, "--set", run, "").about = "change a Kafka setting everywhere; can be repeated";
+  add_set(options, "--set", run, "").about =
+      "change a Kafka setting everywhere, or only where a prefix says (broker., topic., producer., consumer.); "
+      "can be repeated";
   add_version(options, "--model-version", rehearse.model_version, "judge by the rules of this Kafka version");
   add_defect(options, "--defect", run, "").about = "judge by a model with this bug (fencepost describe defects)";
   options.add({"--repeat", &rehearse.repeat_text, "N", "play each scenario N times (default 1)"});
   options.add({"--as-written", &rehearse.as_written, "", "do not scale the scenario down, and keep its timing"});
+  options.add({"--verbose,-v", &run.verbose, "", "show every partition, and each predicted outcome in full"});
   options.add({"--dry-run", &rehearse.dry_run, "", "write the script and the prediction, but start nothing"});
   options.add(
       {"--out,-o", &rehearse.out, "DIR", "make the folders of the plays here (default rehearsals)", FileKind::any});

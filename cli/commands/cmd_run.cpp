@@ -24,6 +24,7 @@
 #include "reports/why/why.h"
 #include "sim/run/run.h"
 #include "sim/run/story_facts.h"
+#include "sim/why/causes_of_episodes.h"
 
 namespace cli {
 namespace {
@@ -101,6 +102,7 @@ std::optional<sim::Outcome> run_one(Runs& runs, const sim::Plan& plan, bool for_
   options.keep_facts = true;
   options.observer = &progress;
   sim::Outcome outcome = for_story ? sim::run_for_story(plan, &progress) : sim::run(plan, options);
+  sim::prove_causes(plan, outcome);
   runs.progress.clear();
   if (!trace.close()) return std::nullopt;
   runs.count(outcome);
@@ -123,6 +125,7 @@ std::vector<std::string> whys_of(const Runs& runs, const LoadedPlan& loaded, sim
     const std::string command = repeat_command(runs.arguments, "why", loaded.path, outcome.seed) + " " + name;
     whys.push_back(reports::short_why(loaded.plan, run, i, command));
   }
+  run.outcome.impact = std::move(outcome.impact);  // with its proven causes
   outcome = std::move(run.outcome);
   return whys;
 }
@@ -229,7 +232,10 @@ bool run_each(Runs& runs, const std::vector<LoadedPlan>& plans, const Take& take
     for (std::uint64_t from = seeds->first;; from += kSeedsAtOnce) {
       const std::uint64_t to = seeds->second - from < kSeedsAtOnce ? seeds->second : from + kSeedsAtOnce - 1;
       std::vector<sim::Outcome> outcomes = sim::run_seeds(loaded.plan, from, to, runs.arguments.jobs, options);
-      for (const sim::Outcome& outcome : outcomes) runs.count(outcome);
+      for (sim::Outcome& outcome : outcomes) {
+        sim::prove_causes(loaded.plan, outcome);
+        runs.count(outcome);
+      }
       if (!take(loaded, std::move(outcomes))) return false;
       runs.progress.add(to - from + 1);
       if (to == seeds->second) break;
@@ -320,8 +326,8 @@ void add_run_options(Options& options, RunArguments& run) {
   add_mode(options, run);
   add_format(options, run_formats(), "text for people, json or jsonl for programs");
   add_colour(options);
-  options.add(
-      {"--verbose,-v", &run.verbose, "", "show every episode, violation and unexercised invariant, and the speed"});
+  options.add({"--verbose,-v", &run.verbose, "",
+               "show every line, episode, violation and unexercised invariant, and the speed"});
   options.add({"--trace", &run.trace, "FILE", "write every event, fact and fault as JSON Lines; - is standard output",
                FileKind::any});
 }

@@ -122,7 +122,7 @@ class Workers {
     sim::Plan plan = *tests_.files[part.scenario].plan;
     for (std::uint64_t seed = part.first;; ++seed) {
       plan.seed = seed;
-      const sim::Outcome outcome = sim::run(plan, {.decides_liveness = true});
+      const sim::Outcome outcome = sim::run(plan, {.keep_figures = true, .decides_liveness = true});
       const std::lock_guard<std::mutex> lock(mutex_);
       reports::add_outcome(tests_.scenarios[part.scenario], plan, outcome);
       meter_.add(outcome);

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 #include <optional>
 
 #include "cli/arguments/shared_options.h"
@@ -8,13 +9,17 @@
 #include "cli/known_words.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "reports/run/impact_words.h"
 #include "reports/run/invariants.h"
+#include "reports/run/limits.h"
 #include "reports/run/text_run.h"
+#include "reports/story/waits.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "reports/why/episode_history.h"
 #include "reports/why/violation_history.h"
 #include "reports/why/why.h"
+#include "sim/why/causes_of_episodes.h"
 #include "sim/why/explain.h"
 #include "sim/why/wrong_step.h"
 
@@ -76,11 +81,15 @@ std::string default_event(const sim::Plan& plan, const sim::Outcome& outcome) {
   return std::ranges::any_of(outcome.invariants, &sim::InvariantResult::broken) ? "violation" : "";
 }
 
-// `event` names the kind, or is empty.
-std::optional<sim::Episode> worst_episode(const sim::Plan& plan, const sim::Outcome& outcome,
-                                          const std::string& event) {
+// `event` names the kind, or is empty. The episode has its proven causes. In a text, writes and reads may share it.
+std::optional<sim::Episode> worst_episode(const sim::Plan& plan, sim::Outcome& outcome, const std::string& event,
+                                          bool is_text) {
+  const auto is_asked = [&](const sim::Episode& one) { return event.empty() || sim::name_of(one.kind) == event; };
+  if (std::ranges::none_of(outcome.impact.episodes, is_asked)) return std::nullopt;
+  sim::prove_causes(plan, outcome);
   std::vector<sim::Episode> episodes = outcome.impact.episodes;
-  std::erase_if(episodes, [&](const sim::Episode& one) { return !event.empty() && sim::name_of(one.kind) != event; });
+  if (!event.starts_with("reads_")) episodes = reports::joint_episodes(episodes);
+  std::erase_if(episodes, std::not_fn(is_asked));
   // The verdict counts acknowledged records, and acks=0 has none.
   std::erase_if(episodes, [&](const sim::Episode& one) {
     const auto has_no_acks = [&](model::NodeId client) {
@@ -90,7 +99,18 @@ std::optional<sim::Episode> worst_episode(const sim::Plan& plan, const sim::Outc
            std::ranges::all_of(one.clients, has_no_acks);
   });
   const auto worst = std::ranges::min_element(episodes, sim::is_worse);
-  return worst == episodes.end() ? std::nullopt : std::optional(*worst);
+  if (worst == episodes.end()) return std::nullopt;
+  if (!is_text && !worst->clients.empty() && plan.config.is_producer(worst->clients.front()))
+    std::erase_if(worst->clients, [&](model::NodeId client) { return plan.config.is_consumer(client); });
+  return *worst;
+}
+
+std::string wrapped_lines(const std::vector<std::string>& lines) {
+  std::string text;
+  for (const std::string& line : lines) {
+    if (!line.empty()) reports::append_wrapped(text, line, 0, columns());
+  }
+  return text;
 }
 
 // Returns the explanation of the worst episode, or of the worst one of the kind that `event` names. Returns "" if there
@@ -98,7 +118,7 @@ std::optional<sim::Episode> worst_episode(const sim::Plan& plan, const sim::Outc
 std::string episode_answer(const LoadedPlan& loaded, const std::string& event) {
   const sim::Plan& plan = loaded.plan;
   sim::Outcome outcome = sim::run(plan, {.keep_facts = true, .decides_liveness = true});
-  const std::optional<sim::Episode> worst = worst_episode(plan, outcome, event);
+  const std::optional<sim::Episode> worst = worst_episode(plan, outcome, event, true);
   const bool has_lost_disks = worst && worst->kind == sim::EpisodeKind::metadata_lost && !worst->faults.empty();
   if (event.empty() && !has_lost_disks && !deciding_violation(plan, outcome).empty()) return "";
   if (event.empty() && !culprit_of(plan, outcome, "").empty()) return "";
@@ -106,6 +126,12 @@ std::string episode_answer(const LoadedPlan& loaded, const std::string& event) {
   if (const auto complaints = reports::complaints_of(plan, outcome, loaded.path);
       event.empty() && !complaints.empty()) {
     reports::append_wrapped(text, "The run does not pass: " + complaints.front(), 0, columns());
+  }
+  if (!worst && event.empty() && outcome.impact.under_replicated.total >= sim::kNoticed &&
+      default_event(plan, outcome).empty()) {
+    text += wrapped_lines({reports::clients_sentence(plan, outcome), reports::redundancy_line(outcome.impact),
+                           reports::recovery_line(plan, outcome)}) +
+            wrapped_lines(reports::caveat_lines(plan, outcome));
   }
   if (!worst) return text;
   if (sim::counts_records(worst->kind)) outcome = sim::run(plan, {.keep_facts = true, .keep_record_facts = true});
@@ -121,13 +147,6 @@ bool names_episode(const std::string& event) {
   return false;
 }
 
-// The chain of events does not show what happened to a harmed record, so the worst episode of that kind comes first.
-std::string history_of_record(const sim::Plan& plan, const sim::Outcome& outcome, std::string event) {
-  if (event.starts_with("record_")) event.replace(0, event.find('_'), "records");
-  const std::optional<sim::Episode> worst = worst_episode(plan, outcome, event);
-  return worst ? reports::text_of_episode(plan, outcome, *worst, columns(), "") + "\n" : "";
-}
-
 int why_command(const WhyArguments& arguments) {
   LoadedPlans loaded = load_plans(arguments.run);
   if (loaded.exit != kGood) return loaded.exit;
@@ -137,12 +156,24 @@ int why_command(const WhyArguments& arguments) {
       return print(text) ? kGood : kInternal;
     if (!arguments.event.empty()) return refuse_question("this run has no episode of the kind " + arguments.event);
   }
-  const sim::CausalRun run = sim::run_with_causes(plan);
+  sim::CausalRun run = sim::run_with_causes(plan);
   std::string event = arguments.event.empty() ? default_event(plan, run.outcome) : arguments.event;
   if (!event.empty() && std::ranges::count(plan.expectations, event, &sim::Expectation::name) > 0) {
     event = culprit_of(plan, run.outcome, event);
     if (event.empty()) return refuse_question(arguments.event + " holds in this run");
   }
+  // The chain of events does not show what happened to a harmed record, so the worst episode of that kind comes with
+  // it.
+  const bool is_json = arguments.format == "json";
+  std::string kind = is_json && arguments.event.empty() ? "" : event;
+  if (kind.starts_with("record_")) kind.replace(0, kind.find('_'), "records");
+  const auto episode =
+      is_json || arguments.format == "text" ? worst_episode(plan, run.outcome, kind, !is_json) : std::nullopt;
+  if (is_json && episode && (event.empty() || names_episode(event)))
+    return print(reports::json_of_why(plan, run, {}, std::string(sim::name_of(episode->kind)), nullptr, episode))
+               ? kGood
+               : kInternal;
+  if (is_json && names_episode(event)) return refuse_question("this run has no episode of the kind " + event);
   if (event.empty()) {
     return refuse_question("which EVENT? Every invariant held and no record was lost; the facts of this run are: " +
                            reports::joined(told_facts(run), ", "));
@@ -158,13 +189,15 @@ int why_command(const WhyArguments& arguments) {
   const reports::WhyOptions options{is_coloured(arguments.run.colour), columns(), named.question,
                                     finding.kind == sim::Finding::Kind::state, wrong ? &*wrong : nullptr};
   std::string text;
-  if (arguments.format == "json") {
-    text = reports::json_of_why(plan, run, explanation, named.question, options.wrong_step);
+  if (is_json) {
+    text = reports::json_of_why(plan, run, explanation, named.question, options.wrong_step, episode);
   } else if (arguments.event.empty() && finding.kind == sim::Finding::Kind::breach) {
     text = reports::text_of_violation(plan, run, explanation, options.wrong_step, columns());
   } else {
-    text = history_of_record(plan, run.outcome, event) + reports::text_of_why(plan, run, explanation, options);
+    if (episode) text = reports::text_of_episode(plan, run.outcome, *episode, columns(), "") + "\n";
+    text += reports::text_of_why(plan, run, explanation, options);
   }
+  if (!is_json && !episode) text += wrapped_lines(reports::caveat_lines(plan, run.outcome));
   return print(text) ? kGood : kInternal;
 }
 
@@ -179,10 +212,10 @@ EVENT has one of six forms.
   leader-complete     a broken invariant (fencepost describe invariants)
   violation           the first broken invariant
   'isr(t-0) at 12s'   a state at a given time
-  writes_stopped      the worst episode of this kind (docs/guide/reading-a-run.md); text only
+  writes_stopped      the worst episode of this kind (docs/guide/reading-a-run.md); text or JSON
 
 Without EVENT, the command briefly explains the first broken invariant, or else the worst episode:
-the history of a harmed record, or what the clients waited for.
+the history of a typical harmed record, or what the clients waited for.
 
 Examples:
   fencepost why zombie-controller controller_elected

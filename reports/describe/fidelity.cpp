@@ -160,6 +160,9 @@ void add_data(std::vector<TableRow>& rows) {
                   "with one key. Only the bytes of records count against buffer.memory.",
                   "It has the latencies of large batches. It has one connection to each broker, so write one producer "
                   "for each application."});
+  rows.push_back({"record-size",
+                  "A record of any size is accepted; max.request.size and message.max.bytes have no effect.",
+                  "With their defaults, a real producer and a real broker refuse a record of more than about 1 MB."});
   rows.push_back({"held-records", "No producer has written the records that a partition \"holds\".",
                   "If they are lost, log_lost reports the loss and record_lost does not."});
   rows.push_back({"throttles",
@@ -228,7 +231,8 @@ void add_cluster(std::vector<TableRow>& rows) {
                   "A consumer reads all partitions of one topic, as by assign(): no rebalances and no "
                   "fetch.max.bytes. Its application takes what arrives at once, and is gone after an exception.",
                   "Rebalances and lag from slow processing cannot be studied. A consumer that subscribes may stop "
-                  "while its coordinator is away even with automatic commits. Here it reads on."});
+                  "while its coordinator is away even with automatic commits. Here it reads on. After a crash, it "
+                  "would also wait for its old session to expire."});
   rows.push_back({"racks",
                   "Latencies between racks are drawn uniformly for each packet; no bandwidth limits a whole rack, and "
                   "a controller or client without a rack is equally near to everybody.",

@@ -28,7 +28,7 @@ std::string releases_with(const model::Gap& gap) {
     ranges.push_back(first == last ? all[first].version : all[first].version + " to " + all[last].version);
     first = last;
   }
-  return listed(ranges);
+  return ranges.empty() ? fmt::format("releases without {}", gap.fixed_by) : listed(ranges);
 }
 
 std::string_view mode_prefix(model::Modes modes) {

@@ -7,9 +7,11 @@
 #include "reports/page/overview.h"
 #include "reports/run/compare.h"
 #include "reports/run/impact_words.h"
+#include "reports/run/mechanism_words.h"
 #include "reports/run/plan_differences.h"
 #include "reports/run/settings.h"
 #include "reports/text/words.h"
+#include "sim/why/causes_of_episodes.h"
 
 namespace reports {
 namespace {
@@ -42,7 +44,8 @@ ComparedRow measured_row(std::string_view label, bool is_time, std::int64_t a, s
 // The phases of the longest episode of that kind in each run.
 void add_phase_rows(const BothPlans& sides, const BothOutcomes& outcomes, std::size_t kind,
                     std::vector<ComparedRow>& rows) {
-  std::array<const sim::Episode*, 2> worst{worst_wait(outcomes[0].impact), worst_wait(outcomes[1].impact)};
+  const auto in_a = worst_wait(outcomes[0].impact), in_b = worst_wait(outcomes[1].impact);
+  std::array<const sim::Episode*, 2> worst{in_a ? &*in_a : nullptr, in_b ? &*in_b : nullptr};
   std::vector<sim::PhaseKind> phases;
   for (std::size_t side = 0; side < 2; ++side) {
     const auto is_of_kind = [&](const sim::Episode& one) { return static_cast<std::size_t>(one.kind) == kind; };
@@ -74,10 +77,15 @@ std::vector<ComparedRow> compared_rows(const BothPlans& sides, const BothOutcome
     if (harms[0][i] == 0 && harms[1][i] == 0 && !is_always_shown) continue;
     rows.push_back(
         measured_row(sim::kHarmMeasures[i].label, sim::kHarmMeasures[i].is_time(), harms[0][i], harms[1][i]));
+    if (sim::kHarmMeasures[i].key == "recovery_us") {
+      rows.back().is_slight = true;
+      if (!in_a.healthy_from) rows.back().values[0] = "not recovered";
+      if (!in_b.healthy_from) rows.back().values[1] = "not recovered";
+    }
     add_phase_rows(sides, outcomes, i, rows);
   }
   const auto most_short = [](const sim::Impact& impact) {
-    return std::ranges::max(impact.series.samples, {}, &sim::Sample::under_replicated).under_replicated;
+    return std::ranges::max(impact.series.samples, {}, &sim::Sample::peak_under_replicated).peak_under_replicated;
   };
   if (most_short(in_a) != most_short(in_b))
     rows.push_back(measured_row("peak of under-replicated partitions", false, most_short(in_a), most_short(in_b)));
@@ -97,14 +105,7 @@ std::vector<std::string> changed_inputs(const sim::Plan& a, const sim::Plan& b) 
   if (a.mode != b.mode || (a.version != b.version && timeouts_text(a) != timeouts_text(b)))
     clauses.insert(clauses.begin() + 1, fmt::format("the timeouts change with it: A has {}, and B has {}",
                                                     timeouts_text(a), timeouts_text(b)));
-  const auto faults = [](const sim::Plan& plan) {
-    std::vector<std::pair<sim::Time, std::string>> texts;
-    for (const sim::Fault& fault : plan.faults) {
-      if (fault.at.us >= 0) texts.emplace_back(fault.at, fault.text);
-    }
-    return texts;
-  };
-  if (faults(a) != faults(b)) clauses.emplace_back("the faults differ");
+  if (!fault_differences(a, b).empty()) clauses.emplace_back("the faults differ");
   if (const std::size_t all = clauses.size(); all > kClausesMax) {
     clauses.resize(kClausesMax);
     clauses.back() = fmt::format("{} more differences", all + 1 - kClausesMax);
@@ -126,9 +127,10 @@ std::string comparison_headline(const std::string& label, const std::vector<Comp
 
 }  // namespace
 
-ComparisonData comparison_data(const BothPlans& sides) {
-  const BothOutcomes outcomes{sim::run(sides[0].plan, {.keep_figures = true}),
-                              sim::run(sides[1].plan, {.keep_figures = true})};
+ComparisonData comparison_data(const BothPlans& sides, bool proves_causes) {
+  BothOutcomes outcomes{sim::run(sides[0].plan, {.keep_figures = true}),
+                        sim::run(sides[1].plan, {.keep_figures = true})};
+  for (std::size_t side = 0; proves_causes && side < 2; ++side) sim::prove_causes(sides[side].plan, outcomes[side]);
   const std::vector<ComparedRow> rows = compared_rows(sides, outcomes);
   ComparisonData data{comparison_headline(sides[1].label, rows), ""};
   JsonWriter json(data.json);

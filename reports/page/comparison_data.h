@@ -19,6 +19,6 @@ struct ComparisonData {
 };
 
 // Runs both plans with their own seeds.
-ComparisonData comparison_data(const std::array<ComparedPlan, 2>& sides);
+ComparisonData comparison_data(const std::array<ComparedPlan, 2>& sides, bool proves_causes = false);
 
 }  // namespace reports

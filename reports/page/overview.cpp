@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <map>
 
 #include "reports/run/impact_words.h"
+#include "reports/run/limits.h"
+#include "reports/run/mechanism_words.h"
 #include "reports/story/fault_words.h"
+#include "reports/story/waits.h"
 #include "reports/text/words.h"
 #include "sim/run/impact/harms.h"
 
@@ -16,15 +18,10 @@ namespace {
 
 using sim::EpisodeKind;
 
-std::string wait_headline(const sim::Plan& plan, const sim::Episode* episode) {
-  if (episode == nullptr) return plan.config.producers.empty() ? "There was no outage." : "No client was held up.";
-  constexpr auto kWaits = std::to_array<std::string_view>(
-      {"Writes stopped", "Reads stopped", "The consumers' lag grew", "Writes were slow", "Reads were slow",
-       "A leader was missing", "An ISR was below its minimum", "There was no controller"});
-  constexpr auto kFirst = static_cast<std::size_t>(EpisodeKind::writes_stopped);
-  static_assert(kFirst + kWaits.size() == sim::kEpisodeKinds);
-  return fmt::format("{} for {}{}.", kWaits[static_cast<std::size_t>(episode->kind) - kFirst],
-                     rounded(episode->length()), episode->ended ? "" : ", until the end");
+std::string wait_headline(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode* episode) {
+  if (episode != nullptr) return capitalized(harm_in_brief(plan.config, *episode)) + ".";
+  const std::string clients = clients_sentence(plan, outcome);
+  return clients.empty() ? "There was no outage." : clients;
 }
 
 // It is empty if no record was harmed.
@@ -65,10 +62,11 @@ void write_phases(JsonWriter& json, const sim::Plan& plan, const sim::Episode* e
 
 void write_impact_panel(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
   const sim::Impact& impact = outcome.impact;
-  const sim::Episode* worst = worst_wait(impact);
+  const std::optional<sim::Episode> wait = worst_wait(impact);
+  const sim::Episode* worst = wait ? &*wait : nullptr;
   const bool has_loss = impact.has_lost_metadata ||
                         std::ranges::count(impact.episodes, EpisodeKind::records_lost, &sim::Episode::kind) > 0;
-  json.member("headline", wait_headline(plan, worst));
+  json.member("headline", wait_headline(plan, outcome, worst));
   json.member("harm", records_headline(impact));
   json.member("relief", has_loss || plan.config.producers.empty() ? "" : "No record is lost.");
   if (worst != nullptr) json.list("episode", std::vector{worst->from.us, worst->until.us});
@@ -85,7 +83,9 @@ void write_impact_panel(JsonWriter& json, const sim::Plan& plan, const sim::Outc
   std::string recovery = recovery_line(plan, outcome);
   if (recovery.starts_with("at ")) recovery = "A" + recovery.substr(1) + ".";
   json.member("recovery", recovery);
+  if (std::string line = redundancy_line(impact); !line.empty()) notes.push_back(std::move(line));
   json.list("notes", notes);
+  json.list("caveats", caveat_lines(plan, outcome));
 }
 
 // A fault is in force for as long as one of its impairments lasts.
@@ -109,42 +109,6 @@ void write_bands(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& ou
 }
 
 }  // namespace
-
-const sim::Episode* worst_wait(const sim::Impact& impact) {
-  const sim::Episode* worst = nullptr;
-  for (const sim::Episode& episode : impact.episodes) {
-    if (episode.kind >= EpisodeKind::writes_stopped && (worst == nullptr || sim::is_worse(episode, *worst)))
-      worst = &episode;
-  }
-  return worst;
-}
-
-std::string_view title_of(sim::PhaseKind kind) {
-  constexpr auto kTitles = std::to_array<std::string_view>({"The failure goes unnoticed",
-                                                            "A new controller takes over",
-                                                            "New leaders take over",
-                                                            "A follower holds up the ISR",
-                                                            "No replica may lead",
-                                                            "The ISR is too small",
-                                                            "A request hangs",
-                                                            "A connection hangs",
-                                                            "The quorum has no majority",
-                                                            "The group coordinator is away",
-                                                            "A broker recovers its logs",
-                                                            "A disk hangs",
-                                                            "A link stays cut",
-                                                            "A process stays away",
-                                                            "A broker has old metadata",
-                                                            "TCP waits to retransmit",
-                                                            "A follower backs off",
-                                                            "A disk or a link is slow",
-                                                            "The network is saturated",
-                                                            "A disk is saturated",
-                                                            "The client catches up",
-                                                            "Other waits"});
-  static_assert(kTitles.size() == static_cast<std::size_t>(sim::PhaseKind::other) + 1);
-  return kTitles[static_cast<std::size_t>(kind)];
-}
 
 void write_overview(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
   const sim::Series& series = outcome.impact.series;

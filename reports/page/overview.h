@@ -8,10 +8,6 @@
 
 namespace reports {
 
-// Returns the worst episode that time measures, or null.
-const sim::Episode* worst_wait(const sim::Impact& impact);
-std::string_view title_of(sim::PhaseKind kind);  // "The failure goes unnoticed"
-
 // Writes one object. The outcome must have its episodes and series.
 void write_overview(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome);
 

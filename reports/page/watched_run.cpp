@@ -8,6 +8,8 @@
 #include "model/base/ensure.h"
 #include "reports/page/page_causes.h"
 #include "reports/page/page_data.h"
+#include "sim/run/recorder.h"
+#include "sim/why/causes_of_episodes.h"
 
 namespace reports {
 namespace {
@@ -19,7 +21,6 @@ class BothWatchers final : public sim::Observer {
 
   bool wants_events() const override { return true; }
   bool wants_causes() const override { return true; }
-  bool wants_impairments() const override { return true; }
   void on_impairments(std::span<const sim::ImpairmentChange> changes) override { scene_.on_impairments(changes); }
   void on_start(sim::Time at, model::NodeId node) override { scene_.on_start(at, node); }
   void on_step_over(sim::Time at) override { trace_.on_step_over(at); }
@@ -28,6 +29,7 @@ class BothWatchers final : public sim::Observer {
     scene_.on_event(event);
   }
   void on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) override {
+    if (model::contains(model::kFindings | model::kGapFacts, fact.index())) return;  // the first run supplies them
     trace_.on_fact(at, node, fact);
     scene_.on_fact(at, node, fact);
   }
@@ -56,15 +58,20 @@ std::function<std::string()> begin_causes(const sim::Plan& plan, const WatchedRu
 WatchedRun watched_run(const sim::Plan& plan, const DataOptions& options) {
   WatchedRun watched;
   watched.run = sim::run_with_causes(plan);
+  if (options.with_causes) sim::prove_causes(plan, watched.run.outcome);
   watched.focus = PageFocus(plan, watched.run);
   const std::function<std::string()> causes = options.with_causes ? begin_causes(plan, watched) : nullptr;
   watched.lines = narrate(plan, watched.run.outcome);
   PageTrace trace(plan, watched.focus, options.with_lanes);
   scene::Scene scene(plan, watched.run, watched.lines, watched.focus.partitions(), options.times);
   BothWatchers watchers(trace, scene);
-  sim::World world(plan, &watchers);
+  const sim::RunOptions measured{.keep_figures = true, .observer = &watchers, .totals_only = true};
+  sim::Outcome repeated;
+  sim::Recorder recorder(plan, measured, repeated);
+  sim::World world(plan, &recorder);
+  recorder.watch(world);
   trace.begin(world);
-  scene.record(world);
+  scene.record(world, recorder.figures());
   trace.finish();
   // The observers must not change the run, or the page would show another run.
   ENSURE(world.fingerprint() == watched.run.outcome.fingerprint);

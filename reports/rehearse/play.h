@@ -48,8 +48,9 @@ PlayVerdict worst_verdict(const std::vector<Play>& plays);
 std::string conclusion_of(const Play& play);
 
 // What became of the records, the episodes, and then the controllers and the leaders of each partition; a line each.
+// Partitions with the same history share a line, and only a verbose text has all such lines.
 std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, const std::vector<sim::Episode>& episodes,
-                                       const model::ClusterConfig& config);
+                                       const model::ClusterConfig& config, bool is_verbose);
 
 // What the check of the timing has found, in one sentence.
 std::string timing_summary(const Preparation& preparation);
@@ -68,9 +69,9 @@ std::string expectation_text(const Preparation& preparation, std::size_t index);
 // --- play_text.cpp ---
 
 // The timing and the prediction, for standard error before the play starts. The play has a preparation.
-std::string text_before_play(const Play& play, std::size_t columns);
+std::string text_before_play(const Play& play, std::size_t columns, bool is_verbose = false);
 // Begins with the conclusion.
-std::string text_of_play(const Play& play, bool colour, std::size_t columns);
+std::string text_of_play(const Play& play, bool colour, std::size_t columns, bool is_verbose = false);
 // "3 plays: 2 agree, 1 refused"
 std::string text_of_verdicts(const std::vector<Play>& plays);
 

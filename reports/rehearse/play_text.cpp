@@ -17,7 +17,9 @@ namespace {
 // Lines under a label in the left margin.
 class PlayPage {
  public:
-  explicit PlayPage(std::size_t columns) : columns_(columns) {}
+  PlayPage(std::size_t columns, bool is_verbose) : columns_(columns), is_verbose_(is_verbose) {}
+
+  bool is_verbose() const { return is_verbose_; }
 
   void add(std::string_view label, const std::vector<std::string>& lines) {
     constexpr std::size_t kMargin = 14, kHanging = 2;
@@ -30,6 +32,7 @@ class PlayPage {
 
  private:
   std::size_t columns_;
+  bool is_verbose_;
   std::string text_;
 };
 
@@ -46,11 +49,18 @@ void add_timing(const Preparation& preparation, PlayPage& page) {
 }
 
 void add_prediction(const Preparation& preparation, PlayPage& page) {
-  constexpr std::size_t kOutcomesMax = 3;
+  constexpr std::size_t kOutcomesMax = 3, kOtherLines = 3;
+  std::vector<std::string> likeliest;
   const std::vector<sim::Forecast::Likely>& likely = preparation.forecast.likely;
   std::int64_t rest = sim::kForecastSeeds;
   for (std::size_t i = 0; i < std::min(likely.size(), kOutcomesMax); ++i) {
-    std::vector<std::string> lines = outcome_lines(likely[i].outcome, likely[i].episodes, preparation.written.config);
+    std::vector<std::string> lines =
+        outcome_lines(likely[i].outcome, likely[i].episodes, preparation.written.config, page.is_verbose());
+    if (i == 0) likeliest = lines;
+    if (i > 0 && !page.is_verbose()) {
+      std::erase_if(lines, [&](const std::string& line) { return std::ranges::count(likeliest, line) > 0; });
+      lines.resize(std::min(lines.size(), kOtherLines));
+    }
     lines.push_back(fmt::format("this is the outcome of {} of {} seeds, such as seed {}", likely[i].seeds,
                                 sim::kForecastSeeds, likely[i].seed));
     page.add(i == 0 ? "predicted" : "or", lines);
@@ -83,7 +93,7 @@ void add_review(const Play& play, const Preparation& preparation, const sim::Rev
              {fmt::format("the model has the {} in {} of {} seeds, so one play does not rule it out; try --repeat 5",
                           name_of(*forecast.harm), forecast.seeds_harmed, sim::kForecastSeeds)});
   }
-  page.add("real Kafka", outcome_lines(review.outcome, review.episodes, config));
+  page.add("real Kafka", outcome_lines(review.outcome, review.episodes, config, page.is_verbose()));
   if (review.unpredicted) add_prediction(preparation, page);
   add_timing(preparation, page);
   const sim::OutcomeAgreement& agreement = review.conformance.outcome;
@@ -102,8 +112,8 @@ std::string_view headline_of(const Play& play) {
 
 }  // namespace
 
-std::string text_before_play(const Play& play, std::size_t columns) {
-  PlayPage page(columns);
+std::string text_before_play(const Play& play, std::size_t columns, bool is_verbose) {
+  PlayPage page(columns, is_verbose);
   if (play.preparation) {
     add_timing(*play.preparation, page);
     add_prediction(*play.preparation, page);
@@ -111,13 +121,13 @@ std::string text_before_play(const Play& play, std::size_t columns) {
   return fmt::format("rehearsing {} in {}\n{}", one_line(play.name), one_line(play.folder), page.text());
 }
 
-std::string text_of_play(const Play& play, bool colour, std::size_t columns) {
+std::string text_of_play(const Play& play, bool colour, std::size_t columns, bool is_verbose) {
   constexpr std::array kInks{Ink::bold, Ink::green, Ink::yellow, Ink::yellow, Ink::red};  // by PlayVerdict
   const std::string name = one_line(play.name) + ": ";
   const std::string_view headline = headline_of(play);
   std::string text = name + paint(headline, kInks.at(static_cast<std::size_t>(play.verdict)), colour) + ": ";
   append_wrapped(text, conclusion_of(play), 4, columns, width_of(name) + headline.size() + 2);
-  PlayPage page(columns);
+  PlayPage page(columns, is_verbose);
   page.add("because", play.reasons);
   if (play.preparation && play.review) {
     add_review(play, *play.preparation, *play.review, page);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "reports/conform/outcome_words.h"
 #include "reports/rehearse/play.h"
@@ -10,8 +11,6 @@
 
 namespace reports {
 namespace {
-
-constexpr std::size_t kOutcomeLinesMax = 6;  // of partitions, and of consumers
 
 std::string time_words(sim::Time time) { return short_seconds({time.us}); }
 
@@ -37,15 +36,14 @@ std::string records_line(const sim::RecordTotals& totals) {
   return text;
 }
 
-std::string leaders_line(model::PartitionId partition, const std::vector<sim::Leadership>& states,
-                         const model::ClusterConfig& config) {
+std::string leaders_line(const std::vector<sim::Leadership>& states, const model::ClusterConfig& config) {
   std::vector<std::string> parts;
   parts.reserve(states.size());
   for (const sim::Leadership& state : states) {
     parts.push_back((state.from > 0 ? tenths(model::milliseconds(state.from)) + " " : "") +
                     leadership_text(state, config));
   }
-  return config.name_of(partition) + ": " + joined(parts, " → ") + (states.size() == 1 ? " throughout" : "");
+  return joined(parts, " → ") + (states.size() == 1 ? " throughout" : "");
 }
 
 std::string reads_line(const sim::ClientOutcome& consumer, const model::ClusterConfig& config) {
@@ -70,10 +68,25 @@ std::string controllers_line(const std::vector<sim::ControllerChange>& changes, 
   return "controller: " + joined(parts, " → ");
 }
 
-void add_first_lines(const std::vector<std::string>& all, std::string_view noun, std::vector<std::string>& lines) {
-  const std::size_t shown = std::min(all.size(), kOutcomeLinesMax);
-  lines.insert(lines.end(), all.begin(), all.begin() + static_cast<std::ptrdiff_t>(shown));
-  if (shown < all.size()) lines.push_back("and " + counted(static_cast<std::int64_t>(all.size() - shown), noun));
+// The partitions that changed come first.
+void add_partition_lines(const sim::ObservedOutcome& outcome, const model::ClusterConfig& config, std::size_t most,
+                         std::vector<std::string>& lines) {
+  std::map<std::string, std::vector<std::string>> names;
+  std::vector<std::string> histories;
+  for (const bool has_changed : {true, false}) {
+    for (std::size_t i = 0; i < outcome.partitions.size(); ++i) {
+      if (outcome.partitions[i].empty() || (outcome.partitions[i].size() > 1) != has_changed) continue;
+      const std::string history = leaders_line(outcome.partitions[i], config);
+      if (!names.contains(history)) histories.push_back(history);
+      names[history].push_back(config.name_of(model::partition_id(i)));
+    }
+  }
+  std::int64_t rest = 0;
+  for (std::size_t i = 0; i < histories.size(); ++i) {
+    if (i < most) lines.push_back(first_few(names[histories[i]], "partitions") + ": " + histories[i]);
+    if (i >= most) rest += std::ssize(names[histories[i]]);
+  }
+  if (rest > 0) lines.push_back("and " + counted(rest, "more partition") + " (-v lists all)");
 }
 
 std::string nudge_words(const sim::Nudge& nudge) {
@@ -88,6 +101,12 @@ std::string harm_clause(const sim::Forecast& forecast, const sim::Review& review
   if (sim::totals_of(review.outcome).lost > 0 && forecast.harm != sim::RehearsedHarm::loss)
     return "Kafka lost records, which was not predicted; ";
   if (!forecast.harm) return "";
+  if (2 * forecast.seeds_harmed < sim::kForecastSeeds) {
+    return fmt::format("{} {} occurred, as in {} of {} predictions; ", review.has_predicted_harm ? "a" : "no",
+                       name_of(*forecast.harm),
+                       review.has_predicted_harm ? forecast.seeds_harmed : sim::kForecastSeeds - forecast.seeds_harmed,
+                       sim::kForecastSeeds);
+  }
   return fmt::format("the predicted {} {}; ", name_of(*forecast.harm),
                      review.has_predicted_harm ? "occurred" : "did not occur");
 }
@@ -139,22 +158,19 @@ std::string conclusion_of(const Play& play) {
 }
 
 std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, const std::vector<sim::Episode>& episodes,
-                                       const model::ClusterConfig& config) {
-  std::vector<std::string> lines, changed, unchanged, reads;
+                                       const model::ClusterConfig& config, bool is_verbose) {
+  constexpr std::int64_t kConsumersShown = 6;
+  std::vector<std::string> lines;
+  std::int64_t consumers = 0;
   if (!config.producers.empty()) lines.push_back(records_line(sim::totals_of(outcome)));
   for (const sim::ClientOutcome& client : outcome.clients) {
-    if (config.is_consumer(client.client)) reads.push_back(reads_line(client, config));
+    if (config.is_consumer(client.client) && (is_verbose || ++consumers <= kConsumersShown))
+      lines.push_back(reads_line(client, config));
   }
-  add_first_lines(reads, "more consumer", lines);
+  if (consumers > kConsumersShown) lines.push_back("and " + counted(consumers - kConsumersShown, "more consumer"));
   for (std::string& line : harm_lines(config, episodes)) lines.push_back(std::move(line));
   if (outcome.controllers.size() > 1) lines.push_back(controllers_line(outcome.controllers, config));
-  for (std::size_t i = 0; i < outcome.partitions.size(); ++i) {
-    const std::vector<sim::Leadership>& states = outcome.partitions[i];
-    if (!states.empty())
-      (states.size() > 1 ? changed : unchanged).push_back(leaders_line(model::partition_id(i), states, config));
-  }
-  changed.insert(changed.end(), unchanged.begin(), unchanged.end());
-  add_first_lines(changed, "more partition", lines);
+  add_partition_lines(outcome, config, is_verbose ? SIZE_MAX : 2, lines);
   if (lines.empty()) lines.emplace_back("there is no partition and no client");
   return lines;
 }

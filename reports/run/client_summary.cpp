@@ -14,13 +14,6 @@ namespace {
 
 std::string number(std::int64_t count) { return grouped(static_cast<std::uint64_t>(count)); }
 
-model::NodeId producer_node(const model::ClusterConfig& config, std::size_t i) {
-  return model::node_id(1 + config.brokers.size() + i);
-}
-model::NodeId consumer_node(const model::ClusterConfig& config, std::size_t i) {
-  return model::node_id(config.first_consumer() + i);
-}
-
 // Empty for a client without a rack.
 std::string across_racks(const sim::Plan& plan, model::NodeId client, std::int64_t bytes) {
   return plan.place_of(client).empty() ? "" : fmt::format(", {} bytes across racks", number(bytes));
@@ -35,13 +28,7 @@ std::string unanswered_text(const sim::ProducerFigures& figures) {
   return text;
 }
 
-// What was sent in the last second may still be answered.
-std::string open_text(const model::ProducerConfig& producer, const sim::ProducerFigures& figures) {
-  const bool are_on_their_way = producer.interval * (figures.open / producer.burst) <= model::seconds(1);
-  return fmt::format(", {} {}", number(figures.open), are_on_their_way ? "in flight" : "unanswered");
-}
-
-std::string answered_text(const model::ProducerConfig& producer, const sim::ProducerFigures& figures) {
+std::string answered_text(const sim::ProducerFigures& figures) {
   std::string text = counted(figures.sent, "record") + " sent";
   if (figures.sent == 0) return text;
   text += figures.acknowledged == figures.sent ? ", all acknowledged"
@@ -51,32 +38,40 @@ std::string answered_text(const model::ProducerConfig& producer, const sim::Prod
     text += figures.lost == 0 ? ", none lost" : fmt::format(", {} of them lost", number(figures.lost));
   }
   if (figures.failed > 0) text += fmt::format(", {} failed", number(figures.failed));
-  if (figures.open > 0) text += open_text(producer, figures);
   return text;
 }
 
 // "at most 26.608 s without an acknowledgement, from 9.950 s on: the pause of b1"
 std::string silence_text(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Silence& silence,
                          std::string_view what) {
-  std::string text = fmt::format("; at most {} s without {}", seconds_text(silence.lasted.us), what);
+  std::string text = fmt::format("; at most {} s without {}{}", seconds_text(silence.lasted.us), what,
+                                 plan.config.partitions.size() > 1 ? " in one partition" : "");
   if (silence.fault == sim::kNoFault) return text;
-  return text + fmt::format(", from {} s {}: {}", seconds_text(silence.from.us),
+  return text + fmt::format(", from {} s {}{}", seconds_text(silence.from.us),
                             silence.from + silence.lasted == plan.until ? "to the end" : "on",
-                            reason_text(plan, outcome, {silence.fault, {}}));
+                            reason_clause(plan, outcome, {silence.fault, {}}));
 }
 
 std::string text_of_producer(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t i, bool with_silence) {
   const model::ProducerConfig& producer = plan.config.producers[i];
   const sim::ProducerFigures& figures = outcome.impact.producers[i];
   std::string text = producer.name + ": ";
-  text += producer.acks == model::Acks::none ? unanswered_text(figures) : answered_text(producer, figures);
+  text += producer.acks == model::Acks::none ? unanswered_text(figures) : answered_text(figures);
+  // The last records of a healthy run are simply on their way.
+  const bool is_stuck = std::ranges::any_of(outcome.impact.episodes, [&](const sim::Episode& one) {
+    return !one.ended && std::ranges::binary_search(one.clients, plan.config.producer_id(i));
+  });
+  if (is_stuck && figures.open > figures.abandoned)
+    text += fmt::format(", {} {}", number(figures.open - figures.abandoned),
+                        producer.acks == model::Acks::none ? "still queued" : "unanswered");
+  if (figures.abandoned > 0) text += fmt::format(", {} abandoned when its process ended", number(figures.abandoned));
   if (figures.duplicated > 0) text += fmt::format(", {} duplicated", number(figures.duplicated));
   if (figures.reordered > 0) text += fmt::format(", {} out of order", number(figures.reordered));
   if (figures.blocked > 0) text += fmt::format(", {} held up by a full buffer.memory", number(figures.blocked));
   // These records were not due yet when the run ended.
   const std::int64_t rest = producer.count - figures.sent - figures.blocked;
   if (rest > 0) text += fmt::format(", {} still to come", number(rest));
-  text += across_racks(plan, producer_node(plan.config, i), figures.bytes_across_racks);
+  text += across_racks(plan, plan.config.producer_id(i), figures.bytes_across_racks);
   if (!with_silence || producer.acks == model::Acks::none || figures.silence.lasted.us == 0) return text;
   return text + silence_text(plan, outcome, figures.silence, "an acknowledgement");
 }
@@ -102,7 +97,6 @@ std::string text_of_keys(const model::ClusterConfig& config, const model::Produc
     if (writes.failed == 0 && writes.slowest < model::seconds(1)) continue;
     hit.push_back(writes.partition);
     sum.failed += writes.failed;
-    sum.open += writes.open;
     sum.slowest = std::max(sum.slowest, writes.slowest);
   }
   if (hit.empty()) return {};
@@ -117,7 +111,6 @@ std::string text_of_keys(const model::ClusterConfig& config, const model::Produc
       "{} to {}, {} of {} ({}): records waited up to {} s, {} failed", producer.name, partitions_text(hit, config),
       grouped(count), counted(static_cast<std::int64_t>(producer.keys.size()), "key"), one_line(joined(keys, ", ")),
       seconds_text(sum.slowest.us), sum.failed == 0 ? "none" : number(sum.failed));
-  if (sum.open > 0) text += fmt::format(", {} unanswered", number(sum.open));
   return count == producer.keys.size() ? text : text + "; the other keys waited less than a second";
 }
 
@@ -146,15 +139,16 @@ std::string text_of_consumer(const sim::Plan& plan, const sim::Outcome& outcome,
   std::string text = fmt::format("{}: {} of {} read", plan.config.consumers[i].name, number(figures.read),
                                  counted(figures.committed, "record"));
   if (figures.read_again > 0) text += fmt::format(", {} of them again", number(figures.read_again));
+  if (figures.read_then_lost > 0) text += fmt::format(", {} of them later lost", number(figures.read_then_lost));
   if (figures.skipped > 0) text += fmt::format(", {} skipped", number(figures.skipped));
   if (figures.read > 0) {
     text += fmt::format(", end to end {} (median) and {} (p99), at most {} behind{}", short_seconds(figures.median),
                         short_seconds(figures.p99), number(figures.most_behind),
                         plan.config.partitions.size() > 1 ? " in one partition" : "");
   }
-  text += across_racks(plan, consumer_node(plan.config, i), figures.bytes_across_racks);
+  text += across_racks(plan, plan.config.consumer_id(i), figures.bytes_across_racks);
   if (!with_silence || figures.silence.fault == sim::kNoFault) return text;
-  return text + silence_text(plan, outcome, figures.silence, "a record that was there to read");
+  return text + silence_text(plan, outcome, figures.silence, "a record that was due");
 }
 
 // Writes null if `is_known` is false.
@@ -205,11 +199,12 @@ void write_clients(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
     json.member("acknowledged", figures.acknowledged);
     json.member("failed", figures.failed);
     json.member("open", figures.open);
+    json.member("abandoned", figures.abandoned);
     json.member("in_log", figures.in_log);
     json.member("lost", figures.lost);
     json.member("duplicated", figures.duplicated);
     json.member("reordered", figures.reordered);
-    write_way(json, figures, figures.acknowledged > 0, plan.place_of(producer_node(plan.config, i)));
+    write_way(json, figures, figures.acknowledged > 0, plan.place_of(plan.config.producer_id(i)));
     write_silence(json, plan, outcome, figures.silence);
     json.member("blocked", figures.blocked);
     write_partitions(json, plan.config, plan.config.producers[i], figures);
@@ -225,9 +220,10 @@ void write_clients(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
     json.member("records", figures.committed);
     json.member("read", figures.read);
     json.member("read_again", figures.read_again);
+    json.member("read_then_lost", figures.read_then_lost);
     json.member("skipped", figures.skipped);
     json.member("most_behind", figures.most_behind);
-    write_way(json, figures, figures.read > 0, plan.place_of(consumer_node(plan.config, i)));
+    write_way(json, figures, figures.read > 0, plan.place_of(plan.config.consumer_id(i)));
     write_silence(json, plan, outcome, figures.silence);
     json.end_object();
   }

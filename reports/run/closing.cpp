@@ -6,6 +6,7 @@
 
 #include "reports/run/client_summary.h"
 #include "reports/run/impact_words.h"
+#include "reports/run/limits.h"
 #include "reports/story/lost_disks.h"
 #include "reports/story/outage_words.h"
 #include "reports/text/words.h"
@@ -39,7 +40,8 @@ std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome
   if (with_details) add(outage_lines(plan, outcome));
   add({new_disk_line(plan, outcome), groups_line(plan, outcome)});
   add(client_summaries(plan, outcome, with_details));
-  lines.push_back(recovery_line(plan, outcome));
+  add({redundancy_line(outcome.impact), recovery_line(plan, outcome)});
+  add(caveat_lines(plan, outcome));
   std::erase(lines, "");
   return lines;
 }

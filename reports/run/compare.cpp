@@ -3,10 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <utility>
 
 #include "reports/run/impact_json.h"
+#include "reports/run/limits.h"
 #include "reports/run/plan_differences.h"
+#include "reports/story/outage_words.h"
 #include "reports/text/escape.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
@@ -90,7 +94,11 @@ std::string name_of_column(const Comparison& comparison, std::size_t i) {
 // What the change costs or gives users: one line for each harm that differs in B, in the median or in the worst seed.
 std::vector<std::string> contrast(const Comparison& comparison) {
   const ComparedMode &a = comparison.modes[0], &b = comparison.modes[1];
-  if (a.harms == b.harms) return {"B changes nothing that users notice"};
+  if (a.harms == b.harms) {
+    const bool is_limited = !limits_of(*a.plan, a.first).empty() || !limits_of(*b.plan, b.first).empty();
+    return {is_limited ? "The model shows no difference, but a real cluster may"
+                       : "B changes nothing that users notice"};
+  }
   std::vector<std::string> lines;
   for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
     const auto differs = [&](std::int64_t in_a, std::int64_t in_b, std::string_view where) {
@@ -117,13 +125,36 @@ std::string sides_text(const Comparison& comparison) {
                         changes.empty() ? "as the file says" : one_line(changes.substr(1)));
   }
   if (comparison.modes.size() != 2) return text;
-  std::vector<std::string> clauses = plan_differences(*comparison.modes[0].plan, *comparison.modes[1].plan);
+  const ComparedMode &a = comparison.modes[0], &b = comparison.modes[1];
+  std::vector<std::string> clauses = plan_differences(*a.plan, *b.plan);
+  for (const std::string& clause : fault_differences(*a.plan, *b.plan)) clauses.push_back(one_line(clause));
+  if (clauses.empty() && (a.first.fingerprint != b.first.fingerprint || a.plan->config != b.plan->config ||
+                          a.plan->without != b.plan->without))
+    return text;
   if (const std::size_t all = clauses.size(); all > kClausesShown) {
     clauses.resize(kClausesShown);
     clauses.back() = fmt::format("{} more differences", all + 1 - kClausesShown);
   }
   append_wrapped(text, clauses.empty() ? "A and B are the same" : joined(clauses, "; "), 0, kColumns);
   return text;
+}
+
+// Says what the table cannot show: which runs never recover, and which limits of the model they touch.
+std::string comparison_notes(const Comparison& comparison) {
+  std::map<std::string, std::vector<std::string>> endings;
+  std::set<std::string> caveats;
+  for (std::size_t i = 0; i < comparison.modes.size(); ++i) {
+    const ComparedMode& mode = comparison.modes[i];
+    if (mode.first.has_figures && !mode.first.impact.healthy_from)
+      endings[ending_line(*mode.plan, mode.first)].push_back(name_of_column(comparison, i));
+    for (std::string& line : caveat_lines(*mode.plan, mode.first)) caveats.insert(std::move(line));
+  }
+  std::string text;
+  for (const auto& [ending, names] : endings)
+    text +=
+        fmt::format("{} did not recover within the run (seed {}); {}\n", listed(names), comparison.first_seed, ending);
+  for (const std::string& line : caveats) text += line + "\n";
+  return text.empty() ? "" : "\n" + with_broken_lines(text, kColumns);
 }
 
 void write_outage(JsonWriter& json, std::string_view key, const sim::Outage& outage) {
@@ -172,6 +203,7 @@ void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t colu
   json.member("records_given_up", tally.failed);
   json.member("records_lost", tally.lost);
   write_harms(json, tally.harms);
+  write_limits(json, limits_of(*mode.plan, mode.first));
   json.key("worst_seed");
   json.begin_object();
   write_worst(json, "records_lost", "records", mode.lost);
@@ -230,6 +262,7 @@ std::string text_of_comparison(const Comparison& comparison) {
   if (comparison.is_of_sides) text += "\n" + sides_text(comparison);
   text += "\n" + line("", [&](std::size_t i) { return name_of_column(comparison, i); });
   for (const Row& row : rows) text += line(row.name, [&](std::size_t i) { return row.values[i]; });
+  text += comparison_notes(comparison);
   if (comparison.is_of_sides && comparison.modes.size() == 2) text += "\n" + joined(contrast(comparison), "\n") + "\n";
   return text;
 }

@@ -24,6 +24,7 @@ struct ComparedMode {
   std::vector<WorstSeed> silences = {};
   std::string changes = {};            // of two sides: " --set acks=1", what the command line changes in this one
   std::vector<sim::Harms> harms = {};  // by seed
+  sim::Outcome first = {};             // of the first seed
 };
 // Not empty: a tally for each seed from `first_seed` on.
 ComparedMode compared(const sim::Plan& plan, const std::vector<sim::Tally>& tallies, std::uint64_t first_seed);

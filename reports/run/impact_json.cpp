@@ -1,12 +1,27 @@
 #include "reports/run/impact_json.h"
 
 namespace reports {
-namespace {
 
 void write_episode(JsonWriter& json, const model::ClusterConfig& config, const sim::Episode& episode) {
-  json.begin_object();
   write_harm_of(json, config, episode);
   json.list("faults", episode.faults);
+  json.member("faults_proven", episode.is_proven);
+  json.key("reasons");
+  json.begin_array();
+  for (const sim::EpisodeReason& reason : episode.reasons) {
+    json.begin_object();
+    json.member("kind", sim::name_of(reason.kind));
+    json.member_or_null("node", reason.node != model::kNoNode, config.name_of(reason.node));
+    json.member_or_null("partition", reason.partition.has_value(),
+                        config.name_of(reason.partition.value_or(model::PartitionId{})));
+    json.member_or_null("setting", !reason.setting.empty(), reason.setting);
+    json.member_or_null("value", !reason.setting.empty(), reason.value);
+    json.member_or_null("count", reason.count > 0, reason.count);
+    json.member_or_null("error", reason.error != model::ErrorCode::none, model::name_of(reason.error));
+    json.member_or_null("gap", reason.gap != model::GapId::none, model::name_of(reason.gap));
+    json.end_object();
+  }
+  json.end_array();
   json.key("phases");
   json.begin_array();
   for (const sim::Phase& phase : episode.phases) {
@@ -20,10 +35,7 @@ void write_episode(JsonWriter& json, const model::ClusterConfig& config, const s
     json.end_object();
   }
   json.end_array();
-  json.end_object();
 }
-
-}  // namespace
 
 void write_harm_of(JsonWriter& json, const model::ClusterConfig& config, const sim::Episode& episode) {
   const auto name = [&](auto id) { return config.name_of(id); };
@@ -49,10 +61,15 @@ void write_impact(JsonWriter& json, const model::ClusterConfig& config, const si
   json.begin_object();
   json.key("episodes");
   json.begin_array();
-  for (const sim::Episode& episode : impact.episodes) write_episode(json, config, episode);
+  for (const sim::Episode& episode : impact.episodes) {
+    json.begin_object();
+    write_episode(json, config, episode);
+    json.end_object();
+  }
   json.end_array();
   write_harms(json, sim::harms_of(impact));
   json.member_or_null("healthy_from_us", impact.healthy_from.has_value(), impact.healthy_from.value_or(sim::Time{}).us);
+  json.list("imbalances", impact.imbalances);
   json.key("series");
   json.begin_object();
   json.member("step_us", impact.series.step.us);

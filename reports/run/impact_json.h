@@ -7,7 +7,8 @@
 namespace reports {
 
 void write_impact(JsonWriter& json, const model::ClusterConfig& config, const sim::Impact& impact);
-// The members of an episode without its causes and phases.
+// These write the members of an episode, with and without its causes and phases.
+void write_episode(JsonWriter& json, const model::ClusterConfig& config, const sim::Episode& episode);
 void write_harm_of(JsonWriter& json, const model::ClusterConfig& config, const sim::Episode& episode);
 void write_harms(JsonWriter& json, const sim::Harms& harms);  // the member "harms"
 

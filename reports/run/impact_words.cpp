@@ -8,9 +8,13 @@
 #include <set>
 #include <tuple>
 
+#include "reports/run/mechanism_words.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/outage_words.h"
+#include "reports/story/waits.h"
 #include "reports/text/words.h"
+#include "sim/run/impact/harms.h"
+#include "sim/run/impact/mechanisms.h"
 
 namespace reports {
 namespace {
@@ -18,19 +22,8 @@ namespace {
 using sim::Episode;
 using sim::EpisodeKind;
 
-constexpr model::Duration kHalfATenth = model::milliseconds(50);
-
 using reports::rounded;
 std::string rounded(sim::Time at) { return rounded(std::max(at, sim::Time{0}) - sim::Time{0}); }
-
-std::string first_few(std::vector<std::string> names, std::string_view noun) {
-  constexpr std::int64_t kShown = 3;
-  if (const std::int64_t rest = std::ssize(names) - kShown; rest > 1) {
-    names.resize(kShown);
-    names.push_back(fmt::format("{} more {}", rest, noun));
-  }
-  return listed(names);
-}
 
 std::string client_names(const model::ClusterConfig& config, const Episode& episode) {
   std::vector<std::string> names;
@@ -39,30 +32,39 @@ std::string client_names(const model::ClusterConfig& config, const Episode& epis
   return first_few(names, "clients");
 }
 
+// The partitions of __consumer_offsets count only if the episode concerns one of them.
+std::size_t partitions_at_stake(const model::ClusterConfig& config, const Episode& episode) {
+  const auto offsets = std::ranges::find(config.topics, model::kOffsetsTopic, &model::TopicConfig::name);
+  const auto is_internal = [&](model::PartitionId one) { return config.topic_of(one).name == model::kOffsetsTopic; };
+  if (offsets == config.topics.end() || std::ranges::any_of(episode.partitions, is_internal))
+    return config.partitions.size();
+  return config.partitions.size() - offsets->assignment.size();
+}
+
 std::string harmed_partitions(const model::ClusterConfig& config, const Episode& episode) {
-  const std::size_t count = episode.partitions.size(), all = config.partitions.size();
-  if (count <= 3) return partitions_text(episode.partitions, config);
-  return fmt::format("{} of {} partitions", grouped(count), grouped(all));
+  if (episode.partitions.size() <= 3) return partitions_text(episode.partitions, config);
+  return fmt::format("{} of {} partitions", grouped(episode.partitions.size()),
+                     grouped(partitions_at_stake(config, episode)));
 }
 
-// "Writes of p2 to t-0". What all clients or all partitions share needs no names.
-std::string traffic(const model::ClusterConfig& config, const Episode& episode) {
-  const bool writes = config.is_producer(episode.clients.front());
-  std::string text = writes ? "Writes" : "Reads";
-  if (episode.clients.size() < (writes ? config.producers.size() : config.consumers.size()))
+// "Writes of p2 to t-0 stopped". What all clients or all partitions share needs no names.
+std::string traffic(const model::ClusterConfig& config, const Episode& episode, const std::string& verb) {
+  const bool writes = config.is_producer(episode.clients.front()), reads = config.is_consumer(episode.clients.back());
+  std::string text = capitalized(traffic_of(config, episode));
+  if (episode.clients.size() < (writes ? config.producers.size() : 0) + (reads ? config.consumers.size() : 0))
     text += " of " + client_names(config, episode);
-  if (episode.partitions.size() < config.partitions.size())
-    text += (writes ? " to " : " from ") + harmed_partitions(config, episode);
-  return text;
+  if (episode.partitions.size() == partitions_at_stake(config, episode)) return text + verb;
+  if (writes && reads) return text + verb + " in " + harmed_partitions(config, episode);
+  return text + (writes ? " to " : " from ") + harmed_partitions(config, episode) + verb;
 }
 
-std::string harm_clause(const model::ClusterConfig& config, const Episode& episode) {
+std::string harm_clause(const model::ClusterConfig& config, const Episode& episode, bool dates_records) {
+  const std::string by = dates_records ? " by " + rounded(episode.until) : "";
   const std::string period = fmt::format("for {} from {} {}", rounded(episode.length()), rounded(episode.from),
                                          episode.ended ? "on" : "to the end");
   const auto records = [&](std::string_view noun, std::string_view fate) {
-    return fmt::format("{} of {} {} {} in {} by {}", counted(episode.records, noun), client_names(config, episode),
-                       episode.records == 1 ? "was" : "were", fate, harmed_partitions(config, episode),
-                       rounded(episode.until));
+    return fmt::format("{} of {} {} {} in {}{}", counted(episode.records, noun), client_names(config, episode),
+                       episode.records == 1 ? "was" : "were", fate, harmed_partitions(config, episode), by);
   };
   const auto has_no_answers = [&](model::NodeId client) { return config.producer(client).acks == model::Acks::none; };
   switch (episode.kind) {
@@ -73,12 +75,11 @@ std::string harm_clause(const model::ClusterConfig& config, const Episode& episo
       if (std::ranges::none_of(episode.clients, has_no_answers)) return records("acknowledged record", "lost");
       return records("record", "lost") + " (counting those sent with acks=0)";
     case EpisodeKind::records_skipped:
-      return fmt::format("{} skipped {} of {} by {}", client_names(config, episode), counted(episode.records, "record"),
-                         harmed_partitions(config, episode), rounded(episode.until));
+      return fmt::format("{} skipped {} of {}{}", client_names(config, episode), counted(episode.records, "record"),
+                         harmed_partitions(config, episode), by);
     case EpisodeKind::records_read_again:
-      return fmt::format("{} read {} of {} again by {}", client_names(config, episode),
-                         counted(episode.records, "record"), harmed_partitions(config, episode),
-                         rounded(episode.until));
+      return fmt::format("{} read {} of {} again{}", client_names(config, episode), counted(episode.records, "record"),
+                         harmed_partitions(config, episode), by);
     case EpisodeKind::records_failed:
       return records("record", "given up");
     case EpisodeKind::records_duplicated:
@@ -87,13 +88,13 @@ std::string harm_clause(const model::ClusterConfig& config, const Episode& episo
       return records("record", "written out of order");
     case EpisodeKind::writes_stopped:
     case EpisodeKind::reads_stopped:
-      return fmt::format("{} stopped {}", traffic(config, episode), period);
+      return fmt::format("{} {}", traffic(config, episode, " stopped"), period);
     case EpisodeKind::lag_growing:
       return fmt::format("The lag of {} keeps growing from {} on and reaches {}", client_names(config, episode),
                          rounded(episode.from), rounded(episode.longest_wait));
     case EpisodeKind::writes_slow:
     case EpisodeKind::reads_slow:
-      return fmt::format("{} were slow {} and took up to {}", traffic(config, episode), period,
+      return fmt::format("{} {} and took up to {}", traffic(config, episode, " were slow"), period,
                          rounded(episode.longest_wait));
     case EpisodeKind::no_leader:
       return fmt::format("{} had no reachable leader {}", harmed_partitions(config, episode), period);
@@ -124,59 +125,6 @@ std::string forgotten_sentences(const sim::Plan& plan, const Episode& episode) {
                             counted(episode.records, "committed record"));
 }
 
-std::string awaited(const sim::Phase& phase, const std::set<std::string>& nodes) {
-  const std::string node = first_few({nodes.begin(), nodes.end()}, "nodes");
-  switch (phase.kind) {
-    case sim::PhaseKind::session_expiry:
-      return fmt::format("waiting for the {} of {} to expire", nodes.size() > 1 ? "sessions" : "session", node);
-    case sim::PhaseKind::controller_election:
-      return "waiting for a new controller";
-    case sim::PhaseKind::leader_election:
-      return "waiting for a new leader to take over";
-    case sim::PhaseKind::isr_eviction:
-      return fmt::format("waiting for the leader to remove {} from the ISR", node);
-    case sim::PhaseKind::eligible_replica:
-      return "waiting for a replica that may lead";
-    case sim::PhaseKind::isr_growth:
-      return "waiting for enough in-sync replicas";
-    case sim::PhaseKind::request_timeout:
-      return fmt::format("waiting for a request of {} to time out", node);
-    case sim::PhaseKind::connection_timeout:
-      return fmt::format("waiting for a connection attempt of {} to time out", node);
-    case sim::PhaseKind::quorum_majority:
-      return "waiting for a majority of the controllers";
-    case sim::PhaseKind::group_coordinator:
-      return fmt::format("waiting for the group coordinator of {}, which needs __consumer_offsets", node);
-    case sim::PhaseKind::log_recovery:
-      return "waiting for the log recovery of " + node;
-    case sim::PhaseKind::hung_disk:
-      return "waiting for the hung disk of " + node;
-    case sim::PhaseKind::link_repair:
-      return fmt::format("waiting for a cut link of {} to heal", node);
-    case sim::PhaseKind::fault_end:
-      return fmt::format("waiting for {} to be available again", node);
-    case sim::PhaseKind::stale_broker:
-      return fmt::format("waiting for {} to learn the new leader epoch", node);
-    case sim::PhaseKind::retransmission:
-      return fmt::format("waiting for TCP to retransmit on a connection of {}", node);
-    case sim::PhaseKind::fetch_backoff:
-      return fmt::format("waiting for {} to repeat a refused fetch", node);
-    case sim::PhaseKind::network_limit:
-      return "waiting for the saturated network of " + node;
-    case sim::PhaseKind::disk_limit:
-      return "waiting for the saturated disk of " + node;
-    case sim::PhaseKind::slow_path:
-      return phase.node == model::kNoNode
-                 ? "waiting for a slow or lossy link"
-                 : fmt::format("waiting for {}, which {} slow", node, nodes.size() > 1 ? "were" : "was");
-    case sim::PhaseKind::catch_up:
-      return fmt::format("waiting for {} to retry and catch up", node);
-    case sim::PhaseKind::other:
-      return "other";
-  }
-  return "";
-}
-
 bool waits_for_librdkafka(const Episode& episode) {
   return std::ranges::any_of(episode.phases,
                              [](const sim::Phase& phase) { return phase.setting.ends_with("socket.timeout.ms"); });
@@ -189,17 +137,16 @@ std::vector<std::vector<const Episode*>> repeated_harms(const std::vector<Episod
   for (const Episode& episode : episodes) sorted.push_back(&episode);
   std::ranges::stable_sort(sorted, [](const Episode* a, const Episode* b) { return sim::is_worse(*a, *b); });
   std::vector<std::vector<const Episode*>> groups;
-  std::size_t of_kind = 0;
+  std::map<EpisodeKind, std::vector<std::size_t>> places;
   for (const Episode* episode : sorted) {
-    if (!groups.empty() && groups.back().front()->kind != episode->kind) of_kind = 0;
-    const bool is_other_harm =
-        of_kind == 1 && (groups.back().front()->faults != episode->faults ||
-                         waits_for_librdkafka(*groups.back().front()) != waits_for_librdkafka(*episode));
-    if (keeps_apart || of_kind == 0 || is_other_harm) {
+    std::vector<std::size_t>& own = places[episode->kind];
+    const Episode* first = own.size() == 1 ? groups[own.front()].front() : episode;
+    if (keeps_apart || own.empty() || first->faults != episode->faults ||
+        waits_for_librdkafka(*first) != waits_for_librdkafka(*episode)) {
+      own.push_back(groups.size());
       groups.emplace_back();
-      ++of_kind;
     }
-    groups.back().push_back(episode);
+    groups[own.back()].push_back(episode);
   }
   return groups;
 }
@@ -207,26 +154,14 @@ std::vector<std::vector<const Episode*>> repeated_harms(const std::vector<Episod
 std::string repetitions(const std::vector<const Episode*>& group) {
   if (group.size() == 1) return "";
   std::int64_t records = 0;
-  for (std::size_t i = 1; i < group.size(); ++i) records += group[i]->records;
-  const std::string size =
-      records > 0 ? "harmed " + counted(records, "record")
-                  : fmt::format("lasted {}{}", group.size() > 2 ? "up to " : "", rounded(group[1]->length()));
-  return fmt::format(" {} of this kind {} (-v lists all).", counted(std::ssize(group) - 1, "more episode"), size);
-}
-
-// A producer that is down has no records that could be late.
-std::string dead_producers_line(const sim::Plan& plan, const sim::Outcome& outcome) {
-  std::set<std::string> names;
-  bool has_restart = false;
-  for (const sim::RecordedImpairment& recorded : outcome.impairments) {
-    const sim::Impairment& what = recorded.change.what;
-    if (what.kind != sim::Impairment::Kind::down || !plan.config.is_producer(what.node)) continue;
-    names.insert(plan.config.name_of(what.node));
-    has_restart = has_restart || !recorded.change.begins;
+  model::Duration longest;
+  for (std::size_t i = 1; i < group.size(); ++i) {
+    records += group[i]->records;
+    longest = std::max(longest, group[i]->length());
   }
-  if (names.empty()) return "";
-  return first_few({names.begin(), names.end()}, "producers") + " went down and sent nothing meanwhile." +
-         (has_restart ? " A restarted producer begins again with its first record." : "");
+  const std::string size = records > 0 ? "harmed " + counted(records, "record")
+                                       : fmt::format("lasted {}{}", group.size() > 2 ? "up to " : "", rounded(longest));
+  return fmt::format(" {} of this kind {} (-v lists all).", counted(std::ssize(group) - 1, "more episode"), size);
 }
 
 bool has_episode(const sim::Impact& impact, std::initializer_list<EpisodeKind> kinds) {
@@ -236,13 +171,12 @@ bool has_episode(const sim::Impact& impact, std::initializer_list<EpisodeKind> k
 
 }  // namespace
 
-std::string rounded(model::Duration length) { return tenths(length + kHalfATenth); }
-
-std::string causes_text(const sim::Plan& plan, const sim::Outcome& outcome, const Episode& episode,
-                        std::size_t faults) {
-  std::vector<std::string> causes;
+std::string cause_clause(const sim::Plan& plan, const sim::Outcome& outcome, const Episode& episode,
+                         std::size_t faults) {
+  std::vector<std::string> causes, candidates;
   const auto add = [&](const std::string& cause) {
-    if (std::ranges::count(causes, cause) == 0) causes.push_back(cause);
+    std::vector<std::string>& known = episode.is_proven ? causes : candidates;
+    if (std::ranges::count(known, cause) == 0) known.push_back(cause);
   };
   for (const std::int32_t fault : episode.faults) {
     if (std::cmp_less(fault, faults)) add(cause_text(plan, outcome.faults[static_cast<std::size_t>(fault)].applied));
@@ -256,50 +190,78 @@ std::string causes_text(const sim::Plan& plan, const sim::Outcome& outcome, cons
     if (episode.time_in(limit) * 2 < episode.length() || episode.phases.empty()) continue;
     causes.insert(causes.begin(), limit == sim::PhaseKind::network_limit ? "a saturated network" : "a saturated disk");
   }
-  return first_few(causes, "faults");
+  return (causes.empty() ? "" : ", because of " + first_few(causes, "faults")) +
+         (candidates.empty() ? "" : ", during " + first_few(candidates, "faults"));
 }
 
 std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome, const Episode& episode) {
-  const std::string causes = causes_text(plan, outcome, episode);
-  std::string text =
-      harm_clause(plan.config, episode) + (causes.empty() ? " (cause unknown)" : ", because of " + causes) + ".";
+  const std::string causes = cause_clause(plan, outcome, episode);
+  std::string text = harm_clause(plan.config, episode, true) +
+                     (causes.empty() && episode.reasons.empty() ? " (cause unknown)" : causes) + ".";
   if (episode.kind == EpisodeKind::metadata_lost) text += forgotten_sentences(plan, episode);
-  const bool is_stop = episode.kind == EpisodeKind::writes_stopped || episode.kind == EpisodeKind::reads_stopped;
-  if (is_stop && !episode.worst_hit.empty() && episode.worst_hit != episode.partitions) {
-    text += fmt::format(" Only {} waited for more than half of that time.",
-                        partitions_text(episode.worst_hit, plan.config));
+  if (const auto end = later_end_of_reads(outcome.impact, episode))
+    text += fmt::format(" Reads needed {} more.", rounded(*end - episode.until));
+  // The limit comes last among the reasons, and its sentence refers to the records.
+  for (auto reason = episode.reasons.rbegin(); reason != episode.reasons.rend(); ++reason)
+    text += " " + reason_sentence(plan.config, episode, *reason);
+  if (sim::is_stop(episode.kind) && !episode.worst_hit.empty() && episode.worst_hit != episode.partitions &&
+      episode.others_waited * 3 <= episode.length() * 2) {
+    text += fmt::format(" {} waited longest, and the rest at most {} at a time.",
+                        partitions_text(episode.worst_hit, plan.config), rounded(episode.others_waited));
   }
   return text;
 }
 
-std::vector<Wait> waits_of(const sim::Plan& plan, const std::vector<sim::Phase>& phases) {
-  const auto key = [](const sim::Phase& phase) {
-    return std::tuple(phase.kind, phase.setting, phase.value, phase.node == model::kNoNode);
-  };
-  std::vector<Wait> waits;
-  for (const sim::Phase& phase : phases) {
-    auto known = std::ranges::find_if(waits, [&](const Wait& wait) { return key(wait.phases.front()) == key(phase); });
-    if (known == waits.end()) known = waits.emplace(known);
-    known->phases.push_back(phase);
-    known->length = known->length + (phase.until - phase.from);
-  }
-  std::erase_if(waits, [](const Wait& wait) { return wait.length < kHalfATenth; });
-  for (Wait& wait : waits) {
-    std::set<std::string> nodes;
-    for (const sim::Phase& phase : wait.phases) nodes.insert(plan.config.name_of(phase.node));
-    const sim::Phase& first = wait.phases.front();
-    wait.text = awaited(first, nodes);
-    if (!first.setting.empty()) wait.text += fmt::format(" ({}={})", first.setting, first.value);
-  }
-  return waits;
+std::optional<Episode> worst_wait(const sim::Impact& impact) {
+  std::vector<Episode> waits = joint_episodes(impact.episodes);
+  std::erase_if(waits, [](const Episode& one) { return one.kind < EpisodeKind::writes_stopped; });
+  return waits.empty() ? std::nullopt : std::optional(*std::ranges::min_element(waits, sim::is_worse));
 }
 
-std::vector<std::string> phase_lines(const sim::Plan& plan, const Episode& episode) {
-  std::vector<std::string> lines;
-  if (episode.length() - episode.time_in(sim::PhaseKind::other) < kHalfATenth) return lines;
-  for (const Wait& wait : waits_of(plan, episode.phases))
-    lines.push_back(fmt::format("  {:>{}}  {}", rounded(wait.length), rounded(episode.length()).size(), wait.text));
-  return lines;
+std::vector<Episode> worst_harms(const sim::Impact& impact) {
+  std::vector<Episode> harms;
+  const auto worst = std::ranges::min_element(impact.episodes, sim::is_worse);
+  if (worst != impact.episodes.end() && worst->kind < EpisodeKind::writes_stopped) {
+    harms.push_back(*worst);
+    if (sim::counts_records(worst->kind))
+      harms.back().records = sim::harms_of(impact).at(static_cast<std::size_t>(worst->kind));
+  }
+  if (const auto wait = worst_wait(impact)) harms.push_back(*wait);
+  return harms;
+}
+
+std::string harm_in_brief(const model::ClusterConfig& config, const Episode& episode) {
+  constexpr auto kWords = std::to_array<std::string_view>(
+      {"committed metadata lost", " lost", " skipped", " given up", " duplicated", " read again", " out of order",
+       " stopped", " stopped", "the consumers' lag grew", " were slow", " were slow", "a leader was missing",
+       "an ISR was below its minimum", "there was no controller"});
+  static_assert(kWords.size() == sim::kEpisodeKinds);
+  std::string text(kWords.at(static_cast<std::size_t>(episode.kind)));
+  if (episode.kind == EpisodeKind::metadata_lost) return text;
+  if (sim::counts_records(episode.kind)) return counted(episode.records, "record") + text;
+  if (text.starts_with(' ')) text = traffic_of(config, episode) + text;
+  text += " for " + rounded(episode.length());
+  return episode.ended ? text : text + (sim::is_stop(episode.kind) ? " and did not resume" : ", until the end");
+}
+
+// A producer that is down, or paused to the end, has no records that could be late.
+std::string clients_sentence(const sim::Plan& plan, const sim::Outcome& outcome) {
+  std::map<std::string, std::set<std::string>> producers;
+  for (const sim::ImpairmentSpan& span : sim::spans_of(outcome.impairments)) {
+    if (!plan.config.is_producer(span.what.node)) continue;
+    const std::string name = plan.config.name_of(span.what.node);
+    if (span.what.kind == sim::Impairment::Kind::down) producers[" went down"].insert(name);
+    if (span.what.kind == sim::Impairment::Kind::paused && span.until == sim::kNoEnd)
+      producers[" stayed paused to the end"].insert(name);
+  }
+  std::vector<std::string> parts;
+  parts.reserve(producers.size());
+  for (const auto& [fate, names] : producers)
+    parts.push_back(first_few({names.begin(), names.end()}, "producers") + fate + " and sent nothing meanwhile.");
+  const auto has_clients = [](const Episode& one) { return !one.clients.empty(); };
+  if (!parts.empty() || plan.config.producers.empty() || std::ranges::any_of(outcome.impact.episodes, has_clients))
+    return joined(parts, " ");
+  return fmt::format("No client was held up for over {}.", short_seconds(sim::kLate));
 }
 
 std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool lists_all) {
@@ -307,8 +269,13 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
   std::vector<std::string> lines;
   // The faults and the longest waits whose phases are shown.
   std::set<std::tuple<std::vector<std::int32_t>, sim::PhaseKind, bool>> explained;
-  for (const auto& group : repeated_harms(impact.episodes, lists_all)) {
-    const Episode& worst = *group.front();
+  std::set<std::string> reasons;
+  const std::vector<Episode> episodes = joint_episodes(impact.episodes);
+  for (const auto& group : repeated_harms(episodes, lists_all)) {
+    Episode worst = *group.front();
+    std::erase_if(worst.reasons, [&](const sim::EpisodeReason& reason) {
+      return !reasons.insert(reason_sentence(plan.config, worst, reason)).second && !worst.faults.empty() && !lists_all;
+    });
     lines.push_back(episode_sentence(plan, outcome, worst) + repetitions(group));
     const auto longest =
         std::ranges::max_element(worst.phases, {}, [](const sim::Phase& one) { return one.until - one.from; });
@@ -317,16 +284,11 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
     if (!is_news && !lists_all) continue;
     for (std::string& line : phase_lines(plan, worst)) lines.push_back(std::move(line));
   }
-  const std::string dead_producers = dead_producers_line(plan, outcome);
-  if (!dead_producers.empty()) lines.push_back(dead_producers);
-  const bool has_harmed_records =
-      has_episode(impact, {EpisodeKind::metadata_lost, EpisodeKind::records_lost, EpisodeKind::records_duplicated});
-  if (impact.producers.empty() || has_harmed_records) return lines;
-  const bool has_harmed_clients =
-      !dead_producers.empty() ||
-      std::ranges::any_of(impact.episodes, [](const Episode& one) { return !one.clients.empty(); });
-  lines.push_back(std::string(has_harmed_clients ? "" : "No client was held up. ") +
-                  "No acknowledged record was lost, and no record was duplicated.");
+  std::string last = clients_sentence(plan, outcome);
+  if (!impact.producers.empty() &&
+      !has_episode(impact, {EpisodeKind::metadata_lost, EpisodeKind::records_lost, EpisodeKind::records_duplicated}))
+    last += std::string(last.empty() ? "" : " ") + "No acknowledged record was lost, and no record was duplicated.";
+  if (!last.empty()) lines.push_back(last);
   return lines;
 }
 
@@ -334,11 +296,12 @@ std::vector<std::string> harm_lines(const model::ClusterConfig& config, const st
   constexpr std::int64_t kOfOneKind = 2;
   std::vector<std::string> lines;
   std::map<EpisodeKind, std::int64_t> seen;
-  for (const auto& group : repeated_harms(episodes, true)) {
+  const std::vector<Episode> joint = joint_episodes(episodes);
+  for (const auto& group : repeated_harms(joint, true)) {
     const Episode& episode = *group.front();
     if (++seen[episode.kind] > kOfOneKind) continue;
-    lines.push_back(harm_clause(config, episode));
-    const std::int64_t rest = std::ranges::count(episodes, episode.kind, &Episode::kind) - kOfOneKind;
+    lines.push_back(harm_clause(config, episode, false));
+    const std::int64_t rest = std::ranges::count(joint, episode.kind, &Episode::kind) - kOfOneKind;
     if (seen[episode.kind] == kOfOneKind && rest > 0) lines.back() += " (and " + counted(rest, "smaller episode") + ")";
   }
   return lines;
@@ -369,9 +332,9 @@ std::vector<std::string> chart_lines(const sim::Plan& plan, const sim::Impact& i
   if (has_episode(impact, {EpisodeKind::writes_stopped, EpisodeKind::writes_slow}))
     draw("writes waiting", &sim::Sample::peak_waiting, "");
   if (has_episode(impact, {EpisodeKind::reads_stopped, EpisodeKind::reads_slow, EpisodeKind::lag_growing}))
-    draw("consumer lag", &sim::Sample::lag, "");
+    draw("consumer lag", &sim::Sample::peak_lag, "");
   const std::size_t partitions = plan.config.partitions.size();
-  draw("under-replicated", &sim::Sample::under_replicated, partitions < 1'000 ? " of " + grouped(partitions) : "");
+  draw("under-replicated", &sim::Sample::peak_under_replicated, partitions < 1'000 ? " of " + grouped(partitions) : "");
   if (lines.empty()) return lines;
   std::string axis = fmt::format("{:20}0 s", "");
   for (std::size_t bar = kBarsPerTick; bar < width; bar += kBarsPerTick) {
@@ -380,6 +343,15 @@ std::vector<std::string> chart_lines(const sim::Plan& plan, const sim::Impact& i
   }
   lines.insert(lines.begin(), axis);
   return lines;
+}
+
+std::string redundancy_line(const sim::Impact& impact) {
+  std::vector<std::string> parts;
+  if (impact.under_replicated.total >= kNoticed)
+    parts.push_back(fmt::format("Redundancy was reduced for {}.", rounded(impact.under_replicated.total)));
+  if (impact.healthy_from && impact.recovery >= kNoticed)
+    parts.push_back(fmt::format("Recovery took {} after the last fault or repair.", rounded(impact.recovery)));
+  return joined(parts, " ");
 }
 
 std::string recovery_line(const sim::Plan& plan, const sim::Outcome& outcome) {

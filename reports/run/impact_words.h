@@ -1,6 +1,7 @@
 // The impact of a run in an operator's words: what users suffered, for how long and why.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,28 +11,28 @@ namespace reports {
 
 // "Writes stopped for 9.1 s from 10.0 s on, because of the crash of b1."
 std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode& episode);
-// "the crash of b1 and the pause of b2", of the first `faults` faults of the run. It is empty if no cause is known.
-std::string causes_text(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode& episode,
-                        std::size_t faults = SIZE_MAX);
-std::string rounded(model::Duration length);  // "9.1 s"
+// Returns ", because of the crash of b1" for proven causes, ", during the crash of b1" for candidates, or "". Only the
+// first `faults` faults of the run count.
+std::string cause_clause(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode& episode,
+                         std::size_t faults = SIZE_MAX);
 
-// The phases of an episode that wait for the same thing.
-struct Wait {
-  std::vector<sim::Phase> phases;
-  model::Duration length{};
-  std::string text{};  // "waiting for the session of b1 to expire (broker.session.timeout.ms=9000)"
-};
-// In the order of their beginnings, without those that round to 0.0 s.
-std::vector<Wait> waits_of(const sim::Plan& plan, const std::vector<sim::Phase>& phases);
-// Returns an indented line for each kind of wait, with its total length. Waits that round to 0.0 s are left out.
-std::vector<std::string> phase_lines(const sim::Plan& plan, const sim::Episode& episode);
+// Returns the worst of the joint episodes (reports/story/waits.h) that time measures.
+std::optional<sim::Episode> worst_wait(const sim::Impact& impact);
+// Returns the worst kind of harmed records with their total, and the worst wait. Either may be missing.
+std::vector<sim::Episode> worst_harms(const sim::Impact& impact);
+// "12 records duplicated", "writes stopped for 71.9 s and did not resume"
+std::string harm_in_brief(const model::ClusterConfig& config, const sim::Episode& episode);
+// Names the producers that were down or stayed paused. Otherwise it says that no client was held up, if that is true.
+std::string clients_sentence(const sim::Plan& plan, const sim::Outcome& outcome);
 
 // Returns the worst episodes, or all of them, the worst first. Repetitions of one harm share a sentence.
 std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool lists_all);
-// One sentence for the worst episodes of each kind, without causes and without a full stop.
+// One sentence for the worst episodes of each kind, without causes, the times of harmed records, or a full stop.
 std::vector<std::string> harm_lines(const model::ClusterConfig& config, const std::vector<sim::Episode>& episodes);
 // Returns a time axis and a line of bars for each series that shows trouble, within `columns`. May be empty.
 std::vector<std::string> chart_lines(const sim::Plan& plan, const sim::Impact& impact, std::size_t columns);
+// "Redundancy was reduced for 22.3 s. Recovery took 2.3 s after the last fault or repair." May be empty.
+std::string redundancy_line(const sim::Impact& impact);
 // "The cluster is healthy again at 43.3 s.", or what is still wrong at the end.
 std::string recovery_line(const sim::Plan& plan, const sim::Outcome& outcome);
 

@@ -169,8 +169,9 @@ std::string invariants_in_brief(const sim::Outcome& outcome) {
   if (broken > 0) return counted(broken, "invariant") + " broken";
   const auto excused =
       std::ranges::count_if(all, [](const sim::InvariantResult& one) { return one.broken || one.suspended; });
-  if (excused == 0) return "the protocol's invariants held";
-  return fmt::format("the protocol's invariants held, except {} that Kafka does not keep here (see -v)", excused);
+  if (excused == 0) return "the invariants held";
+  return fmt::format("the invariants held, except {} that Kafka does not guarantee in this situation (see -v)",
+                     excused);
 }
 
 std::vector<std::string> proofs_of(const sim::Plan& plan, const sim::Outcome& outcome,

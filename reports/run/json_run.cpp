@@ -5,6 +5,7 @@
 #include "reports/run/gaps.h"
 #include "reports/run/impact_json.h"
 #include "reports/run/invariants.h"
+#include "reports/run/limits.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/outage_words.h"
 #include "reports/text/json_writer.h"
@@ -133,6 +134,7 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   write_clients(json, plan, outcome);
   write_outages(json, plan, outcome);
   write_impact(json, plan.config, outcome.impact);
+  write_limits(json, limits_of(plan, outcome));
   json.key("faults");
   json.begin_array();
   for (const sim::RecordedFault& fault : outcome.faults) write_fault(json, fault, plan);

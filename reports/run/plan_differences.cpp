@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 #include <utility>
 
@@ -211,5 +212,23 @@ class Differences {
 }  // namespace
 
 std::vector<std::string> plan_differences(const sim::Plan& a, const sim::Plan& b) { return Differences(a, b).all(); }
+
+std::vector<std::string> fault_differences(const sim::Plan& a, const sim::Plan& b) {
+  std::map<std::string, int> surplus;  // of A
+  for (const auto& [plan, sign] : {std::pair(&a, 1), std::pair(&b, -1)}) {
+    for (const sim::Fault& fault : plan->faults) {
+      if (fault.at.us < 0 && fault.line == 0) continue;
+      std::string when = fault.when_text.empty() ? "at " + short_seconds({fault.at.us}) : "when " + fault.when_text;
+      if (fault.after.us > 0) when += ", after " + short_seconds(fault.after);
+      if (fault.times != 1) when += ", " + counted(fault.times, "time");
+      surplus[fmt::format("\"{}\" {}", fault.text, when)] += sign;
+    }
+  }
+  std::vector<std::string> clauses;
+  for (const auto& [text, count] : surplus) {
+    if (count != 0) clauses.push_back(fmt::format("only {} has the fault {}", count > 0 ? 'A' : 'B', text));
+  }
+  return clauses;
+}
 
 }  // namespace reports

@@ -1,4 +1,4 @@
-// In what two plans differ, faults and seeds aside, in Kafka's words.
+// In what two plans differ, seeds aside, in Kafka's words.
 #pragma once
 
 #include <string>
@@ -9,7 +9,10 @@
 namespace reports {
 
 // Clauses for behind "because": "p1 has acks=1 in A and acks=all in B", "only B has topic t". The cluster first, then
-// topics, then clients.
+// topics, then clients. Faults are left out.
 std::vector<std::string> plan_differences(const sim::Plan& a, const sim::Plan& b);
+
+// "only B has the fault crash b1 at 10 s"
+std::vector<std::string> fault_differences(const sim::Plan& a, const sim::Plan& b);
 
 }  // namespace reports

@@ -13,6 +13,7 @@
 #include "reports/run/settings.h"
 #include "reports/run/verdict.h"
 #include "reports/story/fault_words.h"
+#include "reports/story/folding.h"
 #include "reports/story/narrate.h"
 #include "reports/story/story.h"
 #include "reports/text/escape.h"
@@ -246,14 +247,18 @@ void SeedTally::add(const sim::Outcome& outcome) {
 }
 
 std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
-  std::string text = header(plan, outcome, options) + "\n" + body(narrate(plan, outcome), options) + "\n";
   const bool is_verbose = options.is_verbose;
+  const std::vector<Line> timeline = narrate(plan, outcome);
+  std::string text =
+      header(plan, outcome, options) + "\n" + body(is_verbose ? timeline : folded_timeline(timeline), options) + "\n";
   for (const std::string& line : closing_lines(plan, outcome, is_verbose, options.columns))
     text += with_broken_lines(one_line(line) + "\n", options.columns);
   if (outcome.has_figures) text += "\n";
   std::vector<std::string> parts = findings_of(outcome);
   if (outcome.expectations.empty()) parts.pop_back();
   parts.push_back(is_verbose ? invariants_text(plan, outcome) : invariants_in_brief(outcome));
+  const std::int64_t named_loss = outcome.verdict == sim::Verdict::passed ? lost_with_reason(outcome) : 0;
+  for (std::string& harm : harms_in_brief(plan, outcome, named_loss)) parts.push_back(std::move(harm));
   // One effect ends the line of the verdict; several have lines of their own.
   std::vector<std::string> did = is_verbose ? effects(plan, outcome) : std::vector<std::string>();
   if (did.size() == 1) parts.push_back(std::move(did.front()));

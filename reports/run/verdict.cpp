@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "model/rules/gaps.h"
+#include "reports/run/impact_words.h"
 #include "reports/story/lost_disks.h"
 #include "reports/text/words.h"
 
@@ -111,6 +112,15 @@ std::vector<std::string> findings_of(const sim::Outcome& outcome) {
     parts.push_back(std::move(text));
   }
   parts.push_back(score_text(outcome));
+  return parts;
+}
+
+std::vector<std::string> harms_in_brief(const sim::Plan& plan, const sim::Outcome& outcome, std::int64_t named_loss) {
+  std::vector<std::string> parts;
+  for (const sim::Episode& harm : worst_harms(outcome.impact)) {
+    if (harm.kind != sim::EpisodeKind::records_lost || harm.records != named_loss)
+      parts.push_back(harm_in_brief(plan.config, harm));
+  }
   return parts;
 }
 

@@ -35,8 +35,10 @@ Ink ink_of_word(std::string_view word);
 std::string score_text(const sim::Outcome& outcome);
 // What the word leaves open, and the score: "not met", "3 of 4 expectations".
 std::vector<std::string> findings_of(const sim::Outcome& outcome);
+// Words the worst harms. A loss is left out if its size is `named_loss`, which the caller has reported.
+std::vector<std::string> harms_in_brief(const sim::Plan& plan, const sim::Outcome& outcome, std::int64_t named_loss);
 
-// "lost by design: 40 records of p1: acks=1, only the old leader had to have them". Empty if none was lost.
+// "lost by design: 40 records of p1: acks=1, the leader did not wait for its followers". May be empty.
 // Losses to a Kafka bug come first, after "lost to a Kafka bug: ".
 std::string losses_text(const sim::Plan& plan, const sim::Outcome& outcome);
 

@@ -7,8 +7,10 @@
 
 #include "model/data/sizes.h"
 #include "reports/run/impact_words.h"
+#include "reports/run/mechanism_words.h"
 #include "reports/story/wording.h"
 #include "reports/text/words.h"
+#include "sim/run/impact/mechanisms.h"
 
 namespace reports::scene {
 namespace {
@@ -16,13 +18,14 @@ namespace {
 using model::NodeId;
 using sim::EpisodeKind;
 
-ReplicaState state_of_replica(const sim::OutageTallier::Partition& partition, NodeId broker, bool is_awake) {
-  if (partition.leader == broker) {
-    if (is_awake && !partition.has_taken_role) return ReplicaState::elected;
-    return !is_awake || partition.leaderless.watch.is_running() ? ReplicaState::absent_leader : ReplicaState::leader;
+ReplicaState state_of_replica(const sim::OutageTallier& outages, model::PartitionId id, NodeId broker, bool is_awake) {
+  const model::PartitionHistory& partition = outages.past(id);
+  if (partition.stored.leader == broker) {
+    if (is_awake && !outages.has_taken_role(id)) return ReplicaState::elected;
+    return !is_awake || outages.is_leaderless(id) ? ReplicaState::absent_leader : ReplicaState::leader;
   }
   if (!is_awake) return ReplicaState::down;
-  if (partition.isr.contains(broker)) return ReplicaState::in_sync;
+  if (partition.stored.isr.contains(broker)) return ReplicaState::in_sync;
   return partition.assignment.adding.contains(broker) ? ReplicaState::being_added : ReplicaState::behind;
 }
 
@@ -75,8 +78,8 @@ Statement of_servers(const Sight& sight, bool lacks_controller) {
 
 }  // namespace
 
-void ClusterBoard::on_fact(sim::Time at, NodeId node, const model::Fact& fact) {
-  figures_.on_fact(at, node, fact);
+void ClusterBoard::on_fact(sim::Time at, const model::Fact& fact) {
+  if (const auto* lost = std::get_if<model::RecordLost>(&fact)) lost_ += lost->count;
   if (std::holds_alternative<model::RecordsAcknowledged>(fact)) last_success_ = at;
 }
 
@@ -89,11 +92,12 @@ void ClusterBoard::on_fault(const sim::AppliedFault& applied) {
 std::vector<BrokerView> ClusterBoard::brokers(const Sight& sight) const {
   std::vector<BrokerView> views(plan_.config.brokers.size() + 1);
   for (std::size_t i = 0; i < plan_.config.partitions.size(); ++i) {
-    const auto& partition = figures_.outages().partition(model::partition_id(i));
-    if (!partition.exists) continue;
+    const auto& partition = figures_->outages().past(model::partition_id(i));
+    if (!partition.created) continue;
     const std::optional<std::size_t> board = boards_.of(model::partition_id(i));
     for (const NodeId broker : partition.assignment.replicas) {
-      const ReplicaState state = state_of_replica(partition, broker, sight.is_awake(broker));
+      const ReplicaState state =
+          state_of_replica(figures_->outages(), model::partition_id(i), broker, sight.is_awake(broker));
       ReplicaGroup& group = views[static_cast<std::size_t>(broker)][static_cast<std::size_t>(state)];
       ++group.count;
       if (board) group.boards.push_back(static_cast<std::int64_t>(*board));
@@ -113,8 +117,7 @@ const sim::Episode* ClusterBoard::episode_at(sim::Time now, std::initializer_lis
 }
 
 std::string ClusterBoard::because(const sim::Episode* episode) const {
-  const std::string causes = episode == nullptr ? "" : causes_text(plan_, outcome_, *episode, faults_);
-  return causes.empty() ? "." : ", because of " + causes + ".";
+  return episode == nullptr ? "." : cause_clause(plan_, outcome_, *episode, faults_) + ".";
 }
 
 Statement ClusterBoard::of_clients(sim::Time now, const ClusterView& view) const {
@@ -131,18 +134,19 @@ Statement ClusterBoard::of_clients(sim::Time now, const ClusterView& view) const
   const sim::Episode* reads =
       episode_at(now, {EpisodeKind::reads_stopped, EpisodeKind::lag_growing, EpisodeKind::reads_slow});
   if (reads == nullptr || now - reads->from < sim::kLate) return {};
-  if (gauges.lag == 0) return {"Consumers wait for acknowledged records", because(reads), "bad"};
+  if (gauges.lag == 0) return {"Consumers wait for records", because(reads), "bad"};
   return {fmt::format("Consumers are {} behind", counted(gauges.lag, "record")), because(reads), "bad"};
 }
 
 Statement ClusterBoard::of_partitions(const Sight& sight, const sim::Sample& gauges) const {
   std::int64_t all = 0, held_up = 0;
   for (std::size_t i = 0; i < plan_.config.partitions.size(); ++i) {
-    const auto& partition = figures_.outages().partition(model::partition_id(i));
-    if (!partition.exists) continue;
+    const auto& partition = figures_->outages().past(model::partition_id(i));
+    if (!partition.created) continue;
     ++all;
-    const auto is_silent = [&](NodeId follower) { return !sight.can_talk(partition.leader, follower); };
-    if (!partition.leaderless.watch.is_running() && model::has_any(partition.isr, is_silent)) ++held_up;
+    const auto is_silent = [&](NodeId follower) { return !sight.can_talk(partition.stored.leader, follower); };
+    if (!figures_->outages().is_leaderless(model::partition_id(i)) && model::has_any(partition.stored.isr, is_silent))
+      ++held_up;
   }
   Statement statement;
   const auto add = [&](std::int64_t count, std::string_view one, std::string_view many, std::string_view what,
@@ -172,7 +176,7 @@ Statement ClusterBoard::of_reassignment(sim::Time now, const sim::Sample& gauges
   const std::int64_t tenths_of_second = (now - settled_at_).us / 100'000;
   if (tenths_of_second < 10) return statement;
   statement.rest = fmt::format(" It has copied {}/s on average",
-                               model::bytes_text((figures_.bytes_moved() - settled_bytes_) / tenths_of_second * 10));
+                               model::bytes_text((figures_->bytes_moved() - settled_bytes_) / tenths_of_second * 10));
   statement.rest += throttle_ ? fmt::format(". In-sync followers also count against its throttle of {}/s.",
                                             model::bytes_text(*throttle_))
                               : ".";
@@ -208,24 +212,23 @@ std::int64_t ClusterBoard::lost_unanswered(sim::Time now) const {
     if (episode.kind == EpisodeKind::records_lost && (episode.until < now || now == plan_.until))
       lost += episode.records;
   }
-  for (std::size_t i = 0; i < plan_.config.producers.size(); ++i) lost -= figures_.clients().so_far(i).lost;
+  lost -= lost_;
   const bool has_unanswered =
       std::ranges::count(plan_.config.producers, model::Acks::none, &model::ProducerConfig::acks) > 0;
   return has_unanswered ? std::max<std::int64_t>(lost, 0) : 0;
 }
 
 ClusterView ClusterBoard::view(const Sight& sight, const std::vector<ServerView>& servers) {
-  ClusterView view{.lost = lost_unanswered(sight.now), .racks_down = racks_down(sight)};
-  figures_.measure(sight.world, sight.now, view.gauges);
+  ClusterView view{.lost = lost_ + lost_unanswered(sight.now), .racks_down = racks_down(sight)};
+  figures_->measure(sight.now, view.gauges);
   for (std::size_t i = 0; i < plan_.config.producers.size(); ++i) {
-    view.acknowledged += figures_.clients().so_far(i).acknowledged;
-    view.failed += figures_.clients().so_far(i).failed;
-    view.lost += figures_.clients().so_far(i).lost;
+    view.acknowledged += figures_->ledger().so_far(i).acknowledged;
+    view.failed += figures_->ledger().so_far(i).failed;
   }
   if (view.gauges.bytes_to_move == 0)
-    std::tie(settled_at_, settled_bytes_) = std::pair(sight.now, figures_.bytes_moved());
+    std::tie(settled_at_, settled_bytes_) = std::pair(sight.now, figures_->bytes_moved());
   view.partitions = of_partitions(sight, view.gauges);
-  const Statement records = of_records(view), servers_down = of_servers(sight, figures_.outages().lacks_controller());
+  const Statement records = of_records(view), servers_down = of_servers(sight, figures_->outages().lacks_controller());
   const std::string aside = servers_down.stress.empty() ? "" : " " + servers_down.stress + servers_down.rest;
   const std::vector<Statement> candidates{
       of_controllers(sight, servers, view),

@@ -14,11 +14,10 @@ class ClusterBoard {
  public:
   // All arguments outlive it.
   ClusterBoard(const sim::Plan& plan, const sim::Outcome& outcome, const Boards& boards)
-      : plan_(plan), outcome_(outcome), boards_(boards), figures_(plan, {.totals_only = true}) {}
+      : plan_(plan), outcome_(outcome), boards_(boards) {}
 
-  void watch(const sim::World& world) { figures_.watch(world.nodes()); }
-  void on_fact(sim::Time at, model::NodeId node, const model::Fact& fact);
-  void on_impairments(std::span<const sim::ImpairmentChange> changes) { figures_.on_impairments(changes); }
+  void watch(const sim::Figures& figures) { figures_ = &figures; }
+  void on_fact(sim::Time at, const model::Fact& fact);
   void on_fault(const sim::AppliedFault& applied);
 
   std::vector<BrokerView> brokers(const Sight& sight) const;  // by NodeId
@@ -39,7 +38,8 @@ class ClusterBoard {
   const sim::Plan& plan_;
   const sim::Outcome& outcome_;
   const Boards& boards_;
-  sim::Figures figures_;
+  const sim::Figures* figures_ = nullptr;
+  std::int64_t lost_ = 0;   // acknowledged records
   std::size_t faults_ = 0;  // so far
   sim::Time last_success_{0};
   std::optional<std::int64_t> throttle_;

@@ -7,7 +7,6 @@
 
 #include "model/client/accumulator.h"
 #include "model/data/sizes.h"
-#include "reports/run/impact_words.h"
 #include "reports/scene/log_cells.h"
 #include "reports/text/words.h"
 

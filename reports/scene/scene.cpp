@@ -79,9 +79,9 @@ Scene::Scene(const sim::Plan& plan, const sim::CausalRun& run, const std::vector
   }
 }
 
-void Scene::record(sim::World& world) {
+void Scene::record(sim::World& world, const sim::Figures& figures) {
   world_ = &world;
-  cluster_.watch(world);
+  cluster_.watch(figures);
   for (std::size_t i = 0; i < moments_.size(); ++i) {
     while (steps_ < moments_[i].shown_steps && world.step()) {
     }
@@ -114,7 +114,6 @@ void Scene::on_event(const sim::EventView& event) {
 }
 
 void Scene::on_impairments(std::span<const sim::ImpairmentChange> changes) {
-  cluster_.on_impairments(changes);
   for (const sim::ImpairmentChange& change : changes) {
     impairments_.apply(change);
     if (change.what.is_of_link()) links_.reset();
@@ -128,7 +127,7 @@ void Scene::on_fault(const sim::AppliedFault& applied) {
 }
 
 void Scene::on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) {
-  cluster_.on_fact(at, node, fact);
+  cluster_.on_fact(at, fact);
   if (const auto* configured = std::get_if<model::TopicConfigChanged>(&fact)) {
     for (std::size_t i = 0; i < partitions_.size(); ++i) {
       if (plan_.config.partitions[model::index(boards_.partitions()[i])].topic != configured->topic) continue;
@@ -146,7 +145,7 @@ void Scene::on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) {
   past_.on_fact(node, fact);
 }
 
-// Losses and broken invariants are found by the judge of the first run, which the second run does not have.
+// Losses and broken invariants come from the first run, because some are found only at its end.
 void Scene::take_findings(const Moment& moment) {
   for (; next_finding_ < findings_.size(); ++next_finding_) {
     const sim::RecordedFact& told = run_.outcome.facts[findings_[next_finding_]];

@@ -21,7 +21,7 @@ class Scene final : public sim::Observer {
         std::vector<model::PartitionId> focus, const std::vector<sim::Time>& times);
 
   // Runs a new world of the plan to its end. The world's observer must pass everything on to this scene.
-  void record(sim::World& world);
+  void record(sim::World& world, const sim::Figures& figures);
 
   bool wants_events() const override { return true; }
   bool wants_impairments() const override { return true; }

@@ -20,21 +20,29 @@ std::string listed_names(const std::vector<model::NodeId>& nodes, const model::C
   return listed(names);
 }
 
-std::string other_side(const sim::Fault& fault, const sim::AppliedFault& applied, const model::ClusterConfig& config) {
+std::string set_of_names(const std::vector<model::NodeId>& nodes, const model::ClusterConfig& config) {
+  if (nodes.size() < 2) return names_of(nodes, config);
+  std::string text;
+  for (const model::NodeId node : nodes) text += (text.empty() ? "{" : ", ") + config.name_of(node);
+  return text + "}";
+}
+
+std::string other_side(const sim::Fault& fault, const sim::AppliedFault& applied, const model::ClusterConfig& config,
+                       decltype(&names_of) names = names_of) {
   if (fault.to.empty() && !fault.from.empty()) return "everybody else";
   // Leaves the broker itself out of "brokers": it has no link to itself.
   std::vector<model::NodeId> others;
   for (const model::NodeId node : applied.to) {
     if (applied.from.size() != 1 || node != applied.from.front()) others.push_back(node);
   }
-  return names_of(others.empty() ? applied.to : others, config);
+  return names(others.empty() ? applied.to : others, config);
 }
 
-// "between b1 (controller) and b2", "from b1 to b2"
+// "between b1 (controller) and {b2, b3}", "from b1 to b2"
 std::string ways(const sim::Fault& fault, const sim::AppliedFault& applied, const model::ClusterConfig& config,
                  const std::string& note) {
-  return fmt::format("{} {}{} {} {}", fault.one_way ? "from" : "between", names_of(applied.from, config), note,
-                     fault.one_way ? "to" : "and", other_side(fault, applied, config));
+  return fmt::format("{} {}{} {} {}", fault.one_way ? "from" : "between", set_of_names(applied.from, config), note,
+                     fault.one_way ? "to" : "and", other_side(fault, applied, config, set_of_names));
 }
 
 std::string throttle_text(std::int64_t rate) {

@@ -18,7 +18,7 @@ std::string per_mille_text(std::int32_t per_mille);  // "10%", "0.5%"
 // "cut b1 (controller) from zookeeper for 5 s", "heal b1 from zookeeper".
 std::string fault_text(const sim::Plan& plan, const sim::AppliedFault& applied);
 
-// It as the cause of something: "the pause of b1", "the cut between b1 and b2 b3".
+// It as the cause of something: "the pause of b1", "the cut between b1 and {b2, b3}".
 std::string cause_text(const sim::Plan& plan, const sim::AppliedFault& applied);
 
 // What it did to messages, connections, timers and records, as a sentence: "the cut between b1 and b2 stalled 2

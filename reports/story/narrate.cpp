@@ -3,12 +3,10 @@
 #include <algorithm>
 
 #include "reports/story/narrator.h"
-#include "sim/run/story_facts.h"
+#include "reports/story/waits.h"
 
 namespace reports {
 namespace {
-
-static_assert(kSilence == sim::kSilenceTold, "or a silence is told whose end was not kept");
 
 // A fault comes after the fact that it waited for, and before what it causes at the same instant.
 bool comes_first(const sim::RecordedFault& fault, const sim::Outcome& outcome, std::size_t fact) {
@@ -44,6 +42,7 @@ std::vector<Line> narrate(const sim::Plan& plan, const sim::Outcome& outcome, Te
   faults_before([](const sim::RecordedFault&) { return true; });
   narrator.boot_ends();
   std::vector<Line> lines = narrator.lines(telling);
+  for (Line& line : lines_of_waits(plan.config, outcome)) lines.push_back(std::move(line));
   std::stable_sort(lines.begin(), lines.end(), [](const Line& a, const Line& b) { return a.at < b.at; });
   return lines;
 }

@@ -45,7 +45,7 @@ struct Line {
 // leader leaves, which epoch each of them is in. In full each line keeps them, for a question about one partition.
 enum class Telling : std::uint8_t { in_short, in_full };
 
-// Needs Outcome::facts. The lines about clients and about committed records need the facts that come with
+// Needs Outcome::facts. The lines about backlogs and about committed records need the facts that come with
 // each record as well; without them those lines are left out.
 std::vector<Line> narrate(const sim::Plan& plan, const sim::Outcome& outcome, Telling telling = Telling::in_short);
 

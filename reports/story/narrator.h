@@ -21,17 +21,8 @@
 
 namespace reports {
 
-// The story tells of a producer that has no answer for longer than this. Causes and effects lie closer together.
-inline constexpr model::Duration kSilence = model::seconds(1);
-
-// The last line about a client's silence. It counts similar silences that follow at once.
-struct SilenceStory {
-  std::optional<std::size_t> line;
-  std::string text;
-  model::Duration length;
-  sim::Time ended;
-  std::int64_t times = 0;
-};
+// A cause and its direct effect lie closer together than this.
+inline constexpr model::Duration kDirectEffect = model::seconds(1);
 
 // A line that counts records, while more may be added to it.
 struct GrowingLine {
@@ -40,10 +31,6 @@ struct GrowingLine {
   std::int64_t records = 0;
 };
 struct ProducerStory {
-  std::optional<sim::Time> started;
-  std::optional<sim::Time> heard;  // started, or last acknowledged
-  SilenceStory silence;
-  bool acknowledged = false;
   // The line about failures that is still growing.
   std::optional<std::size_t> failure_line;
   model::ErrorCode error = model::ErrorCode::none;
@@ -58,9 +45,7 @@ struct ReadingStory {                     // of one partition
   std::int64_t turns = 0;                 // to a broker, each for a moment, since then
 };
 struct ConsumerStory {
-  std::optional<sim::Time> heard;     // last given records
   std::vector<ReadingStory> reading;  // by PartitionId
-  SilenceStory silence;
 };
 
 struct PartitionStory {
@@ -142,7 +127,7 @@ class Narrator {
         members_(plan.config.node_count()),
         registrations_(plan.config.node_count()),
         producers_(plan.config.producers.size()),
-        consumers_(plan.config.consumers.size(), {std::nullopt, std::vector<ReadingStory>(partitions_.size()), {}}) {
+        consumers_(plan.config.consumers.size(), {std::vector<ReadingStory>(partitions_.size())}) {
     find_places();
     for (std::size_t i = 0; i < partitions_.size(); ++i) {
       const auto number = static_cast<std::size_t>(config_.partitions[i].number);
@@ -184,8 +169,8 @@ class Narrator {
   void operator()(const model::IsrChangeRefused&);
   void operator()(const model::RequestFenced&);
   void operator()(const model::NotEnoughReplicas&);
-  void operator()(const model::ProducerStarted&);
-  void operator()(const model::RecordsAcknowledged&);
+  void operator()(const model::ProducerStarted&) {}
+  void operator()(const model::RecordsAcknowledged&) {}
   void operator()(const model::RecordsFailed&);
   void operator()(const model::RecordLost&);
   void operator()(const model::RecordDuplicated&);
@@ -297,9 +282,10 @@ class Narrator {
     return nullptr;
   }
   bool resigns_soon(model::NodeId node) {
-    return take_next<model::ControllerResigned>(kSilence, [&](const auto& told, const model::ControllerResigned& f) {
-             return told.node == node && f.epoch != 0;
-           }) != nullptr;
+    return take_next<model::ControllerResigned>(kDirectEffect,
+                                                [&](const auto& told, const model::ControllerResigned& f) {
+                                                  return told.node == node && f.epoch != 0;
+                                                }) != nullptr;
   }
   model::NodeId writer_of(const model::PartitionState& before, const model::PartitionState& after) const;
   Departure absence_of(model::NodeId broker) const;
@@ -317,8 +303,6 @@ class Narrator {
   Wording isr_wording(model::PartitionId partition, const model::PartitionState& before,
                       const model::PartitionState& after) const;
   std::int64_t acknowledged_among(const model::Truncated& f);
-  void tell_silence(SilenceStory& silence, model::Duration length, std::string what, Wording plain);
-  bool has_waited(const model::RecordsConsumed& f, model::Duration silence) const;
   Grounds why_standing(const MemberStory& before) const;
   std::string reason(model::PartitionId partition, const model::PartitionState& before,
                      const model::PartitionState& after) const;

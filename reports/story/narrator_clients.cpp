@@ -1,4 +1,4 @@
-// Lines about producers and consumers: when they wait, where they read, and what they give up.
+// Lines about producers and consumers: where they read, and what they give up.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -33,60 +33,14 @@ std::string reset_words(model::ResetReason reason) {
                                                       : "the leader's log differs from what [it has|they have] read";
 }
 
-// The longest time between two batches of a producer for which nothing goes wrong.
-model::Duration usual_gap(const model::ProducerConfig& producer) {
-  return std::max(kSilence, producer.interval * 2 + producer.linger);
-}
-
 }  // namespace
-
-// A client that is slow for a while has one silence after the other. One line counts those of similar length.
-void Narrator::tell_silence(SilenceStory& silence, model::Duration length, std::string what, Wording plain) {
-  const bool repeats = silence.line && *silence.line >= since_fault_ && now_->at - length - silence.ended <= kSilence &&
-                       length * 2 <= silence.length * 3 && length * 3 >= silence.length * 2;
-  if (!repeats) {
-    silence = {say_for_now(what, std::move(plain)), std::move(what), length, now_->at, 1};
-    return;
-  }
-  silence.ended = now_->at;
-  story_.at(*silence.line).what =
-      fmt::format("{}  (× {}, until {})", silence.text, ++silence.times, seconds_text(now_->at.us));
-}
 
 // --- producers -----------------------------------------------------------------------------------
 
-void Narrator::operator()(const model::ProducerStarted&) {
-  ProducerStory& producer = producers_[producer_index(config_, now_->node)];
-  producer.started = producer.heard = now_->at;
-}
-
-void Narrator::operator()(const model::RecordsAcknowledged& f) {
-  ProducerStory& producer = producers_[producer_index(config_, now_->node)];
-  const model::ProducerConfig& settings = config_.producer(now_->node);
-  const model::Duration gap = now_->at - producer.heard.value_or(now_->at);
-  if (f.count > 0 && gap > usual_gap(settings)) {
-    const std::string silence = tenths(gap);
-    // With acks=0 nobody answers. A record counts as acknowledged when it is sent.
-    const bool only_sends = settings.acks == model::Acks::none;
-    const char* event = only_sends ? "can send records" : "gets acknowledgements";
-    if (producer.acknowledged) {
-      tell_silence(producer.silence, gap, fmt::format("acknowledged again after {} of silence", silence),
-                   {only_sends ? "<who> sends again" : "<who> gets acks again",
-                    fmt::format("The producer *<who> {} again*, after a gap of {}.", event, silence)});
-    } else {
-      tell_silence(producer.silence, gap, fmt::format("acknowledged for the first time, after {}", silence),
-                   {only_sends ? "<who> sends" : "<who> gets its first ack",
-                    fmt::format("The producer *<who> {} for the first time*, {} after its start.", event, silence)});
-    }
-  }
-  producer.heard = now_->at;
-  producer.acknowledged = true;
-}
-
 void Narrator::operator()(const model::RecordsFailed& f) {
   ProducerStory& producer = producers_[producer_index(config_, now_->node)];
-  const bool continues =
-      producer.failure_line && producer.error == f.error && now_->at - producer.failure_last <= kSilence;
+  const bool continues = producer.failure_line && producer.error == f.error &&
+                         (*producer.failure_line >= since_fault_ || now_->at - producer.failure_last <= kDirectEffect);
   if (!continues) {
     producer.failure_line =
         say_for_now("",
@@ -196,26 +150,7 @@ void Narrator::operator()(const model::FetchesFrom& f) {
   }
 }
 
-// A pause between two records is no silence if the producer is that slow, or had nothing to send until now.
-bool Narrator::has_waited(const model::RecordsConsumed& f, model::Duration silence) const {
-  const model::ConsumerConfig& reader = config_.consumer(now_->node);
-  const model::Duration gathering = reader.fetch_min_bytes > 1 ? reader.fetch_max_wait : model::Duration{};
-  if (!config_.is_producer(f.producer)) return silence > kSilence + gathering;
-  const model::ProducerConfig& writer = config_.producer(f.producer);
-  if (silence <= usual_gap(writer) + gathering) return false;
-  const std::optional<sim::Time>& started = producers_[producer_index(config_, f.producer)].started;
-  return !started || now_->at - (*started + writer.due_after(f.first_value)) > kSilence + writer.linger + gathering;
-}
-
 void Narrator::operator()(const model::RecordsConsumed& f) {
-  ConsumerStory& story = consumer();
-  const model::Duration gap = now_->at - story.heard.value_or(now_->at);
-  story.heard = now_->at;
-  if (f.count > 0 && has_waited(f, gap)) {
-    tell_silence(story.silence, gap, fmt::format("receives records again after {} of silence", tenths(gap)),
-                 {"<who> reads again",
-                  fmt::format("The consumer *<who> receives records again*, after a gap of {}.", tenths(gap))});
-  }
   if (!is_milestone_) return;
   const sim::Backlog& backlog = milestones_.backlog(now_->node, f.partition);
   const std::string took = short_seconds(now_->at - backlog.began), label = "<who> [has|have] read the backlog";

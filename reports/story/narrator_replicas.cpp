@@ -24,7 +24,7 @@ std::string loss_sentence(model::LossReason reason) {
     case model::LossReason::none:
       return "Kafka promises that this cannot happen.";
     case model::LossReason::acks:
-      return "With acks=1, only the old leader had to have [c:it|them].";
+      return "With acks=1, the old leader did not wait for its followers.";
     case model::LossReason::unclean_election:
       return "The unclean election has caused this.";
     case model::LossReason::power_loss:
@@ -215,7 +215,7 @@ void Narrator::operator()(const model::BecameFollower& f) {
   const auto next = std::upper_bound(cuts.begin(), cuts.end(), index_);
   const bool is_cut = std::any_of(next, cuts.end(), [&](std::size_t place) {
     const auto& cut = std::get<model::Truncated>(facts_[place].fact);
-    return facts_[place].at - now_->at <= kSilence && facts_[place].node == now_->node && cut.to < cut.from;
+    return facts_[place].at - now_->at <= kDirectEffect && facts_[place].node == now_->node && cut.to < cut.from;
   });
   if (is_cut) return;
   const std::string catches_up = "<who> [starts|start] to catch up",

@@ -86,7 +86,7 @@ Grounds Narrator::why_standing(const MemberStory& before) const {
       if (theirs && theirs->role == QuorumRole::resigned && theirs->epoch == was.epoch &&
           !impairments_.has(was.leader, sim::Impairment::Kind::cut, now_->node) &&
           now_->at - members_[static_cast<std::size_t>(was.leader)].since <=
-              config_.quorum.controller_quorum_election_backoff_max + kSilence) {
+              config_.quorum.controller_quorum_election_backoff_max + kDirectEffect) {
         return {leader + " has resigned", fmt::format("the leader {} has resigned", leader)};
       }
       const std::string timeout = short_seconds(config_.quorum.controller_quorum_fetch_timeout);
@@ -171,7 +171,7 @@ void Narrator::follows(const MemberStory& member, const model::QuorumRoleChanged
 // The line about its leader names it, if that was elected a moment ago.
 void Narrator::joins_followers(const model::QuorumRoleChanged& f) {
   const bool is_news = leads_line_ && voters_.contains(now_->node) && story_.at(*leads_line_).who == name(f.leader) &&
-                       now_->at - story_.at(*leads_line_).at <= kSilence;
+                       now_->at - story_.at(*leads_line_).at <= kDirectEffect;
   if (!is_news) return;
   followers_.push_back(now_->node);
   story_.at(*leads_line_).what = leads_text_ + following();

@@ -117,7 +117,7 @@ void Narrator::operator()(const model::ControllerElected& f) {
 
 // A broker that starts later, or learns later that /controller is gone, took no part in the race.
 void Narrator::operator()(const model::ControllerRaceLost& f) {
-  if (!elected_at_ || now_->at - *elected_at_ > kSilence) return;
+  if (!elected_at_ || now_->at - *elected_at_ > kDirectEffect) return;
   if (in_boot_) {
     came_second_.push_back(now_->node);
     return;

@@ -52,8 +52,7 @@ std::string fate_text(const sim::Plan& plan, const sim::Outcome& outcome, const 
   if (fate.is_short()) return text;
   text += fate.lasts ? fmt::format(", from {} s to the end", seconds_text(fate.from.us))
                      : fmt::format(", from {} s on", seconds_text(fate.from.us));
-  const std::string why = reason_text(plan, outcome, fate.why);
-  return why.empty() ? text : text + ": " + why;
+  return text + reason_clause(plan, outcome, fate.why);
 }
 
 // Those that wait for the same brokers are one part.
@@ -126,6 +125,14 @@ std::string reason_text(const sim::Plan& plan, const sim::Outcome& outcome, cons
   }
   const std::string cause = cause_text(plan, applied);
   return others.empty() ? cause : cause + " while " + absences_text(others, plan.config, true);
+}
+
+std::string reason_clause(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Reason& reason) {
+  const bool is_candidate = std::ranges::any_of(outcome.impact.episodes, [&](const sim::Episode& one) {
+    return !one.is_proven && std::ranges::binary_search(one.faults, reason.fault);
+  });
+  const std::string text = reason_text(plan, outcome, reason);
+  return text.empty() ? "" : (is_candidate ? ", during " : ": ") + text;
 }
 
 std::vector<std::string> outage_lines(const sim::Plan& plan, const sim::Outcome& outcome) {

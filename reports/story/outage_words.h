@@ -19,9 +19,11 @@ std::string partitions_text(const std::vector<model::PartitionId>& partitions, c
 
 // "the pause of b1"; without a fault "b3 was behind"; empty: the reason is not known.
 std::string reason_text(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Reason& reason);
+// Returns ": " and that text, or ", during " and that text if the fault is only a candidate. May be empty.
+std::string reason_clause(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Reason& reason);
 
 // One line for all partitions that fared the same, the longest outage first: "t-1: no leader for 6.221 s, from 10.000 s
-// on, because of the pause of b1". Empty if nobody had to wait.
+// on: the pause of b1". Empty if nobody had to wait.
 std::vector<std::string> outage_lines(const sim::Plan& plan, const sim::Outcome& outcome);
 
 // "at the end: b3 is dead; t-0 is still moving to b3 b4 and waits for b3, which is dead"

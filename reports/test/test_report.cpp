@@ -6,6 +6,8 @@
 
 #include "model/base/ensure.h"
 #include "model/invariants/invariant.h"
+#include "reports/run/impact_words.h"
+#include "reports/run/limits.h"
 #include "reports/run/verdict.h"
 #include "reports/story/fault_words.h"
 #include "reports/text/colour.h"
@@ -108,6 +110,19 @@ void fold_losses(TestedScenario& scenario, const sim::Outcome& outcome) {
   scenario.settings_allow_it = settings_allow_losses(outcome);
 }
 
+void fold_harms(TestedScenario& scenario, const sim::Plan& plan, const sim::Outcome& outcome) {
+  for (std::string& line : caveat_lines(plan, outcome)) scenario.caveats.insert(std::move(line));
+  const auto is_milder = [](const std::vector<sim::Episode>& some, const std::vector<sim::Episode>& others) {
+    return std::ranges::lexicographical_compare(some, others,
+                                                [](const auto& a, const auto& b) { return sim::is_worse(b, a); });
+  };
+  std::vector<sim::Episode> harms = worst_harms(outcome.impact);
+  if (outcome.seed < scenario.harm_seed ? is_milder(harms, scenario.harms) : !is_milder(scenario.harms, harms)) return;
+  scenario.harms = std::move(harms);
+  scenario.harm_seed = outcome.seed;
+  scenario.harm_text = joined(harms_in_brief(plan, outcome, lost_with_reason(outcome)), " · ");
+}
+
 // A fault of the boot stands in no file.
 bool is_written(const sim::Fault& fault) { return fault.line > 0; }
 
@@ -150,6 +165,7 @@ std::string details(const TestedScenario& scenario) {
     text += fmt::format("  {}: {}\n", one_line(scenario.file), loss);
     if (!scenario.why_lost.empty()) text += fmt::format("  why: {}\n", one_line(scenario.why_lost));
   }
+  for (const std::string& caveat : scenario.caveats) text += "  " + one_line(caveat) + "\n";
   for (const FileProblem& problem : scenario.problems) text += text_of(problem, 2);
   for (const Check& check : scenario.checks) {
     if (is_good(check)) continue;
@@ -281,6 +297,7 @@ void add_outcome(TestedScenario& scenario, const sim::Plan& plan, const sim::Out
     if (is_checked(plan, i)) fold_invariant(scenario.checks[next++], plan, i, outcome);
   }
   fold_losses(scenario, outcome);
+  fold_harms(scenario, plan, outcome);
   ++scenario.by_verdict[static_cast<std::size_t>(outcome.verdict)];
   scenario.events += outcome.events;
   const int difference = severity(outcome.verdict) - severity(scenario.verdict);
@@ -333,6 +350,8 @@ std::string figures_of(const TestedScenario& scenario) {
   if (scenario.most_by_design > 0) {
     parts.push_back(counted(scenario.most_by_design, "acknowledged record") + " lost by design");
   }
+  if (!scenario.harm_text.empty())
+    parts.push_back(scenario.harm_text + (is_single(scenario) ? "" : fmt::format(" (seed {})", scenario.harm_seed)));
   parts.push_back(grouped(scenario.events) + " events");
   return joined(parts, " · ");
 }

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -56,6 +57,11 @@ struct TestedScenario {
   std::int64_t lost_to_bugs = 0;    // the part of most_lost that was lost to a Kafka bug
   // The largest loss of each kind in one run. The two may come from different seeds.
   std::int64_t most_to_bugs = 0, most_by_design = 0;
+  // These describe the first seed that harmed users most.
+  std::vector<sim::Episode> harms;
+  std::uint64_t harm_seed = UINT64_MAX;
+  std::string harm_text;
+  std::set<std::string> caveats;  // of all seeds
 };
 
 // Where the entries of the lists "expect", "faults" and "exposes" stand, in the order of the file.

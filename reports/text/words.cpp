@@ -25,6 +25,8 @@ std::string short_seconds(model::Duration d) {
 
 std::string tenths(model::Duration d) { return fmt::format("{}.{} s", d.us / 1'000'000, d.us / 100'000 % 10); }
 
+std::string rounded(model::Duration length) { return tenths(length + model::milliseconds(50)); }
+
 std::string grouped(std::uint64_t number) {
   std::string digits = std::to_string(number);
   for (std::size_t i = digits.size(); i > 3; i -= 3) digits.insert(i - 3, 1, ',');
@@ -48,6 +50,15 @@ std::string listed(const std::vector<std::string>& parts) {
     text += parts[i];
   }
   return text;
+}
+
+std::string first_few(std::vector<std::string> names, std::string_view noun) {
+  constexpr std::int64_t kShown = 3;
+  if (const std::int64_t rest = std::ssize(names) - kShown; rest > 1) {
+    names.resize(kShown);
+    names.push_back(fmt::format("{} more {}", rest, noun));
+  }
+  return listed(names);
 }
 
 std::string names_of(const std::vector<model::NodeId>& nodes, const model::ClusterConfig& config) {
@@ -81,7 +92,7 @@ std::string loss_text(model::LossReason reason) {
     case model::LossReason::none:
       return "no reason";
     case model::LossReason::acks:
-      return "acks=1, only the old leader had to have them";
+      return "acks=1, the leader did not wait for its followers";
     case model::LossReason::unclean_election:
       return "unclean election, a replica outside the ISR leads";
     case model::LossReason::power_loss:

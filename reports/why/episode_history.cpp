@@ -7,11 +7,16 @@
 #include <set>
 
 #include "model/text.h"
+#include "reports/run/impact_json.h"
 #include "reports/run/impact_words.h"
+#include "reports/run/limits.h"
+#include "reports/run/mechanism_words.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/lost_disks.h"
+#include "reports/story/waits.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "sim/run/impact/mechanisms.h"
 
 namespace reports {
 namespace {
@@ -25,14 +30,15 @@ class EpisodeHistory {
       steps.emplace(applied.at, fmt::format("The scenario says: {}.", fault_text(plan, applied)));
     }
     using enum sim::EpisodeKind;
-    if (episode.kind == records_lost) follow_first<model::RecordLost>();
-    if (episode.kind == records_failed) follow_first<model::RecordsFailed>();
-    if (episode.kind == records_duplicated) follow_first<model::RecordDuplicated>();
-    if (episode.kind == records_reordered) follow_first<model::RecordReordered>();
+    if (episode.kind == records_lost) follow_typical<model::RecordLost>();
+    if (episode.kind == records_failed) follow_typical<model::RecordsFailed>();
+    if (episode.kind == records_duplicated) follow_typical<model::RecordDuplicated>();
+    if (episode.kind == records_reordered) follow_typical<model::RecordReordered>();
     if (episode.kind == metadata_lost) follow_metadata();
     if (!episode.phases.empty()) follow_wait();
     if (is_misreading(episode.kind)) follow_position();
     follow_disks();
+    if (steps.empty()) heading.clear();
   }
 
   std::string heading, moral;
@@ -48,24 +54,41 @@ class EpisodeHistory {
     return fact != nullptr && fact->partition == partition_ ? fact : nullptr;
   }
 
+  // Follows the middle one of the harmed records. Of failed records, only those with the commonest error count.
   template <typename Harm>
-  void follow_first() {
+  void follow_typical() {
+    const auto producer_of = [](const sim::RecordedFact& told) {
+      if constexpr (requires(Harm harm) { harm.producer; }) return std::get<Harm>(told.fact).producer;
+      return told.node;
+    };
+    std::vector<const sim::RecordedFact*> alike;
+    std::int64_t records = 0;
     for (const sim::RecordedFact& told : outcome_.facts) {
       const auto* harm = std::get_if<Harm>(&told.fact);
-      if (harm == nullptr || told.at < episode_.from || told.at > episode_.until) continue;
-      model::NodeId producer = told.node;
-      if constexpr (requires { harm->producer; }) producer = harm->producer;
-      if (!model::is_among(episode_.clients, producer) ||
+      if (harm == nullptr || told.at < episode_.from || told.at > episode_.until ||
+          !model::is_among(episode_.clients, producer_of(told)) ||
           !std::ranges::binary_search(episode_.partitions, harm->partition))
         continue;
-      partition_ = harm->partition;
-      heading = fmt::format("This is the history of record {} of {}, in {}:", harm->first_value, name(producer),
-                            config_.name_of(partition_));
-      follow_states(told.at);
-      follow_timeouts(producer, told.at);
-      return follow(told, *harm);
+      if constexpr (requires { harm->error; }) {
+        if (std::ranges::count(episode_.reasons, harm->error, &sim::EpisodeReason::error) == 0) continue;
+      }
+      alike.push_back(&told);
+      records += harm->count;
     }
-    if (episode_.kind == sim::EpisodeKind::records_lost)
+    std::int64_t passed = 0;
+    for (const sim::RecordedFact* told : alike) {
+      const auto& harm = std::get<Harm>(told->fact);
+      passed += harm.count;
+      if (2 * passed < records) continue;
+      partition_ = harm.partition;
+      heading = fmt::format("This is the history of record {} of {}, in {}:", harm.first_value,
+                            name(producer_of(*told)), config_.name_of(partition_));
+      follow_states(told->at);
+      follow_timeouts(producer_of(*told), told->at);
+      return follow(*told, harm);
+    }
+    if (episode_.kind == sim::EpisodeKind::records_lost &&
+        config_.producer(episode_.clients.front()).acks == model::Acks::none)
       moral = "With acks=0 a producer waits for no answer, so it never sends a record again.";
   }
 
@@ -92,18 +115,22 @@ class EpisodeHistory {
   }
 
   void follow_timeouts(model::NodeId client, sim::Time until) {
-    std::map<model::NodeId, std::vector<sim::Time>> by_broker;
+    std::map<std::string, std::vector<sim::Time>> alike;
     for (const sim::ClientTimeout& timeout : outcome_.impact.timeouts) {
-      if (timeout.client == client && episode_.from <= timeout.at && timeout.at <= until)
-        by_broker[timeout.broker].push_back(timeout.at);
+      if (timeout.client != client || timeout.at < episode_.from || timeout.at > until) continue;
+      const std::string limit =
+          timeout.setting.empty() ? "its timeout" : fmt::format("{}={}", timeout.setting, timeout.value);
+      alike[timeout.is_connecting ? fmt::format("{} gives up an attempt to connect to {} after {}.", name(client),
+                                                name(timeout.broker), limit)
+                                  : fmt::format("{} has no answer from {} within {}, and closes the connection.",
+                                                name(client), name(timeout.broker), limit)]
+          .push_back(timeout.at);
     }
-    for (const auto& [broker, times] : by_broker) {
+    for (const auto& [sentence, times] : alike) {
       const std::string again = times.size() == 1 ? ""
                                                   : fmt::format(" This happens {} times, until {} s.", times.size(),
                                                                 seconds_text(times.back().us));
-      steps.emplace(times.front(),
-                    fmt::format("{} has no answer from {} within its timeout, and closes the connection.{}",
-                                name(client), name(broker), again));
+      steps.emplace(times.front(), sentence + again);
     }
   }
 
@@ -164,16 +191,7 @@ class EpisodeHistory {
   void follow(const sim::RecordedFact& found, const model::RecordsFailed& failed) {
     steps.emplace(found.at,
                   fmt::format("{} gives up the record with {}.", name(found.node), model::name_of(failed.error)));
-    const model::ProducerConfig& producer = config_.producer(found.node);
-    if (producer.library == model::Library::librdkafka) {
-      moral = fmt::format(
-          "The producer's limits are message.timeout.ms={}, queue.buffering.max.messages={} and retries={}.",
-          producer.delivery_timeout.us / 1'000, producer.buffer_records, producer.retries);
-      return;
-    }
-    moral = fmt::format("The producer's limits are delivery.timeout.ms={}, max.block.ms={} and retries={}.{}",
-                        producer.delivery_timeout.us / 1'000, producer.max_block.us / 1'000, producer.retries,
-                        failed.outcome_unknown ? " A leader may have appended the record nevertheless." : "");
+    if (failed.outcome_unknown) moral = "A leader may have appended the record nevertheless.";
   }
 
   void follow(const sim::RecordedFact& found, const model::RecordDuplicated& twice) {
@@ -260,7 +278,8 @@ class EpisodeHistory {
       moral = fmt::format("The changes of leader and ISR are those of {}, whose new leader lacks the commit.",
                           config_.name_of(partition_));
     } else if (was_truncated || !has_reset) {
-      moral = "The new leader lacked records that the consumer had read, and gave their offsets to other records.";
+      if (const std::int64_t gone = outcome_.impact.consumers[config_.consumer_index(client)].read_then_lost; gone > 0)
+        moral = fmt::format("The cluster lost {} that the consumer had read.", counted(gone, "record"));
     } else {
       moral = consumer.stores_commits() ? "A new process knows only what the old one had committed."
                                         : "A consumer without a group.id forgets its position when it restarts.";
@@ -286,8 +305,10 @@ class EpisodeHistory {
     if (episode_.clients.empty()) return;
     const model::NodeId client = episode_.clients.front();
     follow_timeouts(client, episode_.until);
-    steps.emplace(episode_.until, episode_.ended ? "The last late record stops waiting."
-                                                 : "The run ends, and records are still waiting.");
+    if (!episode_.ended) steps.emplace(episode_.until, "The run ends, and records are still waiting.");
+    if (has_resumed(outcome_, episode_))
+      steps.emplace(later_end_of_reads(outcome_.impact, episode_).value_or(episode_.until),
+                    capitalized(traffic_of(config_, episode_)) + " have caught up.");
     if (!config_.is_producer(client) || config_.producer(client).acks != model::Acks::all) return;
     for (const sim::Phase& phase : episode_.phases) {
       if (phase.kind != sim::PhaseKind::slow_path || !config_.is_broker(phase.node)) continue;
@@ -343,7 +364,28 @@ std::string text_of_episode(const sim::Plan& plan, const sim::Outcome& outcome, 
   for (const std::string& line : phases) head += with_broken_lines(line + "\n", columns);
   if (!history.heading.empty()) append_wrapped(head += "\n", history.heading, 0, columns);
   if (!history.moral.empty()) append_wrapped(foot += "\n", history.moral, 0, columns);
+  for (const std::string& line : caveat_lines(plan, outcome)) append_wrapped(foot, line, 0, columns);
   return brief_history(head, history.steps, foot, columns);
+}
+
+void write_episode_history(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome,
+                           const sim::Episode& episode) {
+  const EpisodeHistory history(plan, outcome, episode);
+  json.begin_object();
+  write_episode(json, plan.config, episode);
+  json.member("text", episode_sentence(plan, outcome, episode));
+  json.member("heading", history.heading);
+  json.key("history");
+  json.begin_array();
+  for (const auto& [at, sentence] : history.steps) {
+    json.begin_object();
+    json.member("t_us", at.us);
+    json.member("text", sentence);
+    json.end_object();
+  }
+  json.end_array();
+  json.member("explanation", history.moral);
+  json.end_object();
 }
 
 }  // namespace reports

@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 
+#include "reports/text/json_writer.h"
 #include "sim/run/run.h"
 
 namespace reports {
@@ -19,5 +20,9 @@ std::string brief_history(const std::string& head, const std::multimap<sim::Time
 // all facts, including those of each record.
 std::string text_of_episode(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode& episode,
                             std::size_t columns, std::string head);
+
+// Writes the same as an object: the members of the episode, "text", "history" and "explanation".
+void write_episode_history(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome,
+                           const sim::Episode& episode);
 
 }  // namespace reports

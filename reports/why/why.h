@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -47,7 +48,8 @@ std::vector<ReasonedStep> reasoned_steps(const StepWords& words, const sim::Caus
 std::string mermaid_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation);
 std::string dot_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation);
 std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation,
-                        const std::string& question, const sim::WrongStep* wrong_step);
+                        const std::string& question, const sim::WrongStep* wrong_step,
+                        const std::optional<sim::Episode>& episode);
 
 // The most important steps that led to a broken invariant, at most eight lines without indentation. For a liveness
 // invariant, the sentences of standstill.h instead. Empty: it held. `command` shows the rest.

@@ -6,9 +6,11 @@
 
 #include "model/text.h"
 #include "reports/export/mermaid.h"
+#include "reports/run/limits.h"
 #include "reports/story/step_words.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
+#include "reports/why/episode_history.h"
 #include "reports/why/standstill.h"
 #include "reports/why/why.h"
 #include "reports/why/wrong_step_report.h"
@@ -94,7 +96,8 @@ std::string dot_of_why(const sim::Plan& plan, const sim::CausalRun& run, const s
 }
 
 std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation,
-                        const std::string& question, const sim::WrongStep* wrong_step) {
+                        const std::string& question, const sim::WrongStep* wrong_step,
+                        const std::optional<sim::Episode>& episode) {
   const sim::Slice& slice = explanation.story;
   const StepWords words(plan, run);
   std::string out;
@@ -110,6 +113,11 @@ std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const 
     json.key("wrong_step");
     write_wrong_step(json, plan, run, *wrong_step);
   }
+  if (episode) {
+    json.key("episode");
+    write_episode_history(json, plan, run.outcome, *episode);
+  }
+  write_limits(json, limits_of(plan, run.outcome));
   json.key("targets");
   json.begin_array();
   for (const Cause target : slice.targets) json.value(id_of(target));

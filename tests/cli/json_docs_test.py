@@ -219,8 +219,10 @@ def rehearsed():
 def documents_of(section):
     library = sorted(glob.glob(os.path.join(LIBRARY, "*.json")))
     late = os.path.join(ROOT, "tests", "random", "readers.json")
+    limited, stranded = (os.path.join(ROOT, "tests", "cli", "incidents", name)
+                         for name in ("crash-consumer.json", "brokers-replaced.json"))
     if section == "run":
-        return printed("run", *library, late, "s/dark.json", "large.json", "--format", "jsonl")
+        return printed("run", *library, late, limited, stranded, "s/dark.json", "large.json", "--format", "jsonl")
     topics = [row["name"] for row in each(["describe"])[0]["topics"]] if section == "describe" else []
     return {
         "run --seeds": lambda: each(["run", "s/good.json", "--seeds", "1:2"], ["run", "s/good.json", "s/dark.json"]),
@@ -229,8 +231,8 @@ def documents_of(section):
         "validate": lambda: each(["validate", "s"]),
         "list": lambda: each(["list", "s"]),
         "compare": lambda: each(["compare", "s/good.json"], ["compare", "s/good.json", "--set-b", "min.insync.replicas=1"],
-                                ["compare", "s/good.json", "--kafka-version", "2.6"]),
-        "why": lambda: each(["why", "zombie-controller", "controller_elected"],
+                                ["compare", "s/good.json", "--kafka-version", "2.6"], ["compare", limited]),
+        "why": lambda: each(["why", "zombie-controller", "controller_elected"], ["why", limited],
                             ["why", "reassign-under-load", "records_acknowledged"],
                             ["why", "s/good.json", "--defect", "controller-epoch-skips"],
                             ["why", "catch-up-from-123", "--kafka-version", "0.10.2"]),

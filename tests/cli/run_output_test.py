@@ -118,7 +118,7 @@ def test_json():
     readers = json.loads(run("run", library, "--format", "json").out)["consumers"]
     for reader in readers:
         same(sorted(reader), ["bytes_across_racks", "longest_silence_us", "median_us", "most_behind", "name", "p99_us",
-                              "read", "read_again", "records", "silent_from_us", "skipped", "why"])
+                              "read", "read_again", "read_then_lost", "records", "silent_from_us", "skipped", "why"])
         if not 0 < reader["median_us"] <= reader["p99_us"] or reader["read"] > reader["records"]:
             raise AssertionError(reader)
 

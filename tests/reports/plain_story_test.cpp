@@ -245,7 +245,7 @@ TEST_CASE("the end of a fault is not called a fault") {
   CHECK(column == "FAULT CLEAR FAULT CLEAR FAULT CLEAR FAULT CLEAR ");
 }
 
-TEST_CASE("a slow or late producer causes no line about silence, and an outage causes one") {
+TEST_CASE("a slow or late producer causes no line about a wait, and an outage causes one") {
   const std::string slow = fmt::format(R"({{"producer": "p", "topic": "t", "rate": "1/s", "count": 65}}, {})", kReader);
   const std::string late = fmt::format(R"({{"producer": "p", "topic": "t", "rate": "9/s", "count": 9}},
       {{"producer": "q", "topic": "t", "rate": "9/s", "count": 9, "start": "20s"}}, {})",
@@ -254,20 +254,19 @@ TEST_CASE("a slow or late producer causes no line about silence, and an outage c
       R"({{"producer": "p", "topic": "t", "rate": "9/s", "count": 300, "props": {{"linger.ms": 3000}}}}, {})", kReader);
   for (const std::string& clients : {slow, late, lingering}) {
     INFO(clients);
-    CHECK(lines_with(story_of(small_plan(clients, "")), "silence").empty());
+    CHECK(lines_with(story_of(small_plan(clients, "")), "resume").empty());
+    CHECK(lines_with(story_of(small_plan(clients, "")), "catch up").empty());
   }
   const Lines outage = story_of(small_plan(slow, R"({"at": "10s", "crash": "b2"})"));
-  CHECK(lines_with(outage, "acknowledged again").size() == 1);
-  CHECK(lines_with(outage, "receives records again").size() == 1);
+  CHECK(lines_with(outage, "writes ").size() == 1);
+  CHECK(lines_with(outage, "reads resume").size() == 1);
 }
 
-TEST_CASE("silences that follow each other are one line with a count") {
+TEST_CASE("short stalls that follow each other are one line") {
   const Lines lines = story_of(small_plan(R"({"producer": "p", "topic": "t", "rate": "20/s", "count": 900})",
                                           R"({"at": "5s", "delay": [["b3"], ["b2"]], "by": "900ms", "for": "30s"})"));
-  const Lines silences = lines_with(lines, "silence");
-  REQUIRE(!silences.empty());
-  CHECK(silences.size() <= 3);
-  CHECK(has(silences.front().what, "(× "));
+  CHECK(lines_with(lines, "writes ").size() == 1);
+  CHECK(lines_with(lines, "writes catch up after being slow for 3").size() == 1);
 }
 
 TEST_CASE("a consumer that starts behind says how long the backlog took") {

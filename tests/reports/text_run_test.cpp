@@ -120,6 +120,7 @@ TEST_CASE("a passed run has nothing to complain about") {
   plan.expectations.resize(1);
   sim::Outcome outcome = zombie_outcome();
   outcome.expectations.resize(1);
+  outcome.impact.episodes.clear();
   for (sim::InvariantResult& row : outcome.invariants) {
     if (row.broken) row = {};
   }
@@ -128,9 +129,8 @@ TEST_CASE("a passed run has nothing to complain about") {
   // Wide enough for one line.
   reports::TextOptions wide = plain();
   wide.columns = 200;
-  CHECK(
-      reports::text_of_run(plan, outcome, wide).find("\nPASS  1 of 1 expectation · the protocol's invariants held\n") !=
-      std::string::npos);
+  CHECK(reports::text_of_run(plan, outcome, wide).find("\nPASS  1 of 1 expectation · the invariants held\n") !=
+        std::string::npos);
   wide.is_verbose = true;
   const std::string text = reports::text_of_run(plan, outcome, wide);
   CHECK(text.find("PASS  1 of 1 expectation · 2 invariants exercised, all held (") != std::string::npos);
@@ -243,13 +243,14 @@ TEST_CASE("a broker that gives a consumer nothing is asked, not read from") {
                    {at_ms(11'000), kReader, FetchesFrom{kT0, kB1, 44}},
                    {at_ms(20'000), kReader, FetchesFrom{kT0, kB3, 44}},
                    {at_ms(20'100), kReader, RecordsConsumed{kT0, kB3, 44, 9, 0, kP1, 44}}};
+  outcome.impact.episodes = {{sim::EpisodeKind::reads_stopped, at_ms(2'000), at_ms(20'100), true, {kReader}, {kT0}}};
   const auto lines = reports::narrate(plan, outcome);
   REQUIRE(lines.size() == 4);
   CHECK(lines[0].what == "t-0 reads from b3 from offset 0 on");
   CHECK(lines[1].what == "t-0 asks b1 for records from offset 44 on");
   CHECK(lines[1].why == "gets none");
   CHECK(lines[2].what == "t-0 reads from b3 from offset 44 on");
-  CHECK(lines[3].what == "receives records again after 18.1 s of silence");
+  CHECK(lines[3].what == "reads resume after 18.1 s");
 }
 
 TEST_CASE("a process is started by an act, whether the fault that ended it says when or not") {
@@ -262,6 +263,21 @@ TEST_CASE("a process is started by an act, whether the fault that ended it says 
   CHECK(lines[0].who == "FAULT");
   CHECK(lines[1].who == "ACT");
   CHECK(lines[1].what == "start b1");
+}
+
+TEST_CASE("only a proven fault is called a cause, and an imbalance is reported") {
+  sim::Outcome outcome = zombie_outcome();
+  outcome.impact.episodes = {
+      {.kind = sim::EpisodeKind::no_controller, .from = at_ms(10'000), .until = at_ms(15'000), .faults = {0}}};
+  const auto says = [&](const char* words) {
+    return reports::text_of_run(zombie_plan(), outcome, plain()).find(words) != std::string::npos;
+  };
+  CHECK(says("from 10.0 s on, during the pause of b1."));
+  CHECK_FALSE(says("because of"));
+  outcome.impact.episodes.front().is_proven = true;
+  CHECK(says("from 10.0 s on, because of the pause of b1."));
+  outcome.impact.imbalances = {"p1"};
+  CHECK(says("Warning: the counts of records do not add up, which is a bug in Fencepost: p1."));
 }
 
 }  // namespace text_run_test

@@ -126,9 +126,11 @@ TEST_CASE("an invariant that a gap has suspended is not checked, and is never co
   CHECK(sim::is_checked(outcome, static_cast<std::size_t>(model::id_of(*model::find_invariant("clean-election")))));
   const std::string text = text_of(plan);
   CHECK_FALSE(has(text, "invariants held\n"));
+  CHECK_FALSE(has(text, "invariants held ·"));
   const auto excused = std::ranges::count_if(outcome.invariants, &sim::InvariantResult::suspended);
   CHECK(has(reports::text_of_run(plan, outcome, {.path = "", .repeat = "", .columns = 1'000}),
-            "invariants held, except " + std::to_string(excused) + " that Kafka does not keep here (see -v)\n"));
+            "invariants held, except " + std::to_string(excused) +
+                " that Kafka does not guarantee in this situation (see -v) · writes stopped for "));
   const std::string detail = reports::gaps_in_detail(plan, outcome);
   CHECK(has(detail, "gap-skipped-epoch (a Kafka bug) was open for t-0 "));
   CHECK(has(detail, "acked-record-not-lost"));

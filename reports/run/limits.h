@@ -1,0 +1,25 @@
+// The known deviations of the model that can decide the result of a run.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "reports/text/json_writer.h"
+#include "sim/run/run.h"
+
+namespace reports {
+
+struct ModelLimit {
+  std::string_view name;  // of a row of `describe fidelity`
+  std::string_view text;
+  bool (*is_touched)(const sim::Plan&, const sim::Outcome&) = nullptr;
+};
+
+// Returns the limits that the run touches. The outcome has its figures.
+std::vector<ModelLimit> limits_of(const sim::Plan& plan, const sim::Outcome& outcome);
+// Returns a line for each of them, and a warning if the totals of the run do not add up.
+std::vector<std::string> caveat_lines(const sim::Plan& plan, const sim::Outcome& outcome);
+void write_limits(JsonWriter& json, const std::vector<ModelLimit>& limits);  // the member "limits"
+
+}  // namespace reports

@@ -1,0 +1,120 @@
+#include "reports/story/waits.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+
+#include "model/invariants/invariant.h"
+#include "reports/story/wording.h"
+#include "reports/text/words.h"
+
+namespace reports {
+namespace {
+
+bool coincide(const sim::Episode& writes, const sim::Episode& reads) {
+  using enum sim::EpisodeKind;
+  const std::int64_t slack = std::min(sim::kLate, writes.length() / 4).us;
+  return ((writes.kind == writes_stopped && reads.kind == reads_stopped) ||
+          (writes.kind == writes_slow && reads.kind == reads_slow &&
+           std::abs((writes.longest_wait - reads.longest_wait).us) <= slack)) &&
+         std::abs((writes.from - reads.from).us) <= slack && std::abs((writes.until - reads.until).us) <= slack &&
+         writes.ended == reads.ended && writes.partitions == reads.partitions && writes.faults == reads.faults;
+}
+
+Line line_of_wait(const model::ClusterConfig& config, const sim::Episode& wait, bool has_length) {
+  const std::string traffic = traffic_of(config, wait), length = rounded(wait.length());
+  const bool is_stop = sim::is_stop(wait.kind);
+  const char* verb = is_stop ? "resume" : "catch up";
+  const std::string after = !has_length ? "as well" : (is_stop ? "after " : "after being slow for ") + length;
+  Cast cast;
+  std::vector<std::string> others;
+  for (const model::NodeId client : wait.clients) {
+    cast.tellers.insert(config.name_of(client));
+    if (client != wait.clients.front()) others.push_back(config.name_of(client));
+  }
+  const Wording wording(fmt::format("{} {}", traffic, verb),
+                        fmt::format("*The {} of <who> {}* {}.", traffic, verb, after));
+  return {.at = wait.until,
+          .who = config.name_of(wait.clients.front()),
+          .what = fmt::format("{} {} {}{}", traffic, verb, after,
+                              others.empty() ? "" : " (" + first_few(others, "clients") + " too)"),
+          .why = "",
+          .plain = plain_line(wording, cast, config)};
+}
+
+}  // namespace
+
+std::vector<sim::Episode> joint_episodes(std::vector<sim::Episode> episodes) {
+  for (sim::Episode& reads : episodes) {
+    const auto writes = std::ranges::find_if(episodes, [&](const sim::Episode& one) { return coincide(one, reads); });
+    if (writes == episodes.end()) continue;
+    writes->clients.insert(writes->clients.end(), reads.clients.begin(), reads.clients.end());
+    std::ranges::sort(writes->clients);
+    reads.clients.clear();
+  }
+  std::erase_if(episodes, [](const sim::Episode& one) { return sim::is_client_wait(one.kind) && one.clients.empty(); });
+  return episodes;
+}
+
+std::optional<sim::Time> later_end_of_reads(const sim::Impact& impact, const sim::Episode& joint) {
+  sim::Time last = joint.until;
+  for (const sim::Episode& reads : impact.episodes) {
+    if (coincide(joint, reads) && std::ranges::includes(joint.clients, reads.clients))
+      last = std::max(last, reads.until);
+  }
+  return last - joint.until >= sim::kNoticed ? std::optional(last) : std::nullopt;
+}
+
+std::string traffic_of(const model::ClusterConfig& config, const sim::Episode& episode) {
+  if (config.is_producer(episode.clients.back())) return "writes";
+  return config.is_producer(episode.clients.front()) ? "writes and reads" : "reads";
+}
+
+std::string capitalized(std::string text) {
+  if (!text.empty() && 'a' <= text.front() && text.front() <= 'z') text.front() -= 'a' - 'A';
+  return text;
+}
+
+bool has_resumed(const sim::Outcome& outcome, const sim::Episode& wait) {
+  const auto drops_records = [&](const sim::Episode& other) {
+    return other.kind <= sim::EpisodeKind::records_failed && other.until == wait.until;
+  };
+  const auto ends_process = [&](const sim::RecordedImpairment& one) {
+    return one.change.at == wait.until && one.change.begins && one.change.what.kind == sim::Impairment::Kind::down;
+  };
+  return wait.ended && std::ranges::none_of(outcome.impact.episodes, drops_records) &&
+         std::ranges::none_of(outcome.impairments, ends_process);
+}
+
+std::vector<Line> lines_of_waits(const model::ClusterConfig& config, const sim::Outcome& outcome) {
+  std::vector<Line> lines;
+  std::map<std::pair<sim::Time, model::NodeId>, std::size_t> ends;
+  const auto add = [&](const sim::Episode& wait, bool has_length) {
+    if (!sim::is_client_wait(wait.kind) || !has_resumed(outcome, wait)) return;
+    for (const model::NodeId client : wait.clients) ends[{wait.until, client}] = lines.size();
+    lines.push_back(line_of_wait(config, wait, has_length));
+  };
+  for (sim::Episode& wait : joint_episodes(outcome.impact.episodes)) {
+    if (const auto end = later_end_of_reads(outcome.impact, wait)) {
+      sim::Episode reads = wait;
+      reads.until = *end;
+      std::erase_if(reads.clients, [&](model::NodeId client) { return config.is_producer(client); });
+      std::erase_if(wait.clients, [&](model::NodeId client) { return config.is_consumer(client); });
+      add(reads, !has_resumed(outcome, wait));
+    }
+    add(wait, true);
+  }
+  constexpr model::FactSet kProgress = model::facts_of<model::RecordsAcknowledged, model::RecordsConsumed>();
+  for (std::size_t i = 0; i < outcome.facts.size(); ++i) {
+    const sim::RecordedFact& told = outcome.facts[i];
+    const auto end = ends.find({told.at, told.node});
+    if (end == ends.end() || !model::contains(kProgress, told.fact.index())) continue;
+    lines[end->second].facts.push_back(i);
+    ends.erase(end);
+  }
+  return lines;
+}
+
+}  // namespace reports
