@@ -54,11 +54,16 @@ export async function expectSample(page: Page, { impact: { series } }: RunJson, 
 export async function expectImpact(page: Page, { impact: { episodes } }: RunJson): Promise<void> {
   const text = (await page.locator('.impact').innerText()).replaceAll(',', '');
   const of = (wanted: string) => episodes.filter(({ kind }) => kind === wanted);
-  const longest = Math.max(0, ...of('writes_stopped').map((one) => one.until_us - one.from_us));
-  const found = [/Writes stopped for ([\d.]+) s/, /(\d+) records? \w+ lost/]
-    .map((one) => Number(one.exec(text)?.[1] ?? 0));
   const lost = of('records_lost').reduce((sum, one) => sum + one.records, 0);
-  expect(found).toEqual([Math.round(longest / 1e5) / 10, lost]);
+  expect(Number(/(\d+) records? \w+ lost/.exec(text)?.[1] ?? 0)).toBe(lost);
+  // The headline has the longest wait. Reads that end with the writes have the length of the writes.
+  const tenths = (us: number) => Math.round(us / 1e5) / 10;
+  const longest = (kind: string) => Math.max(0, ...of(kind).map((one) => tenths(one.until_us - one.from_us)));
+  const [, who = '', how = 'stopped', length = '0'] =
+    /(Writes|Reads)(?: and reads)? (stopped|were slow) for ([\d.]+) s/.exec(text) ?? [];
+  const named = of(`${who.toLowerCase()}_${how === 'stopped' ? how : 'slow'}`);
+  if (who) expect(named.map((one) => tenths(one.until_us - one.from_us))).toContain(Number(length));
+  expect(Number(length)).toBeGreaterThanOrEqual(Math.max(longest('writes_stopped'), longest('reads_stopped') - 2));
 }
 
 /** Ends in the size of a laptop. */

@@ -32,7 +32,8 @@ test('crashes keep the order of their clicks, and a dead cluster ends with its i
     faults: [{ at: '10.001s', crash: 'b2' }, { at: '10.002s', crash: 'b3' }, { at: '10.003s', crash: 'b1' }],
   });
   await press(page, 'End');
-  await expect(curtain(page)).toContainText(/^Impact.*Writes stopped for 49\.0 s.*25 records are still waiting/);
+  await expect(curtain(page))
+    .toContainText(/^Impact.*Writes and reads stopped for 49\.0 s.*25 records are still waiting/);
   await expect(page.locator('.queue')).toHaveAttribute('data-waiting', '25');
 });
 

@@ -274,7 +274,7 @@ test("the editor marks the loader's error in place, and runs the repaired text",
   await button(page, 'Lift the curtain').click();
   await button(page, 'Back').click();
   await button(page, 'Remove the expectations').click();
-  await expect(curtain(page)).toContainText('No client was held up.');
+  await expect(curtain(page)).toContainText('No client was held up for over 1 s.');
   await expect(editor).not.toHaveValue(/expect/);
 });
 

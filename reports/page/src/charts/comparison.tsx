@@ -83,6 +83,7 @@ export function ComparisonPage({ comparison, header, chooser, panel, onLeave }: 
               </span>
             ))}
             {changes.length > 0 && <p>Changed: {changes.join('; ')}.</p>}
+            {[...new Set(runs.flatMap((run) => run.caveats))].map((caveat) => <p key={caveat}>{caveat}</p>)}
           </div>
           <BothCharts runs={runs} titles={titles} x={isZoomed ? timeScale(...zoom) : timeScale(0, until)} />
           <div class="panel-actions">

@@ -41,17 +41,19 @@ export const CHARTS: Chart[] = [
     { column: 'acknowledged', label: 'done per second', name: 'done per second', tone: 'blue', isRate: true },
   ] },
   { title: 'Write latency', floor: SECOND / 10, applies: writes, curves: [
-    { column: 'oldest_wait_us', peaks: 'write_latency_us', label: 'for the oldest open write', name: 'latency',
+    { column: 'oldest_wait_us', peaks: 'peak_wait_us', label: 'for the oldest open write', name: 'latency',
       tone: 'ink', text: lengthText },
   ] },
   { title: 'Partitions', hasSteps: true, curves: [
-    { column: 'leaderless', label: 'without a reachable leader', name: 'offline', tone: 'red' },
-    { column: 'under_replicated', label: 'under-replicated', name: 'UnderReplicatedPartitions', tone: 'amber' },
-    { column: 'below_min_isr', label: 'below the minimum ISR', name: 'UnderMinIsrPartitionCount', tone: 'purple' },
+    { column: 'leaderless', peaks: 'peak_leaderless', label: 'without a reachable leader', name: 'offline', tone: 'red' },
+    { column: 'under_replicated', peaks: 'peak_under_replicated', label: 'under-replicated',
+      name: 'UnderReplicatedPartitions', tone: 'amber' },
+    { column: 'below_min_isr', peaks: 'peak_below_min_isr', label: 'below the minimum ISR',
+      name: 'UnderMinIsrPartitionCount', tone: 'purple' },
   ] },
   { title: 'Lag in records', floor: 5, applies: (run) => run.hasProducers || run.hasConsumers, curves: [
-    { column: 'lag', label: 'of all consumers', name: 'records-lag', tone: 'green' },
-    { column: 'follower_lag', label: 'of the last follower', name: 'MaxLag', tone: 'amber' },
+    { column: 'lag', peaks: 'peak_lag', label: 'of all consumers', name: 'records-lag', tone: 'green' },
+    { column: 'follower_lag', peaks: 'peak_follower_lag', label: 'of the last follower', name: 'MaxLag', tone: 'amber' },
   ] },
   { title: 'Reassignment', applies: (run) => run.series.bytes_to_move.some(Boolean), curves: [
     { column: 'bytes_to_move', label: 'left', name: 'left', tone: 'purple', text: bytesText },

@@ -3,7 +3,8 @@
 /** The columns of sim::Sample. */
 export type Column =
   | 'acknowledged' | 'write_latency_us' | 'waiting' | 'peak_waiting' | 'oldest_wait_us' | 'lag' | 'follower_lag'
-  | 'leaderless' | 'under_replicated' | 'below_min_isr' | 'bytes_to_move' | 'bytes_moved';
+  | 'leaderless' | 'under_replicated' | 'below_min_isr' | 'bytes_to_move' | 'bytes_moved' | 'peak_wait_us'
+  | 'peak_lag' | 'peak_follower_lag' | 'peak_leaderless' | 'peak_under_replicated' | 'peak_below_min_isr';
 
 /** One kind of wait in the worst episode. It covers the periods from each `from` to the matching `until`. */
 export interface Phase {
@@ -38,6 +39,8 @@ export interface Overview {
   phases: Phase[];
   notes: string[];
   recovery: string;
+  /** The limits of the model that the run touches, and a warning if its totals do not add up. */
+  caveats: string[];
 }
 
 export interface Comparison {

@@ -53,6 +53,7 @@ export function OutcomePanel({ data, moment, actions }: OutcomeProps): JSX.Eleme
     <Panel tag={tag} tone={finding ? 'bad' : verdict?.tone} title={title} actions={actions}>
       {finding?.fix && <p><b>Fix:</b> {finding.fix}</p>}
       {title ? <p>{impact}</p> : <h2 class="long">{impact}</h2>}
+      {overview.caveats.map((caveat) => <p key={caveat}>{caveat}</p>)}
       <Phases overview={overview} now={data.moments[moment].t} />
       {[overview.recovery, ...overview.notes].map((note) => <p key={note} class="impact-note">{note}</p>)}
     </Panel>
