@@ -4,7 +4,9 @@
 #include <map>
 #include <utility>
 
+#include "sim/replay/replay.h"
 #include "sim/run/impact/episodes.h"
+#include "sim/run/reachability.h"
 
 namespace sim {
 namespace {
@@ -21,6 +23,8 @@ class RecordedEpisodes {
       if (is_absent && event.kind == resumes) own.back().to = event.t;
       if (is_absent && event.kind == starts) own.back().to = next_registration(event);
     }
+    if (std::ranges::any_of(recording.setup.faults, [](const Fault& fault) { return !fault.from.empty(); }))
+      impairments_ = run(replay_plan(recording.setup), {.keep_figures = true, .totals_only = true}).impairments;
   }
 
   std::vector<Episode> all() {
@@ -44,7 +48,7 @@ class RecordedEpisodes {
       }
     }
     for (std::size_t i = 0; i < outcome_.partitions.size(); ++i) add_partition(model::partition_id(i));
-    for (const SilentWindow& vacancy : outcome_.vacancies) add_outage(EpisodeKind::no_controller, vacancy, {});
+    add_vacancies();
     std::erase_if(episodes_, [](const Episode& one) { return one.clients.empty() && one.length() < kNoticed; });
     return joined_episodes(std::move(episodes_), {});
   }
@@ -130,37 +134,71 @@ class RecordedEpisodes {
     }
   }
 
-  void add_outage(EpisodeKind kind, SilentWindow window, const Partitions& partitions) {
-    if (window.from >= window.to) return;
-    const bool continues = !episodes_.empty() && episodes_.back().kind == kind &&
-                           episodes_.back().partitions == partitions && episodes_.back().until == time_of(window.from);
-    if (!continues) episodes_.push_back({kind, time_of(window.from), {}, true, {}, partitions});
-    episodes_.back().until = time_of(window.to);
-    episodes_.back().ended = window.to < outcome_.end;
+  // Appends the parts of `term` in which the cuts satisfy the predicate.
+  template <typename Predicate>
+  void append_cut_off(SilentWindow term, Predicate is_cut_off, std::vector<SilentWindow>& windows) const {
+    Impairments now(config_.node_count());
+    for (std::size_t i = 0; i < impairments_.size(); ++i) {
+      now.apply(impairments_[i].change);
+      const Millis from = std::max(term.from, millis_of(impairments_[i].change.at));
+      const Millis to =
+          i + 1 < impairments_.size() ? std::min(term.to, millis_of(impairments_[i + 1].change.at)) : term.to;
+      if (from < to && is_cut_off(now)) windows.push_back({from, to});
+    }
+  }
+
+  void add_outages(EpisodeKind kind, std::vector<SilentWindow> windows, const Partitions& partitions) {
+    std::ranges::sort(windows, {}, &SilentWindow::from);
+    const std::size_t first = episodes_.size();
+    for (const auto [from, to] : windows) {
+      if (from >= to) continue;
+      if (episodes_.size() == first || episodes_.back().until < time_of(from))
+        episodes_.push_back({kind, time_of(from), time_of(to), true, {}, partitions});
+      episodes_.back().until = std::max(episodes_.back().until, time_of(to));
+      episodes_.back().ended = episodes_.back().until < time_of(outcome_.end);
+    }
+  }
+
+  void add_vacancies() {
+    std::vector<SilentWindow> windows = outcome_.vacancies;
+    const std::vector<ControllerChange>& terms = outcome_.controllers;
+    for (std::size_t i = 0; i < terms.size(); ++i) {
+      append_cut_off(
+          {terms[i].t, i + 1 < terms.size() ? terms[i + 1].t : outcome_.end},
+          [&](const Impairments& now) {
+            return is_isolated_controller(config_, now, terms[i].controller, config_.voters);
+          },
+          windows);
+    }
+    add_outages(EpisodeKind::no_controller, windows, {});
   }
 
   void add_partition(model::PartitionId partition) {
     const std::vector<Leadership>& states = outcome_.partitions[model::index(partition)];
-    const auto end_of = [&](std::size_t i) { return i + 1 < states.size() ? states[i + 1].from : outcome_.end; };
+    const model::TopicId topic = config_.partitions[model::index(partition)].topic;
+    std::vector<SilentWindow> leaderless, below_minimum;
     for (std::size_t i = 0; i < states.size(); ++i) {
-      if (states[i].leader == model::kNoNode)
-        add_outage(EpisodeKind::no_leader, {states[i].from, end_of(i)}, {partition});
-      for (const SilentWindow& absence : absences_[states[i].leader]) {
-        add_outage(EpisodeKind::no_leader, {std::max(absence.from, states[i].from), std::min(absence.to, end_of(i))},
-                   {partition});
+      const SilentWindow term{states[i].from, i + 1 < states.size() ? states[i + 1].from : outcome_.end};
+      const model::NodeId leader = states[i].leader;
+      if (leader == model::kNoNode) {
+        leaderless.push_back(term);
+        continue;
       }
+      for (const SilentWindow& absence : absences_[leader])
+        leaderless.push_back({std::max(absence.from, term.from), std::min(absence.to, term.to)});
+      append_cut_off(
+          term, [&](const Impairments& now) { return is_unreachable_leader(config_, now, leader, topic); }, leaderless);
+      if (std::ssize(states[i].isr) < config_.topic_of(partition).min_insync_replicas) below_minimum.push_back(term);
     }
-    for (std::size_t i = 0; i < states.size(); ++i) {
-      if (states[i].leader != model::kNoNode &&
-          std::ssize(states[i].isr) < config_.topic_of(partition).min_insync_replicas)
-        add_outage(EpisodeKind::below_min_isr, {states[i].from, end_of(i)}, {partition});
-    }
+    add_outages(EpisodeKind::no_leader, leaderless, {partition});
+    add_outages(EpisodeKind::below_min_isr, below_minimum, {partition});
   }
 
   const model::ClusterConfig& config_;
   const Observed& observed_;
   const ObservedOutcome& outcome_;
   std::map<model::NodeId, std::vector<SilentWindow>> absences_;
+  std::vector<RecordedImpairment> impairments_;
   std::vector<Episode> episodes_;
 };
 

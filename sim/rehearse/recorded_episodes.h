@@ -9,8 +9,8 @@
 namespace sim {
 
 // `outcome` is that of the recording. The episodes have no causes and no phases. Only the final logs show lost,
-// duplicated and reordered records, so those episodes cover the whole run. A leader that is only cut off counts as
-// present, and min.insync.replicas has its initial value.
+// duplicated and reordered records, so those episodes cover the whole run. The cuts come from a replay of the
+// recorded faults, and min.insync.replicas has its initial value.
 std::vector<Episode> recorded_episodes(const Recording& recording, const ObservedOutcome& outcome);
 
 }  // namespace sim

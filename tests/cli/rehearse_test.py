@@ -155,6 +155,17 @@ def test_other_than_predicted():
     has(flowed(result.out), "early: agrees:", "not the outcome that was predicted", "the prediction has no lost record")
 
 
+def test_isolation():
+    """A real controller or leader that is cut off counts as missing, as it does in a run"""
+    isolated = stored("rehearsals", "everyday/isolated-broker")
+    cut_leader = {**isolated.pop("scenario"), "faults": [{"at": "5s", "cut": "b1", "for": "16s"}], "until": "44s"}
+    cut_controller, older = as_rehearsal(stored("recordings", "n06-controller-cut-from-zk"))
+    cut_controller["faults"][0]["cut"][1] = ["zookeeper"]
+    for scenario, recording, kind in ((cut_leader, isolated, "no_leader"), (cut_controller, older, "no_controller")):
+        first = next(one for one in played(scenario, recording, "--as-written")["episodes"] if one["kind"] == kind)
+        assert abs(first["from_us"] / 1e6 - recording["faults"][0]["t"]) < 0.5, first
+
+
 def test_not_played():
     """A deviation, a failed boot or an unusable recording gives "not played as written" and exit code 12"""
     other = {**skipped_epoch(), "scenario": {key: library(NAME)[key] for key in ("cluster", "clients")}}
