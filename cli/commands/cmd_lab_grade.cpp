@@ -31,7 +31,9 @@ void prove(const LoadedSheet& loaded, reports::GradedSheet& graded) {
   }
   graded.is_proved = !checked.runs.empty();
   const auto is_of_release = [&](const auto& kept) {
-    return is_released({loaded.lesson.name, kept.first, kept.second});
+    const scenarios::JudgedRun* run = find_run(loaded, kept.first);
+    return is_released({loaded.lesson.name, kept.first, kept.second}) &&
+           (run == nullptr || fingerprint_of(*run) != kept.second);
   };
   const bool is_older = std::any_of(checked.runs.begin(), checked.runs.end(), is_of_release);
   for (const auto& [name, fingerprint] : checked.runs) {
