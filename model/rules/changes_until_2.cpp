@@ -254,7 +254,13 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .what = "An attempt to connect ends after socket.connection.setup.timeout.ms. Older clients wait for the "
              "operating system, and meanwhile connect to no other broker for metadata.",
      .gate = Gate::client,
-     .undo = [](Profile& p) { p.rules.connects_time_out = false; },
+     .undo =
+         [](Profile& p) {
+           p.rules.connects_time_out = false;
+           // These clients lack the setting, so the 127 s of 2.7 must not lengthen the time that liveness allows.
+           p.producer.socket_connection_setup_timeout_max = p.consumer.socket_connection_setup_timeout_max =
+               seconds(30);
+         },
      .keys = kConnectKeys},
     {.since = {"2.7.1", "2.8.0"},
      .id = "KAFKA-12152",
