@@ -244,7 +244,10 @@ void Ledger::balance_reads(Reader& reader, model::PartitionId partition) {
   reader.figures.read += reading.count;
   // A cut may have removed one of two copies, both of which the consumer has read.
   reader.figures.committed += std::max(there, reading.count);
-  reader.figures.read_then_lost += reading.read.count_outside(partitions_[index(partition)].stored);
+  const std::int64_t gone = reading.read.count_outside(partitions_[index(partition)].stored);
+  reader.figures.read_then_lost += gone;
+  if (gone > 0 && past(partition).gaps.empty() && history_.gaps.without_partition.empty())
+    note_imbalance(reader.id, partition, "records were read that are not stored, and no gap explains that");
   if (reading.read_offsets.count() + reading.skipped_offsets.count() != reading.passed - reading.first)
     note_imbalance(reader.id, partition, "offsets behind the consumer were neither read nor skipped");
   if (past(partition).gaps.empty() && reading.count != reading.read_offsets.count())
