@@ -174,8 +174,12 @@ bool has_episode(const sim::Impact& impact, std::initializer_list<EpisodeKind> k
 std::string cause_clause(const sim::Plan& plan, const sim::Outcome& outcome, const Episode& episode,
                          std::size_t faults) {
   std::vector<std::string> causes, candidates;
+  // Until a second candidate has come, the first one is all that stands in the way.
+  const bool has_one_so_far =
+      episode.faults.size() > 1 && std::cmp_greater_equal(episode.faults[1], faults) &&
+      outcome.faults[static_cast<std::size_t>(episode.faults[0])].applied.at <= episode.from + sim::kLate;
   const auto add = [&](const std::string& cause) {
-    std::vector<std::string>& known = episode.is_proven ? causes : candidates;
+    std::vector<std::string>& known = episode.is_proven || has_one_so_far ? causes : candidates;
     if (std::ranges::count(known, cause) == 0) known.push_back(cause);
   };
   for (const std::int32_t fault : episode.faults) {
