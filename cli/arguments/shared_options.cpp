@@ -10,7 +10,7 @@ void add_changes(Options& options, RunArguments& run) {
   add_version(options, "--kafka-version", run.version, "use this Kafka version instead of the scenario's");
   add_without(options, "--without", run, "").about =
       "undo a Kafka change, such as KIP-101 (fencepost describe history)";
-  add_set(options, "--set", run, "").about = "change a Kafka setting everywhere; can be repeated";
+  add_set(options, "--set", run, "").about = "change a Kafka setting everywhere, or as producer.KEY; can be repeated";
   add_defect(options, run.defects);
 }
 
