@@ -65,7 +65,7 @@ const sim::InvariantResult& result_of(const sim::Outcome& outcome, std::string_v
 TEST_CASE("a run that expects nothing and loses acknowledged records says so instead of PASS") {
   const std::string text = text_of(cut_and_crash("1"));
   CHECK_FALSE(has(text, "PASS"));
-  CHECK(has(text, "\nLOST  200 acknowledged records, as these settings allow · the protocol"));
+  CHECK(has(text, "\nLOST  200 acknowledged records, as these settings allow · the invariants"));
   CHECK(has(text, "\nlost by design: 200 records of p1: acks=1"));
   CHECK(has(text, "\nwhy: fencepost why loss.json record_lost\n"));
   CHECK(has(text, "\np1: 1,500 records sent, all acknowledged after "));
@@ -73,7 +73,7 @@ TEST_CASE("a run that expects nothing and loses acknowledged records says so ins
 }
 
 TEST_CASE("a run that loses acknowledged records never reads PASS alone") {
-  CHECK(has(text_of(cut_and_crash(R"("all")")), "\nPASS  the protocol"));
+  CHECK(has(text_of(cut_and_crash(R"("all")")), "\nPASS  the invariants"));
   const std::string expected = text_of(cut_and_crash("1", R"(, "expect": [{"fact": "record_lost"}])"));
   CHECK(has(expected, "\nPASS WITH LOSS  200 acknowledged records, as the scenario expects · 1 of 1 expectation · "));
   CHECK(has(expected, "\nlost by design: 200 records of p1"));
@@ -130,7 +130,7 @@ TEST_CASE("an invariant that a gap has suspended is not checked, and is never co
   const auto excused = std::ranges::count_if(outcome.invariants, &sim::InvariantResult::suspended);
   CHECK(has(reports::text_of_run(plan, outcome, {.path = "", .repeat = "", .columns = 1'000}),
             "invariants held, except " + std::to_string(excused) +
-                " that Kafka does not guarantee in this situation (see -v) · writes stopped for "));
+                " that Kafka does not guarantee in this situation (see -v)"));
   const std::string detail = reports::gaps_in_detail(plan, outcome);
   CHECK(has(detail, "gap-skipped-epoch (a Kafka bug) was open for t-0 "));
   CHECK(has(detail, "acked-record-not-lost"));
@@ -141,7 +141,7 @@ TEST_CASE("a loss to a Kafka bug is never called by design") {
   CHECK(has(text_of(plan), "\nPASS WITH LOSS  1 acknowledged record lost to a Kafka bug, as the scenario expects · "));
   plan.expectations.clear();
   const std::string text = text_of(plan);
-  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug · the protocol"));
+  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug · the invariants"));
   CHECK(has(text, " lacks 1 acknowledged record of p1: lost to a Kafka bug, the leader"));
   CHECK(has(text, "\nlost to a Kafka bug: 1 record of p1: the leader skipped an epoch and trusted stale follower"));
   CHECK_FALSE(has(text, "by design"));

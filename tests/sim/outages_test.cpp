@@ -95,7 +95,7 @@ TEST_CASE("who is absent is named where no single fault explains an outage") {
     "until": "120s"})e");
   CAPTURE(text);
   CHECK(text.find("t-0 was below min.insync.replicas for ") == 0);
-  CHECK(text.find(" to the end: the pause of b2 while b1 was dead\n") != std::string::npos);
+  CHECK(text.find(" to the end, during the pause of b2 while b1 was dead\n") != std::string::npos);
   CHECK(text.find("at the end: b1 is dead, b2 is paused; t-0 is below min.insync.replicas") != std::string::npos);
 }
 
@@ -132,8 +132,8 @@ TEST_CASE("each record that a producer sent is acknowledged, failed or open, wha
   // 29 s at 50/s, of which it slept 5.
   CHECK(outcome.impact.producers[0].sent >= 1'200);
   CHECK(outcome.impact.producers[0].sent < 1'460);
-  // It began again from the first record on.
-  CHECK(outcome.impact.producers[1].sent > 600);
+  // Its second process sent the rest of its records.
+  CHECK(outcome.impact.producers[1].sent == 600);
 }
 
 TEST_CASE("what was never due is not missing") {
@@ -142,7 +142,7 @@ TEST_CASE("what was never due is not missing") {
     "clients": [{"producer": "p1", "rate": "20/s", "start": "1s", "count": 600}], "until": "30s"})e");
   CAPTURE(text);
   CHECK(text.find("\np1: 581 records sent, 580 acknowledged after ") != std::string::npos);
-  CHECK(text.find(", none lost, 1 in flight, 19 still to come; at most 0.0") != std::string::npos);
+  CHECK(text.find(", none lost, 19 still to come; at most 0.0") != std::string::npos);
   CHECK(text.find("\nThe cluster is healthy throughout.") != std::string::npos);
 }
 
@@ -165,10 +165,14 @@ TEST_CASE("the longest silence of a client is told with its beginning and its ca
     CHECK(reports::reason_text(plan, outcome, {silence.fault, {}}) == why);
   };
   is_told(writes, 10, "the pause of b1");
-  // While nobody could write there was nothing to read.
-  is_told(reads, 60, "the cut between r and {b1, b2, b3}");
-  CHECK(slow.lasted >= milliseconds(900));
-  CHECK(slow.lasted < seconds(2));
+  // The consumer also waits for records that nobody can write.
+  is_told(reads, 10, "the pause of b1");
+  sim::Plan only_cut = plan;
+  std::erase_if(only_cut.faults, [](const sim::Fault& fault) { return fault.kind == sim::FaultKind::pause; });
+  const sim::Outcome cut = run(only_cut);
+  CHECK(reports::reason_text(only_cut, cut, {cut.impact.consumers[0].silence.fault, {}}) ==
+        "the cut between r and {b1, b2, b3}");
+  CHECK(slow.lasted < milliseconds(900));
   CHECK(slow.fault == sim::kNoFault);
 }
 

@@ -113,7 +113,7 @@ TEST_CASE("a controller that reaches no other broker, or not ZooKeeper, counts a
   for (const NodeId second : {kB3, kZooKeeper}) {
     Tallied run(cluster);
     run.controller(-5'000, kB1, 1);
-    run.cut(10'000, kB1, kB2);
+    run.cut(10'000, kB2, kB1);
     run.cut(20'000, kB1, second);
     CHECK(run.conclude().controller.total == seconds(40));
   }

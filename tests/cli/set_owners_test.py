@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Whom `--set` reaches. `set_option_test.py PROGRAM`; speaks TAP."""
+"""Whom `--set` reaches. `set_owners_test.py PROGRAM`; speaks TAP."""
 
 import json
 import re
