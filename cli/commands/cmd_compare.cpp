@@ -221,7 +221,7 @@ Wrong read_sweep(CompareArguments& compare) {
     } else if (option == "--kafka-version") {
       if (auto wrong = read_version("--vary", variant.version = value)) return wrong;
     } else {
-      variant.settings.push_back(key + "=" + value);
+      variant.settings.push_back((key + "=").append(value));
     }
   }
   if (compare.variants.size() < 2 || compare.variants.size() > kVariantsMax)

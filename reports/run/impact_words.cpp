@@ -200,7 +200,11 @@ std::string cause_clause(const sim::Plan& plan, const sim::Outcome& outcome, con
 
 std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome, const Episode& episode) {
   const std::string causes = cause_clause(plan, outcome, episode);
-  std::string text = harm_clause(plan.config, episode, true) +
+  // A much shorter wait of other partitions may have a cause of its own, which the reruns have dropped.
+  Episode named = episode;
+  if (sim::is_stop(episode.kind) && !episode.worst_hit.empty() && episode.others_waited * 5 < episode.length())
+    named.partitions = episode.worst_hit;
+  std::string text = harm_clause(plan.config, named, true) +
                      (causes.empty() && episode.reasons.empty() ? " (cause unknown)" : causes) + ".";
   if (episode.kind == EpisodeKind::metadata_lost) text += forgotten_sentences(plan, episode);
   if (const auto end = later_end_of_reads(outcome.impact, episode))
@@ -208,6 +212,8 @@ std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome,
   // The limit comes last among the reasons, and its sentence refers to the records.
   for (auto reason = episode.reasons.rbegin(); reason != episode.reasons.rend(); ++reason)
     text += " " + reason_sentence(plan.config, episode, *reason);
+  if (named.partitions != episode.partitions)
+    return text + fmt::format(" Other partitions waited at most {} at a time.", rounded(episode.others_waited));
   if (sim::is_stop(episode.kind) && !episode.worst_hit.empty() && episode.worst_hit != episode.partitions &&
       episode.others_waited * 3 <= episode.length() * 2) {
     text += fmt::format(" {} waited longest, and the rest at most {} at a time.",
@@ -352,7 +358,7 @@ std::vector<std::string> chart_lines(const sim::Plan& plan, const sim::Impact& i
 std::string redundancy_line(const sim::Impact& impact) {
   std::vector<std::string> parts;
   if (impact.under_replicated.total >= kNoticed)
-    parts.push_back(fmt::format("Redundancy was reduced for {}.", rounded(impact.under_replicated.total)));
+    parts.push_back(fmt::format("Redundancy: an ISR lacked a replica for {}.", rounded(impact.under_replicated.total)));
   if (impact.healthy_from && impact.recovery >= kNoticed)
     parts.push_back(fmt::format("Recovery took {} after the last fault or repair.", rounded(impact.recovery)));
   return joined(parts, " ");

@@ -42,6 +42,17 @@ def episode(line, kind):
     return found
 
 
+def test_dead_consumer():
+    """Reads stop while a consumer is down, even if its next process first reads old records again"""
+    has(said("run --rate 10 --fault 'crash app at 12s for 15s'"), "Reads stopped for 15.0 s")
+
+
+def test_short_wait_beside_outage():
+    """The cause of an outage is not blamed for another partition's short wait"""
+    text = said(f"run --rate 10 --replicas 1 {CRASH} --fault 'pause b3 at 15s for 2s'")
+    has(text, "stopped in t-0 for", "Other partitions waited at most")
+
+
 def test_one_length():
     """The timeline, the result, the verdict, why and the page give an outage the length that JSON has"""
     writes = episode(f"run {CRASH}", "writes_stopped")
@@ -117,7 +128,7 @@ def test_measures():
     """Reduced redundancy, recovery and records that were read and then lost are reported"""
     line = "run @two-replicas-unclean"
     has(said(line), f", {result(line)['consumers'][0]['read_then_lost']:,} of them later lost")
-    has(said(f"run {CRASH}"), "Redundancy was reduced for", "Recovery took")
+    has(said(f"run {CRASH}"), "Redundancy: an ISR lacked a replica for", "Recovery took")
     text = said("compare --rate 10 --vary 'fault=crash b1 at 10s for 20s,crash b1 at 10s'")
     has(text, "time with reduced redundancy", "time to recover", "B did not recover", "only B has the fault")
     lacks(text, "are the same", "A did not recover")

@@ -40,7 +40,9 @@ std::optional<Phase> Diagnosis::until_answer(const Moment& now, model::NodeId li
     index_.of_link(harmed.node, state->broker, from, now.at, found);
     return found;
   };
-  for (const ClientTimeout& timeout : std::ranges::equal_range(evidence_.timeouts, change, {}, &ClientTimeout::at)) {
+  auto next = std::ranges::lower_bound(evidence_.timeouts, change, {}, &ClientTimeout::at);
+  for (; next != evidence_.timeouts.end() && next->at == change; ++next) {
+    const ClientTimeout& timeout = *next;
     // A batch that expires at the timeout ends its wait at the same instant, or when the client next looks.
     if (timeout.client != harmed.node || timeout.broker != state->broker || timeout.at > harmed.until) continue;
     if (timeout.began > now.at) {

@@ -25,10 +25,11 @@ std::optional<Phase> Diagnosis::until_eviction(const Moment& now) const {
   const PartitionStatus& after = statuses_from(now.harmed.partition, proposal + kNoticed).front();
   const model::Replicas evicted = model::without(now.status.isr, after.isr);
   if (after.leader != leader || evicted.empty()) return std::nullopt;
-  const auto events = evidence_.replicas.find({evicted.front(), now.harmed.partition});
-  if (events == evidence_.replicas.end() || !is_within(events->second.stalls, now.at, now.next)) return std::nullopt;
   Spans found = towards_controller(evicted.front(), now.at, now.at);
   index_.of_link(leader, evicted.front(), now.harmed.from, now.at, found);
+  const auto events = evidence_.replicas.find({evicted.front(), now.harmed.partition});
+  if (found.empty() && (events == evidence_.replicas.end() || !is_within(events->second.stalls, now.at, now.next)))
+    return std::nullopt;
   blame(found, now.causes);
   return eviction_phase(leader, evicted.front(), after.at);
 }
@@ -47,6 +48,7 @@ std::optional<Phase> Diagnosis::until_informed(const Moment& now) const {
     while (missed != first && (missed - 1)->leader_epoch > std::prev(next)->leader_epoch) --missed;
     Spans own;
     index_.of_node(broker, now.at, now.at, own);
+    if (!now.status.isr.contains(broker)) index_.of_link(harmed.node, broker, now.at, now.at, own);
     const bool is_away = std::ranges::any_of(own, [](const ImpairmentSpan* span) { return blocks(span->what); });
     // A deposed leader holds on to its clients until it learns of its successor.
     const bool holds_client =

@@ -88,6 +88,7 @@ class Ledger {
     std::int64_t count = 0, lag = 0;                   // records that it has read, and that it has yet to read
     std::map<model::NodeId, std::int32_t> next_index;  // by producer: it waits for no earlier record
     std::optional<Time> backlog_since;
+    Time advanced;               // when it last got a record that it did not have
     Time served, left_off;       // its last read, and its last read before its last reset
     bool was_truncated = false;  // that reset came from the log, not from a restart
   };

@@ -37,6 +37,7 @@ void Ledger::update_lag(Time at, Reader& reader, model::PartitionId partition) {
   const std::int64_t lag =
       has_position ? std::max<std::int64_t>(past(partition).committed.end() - reading.position, 0) : 0;
   const std::int64_t growth = lag - std::exchange(reading.lag, lag);
+  if (reading.count > 0) reader.figures.most_behind = std::max(reader.figures.most_behind, lag);
   reader.lag += growth;
   lag_ += growth;
   sample_.peak_lag = std::max(sample_.peak_lag, lag_);
@@ -50,10 +51,7 @@ void Ledger::update_lag(Time at, Reader& reader, model::PartitionId partition) {
 
 void Ledger::note_commit(Time at, model::PartitionId partition) {
   for (Reader& one : readers_) {
-    const Reading* reading = reading_of(one, partition);
-    if (reading == nullptr) continue;
-    update_lag(at, one, partition);
-    if (reading->count > 0) one.figures.most_behind = std::max(one.figures.most_behind, reading->lag);
+    if (reading_of(one, partition) != nullptr) update_lag(at, one, partition);
   }
 }
 
@@ -107,7 +105,7 @@ void Ledger::note_read_wait(Reader& reader, model::NodeId producer, Harmed wait)
   wait.node = reader.id;
   wait.from = std::max(wait.from, reader.since);
   const model::Duration linger = producer == model::kNoNode ? model::Duration{} : writer(producer).terms.linger;
-  note_wait(wait, reader.readings[number_of(wait.partition)].served, reader.terms.gathering + linger,
+  note_wait(wait, reader.readings[number_of(wait.partition)].advanced, reader.terms.gathering + linger,
             reader.figures.silence);
 }
 
@@ -175,6 +173,7 @@ void Ledger::note_read(Time at, Reader& reader, const model::RecordsConsumed& fa
     }
     note_read_wait(reader, fact.producer,
                    {.partition = partition, .from = from, .until = at, .longest_wait = at - due});
+    reading.advanced = at;
   }
   reading.read.add(records);
   reading.count += fact.count - again;
