@@ -335,7 +335,7 @@ RowSet Judge::judge_liveness(Duration quiet, RowSet rows) {
   return unsettled;
 }
 
-RowSet Judge::conclude(Duration quiet) {
+RowSet Judge::conclude(Duration quiet, RowSet deferred) {
   for (std::size_t row = 0; row < rows_.size(); ++row) {
     if (rows_[row].occurs != nullptr) continue;
     for_each_bit(rows_[row].exposed_by, [&](std::size_t kind) { verdicts_[row].exposures += facts_told_[kind]; });
@@ -343,7 +343,7 @@ RowSet Judge::conclude(Duration quiet) {
   look_at_gaps();
   if (quiet.us >= 0) look_at_standstills(history_, view_);
   observe_end(history_, view_, lost_);
-  return judge_liveness(quiet);
+  return judge_liveness(quiet, ~deferred);
 }
 
 std::vector<InvariantId> Judge::take_broken() { return std::exchange(broken_, {}); }

@@ -58,7 +58,8 @@ class Judge {
   bool has_recovered() const;
   // The run is over. `quiet`: how long ago the last fault ended; negative: one never did.
   // Returns the liveness invariants for which that is too short.
-  RowSet conclude(Duration quiet);
+  // The caller judges those among `deferred` later.
+  RowSet conclude(Duration quiet, RowSet deferred = 0);
   // Judges the liveness invariants among `rows` for which the quiet has been long enough, and returns the others.
   RowSet judge_liveness(Duration quiet, RowSet rows = ~RowSet{0});
   // The cluster has recovered, so the liveness invariants among `rows` that hold count as judged. Returns the others.

@@ -10,6 +10,10 @@
 namespace sim {
 namespace {
 
+// A parked fetch of the metadata log gets the answer that it would have had when it came (KAFKA-15100), so a broker may
+// need two waits of 500 ms, and their round trips, to learn of a commit.
+constexpr model::Duration kCommitSpreads = model::milliseconds(1'100);
+
 // They come with each record and would fill memory.
 bool is_record_fact(const model::Fact& fact) {
   return std::holds_alternative<model::HighWatermarkMoved>(fact) ||
@@ -165,13 +169,28 @@ bool Recorder::has_recovered() {
   return !world_->is_disturbed() && !world_->has_late_packets() && judge_->has_recovered();
 }
 
+// The metadata can change long after the last fault, for example when a throttled replica joins the ISR.
+model::RowSet Recorder::awaiting_last_commit() const {
+  if (!plan_.config.is_kraft() || Time{history().quorum.changed_at.us} + kCommitSpreads <= plan_.until) return 0;
+  const model::Invariant& row = *model::find_invariant("metadata-arrives");
+  model::Breach unused;
+  if (outcome_.quiet < row.settles(plan_.config) || row.holds_everywhere(judge_->view(), unused)) return 0;
+  return model::RowSet{1} << static_cast<std::size_t>(model::id_of(row));
+}
+
 void Recorder::conclude() {
   at_end_ = true;
   const Time at = plan_.until;
   outcome_.quiet = quiet_.lasts(at, *world_);
   judge_->on_time(quiet_.at(at, *world_));
-  undecided_ = judge_->conclude(outcome_.quiet);
+  deferred_ = awaiting_last_commit();
+  undecided_ = judge_->conclude(outcome_.quiet, deferred_);
   take_news(at);
+  if (deferred_ != 0 && ends_with_breach(plan_, outcome_)) {
+    undecided_ |= judge_->judge_liveness(outcome_.quiet, std::exchange(deferred_, 0));
+    take_news(at);
+  }
+  undecided_ |= deferred_;
   const auto& verdicts = judge_->verdicts();
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     outcome_.invariants[i].exposures = verdicts[i].exposures;
@@ -187,11 +206,20 @@ void Recorder::conclude() {
 }
 
 void Recorder::decide_liveness(World& world) {
-  if (!options_.decides_liveness || undecided_ == 0 || ends_with_breach(plan_, outcome_)) return;
+  const bool decides_all = options_.decides_liveness && undecided_ != 0 && !ends_with_breach(plan_, outcome_);
+  if (!decides_all && deferred_ == 0) return;
   is_past_end_ = true;
   takes_facts_ = false;
   observer_ = nullptr;
   figures_.reset();
+  Time from = plan_.until;
+  if (deferred_ != 0) {
+    from = Time{history().quorum.changed_at.us} + kCommitSpreads;
+    world.run_past_end(from);
+    judge_->on_time(quiet_.at(from, world));
+    undecided_ = (undecided_ & ~deferred_) | judge_->judge_liveness(quiet_.lasts(from, world), deferred_);
+    take_news(from);
+  }
   Time faults_end = plan_.until;
   for (const RecordedFault& fault : outcome_.faults) {
     const std::optional<model::Duration>& lasts = plan_.faults[fault.applied.row].lasts;
@@ -201,7 +229,7 @@ void Recorder::decide_liveness(World& world) {
   const std::uint64_t limit = world.events() + std::max(world.events(), kEventsPastEnd);
   std::uint64_t looked_at = 0;
   int good_looks = 0;
-  for (Time at = plan_.until + kLookEvery; undecided_ != 0 && world.events() + looked_at < limit;
+  for (Time at = from + kLookEvery; decides_all && undecided_ != 0 && world.events() + looked_at < limit;
        at = at + kLookEvery) {
     if (world.now() >= faults_end && world.is_disturbed()) break;
     world.run_past_end(at);

@@ -35,7 +35,8 @@ class Recorder final : public Observer {
   void take_sample() { figures_->take_sample(*world_); }
   // The run is over.
   void conclude();
-  // Afterwards: runs the world past its end, if RunOptions::decides_liveness asks for that.
+  // Afterwards: runs the world past its end, if RunOptions::decides_liveness asks for that, or if the last
+  // change of the metadata is still on its way to a broker.
   void decide_liveness(World& world);
   model::RowSet tested_by_recovery() const { return judge_->tested_by_recovery(); }
   Expectations& expectations() { return expectations_; }
@@ -77,6 +78,7 @@ class Recorder final : public Observer {
   void take_gap_news(Time at);
   void take_verdicts(Time at, bool is_of_step);
   void sum_up();
+  model::RowSet awaiting_last_commit() const;
 
   const Plan& plan_;
   const RunOptions& options_;
@@ -93,6 +95,7 @@ class Recorder final : public Observer {
   bool at_end_ = false;
   bool is_past_end_ = false;
   model::RowSet undecided_ = 0;
+  model::RowSet deferred_ = 0;  // of `undecided_`: every run goes past its end for these
 };
 
 }  // namespace sim

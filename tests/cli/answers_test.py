@@ -53,6 +53,13 @@ def test_short_wait_beside_outage():
     has(text, "stopped in t-0 for", "Other partitions waited at most")
 
 
+def test_change_before_the_end():
+    """metadata-arrives is judged once the last commit has had time to spread, and still notices a stuck broker"""
+    for options, held in (("", True), (" --defect broker-stops-reading", False)):
+        rows = {row["name"]: row for row in result(f"run @late-isr-change{options}")["invariants"]}
+        same(rows["metadata-arrives"]["held"], held)
+
+
 def test_one_length():
     """The timeline, the result, the verdict, why and the page give an outage the length that JSON has"""
     writes = episode(f"run {CRASH}", "writes_stopped")

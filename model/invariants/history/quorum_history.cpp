@@ -52,7 +52,10 @@ void commit(QuorumHistory& history, const View& view, NodeId teller, Offset high
     history.committed.push_back(place_of(log, i));
     Offset offset = batch.base_offset;
     for (const MetadataRecord& record : batch.records) {
-      if (!std::holds_alternative<NoOpRecord>(record)) history.idle_since = batch.end();
+      if (!std::holds_alternative<NoOpRecord>(record)) {
+        history.idle_since = batch.end();
+        history.changed_at = view.history.writes.moment.now;
+      }
       if (!replay(history.image, record, offset++)) continue;  // its process ends: QuorumFailed says so
     }
     history.images.push_back({batch.end(), hash_of(history.image)});

@@ -51,6 +51,7 @@ struct QuorumHistory {
   MetadataImage image;                   // of what is committed
   std::vector<ImageAt> images;           // at the ends of committed batches, by offset
   Offset idle_since = 0;                 // all committed records from here on are no-ops
+  Instant changed_at;                    // when the record before `idle_since` was committed
   std::vector<LeaderEpoch> claimed;      // epochs in which a controller began to act
 };
 
