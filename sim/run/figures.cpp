@@ -20,7 +20,7 @@ constexpr model::FactSet kOfTheCluster =
                     model::TopicConfigChanged, model::BecameLeader, model::BecameFollower, model::AssignmentChanged,
                     model::BrokerRegistered, model::ReplicaDeleted>();
 
-// Returns a round time between samples. Alert rules think in seconds, and a chart needs fewer points than they do.
+// Returns a round interval between samples. Alert rules think in seconds, and a chart needs fewer points.
 model::Duration sample_step(Time until, bool for_metrics) {
   const std::int64_t most = for_metrics ? 1'000 : 120;
   for (std::int64_t unit = for_metrics ? 1'000'000 : 100'000;; unit *= 10) {
