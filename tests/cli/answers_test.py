@@ -55,8 +55,8 @@ def test_short_wait_beside_outage():
 
 def test_change_before_the_end():
     """metadata-arrives is judged once the last commit has had time to spread, and still notices a stuck broker"""
-    for options, held in (("", True), (" --defect broker-stops-reading", False)):
-        rows = {row["name"]: row for row in result(f"run @late-isr-change{options}")["invariants"]}
+    for line, held in (("@late-isr-change", True), ("@late-topic --defect broker-stops-reading", False)):
+        rows = {row["name"]: row for row in result(f"run {line}")["invariants"]}
         same(rows["metadata-arrives"]["held"], held)
 
 
