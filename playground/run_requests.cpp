@@ -78,10 +78,12 @@ ProblemList answer_run(const scenarios::Value& request, Session& session, report
   sim::Plan& plan = *loaded.value;
   session.last.reset();  // the module's memory need not hold two runs
   const scenarios::Value* lanes = request.find("lanes");
+  const scenarios::Value* reruns = request.find("reruns");  // only the comparison with `report` asks for them
   reports::WatchedRun watched = reports::watched_run(plan, {.repeat = "fencepost run " + plan.file,
                                                             .with_causes = false,
                                                             .times = extra_times_in(request, plan),
-                                                            .with_lanes = lanes == nullptr || lanes->boolean});
+                                                            .with_lanes = lanes == nullptr || lanes->boolean,
+                                                            .with_reruns = reruns != nullptr && reruns->boolean});
   json.key("run");
   json.raw(watched.data);
 

@@ -71,7 +71,7 @@ function resultOf(path, run) {
  * @param {string} path
  */
 function runInModule(engine, path) {
-  const answer = engine.ask({ ask: 'run', name: basename(path), text: read(path).toString() });
+  const answer = engine.ask({ ask: 'run', name: basename(path), text: read(path).toString(), reruns: true });
   if (!answer.run) throw new Error(`${path}: the module refuses the scenario: ${answer.problems?.[0]?.problem}`);
   return resultOf(path, answer.run);
 }

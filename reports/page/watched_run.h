@@ -16,6 +16,7 @@ struct DataOptions {
   bool with_causes = true;       // the playground leaves the causes out, and asks for them one at a time
   std::vector<sim::Time> times;  // the run gets an additional moment at each of these times
   bool with_lanes = true;        // the playground asks for the data of the lanes only when it shows them
+  bool with_reruns = true;       // they prove the causes of episodes, and are too slow for a click in the playground
 };
 
 struct WatchedRun {
