@@ -55,9 +55,12 @@ def test_short_wait_beside_outage():
 
 def test_change_before_the_end():
     """metadata-arrives is judged once the last commit has had time to spread, and still notices a stuck broker"""
-    for line, held in (("@late-isr-change", True), ("@late-topic --defect broker-stops-reading", False)):
-        rows = {row["name"]: row for row in result(f"run {line}")["invariants"]}
-        same(rows["metadata-arrives"]["held"], held)
+    failover = "run @late-isr-change --fault 'pause controller at 29s for 3s' --until 71231ms"
+    same([result(line)["exit"] for line in ("run @late-isr-change", failover)], [0, 0])
+    stuck = result(f"{failover} --defect broker-stops-reading")
+    (broken,) = (row for row in stuck["invariants"] if row["held"] is False)
+    change = max(fact["t_us"] for fact in stuck["facts"] if fact["fact"] == "partition_state")
+    same((broken["name"], broken["t_us"]), ("metadata-arrives", change + 1_100_000))
 
 
 def test_one_length():
