@@ -164,14 +164,18 @@ void Connections::dispatch(std::int64_t now_us, std::uint32_t packet) {
     return;
   }
   acknowledge(now_us, sent.connection, 1U - sent.direction);
-  direction.last_arrival = std::max(direction.last_arrival, now_us + takes_us(sent));
+  direction.last_arrival = std::max(direction.last_arrival, arrival_us(now_us, sent));
   queue_.push(direction.last_arrival, Wake::packet, packet);
 }
 
-std::int64_t Connections::takes_us(const Packet& packet) {
-  if (!disturbances_.any_way()) return packet.delay_us;
+std::int64_t Connections::arrival_us(std::int64_t now_us, const Packet& packet) {
+  const std::int64_t usual = now_us + packet.delay_us;
+  if (!disturbances_.any_way()) return usual;
   const Connection& c = connections_[packet.connection];
-  return packet.delay_us + disturbances_.draw_delay_us(node_of(c, packet.direction), node_of(c, 1U - packet.direction));
+  const std::int64_t added =
+      disturbances_.draw_delay_us(node_of(c, packet.direction), node_of(c, 1U - packet.direction));
+  if (added > 0) last_delayed_arrival_us_ = std::max(last_delayed_arrival_us_, usual + added);
+  return usual + added;
 }
 
 void Connections::stall(std::uint32_t packet) {
@@ -293,7 +297,7 @@ void Connections::wait_for_heal(Connection& c) {
   const std::int64_t latency = draw_latency_us(c, kClient, dice(c, kClient));
   if (is_lost(c, kClient)) return retry_attempt(now_us, connection);
   const std::uint32_t packet = new_packet(now_us, connection, PacketType::syn, kClient, latency);
-  queue_.push(now_us + takes_us(packets_[packet]), Wake::packet, packet);
+  queue_.push(arrival_us(now_us, packets_[packet]), Wake::packet, packet);
 }
 
 // Runs at the server's machine. A connection to a paused process succeeds, since the kernel accepts it.

@@ -120,6 +120,8 @@ class Connections {
 
   // A packet or an attempt to connect waits for a retransmission, or will not arrive before `soon_us`.
   bool has_late_packets(std::int64_t soon_us) const;
+  // When the last packet arrives that a delay has slowed so far, including attempts to connect. INT64_MIN: none.
+  std::int64_t last_delayed_arrival_us() const { return last_delayed_arrival_us_; }
   std::size_t open_connections(model::NodeId node) const { return sockets_[static_cast<std::size_t>(node)].size(); }
 
   // They only load data into the processor's cache; see prefetch.h.
@@ -198,7 +200,7 @@ class Connections {
   void delay_by_stall(std::int64_t now_us, std::uint32_t packet);
   void lose_late_answer(std::int64_t now_us, model::NodeId node, const Connection& c);
   void stall(std::uint32_t packet);
-  std::int64_t takes_us(const Packet& packet);
+  std::int64_t arrival_us(std::int64_t now_us, const Packet& packet);
   bool is_lost(const Connection& c, std::size_t direction) {
     return disturbances_.any_way() && disturbances_.draw_loss(node_of(c, direction), node_of(c, 1 - direction));
   }
@@ -231,6 +233,7 @@ class Connections {
   std::vector<FaultEffect>& effects_;
   Cuts cuts_;
   Disturbances disturbances_;
+  std::int64_t last_delayed_arrival_us_ = INT64_MIN;
   PacketPool packets_;
   std::vector<Host> hosts_;
   std::vector<std::int32_t> dark_by_;  // by NodeId: the fault row of the last power loss; empty before the first

@@ -102,7 +102,7 @@ void Connections::release_stalled(std::int64_t now_us, Direction& direction) {
   while (packet != kNoSlot) {
     const std::uint32_t behind = packets_[packet].next;
     packets_[packet].next = kNoSlot;
-    direction.last_arrival = std::max(direction.last_arrival, now_us + takes_us(packets_[packet]));
+    direction.last_arrival = std::max(direction.last_arrival, arrival_us(now_us, packets_[packet]));
     queue_.push(direction.last_arrival, Wake::packet, packet);
     packet = behind;
   }

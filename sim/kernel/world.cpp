@@ -52,6 +52,7 @@ bool World::has_late_packets() const {
   constexpr model::Duration kUsual = model::milliseconds(500);  // of a packet between continents, with its processing
   return engine_->connections.has_late_packets((now() + kUsual).us);
 }
+Time World::last_delayed_arrival() const { return {engine_->connections.last_delayed_arrival_us()}; }
 ClusterView World::view() const { return engine_->view(); }
 model::NodeId World::controller() const { return controller_of(engine_->view()); }
 const model::PartitionState* World::partition_state(model::PartitionId partition) const {

@@ -48,6 +48,8 @@ class World {
   bool is_disturbed() const;
   // A fault that is over may still have packets on their way.
   bool has_late_packets() const;
+  // When the last packet that a delay has slowed arrives. It is before the boot if there is no such packet.
+  Time last_delayed_arrival() const;
 
   // Roles now, from what ZooKeeper has stored or the metadata quorum has committed.
   ClusterView view() const;

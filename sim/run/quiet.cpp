@@ -19,7 +19,9 @@ const model::Moment& Quiet::at(Time now, const World& world) {
   if (is_known_) return moment_;
   is_known_ = true;
   moment_.quiet_since.reset();
-  if (!world.is_disturbed()) moment_.quiet_since = last_fault_;
+  // A delay is at work until the last packet that it has slowed arrives.
+  if (!world.is_disturbed())
+    moment_.quiet_since = model::Instant{std::max(last_fault_.us, world.last_delayed_arrival().us)};
   // A client may try each such machine before it asks one that answers. The timeout has doubled up to its maximum by
   // then.
   const model::ClusterConfig& config = world.view().config;
