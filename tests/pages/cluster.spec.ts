@@ -18,7 +18,8 @@ for (let seed = 1; seed <= 50; seed++) {
     expect(data.fingerprint).toBe(json.fingerprint);
     await page.goto(url);
     await press(page, 'c');
-    await expect(page.locator('.impact, .phases, .fault-spans > *')).toHaveCount(0);
+    // The page opens before the first fault, and a new topic is no fault.
+    await expect(page.locator('.impact, .phases, .fault-spans > i:not([title="new topic"])')).toHaveCount(0);
     const samples = series.waiting.map((_, i) => i)
       .filter((i) => data.moments.some(({ t }) => t === i * series.step_us));
     const worst = samples.reduce((a, b) => (series.waiting[b] > series.waiting[a] ? b : a));
@@ -28,6 +29,7 @@ for (let seed = 1; seed <= 50; seed++) {
     await expectImpact(page, json);
     for (let steps = dice(4); steps >= 0; steps--) await press(page, dice(2) ? 'j' : 'k');
     await expectClearPicture(page);
+    await expectSample(page, json, worst); // the keys can lead into the boot, which has no replicas
     const cells = page.locator('.broker-row button');
     await cells.nth(dice(await cells.count())).click();
     await expectClearPicture(page);

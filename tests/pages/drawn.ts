@@ -19,7 +19,8 @@ export const RACK_OUTAGE = {
 
 /** The scenario that the property tests of the command line draw with that seed. */
 export function drawnScenario(seed: number): object {
-  const code = `import drawn, json; print(json.dumps(drawn.with_faults(${seed})))`;
+  const code = `import drawn, json, os, place
+print(json.dumps(drawn.with_faults(place.Place(os.environ["FENCEPOST_PROGRAM"]), drawn.cluster(${seed}))))`;
   return JSON.parse(execFileSync('python3', ['-Bc', code], { cwd: join(ROOT, 'tests/cli') }).toString()) as object;
 }
 

@@ -7,7 +7,7 @@ const oneLine = (text: string) => text.replace(/\s+/g, ' ');
 export async function checkLanes(page: Page, { data, words }: Report): Promise<void> {
   await page.keyboard.press('l');
   const listed = oneLine(await page.locator('ol.story').innerText());
-  const told = oneLine(fencepost('run', ...words).stdout);
+  const told = oneLine(fencepost('run', '-v', ...words).stdout);
   expect(data.story.length).toBeGreaterThan(0);
   expect(data.story.filter((line) => !listed.includes(oneLine(line.what))), 'lines that the page lacks').toEqual([]);
   expect(data.story.filter((line) => !told.includes(oneLine(line.what))), 'lines that `run` lacks').toEqual([]);
