@@ -138,8 +138,11 @@ test('the detector finds labels that overlap, leave their box or are clipped', a
   expect(faults).toContain('"high watermark 450" leaves watermark ends');
 });
 
+// With acks=1 no write is slow, so the story has no stop that would lengthen the fault's band.
+const reportWithShortBand = () => writeReport('lost-packets', '--set', 'acks=1');
+
 test('the detector finds labels of the time bar that end in an ellipsis', async ({ page }) => {
-  await open(page, writeReport('lost-packets'));
+  await open(page, reportWithShortBand());
   await page.evaluate(() => {
     const style = (selector: string) => document.querySelector<HTMLElement>(selector)!.style;
     style('.band-text').cssText = 'flex: none; width: 5em; overflow: hidden; text-overflow: ellipsis';
@@ -151,7 +154,7 @@ test('the detector finds labels of the time bar that end in an ellipsis', async 
 });
 
 test('a band with too little room has a shorter label, and its tooltip has the whole text', async ({ page }) => {
-  await open(page, writeReport('lost-packets'));
+  await open(page, reportWithShortBand());
   const band = page.locator('.band-text');
   await expect(band).toHaveText('lose 10% of the packets between b2 and b3 for 20 s');
   await page.setViewportSize(PHONE);
