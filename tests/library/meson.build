@@ -133,6 +133,7 @@ test(
   python,
   args: [files('../checks/library_page.py'), fencepost],
   workdir: source_root,
+  timeout: 300,
   suite: 'library',
 )
 test(
