@@ -29,6 +29,8 @@ struct RunArguments {
   std::vector<std::string> settings;  // "key=value", Kafka's keys
   std::vector<std::string> defects;   // planted, by name
   std::vector<std::string> never;     // facts that no run may tell, "record_lost producer=p1"; of run and test
+  std::vector<std::string> expect;    // "writes_stopped <= 15s"
+  bool spans_modes = false;           // an invariant about the facts of one mode skips the scenarios of the other
   std::string invariants;             // a file with the user's own; empty: none
   std::string invariants_text;        // of that file
   std::string mode, version;          // in place of the file's; empty: as the file says
@@ -53,10 +55,10 @@ struct GoalArguments {
   bool lost = false, duplicated = false, reordered = false, unmet = false;
   std::optional<model::Duration> silent, offline;
   std::string breaks;  // an invariant, or "any"
-  std::string expect;  // an expectation in JSON, or the name of a fact
+  std::string expect;  // as in RunArguments; with `unmet`, the goal is a run that fails it
   int count() const {
     return lost + duplicated + reordered + unmet + silent.has_value() + offline.has_value() + !breaks.empty() +
-           !expect.empty();
+           (!expect.empty() && !unmet);
   }
 };
 

@@ -56,6 +56,7 @@ constexpr auto kTopics = std::to_array<DescribeTopic>({
     {"facts", "The facts that a run emits, for use in \"expect\" and \"when\".", reports::facts_table},
     {"faults", "The faults and operator actions that a scenario can inject.", reports::faults_table},
     {"targets", "The targets of faults: nodes, racks and roles.", reports::targets_table},
+    {"harms", "The measures of a run that an expectation can limit.", reports::harms_table},
     {"history", "The changes between Kafka versions.", nullptr, nullptr, reports::history_table,
      reports::json_of_history},
     {"rules", "The rules of each Kafka version, and the defects that replace them.", reports::rules_table},

@@ -15,10 +15,10 @@
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/loader.h"
-#include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/spoken.h"
+#include "scenarios/plan/vacuous_expectations.h"
 
 namespace cli {
 namespace {
@@ -122,20 +122,20 @@ bool set(const RunArguments& arguments, sim::Plan& plan) {
 }
 
 // Expectations that stand in no file.
-bool forbid(const RunArguments& arguments, sim::Plan& plan) {
-  for (const std::string& words : arguments.never) {
-    scenarios::Result<sim::FactPattern> pattern = scenarios::spoken_fact(words, plan);
-    if (!pattern.ok()) {
-      print_error("fencepost: --never: " + scenarios::sentences_of(pattern.errors) + " (" + plan.file + ")\n");
-      return false;
-    }
-    sim::Expectation expectation;
-    expectation.form = sim::Expectation::Form::never;
-    expectation.text = "never " + scenarios::text_of(*pattern.value);
-    expectation.pattern = std::move(*pattern.value);
-    plan.expectations.push_back(std::move(expectation));
-  }
-  return true;
+bool add_expectation(const std::string& option, const std::string& words, sim::Plan& plan) {
+  scenarios::Result<sim::Expectation> row = scenarios::spoken_expectation(words, plan);
+  if (row.value) plan.expectations.push_back(*row.value);
+  if (!row.value)
+    print_error("fencepost: " + option + ": " + scenarios::sentences_of(row.errors) + " (" + plan.file + ")\n");
+  return row.ok();
+}
+
+bool add_typed_expectations(const RunArguments& arguments, sim::Plan& plan) {
+  return std::ranges::all_of(arguments.expect,
+                             [&](const std::string& words) { return add_expectation("--expect", words, plan); }) &&
+         std::ranges::all_of(arguments.never, [&](const std::string& words) {
+           return add_expectation("--never", "never " + words, plan);
+         });
 }
 
 }  // namespace
@@ -166,13 +166,18 @@ std::vector<scenarios::Problem> add_own_invariants(const RunArguments& arguments
   if (arguments.invariants.empty()) return {};
   scenarios::Result<sim::Plan> more = scenarios::with_invariants(plan, arguments.invariants, arguments.invariants_text);
   if (more.value) plan = std::move(*more.value);
+  if (arguments.spans_modes) {
+    std::erase_if(plan.expectations, [&](const sim::Expectation& row) {
+      return row.line == 0 && scenarios::needs_other_mode(row, plan.config);
+    });
+  }
   return more.errors;
 }
 
 bool change_plan(const RunArguments& arguments, sim::Plan& plan) {
   const std::vector<scenarios::Problem> errors = add_own_invariants(arguments, plan);
   print_problems(errors);
-  return errors.empty() && set(arguments, plan) && plant(arguments, plan) && forbid(arguments, plan);
+  return errors.empty() && set(arguments, plan) && plant(arguments, plan) && add_typed_expectations(arguments, plan);
 }
 
 std::string shell_word(const std::string& word) {
@@ -249,6 +254,7 @@ std::string repeat_command(const RunArguments& arguments, std::string_view comma
                      std::to_string(seed) + changes_of(arguments);
   // The others judge no expectation.
   if (command != "run") return text;
+  for (const std::string& words : arguments.expect) text += " --expect " + shell_word(words);
   for (const std::string& words : arguments.never) text += " --never " + shell_word(words);
   return text;
 }

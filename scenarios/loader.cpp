@@ -3,6 +3,7 @@
 #include "scenarios/json/file_kind.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/lab/lesson.h"
+#include "scenarios/plan/vacuous_expectations.h"
 
 namespace scenarios {
 namespace {
@@ -25,6 +26,7 @@ Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view tex
     LoadOptions options = asked;
     if (is_other_mode(*root, asked.mode)) options.without_expectations = true;
     plan = read_plan(*root, file_name, problems, options);
+    if (!problems.has_errors()) mark_vacuous_expectations(plan);
     const bool has_lesson = root->find("lesson") != nullptr && !options.without_expectations;
     if (has_lesson && !problems.has_errors()) check_lesson(*root, plan.file, problems);
   }

@@ -47,7 +47,8 @@ void add_baseline(Options& options, std::string& program) {
       {"--baseline", &program, "PROGRAM", "only list what this earlier build of fencepost breaks too", FileKind::any});
 }
 
-void add_never(Options& options, RunArguments& run) {
+void add_expectations(Options& options, RunArguments& run) {
+  options.add({"--expect", &run.expect, "WORDS", "also expect this, such as 'writes_stopped <= 15s'; can be repeated"});
   options.add({"--never", &run.never, "FACT", "fail if a run emits this fact, such as record_lost"}).choices =
       fact_names();
 }
@@ -123,9 +124,9 @@ void add_goal(Options& options, GoalArguments& goal) {
   options.add({"--offline", &texts.offline, "TIME", "goal: a partition has no leader for TIME"});
   options.add({"--breaks", &texts.breaks, "INVARIANT", "goal: this invariant is broken; without a name, any invariant"})
       .choices = goal_invariants();
-  options.add({"--expect", &goal.expect, "JSON|FACT", "goal: this expectation is met, or this fact occurs"}).choices =
-      fact_names();
-  options.add({"--unmet", &goal.unmet, "", "goal: an expectation of the scenario is not met"});
+  options.add({"--expect", &goal.expect, "WORDS", "goal: this comes true: 'writes_stopped > 15s', a fact, or JSON"})
+      .choices = fact_names();
+  options.add({"--unmet", &goal.unmet, "", "goal: --expect, or else an expectation of the scenario, is not met"});
 }
 
 }  // namespace cli

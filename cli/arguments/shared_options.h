@@ -18,7 +18,7 @@ void add_colour(Options& options);
 void add_jobs(Options& options, const char* about);
 void add_invariants(Options& options, RunArguments& run);
 void add_baseline(Options& options, std::string& program);
-void add_never(Options& options, RunArguments& run);
+void add_expectations(Options& options, RunArguments& run);  // --expect and --never
 void add_defect(Options& options, std::vector<std::string>& defects);
 void add_mode(Options& options, RunArguments& run);
 

@@ -16,7 +16,7 @@
 #include "cli/targets.h"
 #include "model/rules/defect.h"
 #include "reports/export/trace_jsonl.h"
-#include "reports/run/closing.h"
+#include "reports/run/harm_table.h"
 #include "reports/run/invariants.h"
 #include "reports/run/json_run.h"
 #include "reports/run/text_run.h"
@@ -172,9 +172,9 @@ bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded) {
   if (!runs.print_text((loaded.path.empty() ? loaded.plan.file : loaded.path) + "\n")) return false;
   std::optional<std::uint64_t> first_failing;
   reports::SeedTally tally;
-  reports::WorstOfSeeds worst;
+  sim::HarmSpread spread;
   sim::RunOptions options{.decides_liveness = true};
-  options.keep_figures = options.totals_only = true;
+  options.keep_figures = true;
   for (std::uint64_t from = first;; from += kSeedsAtOnce) {
     const std::uint64_t to = last - from < kSeedsAtOnce ? last : from + kSeedsAtOnce - 1;
     std::string text;
@@ -182,7 +182,7 @@ bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded) {
       text += reports::text_of_seed(outcome, runs.text_options(loaded, outcome.seed));
       runs.count(outcome);
       tally.add(outcome);
-      worst.add(outcome);
+      spread.add(outcome.seed, sim::harms_of(outcome.impact));
       if (outcome.verdict != sim::Verdict::passed && !first_failing) first_failing = outcome.seed;
     }
     if (!runs.print_text(text)) return false;
@@ -190,8 +190,7 @@ bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded) {
     if (to == last) break;
   }
   if (!runs.print_text(reports::text_of_tally(tally))) return false;
-  const std::string at_worst = reports::with_broken_lines(reports::worst_text(loaded.plan, worst), columns());
-  if (!print(at_worst)) return false;
+  if (!print(reports::text_of_spread(spread))) return false;
   if (tally.losing > 0 && !print("why: " + runs.why_lost(loaded, tally.worst_seed) + "\n")) return false;
   if (!first_failing) return true;
   LoadedPlan failing = loaded;
@@ -293,8 +292,8 @@ Runs each scenario and prints its setup, one line for each change in the cluster
 suffered and why, and the verdict. docs/guide/reading-a-run.md explains each line. LOST means
 that every invariant held, but acknowledged records were lost and the scenario does not expect that.
 
-With --seeds the command prints one line for each seed and shows the first failing run in full. It
-exits with the code of the worst run.
+With --seeds the command prints one line for each seed, the median and worst value of each harm,
+and the first failing run in full. It exits with the code of the worst run.
 
 --format json prints one object for one run and a list for several runs. --format jsonl prints one
 line for each run. docs/reference/json.md lists the members.
@@ -320,7 +319,7 @@ const std::vector<std::string>& run_formats() {
 
 void add_run_options(Options& options, RunArguments& run) {
   add_runs(options, run, "FILE", "scenarios");
-  add_never(options, run);
+  add_expectations(options, run);
   add_invariants(options, run);
   add_edits(options, run.edits);
   add_mode(options, run);

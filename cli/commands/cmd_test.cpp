@@ -235,7 +235,7 @@ void add_test_options(Options& options, TestArguments& test) {
   std::ranges::find(options.all, "DIR|FILE", &Option::names)->is_required = false;
   options.add({"--protocol", &test.is_gate, "", "test the protocol with the library and with searches"});
   add_baseline(options, test.baseline);
-  add_never(options, test.run);
+  add_expectations(options, test.run);
   add_invariants(options, test.run);
   add_mode(options, test.run);
   add_format(options, report_formats(), "text for people, json for programs, junit or github for CI");
@@ -250,12 +250,14 @@ void add_test_options(Options& options, TestArguments& test) {
 Wrong read_test(const Texts& texts, TestArguments& test) {
   RunArguments& run = test.run;
   if (test.is_gate) run.jobs = 0;
+  run.spans_modes = test.is_gate;
   if (auto wrong = read_runs(texts, run)) return wrong;
   if (!test.is_gate && run.files.empty()) return "DIR|FILE is required, or else --protocol";
   if (!test.is_gate && !test.baseline.empty()) return "--baseline needs --protocol";
   const bool changes_clusters =
       !run.mode.empty() || !run.version.empty() || !run.settings.empty() || !run.without.empty();
-  if (test.is_gate && (changes_clusters || run.seeds || !run.never.empty() || run.seed > UINT32_MAX))
+  if (test.is_gate &&
+      (changes_clusters || run.seeds || !run.never.empty() || !run.expect.empty() || run.seed > UINT32_MAX))
     return "--protocol chooses its own clusters; it takes --defect, --invariants and a --seed of at most 32 bits";
   return read_format(texts, report_formats(), test.run.format);
 }

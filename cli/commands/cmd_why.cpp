@@ -65,7 +65,8 @@ std::string deciding_violation(const sim::Plan& plan, const sim::Outcome& outcom
 std::string culprit_of(const sim::Plan& plan, const sim::Outcome& outcome, const std::string& name) {
   for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
     const sim::Expectation& row = plan.expectations[i];
-    if (row.is_invariant() && !outcome.expectations[i].met && (name.empty() || name == row.name))
+    if (row.is_invariant() && row.why_vacuous.empty() && !outcome.expectations[i].met &&
+        (name.empty() || name == row.name))
       return std::string(model::fact_rows()[row.pattern.fact].name) + ":" +
              std::to_string(outcome.expectations[i].culprit);
   }

@@ -8,8 +8,10 @@
 #include "cli/output.h"
 #include "cli/standard_input.h"
 #include "reports/search/search_report.h"
+#include "reports/text/escape.h"
 #include "scenarios/plan/release.h"
 #include "scenarios/plan/settings.h"
+#include "scenarios/plan/spoken.h"
 #include "scenarios/write/record_file.h"
 #include "scenarios/write/writer.h"
 
@@ -17,22 +19,29 @@ namespace cli {
 namespace {
 
 // The expectation of --expect takes the place of the file's.
-bool take_expectation(const std::string& words, Searched& searched) {
-  const std::string json = words.find('{') != std::string::npos
-                               ? words
-                               : "{\"fact\": " + scenarios::json_string(words) + ", \"after\": \"0s\"}";
-  const scenarios::Source source("--expect", json);
-  scenarios::Problems problems(source);
-  const std::optional<scenarios::Value> entry = scenarios::parse_json(problems);
-  scenarios::Result<sim::Plan> loaded = problems.finish(searched.plan);
-  if (loaded.ok()) {
-    member_in(searched.scenario, "expect") = scenarios::tree_of_json("[]");
-    member_in(searched.scenario, "expect").items.push_back(*entry);
-    loaded = scenarios::load_scenario("--expect", scenarios::json_of(searched.scenario));
+bool take_expectation(const GoalArguments& goal, Searched& searched) {
+  const scenarios::Result<sim::Expectation> row = scenarios::spoken_expectation(goal.expect, searched.plan);
+  if (!row.value) {
+    print_error("fencepost: --expect: " + scenarios::sentences_of(row.errors) + "\n");
+    return false;
   }
-  if (loaded.ok()) searched.plan.expectations = loaded.value->expectations;
-  if (!loaded.ok()) print_error("fencepost: --expect: " + scenarios::sentences_of(loaded.errors) + "\n");
-  return loaded.ok();
+  if (row.value->form == sim::Expectation::Form::harm && row.value->least == 0 && !goal.unmet)
+    print_error(
+        "fencepost: --expect looks for a run that keeps this limit; add --unmet to look for a run that exceeds it\n");
+  searched.plan.expectations = {*row.value};
+  member_in(searched.scenario, "expect") =
+      scenarios::tree_of_json("[" + scenarios::json_of_expectation(goal.expect).value.value() + "\n]");
+  return true;
+}
+
+// A search that cannot test its goal would end with NOT FOUND, which looks like a proof.
+bool can_test(const GoalArguments& goal, const sim::Plan& plan) {
+  return std::ranges::all_of(plan.expectations, [&](const sim::Expectation& row) {
+    const bool is_goal = goal.unmet || !goal.expect.empty() || (row.is_invariant() && goal.breaks == row.name);
+    if (!is_goal || row.why_vacuous.empty()) return true;
+    print_error("fencepost: no run can test " + reports::one_line(row.text + ": " + row.why_vacuous) + "\n");
+    return false;
+  });
 }
 
 // A plan does not keep its feature level, so the writer has to find the level of --set in the scenario.
@@ -103,9 +112,10 @@ std::optional<Searched> load_searched(const SearchArguments& arguments, int& exi
     return std::nullopt;
   }
   std::optional<Searched> searched = searched_of_text(path, *text.value, arguments.run, exit);
-  if (searched && !arguments.goal.expect.empty() && !take_expectation(arguments.goal.expect, *searched))
-    return std::nullopt;
-  return searched;
+  if (searched && !arguments.goal.expect.empty() && !take_expectation(arguments.goal, *searched)) return std::nullopt;
+  if (!searched || can_test(arguments.goal, searched->plan)) return searched;
+  exit = kVacuous;
+  return std::nullopt;
 }
 
 void extend_to_breach(Searched& searched) {

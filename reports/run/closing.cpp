@@ -46,37 +46,4 @@ std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome
   return lines;
 }
 
-void WorstOfSeeds::add(const sim::Outcome& outcome) {
-  for (std::size_t i = 0; i < outcome.impact.producers.size(); ++i) {
-    const model::Duration lasted = outcome.impact.producers[i].silence.lasted;
-    if (lasted <= silence) continue;
-    silence = lasted;
-    producer = i;
-    silent_seed = outcome.seed;
-  }
-  for (const sim::PartitionOutage& found : outcome.impact.outages) {
-    if (found.longest() <= outage) continue;
-    outage = found.longest();
-    kind = found.kind;
-    partition = found.partition;
-    outage_seed = outcome.seed;
-  }
-}
-
-std::string worst_text(const sim::Plan& plan, const WorstOfSeeds& worst) {
-  std::vector<std::string> parts;
-  if (worst.silence.us > 0) {
-    parts.push_back(fmt::format("{} {} s without an acknowledgement (seed {})",
-                                plan.config.producers[worst.producer].name, seconds_text(worst.silence.us),
-                                worst.silent_seed));
-  }
-  if (worst.outage >= kNoticed) {
-    parts.push_back(
-        fmt::format("{} {} s {} (seed {})", plan.config.name_of(worst.partition), seconds_text(worst.outage.us),
-                    worst.kind == sim::OutageKind::leaderless ? "without a leader" : "below min.insync.replicas",
-                    worst.outage_seed));
-  }
-  return parts.empty() ? "" : "at worst: " + joined(parts, "; ");
-}
-
 }  // namespace reports

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "reports/run/harm_table.h"
 #include "reports/run/impact_json.h"
 #include "reports/run/limits.h"
 #include "reports/run/plan_differences.h"
@@ -26,15 +27,7 @@ struct Row {
   std::vector<std::string> values;  // by mode
 };
 
-std::string seconds(model::Duration d) { return seconds_text(d.us) + " s"; }
 std::string figure_text(std::int64_t n) { return grouped(static_cast<std::uint64_t>(n)); }
-
-std::string harm_text(std::size_t harm, std::int64_t value) {
-  if (!sim::kHarmMeasures[harm].is_time()) return figure_text(value);
-  return value == 0          ? "0 s"
-         : value < 1'000'000 ? fmt::format("{}.{} ms", value / 1'000, value / 100 % 10)
-                             : seconds({value});
-}
 
 WorstSeed worst_of(const Comparison& comparison, const ComparedMode& mode, std::size_t harm) {
   WorstSeed worst{0, comparison.first_seed};

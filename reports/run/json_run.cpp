@@ -3,6 +3,7 @@
 #include "model/text.h"
 #include "reports/run/client_summary.h"
 #include "reports/run/gaps.h"
+#include "reports/run/harm_table.h"
 #include "reports/run/impact_json.h"
 #include "reports/run/invariants.h"
 #include "reports/run/limits.h"
@@ -142,6 +143,23 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   write_facts(json, plan, outcome);
 }
 
+// The runs of one plan follow each other.
+void write_spreads(JsonWriter& json, const std::vector<JsonRun>& runs) {
+  json.key("scenarios");
+  json.begin_array();
+  for (auto run = runs.begin(); run != runs.end();) {
+    const JsonRun& first = *run;
+    sim::HarmSpread spread;
+    for (; run != runs.end() && run->plan == first.plan; ++run)
+      spread.add(run->outcome->seed, sim::harms_of(run->outcome->impact));
+    json.begin_object();
+    json.member("file", first.path.empty() ? first.plan->file : first.path);
+    write_spread(json, spread);
+    json.end_object();
+  }
+  json.end_array();
+}
+
 std::string versioned(const JsonRun& run, int laid_out) {
   std::string out;
   JsonWriter json(out, laid_out);
@@ -170,6 +188,7 @@ std::string json_of_runs(const std::vector<JsonRun>& runs) {
     json.end_object();
   }
   json.end_array();
+  write_spreads(json, runs);
   json.end_object();
   return out;
 }

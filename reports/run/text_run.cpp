@@ -200,7 +200,7 @@ std::vector<std::string> complaints_of(const sim::Plan& plan, const sim::Outcome
     const sim::Expectation& wanted = plan.expectations[i];
     const std::string expected = fmt::format("{}: expected {}", place(plan, path, wanted.line), wanted.text);
     if (!result.decided) {
-      texts.push_back(fmt::format("{}; never decided: the run ends at {} s", expected, seconds_text(plan.until.us)));
+      texts.push_back(expected + "; " + undecided_text(plan, outcome, i));
     } else if (!result.met) {
       texts.push_back(fmt::format("{}; found: {}", expected, result.found.empty() ? "none" : result.found));
     }

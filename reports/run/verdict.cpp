@@ -92,6 +92,14 @@ Ink ink_of_word(std::string_view word) {
   return word == "FAIL" || word == "BAD" ? Ink::red : Ink::yellow;
 }
 
+std::string undecided_text(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t expectation) {
+  const sim::Expectation& row = plan.expectations[expectation];
+  if (!row.why_vacuous.empty()) return "never checked: " + row.why_vacuous;
+  if (row.form == sim::Expectation::Form::harm)
+    return "never decided: " + outcome.expectations[expectation].found + R"(; raise "until")";
+  return fmt::format("never decided: the run ends at {} s", seconds_text(plan.until.us));
+}
+
 std::string score_text(const sim::Outcome& outcome) {
   if (outcome.expectations.empty()) return "no expectations";
   const auto met = std::count_if(outcome.expectations.begin(), outcome.expectations.end(),

@@ -31,6 +31,9 @@ std::string_view word_of(sim::Verdict verdict, std::int64_t lost, bool is_expect
 std::string_view word_of(const sim::Outcome& outcome);
 Ink ink_of_word(std::string_view word);
 
+// Says why the run could not judge the expectation with this index.
+std::string undecided_text(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t expectation);
+
 // "4 of 4 expectations", "no expectations"
 std::string score_text(const sim::Outcome& outcome);
 // What the word leaves open, and the score: "not met", "3 of 4 expectations".

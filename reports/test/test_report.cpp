@@ -6,6 +6,7 @@
 
 #include "model/base/ensure.h"
 #include "model/invariants/invariant.h"
+#include "reports/run/harm_table.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/limits.h"
 #include "reports/run/verdict.h"
@@ -43,10 +44,11 @@ void fold(Check& check, Standing standing, std::uint64_t seed, std::string found
   check.found = std::move(found);
 }
 
-void fold_expectation(Check& check, const sim::ExpectationResult& result, const sim::Plan& plan, std::uint64_t seed) {
+void fold_expectation(Check& check, const sim::Plan& plan, std::size_t row, const sim::Outcome& outcome) {
+  const sim::ExpectationResult& result = outcome.expectations[row];
+  const std::uint64_t seed = outcome.seed;
   if (!result.decided) {
-    const std::string end = seconds_text(plan.until.us);
-    fold(check, Standing::idle, seed, fmt::format("never decided: the run ends at {} s", end));
+    fold(check, Standing::idle, seed, undecided_text(plan, outcome, row));
   } else if (!result.met) {
     fold(check, Standing::failed, seed, result.found.empty() ? "none" : result.found);
   } else {
@@ -112,6 +114,7 @@ void fold_losses(TestedScenario& scenario, const sim::Outcome& outcome) {
 
 void fold_harms(TestedScenario& scenario, const sim::Plan& plan, const sim::Outcome& outcome) {
   for (std::string& line : caveat_lines(plan, outcome)) scenario.caveats.insert(std::move(line));
+  scenario.spread.add(outcome.seed, sim::harms_of(outcome.impact));
   const auto is_milder = [](const std::vector<sim::Episode>& some, const std::vector<sim::Episode>& others) {
     return std::ranges::lexicographical_compare(some, others,
                                                 [](const auto& a, const auto& b) { return sim::is_worse(b, a); });
@@ -165,6 +168,7 @@ std::string details(const TestedScenario& scenario) {
     text += fmt::format("  {}: {}\n", one_line(scenario.file), loss);
     if (!scenario.why_lost.empty()) text += fmt::format("  why: {}\n", one_line(scenario.why_lost));
   }
+  if (scenario.expects_harms && !is_single(scenario)) text += text_of_spread(scenario.spread);
   for (const std::string& caveat : scenario.caveats) text += "  " + one_line(caveat) + "\n";
   for (const FileProblem& problem : scenario.problems) text += text_of(problem, 2);
   for (const Check& check : scenario.checks) {
@@ -235,6 +239,7 @@ void write_scenario(JsonWriter& json, const TestedScenario& scenario) {
     json.member("seed", scenario.lost_seed);
     json.end_object();
     json.member("losses_are_expected", scenario.most_lost > 0 && scenario.losses_are_expected);
+    write_spread(json, scenario.spread);
     json.member("repeat", scenario.repeat);
   }
   write_problems(json, scenario.problems);
@@ -249,6 +254,7 @@ TestedScenario scenario_of(const sim::Plan& plan, std::string file, const EntryP
   scenario.title = plan.title;
   std::size_t next = 0;
   for (const sim::Expectation& row : plan.expectations) {
+    scenario.expects_harms |= row.form == sim::Expectation::Form::harm;
     Check check;
     check.text = row.text;
     check.line = row.line;
@@ -286,9 +292,7 @@ TestedScenario scenario_of(const sim::Plan& plan, std::string file, const EntryP
 void add_outcome(TestedScenario& scenario, const sim::Plan& plan, const sim::Outcome& outcome) {
   ENSURE(outcome.expectations.size() == plan.expectations.size());
   std::size_t next = 0;
-  for (const sim::ExpectationResult& result : outcome.expectations) {
-    fold_expectation(scenario.checks[next++], result, plan, outcome.seed);
-  }
+  for (; next < plan.expectations.size(); ++next) fold_expectation(scenario.checks[next], plan, next, outcome);
   for (std::size_t row = 0; row < plan.faults.size(); ++row) {
     if (is_written(plan.faults[row])) fold_fault(scenario.checks[next++], plan, row, outcome);
   }

@@ -10,6 +10,7 @@
 
 #include "reports/text/file_problem.h"
 #include "sim/kernel/plan.h"
+#include "sim/run/impact/harms.h"
 #include "sim/run/run.h"
 
 namespace reports {
@@ -62,6 +63,8 @@ struct TestedScenario {
   std::uint64_t harm_seed = UINT64_MAX;
   std::string harm_text;
   std::set<std::string> caveats;  // of all seeds
+  sim::HarmSpread spread;
+  bool expects_harms = false;  // only then does the text show the spread
 };
 
 // Where the entries of the lists "expect", "faults" and "exposes" stand, in the order of the file.

@@ -279,6 +279,9 @@ std::optional<sim::Plan> plan_of(const Lesson& lesson, const Question& question,
     if (question.part() == 2) plant(lesson, plan);
   }
   if (rows && !inner.has_errors()) read_expectations(*rows, Names(plan.config), plan, inner);
+  if (rows && std::ranges::count(plan.expectations, sim::Expectation::Form::harm, &sim::Expectation::form) > 0)
+    inner.error("bad-value", *rows, "a question cannot predict a harm",
+                "predict a fact or a state, which one step proves");
   const bool is_good = !inner.has_errors();
   for (std::size_t i = 0; is_good && named && i < question.predict.items.size(); ++i) {
     ENSURE(plan.expectations.size() == question.predict.items.size());

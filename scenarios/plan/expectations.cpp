@@ -7,6 +7,7 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/fact_patterns.h"
+#include "scenarios/plan/harm_expectations.h"
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/state_words.h"
 
@@ -16,7 +17,7 @@ namespace {
 using sim::Expectation;
 
 constexpr auto kWindowKeys = std::to_array<std::string_view>({"after", "before", "between", "times"});
-constexpr auto kForms = std::to_array<std::string_view>({"fact", "never", "violates"});
+constexpr auto kForms = std::to_array<std::string_view>({"fact", "never", "violates", "harm"});
 constexpr auto kStateWindowKeys = std::to_array<std::string_view>({"after", "before", "between"});
 constexpr auto kStateKeys = std::to_array<std::string_view>({"after", "always", "at", "before", "between", kNoteKey});
 
@@ -191,7 +192,7 @@ void read_expectation(const Value& object, const Context& context, std::vector<E
     context.problems.error("wrong-type", object, "an expectation is an object, not " + describe(object));
     return;
   }
-  if (is_own_invariant(object)) {
+  if (object.find("harm") == nullptr && is_own_invariant(object)) {
     if (auto row = read_own_invariant(object, context.names, context.problems)) expectations.push_back(std::move(*row));
     return;
   }
@@ -212,6 +213,7 @@ void read_expectation(const Value& object, const Context& context, std::vector<E
   bool is_good = false;
   if (form != nullptr) {
     is_good = form->key == "fact"    ? read_fact(object, *form, expectation, context)
+              : form->key == "harm"  ? read_harm(object, expectation, context.problems)
               : form->key == "never" ? read_never(object, *form, expectation, context)
                                      : read_violates(object, *form, expectation, context);
   } else if (state != object.members.end()) {

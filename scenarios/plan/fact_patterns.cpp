@@ -55,6 +55,19 @@ FieldKind kind_of() {
 }
 
 template <typename T>
+std::vector<std::string_view> words_of_enumeration() {
+  std::vector<std::string_view> words;
+  if constexpr (std::is_enum_v<T> && requires { model::name_of(T{}); }) {
+    // ZooKeeper's codes are negative.
+    for (int code = 0; kind_of<T>() == FieldKind::text && code <= INT8_MAX; ++code) {
+      const std::string_view word = model::name_of(static_cast<T>(std::is_same_v<T, model::ZkCode> ? -code : code));
+      if (!word.empty() && word != "unknown") words.push_back(word);
+    }
+  }
+  return words;
+}
+
+template <typename T>
 void add_fields(const T& value, std::vector<FactField>& fields) {
   model::for_each_field(value, [&](std::string_view name, const auto& member) {
     using Field = std::remove_cvref_t<decltype(member)>;
@@ -62,7 +75,7 @@ void add_fields(const T& value, std::vector<FactField>& fields) {
       add_fields(member, fields);
     } else {
       // Sessions are integers to the model and hexadecimal text to people, as in ZooKeeper's own logs.
-      fields.push_back({name, name == "session" ? FieldKind::text : kind_of<Field>()});
+      fields.push_back({name, name == "session" ? FieldKind::text : kind_of<Field>(), words_of_enumeration<Field>()});
     }
   });
 }

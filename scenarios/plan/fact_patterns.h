@@ -30,6 +30,7 @@ enum class FieldKind : std::uint8_t {
 struct FactField {
   std::string_view name;
   FieldKind kind{};
+  std::vector<std::string_view> words{};  // all values of a text that is an enumeration
 };
 // Fields of fact number `fact` as model::fields_of names them, in its order; a nested value's among them.
 std::vector<FactField> fields_of_fact(std::size_t fact);

@@ -11,6 +11,7 @@
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/plan_reader.h"
 #include "scenarios/plan/topics.h"
+#include "scenarios/plan/vacuous_expectations.h"
 
 namespace scenarios {
 namespace {
@@ -132,6 +133,7 @@ Result<sim::Plan> with_invariants(sim::Plan plan, std::string_view file_name, st
     rows.push_back(std::move(*row));
   }
   plan.expectations.insert(plan.expectations.end(), rows.begin(), rows.end());
+  mark_vacuous_expectations(plan);
   return problems.finish(std::move(plan));
 }
 

@@ -13,10 +13,13 @@
 #include "scenarios/json/source.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/expectations.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/faults.h"
+#include "scenarios/plan/harm_expectations.h"
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/state_words.h"
+#include "scenarios/plan/vacuous_expectations.h"
 
 namespace scenarios {
 namespace {
@@ -109,6 +112,49 @@ std::string json_of_value(const StateWord& word, const Comparison& asked) {
     return json_string(asked.sign == ">" ? ">= " + std::to_string(*bound + 1) : "<= " + std::to_string(*bound - 1));
   }
   return plain_or_quoted(asked.value);
+}
+
+// --- expectations ------------------------------------------------------------------------------------
+
+// `form` is "fact" or "never".
+Result<std::string> json_of_fact(std::string_view form, std::string_view words) {
+  const std::vector<std::string_view> parts = split(words, " ");
+  const std::string_view name = parts.empty() ? std::string_view{} : parts.front();
+  std::vector<FactField> fields;
+  const auto& rows = model::fact_rows();
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (rows[i].name == name) fields = fields_of_fact(i);
+  }
+  std::string json = "{" + json_string(form) + ": " + json_string(name);
+  for (std::size_t i = 1; i < parts.size(); ++i) {
+    const std::size_t equals = parts[i].find('=');
+    if (equals == std::string_view::npos) {
+      return {{}, {wrong("\"" + std::string(parts[i]) + "\" is not a field of a fact", "write broker=b2")}, {}};
+    }
+    const std::string_view key = parts[i].substr(0, equals), value = parts[i].substr(equals + 1);
+    const auto field =
+        std::find_if(fields.begin(), fields.end(), [&](const FactField& row) { return row.name == key; });
+    const bool is_list = field != fields.end() && field->kind == FieldKind::nodes;
+    const bool is_plain =
+        field != fields.end() && (field->kind == FieldKind::integer || field->kind == FieldKind::boolean);
+    json += ", " + json_string(key) + ": " +
+            (is_list    ? list_of(value)
+             : is_plain ? plain_or_quoted(value)
+                        : json_string(value));
+  }
+  return {json + "}", {}, {}};
+}
+
+std::string json_of_harm(const Comparison& asked) {
+  const auto bound = [&](std::string_view key) {
+    return ", " + json_string(key) + ": " + plain_or_quoted(asked.value);
+  };
+  const std::string limits = asked.sign == "<="   ? bound("at_most")
+                             : asked.sign == ">=" ? bound("at_least")
+                             : asked.sign == "<"  ? bound("less_than")
+                             : asked.sign == ">"  ? bound("more_than")
+                                                  : bound("at_least") + bound("at_most");
+  return "{\"harm\": " + json_string(asked.state) + limits + "}";
 }
 
 // --- faults ------------------------------------------------------------------------------------------
@@ -233,35 +279,46 @@ Result<sim::Condition> spoken_condition(std::string_view words, const sim::Plan&
 }
 
 Result<sim::FactPattern> spoken_fact(std::string_view words, const sim::Plan& plan) {
-  const std::vector<std::string_view> parts = split(words, " ");
-  const std::string_view name = parts.empty() ? std::string_view{} : parts.front();
-  std::vector<FactField> fields;
-  const auto& rows = model::fact_rows();
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (rows[i].name == name) fields = fields_of_fact(i);
-  }
-  std::string json = "{\"fact\": " + json_string(name);
-  for (std::size_t i = 1; i < parts.size(); ++i) {
-    const std::size_t equals = parts[i].find('=');
-    if (equals == std::string_view::npos) {
-      return {{}, {wrong("\"" + std::string(parts[i]) + "\" is not a field of a fact", "write broker=b2")}, {}};
-    }
-    const std::string_view key = parts[i].substr(0, equals), value = parts[i].substr(equals + 1);
-    const auto field =
-        std::find_if(fields.begin(), fields.end(), [&](const FactField& row) { return row.name == key; });
-    const bool is_list = field != fields.end() && field->kind == FieldKind::nodes;
-    const bool is_plain =
-        field != fields.end() && (field->kind == FieldKind::integer || field->kind == FieldKind::boolean);
-    json += ", " + json_string(key) + ": " +
-            (is_list    ? list_of(value)
-             : is_plain ? plain_or_quoted(value)
-                        : json_string(value));
-  }
+  const Result<std::string> json = json_of_fact("fact", words);
+  if (!json.value) return {{}, json.errors, {}};
   const Names names(plan);
   constexpr auto kFact = std::to_array<std::string_view>({"fact"});
-  return read_json<sim::FactPattern>(json + "}", [&](const Value& object, Problems& problems) {
+  return read_json<sim::FactPattern>(*json.value, [&](const Value& object, Problems& problems) {
     return read_pattern(object, object.members.front(), kFact, names, problems);
   });
+}
+
+Result<std::string> json_of_expectation(std::string_view words) {
+  constexpr std::string_view kNever = "never ";
+  words = bare(words);
+  if (words.starts_with('{')) return {std::string(words), {}, {}};
+  const bool is_never = words.starts_with(kNever);
+  if (is_never) words = bare(words.substr(kNever.size()));
+  const bool is_fact = std::ranges::count(model::fact_rows(), words, &model::FactRow::name) > 0;
+  if (!is_fact && find_harm(words)) return {json_of_harm({words, is_never ? "<=" : ">", "0"}), {}, {}};
+  const std::optional<Comparison> asked = comparison_in(words);
+  if (is_never || !asked || asked->state.find(' ') != std::string_view::npos) {
+    Result<std::string> json = json_of_fact(is_never ? "never" : "fact", words);
+    if (json.value && !is_never) json.value->insert(json.value->size() - 1, R"(, "after": "0s")");
+    return json;
+  }
+  return {json_of_harm(*asked), {}, {}};
+}
+
+Result<sim::Expectation> spoken_expectation(std::string_view words, const sim::Plan& plan) {
+  const Result<std::string> json = json_of_expectation(words);
+  if (!json.value) return {{}, json.errors, {}};
+  return read_json<sim::Expectation>(*json.value,
+                                     [&](const Value& entry, Problems& problems) -> std::optional<sim::Expectation> {
+                                       Value list = tree_of_json("[]");
+                                       list.items.push_back(entry);
+                                       sim::Plan alone = plan;
+                                       read_expectations(list, Names(plan), alone, problems);
+                                       if (problems.has_errors()) return std::nullopt;
+                                       mark_vacuous_expectations(alone);
+                                       alone.expectations.front().line = 0;
+                                       return alone.expectations.front();
+                                     });
 }
 
 std::string json_of_timed_fault(std::string_view words) {

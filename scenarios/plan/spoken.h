@@ -27,6 +27,11 @@ std::string json_of_timed_fault(std::string_view words);
 // The JSON of a fault at that time, as it stands in a scenario's "faults". Checked, but for its time.
 Result<std::string> spoken_fault(std::string_view words, sim::Time at, const sim::Plan& plan);
 
+// An expectation is "writes_stopped <= 15s", "never record_lost producer=p1", a fact that occurs after the boot, or an
+// entry of "expect" in JSON. The first function does not check the names in it.
+Result<std::string> json_of_expectation(std::string_view words);
+Result<sim::Expectation> spoken_expectation(std::string_view words, const sim::Plan& plan);
+
 // A scenario with one more fault, its comments and its layout as they were. The text is one that loads.
 std::string with_fault(std::string_view scenario, std::string_view fault);
 

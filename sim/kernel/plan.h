@@ -115,6 +115,7 @@ struct Expectation {
     never,     // the pattern does not occur
     state,     // `condition` holds: at `from`, or at some instant of [from, to], or always within it
     violates,  // the invariant is broken: `pattern` says by which fact that is told
+    harm,      // the measure `harm` is within [least, most] at the end of the run
     // These relate the facts of the pattern that agree in the fields `per`.
     same,             // they also agree in `field`
     never_decreases,  // `field` does not
@@ -136,7 +137,11 @@ struct Expectation {
   model::Duration within{};
   // An expectation with a name is an invariant of the user's. It is meant to hold whatever faults a search adds.
   std::string name{};
-  std::string json{};  // of such an invariant
+  std::string json{};                        // of such an invariant
+  std::size_t harm = 0;                      // index into kHarmMeasures
+  std::int64_t least = 0, most = INT64_MAX;  // microseconds or a count
+  // If this text is not empty, it says why no run of the plan can test the expectation. The run is then vacuous.
+  std::string why_vacuous{};
 
   bool is_relation() const { return form >= Form::same; }
   bool is_invariant() const { return !name.empty(); }

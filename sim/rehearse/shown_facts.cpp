@@ -154,6 +154,8 @@ std::string first_time(const OccurrenceCount& count) { return "it happened at " 
 }  // namespace
 
 CheckedExpectation check_fact(const Expectation& expectation, const Recording& recording) {
+  if (!expectation.why_vacuous.empty()) return {Shown::not_comparable, expectation.why_vacuous};
+  if (expectation.form == Expectation::Form::harm) return lacking("this harm");
   if (expectation.form == Expectation::Form::violates || expectation.is_relation())
     return lacking("whether an invariant held");
   if (std::ranges::any_of(expectation.pattern.fields, [](const auto& field) { return is_comparison(field.second); }))

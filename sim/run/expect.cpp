@@ -6,11 +6,15 @@
 #include <utility>
 
 #include "model/text.h"
+#include "sim/run/impact/harms.h"
 
 namespace sim {
 namespace {
 
-bool is_about_facts(const Expectation& row) { return row.form != Expectation::Form::state; }
+bool is_about_state(const Expectation& row) { return row.form == Expectation::Form::state; }
+bool is_about_facts(const Expectation& row) {
+  return !is_about_state(row) && row.form != Expectation::Form::harm && row.why_vacuous.empty();
+}
 
 // "14.250 s"; negative during the boot.
 std::string seconds_text(Time at) {
@@ -80,6 +84,7 @@ void Expectations::judge_relation(std::size_t i, Time at, model::NodeId teller, 
     sightings.erase(open);
   }
   if (!is_match) return;
+  results_[i].is_exercised = true;
   const Sighting now{{at, teller, fact}, progress_[i].seen};
   const auto [known, is_first] = sightings.try_emplace(key, now);
   if (is_first || waits) return;
@@ -148,7 +153,7 @@ std::optional<Time> Expectations::next_look(Time after) const {
   std::optional<Time> next;
   for (std::size_t i = 0; i < results_.size(); ++i) {
     const Expectation& row = plan_.expectations[i];
-    if (is_about_facts(row) || results_[i].decided) continue;
+    if (!is_about_state(row) || results_[i].decided) continue;
     // A window beyond the end is watched to the end.
     for (const Time at : {row.from, std::min(row.to, plan_.until)}) {
       if (at > after && at <= plan_.until && (!next || at < *next)) next = at;
@@ -160,7 +165,7 @@ std::optional<Time> Expectations::next_look(Time after) const {
 bool Expectations::is_watching(Time at) const {
   for (std::size_t i = 0; i < results_.size(); ++i) {
     const Expectation& row = plan_.expectations[i];
-    if (!is_about_facts(row) && !results_[i].decided && row.from <= at && at < row.to) return true;
+    if (is_about_state(row) && !results_[i].decided && row.from <= at && at < row.to) return true;
   }
   return false;
 }
@@ -184,7 +189,7 @@ void Expectations::run_until(World& world, Time end) {
 void Expectations::judge_states(Time at, bool is_complete, const World& world) {
   for (std::size_t i = 0; i < results_.size(); ++i) {
     const Expectation& row = plan_.expectations[i];
-    if (is_about_facts(row) || results_[i].decided || at < row.from || at > row.to) continue;
+    if (!is_about_state(row) || results_[i].decided || at < row.from || at > row.to) continue;
     if (is_complete || row.from < at) judge_state(i, at, is_complete && at == row.to, world);
   }
 }
@@ -204,9 +209,29 @@ void Expectations::judge_state(std::size_t i, Time at, bool is_last, const World
   if (is_last || is_so != row.always) decide(i, is_so, at);
 }
 
-std::vector<ExpectationResult> Expectations::conclude() {
+void Expectations::judge_harm(std::size_t i, const Impact& impact) {
+  const Expectation& row = plan_.expectations[i];
+  const std::int64_t value = harms_of(impact)[row.harm];
+  std::string& found = results_[i].found = std::to_string(value);
+  if (kHarmMeasures[row.harm].is_time()) found = value > 0 && value < 10'000 ? found + " µs" : seconds_text({value});
+  if (is_ongoing(impact, row.harm)) {
+    found += ", and still growing when the run ends";
+    const bool is_certain = value > row.most || (value >= row.least && row.most == INT64_MAX);
+    if (!is_certain) return;
+  }
+  decide(i, row.least <= value && value <= row.most, plan_.until);
+}
+
+std::vector<ExpectationResult> Expectations::conclude(const Impact& impact) {
   for (std::size_t i = 0; i < results_.size(); ++i) {
     const Expectation& row = plan_.expectations[i];
+    if (!row.why_vacuous.empty()) {
+      results_[i].found = row.why_vacuous;
+      continue;
+    }
+    if (row.form == Expectation::Form::harm) judge_harm(i, impact);
+    // Every run could have had the fact that a "never" forbids.
+    if (row.form == Expectation::Form::never) results_[i].is_exercised = true;
     if (!results_[i].decided && row.form == Expectation::Form::followed_by) look_for_overdue(i, plan_.until);
     if (results_[i].decided || !is_about_facts(row)) continue;
     // If the run ends before the window does, the expectation stays undecided. A window without an end lasts as long as

@@ -23,8 +23,8 @@ class Expectations {
   // window of some expectation is open.
   void run(World& world) { run_until(world, plan_.until); }
   void run_until(World& world, Time end);
-  // The run is over.
-  std::vector<ExpectationResult> conclude();
+  // The run is over. The impact must have its episodes if the plan expects a harm.
+  std::vector<ExpectationResult> conclude(const Impact& impact);
 
  private:
   struct Sighting {
@@ -44,6 +44,7 @@ class Expectations {
 
   void judge_fact(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact);
   void judge_relation(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact);
+  void judge_harm(std::size_t i, const Impact& impact);
   void look_for_overdue(std::size_t i, Time now);
   void note_nearest(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact);
   void judge_states(Time at, bool is_complete, const World& world);

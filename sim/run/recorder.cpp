@@ -82,6 +82,10 @@ Recorder::Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome
       outcome_(outcome),
       story_(story),
       expectations_(plan) {
+  if (std::ranges::count(plan.expectations, Expectation::Form::harm, &Expectation::form) > 0) {
+    options_.keep_figures = true;
+    options_.totals_only = false;
+  }
   outcome_.invariants.resize(model::invariants().size());
   takes_facts_ = !plan.expectations.empty() || wants_impairments() || story != nullptr || options.keep_record_facts ||
                  options.observer != nullptr;

@@ -81,7 +81,7 @@ class Recorder final : public Observer {
   model::RowSet awaiting_last_commit() const;
 
   const Plan& plan_;
-  const RunOptions& options_;
+  RunOptions options_;
   Observer* observer_;  // null after the end
   Outcome& outcome_;
   StoryFacts* story_;

@@ -105,7 +105,7 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   outcome.events = world.events();
   outcome.simulated = plan.until - plan.begins;
   recorder.decide_liveness(world);
-  outcome.expectations = recorder.expectations().conclude();
+  outcome.expectations = recorder.expectations().conclude(outcome.impact);
   outcome.verdict = judge(plan, outcome, effects);
   outcome.losses_are_expected =
       !outcome.impact.losses.empty() && std::all_of(outcome.impact.losses.begin(), outcome.impact.losses.end(),

@@ -21,11 +21,12 @@ struct RecordedFault {
   std::uint64_t events_before = 0;
 };
 struct ExpectationResult {
-  bool decided = false;  // false: the run ended before it could be judged
+  bool decided = false;  // false: the run could not judge it
   bool met = false;
-  Time at;                   // when it was decided
-  std::string found;         // what was there instead, or the nearest fact of that name
-  std::int64_t culprit = 0;  // of a broken invariant: which fact of its pattern's kind broke it, from 1
+  Time at;                    // when it was decided
+  std::string found;          // what was there instead, or the nearest fact of that name
+  std::int64_t culprit = 0;   // of a broken invariant: which fact of its pattern's kind broke it, from 1
+  bool is_exercised = false;  // of an invariant: the run had a fact that could have broken it
 };
 
 struct InvariantResult {  // by model::InvariantId

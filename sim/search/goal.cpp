@@ -38,7 +38,7 @@ std::optional<Reached> own_breach(const Plan& plan, const Outcome& outcome) {
   for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
     const std::string& name = plan.expectations[i].name;
     const ExpectationResult& result = outcome.expectations[i];
-    if (!name.empty() && !result.met)
+    if (!name.empty() && result.decided && !result.met)
       return Reached{name, name + " is broken: " + result.found, result.at, false, {name}};
   }
   return std::nullopt;
@@ -112,17 +112,23 @@ std::optional<Reached> long_stretch(const Goal& goal, const Plan& plan, const Ou
   return Reached{"silent", found.whose + " has no acknowledgement for " + length + " after the last fault", found.end};
 }
 
+std::string text_with_amount(const Expectation& row, const ExpectationResult& result) {
+  return row.form == Expectation::Form::harm ? row.text + " (" + result.found + ")" : row.text;
+}
+
 std::optional<Reached> decided_expectation(const Goal& goal, const Plan& plan, const Outcome& outcome) {
   const auto& results = outcome.expectations;
   if (goal.kind == Goal::Kind::met) {
     const auto is_met = [](const ExpectationResult& result) { return result.decided && result.met; };
     if (results.empty() || !std::all_of(results.begin(), results.end(), is_met)) return std::nullopt;
-    return Reached{"met", "This comes true: " + plan.expectations.front().text, results.front().at};
+    return Reached{"met", "This comes true: " + text_with_amount(plan.expectations.front(), results.front()),
+                   results.front().at};
   }
   for (std::size_t i = 0; i < results.size(); ++i) {
     if (!results[i].decided || results[i].met) continue;
     const std::string& text = plan.expectations[i].text;
-    return Reached{"unmet " + text, "This expectation is not met: " + text, results[i].at};
+    return Reached{"unmet " + text,
+                   "This expectation is not met: " + text_with_amount(plan.expectations[i], results[i]), results[i].at};
   }
   return std::nullopt;
 }

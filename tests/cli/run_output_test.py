@@ -62,7 +62,7 @@ def test_loss_of_seeds():
     result = run("run", "losing.json", "--seeds", "1:3")
     same(result.returncode, 0)
     has(result.out, "3 seeds: 3 passed; 3 lost acknowledged records by design, at most ")
-    has(result.out, "\nat worst: p1 ")
+    has(result.out, "worst seed\n  records_lost ")
     same(why_of(result.out).returncode, 0)
 
 

@@ -198,7 +198,7 @@ TEST_CASE("what was found instead is the fact that agrees in most, its time incl
     for (const auto& [second, broker] : elected) {
       expectations.on_fact({second * std::int64_t{1'000'000}}, model::kZooKeeper, ControllerElected{1, broker, 1});
     }
-    const std::string text = expectations.conclude().front().found;
+    const std::string text = expectations.conclude({}).front().found;
     return text.substr(text.find(" at "), text.find(':') - text.find(" at "));
   };
   constexpr std::string_view kWanted = R"({"fact": "controller_elected", "broker": "b2", "between": ["14s", "20s"]})";

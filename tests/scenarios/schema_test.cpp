@@ -16,6 +16,7 @@
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/state_words.h"
 #include "scenarios/schema.h"
+#include "sim/kernel/harm_measures.h"
 #include "tests/support/json.h"
 
 namespace schema_test {
@@ -151,11 +152,17 @@ Json generated() {
   for (const model::Profile& profile : model::profiles()) versions.emplace_back(profile.version);
   Json::Items gaps{"none"};
   for (const model::Gap& gap : model::gaps()) gaps.emplace_back(gap.name);
+  Json::Items harms;
+  for (const sim::HarmMeasure& measure : sim::kHarmMeasures) {
+    harms.emplace_back(measure.name());
+    if (measure.is_time()) harms.emplace_back(measure.key);
+  }
   // Editors offer the minor releases; patch releases and numbers of Confluent Platform are read as well.
   const Json number = {{"type", "string"}, {"pattern", "^[0-9]+(\\.[0-9]+)+$"}};
   return {{"version", {{"anyOf", {Json{{"enum", versions}}, number}}}},
           {"fact_name", {{"type", "string"}, {"oneOf", facts}}},
           {"invariant_name", {{"type", "string"}, {"oneOf", invariants}}},
+          {"harm_name", {{"enum", harms}}},
           {"gap_name", {{"enum", gaps}}},
           {"error_name", {{"enum", errors}}},
           {"broker_config", brokers},

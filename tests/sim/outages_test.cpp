@@ -15,6 +15,7 @@
 #include "scenarios/loader.h"
 #include "sim/kernel/world.h"
 #include "sim/run/fates.h"
+#include "sim/run/impact/harms.h"
 #include "sim/run/outage_tallier.h"
 #include "sim/run/run.h"
 
@@ -237,23 +238,14 @@ TEST_CASE("an election that an operator asks for is one of a partition, not of t
   CHECK(reports::cause_text(plan, {{}, row, false, {NodeId{1}}, {}, {}, ""}) == "the election of t-1");
 }
 
-TEST_CASE("of many seeds the worst is told, with the first seed that came to it") {
-  const sim::Plan plan = plan_of(R"e({"cluster": {"topics": {"t": {"partitions": [[1, 2], [2, 3]]}}},
-    "clients": [{"producer": "p1", "topic": "t"}, {"producer": "p2", "topic": "t"}], "until": "30s"})e");
-  reports::WorstOfSeeds worst;
-  CHECK(reports::worst_text(plan, worst).empty());
-  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
-    sim::Outcome outcome;
-    outcome.seed = seed;
-    outcome.impact.producers.resize(2);
-    outcome.impact.producers[0].silence.lasted = milliseconds(50);
-    outcome.impact.producers[1].silence.lasted = seconds(seed == 1 ? 2 : 7);
-    if (seed == 3) outcome.impact.outages = {outage(0, OutageKind::leaderless, seconds(4), 0)};
-    if (seed == 4) outcome.impact.outages = {outage(1, OutageKind::below_min_isr, seconds(5), 0)};
-    worst.add(outcome);
-  }
-  CHECK(reports::worst_text(plan, worst) ==
-        "at worst: p2 7.000 s without an acknowledgement (seed 2); t-1 5.000 s below min.insync.replicas (seed 4)");
+TEST_CASE("many seeds give the median of a harm, and its worst value with the first seed that has it") {
+  sim::HarmSpread spread;
+  std::uint64_t seed = 6;
+  for (const std::int64_t value : {7, 0, 7, 2, 0, 5}) spread.add(seed--, {value, value / 7});
+  CHECK(spread.median(0) == 2);
+  CHECK(spread.median(1) == 0);
+  CHECK(spread.worst(0).value == 7);
+  CHECK(spread.worst(0).seed == 4);
 }
 
 TEST_CASE("partitions that fared the same are one line with a count, the longest outage first") {

@@ -4,16 +4,8 @@
 #include <set>
 
 namespace sim {
-namespace {
 
-consteval std::size_t harm_index(std::string_view key) {
-  std::size_t i = 0;
-  while (kHarmMeasures.at(i).key != key) ++i;
-  return i;
-}
 static_assert(harm_index("partitions_harmed") == kEpisodeKinds);
-
-}  // namespace
 
 Harms harms_of(const Impact& impact) {
   Harms harms{};
@@ -47,6 +39,33 @@ Harms harms_of(const Impact& impact) {
     raise(harm_index("read_p99_us"), consumer.p99);
   }
   return harms;
+}
+
+bool is_ongoing(const Impact& impact, std::size_t harm) {
+  if (harm == harm_index("recovery_us")) return !impact.healthy_from;
+  if (harm == harm_index("under_replicated_us")) return !impact.ending.under_replicated.empty();
+  return std::ranges::any_of(impact.episodes, [&](const Episode& episode) {
+    if (episode.ended || counts_records(episode.kind)) return false;
+    return harm == harm_index("longest_wait_us") ? is_stop(episode.kind)
+                                                 : static_cast<std::size_t>(episode.kind) == harm;
+  });
+}
+
+void HarmSpread::add(std::uint64_t seed, const Harms& harms) {
+  ++runs_;
+  for (std::size_t i = 0; i < harms.size(); ++i) {
+    if (harms[i] > 0) values_[i].push_back(harms[i]);
+    if (harms[i] > worst_[i].value || (harms[i] == worst_[i].value && seed < worst_[i].seed))
+      worst_[i] = {harms[i], seed};
+  }
+}
+
+std::int64_t HarmSpread::median(std::size_t harm) const {
+  std::vector<std::int64_t> values = values_[harm];
+  const std::size_t zeros = runs_ - values.size(), middle = (runs_ - 1) / 2;
+  if (values.empty() || middle < zeros) return 0;
+  std::ranges::sort(values);
+  return values[middle - zeros];
 }
 
 }  // namespace sim

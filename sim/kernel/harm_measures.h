@@ -1,0 +1,58 @@
+// The measures of a run's impact, which a plan's expectations can limit. sim/run/impact/harms.h computes their values.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+namespace sim {
+
+// Without such a client, the measure is 0 in every run.
+enum class Sufferer : std::uint8_t { cluster, producer, consumer };
+
+struct HarmMeasure {
+  std::string_view key;  // in JSON; the key of a time ends in "_us"
+  std::string_view label;
+  Sufferer sufferer = Sufferer::cluster;
+  bool is_time() const { return key.ends_with("_us"); }
+  std::string_view name() const { return key.substr(0, key.size() - (is_time() ? 3 : 0)); }  // in expectations
+};
+
+// The first rows are those of EpisodeKind: the records of all such episodes, or the time that they cover.
+inline constexpr auto kHarmMeasures = std::to_array<HarmMeasure>({
+    {"metadata_lost_us", "time with lost metadata"},
+    {"records_lost", "records lost", Sufferer::producer},
+    {"records_skipped", "records skipped", Sufferer::consumer},
+    {"records_failed", "records given up", Sufferer::producer},
+    {"records_duplicated", "records duplicated", Sufferer::producer},
+    {"records_read_again", "records read again", Sufferer::consumer},
+    {"records_reordered", "records out of order", Sufferer::producer},
+    {"writes_stopped_us", "time with stopped writes", Sufferer::producer},
+    {"reads_stopped_us", "time with stopped reads", Sufferer::consumer},
+    {"lag_growing_us", "time with growing lag", Sufferer::consumer},
+    {"writes_slow_us", "time with slow writes", Sufferer::producer},
+    {"reads_slow_us", "time with slow reads", Sufferer::consumer},
+    {"no_leader_us", "time without a leader"},
+    {"below_min_isr_us", "time below min.insync.replicas"},
+    {"no_controller_us", "time without a controller"},
+    {"partitions_harmed", "partitions affected"},
+    {"records_stuck", "records stuck at the end", Sufferer::producer},
+    {"under_replicated_us", "time with reduced redundancy"},
+    {"recovery_us", "time to recover"},
+    {"records_read_then_lost", "records read and later lost", Sufferer::consumer},
+    // These are the values of the client that fared worst.
+    {"longest_wait_us", "longest wait of a late record", Sufferer::producer},
+    {"write_median_us", "write latency, median", Sufferer::producer},
+    {"write_p99_us", "write latency, p99", Sufferer::producer},
+    {"read_median_us", "end-to-end latency, median", Sufferer::consumer},
+    {"read_p99_us", "end-to-end latency, p99", Sufferer::consumer},
+});
+
+consteval std::size_t harm_index(std::string_view key) {
+  std::size_t i = 0;
+  while (kHarmMeasures.at(i).key != key) ++i;
+  return i;
+}
+
+}  // namespace sim
