@@ -184,11 +184,6 @@ Wrong read_search_with(const std::vector<std::string>& known_formats, const Text
   if (search.goal.count() > 1) {
     return "one goal at a time: --lost, --duplicated, --reordered, --silent, --offline, --breaks, --expect or --unmet";
   }
-  const std::vector<std::string> names = goal_invariants();
-  const std::string& name = search.goal.breaks;
-  if (!name.empty() && std::find(names.begin(), names.end(), name) == names.end()) {
-    return "--breaks: \"" + name + "\" is not in \"fencepost describe invariants\"" + suggestion(name, names);
-  }
   search.keeps_record = !texts.shard.empty();
   return read_format(texts, known_formats, search.run.format);
 }

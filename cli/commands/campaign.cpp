@@ -196,7 +196,10 @@ std::optional<Campaign> campaign_of_random_clusters(const SearchArguments& argum
   if (!clusters) return std::nullopt;
   Campaign campaign;
   campaign.name = "random";
-  if (invariant != nullptr) campaign.goal.invariant = model::id_of(*invariant);
+  const std::optional<sim::Goal> asked =
+      goal_of_breaking(arguments.goal.breaks, clusters->at(0, sim::Defects::planted).plan);
+  if (!asked) return std::nullopt;
+  campaign.goal = *asked;
   campaign.subject = fmt::format("random {}{}", arguments.run.seed.value_or(1), changes_of(arguments.run));
   campaign.subject += arguments.run.invariants_text;
   campaign.record.budget = arguments.runs;
@@ -214,6 +217,7 @@ std::optional<Campaign> campaign_of_random_clusters(const SearchArguments& argum
 sim::SearchRecord empty_record(const SearchArguments& arguments, const Campaign& campaign) {
   sim::SearchRecord record = campaign.record;
   record.goal = reports::goal_words(campaign.goal);
+  record.invariant = campaign.goal.own_invariant;
   if (campaign.goal.invariant) record.invariant = model::row_of(*campaign.goal.invariant).name;
   record.failures = arguments.failures;
   record.shards = arguments.shards;

@@ -71,10 +71,11 @@ The result does not depend on --jobs. After an interruption, the same command co
 The command exits with 10 if it finds lost records or a broken safety invariant, and with 11 if it
 reaches another goal. If it finds nothing, it exits with 14. It exits with 0 instead if it tried
 every schedule of --exhaustive, or every single failure of a scenario with --failures 1. It exits
-with 12 if no run exercised the invariant that --breaks names.
+with 12 if no run exercised the invariant that --breaks names, or any of your own invariants.
 
 Examples:
   fencepost find leader-crash --lost
+  fencepost find leader-crash --expect 'writes_stopped <= 10s' --unmet
   fencepost find leader-crash --offline 60s --failures 3
   fencepost find leader-crash --defect commits-alone --breaks isr-complete
   fencepost find --defect elr-survives-unclean-shutdown
@@ -116,7 +117,8 @@ Wrong read_find(const Texts& texts, FindArguments& find) {
   const bool looks_for_any = search.goal.count() == 0 || search.goal.breaks == "any";
   if (!search.baseline.empty() && !looks_for_any && search.goal.breaks.empty())
     return "--baseline compares broken invariants, so it takes no goal other than --breaks";
-  if (!search.run.invariants.empty() && !looks_for_any && !search.goal.unmet)
+  const bool names_own = !search.goal.breaks.empty() && model::find_invariant(search.goal.breaks) == nullptr;
+  if (!search.run.invariants.empty() && !looks_for_any && !names_own && !search.goal.unmet)
     return "--invariants is a goal of its own; leave out the other goal";
   find.has_budget = !texts.runs.empty();
   if (find.is_exhaustive && !find.has_file())

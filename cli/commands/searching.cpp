@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "cli/arguments/values.h"
+#include "cli/known_words.h"
 #include "cli/load.h"
 #include "cli/new_scenario.h"
 #include "cli/output.h"
@@ -126,6 +128,19 @@ void extend_to_breach(Searched& searched) {
   searched.scenario = scenarios::scenario_of(plan, searched.scenario);
 }
 
+std::optional<sim::Goal> goal_of_breaking(const std::string& name, const sim::Plan& plan) {
+  if (name.empty() || name == "any") return sim::Goal{};
+  if (const model::Invariant* row = model::find_invariant(name)) return sim::Goal{.invariant = model::id_of(*row)};
+  std::vector<std::string> known = goal_invariants();
+  for (const sim::Expectation& row : plan.expectations) {
+    if (row.name == name) return sim::Goal{.own_invariant = name};
+    if (row.is_invariant()) known.push_back(row.name);
+  }
+  print_error("fencepost: --breaks: \"" + name + R"(" is not in "fencepost describe invariants")" +
+              suggestion(name, known) + "\n");
+  return std::nullopt;
+}
+
 std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Plan& plan) {
   using Wanted = sim::Goal::Kind;
   const auto& producers = plan.config.producers;
@@ -157,7 +172,7 @@ std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Pla
     return unless(plan.expectations.empty(), "--unmet needs a scenario with expectations", {.kind = Wanted::unmet});
   if (!arguments.expect.empty()) return sim::Goal{.kind = Wanted::met};
   const model::Invariant* row = model::find_invariant(arguments.breaks);
-  if (row == nullptr) return sim::Goal{};
+  if (row == nullptr) return goal_of_breaking(arguments.breaks, plan);
   return unless(!model::applies_to(*row, plan.config),
                 "--breaks: " + arguments.breaks + " is no invariant of " + plan.mode + " mode",
                 {.invariant = model::id_of(*row)});

@@ -29,6 +29,8 @@ std::optional<Searched> searched_quietly(const std::string& text, const RunArgum
                                          Warnings warnings = Warnings::ignored);
 // Shrinking judges a run at its end. If a liveness invariant breaks only later, this moves the end to that time.
 void extend_to_breach(Searched& searched);
+// Returns the goal of --breaks NAME. nullopt: neither the model nor the plan has that invariant, which is printed.
+std::optional<sim::Goal> goal_of_breaking(const std::string& name, const sim::Plan& plan);
 // nullopt: no run of the plan can reach it, which is said.
 std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Plan& plan);
 

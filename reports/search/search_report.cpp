@@ -181,6 +181,7 @@ std::vector<std::string> bounds_of(const sim::ExhaustiveSpace& all) {
 std::string goal_words(const sim::Goal& goal) {
   switch (goal.kind) {
     case sim::Goal::Kind::breaks:
+      if (!goal.own_invariant.empty()) return "breaks " + goal.own_invariant;
       return fmt::format("breaks {}", goal.invariant ? model::row_of(*goal.invariant).name : "an invariant");
     case sim::Goal::Kind::lost:
       return fmt::format("loses records that were acknowledged with acks={}",
@@ -226,7 +227,8 @@ std::string text_of_search(const sim::SearchRecord& record,
   text += text_of_known_hits(record);
   if (findings.empty() && sim::is_vacuous(record)) {
     const model::Invariant* row = model::find_invariant(record.invariant);
-    text += "VACUOUS  None of " + tried_words(record) + " exercised " + one_line(record.invariant) + "." +
+    text += "VACUOUS  None of " + tried_words(record) + " exercised " +
+            one_line(joined(sim::asked_invariants(record), " or ")) + "." +
             (row == nullptr ? "" : " It needs a run in which " + std::string(row->precondition) + ".") + "\n";
   } else if (findings.empty()) {
     text += record.schedules > 0 ? exhaustive_ending(record) : random_ending(record);

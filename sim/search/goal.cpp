@@ -34,10 +34,11 @@ std::optional<Reached> first_breach(const Goal& goal, const Outcome& outcome) {
   return reached;
 }
 
-std::optional<Reached> own_breach(const Plan& plan, const Outcome& outcome) {
+std::optional<Reached> own_breach(const Goal& goal, const Plan& plan, const Outcome& outcome) {
   for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
     const std::string& name = plan.expectations[i].name;
     const ExpectationResult& result = outcome.expectations[i];
+    if (!goal.own_invariant.empty() && name != goal.own_invariant) continue;
     if (!name.empty() && result.decided && !result.met)
       return Reached{name, name + " is broken: " + result.found, result.at, false, {name}};
   }
@@ -141,8 +142,8 @@ RunOptions options_for(const Goal& goal) {
 
 std::optional<Reached> reached_by(const Goal& goal, const Plan& plan, const Outcome& outcome) {
   if (goal.kind == Goal::Kind::breaks) {
-    std::optional<Reached> breach = first_breach(goal, outcome);
-    return breach || goal.invariant ? breach : own_breach(plan, outcome);
+    std::optional<Reached> breach = goal.own_invariant.empty() ? first_breach(goal, outcome) : std::nullopt;
+    return breach || goal.invariant ? breach : own_breach(goal, plan, outcome);
   }
   if (goal.kind == Goal::Kind::lost) return first_loss(goal, plan, outcome);
   if (goal.kind == Goal::Kind::duplicated) return first_misplaced<model::RecordDuplicated>(plan, outcome, " twice");

@@ -25,6 +25,7 @@ struct Goal {
   std::optional<model::InvariantId> invariant{};
   model::Acks acks = model::Acks::all;
   model::Duration least{};
+  std::string own_invariant{};  // breaks: only the user's invariant with this name counts
 
   bool is_about_expectations() const { return kind == Kind::met || kind == Kind::unmet; }
 };

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/invariants/invariant.h"
 #include "sim/run/exit_codes.h"
 
 namespace sim {
@@ -31,10 +32,20 @@ void Coverage::add(const Coverage& more) {
   }
 }
 
+std::vector<std::string> asked_invariants(const SearchRecord& record) {
+  std::vector<std::string> names;
+  for (const auto& [name, runs] : record.coverage.invariants) {
+    if (record.invariant.empty() ? model::find_invariant(name) == nullptr : name == record.invariant)
+      names.push_back(name);
+  }
+  return names;
+}
+
 bool is_vacuous(const SearchRecord& record) {
-  const auto named = record.coverage.invariants.find(record.invariant);
-  return named != record.coverage.invariants.end() && named->second.exercised == 0 &&
-         record.coverage.runs == record.runs && std::cmp_equal(record.shards_done.size(), record.shards);
+  const std::vector<std::string> asked = asked_invariants(record);
+  const auto is_idle = [&](const std::string& name) { return record.coverage.invariants.at(name).exercised == 0; };
+  return !asked.empty() && std::ranges::all_of(asked, is_idle) && record.coverage.runs == record.runs &&
+         std::cmp_equal(record.shards_done.size(), record.shards);
 }
 
 bool is_best(const SearchRecord& record, const Discovery& found) {

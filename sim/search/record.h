@@ -60,7 +60,9 @@ void merge_records(SearchRecord& record, const SearchRecord& other);
 // One mistake of a protocol breaks several invariants, and not always the same one first. Discoveries that have a
 // broken invariant in common are one finding.
 std::vector<Discovery> findings_in(const SearchRecord& record);
-// Whether no run has exercised the invariant that the goal names.
+// Returns the invariant that the goal names, or else the user's own invariants.
+std::vector<std::string> asked_invariants(const SearchRecord& record);
+// Whether there are such invariants, and no run has exercised any of them.
 bool is_vacuous(const SearchRecord& record);
 int exit_code(const SearchRecord& record);
 

@@ -95,6 +95,11 @@ void count_run(Block& block, const Plan& plan, const Future& future) {
       ++counted.exercised;
     if (result.suspended || (result.broken && !result.promised)) ++counted.suspended;
   }
+  for (std::size_t i = 0; i < future.outcome.expectations.size(); ++i) {
+    const Expectation& row = plan.expectations.at(i);
+    if (row.is_invariant())
+      block.coverage.invariants[row.name].exercised += future.outcome.expectations[i].is_exercised ? 1 : 0;
+  }
   ++block.runs;
   block.events += future.outcome.events;
   block.events_shared += future.events_shared;
