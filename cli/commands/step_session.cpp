@@ -89,8 +89,8 @@ const std::vector<StepSession::Command>& StepSession::commands() {
       {"next", "n", "[N]", "the next step, or N of them", &StepSession::next, true},
       {"prev", "p", "[N]", "one step back, or N", &StepSession::previous, true},
       {"tell", "t", "", "go to the next step that has a line in the story", &StepSession::tell, true},
-      {"run", "r", "[to] WHAT", "go to a fact, a condition, a change, a node's step or a fault", &StepSession::run,
-       true, kRunExamples},
+      {"run", "r", "[to] WHAT", "go to a time, a fact, a condition, a change, a node's step or a fault",
+       &StepSession::run, true, kRunExamples},
       {"back", "b", "[to] WHAT", "the same, backwards", &StepSession::back, true, kRunExamples},
       {"goto", "g", "WHERE", "event 742, 10.5s, fault 1, violation, start or end", &StepSession::go, false,
        "    goto 742\n    goto 10.5s\n    goto fault 1\n"},
@@ -212,6 +212,9 @@ StepAnswer StepSession::search(std::string_view words, bool forward) {
   std::optional<std::size_t> found;
   if (words == "end" || words == "start") {
     found = words == "end" ? machine_->moves() : 0;
+  } else if (const auto time = scenarios::duration_of(words, true); std::holds_alternative<model::Duration>(time)) {
+    const std::size_t place = machine_->place_at(sim::Time{std::get<model::Duration>(time).us});
+    if (forward ? place >= machine_->place() : place <= machine_->place()) found = place;
   } else if (words == "told") {
     found = find_step(forward, [&](sim::Cause step) { return words_->is_told(step); });
   } else if (words == "fault") {

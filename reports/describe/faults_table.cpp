@@ -17,6 +17,13 @@ Table faults_table() {
     table.rows.push_back({std::string(row.name), std::string(row.description),
                           fmt::format("{} Vacuous if {}. Example: {}", undone, row.vacuous_if, row.example)});
   }
+  table.rows.push_back({"isolate", R"(A "cut" between these nodes and all other nodes.)",
+                        R"("for" heals the cut. Example: {"at": "10s", "isolate": "b1", "for": "20s"})"});
+  table.rows.push_back({"restart", R"(A "stop", after which the server starts again.)",
+                        R"("for" is 5 s by default. Example: {"at": "10s", "restart": "b1"})"});
+  table.rows.push_back(
+      {"rolling_restart", R"(A "restart" of one server after another, which does not wait for full ISRs.)",
+       R"("every" is 30 s by default. Example: {"at": "1s", "rolling_restart": "brokers", "every": "8s"})"});
   return table;
 }
 

@@ -192,8 +192,9 @@ std::optional<std::string> read_field(const FactField& field, const Value& value
   switch (field.kind) {
     case FieldKind::node: {
       const std::string text = plain_text_of(value);
-      if (text != "none" && !names.find_node(text, value, problems)) return std::nullopt;
-      return text;
+      if (text == "none") return text;
+      const std::optional<model::NodeId> node = names.find_node(text, value, problems);
+      return node ? std::optional(names.config().name_of(*node)) : std::nullopt;
     }
     case FieldKind::nodes:
       return read_nodes(field.name, value, names, problems);

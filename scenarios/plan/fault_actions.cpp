@@ -151,7 +151,7 @@ bool is_of_other_mode(const Member& verb, const Fault& fault, const FaultContext
 void read_voter(const Member& verb, Fault& fault, const FaultContext& context) {
   if (context.plan.config.quorum.kraft_version == 0) {
     context.problems.error_at_key("conflict", verb, "voters change only with kraft.version 1",
-                                  "add \"kraft.version\": 1 to the \"config\" of the cluster");
+                                  "use Kafka 3.9 or later, with \"kraft.version\": 1 in the \"config\" of the cluster");
   }
   const auto name = read_text(verb.value, "\"" + verb.key + "\"", context.problems);
   const auto node = name ? context.names.find_controller(*name, verb.value, context.problems) : std::nullopt;

@@ -181,11 +181,29 @@ void read_fault(const Value& object, const FaultContext& context, std::vector<Fa
   faults.push_back(std::move(fault));
 }
 
+// "restart" is a "stop" that ends, and "isolate" is a "cut" with one side. A second side "all" is everybody else.
+Value without_shorthands(Value fault) {
+  if (fault.find("restart") != nullptr && fault.find("for") == nullptr) {
+    Value& length = member_in(fault, "for") = tree_of_json(json_string(text_of(kRestartDowntime)));
+    move_to(length, *fault.find("restart"));
+  }
+  for (Member& member : fault.members) {
+    std::vector<Value>& sides = member.value.items;
+    if (member.key == "restart") member.key = "stop";
+    if (member.key == "isolate") {
+      member.key = "cut";
+      if (!sides.empty() && !sides.front().is_array()) sides = {member.value};
+    }
+    if (member.key != "heal" && sides.size() == 2 && json_of(sides.back()) == R"(["all"])") sides.pop_back();
+  }
+  return fault;
+}
+
 }  // namespace
 
 const std::vector<std::string_view>& fault_keys() {
   static const std::vector<std::string_view> kKeys = [] {
-    std::set<std::string_view> keys{"every", "for", "pins", kRollingRestart};
+    std::set<std::string_view> keys{"every", "for", "isolate", "pins", "restart", kRollingRestart};
     keys.insert(kCommonKeys.begin(), kCommonKeys.end());
     for (const sim::FaultTraits& row : sim::fault_table()) {
       keys.insert(row.name);
@@ -210,7 +228,7 @@ void read_faults(const Value& list, const Names& names, sim::Plan& plan, Problem
   for (const Value& item : list.items) {
     const FaultContext context{names, plan, problems};
     if (item.find(kRollingRestart) == nullptr) {
-      read_fault(item, context, faults);
+      read_fault(without_shorthands(item), context, faults);
     } else {
       for (const Value& stop : stops_of_rolling_restart(item, context)) read_fault(stop, context, faults);
     }

@@ -119,8 +119,29 @@ std::optional<Target> read_target(const Value& value, const Names& names, Proble
   if (!node) return std::nullopt;
   Target target;
   target.node = *node;
-  target.text = call->role;
+  target.text = names.config().name_of(*node);
   return target;
+}
+
+// "all" and "clients" stand for several targets. Returns none for another word, or for a client with that name.
+std::vector<std::string> members_of_group(const std::string& word, const Names& names) {
+  const model::ClusterConfig& config = names.config();
+  if (word == "all" && config.is_kraft() && config.controllers == 0) return {"brokers"};
+  if (word == "all") return {"brokers", config.is_kraft() ? "controllers" : "zookeeper"};
+  std::vector<std::string> members;
+  if (word != "clients" || names.node(word)) return members;
+  for (const model::ProducerConfig& producer : config.producers) members.push_back(producer.name);
+  for (const model::ConsumerConfig& consumer : config.consumers) members.push_back(consumer.name);
+  return members;
+}
+
+void add_targets(Value value, const Names& names, std::vector<Target>& targets, Problems& problems) {
+  std::vector<std::string> words = members_of_group(value.text, names);
+  if (words.empty()) words.push_back(value.text);
+  for (const std::string& word : words) {
+    value.text = word;
+    if (auto target = read_target(value, names, problems)) targets.push_back(std::move(*target));
+  }
 }
 
 }  // namespace
@@ -192,7 +213,8 @@ std::string Names::advice_on_broker(std::string_view name) const {
 
 std::optional<model::NodeId> Names::find_node(std::string_view name, const Value& at, Problems& problems) const {
   if (const auto found = node(name)) return found;
-  if (name == "zookeeper") {
+  if (name == "zookeeper" || name == "zk" || name == "ZooKeeper") {
+    if (!config_.is_kraft()) return model::kZooKeeper;
     problems.error("unknown-node", at, "in KRaft mode there is no \"zookeeper\"",
                    "write \"controllers\", or leave out \"mode\"");
     return std::nullopt;
@@ -303,16 +325,14 @@ std::vector<Target> read_targets(const Value& value, const Names& names, Problem
   constexpr std::size_t kTargetsMax = 32;
   std::vector<Target> targets;
   if (!value.is_array()) {
-    if (auto target = read_target(value, names, problems)) targets.push_back(std::move(*target));
+    add_targets(value, names, targets, problems);
     return targets;
   }
   if (value.items.empty() || value.items.size() > kTargetsMax) {
     problems.error("out-of-range", value, "a list of targets has 1 to " + std::to_string(kTargetsMax) + " entries");
     return targets;
   }
-  for (const Value& item : value.items) {
-    if (auto target = read_target(item, names, problems)) targets.push_back(std::move(*target));
-  }
+  for (const Value& item : value.items) add_targets(item, names, targets, problems);
   return targets;
 }
 

@@ -191,7 +191,7 @@ bool is_other_server(const Value& item) {
   if (!item.is_string() || item.text.empty()) return false;
   const bool is_controller =
       item.text.size() > 1 && item.text[0] == 'c' && item.text.find_first_not_of("0123456789", 1) == std::string::npos;
-  return is_controller || item.text == "zookeeper";
+  return is_controller || item.text == "zookeeper" || item.text == "zk";
 }
 
 void read_places(const ClusterParts& parts, sim::Plan& plan, Problems& problems) {

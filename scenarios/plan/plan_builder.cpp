@@ -239,7 +239,7 @@ void read_voters(const ClusterParts& parts, ClusterConfig& config, Problems& pro
   const bool is_part = !chosen.empty() && chosen.size() < config.voters.size();
   if (is_part && config.quorum.kraft_version == 0) {
     problems.error("conflict", *parts.voters, "voters can be added later only with kraft.version 1",
-                   "add \"kraft.version\": 1 to the \"config\" of the cluster");
+                   "use Kafka 3.9 or later, with \"kraft.version\": 1 in the \"config\" of the cluster");
   }
   if (!chosen.empty()) config.voters = chosen;
 }

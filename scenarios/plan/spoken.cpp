@@ -159,7 +159,7 @@ std::string json_of_harm(const Comparison& asked) {
 
 // --- faults ------------------------------------------------------------------------------------------
 
-constexpr auto kTwoSided = std::to_array<std::string_view>({"cut", "delay", "heal", "lose", "reset"});
+constexpr auto kTwoSided = std::to_array<std::string_view>({"cut", "delay", "heal", "isolate", "lose", "reset"});
 constexpr auto kMembers = std::to_array<std::string_view>(
     {"at", "by", "every", "factor", "for", "jitter", "one_way", "rate", "ratio", "type"});
 
@@ -181,7 +181,7 @@ std::string json_of_targets(std::string_view verb, const std::vector<std::vector
     for (const auto& side : sides) json += (json.empty() ? "" : ", ") + side_of(side);
     return "[" + json + "]";
   }
-  if (sides.front().empty()) return "true";
+  if (sides.front().empty()) return verb == "rolling_restart" ? R"("brokers")" : "true";
   if (sides.front().size() == 1) return json_string(sides.front().front());
   return is_in(kTwoSided, verb) ? "[" + side_of(sides.front()) + "]" : side_of(sides.front());
 }
@@ -203,9 +203,36 @@ std::vector<std::string_view> parts_of_fault(std::string_view words) {
   return parts;
 }
 
+// The timeline prints "power loss of b1 for 5 s", which means "power_loss b1 for 5s".
+std::string without_phrases(std::string_view words) {
+  constexpr auto kPhrases = std::to_array<std::pair<std::string_view, std::string_view>>({
+      {"power loss ", "power_loss "},
+      {"slow disk ", "slow_disk "},
+      {"failed disk ", "fail_disk "},
+      {"hung disk ", "hang_disk "},
+      {"expire the session ", "expire_session "},
+      {"rolling restart ", "rolling_restart "},
+  });
+  constexpr auto kUnits = std::to_array<std::string_view>({"ms", "s", "min", "h", "%"});
+  std::string text;
+  for (const auto& [phrase, verb] : kPhrases) {
+    if (!text.empty() || !words.starts_with(phrase)) continue;
+    text = verb;
+    words.remove_prefix(phrase.size());
+    if (words.starts_with("of ")) words.remove_prefix(3);
+  }
+  bool follows_number = false;
+  for (const std::string_view word : split(words, " ")) {
+    text.append(follows_number && is_in(kUnits, word) ? "" : " ").append(word);
+    follows_number = word.find_first_not_of("0123456789.") == std::string_view::npos;
+  }
+  return text;
+}
+
 // The members of the fault's object, without its time.
 std::string json_of_fault(std::string_view words) {
-  const std::vector<std::string_view> parts = parts_of_fault(words);
+  const std::string plain = without_phrases(words);
+  const std::vector<std::string_view> parts = parts_of_fault(plain);
   const std::string_view verb = parts.front();
   std::vector<std::vector<std::string_view>> sides(1);
   std::string members;

@@ -25,7 +25,7 @@ std::vector<model::NodeId> read_servers(const Member* list, const Names& names, 
     return servers;
   }
   for (const Value& item : list->value.items) {
-    if (item.is_string() && item.text == "zookeeper") {
+    if (item.is_string() && (item.text == "zookeeper" || item.text == "zk")) {
       problems.error("bad-value", item, "\"" + list->key + "\" takes brokers and controllers, not ZooKeeper",
                      R"(a "crash" fault can stop ZooKeeper)");
       continue;

@@ -167,7 +167,7 @@ class Tables:
         return table(("action", "type", "other keys (bold: required)", "meaning"), rows)
 
     def _actions(self) -> list[str]:
-        return [*self._describe("faults"), "rolling_restart"]
+        return list(self._describe("faults"))
 
     def fault_options(self) -> str:
         return self.keys("fault", without=self._actions())

@@ -11,6 +11,7 @@ Json = dict[str, Any]
 OUTAGES = ("crash", "power_loss", "stop", "pause", "cut")
 ERASING = ("power_loss", "wipe", "elect")  # these can remove records that a consumer has read
 REPAIRED = {"start": "crash", "resume": "pause", "heal": "cut"}
+SHORTHANDS = ("isolate", "restart", "rolling_restart")  # for a cut and for stops
 
 
 def seeds(count: int) -> range:
@@ -77,7 +78,7 @@ def default_cluster(seed: int) -> Json:
 def fault_table(place: Any) -> dict[str, bool]:
     """Returns the program's kinds of fault, and whether each takes a "for"."""
     rows = json.loads(place.run("describe", "faults", "--format", "json").out)["faults"]
-    return {row["name"]: row["why"].startswith('"for"') for row in rows}
+    return {row["name"]: row["why"].startswith('"for"') for row in rows if row["name"] not in SHORTHANDS}
 
 
 def actions(draw: random.Random, settings: Json, clients: list[str]) -> dict[str, Json]:

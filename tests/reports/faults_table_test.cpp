@@ -11,10 +11,10 @@
 
 namespace faults_table_test {
 
-TEST_CASE("describe faults has one row for each kind, in their order") {
+TEST_CASE("describe faults has one row for each kind, in their order, and then three shorthands") {
   const reports::Table table = reports::faults_table();
-  REQUIRE(table.rows.size() == sim::kFaultKinds);
-  for (std::size_t i = 0; i < table.rows.size(); ++i) {
+  REQUIRE(table.rows.size() == sim::kFaultKinds + 3);
+  for (std::size_t i = 0; i < sim::kFaultKinds; ++i) {
     CHECK(table.rows[i].name == sim::name_of(static_cast<sim::FaultKind>(i)));
     CHECK_FALSE(table.rows[i].name.empty());
   }
@@ -39,8 +39,9 @@ TEST_CASE("the example of each kind of fault is one that a scenario may have, an
     for (const scenarios::Problem& problem : result.errors) FAIL_CHECK(scenarios::text_of(problem));
     REQUIRE(result.ok());
     const auto& faults = result.value->faults;
+    const std::string kind = row.name == "isolate" ? "cut" : row.name.ends_with("restart") ? "stop" : row.name;
     CHECK(std::any_of(faults.begin(), faults.end(),
-                      [&](const sim::Fault& fault) { return sim::name_of(fault.kind) == row.name; }));
+                      [&](const sim::Fault& fault) { return sim::name_of(fault.kind) == kind; }));
     if (example.find("\"for\"") != std::string::npos) continue;
     const bool may_last = load(example.substr(0, example.size() - 1) + ", \"for\": \"1s\"}").ok();
     CHECK(may_last == (row.why.find("Takes no \"for\"") == std::string::npos));
