@@ -277,6 +277,9 @@ struct OtherPartitions {
   bool operator==(const OtherPartitions&) const = default;
 };
 
+// The usual delays of a failover, which recordings have confirmed, cover this many partitions.
+inline constexpr std::int32_t kPartitionsOfUsualFailover = 100;
+
 struct ClusterConfig {
   std::vector<BrokerSettings> brokers;  // of broker 1, 2, ...
   std::vector<TopicConfig> topics;
@@ -308,6 +311,11 @@ struct ClusterConfig {
          data_takes_time, fetch_session_partitions);
   bool operator==(const ClusterConfig&) const = default;
 
+  // How many partitions each cost a ZooKeeper controller time when it takes over. The first controller finds no topics.
+  std::int32_t partitions_to_reload(bool is_first_controller = false) const {
+    const std::int32_t beyond = static_cast<std::int32_t>(partitions.size()) - kPartitionsOfUsualFailover;
+    return other_partitions.count + (is_first_controller || beyond < 0 ? 0 : beyond);
+  }
   bool is_kraft() const { return !voters.empty(); }
   // The controllers that a broker or controller asks when it knows no leader of the quorum.
   const Replicas& bootstrap_servers() const {

@@ -125,7 +125,7 @@ struct LeaderAndIsrRequest {
   ControllerEpoch controller_epoch = 0;
   BrokerEpoch broker_epoch = -1;
   SmallVec<LeaderAndIsrPartition, 1> partitions;
-  std::int32_t other_partitions = 0;  // how many unmodelled partitions the request also names
+  std::int32_t other_partitions = 0;  // that cost its receiver time (ClusterConfig::partitions_to_reload)
   FIELDS(controller, controller_epoch, broker_epoch, partitions, other_partitions);
 };
 struct UpdateMetadataPartition {
@@ -142,7 +142,7 @@ struct UpdateMetadataRequest {
   BrokerEpoch broker_epoch = -1;
   Brokers live_brokers;
   SmallVec<UpdateMetadataPartition, 1> partitions;
-  std::int32_t other_partitions = 0;  // how many unmodelled partitions the request also names
+  std::int32_t other_partitions = 0;  // that cost its receiver time (ClusterConfig::partitions_to_reload)
   FIELDS(controller, controller_epoch, broker_epoch, live_brokers, partitions, other_partitions);
 };
 struct StopReplicaPartition {

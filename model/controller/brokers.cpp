@@ -108,7 +108,7 @@ Progress enter(const Context& context, Broker& broker, StartReplicas&) {
     }
     add_leader_and_isr(controller, online, id, false);
   }
-  controller.batch.other_partitions = context.config.other_partitions.count;
+  controller.batch.other_partitions = context.config.partitions_to_reload(controller.epoch <= 1);
   send_batch(context, broker);
   if (context.rules.failover_takes_replicas_offline) then(broker, std::move(offline));
   if (!context.rules.failover_removes_dead_replicas_first) then(broker, StartPartitions{});

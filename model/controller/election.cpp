@@ -16,7 +16,7 @@ NodeId holder(const ZkResponse& response) {
 // The steps of KafkaController.onControllerFailover. The last one that is added runs first.
 void begin_failover(const Context& context, Broker& broker, ControllerEpoch epoch, std::int32_t version) {
   const StartupTimes& times = context.config.startup;
-  const OtherPartitions& others = context.config.other_partitions;
+  const Duration reload = context.config.other_partitions.read * context.config.partitions_to_reload(epoch <= 1);
   Controller& controller = broker.memory.controller;
   controller.epoch = epoch;
   controller.epoch_version = version;
@@ -32,7 +32,7 @@ void begin_failover(const Context& context, Broker& broker, ControllerEpoch epoc
   if (is_slow) then(broker, TakeTime{times.first_office_min, times.first_office_max});
   if (context.rules.recovery.failover_announces_brokers_first) then(broker, AnnounceBrokers{});
   // The requests are pipelined: the controller does not wait for an answer before it sends the next one (KAFKA-5642).
-  if (others.count > 0) then(broker, TakeTime{others.read * others.count, others.read * others.count});
+  if (reload > Duration{}) then(broker, TakeTime{reload, reload});
   then(broker, ListTopics{true});
   then(broker, ListBrokers{true});
   if (is_slow) then(broker, TakeTime{times.first_office_min / 5, times.first_office_max / 5});

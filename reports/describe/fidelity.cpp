@@ -116,9 +116,9 @@ void add_machines(std::vector<TableRow>& rows) {
   rows.push_back(
       {"other-partitions",
        fmt::format(
-           "ZooKeeper mode: the partitions that \"other_partitions\" adds cost a new controller {} each before it "
-           "acts, and every broker {} each in the LeaderAndIsr and in the UpdateMetadata that follow. They have "
-           "no other effect, and a broker that comes back is not told of them.",
+           "ZooKeeper mode: each partition beyond the first 100, and each of \"other_partitions\", costs a new "
+           "controller {} before it acts, and every broker {} in the LeaderAndIsr and in the UpdateMetadata that "
+           "follow. The \"other_partitions\" have no other effect, and a broker that comes back is not told of them.",
            short_seconds(model::OtherPartitions{}.read), short_seconds(links.control_per_partition)),
        "The controller's cost was measured for Kafka 1.1, and earlier versions took twice as long. The brokers' cost "
        "is an estimate. docs/evidence/failover.md has the sources."});

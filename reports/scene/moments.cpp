@@ -271,7 +271,7 @@ void add_refused_writes(const sim::Plan& plan, const sim::CausalRun& run, std::v
 void add_zookeeper_news(const sim::Plan& plan, const sim::CausalRun& run, std::vector<Moment>& moments) {
   constexpr int kWatchesOfStepMax = 3;
   const std::size_t watch = model::Body(model::ZkEvent{}).index();
-  const model::Duration reload = plan.config.other_partitions.read * plan.config.other_partitions.count;
+  const model::Duration reload = plan.config.other_partitions.read * plan.config.partitions_to_reload();
   std::map<std::uint64_t, int> fired;
   for (const sim::CausalEvent& event : run.events) {
     if (event.at.us < 0 || !event.cause.is_event()) continue;

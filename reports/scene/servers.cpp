@@ -96,14 +96,17 @@ void add_watches(const model::ZooKeeper& server, std::vector<ServerView>& views)
 }
 
 std::optional<Progress> reload_of(const Sight& sight, NodeId broker) {
-  const auto& others = sight.plan.config.other_partitions;
+  const model::ClusterConfig& config = sight.plan.config;
+  const auto& others = config.other_partitions;
+  const std::int32_t charged = config.partitions_to_reload();
   const auto& step = std::get<model::Broker>(sight.node(broker)).memory.controller.current;
   const auto* work = step ? std::get_if<model::TakeTime>(&*step) : nullptr;
-  if (work == nullptr || work->min.us == 0 || work->min != others.read * others.count || !sight.is_awake(broker))
+  if (work == nullptr || work->min.us == 0 || work->min != others.read * charged || !sight.is_awake(broker))
     return std::nullopt;
   const model::Duration left = sight.world.due(broker, {model::TimerKind::take_time}).value_or(sight.now) - sight.now;
-  return Progress{std::clamp<std::int64_t>(100 - 100 * left.us / work->min.us, 0, 100),
-                  "loads " + counted(others.count, "partition")};
+  return Progress{
+      std::clamp<std::int64_t>(100 - 100 * left.us / work->min.us, 0, 100),
+      "loads " + counted(charged + (charged > others.count ? model::kPartitionsOfUsualFailover : 0), "partition")};
 }
 
 void add_zookeeper_mode(const Sight& sight, const ServerPast& past, std::vector<ServerView>& views) {
