@@ -9,7 +9,7 @@
 #include "model/rules/releases.h"
 #include "model/rules/rules.h"
 #include "scenarios/json/value_tree.h"
-#include "scenarios/plan/plan_reader.h"
+#include "scenarios/plan/mode_change.h"
 
 namespace playground {
 namespace {
@@ -77,8 +77,8 @@ void rename_metadata_target(const ModeEdits& edits, Value& value, const std::str
 
 // A session timeout that the scenario sets holds in the other mode too, so that only the mode changes.
 void carry_session_timeout(const ModeEdits& edits, Value& cluster) {
-  std::string_view from = "zookeeper.session.timeout.ms", to = "broker.session.timeout.ms";
-  if (!edits.to_kraft) std::swap(from, to);
+  const std::string_view from = scenarios::session_timeout_key(!edits.to_kraft),
+                         to = scenarios::session_timeout_key(edits.to_kraft);
   const Value* config = cluster.find("config");
   const Value* timeout = config == nullptr ? nullptr : config->find(from);
   if (timeout == nullptr || config->find(to) != nullptr) return;

@@ -1,36 +1,64 @@
 #include "scenarios/loader.h"
 
+#include <functional>
+
 #include "scenarios/json/file_kind.h"
 #include "scenarios/json/json_value.h"
+#include "scenarios/json/value_tree.h"
 #include "scenarios/lab/lesson.h"
+#include "scenarios/plan/mode_change.h"
+#include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/vacuous_expectations.h"
 
 namespace scenarios {
 namespace {
 
-bool is_other_mode(const Value& root, const std::string& asked) {
-  const Value* cluster = root.find("cluster");
-  const Value* mode = cluster == nullptr ? nullptr : cluster->find("mode");
+bool is_other_mode(const Value& cluster, const std::string& asked) {
+  const Value* mode = cluster.find("mode");
   return !asked.empty() && asked != (mode == nullptr ? sim::Plan{}.mode : mode->text);
+}
+
+// Typed faults may name the servers of either mode, and --racks places those of the new mode.
+sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems& problems) {
+  sim::Plan::Notes notes;
+  const Value* cluster = root.find("cluster");
+  if (cluster == nullptr || !cluster->is_object()) return notes;
+  const bool changes_mode = is_other_mode(*cluster, options.mode);
+  if (options.without_expectations) {
+    for (const std::string_view key : {"exposes", "lesson"}) erase_member(root, key);
+    if (root.find("expect") != nullptr) std::erase_if(member_in(root, "expect").items, std::not_fn(is_own_invariant));
+  }
+  const Value original = changes_mode ? root : Value{};
+  add_typed_faults(options.edits, root, problems);
+  if (changes_mode) change_mode(options, root, notes);
+  apply_edits(options.edits, root, problems);
+  if (changes_mode) notes.dropped_expectations = keep_portable_expectations(original, options, problems.source(), root);
+  return notes;
 }
 
 }  // namespace
 
-Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view text, const LoadOptions& asked) {
+Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view text, const LoadOptions& options) {
   const Source source(file_name, text);
   Problems problems(source);
   sim::Plan plan;
   auto root = parse_json(problems);
   if (root && !refuse_other_kind(*root, FileKind::scenario, problems)) {
-    apply_edits(asked.edits, *root, problems);
-    LoadOptions options = asked;
-    if (is_other_mode(*root, asked.mode)) options.without_expectations = true;
+    sim::Plan::Notes notes = apply_options(options, *root, problems);
     plan = read_plan(*root, file_name, problems, options);
+    plan.notes = std::move(notes);
     if (!problems.has_errors()) mark_vacuous_expectations(plan);
-    const bool has_lesson = root->find("lesson") != nullptr && !options.without_expectations;
-    if (has_lesson && !problems.has_errors()) check_lesson(*root, plan.file, problems);
+    if (root->find("lesson") != nullptr && !problems.has_errors()) check_lesson(*root, plan.file, problems);
   }
   return problems.finish(std::move(plan));
+}
+
+Value edited_scenario(std::string_view text, const LoadOptions& options) {
+  const Source source("", text);
+  Problems problems(source);
+  Value root = tree_of_json(text);
+  apply_options(options, root, problems);
+  return root;
 }
 
 Result<sim::Plan> load_scenario_file(const std::string& path, const LoadOptions& options) {

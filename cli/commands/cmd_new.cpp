@@ -109,12 +109,8 @@ std::optional<std::string> edited_text(const std::string& name, const std::strin
   options.edits = edits;
   const auto plan = name.empty() ? load_plan("", options) : scenarios::load_scenario(name, text, options);
   print_problems(plan.errors);
-  const scenarios::Source source(name, text);
-  scenarios::Problems problems(source);
-  std::optional<scenarios::Value> root = scenarios::parse_json(problems);
-  if (!plan.ok() || !root) return std::nullopt;
-  scenarios::apply_edits(edits, *root, problems);
-  return scenarios::json_text_of(*root) + "\n";
+  if (!plan.ok()) return std::nullopt;
+  return scenarios::json_text_of(scenarios::edited_scenario(text, options)) + "\n";
 }
 
 int new_command(const NewArguments& arguments) {

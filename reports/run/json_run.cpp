@@ -130,6 +130,8 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   json.member("verdict", sim::name_of(outcome.verdict));
   json.member("exit", sim::exit_code(outcome.verdict));
   write_expectations(json, plan, outcome);
+  json.list("dropped_expectations", plan.notes.dropped_expectations);
+  json.list("notes", plan.notes.sentences);
   write_invariants(json, plan, outcome);
   write_gaps(json, plan, outcome);
   write_clients(json, plan, outcome);

@@ -272,6 +272,24 @@ std::string consumer_text(const sim::Plan& plan, const model::ConsumerConfig& co
   return text;
 }
 
+std::vector<std::string> note_lines(const sim::Plan& plan) {
+  std::vector<std::string> lines = plan.notes.sentences;
+  if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
+    lines.push_back(fmt::format("{} dropped in {} mode: {}", counted(std::ssize(dropped), "expectation"), plan.mode,
+                                joined(dropped, "; ")));
+  return lines;
+}
+
+std::string unplaced_text(const sim::Plan& plan) {
+  const model::ClusterConfig& config = plan.config;
+  if (config.racks.empty()) return "";
+  std::vector<model::NodeId> servers;
+  if (!config.is_kraft()) servers.push_back(model::kZooKeeper);
+  for (std::int32_t number = 1; number <= config.controllers; ++number) servers.push_back(config.controller(number));
+  std::erase_if(servers, [&](model::NodeId server) { return !plan.place_of(server).empty(); });
+  return servers.empty() ? "" : "no rack's failure hits " + names_of(servers, config);
+}
+
 std::string timeouts_text(const sim::Plan& plan) {
   const model::ClusterConfig& config = plan.config;
   if (!config.is_kraft())

@@ -85,7 +85,8 @@ std::string racks_text(const sim::Plan& plan) {
         there.size() <= kNodesNamed ? joined(there, " ") : fmt::format("{} brokers", there.size());
     name += (there.empty() ? "" : " " + listed_brokers) + others[name];
   }
-  return joined(names, ", ");
+  const std::string unplaced = unplaced_text(plan);
+  return joined(names, ", ") + (unplaced.empty() ? "" : "; " + unplaced);
 }
 
 std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
@@ -122,6 +123,7 @@ std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const Tex
     text += paint(padded(name, kRowIndent), Ink::dim, options.colour);
     append_parts(text, values, kRowIndent, options.columns);
   }
+  for (const std::string& line : note_lines(plan)) row("note", one_line(line));
   return text;
 }
 
@@ -256,6 +258,8 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
   if (outcome.has_figures) text += "\n";
   std::vector<std::string> parts = findings_of(outcome);
   if (outcome.expectations.empty()) parts.pop_back();
+  if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
+    parts.push_back(counted(std::ssize(dropped), "expectation") + " dropped");
   parts.push_back(is_verbose ? invariants_text(plan, outcome) : invariants_in_brief(outcome));
   const std::int64_t named_loss = outcome.verdict == sim::Verdict::passed ? lost_with_reason(outcome) : 0;
   for (std::string& harm : harms_in_brief(plan, outcome, named_loss)) parts.push_back(std::move(harm));

@@ -9,6 +9,7 @@
 #include "reports/run/harm_table.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/limits.h"
+#include "reports/run/settings.h"
 #include "reports/run/verdict.h"
 #include "reports/story/fault_words.h"
 #include "reports/text/colour.h"
@@ -126,8 +127,8 @@ void fold_harms(TestedScenario& scenario, const sim::Plan& plan, const sim::Outc
   scenario.harm_text = joined(harms_in_brief(plan, outcome, lost_with_reason(outcome)), " · ");
 }
 
-// A fault of the boot stands in no file.
-bool is_written(const sim::Fault& fault) { return fault.line > 0; }
+// A fault of the boot stands in no file, and comes before the faults of --fault.
+bool is_written(const sim::Fault& fault) { return fault.line > 0 || fault.at.us >= 0; }
 
 int severity(sim::Verdict verdict) {
   switch (verdict) {
@@ -231,6 +232,7 @@ void write_scenario(JsonWriter& json, const TestedScenario& scenario) {
     json.member("seed", scenario.verdict_seed);
     json.member("events", scenario.events);
     write_checks(json, "expectations", scenario, Check::Kind::expectation);
+    json.list("dropped_expectations", scenario.dropped_expectations);
     write_checks(json, "faults", scenario, Check::Kind::fault);
     write_checks(json, "invariants", scenario, Check::Kind::invariant);
     json.key("lost");
@@ -252,6 +254,8 @@ TestedScenario scenario_of(const sim::Plan& plan, std::string file, const EntryP
   TestedScenario scenario;
   scenario.file = std::move(file);
   scenario.title = plan.title;
+  scenario.dropped_expectations = plan.notes.dropped_expectations;
+  for (const std::string& line : note_lines(plan)) scenario.caveats.insert("note: " + line);
   std::size_t next = 0;
   for (const sim::Expectation& row : plan.expectations) {
     scenario.expects_harms |= row.form == sim::Expectation::Form::harm;

@@ -62,7 +62,8 @@ struct TestedScenario {
   std::vector<sim::Episode> harms;
   std::uint64_t harm_seed = UINT64_MAX;
   std::string harm_text;
-  std::set<std::string> caveats;  // of all seeds
+  std::set<std::string> caveats;                  // of all seeds
+  std::vector<std::string> dropped_expectations;  // by --mode
   sim::HarmSpread spread;
   bool expects_harms = false;  // only then does the text show the spread
 };

@@ -117,7 +117,7 @@ void read_finding(const Value& value, sim::Plan::Finding& finding, Problems& pro
   finding = {text("title"), text("cause"), text("fix")};
 }
 
-void read_header(const Value& root, const LoadOptions& options, sim::Plan& plan, Problems& problems) {
+void read_header(const Value& root, sim::Plan& plan, Problems& problems) {
   if (const Value* title = root.find("title")) plan.title = read_text(*title, "\"title\"", problems).value_or("");
   if (const Value* story = root.find("story")) plan.story = read_text(*story, "\"story\"", problems).value_or("");
   if (const Value* finding = root.find("finding")) read_finding(*finding, plan.finding, problems);
@@ -130,7 +130,7 @@ void read_header(const Value& root, const LoadOptions& options, sim::Plan& plan,
   if (const Value* seed = root.find("seed")) {
     plan.seed = static_cast<std::uint64_t>(read_integer(*seed, "\"seed\"", 0, INT64_MAX, problems).value_or(1));
   }
-  const Value* exposes = options.without_expectations ? nullptr : root.find("exposes");
+  const Value* exposes = root.find("exposes");
   if (exposes != nullptr) read_exposes(*exposes, plan, problems);
 }
 
@@ -289,7 +289,7 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
     return;
   }
   check_members(root, kScenarioKeys, "a scenario", std::nullopt, problems);
-  read_header(root, options, plan, problems);
+  read_header(root, plan, problems);
   ClusterParts parts;
   parts.whole = &root;
   parts.asked_mode = options.mode;
@@ -316,7 +316,7 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
   std::vector<sim::Start> pinned;
   if (const Value* pins = root.find("pins")) pinned = read_boot_pins(*pins, names, plan, problems);
   if (const Value* faults = root.find("faults")) read_faults(*faults, names, plan, problems);
-  const Value* expect = options.without_expectations ? nullptr : root.find("expect");
+  const Value* expect = root.find("expect");
   if (expect != nullptr) read_expectations(*expect, names, plan, problems);
   if (const Value* cluster = root.find("cluster")) read_start_state(*cluster, !options.mode.empty(), plan, problems);
   if (has_unread_topics(root, problems)) {

@@ -20,7 +20,7 @@ struct LoadOptions {
   std::string mode;                       // "zookeeper" or "kraft", which comes before the file's; empty: the file's
   std::string version;                    // the same: "3.9", "3.7.1", "7.6" of Confluent Platform
   std::vector<std::string> without = {};  // changes of Kafka that are put back, by id
-  // "expect" and "exposes" are left unread, as they are in a mode that is not the file's.
+  // load_scenario() ignores "exposes", "lesson", and all of "expect" except the named invariants.
   bool without_expectations = false;
   // The "key=value" of each `--set`. The loader takes only the feature level from them, because the rules and the
   // defaults depend on it. The caller gives all of them to apply_setting() afterwards, which reports their mistakes.

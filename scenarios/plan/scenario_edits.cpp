@@ -8,13 +8,14 @@
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/plan_reader.h"
+#include "scenarios/plan/rack_edits.h"
 #include "scenarios/plan/rolling_restart.h"
 #include "scenarios/plan/spoken.h"
 
 namespace scenarios {
 namespace {
 
-constexpr std::int64_t kDefaultBrokers = 3, kLetters = 26, kLargestCount = 1'000'000;
+constexpr std::int64_t kDefaultBrokers = 3, kLargestCount = 1'000'000;
 
 Value without_place(Value tree) {
   Value nowhere;
@@ -65,32 +66,23 @@ void edit_topics(const ScenarioEdits& edits, Value& cluster, Problems& problems)
   }
 }
 
-void edit_brokers(const ScenarioEdits& edits, Value& cluster, Problems& problems) {
-  if (edits.brokers.empty() && edits.racks.empty()) return;
-  const std::string option = edits.racks.empty() ? "--brokers" : "--racks";
-  if (const Value* racks = cluster.find("racks")) {
-    return problems.error("conflict", *racks, option + " conflicts with the racks that the file lists",
-                          R"(change "racks" in the file, or remove it and use --racks)");
-  }
+void edit_brokers(const std::string& count, Value& cluster, Problems& problems) {
   if (const Value* ids = cluster.find("brokers"); ids != nullptr && ids->is_array()) {
-    return problems.error("conflict", *ids, option + " conflicts with the broker ids that the file lists",
+    return problems.error("conflict", *ids, "--brokers conflicts with the broker ids that the file lists",
                           "change the file instead");
   }
-  if (!edits.brokers.empty()) member_in(cluster, "brokers") = typed_value(edits.brokers);
-  if (edits.racks.empty()) return;
-  const Value* given = cluster.find("brokers");
-  if (given != nullptr && (given->integer < 1 || given->integer > static_cast<std::int64_t>(kMembersMax)))
-    return;  // the loader reports it
-  const std::int64_t brokers = given == nullptr ? kDefaultBrokers : given->integer;
-  const auto count = read_integer(typed_value(edits.racks), "--racks", 1, std::min(brokers, kLetters), problems);
-  if (!count) return;
-  Value racks = tree_of_json("{}");
-  for (std::int64_t id = 1; id <= brokers; ++id) {
-    Value& rack = member_in(racks, std::string(1, static_cast<char>('a' + (id - 1) % *count)));
-    rack.kind = Value::Kind::array;
-    rack.items.push_back(typed_value(std::to_string(id)));
+  member_in(cluster, "brokers") = typed_value(count);
+}
+
+void edit_servers(const ScenarioEdits& edits, Value& cluster, Problems& problems) {
+  if (edits.brokers.empty() && edits.racks.empty()) return;
+  if (lists_brokers_in_racks(cluster)) {
+    const std::string option = edits.racks.empty() ? "--brokers" : "--racks";
+    return problems.error("conflict", *cluster.find("racks"), option + " conflicts with the racks that the file lists",
+                          R"(change "racks" in the file, or remove it and use --racks)");
   }
-  member_in(cluster, "racks") = without_place(std::move(racks));
+  if (!edits.brokers.empty()) edit_brokers(edits.brokers, cluster, problems);
+  if (!edits.racks.empty()) spread_over_racks(typed_value(edits.racks), cluster, problems);
 }
 
 Value& list_in(Value& root, std::string_view key) {
@@ -109,35 +101,19 @@ void edit_rate(const std::string& rate, Value& root, Problems& problems) {
     problems.error("conflict", typed_value(rate), "--rate needs a producer, and the scenario has none");
 }
 
-// The run leaves half a minute for the recovery from the last fault.
-std::int64_t default_seconds(const ScenarioEdits& edits) {
-  model::Duration last = model::seconds(30);
-  const Source source("", "");
-  Problems ignored(source);
-  for (const std::string& words : edits.faults) {
-    const Value fault = typed_fault(words).value_or(Value{});
-    const auto length = [&](std::string_view key, model::Duration otherwise) {
-      const Value* value = fault.find(key);
-      return value == nullptr ? otherwise : read_duration(*value, key, {{0}, kUntilMax}, ignored).value_or(otherwise);
-    };
-    const std::int64_t turns =
-        fault.find(kRollingRestart) == nullptr ? 0 : std::max(count_or(edits.brokers, 1), kDefaultBrokers) - 1;
-    last = std::max(last, length("at", {}) + length("for", turns > 0 ? kRestartDowntime : model::Duration{}) +
-                              length("every", kRestartInterval) * turns);
-  }
-  return std::min(last + model::seconds(30), kUntilMax).us / 1'000'000;
-}
-
 }  // namespace
 
 void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems) {
   const Value* cluster = root.find("cluster");
   if (!edits.any() || cluster == nullptr || !cluster->is_object()) return;
   erase_member(root, "lesson");  // its answers belong to another run
-  edit_brokers(edits, member_in(root, "cluster"), problems);
+  edit_servers(edits, member_in(root, "cluster"), problems);
   edit_topics(edits, member_in(root, "cluster"), problems);
   if (!edits.rate.empty()) edit_rate(edits.rate, root, problems);
   if (!edits.until.empty()) member_in(root, "until") = typed_value(edits.until);
+}
+
+void add_typed_faults(const ScenarioEdits& edits, Value& root, Problems& problems) {
   for (const std::string& words : edits.faults) {
     std::optional<Value> fault = typed_fault(words);
     if (fault && (fault->find("at") != nullptr || fault->find("when") != nullptr)) {
@@ -150,6 +126,26 @@ void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems) {
   }
 }
 
+std::int64_t default_seconds(const ScenarioEdits& edits, std::int64_t brokers) {
+  model::Duration last = model::seconds(30);
+  const Source source("", "");
+  Problems ignored(source);
+  for (const std::string& words : edits.faults) {
+    const Value fault = typed_fault(words).value_or(Value{});
+    const auto length = [&](std::string_view key, model::Duration otherwise) {
+      const Value* value = fault.find(key);
+      return value == nullptr ? otherwise : read_duration(*value, key, {{0}, kUntilMax}, ignored).value_or(otherwise);
+    };
+    const std::int64_t turns =
+        fault.find(kRollingRestart) == nullptr ? 0 : std::max(count_or(edits.brokers, brokers), kDefaultBrokers) - 1;
+    last = std::max(
+        last, length("at", {}) +
+                  length("for", turns > 0 || fault.find("restart") != nullptr ? kRestartDowntime : model::Duration{}) +
+                  length("every", kRestartInterval) * turns);
+  }
+  return std::min(last + model::seconds(30), kUntilMax).us / 1'000'000;
+}
+
 std::string default_scenario(const ScenarioEdits& edits, std::string_view mode) {
   const std::int64_t replicas =
       count_or(edits.replicas, std::min(count_or(edits.brokers, kDefaultBrokers), kDefaultBrokers));
@@ -159,7 +155,7 @@ std::string default_scenario(const ScenarioEdits& edits, std::string_view mode) 
          std::to_string(replicas) + R"(, "config": {"min.insync.replicas": )" + (replicas > 2 ? "2" : "1") + "}}}}," +
          R"("clients": [{"producer": "p1", "acks": "all", "rate": "100/s", "keys": 1000},)" +
          R"({"consumer": "app", "config": {"auto.offset.reset": "earliest"}}], "faults": [], "until": ")" +
-         std::to_string(default_seconds(edits)) + "s\"}";
+         std::to_string(default_seconds(edits, kDefaultBrokers)) + "s\"}";
 }
 
 }  // namespace scenarios

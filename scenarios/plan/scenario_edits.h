@@ -27,14 +27,18 @@ inline constexpr auto kEditOptions = std::to_array<EditOption>({
     {"--brokers", "N", "the number of brokers", &ScenarioEdits::brokers},
     {"--partitions", "N", "the number of partitions of each topic", &ScenarioEdits::partitions},
     {"--replicas", "N", "the number of replicas of each partition", &ScenarioEdits::replicas},
-    {"--racks", "N", "spread the brokers over the racks a, b, c, ...", &ScenarioEdits::racks},
+    {"--racks", "N", "spread the brokers and controllers over the racks a, b, c, ...", &ScenarioEdits::racks},
     {"--rate", "RATE", "the rate of each producer, such as 500/s or 5MB/s", &ScenarioEdits::rate},
     {"--until", "TIME", "when the run ends, such as 5m", &ScenarioEdits::until},
 });
 
-// The values that it adds have no place in the file, so their problems have line 0. An option that contradicts the
+// The values that these add have no place in the file, so their problems have line 0. An option that contradicts the
 // file is the problem "conflict".
-void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems);
+void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems);  // except for the faults
+void add_typed_faults(const ScenarioEdits& edits, Value& root, Problems& problems);
+
+// Returns an end of the run that leaves half a minute for the recovery from the last typed fault.
+std::int64_t default_seconds(const ScenarioEdits& edits, std::int64_t brokers);
 
 // Returns the scenario that the options edit if there is no file: a KRaft cluster with one topic, a producer with keys
 // and a consumer. Its replication and its end fit the options.

@@ -208,7 +208,13 @@ struct Plan {
   std::string title, story;
   struct Finding {
     std::string title, cause, fix;
-  } finding;                         // of the audit that wrote the scenario; otherwise empty
+  } finding;  // of the audit that wrote the scenario; otherwise empty
+  // What the options have changed beyond their own words. A run does not depend on this, but its report must show it.
+  struct Notes {
+    std::vector<std::string> sentences;
+    std::vector<std::string> dropped_expectations;  // they are about the scenario's own mode
+    std::string carried_key;                        // the other mode's key has got the value of this setting
+  } notes;
   std::string file;                  // name of the scenario, without folders
   std::string mode = "zookeeper";    // where the cluster keeps its metadata, as the scenario says
   std::string version = "3.9";       // of Kafka, with the patch number where the scenario has one

@@ -239,6 +239,7 @@ TEST_CASE("entries on one line keep their columns apart, entries of the boot are
   plan.expectations.assign(2, plan.expectations[0]);
   sim::Fault boot;
   boot.kind = sim::FaultKind::create_topic;
+  boot.at.us = -3'000'000;
   plan.faults.insert(plan.faults.begin(), boot);
   const TestedScenario scenario = reports::scenario_of(plan, "x.json", {{{31, 5}, {31, 44}}, {{20, 5}}, {}});
   REQUIRE(scenario.checks.size() == 3 + count_promises());
