@@ -20,6 +20,11 @@ using sim::kBadScenario, sim::kGood, sim::kInternal, sim::kInterrupted, sim::kNo
 enum class Format : std::uint8_t { text, json, jsonl, junit, github, markdown, html };
 enum class Colour : std::uint8_t { automatic, always, never };
 
+struct RealCluster {
+  std::string story;                     // the text of a scenario
+  std::vector<std::string> assumptions;  // what the files leave open
+};
+
 struct RunArguments {
   std::string program = "fencepost";  // as it was called, for commands that can be repeated
   std::vector<std::string> files;
@@ -35,7 +40,11 @@ struct RunArguments {
   std::string invariants_text;        // of that file
   std::string mode, version;          // in place of the file's; empty: as the file says
   std::vector<std::string> without;   // changes of Kafka that are put back, by id
-  scenarios::ScenarioEdits edits;     // with them, an empty name in `files` is the default scenario
+  scenarios::ScenarioEdits edits;
+  // An empty name in `files` stands for the cluster of these files, or else for the default cluster.
+  std::vector<std::string> from;
+  std::string topics;
+  std::optional<RealCluster> cluster;  // read from them once; nullopt if that has failed
   // Of diff's B: how many of its settings and defects are A's as well. The others come from --set-b and --defect-b.
   std::string suffix;
   std::size_t shared_settings = 0, shared_defects = 0;
@@ -43,6 +52,9 @@ struct RunArguments {
   Format format = Format::text;
   Colour colour = Colour::automatic;
   bool verbose = false;  // wall-clock figures on standard error even where it is no terminal
+
+  bool has_cluster_files() const { return !from.empty() || !topics.empty(); }
+  bool describes_scenario() const { return edits.any() || has_cluster_files(); }
 };
 
 struct StepArguments {
@@ -70,20 +82,6 @@ struct SearchArguments {
   std::string baseline;  // an earlier build of the program; empty: none
   int failures = 2, runs = 10'000, shard = 1, shards = 1;
   bool finds_all = false, keeps_record = false;
-};
-
-struct NewArguments {
-  std::string program = "fencepost";
-  std::string name;  // of the file, with or without ".json"
-  // A template or a scenario of the library, or the properties of a cluster's processes; none: the first template.
-  std::vector<std::string> from;
-  std::string topics;                     // file with the output of kafka-topics.sh --describe; empty: none
-  std::string version;                    // of known_versions(); empty: what the files say
-  std::string story;                      // of cluster_stories(); empty: a crash and an attack
-  std::optional<std::string> story_text;  // as typed; --story without a name lists the stories
-  scenarios::ScenarioEdits edits;
-  bool list = false;
-  bool list_stories = false;
 };
 
 struct LabArguments {

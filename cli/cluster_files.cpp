@@ -10,12 +10,10 @@
 #include "cli/standard_input.h"
 #include "cli/templates.h"
 #include "model/base/lower_case.h"
-#include "scenarios/audit/audit.h"
 #include "scenarios/cluster/readers/cluster_input.h"
 #include "scenarios/cluster/readers/file_kinds.h"
 #include "scenarios/cluster/readers/topic_description.h"
 #include "scenarios/loader.h"
-#include "scenarios/write/writer.h"
 
 namespace cli {
 namespace {
@@ -131,20 +129,29 @@ void leave_out_bystanders(const std::string& command, scenarios::ClusterFiles& f
   tell_left_out(command, "", left_out);
 }
 
-std::string text_of_assumptions(const scenarios::DescribedCluster& cluster) {
+std::optional<bool> eligible_leader_replicas_in(const std::vector<std::string>& settings) {
+  std::optional<bool> is_on;
+  for (const std::string& setting : settings) {
+    if (setting.starts_with("eligible.leader.replicas.version=")) is_on = !setting.ends_with("=0");
+  }
+  return is_on;
+}
+
+std::vector<std::string> assumptions_of(const scenarios::DescribedCluster& cluster) {
   const scenarios::KafkaRelease& release = cluster.release;
-  std::string text;
+  std::vector<std::string> lines;
   if (!cluster.release_doubt.empty()) {
     const auto adds_elr = [&](const scenarios::KafkaRelease& other) {
       return other.version == release.version && other.has_eligible_leader_replicas;
     };
     const bool leaves_out_elr =
         !release.has_eligible_leader_replicas && std::ranges::any_of(cluster.plausible, adds_elr);
-    text += "assumed: Kafka " + release.version + " in " + (release.mode == "kraft" ? "KRaft" : "ZooKeeper") + " mode" +
-            (leaves_out_elr ? ", without eligible leader replicas" : "") + " (" + cluster.release_doubt + ")\n";
+    lines.push_back("assumed: Kafka " + release.version + " in " + (release.mode == "kraft" ? "KRaft" : "ZooKeeper") +
+                    " mode" + (leaves_out_elr ? ", without eligible leader replicas" : "") + " (" +
+                    cluster.release_doubt + ")");
   }
-  for (const std::string& assumption : cluster.assumptions) text += "assumed: " + assumption + "\n";
-  return text;
+  for (const std::string& assumption : cluster.assumptions) lines.push_back("assumed: " + assumption);
+  return lines;
 }
 
 }  // namespace
@@ -191,29 +198,38 @@ std::optional<scenarios::DescribedCluster> described_cluster(const scenarios::Cl
   return std::move(made.value);
 }
 
+bool names_scenario_file(const RunArguments& run) {
+  return run.from.size() == 1 && run.topics.empty() && run.from.front().ends_with(".json") &&
+         load_plan(run.from.front(), {}).ok();
+}
+
+void choose_release(const RunArguments& run, scenarios::ClusterFiles& files) {
+  files.version = run.version;
+  files.mode = run.mode;
+  files.has_eligible_leader_replicas = eligible_leader_replicas_in(run.settings);
+  // If the files have the other mode, --mode asks what would happen after a migration. The loader then changes the
+  // mode.
+  if (!run.mode.empty() && !scenarios::describe_cluster(files).ok()) files.mode.clear();
+}
+
 std::vector<std::string> story_names() {
   std::vector<std::string> names;
   for (const scenarios::ClusterStoryName& row : scenarios::cluster_stories()) names.emplace_back(row.name);
   return names;
 }
 
-std::optional<ClusterScenarios> scenarios_of_files(const NewArguments& arguments, int& exit, bool with_attack) {
-  // Only `new` asks for the attack.
-  std::optional<scenarios::ClusterFiles> files =
-      read_cluster_files(with_attack ? "new" : "audit", arguments.from, arguments.topics);
+std::optional<RealCluster> real_cluster(const char* command, const RunArguments& run, const std::string& story,
+                                        int& exit) {
+  std::optional<scenarios::ClusterFiles> files = read_cluster_files(command, run.from, run.topics);
   exit = kBadScenario;
   if (!files) return std::nullopt;
-  files->version = arguments.version;
+  choose_release(run, *files);
   for (const scenarios::ClusterStoryName& row : scenarios::cluster_stories()) {
-    if (row.name == arguments.story) files->wanted = row.scenario;
+    if (row.name == story) files->wanted = row.scenario;
   }
   const std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
   if (!described) return std::nullopt;
-  ClusterScenarios made{described->scenario, "", text_of_assumptions(*described)};
-  if (!arguments.story.empty() || !with_attack) return made;
-  const sim::Plan cluster = *scenarios::load_scenario("cluster", made.story).value;
-  made.attack = scenarios::worst_loss(cluster, scenarios::scenario_of(cluster, scenarios::tree_of_json(made.story)));
-  return made;
+  return RealCluster{described->scenario, assumptions_of(*described)};
 }
 
 }  // namespace cli

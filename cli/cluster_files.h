@@ -1,4 +1,4 @@
-// Files of a real cluster, for `new` and `audit`.
+// Files of a real cluster, which --from names.
 #pragma once
 
 #include <optional>
@@ -14,6 +14,9 @@ namespace cli {
 // .properties, has a slash, is there, or is standard input.
 bool is_cluster_file(const std::string& name);
 
+// Whether --from names nothing but one file with a valid scenario.
+bool names_scenario_file(const RunArguments& run);
+
 // What --story takes.
 std::vector<std::string> story_names();
 
@@ -23,15 +26,15 @@ std::vector<std::string> story_names();
 std::optional<scenarios::ClusterFiles> read_cluster_files(const char* command, const std::vector<std::string>& from,
                                                           const std::string& topics);
 
+// Lets --kafka-version, --mode and --set settle what the files leave open.
+void choose_release(const RunArguments& run, scenarios::ClusterFiles& files);
+
 // Calls describe_cluster() and prints its errors and warnings. If the result is nullopt, `exit` says why.
 std::optional<scenarios::DescribedCluster> described_cluster(const scenarios::ClusterFiles& files, int& exit);
 
-struct ClusterScenarios {
-  std::string story;   // text of the scenario that was asked for; otherwise a leader dies and returns
-  std::string attack;  // of the one that goes for acknowledged records; may be empty, and is if a story was asked for
-  std::string assumed{};  // lines that say what the files left open
-};
-// What is made of them; what there is to say about the files, on standard error. Empty: `exit` says why.
-std::optional<ClusterScenarios> scenarios_of_files(const NewArguments& arguments, int& exit, bool with_attack = true);
+// Reads the files of --from and --topics. `story` is one of story_names(), or empty for the crash of a leader. Prints
+// the problems. If the result is nullopt, `exit` says why.
+std::optional<RealCluster> real_cluster(const char* command, const RunArguments& run, const std::string& story,
+                                        int& exit);
 
 }  // namespace cli

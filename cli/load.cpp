@@ -11,7 +11,9 @@
 #include "cli/paths.h"
 #include "cli/standard_input.h"
 #include "model/rules/defect.h"
+#include "reports/run/settings.h"
 #include "reports/text/escape.h"
+#include "scenarios/cluster/what_if.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/loader.h"
@@ -19,6 +21,8 @@
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/spoken.h"
 #include "scenarios/plan/vacuous_expectations.h"
+#include "scenarios/write/random_cluster.h"
+#include "scenarios/write/writer.h"
 
 namespace cli {
 namespace {
@@ -109,9 +113,10 @@ bool plant(const RunArguments& arguments, sim::Plan& plan) {
 
 bool set(const RunArguments& arguments, sim::Plan& plan) {
   bool is_good = true;
-  for (std::size_t i = 0; i < arguments.settings.size(); ++i) {
+  std::vector<std::vector<scenarios::Problem>> problems = scenarios::apply_settings(plan, arguments.settings);
+  for (std::size_t i = 0; i < problems.size(); ++i) {
     const bool is_shared = i < arguments.shared_settings;
-    for (scenarios::Problem& problem : scenarios::apply_setting(plan, arguments.settings[i])) {
+    for (scenarios::Problem& problem : problems[i]) {
       const bool is_warning = problem.severity == scenarios::Problem::Severity::warning;
       if (!is_shared) problem.file += arguments.suffix;
       if (!is_warning || !is_shared) print_error(scenarios::text_of(problem) + "\n");
@@ -144,22 +149,88 @@ void print_problems(const std::vector<scenarios::Problem>& problems) {
   for (const scenarios::Problem& problem : problems) print_error(scenarios::text_of(problem) + "\n");
 }
 
-scenarios::Result<sim::Plan> load_plan(const std::string& path, const scenarios::LoadOptions& options) {
-  if (path.empty() && options.edits.any()) {
-    auto result =
-        scenarios::load_scenario(shown_name(path), scenarios::default_scenario(options.edits, options.mode), options);
-    for (auto* problems : {&result.errors, &result.warnings}) {
-      for (scenarios::Problem& problem : *problems) {
-        problem.line = 0;  // nobody has seen that text
-        if (problem.message.find("KRaft mode") != std::string::npos) problem.hint = "add --mode zookeeper";
-      }
-    }
-    return result;
+Found scenarios_to_run(const RunArguments& arguments) {
+  if (arguments.files != std::vector{std::string()}) return find_scenarios(arguments.files);
+  Found found;
+  found.files = arguments.files;
+  return found;
+}
+
+void print_notes(const sim::Plan& plan) {
+  for (const std::string& line : reports::note_lines(plan))
+    print_error(reports::one_line(plan.file + ": note: " + line) + "\n");
+}
+
+scenarios::Result<std::string> base_text(const std::string& path, const RunArguments& arguments) {
+  if (!path.empty()) {
+    scenarios::Result<std::string> text = read_input(path, scenarios::kTextBytesMax);
+    explain_missing(path, text.errors);
+    return text;
   }
-  scenarios::Result<std::string> text = read_input(path, scenarios::kTextBytesMax);
-  if (text.ok()) return scenarios::load_scenario(shown_name(path), *text.value, options);
-  explain_missing(path, text.errors);
-  return {{}, std::move(text.errors), {}};
+  if (arguments.cluster) return {scenarios::what_if_scenario(arguments.cluster->story, arguments.edits), {}, {}};
+  if (arguments.has_cluster_files()) {
+    scenarios::Problem problem;
+    problem.file = "--from";
+    problem.code = "no-cluster";
+    problem.message = "these files give no cluster";
+    return {{}, {problem}, {}};
+  }
+  const bool lacks_kraft =
+      !arguments.version.empty() && scenarios::modes_of(arguments.version) == model::Modes::zookeeper;
+  return {scenarios::default_scenario(arguments.edits, lacks_kraft ? "zookeeper" : "kraft"), {}, {}};
+}
+
+scenarios::Result<sim::Plan> load_plan(const std::string& path, const RunArguments& arguments,
+                                       bool without_expectations) {
+  scenarios::Result<std::string> text = base_text(path, arguments);
+  if (!text.value) return {{}, std::move(text.errors), {}};
+  scenarios::LoadOptions options = load_options(arguments);
+  options.without_expectations = without_expectations;
+  scenarios::Result<sim::Plan> result = scenarios::load_scenario(shown_name(path), *text.value, options);
+  if (!path.empty()) return result;
+  for (auto* problems : {&result.errors, &result.warnings}) {
+    for (scenarios::Problem& problem : *problems) {
+      problem.line = 0;  // nobody has seen that text
+      if (problem.message.find("KRaft mode") != std::string::npos && arguments.mode.empty())
+        problem.hint = "add --mode zookeeper";
+    }
+  }
+  if (result.value && arguments.cluster) {
+    std::ranges::copy(arguments.cluster->assumptions, std::back_inserter(result.value->notes.sentences));
+  }
+  return result;
+}
+
+int exit_of_refusal(const std::string& path, const RunArguments& arguments) {
+  if (path.empty()) return arguments.has_cluster_files() && !arguments.cluster ? kBadScenario : kUsage;
+  RunArguments unedited = arguments;
+  unedited.edits = {};
+  if (!arguments.edits.any() || !load_plan(path, unedited).ok()) return kBadScenario;
+  print_error("fencepost: the file is valid, but not with" + reports::one_line(changes_of(arguments)) + "\n");
+  return kUsage;
+}
+
+std::string saved_scenario(const std::string& text, const RunArguments& arguments, const sim::Plan& plan) {
+  scenarios::Value scenario = scenarios::edited_scenario(text, load_options(arguments));
+  erase_member(scenario, "lesson");  // its answers belong to another run
+  scenarios::write_options(plan, load_options(arguments), scenario);
+  if (arguments.seed) member_in(scenario, "seed") = scenarios::tree_of_json(std::to_string(*arguments.seed));
+  std::vector<std::string> typed;
+  for (const sim::Expectation& row : plan.expectations) {
+    if (row.is_invariant() && row.line == 0) typed.push_back(row.json);
+  }
+  typed.insert(typed.end(), arguments.expect.begin(), arguments.expect.end());
+  for (const std::string& words : arguments.never) typed.push_back("never " + words);
+  for (const std::string& words : typed) {
+    const scenarios::Value entry = scenarios::tree_of_json(scenarios::json_of_expectation(words).value.value());
+    scenarios::Value& list = member_in(scenario, "expect");
+    list.kind = scenarios::Value::Kind::array;
+    std::erase_if(list.items, [name = entry.find("name")](const scenarios::Value& known) {
+      return name != nullptr && known.find("name") != nullptr && known.find("name")->text == name->text;
+    });
+    list.items.push_back(entry);
+  }
+  return scenarios::json_text_of(scenario) + "\n";
 }
 
 std::vector<scenarios::Problem> add_own_invariants(const RunArguments& arguments, sim::Plan& plan) {
@@ -198,26 +269,18 @@ scenarios::LoadOptions load_options(const RunArguments& arguments) {
   return {arguments.mode, arguments.version, arguments.without, false, arguments.settings, arguments.edits};
 }
 
-LoadedPlans load_plans(const RunArguments& arguments, bool without_expectations) {
+LoadedPlans load_plans(const RunArguments& arguments, Notes notes, bool without_expectations) {
   LoadedPlans loaded;
-  scenarios::LoadOptions options = load_options(arguments);
-  options.without_expectations = without_expectations;
   for (const std::string& path : arguments.files) {
-    scenarios::Result<sim::Plan> result = load_plan(path, options);
+    scenarios::Result<sim::Plan> result = load_plan(path, arguments, without_expectations);
     print_problems(result.errors);
     print_problems(result.warnings);
     if (!result.ok()) {
-      loaded.exit = kBadScenario;
-      scenarios::LoadOptions unedited = options;
-      unedited.edits = {};
-      if (options.edits.any() && (path.empty() || load_plan(path, unedited).ok())) {
-        if (!path.empty())
-          print_error("fencepost: the file is valid, but not with" + reports::one_line(changes_of(arguments)) + "\n");
-        loaded.exit = kUsage;
-      }
+      loaded.exit = exit_of_refusal(path, arguments);
       continue;
     }
     sim::Plan& plan = *result.value;
+    if (notes == Notes::printed) print_notes(plan);
     if (arguments.seed) plan.seed = *arguments.seed;
     const model::HeldRules rules = plan.rules;
     const std::vector<sim::ClientVersion> clients = plan.clients;
@@ -249,7 +312,9 @@ std::string repeat_command(const RunArguments& arguments, std::string_view comma
                            std::uint64_t seed) {
   // A name that begins with a dash would be taken for an option.
   const bool is_like_option = path.starts_with('-') && path != kStandardInput;
-  const std::string file = path.empty() ? "" : " " + shell_word(is_like_option ? "./" + path : call_of(path));
+  std::string file = path.empty() ? "" : " " + shell_word(is_like_option ? "./" + path : call_of(path));
+  for (const std::string& name : arguments.from) file += (file.empty() ? " --from " : " ") + shell_word(name);
+  if (!arguments.topics.empty()) file += " --topics " + shell_word(arguments.topics);
   std::string text = shell_word(arguments.program) + " " + std::string(command) + file + " --seed " +
                      std::to_string(seed) + changes_of(arguments);
   // The others judge no expectation.

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/arguments.h"
+#include "cli/paths.h"
 #include "model/rules/held_rules.h"
 #include "scenarios/json/result.h"
 #include "scenarios/loader.h"
@@ -28,13 +29,24 @@ struct LoadedPlans {
 };
 // Tells every problem of every file and every setting on standard error. A name that is no file gets the
 // nearest scenario of its folder or of the library.
-LoadedPlans load_plans(const RunArguments& arguments, bool without_expectations = false);
+enum class Notes : std::uint8_t { printed, left_to_caller };  // Plan::notes, on standard error
+LoadedPlans load_plans(const RunArguments& arguments, Notes notes = Notes::printed, bool without_expectations = false);
+// Like find_scenarios(), but keeps the empty name of a scenario without a file.
+Found scenarios_to_run(const RunArguments& arguments);
+void print_notes(const sim::Plan& plan);
 // How a scenario is read for them.
 scenarios::LoadOptions load_options(const RunArguments& arguments);
 
-// The scenario at `path` or, for "-", of standard input. One that is not there gets the nearest of its folder or of the
-// library as a hint, a folder the command that takes it.
-scenarios::Result<sim::Plan> load_plan(const std::string& path, const scenarios::LoadOptions& options);
+// Returns the text that the options change: a file, standard input for "-", or for an empty path the cluster of --from
+// or the default cluster. A missing file gets the nearest name as a hint, and a folder the command that takes it.
+scenarios::Result<std::string> base_text(const std::string& path, const RunArguments& arguments);
+// Loads that text with every option except those of change_plan().
+scenarios::Result<sim::Plan> load_plan(const std::string& path, const RunArguments& arguments,
+                                       bool without_expectations = false);
+// Returns the exit code for a scenario that has not loaded. If only the options are at fault, it prints that.
+int exit_of_refusal(const std::string& path, const RunArguments& arguments);
+// Returns a scenario that gives the same run without any option. `plan` was loaded from `text` with these arguments.
+std::string saved_scenario(const std::string& text, const RunArguments& arguments, const sim::Plan& plan);
 // What --set, --defect and --never change. False: they are wrong, which is said on standard error.
 bool change_plan(const RunArguments& arguments, sim::Plan& plan);
 

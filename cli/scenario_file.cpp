@@ -29,9 +29,9 @@ std::vector<std::pair<std::int32_t, std::int32_t>> places_in(const scenarios::Va
 
 }  // namespace
 
-ScenarioFile load_file(const std::string& path, const scenarios::LoadOptions& options) {
-  scenarios::Result<sim::Plan> loaded = load_plan(path, options);
-  ScenarioFile file{path, name_of(path), std::move(loaded.value), {}};
+ScenarioFile load_file(const std::string& path, const RunArguments& arguments) {
+  scenarios::Result<sim::Plan> loaded = load_plan(path, arguments);
+  ScenarioFile file{path, path.empty() ? shown_name(path) : name_of(path), std::move(loaded.value), {}};
   for (const scenarios::Problem& problem : loaded.errors) file.problems.push_back(problem_of(problem));
   for (const scenarios::Problem& problem : loaded.warnings) file.problems.push_back(problem_of(problem));
   return file;

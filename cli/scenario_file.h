@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "cli/arguments.h"
 #include "reports/test/test_report.h"
 #include "reports/text/file_problem.h"
-#include "scenarios/loader.h"
 #include "sim/kernel/plan.h"
 
 namespace cli {
@@ -18,7 +18,7 @@ struct ScenarioFile {
   std::optional<sim::Plan> plan;  // empty: there are errors among the problems
   std::vector<reports::FileProblem> problems;
 };
-ScenarioFile load_file(const std::string& path, const scenarios::LoadOptions& options = {});
+ScenarioFile load_file(const std::string& path, const RunArguments& arguments = {});
 
 // As far as a scenario may be long; empty if it cannot be read.
 std::string text_of_file(const std::string& path);

@@ -1,6 +1,7 @@
 #include "cli/standard_input.h"
 
 #include <cstdio>
+#include <filesystem>
 
 namespace cli {
 
@@ -13,6 +14,10 @@ scenarios::Result<std::string> read_input(const std::string& path, std::size_t m
 std::string shown_name(const std::string& path) {
   if (path.empty()) return "command line";
   return path == kStandardInput ? "standard input" : path;
+}
+
+std::string stem_for_results(const std::string& path) {
+  return path.empty() || path == kStandardInput ? "scenario" : std::filesystem::path(path).stem().string();
 }
 
 }  // namespace cli

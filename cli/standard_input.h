@@ -19,4 +19,7 @@ scenarios::Result<std::string> read_input(const std::string& path, std::size_t m
 // What messages call it: "standard input", the path, or "command line" if there is no file.
 std::string shown_name(const std::string& path);
 
+// What the files that a command writes for it are named after: the path's stem, or "scenario".
+std::string stem_for_results(const std::string& path);
+
 }  // namespace cli

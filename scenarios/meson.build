@@ -61,6 +61,7 @@ scenarios_sources = with_rules + files(
   'cluster/stories/cluster_maintenance.cpp',
   'cluster/stories/cluster_outage.cpp',
   'cluster/stories/sketch_state.cpp',
+  'cluster/what_if.cpp',
   'json/bytes.cpp',
   'json/decode.cpp',
   'json/file_kind.cpp',
@@ -119,6 +120,7 @@ scenarios_sources = with_rules + files(
   'write/record_file.cpp',
   'write/replay_writer.cpp',
   'write/shrink.cpp',
+  'write/typed_settings.cpp',
   'write/writer.cpp',
   'yaml/yaml_documents.cpp',
 )

@@ -1,6 +1,7 @@
 // The options of a command, as values. The parser, the help and the completion scripts are all made from them.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -26,6 +27,7 @@ struct Option {
   std::vector<std::string> choices = {};  // completion offers these; the command checks the value itself
   bool is_required = false;
   std::string excludes = {};  // an earlier option that must not be given together with this one
+  std::string heading = {};   // in the help; empty: "Options"
 };
 
 struct Options {
@@ -34,6 +36,7 @@ struct Options {
   std::vector<Option> all = {};
 
   Option& add(Option option) { return all.emplace_back(std::move(option)); }
+  Option& named(std::string_view names) { return *std::ranges::find(all, names, &Option::names); }  // it must exist
 };
 
 }  // namespace cli

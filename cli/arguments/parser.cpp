@@ -78,6 +78,7 @@ void declare(CLI::App& app, const Option& option) {
   if (!option.names.starts_with('-') && !takes_many(option)) added->expected(1);
   // CLI11 replaces an empty text with the name of a type.
   added->option_text(option.value.empty() ? " " : option.value)->required(option.is_required);
+  if (!option.heading.empty()) added->group(option.heading);
   if (!option.excludes.empty()) added->excludes(option.excludes);
 }
 
@@ -170,7 +171,8 @@ std::vector<OptionShape> shapes_of(const Options& options) {
     if (option.names.starts_with('-')) shape.names = CLI::detail::split(option.names, ',');
     shape.about = option.about;
     shape.takes_value = !std::holds_alternative<bool*>(option.into);
-    shape.takes_many = std::holds_alternative<std::vector<std::string>*>(option.into);
+    shape.takes_many =
+        shape.names.empty() ? takes_many(option) : std::holds_alternative<std::vector<std::string>*>(option.into);
     shape.takes_file = option.file != FileKind::none;
     shape.values = option.file == FileKind::scenario ? library_names() : option.choices;
   }

@@ -1,24 +1,12 @@
 #include "cli/arguments/shared_options.h"
 
+#include "cli/cluster_files.h"
 #include "cli/known_words.h"
+#include "cli/load.h"
+#include "cli/paths.h"
 #include "scenarios/plan/release.h"
 
 namespace cli {
-namespace {
-
-void add_changes(Options& options, RunArguments& run) {
-  add_version(options, "--kafka-version", run.version, "use this Kafka version instead of the scenario's");
-  add_without(options, "--without", run, "").about =
-      "undo a Kafka change, such as KIP-101 (fencepost describe history)";
-  add_set(options, "--set", run, "").about = "change a Kafka setting everywhere, or as producer.KEY; can be repeated";
-  add_defect(options, run.defects);
-}
-
-void add_seed(Options& options) {
-  options.add({"--seed", &options.texts.seed, "N", "use this seed instead of the scenario's"});
-}
-
-}  // namespace
 
 std::string alternatives(const std::vector<std::string>& words) {
   std::string text;
@@ -58,11 +46,6 @@ void add_defect(Options& options, std::vector<std::string>& defects) {
       defect_names();
 }
 
-void add_mode(Options& options, RunArguments& run) {
-  options.add({"--mode", &run.mode, alternatives(mode_names()), "use this mode instead of the scenario's"}).choices =
-      mode_names();
-}
-
 Option& add_version(Options& options, const char* name, std::string& version, const std::string& about) {
   return options.add({name, &version, "VERSION", about, FileKind::none, scenarios::known_versions()});
 }
@@ -80,39 +63,69 @@ Option& add_defect(Options& options, const char* name, RunArguments& run, const 
   return options.add({name, &run.defects, "NAME", "plant a bug in " + whose, FileKind::none, defect_names()});
 }
 
-void add_runs(Options& options, RunArguments& run, const char* files, const char* about) {
+void add_scenario_options(Options& options, RunArguments& run) {
   run.program = options.program;
-  options.add({files, &run.files, "...", about, FileKind::scenario}).is_required = true;
-  add_seed(options);
+  const std::size_t first = options.all.size();
+  options.add({"--from", &run.from, "FILE...", "start from the files of your cluster, or their folder", FileKind::any});
+  options.add(
+      {"--topics", &run.topics, "FILE", "the output of kafka-topics.sh --describe, or of kcat -L", FileKind::any});
+  options.add(
+      {"--fault", &run.edits.faults, "WORDS", "add a fault, such as 'crash b1 at 10s for 20s'; can be repeated"});
+  for (const scenarios::EditOption& row : scenarios::kEditOptions) {
+    options.add({std::string(row.name), &(run.edits.*row.member), std::string(row.value), std::string(row.about)});
+  }
+  options.add({"--acks", &options.texts.acks, "0|1|all", "the same as --set acks=..."}).choices = {"0", "1", "all"};
+  add_set(options, "--set", run, "").about = "change a Kafka setting everywhere, or as producer.KEY; can be repeated";
+  options
+      .add({"--mode", &run.mode, alternatives(mode_names()),
+            "use this mode; expectations about the other mode are dropped"})
+      .choices = mode_names();
+  add_version(options, "--kafka-version", run.version, "use this Kafka version instead of the scenario's");
+  add_without(options, "--without", run, "").about =
+      "undo a Kafka change, such as KIP-101 (fencepost describe history)";
+  add_defect(options, run.defects);
+  options.add({"--seed", &options.texts.seed, "N", "use this seed instead of the scenario's"});
+  for (std::size_t i = first; i < options.all.size(); ++i) options.all[i].heading = "Scenario options";
+}
+
+void add_runs(Options& options, RunArguments& run, const char* files, const char* about) {
+  options.add({files, &run.files, "...", about, FileKind::scenario});
   options.add({"--seeds", &options.texts.seeds, "A:B", "run each seed from A to B"});
   add_jobs(options, "use N threads; 0 means one per core (default 1)");
-  add_changes(options, run);
+  add_scenario_options(options, run);
 }
 
 void add_one_run(Options& options, RunArguments& run) {
-  run.program = options.program;
-  run.files.resize(1);
-  options.add({"FILE", &run.files.front(), "", "a scenario", FileKind::scenario}).is_required = true;
-  add_seed(options);
-  add_mode(options, run);
-  add_changes(options, run);
+  options.add({"FILE", &run.files, "", "a scenario", FileKind::scenario});
+  add_scenario_options(options, run);
 }
 
-void add_edits(Options& options, scenarios::ScenarioEdits& edits) {
-  for (Option& option : options.all) {
-    if (option.names == "FILE") option.is_required = false;
-  }
-  options.add({"--fault", &edits.faults, "WORDS", "add a fault, such as 'crash b1 at 10s for 20s'; can be repeated"});
-  for (const scenarios::EditOption& row : scenarios::kEditOptions) {
-    options.add({std::string(row.name), &(edits.*row.member), std::string(row.value), std::string(row.about)});
-  }
+bool has_scenario_options(const RunArguments& run) {
+  return run.has_cluster_files() || run.seed || !changes_of(run).empty() || !run.expect.empty() || !run.never.empty();
 }
 
-Wrong read_edited_runs(const Texts& texts, RunArguments& run) {
-  if (run.files.empty()) run.files.emplace_back();
-  if (run.files.front().empty() && !run.edits.any())
-    return "FILE is required, unless you give --fault, --brokers or another option that describes a scenario";
-  return read_runs(texts, run);
+Wrong choose_scenario(RunArguments& run) {
+  // An empty argument, such as an unset variable, is a missing file and not the default cluster.
+  if (!run.describes_scenario()) std::ranges::replace(run.files, std::string(), "''");
+  if (run.has_cluster_files() && !run.files.empty()) return "give either a scenario or --from and --topics";
+  if (!run.files.empty()) return std::nullopt;
+  if (!has_scenario_options(run))
+    return "FILE is required, unless you give --fault, --from or another option that describes a scenario";
+  if (names_scenario_file(run) ||
+      (run.from.size() == 1 && model::is_among(library_names(), run.from.front()) && run.topics.empty())) {
+    run.files = {scenario_named(run.from.front())};
+    run.from.clear();
+    return std::nullopt;
+  }
+  run.files.emplace_back();
+  int exit = kGood;
+  if (run.has_cluster_files()) run.cluster = real_cluster("--from", run, "", exit);
+  return std::nullopt;
+}
+
+Wrong read_scenario_options(const Texts& texts, RunArguments& run) {
+  if (Wrong wrong = read_runs(texts, run)) return wrong;
+  return choose_scenario(run);
 }
 
 void add_goal(Options& options, GoalArguments& goal) {

@@ -20,7 +20,6 @@ void add_invariants(Options& options, RunArguments& run);
 void add_baseline(Options& options, std::string& program);
 void add_expectations(Options& options, RunArguments& run);  // --expect and --never
 void add_defect(Options& options, std::vector<std::string>& defects);
-void add_mode(Options& options, RunArguments& run);
 
 // These change one side of a comparison. `whose` is "B" or "both runs", for the help.
 Option& add_version(Options& options, const char* name, std::string& version, const std::string& about);
@@ -28,15 +27,17 @@ Option& add_without(Options& options, const char* name, RunArguments& run, const
 Option& add_set(Options& options, const char* name, RunArguments& run, const std::string& whose);
 Option& add_defect(Options& options, const char* name, RunArguments& run, const std::string& whose);
 
-// Adds the files, the seeds and the changes of a command that runs many scenarios.
+// Adds the options that describe or change a scenario. Every command that runs a scenario has all of them.
+void add_scenario_options(Options& options, RunArguments& run);
+// Adds the files, the seeds and the scenario options of a command that runs many scenarios.
 void add_runs(Options& options, RunArguments& run, const char* files, const char* about);
-// Adds the file, the seed and the changes of a command that looks into one run.
+// Adds the file and the scenario options of a command that looks into one run.
 void add_one_run(Options& options, RunArguments& run);
 
-// Adds --brokers, --fault and the other options that reshape a scenario. With them, FILE may be left out.
-void add_edits(Options& options, scenarios::ScenarioEdits& edits);
-// Like read_runs(), for a command with those options.
-Wrong read_edited_runs(const Texts& texts, RunArguments& run);
+bool has_scenario_options(const RunArguments& run);
+// If FILE is missing, gives RunArguments::files the empty name and reads the files of --from. Call read_runs() first.
+Wrong choose_scenario(RunArguments& run);
+Wrong read_scenario_options(const Texts& texts, RunArguments& run);  // read_runs(), and then choose_scenario()
 // Adds the goals of find and shrink.
 void add_goal(Options& options, GoalArguments& goal);
 

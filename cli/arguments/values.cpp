@@ -111,6 +111,11 @@ Wrong read_length(const std::string& option, const std::string& text, std::optio
 void share(const RunArguments& a, RunArguments& b) {
   b.program = a.program;
   b.edits = a.edits;
+  b.from = a.from;
+  b.topics = a.topics;
+  b.cluster = a.cluster;
+  if (b.mode.empty()) b.mode = a.mode;
+  if (b.version.empty()) b.version = a.version;
   b.suffix = "-b";
   b.shared_settings = a.settings.size();
   b.shared_defects = a.defects.size();
@@ -157,6 +162,7 @@ Wrong read_runs(const Texts& texts, RunArguments& run) {
     if (!text.value) return "--invariants " + run.invariants + ": " + text.errors.front().message;
     run.invariants_text = *text.value;
   }
+  if (!texts.acks.empty()) run.settings.insert(run.settings.begin(), "acks=" + texts.acks);
   if (auto wrong = read_seed(texts, run.seed)) return wrong;
   if (auto wrong = read_seeds(texts.seeds, run.seeds)) return wrong;
   if (run.seed && run.seeds) return "--seed and --seeds exclude each other";

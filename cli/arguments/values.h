@@ -14,7 +14,7 @@ namespace cli {
 
 // Texts of options before they are checked.
 struct Texts {
-  std::string seed, seeds, jobs, format = "text", colour = "auto";
+  std::string acks, seed, seeds, jobs, format = "text", colour = "auto";
   std::string failures, runs, shard, silent, offline, repair, pairs, tolerate;  // of searches
   std::optional<std::string> breaks;
 };

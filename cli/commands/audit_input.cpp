@@ -42,14 +42,6 @@ std::optional<scenarios::AuditInput> input_of_scenario(const AuditArguments& arg
   return input;
 }
 
-std::optional<bool> eligible_leader_replicas_in(const std::vector<std::string>& settings) {
-  std::optional<bool> is_on;
-  for (const std::string& setting : settings) {
-    if (setting.starts_with("eligible.leader.replicas.version=")) is_on = !setting.ends_with("=0");
-  }
-  return is_on;
-}
-
 // nullopt: the options do not fit that release, so it is not plausible.
 std::optional<Searched> searched_with(const scenarios::KafkaRelease& release, scenarios::ClusterFiles files,
                                       const RunArguments& run) {
@@ -64,14 +56,9 @@ std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& argume
                                                     const std::vector<std::string>& paths, int& exit) {
   const RunArguments& run = arguments.search.run;
   exit = kBadScenario;
-  std::optional<scenarios::ClusterFiles> files = read_cluster_files("audit", paths, arguments.topics);
+  std::optional<scenarios::ClusterFiles> files = read_cluster_files("audit", paths, run.topics);
   if (!files) return std::nullopt;
-  files->version = run.version;
-  files->mode = run.mode;
-  files->has_eligible_leader_replicas = eligible_leader_replicas_in(run.settings);
-  // If the files have the other mode, --mode asks what would happen after a migration. The loader then changes the
-  // mode.
-  if (!run.mode.empty() && !scenarios::describe_cluster(*files).ok()) files->mode.clear();
+  choose_release(run, *files);
   std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
   if (!described) return std::nullopt;
   std::optional<Searched> usual = searched_of_text("cluster", described->scenario, run, exit);

@@ -12,9 +12,7 @@
 namespace cli {
 
 struct AuditArguments {
-  SearchArguments search;  // has no file if the cluster comes from `from`, `topics` or `collect`
-  std::vector<std::string> from;
-  std::string topics;
+  SearchArguments search;  // has no file if the cluster comes from --from, --topics or `collect`
   CollectArguments collect;
   std::string broker_racks;         // "a,b,c" or "1=a,2=b,3=c"
   std::string controller_racks;     // "a,b,c", in the order of the controllers' ids
@@ -23,7 +21,7 @@ struct AuditArguments {
   int pairs = 100, tolerate = 0;
 };
 
-// `files` takes the place of AuditArguments::from. nullopt: the problem is on standard error, and `exit` is set.
+// `files` takes the place of RunArguments::from. nullopt: the problem is on standard error, and `exit` is set.
 std::optional<scenarios::AuditInput> load_audit_input(const AuditArguments& arguments,
                                                       const std::vector<std::string>& files, int& exit);
 

@@ -18,7 +18,7 @@ struct FindArguments {
   SearchArguments search;
   bool is_exhaustive = false, has_budget = false;
 
-  bool has_file() const { return !search.run.files.empty(); }
+  bool has_file() const { return !search.run.files.empty() || search.run.describes_scenario(); }
 };
 
 // One of the three kinds of search, ready to run.

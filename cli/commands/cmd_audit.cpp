@@ -26,8 +26,7 @@ const std::vector<std::string>& audit_formats() {
 std::string audit_folder(const SearchArguments& search) {
   if (!search.out.empty()) return search.out;
   if (search.run.files.empty()) return "cluster-audit";
-  const std::string& path = search.run.files.front();
-  return (path == kStandardInput ? "scenario" : std::filesystem::path(path).stem().string()) + "-audit";
+  return stem_for_results(search.run.files.front()) + "-audit";
 }
 
 // Nobody must apply a reassignment that an earlier audit wrote for another state of the cluster.
@@ -107,7 +106,7 @@ int audit_command(const AuditArguments& arguments) {
   const RunArguments& run = arguments.search.run;
   const std::string out = audit_folder(arguments.search);
   int exit = kGood;
-  std::vector<std::string> files = arguments.from;
+  std::vector<std::string> files = run.from;
   if (!arguments.collect.bootstrap_server.empty()) {
     const auto collected =
         collect_cluster(arguments.collect, out + (out.ends_with('/') ? "" : "/") + "collected/", exit);
@@ -152,9 +151,6 @@ Examples:
 void add_audit_options(Options& options, AuditArguments& audit) {
   Texts& texts = options.texts;
   add_one_run(options, audit.search.run);
-  options.all.front().is_required = false;  // the files of a cluster replace FILE
-  options.add({"--from", &audit.from, "FILE...", "the files of your cluster, or their folder", FileKind::any});
-  options.add({"--topics", &audit.topics, "FILE", "the output of kafka-topics.sh --describe", FileKind::any});
   add_collect_options(options, audit.collect);
   options.add(
       {"--broker-racks", &audit.broker_racks, "A,B,C", "the rack of each broker, by ascending id or as ID=RACK"});
@@ -175,7 +171,12 @@ Wrong read_audit(const Texts& texts, AuditArguments& audit) {
   RunArguments& run = audit.search.run;
   std::erase(run.files, "");
   if (auto wrong = read_collect(audit.collect)) return wrong;
-  const bool has_cluster = !audit.from.empty() || !audit.topics.empty() || !audit.collect.bootstrap_server.empty();
+  const bool has_cluster = run.has_cluster_files() || !audit.collect.bootstrap_server.empty();
+  if (!run.edits.faults.empty() || !run.edits.rate.empty() || !run.edits.until.empty())
+    return "the audit chooses its own faults and clients; give --fault, --rate and --until to run";
+  if (has_cluster && run.edits.any())
+    return "the audit's fixes are for the cluster as it is; save a changed cluster with new, and audit that file";
+  if (run.files.empty() && run.edits.any()) run.files.emplace_back();
   if (run.files.empty() != has_cluster) return "give either a scenario or --from, --topics or --bootstrap-server";
   std::optional<model::Duration> repair;
   if (auto wrong = read_length("--repair", texts.repair, repair)) return wrong;

@@ -43,7 +43,7 @@ struct Sides {
 
 // Why the file's version of Kafka does not run in that mode; empty: it does, or the file has other errors.
 std::string why_not_in_mode(const RunArguments& arguments, const std::string& path) {
-  const auto result = load_plan(path, load_options(arguments));
+  const auto result = load_plan(path, arguments, true);
   const auto is_of_mode = [](const scenarios::Problem& problem) { return problem.code == "wrong-mode"; };
   const auto& errors = result.errors;
   return !errors.empty() && std::all_of(errors.begin(), errors.end(), is_of_mode) ? errors.front().message : "";
@@ -67,7 +67,7 @@ int load_modes(const CompareArguments& arguments, std::vector<Sides>& files) {
       in_mode.files.push_back(path);
       places.push_back(i);
     }
-    LoadedPlans loaded = load_plans(in_mode, true);
+    LoadedPlans loaded = load_plans(in_mode, Notes::left_to_caller, true);
     if (loaded.exit != kGood) return loaded.exit;
     for (std::size_t i = 0; i < places.size(); ++i) files[places[i]].plans.push_back(std::move(loaded.plans[i]));
   }
@@ -76,7 +76,7 @@ int load_modes(const CompareArguments& arguments, std::vector<Sides>& files) {
 
 int load_sides(const CompareArguments& arguments, std::vector<Sides>& files) {
   for (const RunArguments& side : arguments.variants) {
-    LoadedPlans loaded = load_plans(side, true);
+    LoadedPlans loaded = load_plans(side, Notes::left_to_caller, true);
     if (loaded.exit != kGood) return loaded.exit;
     for (std::size_t i = 0; i < files.size(); ++i) {
       files[i].plans.push_back(std::move(loaded.plans[i]));
@@ -176,7 +176,7 @@ Kafka version lacks is left out.
 With --set-b, --defect-b, --without-b or --kafka-version-b, the command compares two variants
 instead. A is the scenario as written, and B has these changes. Options without "-b" change both
 variants. --with takes B from another file. --vary makes a variant for each value of a Kafka
-setting, or of brokers, partitions, replicas, racks, rate, until, fault or kafka-version.
+setting, or of brokers, partitions, replicas, racks, rate, until, fault, mode or kafka-version.
 
 The command does not check the scenario's expectations. With --seeds, each metric is the median of
 all seeds. If the worst seed is far from the median, its value appears too.
@@ -189,7 +189,6 @@ Examples:
 
 void add_compare_options(Options& options, CompareArguments& compare) {
   add_runs(options, compare.run, "FILE", "scenarios");
-  add_edits(options, compare.run.edits);
   options.add(
       {"--modes", &compare.modes_text, "MODE,...", "the modes to compare, in this order (default zookeeper,kraft)"});
   add_version(options, "--kafka-version-b", compare.b.version, "use this Kafka version in B").excludes = "--modes";
@@ -216,6 +215,8 @@ Wrong read_sweep(CompareArguments& compare) {
     RunArguments& variant = compare.variants.emplace_back(compare.run);
     if (edit != scenarios::kEditOptions.end()) {
       variant.edits.*edit->member = value;
+    } else if (option == "--mode") {
+      if (auto wrong = read_mode("--vary", variant.mode = value)) return wrong;
     } else if (option == "--fault") {
       variant.edits.faults.push_back(value);
     } else if (option == "--kafka-version") {
@@ -231,8 +232,9 @@ Wrong read_sweep(CompareArguments& compare) {
 
 Wrong read_compare(const Texts& texts, CompareArguments& compare) {
   // --vary alone sweeps the default cluster.
-  if (!compare.vary.empty() && compare.run.files.empty() && !compare.run.edits.any()) compare.run.edits.brokers = "3";
-  if (auto wrong = read_edited_runs(texts, compare.run)) return wrong;
+  if (!compare.vary.empty() && compare.run.files.empty() && !compare.run.describes_scenario())
+    compare.run.edits.brokers = "3";
+  if (auto wrong = read_scenario_options(texts, compare.run)) return wrong;
   if (auto wrong = read_format(texts, compare_formats(), compare.run.format)) return wrong;
   if (compare.run.format == Format::html && (compare.run.files.size() > 1 || compare.run.seeds))
     return "--format html shows one scenario with one seed, so give one FILE and no --seeds";
@@ -248,10 +250,11 @@ Wrong read_compare(const Texts& texts, CompareArguments& compare) {
     share(compare.run, b);
     b.files = compare.with.empty() ? compare.run.files : std::vector{compare.with};
     b.seed = compare.run.seed;
-    if (b.version.empty()) b.version = compare.run.version;
     compare.variants = {compare.run, b};
     return std::nullopt;
   }
+  if (!compare.run.mode.empty())
+    return "--mode leaves nothing to compare; add --vary, --with or an option that ends in -b";
   for (const std::string& mode : scenarios::comma_separated(compare.modes_text)) {
     if (auto wrong = choose("--modes", mode, mode_names())) return wrong;
     if (std::find(compare.modes.begin(), compare.modes.end(), mode) != compare.modes.end()) {

@@ -10,7 +10,7 @@ namespace {
 // Two runs; what is said of both stands in both.
 struct DiffArguments {
   RunArguments a, b;
-  std::string seed_a, seed_b;  // as typed
+  std::string seed_a, seed_b, mode_a, version_a;  // as typed
   Format format = Format::text;
 };
 
@@ -34,7 +34,7 @@ constexpr const char* kDiffHelp = R"(
 Runs two scenarios, or one scenario with two seeds, settings or defects, and finds where the runs
 diverge. It shows the first event that differs, how the state of that node differs, and which fault,
 rule or random latency caused the difference. It also shows the first fact that differs in more than
-its time. The exit code is 0 whether or not the runs differ.
+its time. The exit code is 0 whether or not the runs differ. The scenario options change both runs.
 
 Examples:
   fencepost diff leader-crash --seed-b 2
@@ -42,22 +42,16 @@ Examples:
   fencepost diff mine.json mine-with-a-pause.json)";
 
 void add_diff_options(Options& options, DiffArguments& diff) {
-  diff.a.program = options.program;
-  diff.a.files.resize(1);
-  diff.b.files.resize(1);
-  options.add({"A", &diff.a.files.front(), "", "a scenario", FileKind::scenario}).is_required = true;
-  options.add({"B", &diff.b.files.front(), "", "a second scenario (default A)", FileKind::scenario});
-  options.add({"--seed", &options.texts.seed, "N", "use this seed in both runs"});
+  options.add({"A", &diff.a.files, "", "a scenario", FileKind::scenario});
+  options.add({"B", &diff.b.files, "", "a second scenario (default A)", FileKind::scenario});
+  add_scenario_options(options, diff.a);
   options.add({"--seed-a", &diff.seed_a, "N", "use this seed in A"});
   options.add({"--seed-b", &diff.seed_b, "N", "use this seed in B"});
-  options.add({"--mode-a", &diff.a.mode, alternatives(mode_names()), "use this mode in A"}).choices = mode_names();
+  options.add({"--mode-a", &diff.mode_a, alternatives(mode_names()), "use this mode in A"}).choices = mode_names();
   options.add({"--mode-b", &diff.b.mode, alternatives(mode_names()), "use this mode in B"}).choices = mode_names();
-  add_version(options, "--kafka-version-a", diff.a.version, "use this Kafka version in A");
+  add_version(options, "--kafka-version-a", diff.version_a, "use this Kafka version in A");
   add_version(options, "--kafka-version-b", diff.b.version, "use this Kafka version in B");
-  add_without(options, "--without", diff.a, "both runs");
   add_without(options, "--without-b", diff.b, "B");
-  add_set(options, "--set", diff.a, "both runs");
-  add_defect(options, "--defect", diff.a, "both runs");
   add_set(options, "--set-b", diff.b, "B");
   add_defect(options, "--defect-b", diff.b, "B");
   add_format(options);
@@ -66,12 +60,12 @@ void add_diff_options(Options& options, DiffArguments& diff) {
 
 // Options without "-b" hold for both sides.
 Wrong read_diff(const Texts& texts, DiffArguments& diff) {
-  if (auto wrong = read_mode("--mode-a", diff.a.mode)) return wrong;
+  if (auto wrong = read_mode("--mode-a", diff.mode_a)) return wrong;
   if (auto wrong = read_mode("--mode-b", diff.b.mode)) return wrong;
-  if (auto wrong = read_version("--kafka-version-a", diff.a.version)) return wrong;
+  if (auto wrong = read_version("--kafka-version-a", diff.version_a)) return wrong;
   if (auto wrong = read_version("--kafka-version-b", diff.b.version)) return wrong;
   if (auto wrong = read_without("--without-b", diff.b.without)) return wrong;
-  if (auto wrong = read_runs(texts, diff.a)) return wrong;
+  if (auto wrong = read_scenario_options(texts, diff.a)) return wrong;
   const auto read_side = [](const char* option, const std::string& text, std::optional<std::uint64_t>& seed) {
     Texts side;
     side.seed = text;
@@ -82,7 +76,9 @@ Wrong read_diff(const Texts& texts, DiffArguments& diff) {
   if (auto wrong = read_side("--seed-a", diff.seed_a, diff.a.seed)) return wrong;
   if (auto wrong = read_side("--seed-b", diff.seed_b, diff.b.seed)) return wrong;
   share(diff.a, diff.b);
-  if (diff.b.files.front().empty()) diff.b.files = diff.a.files;
+  if (!diff.mode_a.empty()) diff.a.mode = diff.mode_a;
+  if (!diff.version_a.empty()) diff.a.version = diff.version_a;
+  if (diff.b.files.empty() || diff.b.files.front().empty()) diff.b.files = diff.a.files;
   return read_format(texts, formats(), diff.format);
 }
 

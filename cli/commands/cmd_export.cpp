@@ -55,7 +55,6 @@ Examples:
 
 void add_export_options(Options& options, ExportArguments& to) {
   add_one_run(options, to.run);
-  add_edits(options, to.run.edits);
   options
       .add({"--format", &to.format, "FORMAT", "one of the formats that are listed here", FileKind::none,
             export_formats()})
@@ -64,7 +63,7 @@ void add_export_options(Options& options, ExportArguments& to) {
 }
 
 Wrong read_export(const Texts& texts, ExportArguments& arguments) {
-  if (auto wrong = read_edited_runs(texts, arguments.run)) return wrong;
+  if (auto wrong = read_scenario_options(texts, arguments.run)) return wrong;
   return choose("--format", arguments.format, export_formats());
 }
 

@@ -60,8 +60,9 @@ Adds faults to a scenario until a run reaches the goal. It then shrinks that run
 scenario. The search tries single failures first. Without a goal it looks for any broken invariant.
 --lost counts records written with acks=all, or with acks=1 if no producer uses acks=all.
 
-Without FILE, the search generates random clusters too, and looks for a broken invariant. The
-defaults are then --failures 6 and --runs 100000.
+Without FILE, --from, --fault or an option that sizes the cluster, the search generates random
+clusters too, and looks for a broken invariant. The defaults are then --failures 6 and
+--runs 100000.
 
 --exhaustive needs a scenario whose faults cause an election. It adds each fault between every two
 steps of that election. The default is then --failures 1, and the number of runs has no limit.
@@ -85,12 +86,7 @@ void add_find_options(Options& options, FindArguments& arguments) {
   Texts& texts = options.texts;
   SearchArguments& find = arguments.search;
   add_one_run(options, find.run);
-  Option& file = *std::ranges::find(options.all, "FILE", &Option::names);
-  file.is_required = false;
-  file.about = "a scenario; without one, the search generates random clusters";
-  // A list can be empty, so an empty argument is not mistaken for a missing one.
-  find.run.files.clear();
-  file.into = &find.run.files;
+  options.named("FILE").about = "a scenario; without one, the search generates random clusters";
   add_goal(options, find.goal);
   add_invariants(options, find.run);
   add_baseline(options, find.baseline);
@@ -114,6 +110,7 @@ Wrong read_find(const Texts& texts, FindArguments& find) {
     search.runs = kRandomRuns;
   }
   if (Wrong wrong = read_search(texts, search)) return wrong;
+  if (Wrong wrong = find.has_file() ? choose_scenario(search.run) : Wrong()) return wrong;
   const bool looks_for_any = search.goal.count() == 0 || search.goal.breaks == "any";
   if (!search.baseline.empty() && !looks_for_any && search.goal.breaks.empty())
     return "--baseline compares broken invariants, so it takes no goal other than --breaks";

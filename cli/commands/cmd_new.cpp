@@ -12,14 +12,24 @@
 #include "cli/paths.h"
 #include "cli/standard_input.h"
 #include "cli/templates.h"
+#include "scenarios/audit/audit.h"
 #include "scenarios/cluster/from_cluster.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/write/writer.h"
 
 namespace cli {
 namespace {
+
+struct NewArguments {
+  std::string name;                       // of the file, with or without ".json"
+  RunArguments run;                       // --from may also name a template or a library scenario
+  std::string story;                      // of cluster_stories(); empty: a crash and an attack
+  std::optional<std::string> story_text;  // as typed; --story without a name lists the stories
+  bool list = false, list_stories = false;
+};
 
 int show_list() {
   std::size_t width = 0;
@@ -81,50 +91,74 @@ std::optional<std::string> text_of_name(const std::string& name, int& exit) {
 }
 
 std::string next_step(const NewArguments& arguments, const std::string& path, const std::string& shows) {
-  return "wrote " + path + shows + "\nrun it: " + shell_word(arguments.program) + " run " + shell_word(path) + "\n";
-}
-
-// Writes two scenarios unless a story was asked for: surviving a crash does not show whether the settings can lose
-// records.
-int write_cluster(const NewArguments& arguments, const std::string& stem) {
-  int exit = kGood;
-  const std::optional<ClusterScenarios> made = scenarios_of_files(arguments, exit);
-  if (!made) return exit;
-  const std::string path = stem + ".json", attack = stem + "-attack.json";
-  const std::string scenario = with_schema_from(path, made->story);
-  if (!create_file("new", path, scenario)) return kUsage;
-  if (!made->attack.empty() && !create_file("new", attack, with_schema_from(attack, made->attack))) {
-    std::remove(path.c_str());
-    return kUsage;
-  }
-  std::string text = next_step(arguments, path, ": " + about_story(arguments.story));
-  if (!made->attack.empty()) text += next_step(arguments, attack, ": whether acknowledged records can be lost");
-  return print(text + put_schema_beside("new", path, scenario) + made->assumed) ? kGood : kInternal;
+  return "wrote " + path + shows + "\nrun it: " + shell_word(arguments.run.program) + " run " + shell_word(path) + "\n";
 }
 
 // Returns the scenario with the changes of the options, or nothing after it has printed their problems.
-std::optional<std::string> edited_text(const std::string& name, const std::string& text,
-                                       const scenarios::ScenarioEdits& edits) {
-  scenarios::LoadOptions options;
-  options.edits = edits;
-  const auto plan = name.empty() ? load_plan("", options) : scenarios::load_scenario(name, text, options);
-  print_problems(plan.errors);
-  if (!plan.ok()) return std::nullopt;
-  return scenarios::json_text_of(scenarios::edited_scenario(text, options)) + "\n";
+std::optional<std::string> with_options(const std::string& name, const std::string& text, const RunArguments& run) {
+  scenarios::Result<sim::Plan> loaded = scenarios::load_scenario(shown_name(name), text, load_options(run));
+  print_problems(name.empty() && !loaded.ok() ? load_plan("", run).errors : loaded.errors);
+  if (!loaded.value || !change_plan(run, *loaded.value)) return std::nullopt;
+  print_notes(*loaded.value);
+  const std::string saved = saved_scenario(text, run, *loaded.value);
+  const std::vector<scenarios::Problem> errors = scenarios::load_scenario("", saved).errors;
+  if (errors.empty()) return saved;
+  print_error("fencepost new: no file can hold these options: " + scenarios::sentences_of(errors) + "\n");
+  return std::nullopt;
+}
+
+bool changes_source(RunArguments run, bool is_real_cluster) {
+  run.from.clear();
+  run.topics.clear();
+  if (is_real_cluster) run.version.clear();  // it only says which version that cluster runs
+  return has_scenario_options(run);
+}
+
+// Without a story or options it writes two scenarios: surviving a crash does not show whether the settings can lose
+// records.
+int write_cluster(const NewArguments& arguments, const std::string& stem) {
+  int exit = kGood;
+  RunArguments run = arguments.run;
+  const std::optional<RealCluster> cluster = run.cluster = real_cluster("new", run, arguments.story, exit);
+  if (!cluster) return exit;
+  const bool is_changed = changes_source(run, true), is_what_if = is_changed && arguments.story.empty();
+  std::optional<std::string> story = cluster->story;
+  std::string loss;
+  if (is_changed) {
+    story = with_options(arguments.story, is_what_if ? base_text("", run).value.value() : *story, run);
+  } else if (arguments.story.empty()) {
+    const sim::Plan plan = *scenarios::load_scenario("cluster", *story).value;
+    loss = scenarios::worst_loss(plan, scenarios::scenario_of(plan, scenarios::tree_of_json(*story)));
+  }
+  if (!story) return kUsage;
+  const std::string path = stem + ".json", attack = stem + "-attack.json";
+  const std::string scenario = with_schema_from(path, *story);
+  if (!create_file("new", path, scenario)) return kUsage;
+  if (!loss.empty() && !create_file("new", attack, with_schema_from(attack, loss))) {
+    std::remove(path.c_str());
+    return kUsage;
+  }
+  std::string text = next_step(arguments, path, is_what_if ? "" : ": " + about_story(arguments.story));
+  if (!loss.empty()) text += next_step(arguments, attack, ": whether acknowledged records can be lost");
+  text += put_schema_beside("new", path, scenario);
+  for (const std::string& line : cluster->assumptions) text += line + "\n";
+  return print(text) ? kGood : kInternal;
 }
 
 int new_command(const NewArguments& arguments) {
   if (arguments.list) return show_list();
   if (arguments.list_stories) return show_stories();
-  const std::string name = arguments.from.empty() ? "" : arguments.from.front();
+  const RunArguments& run = arguments.run;
+  const std::string name = run.from.empty() ? "" : run.from.front();
   const std::string stem =
       arguments.name.ends_with(".json") ? arguments.name.substr(0, arguments.name.size() - 5) : arguments.name;
-  if (is_cluster_file(name) || !arguments.topics.empty()) return write_cluster(arguments, stem);
+  const bool is_scenario = names_scenario_file(run);
+  if (!is_scenario && (is_cluster_file(name) || !run.topics.empty())) return write_cluster(arguments, stem);
   int exit = kGood;
-  std::optional<std::string> text = text_of_name(name, exit);
+  std::optional<std::string> text = is_scenario ? base_text(name, run).value : text_of_name(name, exit);
   if (!text) return exit;
-  if (arguments.edits.any())
-    text = edited_text(name, name.empty() ? scenarios::default_scenario(arguments.edits, "") : *text, arguments.edits);
+  if (changes_source(run, false))
+    text = with_options(name, name.empty() ? base_text("", run).value.value() : *text, run);
   if (!text) return kUsage;
   const std::string path = stem + ".json", scenario = with_schema_from(path, *text);
   if (!create_file("new", path, scenario)) return kUsage;
@@ -136,6 +170,8 @@ Writes NAME.json, a small scenario that passes and has notes on what to change. 
 from a template or from the library. The command never overwrites a file. It also writes
 fencepost.schema.json, which lets editors complete and check the keys. Commit both files.
 
+The scenario options are saved too, so the file gives the same run as `fencepost run` with them.
+
 The command can also describe your own cluster. Give --from files or a folder, in any order. Each
 file is recognised by its content: server.properties, a Compose file, Strimzi resources, a server
 log, a producer's properties, or the output of kcat -L or of Kafka's tools (kafka-topics.sh,
@@ -145,7 +181,7 @@ assume. The scenario lists the settings that the model ignores, and never contai
 For your own cluster the command writes NAME.json, in which the leader of the first partition
 crashes. The command also runs a short audit. If that audit finds a loss of acknowledged records,
 NAME-attack.json reproduces the loss. `fencepost audit` searches longer, and can find more. With
---story, the command writes only NAME.json, with that story.
+--story or scenario options, the command writes only NAME.json, with that story or your faults.
 
 Examples:
   fencepost new mine && fencepost run mine.json
@@ -158,34 +194,32 @@ Examples:
   fencepost new upgrade --from brokers/*.properties --topics topics.txt --story rolling-restart)";
 
 void add_new_options(Options& options, NewArguments& create) {
-  create.program = options.program;
   options.add({"NAME", &create.name, "", "the name of the new file, with or without .json", FileKind::any});
-  options.add(
-      {"--from", &create.from, "NAME|FILE...",
-       "a template (default " + std::string(templates().front().name) + "), a library scenario, or a cluster's files",
-       FileKind::any, names_to_start_from()});
-  options.add(
-      {"--topics", &create.topics, "FILE", "the output of kafka-topics.sh --describe, or of kcat -L", FileKind::any});
-  add_version(options, "--kafka-version", create.version, "with a cluster's files: the Kafka version of the cluster");
+  add_scenario_options(options, create.run);
+  Option& from = options.named("--from");
+  from.value = "NAME|FILE...";
+  from.about = "a template (default " + std::string(templates().front().name) + "), a scenario, or a cluster's files";
+  from.choices = names_to_start_from();
+  add_expectations(options, create.run);
+  add_invariants(options, create.run);
   options
       .add({"--story", &create.story_text, "NAME",
             "with a cluster's files: what happens; without NAME, list the stories"})
       .choices = story_names();
   options.add({"--list", &create.list, "", "list the templates"});
-  add_edits(options, create.edits);
 }
 
 // A shell makes several words of *.properties, so --from takes all that follow, and a NAME behind them too.
 void take_name_from_files(NewArguments& arguments) {
-  if (!arguments.name.empty() || arguments.list || arguments.from.size() < 2) return;
+  if (!arguments.name.empty() || arguments.list || arguments.run.from.size() < 2) return;
   std::error_code error;
-  const std::string& last = arguments.from.back();
+  const std::string& last = arguments.run.from.back();
   if (last == kStandardInput || last.ends_with(".properties") || std::filesystem::is_regular_file(last, error)) return;
   arguments.name = last;
-  arguments.from.pop_back();
+  arguments.run.from.pop_back();
 }
 
-Wrong read_new(const Texts& /*texts*/, NewArguments& arguments) {
+Wrong read_new(const Texts& texts, NewArguments& arguments) {
   arguments.story = arguments.story_text.value_or("");
   arguments.list_stories = arguments.story_text == "";
   if (arguments.list_stories) return std::nullopt;
@@ -194,23 +228,19 @@ Wrong read_new(const Texts& /*texts*/, NewArguments& arguments) {
     return arguments.list ? "--list writes no file; leave NAME out"
                           : "which NAME? --list shows what there is to start from";
   }
-  const bool has_files = arguments.from.empty()
-                             ? !arguments.topics.empty()
-                             : std::any_of(arguments.from.begin(), arguments.from.end(), is_cluster_file);
-  if (!has_files && !(arguments.topics.empty() && arguments.version.empty())) {
-    return "--topics and --kafka-version go with --from server.properties";
-  }
-  if (has_files && arguments.edits.any())
-    return "--fault, --brokers and the like do not go with a cluster's files; give them to run";
+  const bool has_files = arguments.run.from.empty()
+                             ? !arguments.run.topics.empty()
+                             : std::any_of(arguments.run.from.begin(), arguments.run.from.end(), is_cluster_file);
+  if (!has_files && !arguments.run.topics.empty()) return "--topics goes with --from server.properties";
   if (!arguments.story.empty()) {
     if (auto wrong = choose("--story", arguments.story, story_names())) return wrong;
     if (!has_files) return "--story goes with --from server.properties";
   }
-  if (!has_files && arguments.from.size() > 1) return "several --from are several server.properties";
-  for (const std::string& name : arguments.from) {
+  if (!has_files && arguments.run.from.size() > 1) return "several --from are several server.properties";
+  for (const std::string& name : arguments.run.from) {
     if (has_files && !is_cluster_file(name)) return "--from: \"" + name + "\" is no file, as the others are";
   }
-  return read_version("--kafka-version", arguments.version);
+  return read_runs(texts, arguments.run);
 }
 
 }  // namespace

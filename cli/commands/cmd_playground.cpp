@@ -22,14 +22,16 @@ namespace {
 struct PlaygroundArguments {
   std::vector<std::string> paths;
   std::vector<std::string> lessons;  // the files of the lessons among them
-  std::string scenario;              // empty: the page opens on its first screen
+  RunArguments run;                  // without a scenario, the page opens on its first screen
   std::string out;                   // empty: playground.html; "-": standard output
 };
 
 // Loading tells the title, and keeps a broken file out of the page. The problems are printed on standard error.
-std::optional<playground::EmbeddedScenario> load_to_embed(const std::string& path, bool checks_limits) {
-  scenarios::Result<sim::Plan> loaded = load_plan(path, {});
-  std::string text = text_of_file(path);
+// A `text` replaces the content of the file.
+std::optional<playground::EmbeddedScenario> load_to_embed(const std::string& path, bool checks_limits,
+                                                          std::string text = "") {
+  scenarios::Result<sim::Plan> loaded = text.empty() ? load_plan(path, {}) : scenarios::load_scenario(path, text);
+  if (text.empty()) text = text_of_file(path);
   if (loaded.value && checks_limits) {
     loaded.errors = playground::check_text_size(text);
     if (loaded.errors.empty()) loaded.errors = playground::check_plan_size(*loaded.value);
@@ -59,9 +61,15 @@ int playground_command(const PlaygroundArguments& arguments) {
   }
   playground::FileContents contents;
   std::vector<std::string> inputs = arguments.lessons;
-  if (!arguments.scenario.empty()) {
-    inputs.push_back(scenario_named(arguments.scenario));
-    contents.opening = load_to_embed(inputs.back(), true);
+  if (const RunArguments& run = arguments.run; !run.files.empty()) {
+    const std::string& path = inputs.emplace_back(run.files.front());
+    std::string changed;
+    if (has_scenario_options(run)) {
+      const LoadedPlans loaded = load_plans(run);
+      if (loaded.exit != kGood) return loaded.exit;
+      changed = saved_scenario(base_text(path, run).value.value(), run, loaded.plans.front().plan);
+    }
+    contents.opening = load_to_embed(path.empty() ? "scenario" : path, true, changed);
     if (!contents.opening) return kBadScenario;
   }
   if (!may_write("playground", out, inputs)) return kUsage;
@@ -98,20 +106,24 @@ void add_playground_options(Options& options, PlaygroundArguments& arguments) {
       {"PATH", &arguments.paths, "...", "a scenario to open with, and lesson files or folders", FileKind::scenario});
   options.add(
       {"--out,-o", &arguments.out, "FILE", "the page (default playground.html); - is standard output", FileKind::any});
+  add_scenario_options(options, arguments.run);
 }
 
-Wrong read_playground(const Texts& /*texts*/, PlaygroundArguments& arguments) {
+Wrong read_playground(const Texts& texts, PlaygroundArguments& arguments) {
   for (const std::string& path : arguments.paths) {
     if (path == "-") return "the scenario must be a file, not standard input";
     std::error_code error;
     if (std::filesystem::is_directory(path, error) || is_lesson_file(path)) {
       arguments.lessons.push_back(path);
-    } else if (!arguments.scenario.empty()) {
-      return "the page opens on one scenario, but neither " + arguments.scenario + " nor " + path + " is a lesson";
+    } else if (!arguments.run.files.empty()) {
+      return "the page opens on one scenario, but neither " + arguments.run.files.front() + " nor " + path +
+             " is a lesson";
     } else {
-      arguments.scenario = path;
+      arguments.run.files = {path};
     }
   }
+  if (Wrong mistake = read_runs(texts, arguments.run)) return mistake;
+  if (Wrong mistake = has_scenario_options(arguments.run) ? choose_scenario(arguments.run) : Wrong()) return mistake;
   std::string wrong;
   arguments.lessons = own_lesson_files(arguments.lessons, wrong);
   return wrong.empty() ? Wrong{} : wrong;

@@ -7,6 +7,7 @@
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
+#include "cli/load.h"
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "cli/rehearse/folders.h"
@@ -97,7 +98,7 @@ int play_file(const RehearsedFile& file, const std::optional<Player>& player, co
 }
 
 int rehearse_command(const RehearseArguments& arguments) {
-  const Found found = find_scenarios(arguments.run.files);
+  const Found found = scenarios_to_run(arguments.run);
   for (const std::string& mistake : found.mistakes) print_error("fencepost rehearse: " + mistake + "\n");
   if (!found.mistakes.empty() || !may_write("rehearse", arguments.junit, found.files)) return kUsage;
   if (!found.left_out.empty()) print_error("fencepost rehearse: " + found.left_out + "\n");
@@ -152,19 +153,15 @@ Examples:
 
 void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
   RunArguments& run = rehearse.run;
-  options.add({"DIR|FILE", &run.files, "...", "scenarios, or folders with scenarios", FileKind::scenario}).is_required =
-      true;
-  add_version(options, "--kafka-version", run.version, "run this Kafka version instead of the scenario's");
+  options.add({"DIR|FILE", &run.files, "...", "scenarios, or folders with scenarios", FileKind::scenario});
+  add_scenario_options(options, run);
+  options.named("--kafka-version").about = "run this Kafka version instead of the scenario's";
   options.add({"--kafka-home", &rehearse.kafka_home, "DIR",
                "run the Kafka in this folder: a download or your own build", FileKind::any});
   options.add({"--classpath", &rehearse.classpath_text, "PATH",
                "put these folders or jars, joined by ':', before Kafka's jars", FileKind::any});
-  add_mode(options, run);
-  add_set(options, "--set", run, "").about =
-      "change a Kafka setting everywhere, or only where a prefix says (broker., topic., producer., consumer.); "
-      "can be repeated";
   add_version(options, "--model-version", rehearse.model_version, "judge by the rules of this Kafka version");
-  add_defect(options, "--defect", run, "").about = "judge by a model with this bug (fencepost describe defects)";
+  options.named("--defect").about = "judge by a model with this bug (fencepost describe defects)";
   options.add({"--repeat", &rehearse.repeat_text, "N", "play each scenario N times (default 1)"});
   options.add({"--as-written", &rehearse.as_written, "", "do not scale the scenario down, and keep its timing"});
   options.add({"--verbose,-v", &run.verbose, "", "show every partition, and each predicted outcome in full"});
@@ -218,6 +215,10 @@ Wrong read_rehearse(const Texts& texts, RehearseArguments& rehearse) {
   if (auto wrong = read_count("--repeat", rehearse.repeat_text, 1, kRepeatsMax, rehearse.repeat)) return wrong;
   if (rehearse.out.empty()) return "--out takes a folder";
   if (auto wrong = read_kafka_home(rehearse)) return wrong;
+  if (!rehearse.run.without.empty()) return "a real Kafka cannot undo a change; use an older --kafka-version";
+  if (rehearse.run.files.empty() && !rehearse.run.describes_scenario())
+    return "DIR|FILE is required, or else --from or --fault";
+  if (auto wrong = choose_scenario(rehearse.run)) return wrong;
   if (auto wrong = read_classpath(rehearse)) return wrong;
   return read_format(texts, rehearsal_formats(), rehearse.run.format);
 }

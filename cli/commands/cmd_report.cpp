@@ -56,11 +56,10 @@ Examples:
 
 void add_report_options(Options& options, ReportArguments& report) {
   add_one_run(options, report.run);
-  add_edits(options, report.run.edits);
   options.add({"--out,-o", &report.out, "FILE", "the page (default NAME.html); - is standard output", FileKind::any});
 }
 
-Wrong read_report(const Texts& texts, ReportArguments& report) { return read_edited_runs(texts, report.run); }
+Wrong read_report(const Texts& texts, ReportArguments& report) { return read_scenario_options(texts, report.run); }
 
 }  // namespace
 

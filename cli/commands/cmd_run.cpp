@@ -275,7 +275,8 @@ bool write_all(Runs& runs, const std::vector<LoadedPlan>& plans) {
 
 int run_command(const RunArguments& arguments) {
   if (!may_write("run", arguments.trace, arguments.files)) return kUsage;
-  LoadedPlans loaded = load_plans(arguments);
+  LoadedPlans loaded = load_plans(
+      arguments, arguments.seeds && arguments.format == Format::text ? Notes::printed : Notes::left_to_caller);
   if (loaded.exit != kGood) return loaded.exit;
   if (arguments.seeds && arguments.seeds->first == arguments.seeds->second) {
     for (LoadedPlan& plan : loaded.plans) plan.plan.seed = arguments.seeds->first;
@@ -301,12 +302,14 @@ line for each run. docs/reference/json.md lists the members.
 FILE may be the name of a library scenario, or - for standard input. Every command that takes a
 scenario accepts both.
 
---fault and the options after it change the scenario. Without FILE they change a default cluster:
-Kafka 3.9 with KRaft, 3 brokers, a topic t with 3 partitions, a producer p1 and a consumer app.
+The scenario options change FILE, or the cluster of --from. Without either, they change a default
+cluster: Kafka 3.9 with KRaft, 3 brokers, a topic t with 3 partitions, a producer p1 and a consumer
+app. `fencepost new` saves the result as a file.
 
 Examples:
   fencepost run zombie-controller
   fencepost run --brokers 6 --partitions 48 --fault 'crash leader(t-0) at 10s for 20s'
+  fencepost run --fault 'restart b1 at 10s' --expect 'writes_stopped <= 2s' --seeds 1:10
   fencepost run zombie-controller --seeds 1:100 --jobs 2
   fencepost run zombie-controller --set replica.lag.time.max.ms=5000
   fencepost run zombie-controller --format json --trace run.jsonl
@@ -321,8 +324,6 @@ void add_run_options(Options& options, RunArguments& run) {
   add_runs(options, run, "FILE", "scenarios");
   add_expectations(options, run);
   add_invariants(options, run);
-  add_edits(options, run.edits);
-  add_mode(options, run);
   add_format(options, run_formats(), "text for people, json or jsonl for programs");
   add_colour(options);
   options.add({"--verbose,-v", &run.verbose, "",
@@ -332,7 +333,7 @@ void add_run_options(Options& options, RunArguments& run) {
 }
 
 Wrong read_run(const Texts& texts, RunArguments& run) {
-  if (auto wrong = read_edited_runs(texts, run)) return wrong;
+  if (auto wrong = read_scenario_options(texts, run)) return wrong;
   if (auto wrong = read_format(texts, run_formats(), run.format)) return wrong;
   if (run.trace.empty()) return std::nullopt;
   if (run.seeds || run.files.size() > 1) return "--trace takes one run: one FILE and one seed";

@@ -72,9 +72,14 @@ void add_shrink_options(Options& options, SearchArguments& shrink) {
       {"--out,-o", &shrink.out, "FILE", "the new file (default NAME-small.json); - is standard output", FileKind::any});
 }
 
+Wrong read_shrink(const Texts& texts, SearchArguments& shrink) {
+  if (Wrong wrong = read_search(texts, shrink)) return wrong;
+  return choose_scenario(shrink.run);
+}
+
 }  // namespace
 
-constexpr Command kShrinkCommand = make_command<SearchArguments, add_shrink_options, read_search, shrink_command>(
+constexpr Command kShrinkCommand = make_command<SearchArguments, add_shrink_options, read_shrink, shrink_command>(
     {"shrink", Task::check_a_cluster, "make a failing scenario as small as possible", kShrinkHelp});
 
 }  // namespace cli

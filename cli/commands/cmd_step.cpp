@@ -12,7 +12,6 @@
 #include "cli/commands/step_session.h"
 #include "cli/load.h"
 #include "cli/output.h"
-#include "cli/scenario_file.h"
 #include "cli/standard_input.h"
 
 namespace cli {
@@ -92,8 +91,19 @@ int step_command(const StepArguments& arguments) {
   }
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> closes(file == stdin ? nullptr : file, &std::fclose);
   script.is_terminal = file == stdin && isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1;
-  StepSession session(arguments, std::move(loaded.plans.front().plan), text_of_file(arguments.run.files.front()),
-                      {is_coloured(arguments.run.colour), columns()});
+  // A fork is saved as a file, which must contain what the options have added.
+  LoadedPlan& one = loaded.plans.front();
+  StepArguments rest = arguments;
+  std::string text = base_text(one.path, arguments.run).value.value_or("");
+  if (one.path.empty() || arguments.run.edits.any()) {
+    rest.run.seed.reset();
+    text = saved_scenario(text, rest.run, one.plan);
+    rest.run = {};
+    rest.run.program = arguments.run.program;
+    rest.run.files = {shown_name(one.path)};
+    rest.run.seed = one.plan.seed;
+  }
+  StepSession session(rest, std::move(one.plan), text, {is_coloured(arguments.run.colour), columns()});
   const std::string name = script.name.empty() ? "standard input" : script.name;
   LineReader reader(file, name, script.is_terminal, [&](std::string_view line) { return session.completions(line); });
   return walk(session, reader, script);
@@ -120,7 +130,7 @@ void add_step_options(Options& options, StepArguments& step) {
   add_colour(options);
 }
 
-Wrong read_step(const Texts& texts, StepArguments& step) { return read_runs(texts, step.run); }
+Wrong read_step(const Texts& texts, StepArguments& step) { return read_scenario_options(texts, step.run); }
 
 }  // namespace
 

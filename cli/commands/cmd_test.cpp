@@ -51,7 +51,11 @@ reports::TestedScenario bad_scenario(const ScenarioFile& file) {
 // False: what the command line changes in the plans is wrong, which is said.
 bool load(const RunArguments& run, const std::vector<std::string>& paths, Tests& tests) {
   for (const std::string& path : paths) {
-    ScenarioFile file = load_file(path, load_options(run));
+    ScenarioFile file = load_file(path, run);
+    if (!file.plan && paths.size() == 1 && run.describes_scenario() && exit_of_refusal(path, run) == kUsage) {
+      print_problems(load_plan(path, run).errors);
+      return false;
+    }
     if (file.plan) {
       if (!change_plan(run, *file.plan)) return false;
       if (run.seed) file.plan->seed = *run.seed;
@@ -177,11 +181,12 @@ std::optional<std::vector<reports::TestedScenario>> test_files(const RunArgument
     if (scenario.most_lost > 0)
       scenario.why_lost = repeat_command(run, "why", scenario.file, scenario.lost_seed) + " record_lost";
   }
+  if (files == std::vector{std::string()}) tests.scenarios.front().file = tests.scenarios.front().name;
   return std::move(tests.scenarios);
 }
 
 int test_command(const TestArguments& arguments) {
-  const Found found = find_scenarios(arguments.run.files);
+  const Found found = scenarios_to_run(arguments.run);
   for (const std::string& mistake : found.mistakes) print_error("fencepost test: " + mistake + "\n");
   if (!found.mistakes.empty()) return kUsage;
   if (!found.left_out.empty()) print_error("fencepost test: " + found.left_out + "\n");
@@ -232,12 +237,10 @@ Examples:
 
 void add_test_options(Options& options, TestArguments& test) {
   add_runs(options, test.run, "DIR|FILE", "scenarios, or folders with scenarios");
-  std::ranges::find(options.all, "DIR|FILE", &Option::names)->is_required = false;
   options.add({"--protocol", &test.is_gate, "", "test the protocol with the library and with searches"});
   add_baseline(options, test.baseline);
   add_expectations(options, test.run);
   add_invariants(options, test.run);
-  add_mode(options, test.run);
   add_format(options, report_formats(), "text for people, json for programs, junit or github for CI");
   options.add({"--out", &test.out, "FILE", "write the report of --format to this file", FileKind::any});
   options.add({"--summary", &test.summary, "FILE", "append a summary in Markdown to this file", FileKind::any});
@@ -252,13 +255,15 @@ Wrong read_test(const Texts& texts, TestArguments& test) {
   if (test.is_gate) run.jobs = 0;
   run.spans_modes = test.is_gate;
   if (auto wrong = read_runs(texts, run)) return wrong;
-  if (!test.is_gate && run.files.empty()) return "DIR|FILE is required, or else --protocol";
+  if (!test.is_gate && run.files.empty() && !run.describes_scenario())
+    return "DIR|FILE is required, or else --protocol, --from or --fault";
   if (!test.is_gate && !test.baseline.empty()) return "--baseline needs --protocol";
-  const bool changes_clusters =
-      !run.mode.empty() || !run.version.empty() || !run.settings.empty() || !run.without.empty();
+  const bool changes_clusters = run.describes_scenario() || !run.mode.empty() || !run.version.empty() ||
+                                !run.settings.empty() || !run.without.empty();
   if (test.is_gate &&
       (changes_clusters || run.seeds || !run.never.empty() || !run.expect.empty() || run.seed > UINT32_MAX))
     return "--protocol chooses its own clusters; it takes --defect, --invariants and a --seed of at most 32 bits";
+  if (auto wrong = test.is_gate ? Wrong() : choose_scenario(run)) return wrong;
   return read_format(texts, report_formats(), test.run.format);
 }
 

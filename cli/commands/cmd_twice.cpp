@@ -66,7 +66,7 @@ std::string text_of(const Comparison& result) {
 
 void write(reports::JsonWriter& json, const LoadedPlan& loaded, const Comparison& result) {
   json.begin_object();
-  json.member("file", loaded.path);
+  json.member("file", loaded.path.empty() ? loaded.plan.file : loaded.path);
   json.member("seed", result.seed);
   json.member("same", result.is_same);
   json.member("events", result.events);
@@ -97,7 +97,8 @@ int twice_command(const RunArguments& arguments) {
       if (!result.is_same) exit = kNondeterminism;
       if (is_json) {
         write(json, one, result);
-      } else if (!print(fmt::format("{}  seed {}  {}\n", one.path, result.seed, text_of(result)))) {
+      } else if (!print(fmt::format("{}  seed {}  {}\n", one.path.empty() ? plan.file : one.path, result.seed,
+                                    text_of(result)))) {
         return kInternal;
       }
     }
@@ -117,14 +118,13 @@ Example:
 
 void add_twice_options(Options& options, RunArguments& run) {
   add_runs(options, run, "FILE", "scenarios");
-  add_mode(options, run);
   add_format(options);
   add_colour(options);
   options.add({"--verbose,-v", &run.verbose, "", "print the speed on standard error, even if that is not a terminal"});
 }
 
 Wrong read_twice(const Texts& texts, RunArguments& run) {
-  if (auto wrong = read_runs(texts, run)) return wrong;
+  if (auto wrong = read_scenario_options(texts, run)) return wrong;
   return read_format(texts, formats(), run.format);
 }
 

@@ -231,16 +231,20 @@ void add_why_options(Options& options, WhyArguments& why) {
   add_format(options, why_formats(), "text for people, mermaid or dot for a diagram, json for programs");
   add_colour(options);
   add_invariants(options, why.run);
-  add_edits(options, why.run.edits);
 }
 
 Wrong read_why(const Texts& texts, WhyArguments& why) {
-  // Without a file, the parser has taken the event for one.
-  std::string& file = why.run.files.front();
+  if (auto wrong = read_runs(texts, why.run)) return wrong;
+  // Without a scenario, the parser has taken the event for a file.
+  std::vector<std::string>& names = why.run.files.empty() && why.run.from.size() > 1 ? why.run.from : why.run.files;
+  const std::string last = names.empty() ? "-" : names.back();
   std::error_code error;
-  const bool is_file = file == "-" || file.ends_with(".json") || std::filesystem::exists(file, error);
-  if (why.run.edits.any() && why.event.empty() && !is_file) why.event.swap(file);
-  if (auto wrong = read_edited_runs(texts, why.run)) return wrong;
+  const bool is_file = last == "-" || last.ends_with(".json") || std::filesystem::exists(last, error);
+  if (why.event.empty() && !is_file && (why.run.describes_scenario() || model::is_among(event_names(), last))) {
+    why.event = last;
+    names.pop_back();
+  }
+  if (auto wrong = choose_scenario(why.run)) return wrong;
   why.format = texts.format;
   return choose("--format", why.format, why_formats());
 }

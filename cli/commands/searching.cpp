@@ -48,7 +48,7 @@ bool can_test(const GoalArguments& goal, const sim::Plan& plan) {
 
 // A plan does not keep its feature level, so the writer has to find the level of --set in the scenario.
 scenarios::Value origin_of(const std::string& text, const RunArguments& run, const sim::Plan& plan) {
-  scenarios::Value origin = scenarios::tree_of_json(text);
+  scenarios::Value origin = scenarios::edited_scenario(text, load_options(run));
   const bool is_kraft = plan.config.is_kraft();
   if (const auto level = scenarios::last_value_in(run.settings, scenarios::feature_level_key(is_kraft))) {
     scenarios::Value& config = member_in(member_in(origin, "cluster"), "config");
@@ -67,8 +67,17 @@ scenarios::Result<Searched> searched_of_plan(const std::string& path, const std:
   scenarios::Value scenario = scenarios::scenario_of(plan, origin);
   scenarios::Result<sim::Plan> again = scenarios::load_scenario("", scenarios::json_of(scenario));
   if (!again.ok()) return {{}, std::move(again.errors), {}};
-  const std::string name = path == kStandardInput ? "scenario" : std::filesystem::path(path).stem().string();
-  return {Searched{std::move(*again.value), std::move(scenario), name, names_version}, {}, {}};
+  return {Searched{std::move(*again.value), std::move(scenario), stem_for_results(path), names_version}, {}, {}};
+}
+
+std::optional<Searched> searched_aloud(const std::string& path, const std::string& text, const RunArguments& run,
+                                       sim::Plan plan) {
+  scenarios::Result<Searched> searched = searched_of_plan(path, text, run, std::move(plan));
+  if (!searched.ok()) {
+    print_error("fencepost: with these options no scenario could show a finding: " +
+                scenarios::sentences_of(searched.errors) + "\n");
+  }
+  return std::move(searched.value);
 }
 
 }  // namespace
@@ -80,12 +89,7 @@ std::optional<Searched> searched_of_text(const std::string& path, const std::str
   print_problems(loaded.warnings);
   exit = loaded.ok() ? kUsage : kBadScenario;
   if (!loaded.ok() || !change_plan(run, *loaded.value)) return std::nullopt;
-  scenarios::Result<Searched> searched = searched_of_plan(path, text, run, std::move(*loaded.value));
-  if (!searched.ok()) {
-    print_error("fencepost: with these options no scenario could show a finding: " +
-                scenarios::sentences_of(searched.errors) + "\n");
-  }
-  return std::move(searched.value);
+  return searched_aloud(path, text, run, std::move(*loaded.value));
 }
 
 std::optional<Searched> searched_quietly(const std::string& text, const RunArguments& run, Warnings warnings) {
@@ -93,8 +97,8 @@ std::optional<Searched> searched_quietly(const std::string& text, const RunArgum
   scenarios::Result<sim::Plan> loaded = scenarios::load_scenario("", text, load_options(run));
   std::optional<sim::Plan>& plan = loaded.value;
   if (!plan || (is_strict && !loaded.warnings.empty())) return std::nullopt;
-  for (const std::string& setting : run.settings) {
-    for (const scenarios::Problem& problem : scenarios::apply_setting(*plan, setting)) {
+  for (const std::vector<scenarios::Problem>& problems : scenarios::apply_settings(*plan, run.settings)) {
+    for (const scenarios::Problem& problem : problems) {
       if (is_strict || problem.severity == scenarios::Problem::Severity::error) return std::nullopt;
     }
   }
@@ -106,14 +110,12 @@ std::optional<Searched> searched_quietly(const std::string& text, const RunArgum
 }
 
 std::optional<Searched> load_searched(const SearchArguments& arguments, int& exit) {
-  const std::string& path = arguments.run.files.front();
-  const scenarios::Result<std::string> text = read_input(path, scenarios::kTextBytesMax);
-  exit = kBadScenario;
-  if (!text.ok()) {
-    print_problems(load_plan(path, {}).errors);  // with the nearest name
-    return std::nullopt;
-  }
-  std::optional<Searched> searched = searched_of_text(path, *text.value, arguments.run, exit);
+  LoadedPlans loaded = load_plans(arguments.run);
+  exit = loaded.exit == kGood ? kUsage : loaded.exit;
+  if (loaded.exit != kGood) return std::nullopt;
+  LoadedPlan& one = loaded.plans.front();
+  const std::string text = base_text(one.path, arguments.run).value.value();
+  std::optional<Searched> searched = searched_aloud(one.path, text, arguments.run, std::move(one.plan));
   if (searched && !arguments.goal.expect.empty() && !take_expectation(arguments.goal, *searched)) return std::nullopt;
   if (!searched || can_test(arguments.goal, searched->plan)) return searched;
   exit = kVacuous;

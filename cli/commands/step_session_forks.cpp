@@ -19,13 +19,14 @@ namespace cli {
 namespace {
 
 // "passed", "safety violated (acked-record-lost)", "not met, 3 of 4 expectations"
-std::string verdict_of(const sim::Outcome& outcome) {
+std::string verdict_of(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::vector<std::string> broken;
   for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
     if (outcome.invariants[i].broken) broken.emplace_back(model::invariants()[i].name);
   }
   std::string text = fmt::format("{}, {}", sim::name_of(outcome.verdict), reports::score_text(outcome));
   if (!broken.empty()) text += "; broken: " + reports::joined(broken, ", ");
+  for (const std::string& harm : reports::harms_in_brief(plan, outcome, 0)) text += "; " + harm;
   return text;
 }
 
@@ -64,14 +65,14 @@ StepAnswer StepSession::fork(std::string_view words) {
   std::string text = scenarios::with_fault(scenario_, *fault.value), wrong;
   std::optional<sim::Plan> plan = plan_of(text, wrong);
   if (!plan) return StepAnswer::refused(wrong);
-  const std::string before = verdict_of(machine_->run().outcome);
+  const std::string before = verdict_of(machine_->plan(), machine_->run().outcome);
   const std::unique_ptr<sim::TimeMachine> trunk = std::move(machine_);
   start(std::move(*plan));
   forks_.push_back({std::exchange(scenario_, std::move(text)), *fault.value, place});
   const std::size_t common = sim::common_moves(*trunk, *machine_);
   StepAnswer answer;
   answer.text = fmt::format("fork {}: {}\n  the run comes to: {}\n  before the fork:  {}\n", forks_.size(),
-                            *fault.value, verdict_of(machine_->run().outcome), before);
+                            *fault.value, verdict_of(machine_->plan(), machine_->run().outcome), before);
   if (common < place) {
     answer.text +=
         fmt::format("  this fault changes the run before it comes, from {} s on: some of it is known at the boot\n",

@@ -6,7 +6,6 @@
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/paths.h"
-#include "cli/scenario_file.h"
 #include "cli/standard_input.h"
 #include "model/rules/defect.h"
 #include "reports/conform/outcome_words.h"
@@ -28,7 +27,7 @@ namespace cli {
 namespace {
 
 std::string play_name(const RehearsedFile& file) {
-  return file.path == kStandardInput ? "scenario" : name_of(file.path);
+  return file.path.empty() || file.path == kStandardInput ? "scenario" : name_of(file.path);
 }
 
 scenarios::Script script_for(const RehearsedFile& file, const sim::Plan& plan, const RehearseArguments& arguments) {
@@ -70,18 +69,20 @@ bool is_recording_of(const sim::Plan& plan, const sim::Recording& recording) {
 std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const RehearseArguments& arguments) {
   RehearsedFile file;
   file.path = path;
-  scenarios::Result<sim::Plan> loaded = load_plan(path, load_options(arguments.run));
+  scenarios::Result<sim::Plan> loaded = load_plan(path, arguments.run);
   print_problems(loaded.errors);
   print_problems(loaded.warnings);
   for (const scenarios::Problem& problem : loaded.errors) file.refusals.push_back(scenarios::headline_of(problem));
   if (!loaded.value) return file;
   file.is_valid = true;
   file.plan = std::move(*loaded.value);
+  file.plan.seed = arguments.run.seed.value_or(file.plan.seed);
+  print_notes(file.plan);
   RunArguments only_settings = arguments.run, only_defects = arguments.run;
   only_settings.defects.clear();
   only_defects.settings.clear();
   if (!change_plan(only_settings, file.plan)) return std::nullopt;
-  file.origin = scenarios::tree_of_json(text_of_file(path));
+  file.origin = scenarios::edited_scenario(base_text(path, arguments.run).value.value(), load_options(arguments.run));
   scenarios::Value played = scenarios::played_scenario(file.plan, file.origin, arguments.run.settings);
   if (auto scaled = arguments.as_written ? std::nullopt : scenarios::scaled_down(file.plan, played)) {
     file.origin = played = std::move(scaled->scenario);
@@ -109,7 +110,7 @@ std::string script_as_written(const RehearsedFile& file, const RehearseArguments
 reports::Play refused_play(const RehearsedFile& file) {
   reports::Play play;
   play.name = play_name(file);
-  play.file = file.path;
+  play.file = file.path.empty() ? shown_name("") : file.path;
   play.reasons = file.refusals;
   return play;
 }
@@ -120,7 +121,7 @@ PreparedPlay prepare_play(const RehearsedFile& file, const RehearseArguments& ar
   if (!arguments.as_written) check = sim::check_timing(file.plan);
   scenarios::Script script = script_for(file, sim::retimed(file.plan, check.timing), arguments);
   if (!script.left_out.empty()) {
-    print_error(file.path + ": warning: the real cluster does not get " + reports::listed(script.left_out) +
+    print_error(shown_name(file.path) + ": warning: the real cluster does not get " + reports::listed(script.left_out) +
                 ", because a rehearsal chooses its own addresses, folders, security and plug-ins\n");
   }
   reports::Play play = refused_play(file);

@@ -199,4 +199,20 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
   return {option_problem(complaint)};
 }
 
+std::vector<std::vector<Problem>> apply_settings(sim::Plan& plan, const std::vector<std::string>& assignments) {
+  const auto apply_all = [&] {
+    std::vector<std::vector<Problem>> problems;
+    for (const std::string& assignment : assignments) {
+      const bool is_carried = !plan.notes.carried_key.empty() && assignment.starts_with(plan.notes.carried_key + "=");
+      problems.push_back(is_carried ? std::vector<Problem>() : apply_setting(plan, assignment));
+    }
+    return problems;
+  };
+  const auto is_refused = [](const std::vector<Problem>& some) {
+    return std::ranges::count(some, Problem::Severity::error, &Problem::severity) > 0;
+  };
+  const std::vector<std::vector<Problem>> first = apply_all();
+  return std::ranges::any_of(first, is_refused) ? apply_all() : first;
+}
+
 }  // namespace scenarios

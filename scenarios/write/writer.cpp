@@ -12,6 +12,7 @@
 #include "scenarios/plan/settings.h"
 #include "scenarios/schema.h"
 #include "scenarios/write/cuts.h"
+#include "scenarios/write/typed_settings.h"
 
 namespace scenarios {
 namespace {
@@ -192,6 +193,16 @@ void spell_out_topics(const model::ClusterConfig& config, Value& cluster) {
   }
 }
 
+void write_changed_settings(const sim::Plan& plan, Value& scenario) {
+  // Brokers and topics inherit from the cluster. The second round writes what they do not get from the first.
+  for (const bool is_for_all : {true, false}) {
+    const std::optional<sim::Plan> read = plan_of_tree(scenario);
+    if (!read || read->config == plan.config) break;
+    write_servers(plan.config, read->config, is_for_all, member_in(scenario, "cluster"));
+    if (scenario.find("clients") != nullptr) write_clients(plan.config, read->config, member_in(scenario, "clients"));
+  }
+}
+
 }  // namespace
 
 Value integer_value(std::int64_t number) { return tree_of_json(std::to_string(number)); }
@@ -237,14 +248,18 @@ Value scenario_of(const sim::Plan& plan, const Value& origin) {
   }
   member_in(scenario, "until") = time_value({plan.until.us});
   member_in(scenario, "seed") = integer_value(static_cast<std::int64_t>(plan.seed));
-  // Brokers and topics inherit from the cluster. The second round writes what they do not get from the first.
-  for (const bool is_for_all : {true, false}) {
-    const std::optional<sim::Plan> read = plan_of_tree(scenario);
-    if (!read || read->config == plan.config) break;
-    write_servers(plan.config, read->config, is_for_all, member_in(scenario, "cluster"));
-    if (scenario.find("clients") != nullptr) write_clients(plan.config, read->config, member_in(scenario, "clients"));
-  }
+  write_changed_settings(plan, scenario);
   return scenario;
+}
+
+void write_options(const sim::Plan& plan, const LoadOptions& options, Value& scenario) {
+  if (!options.version.empty()) member_in(member_in(scenario, "cluster"), "version") = string_value(options.version);
+  if (!plan.without.empty()) member_in(member_in(scenario, "cluster"), "without") = strings_value(plan.without);
+  if (!plan.defects.empty()) member_in(scenario, "defects") = strings_value(plan.defects);
+  if (options.settings.empty()) return;
+  spell_out_topics(plan.config, member_in(scenario, "cluster"));
+  for (const std::string& setting : options.settings) add_unmodelled_setting(plan.config, setting, scenario);
+  write_changed_settings(plan, scenario);
 }
 
 std::string file_text(Value scenario, const std::string& title, const std::string& story) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/plan_reader.h"
 #include "sim/kernel/plan.h"
 
 namespace scenarios {
@@ -14,6 +15,10 @@ namespace scenarios {
 // A scenario whose run is that of `plan`. Since it was read from `origin`, the plan may have got another mode, version,
 // seed and end, other settings, defects and faults; and it may have lost its expectations.
 Value scenario_of(const sim::Plan& plan, const Value& origin);
+
+// Completes the result of edited_scenario() with the version, the undone changes, the defects and the settings that the
+// options have given to `plan`. Unlike scenario_of(), it keeps the notes and the wording of the faults.
+void write_options(const sim::Plan& plan, const LoadOptions& options, Value& scenario);
 
 // nullopt: it does not load.
 std::optional<sim::Plan> plan_of_tree(const Value& scenario);

@@ -61,8 +61,8 @@ ROOMS = {
     "playground/wasm": ["playground"],
 
     "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
-            "scenarios/cluster", "scenarios/write", "scenarios/audit", "reports/text", "reports/test",
-            "reports/describe", "reports/audit"],
+            "scenarios/cluster", "scenarios/write", "reports/text", "reports/test",
+            "reports/describe", "reports/audit", "reports/run"],
     "cli/arguments": ["model", "sim/run", "sim/search", "scenarios/json", "scenarios/plan", "reports/text", "cli"],
     "cli/collect": ["model", "scenarios/json", "scenarios/plan", "scenarios/cluster", "reports/audit", "cli", "cli/arguments"],
     "cli/rehearse": ["model", "sim/kernel", "sim/replay", "sim/rehearse", "scenarios/json", "scenarios", "scenarios/recording",

@@ -208,8 +208,8 @@ def test_wrong_files():
 def test_wrong_usage():
     """Options that do not go together are wrong usage, and a file that exists stays as it is"""
     for arguments, words in [
-            (["x", "--from", "crash", "--topics", "t.txt"], "go with --from server.properties"),
-            (["x", "--from", "crash", "--kafka-version", "3.9"], "go with --from server.properties"),
+            (["x", "--from", "crash", "--topics", "t.txt"], "goes with --from server.properties"),
+            (["x", "--from", "crash", "--kafka-version", "4.0"], "does not run in ZooKeeper mode"),
             (["x", "--from", "crash", "--story", "disk-lost"], "--story goes with --from server.properties"),
             (["x", "--from", ZOOKEEPER[0], "--story", "disk"], "rack-outage, reassignment or disk-lost"),
             (["x", "--from", "crash", "--from", "pause"], "several --from"),

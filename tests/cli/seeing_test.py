@@ -138,7 +138,7 @@ def test_diff():
     has(result.out, "A uses the rules of 3.9 and B the rules of 2.6")
     for arguments, code, words in [(["one.json", "--kafka-version-b", "7"], 64, "--kafka-version-b takes"),
                                    (["one.json", "--seed-b", "x"], 64, "--seed-b takes a number"),
-                                   (["one.json", "bad.json"], 65, "crsh"), ([], 64, "A is required"),
+                                   (["one.json", "bad.json"], 65, "crsh"), ([], 64, "FILE is required"),
                                    (["one.json", "--mode-b", "zk"], 64, "--mode-b takes")]:
         wrong = run("diff", *arguments)
         same((wrong.returncode, wrong.out), (code, ""))
