@@ -2,6 +2,7 @@
 // follower or a consumer may read, what the leader learns from a fetch, and the purgatory of fetches that wait for
 // records. Questions about epochs and offsets are at the end.
 #include <algorithm>
+#include <utility>
 
 #include "model/broker/broker.h"
 #include "model/data/sizes.h"
@@ -155,7 +156,24 @@ using EpochCheck = ErrorCode (*)(LeaderEpoch requested, LeaderEpoch local);
   }
 }
 
+// A large answer to a consumer leaves out the partitions without news, as Kafka's fetch sessions do (KIP-227).
+[[gnu::noinline]] Read read_news(const Context& context, Broker& broker, const FetchRequest& request) {
+  Read read;
+  for (const FetchPartition& asked : request.partitions) {
+    const Partition& partition = std::as_const(broker.memory.partitions)[index(asked.partition)];
+    const bool is_idle = partition.role == Role::leader && asked.current_leader_epoch == partition.leader_epoch &&
+                         asked.fetch_offset == partition.high_watermark &&
+                         broker.memory.cached[index(asked.partition)].known;
+    if (!is_idle) read_partition(context, broker, request, asked, read);
+  }
+  return read;
+}
+
 [[gnu::noinline]] Read read_all(const Context& context, Broker& broker, const FetchRequest& request) {
+  constexpr std::size_t kSmallFetch = 64;
+  if (request.partitions.size() > kSmallFetch && request.replica == kNoNode && request.rack == kNoRack &&
+      context.rules.consumer_bound == consumer_bound)
+    return read_news(context, broker, request);
   Read read;
   for (const FetchPartition& asked : request.partitions) read_partition(context, broker, request, asked, read);
   return read;
@@ -251,7 +269,7 @@ bool serve_partitions(const Context& context, Broker& broker, Served& served, co
     session.woken.clear();
   }
   Read read = read_all(context, broker, request);
-  for (std::size_t i = 0; i < request.partitions.size(); ++i) {
+  for (std::size_t i = 0; request.replica != kNoNode && i < request.partitions.size(); ++i) {
     FetchData& data = read.response.partitions[i];
     if (data.error != ErrorCode::none) continue;
     if (data.diverging.epoch != kNoEpoch && context.rules.diverged_fetches_are_ignored) continue;

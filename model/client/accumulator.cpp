@@ -1,5 +1,7 @@
 #include "model/client/accumulator.h"
 
+#include <span>
+
 #include "model/client/sequences.h"
 #include "model/rules/rules.h"
 
@@ -23,8 +25,8 @@ bool is_muted(const Client& client, PartitionId partition) {
 
 std::int16_t free_slot(const ProducerMemory& memory) {
   SmallVec<bool, 64> taken;
-  for (const ProducerPartition& partition : memory.partitions) {
-    for_each_retried_batch(partition, [&](const ProducerBatch& batch) {
+  for (const std::uint32_t number : memory.busy.numbers) {
+    for_each_retried_batch(memory.partitions[number], [&](const ProducerBatch& batch) {
       if (batch.retry_slot < 0) return;
       const auto slot = static_cast<std::size_t>(batch.retry_slot);
       while (taken.size() <= slot) taken.push_back(false);
@@ -40,9 +42,18 @@ void stop_waiting(Client& client, ProducerBatch& batch) {
   batch.retry_slot = -1;
 }
 
+void note_busy(Client& client, PartitionId partition) {
+  auto& busy = client.memory.busy.numbers;
+  const auto number = static_cast<std::uint32_t>(number_of(client, partition));
+  if (std::binary_search(busy.begin(), busy.end(), number)) return;
+  busy.push_back(number);
+  std::rotate(std::lower_bound(busy.begin(), busy.end() - 1, number), busy.end() - 1, busy.end());
+}
+
 [[gnu::noinline]] void start_batch(Client& client, PartitionId partition, std::int32_t value) {
   ProducerPartition& state = state_of(client, partition);
   end_linger(state);
+  note_busy(client, partition);
   ProducerBatch& batch = state.accumulated.push_back({});
   batch.partition = partition;
   batch.first_value = value;
@@ -58,12 +69,17 @@ void stop_waiting(Client& client, ProducerBatch& batch) {
 }
 
 // The partitions that a broker leads, by number.
-SmallVec<std::size_t, 32> led_by(const Client& client, NodeId broker) {
-  SmallVec<std::size_t, 32> led;
-  for (std::size_t number = 0; number != client.memory.partitions.size(); ++number) {
-    if (client.memory.partitions[number].leader == broker) led.push_back(number);
+std::span<const std::uint32_t> led_by(Client& client, NodeId broker) {
+  auto& all = client.memory.busy.by_leader;
+  const auto leader_of = [&](std::uint32_t number) { return client.memory.partitions[number].leader; };
+  if (all.empty()) {
+    SmallVec<std::pair<NodeId, std::uint32_t>, 8> pairs;
+    for (std::uint32_t number = 0; number != client.memory.partitions.size(); ++number)
+      pairs.push_back({leader_of(number), number});
+    std::sort(pairs.begin(), pairs.end());
+    for (const auto& pair : pairs) all.push_back(pair.second);
   }
-  return led;
+  return {std::ranges::lower_bound(all, broker, {}, leader_of), std::ranges::upper_bound(all, broker, {}, leader_of)};
 }
 
 // RecordAccumulator.drainIndex and nodesDrainIndex
@@ -107,11 +123,15 @@ SmallVec<TimerKey, 1> ready_timers(const Client& client) {
 
 SmallVec<NodeId, 8> ready_brokers(Client& client) {
   SmallVec<NodeId, 8> ready;
-  for (ProducerPartition& partition : client.memory.partitions) {
+  auto& busy = client.memory.busy.numbers;
+  std::size_t kept = 0;
+  for (const std::uint32_t number : busy) {
+    ProducerPartition& partition = client.memory.partitions[number];
     if (partition.accumulated.empty()) {
       partition.queued_batches = std::min(partition.queued_batches, 0);
       continue;
     }
+    busy[kept++] = number;
     partition.queued_batches = static_cast<std::int32_t>(partition.accumulated.size());
     const ProducerBatch& first = partition.accumulated.front();
     if (partition.leader == kNoNode) {
@@ -121,6 +141,7 @@ SmallVec<NodeId, 8> ready_brokers(Client& client) {
       ready.push_back(partition.leader);
     }
   }
+  while (busy.size() > kept) busy.pop_back();
   if (ready.size() > 1) std::sort(ready.begin(), ready.end());
   return ready;
 }
@@ -129,21 +150,27 @@ SmallVec<NodeId, 8> ready_brokers(Client& client) {
 // for each broker the next round begins with that partition again, so it holds up those behind it.
 SmallVec<ProducerBatch, 1> drain(Client& client, NodeId broker) {
   SmallVec<ProducerBatch, 1> drained;
-  const SmallVec<std::size_t, 32> led = led_by(client, broker);
+  const std::span<const std::uint32_t> led = led_by(client, broker);
+  const auto& busy = client.memory.busy.numbers;
+  const auto place_in = [](const auto& numbers, std::uint32_t number) {
+    return static_cast<std::size_t>(std::ranges::lower_bound(numbers, number) - numbers.begin());
+  };
   std::int32_t& turn = drain_turn(client, broker);
-  const std::size_t start = static_cast<std::size_t>(turn) % led.size();
-  std::size_t at = start;
-  do {
-    ProducerPartition& partition = client.memory.partitions[led[at]];
-    const std::size_t next = at + 1 == led.size() ? 0 : at + 1;
-    turn = static_cast<std::int32_t>(client.context.rules.drain_turns_by_broker ? at : next);
-    at = next;
-    if (partition.accumulated.empty()) continue;
+  const std::size_t start = static_cast<std::size_t>(turn) % led.size(), first_busy = place_in(busy, led[start]);
+  std::size_t last = (start == 0 ? led.size() : start) - 1;  // where the round ends
+  for (std::size_t i = first_busy; i < first_busy + busy.size(); ++i) {
+    const std::uint32_t number = busy[i < busy.size() ? i : i - busy.size()];
+    ProducerPartition& partition = client.memory.partitions[number];
+    if (partition.leader != broker || partition.accumulated.empty()) continue;
     const ProducerBatch& first = partition.accumulated.front();
     if (first.retry_slot >= 0 || is_muted(client, first.partition)) continue;
-    if (waits_for_sequences(client, first)) break;
+    if (waits_for_sequences(client, first)) {
+      last = place_in(led, number);
+      break;
+    }
     drained.push_back(take_first(client, partition));
-  } while (at != start);
+  }
+  turn = static_cast<std::int32_t>(client.context.rules.drain_turns_by_broker ? last : (last + 1) % led.size());
   return drained;
 }
 
@@ -167,11 +194,12 @@ void queue_again(Client& client, ProducerBatch batch) {
   while (!client.is_java() && at != queue.size() && queue[at].attempts > 0 && queue[at].first_value < batch.first_value)
     ++at;
   queue.insert(at, batch);
+  note_busy(client, batch.partition);
 }
 
 void end_retry_backoff(Client& client, std::int16_t slot) {
-  for (ProducerPartition& partition : client.memory.partitions) {
-    for_each_retried_batch(partition, [&](ProducerBatch& batch) {
+  for (const std::uint32_t number : client.memory.busy.numbers) {
+    for_each_retried_batch(client.memory.partitions[number], [&](ProducerBatch& batch) {
       if (batch.retry_slot == slot) batch.retry_slot = -1;
     });
   }

@@ -16,8 +16,11 @@ constexpr TimerKey kFirstMetadata{TimerKind::group_join, 0};
 constexpr TimerKey kGroupJoined{TimerKind::group_join, 1};
 
 bool has_in_flight(const ConsumerLink& link, ConsumerRequest::Kind kind) {
-  return std::any_of(link.in_flight.begin(), link.in_flight.end(),
-                     [kind](const ConsumerRequest& request) { return request.kind == kind; });
+  // A fetch stands behind the questions about positions, of which there may be thousands.
+  for (std::size_t i = link.in_flight.size(); i-- > 0;) {
+    if (link.in_flight[i].kind == kind) return true;
+  }
+  return false;
 }
 
 // --- what is sent ----------------------------------------------------------------------------
@@ -111,6 +114,9 @@ void send_fetches(Reader& reader) {
   ConsumerMemory& memory = reader.memory;
   SmallVec<ConsumerRequest, 4> requests;
   SmallVec<ConsumerLink*, 4> to;
+  SmallVec<bool, 16> is_fetching;
+  for (const ConsumerLink& link : memory.links)
+    is_fetching.push_back(has_in_flight(link, ConsumerRequest::Kind::fetch));
   for (std::size_t i = 0; i < memory.partitions.size(); ++i) {
     ConsumerPartition& partition = memory.partitions[i];
     if (partition.state != PositionState::fetching || (partition.waits && reader.config.library != Library::java))
@@ -121,7 +127,7 @@ void send_fetches(Reader& reader) {
       continue;
     }
     ConsumerLink* link = link_to(reader, read_replica(reader, partition, id));
-    if (link == nullptr || has_in_flight(*link, ConsumerRequest::Kind::fetch)) continue;
+    if (link == nullptr || is_fetching[static_cast<std::size_t>(link - memory.links.begin())]) continue;
     if (partition.fetches_from != link->broker) {
       reader.context.tell(FetchesFrom{id, link->broker, partition.position});
       partition.fetches_from = link->broker;
@@ -182,18 +188,26 @@ void poll(Reader& reader) {
     if (is_held) return ask_for_metadata(reader);
   }
   AskedPartitions resetting, validating;
-  for (std::size_t i = 0; i < memory.partitions.size(); ++i) {
-    ConsumerPartition& partition = memory.partitions[i];
-    const PartitionId id = reader.context.config.partition_of(reader.config.topic, static_cast<std::int32_t>(i));
+  const bool visits_all = reader.has_changed_all || memory.brokers.empty();
+  bool may_fetch = visits_all || reader.has_ended_fetch;
+  for (std::size_t i = 0; i < (visits_all ? memory.partitions.size() : reader.changed.size()); ++i) {
+    const PartitionId id = visits_all
+                               ? reader.context.config.partition_of(reader.config.topic, static_cast<std::int32_t>(i))
+                               : reader.changed[i];
+    ConsumerPartition& partition = partition_of(reader, id);
     follow_leader(reader, partition, id);
     if (memory.failed) return;
     if (partition.state == PositionState::awaits_reset) {
       ask_about_position(reader, partition, id, ConsumerRequest::Kind::list_offsets, resetting);
     } else if (partition.state == PositionState::awaits_validation) {
       ask_about_position(reader, partition, id, ConsumerRequest::Kind::offsets_for_leader_epoch, validating);
+    } else if (!may_fetch) {
+      const ConsumerLink* link = link_to(reader, partition.leader);
+      may_fetch =
+          partition.preferred != kNoNode || link == nullptr || !has_in_flight(*link, ConsumerRequest::Kind::fetch);
     }
   }
-  send_fetches(reader);
+  if (may_fetch) send_fetches(reader);
   ask_for_metadata(reader);
 }
 
@@ -218,6 +232,7 @@ void give_up(Reader& reader, const ConsumerRequest& request) {
 
 void fail_link(Reader& reader, ConsumerLink& link) {
   note_lost(network_of(reader), link);
+  reader.has_changed_all = true;
   const bool serves_group = link.is_to_coordinator || !reader.config.stores_commits();
   if (serves_group && link.broker == reader.memory.group.coordinator)
     lose_coordinator(reader, ErrorCode::network_exception);
@@ -251,8 +266,8 @@ void take_answer(Reader& reader, NodeId from, const ConsumerRequest& request, co
   if (!reader.config.stores_commits() && is_held_by_group(reader.config, reader.memory)) return;
   for (const FetchData& data : fetched->partitions) {
     const FetchPartition* asked =  // a broker answers for no other
-        std::find_if(request.partitions.begin(), request.partitions.end(),
-                     [&](const FetchPartition& each) { return each.partition == data.partition; });
+        std::ranges::lower_bound(request.partitions, data.partition, {}, &FetchPartition::partition);
+    if (data.error != ErrorCode::none) reader.has_changed_all = true;
     take_fetched(reader, from, *asked, data);
   }
 }
@@ -296,6 +311,10 @@ void receive(Reader& reader, const Received& received) {
   if (link->in_flight.empty() || !answers(*received.body, link->in_flight.front().kind)) return;
   const ConsumerRequest request = std::move(link->in_flight.front());
   link->in_flight.erase(link->in_flight.begin());
+  reader.has_changed_all = request.partitions.empty() || link->is_bootstrap;
+  reader.has_ended_fetch = request.kind == ConsumerRequest::Kind::fetch;
+  if (!reader.has_changed_all && !reader.has_ended_fetch)
+    reader.changed.push_back(request.partitions.front().partition);
   take_answer(reader, link->broker, request, *received.body);
   if (link->is_bootstrap && !reader.memory.brokers.empty()) {
     leave_bootstrap_servers(network_of(reader), reader.memory.links);
@@ -358,7 +377,11 @@ void fire(Reader& reader, const TimerKey& key) {
   if (key == kGroupJoined) memory.joined = true;
   on_group_timer(reader, key);
   if (key.kind == TimerKind::preferred_replica_lease) memory.partitions[key.about].preferred = kNoNode;
-  if (key.kind == TimerKind::position_retry) memory.partitions[key.about].waits = false;
+  if (key.kind == TimerKind::position_retry) {
+    memory.partitions[key.about].waits = reader.has_changed_all = false;
+    reader.changed.push_back(
+        reader.context.config.partition_of(reader.config.topic, static_cast<std::int32_t>(key.about)));
+  }
   ConsumerLink* link = key.about == 0 ? &memory.group.link : find_link(memory.links, key.about);
   if (link == nullptr) return;
   if (key.kind == TimerKind::client_backoff && link->state == LinkState::backing_off)

@@ -78,8 +78,8 @@ void expire(Client& client, ProducerBatch batch, bool in_flight) {
 // ordered by age, so the rest of a backlog is skipped.
 template <typename Visit>
 void for_each_oldest_batch(const Client& client, Visit visit) {
-  for (const ProducerPartition& partition : client.memory.partitions) {
-    for (const ProducerBatch& batch : partition.accumulated) {
+  for (const std::uint32_t number : client.memory.busy.numbers) {
+    for (const ProducerBatch& batch : client.memory.partitions[number].accumulated) {
       visit(batch);
       if (batch.attempts == 0 && !is_too_old(client, batch)) break;
     }

@@ -13,6 +13,10 @@ struct Reader {
   NodeId id;
   ConsumerMemory& memory;
   Commits& commits;
+  // If this step has changed only some partitions, poll() can skip the others, which the previous poll has served.
+  bool has_changed_all = true;
+  SmallVec<PartitionId, 2> changed{};
+  bool has_ended_fetch = false;
 };
 
 ConsumerPartition& partition_of(Reader& reader, PartitionId id);  // of its topic; it must have metadata

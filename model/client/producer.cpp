@@ -156,7 +156,8 @@ bool send_and_expire(Client& client, std::size_t& in_vain) {
   ProducerMemory& memory = client.memory;
   if (memory.has_fatal_error) [[unlikely]]
     fail_waiting_batches(client, ErrorCode::out_of_order_sequence_number);
-  if (has_any(memory.partitions, is_unsettled)) [[unlikely]]
+  memory.busy.may_be_unsettled = memory.busy.may_be_unsettled && has_any(memory.partitions, is_unsettled);
+  if (memory.busy.may_be_unsettled) [[unlikely]]
     settle_sequences(client);
   if (client.config.enable_idempotence && !memory.has_producer_id) {  // it connects to no leader before it has one
     expire_batches(client);
@@ -247,6 +248,7 @@ void take_new_leader(Client& client, const ProduceResult& result) {
   if (result.leader_epoch <= partition.leader_epoch) return;
   report(client.context, LeaderKnown{result.partition, result.leader});
   partition.leader = result.leader;
+  client.memory.busy.by_leader.clear();
   partition.leader_epoch = result.leader_epoch;
   if (client.context.rules.new_leader_ends_retry_backoff) end_retry_backoffs(client, result.partition);
 }
@@ -265,6 +267,7 @@ void take_produce_answer(Client& client, const ProducerRequest& request, const P
 }
 
 void take_metadata(Client& client, const MetadataResponse& answer) {
+  client.memory.busy.by_leader.clear();
   const bool ends_backoffs = client.context.rules.new_leader_ends_retry_backoff;
   take_metadata(
       client, answer,

@@ -69,6 +69,15 @@ struct ProducerPartition {
          wants_producer_epoch, queued_batches, doubtful_end, accumulated);
 };
 
+// Lets a step skip the idle partitions of a large topic.
+struct BusyPartitions {
+  static constexpr bool kIsInternal = true;
+  SmallVec<std::uint32_t, 2> numbers;    // ascending; every partition that has had a batch since the sender last looked
+  bool may_be_unsettled = false;         // some partition is `unresolved`, or `wants_producer_epoch`
+  SmallVec<std::uint32_t, 2> by_leader;  // all partitions, by leader and number; empty after a leader may have changed
+  FIELDS(numbers, may_be_unsettled, by_leader);
+};
+
 struct ProducerMemory {
   bool started = false;
   bool has_producer_id = false;
@@ -97,13 +106,14 @@ struct ProducerMemory {
   bool oversleeps = false;
   SmallVec<TimerKey, 1> awaited;
   Instant first_due;  // when record 0 would have been due at the pace of this process
+  BusyPartitions busy;
   // Only librdkafka has these.
   Instant chosen_at;
   bool has_fatal_error = false;
   FIELDS(started, has_producer_id, producer_id_backing_off, producer_epoch, metadata_needed, metadata_backing_off,
          equal_metadata, delivery_timer_armed, has_overdue_batch, connections, requests, due_records, next_value,
          done_records, buffer_is_full, turn, chosen, chosen_bytes, brokers, partitions, links, drain_turns, oversleeps,
-         awaited, first_due, chosen_at, has_fatal_error);
+         awaited, first_due, busy, chosen_at, has_fatal_error);
 };
 
 struct Producer {

@@ -91,7 +91,7 @@ void ask_for_epoch(Client& client, PartitionId partition) {
   if (takes_new_ids(client)) {
     give_up_producer_id(client);
   } else {
-    state_of(client, partition).wants_producer_epoch = true;
+    state_of(client, partition).wants_producer_epoch = client.memory.busy.may_be_unsettled = true;
   }
 }
 
@@ -242,7 +242,7 @@ void note_unresolved(Client& client, const ProducerBatch& batch) {
   ProducerPartition& partition = state_of(client, batch.partition);
   const std::int32_t next = batch.first_sequence + batch.count;
   partition.after_unresolved = partition.unresolved ? std::max(partition.after_unresolved, next) : next;
-  partition.unresolved = true;
+  partition.unresolved = client.memory.busy.may_be_unsettled = true;
 }
 
 }  // namespace model

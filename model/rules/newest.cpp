@@ -131,12 +131,6 @@ Replicas first_isr(const Replicas& assignment, const Brokers& online) {
   return isr;
 }
 
-// A consumer sees the records below the high watermark of the replica that it asks (ReplicaManager.readFromLog,
-// FetchIsolation.HIGH_WATERMARK).
-Offset consumer_bound(const Partition& partition, const Log& log) {
-  return std::min(partition.high_watermark, log.end());
-}
-
 // A new leader's high watermark may be lower than the one that its predecessor told. So the leader does not answer
 // until its high watermark has passed the start of its epoch (KIP-207, Partition.fetchOffsetForTimestamp).
 ErrorCode check_latest_offset(const Partition& partition) {
@@ -159,6 +153,12 @@ bool quorum_high_watermark_may_be(Offset candidate, Offset epoch_start) { return
 bool has_caught_up(Offset reported, Offset registered_at, Offset) { return reported >= registered_at; }
 
 }  // namespace
+
+// A consumer sees the records below the high watermark of the replica that it asks (ReplicaManager.readFromLog,
+// FetchIsolation.HIGH_WATERMARK).
+Offset consumer_bound(const Partition& partition, const Log& log) {
+  return std::min(partition.high_watermark, log.end());
+}
 
 Rules newest_rules() {
   Rules rules;

@@ -244,4 +244,7 @@ std::span<const Profile> profiles();
 // "3.7" and each patch release of it, such as "3.7.1". nullptr: there is no such release, or it is not known here.
 const Profile* find_profile(std::string_view version);
 
+// Rules::consumer_bound of every release. Only a planted defect lets consumers read past the high watermark.
+Offset consumer_bound(const Partition& partition, const Log& log);
+
 }  // namespace model

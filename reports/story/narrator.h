@@ -44,6 +44,11 @@ struct ReadingStory {                     // of one partition
   model::NodeId broker = model::kNoNode;  // that the last line said it reads from
   std::int64_t turns = 0;                 // to a broker, each for a moment, since then
 };
+// The time in which a consumer asks one broker for one partition.
+struct FetchTurn {
+  std::optional<sim::Time> ends;
+  bool is_served = false;
+};
 struct ConsumerStory {
   std::vector<ReadingStory> reading;  // by PartitionId
 };
@@ -241,6 +246,7 @@ class Narrator {
   void tell_first_leaders(sim::Time at);
   Wording first_leaders_wording() const;
   std::string group(const model::Replicas& nodes) const { return group_text({nodes.begin(), nodes.end()}, config_); }
+  void index_fetch_turns();
   ConsumerStory& consumer();  // that tells now
   std::string name(model::NodeId node) const { return short_name(node, config_); }
   std::string names(const model::Replicas& nodes) const { return model::text_of(nodes, config_); }
@@ -334,6 +340,7 @@ class Narrator {
   const sim::Plan& plan_;
   const model::ClusterConfig& config_;
   const std::vector<sim::RecordedFact>& facts_;
+  std::map<std::size_t, FetchTurn> fetch_turns_;  // by the index of each fetches_from fact
   const std::vector<sim::InvariantResult>& invariants_;
   const std::vector<sim::RecordedFault>& faults_;
   std::vector<bool> used_;

@@ -101,24 +101,30 @@ void Narrator::operator()(const model::RecordReordered& f) {
 
 ConsumerStory& Narrator::consumer() { return consumers_[config_.consumer_index(now_->node)]; }
 
+void Narrator::index_fetch_turns() {
+  std::map<std::pair<model::NodeId, model::PartitionId>, FetchTurn*> current;
+  for (std::size_t i = 0; i < facts_.size(); ++i) {
+    const sim::RecordedFact& told = facts_[i];
+    if (const auto* begins = std::get_if<model::FetchesFrom>(&told.fact)) {
+      FetchTurn* before = std::exchange(current[{told.node, begins->partition}], &fetch_turns_[i]);
+      if (before != nullptr) before->ends = told.at;
+    } else if (const auto* read = std::get_if<model::RecordsConsumed>(&told.fact); read != nullptr && read->count > 0) {
+      if (FetchTurn* turn = current[{told.node, read->partition}]) turn->is_served = true;
+    }
+  }
+}
+
 void Narrator::operator()(const model::FetchesFrom& f) {
-  const auto after = facts_.begin() + static_cast<std::ptrdiff_t>(index_) + 1;
-  const auto next = std::find_if(after, facts_.end(), [&](const sim::RecordedFact& told) {
-    const auto* other = std::get_if<model::FetchesFrom>(&told.fact);
-    return other != nullptr && told.node == now_->node && other->partition == f.partition;
-  });
+  if (fetch_turns_.empty()) index_fetch_turns();
+  const auto [ends, is_served] = fetch_turns_.at(index_);
   ReadingStory& story = consumer().reading[index(f.partition)];
-  if (next != facts_.end() && next->at - now_->at < kReadersMoment) {
+  if (ends && *ends - now_->at < kReadersMoment) {
     ++story.turns;
     return;
   }
   // It asks its leader now and then whether another replica would be better.
   const std::int64_t turns = std::exchange(story.turns, 0);
   if (std::exchange(story.broker, f.broker) == f.broker) return;
-  const bool is_served = std::any_of(after, next, [&](const sim::RecordedFact& told) {
-    const auto* consumed = std::get_if<model::RecordsConsumed>(&told.fact);
-    return consumed != nullptr && consumed->count > 0 && told.node == now_->node && consumed->partition == f.partition;
-  });
   const std::string before =
       turns > 2 ? fmt::format("after {} at other brokers", counted(turns, "failed attempt")) : "";
   const std::optional<model::PartitionState>& state = partitions_[index(f.partition)].state;
@@ -143,7 +149,7 @@ void Narrator::operator()(const model::FetchesFrom& f) {
     tell({.subjects = {config_.name_of(f.partition)},
           .nodes = {name(f.broker)},
           .what = fmt::format("asks {} for records from offset {} on", name(f.broker), f.offset),
-          .why = next != facts_.end() ? "gets none" : before,
+          .why = ends.has_value() ? "gets none" : before,
           .alike = fmt::format("asks {} for records", kNodes),
           .plain = plain,
           .plain_alike = plain_alike});

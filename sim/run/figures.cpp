@@ -144,7 +144,9 @@ void Figures::on_fact(Time at, NodeId node, const model::Fact& fact) {
   if (model::contains(kOfEachRecord, fact.index())) return;
   has_lost_metadata_ = has_lost_metadata_ || shows_lost_metadata(fact);
   if (model::contains(kOfTheCluster, fact.index())) outages_.on_fact(at, node, fact);
-  if (!evidence_) return;
+  // A consumer repeats a refused fetch at once, for each of its partitions, and that explains no follower's delay.
+  const auto* refusal = std::get_if<model::RequestFenced>(&fact);
+  if (!evidence_ || (refusal != nullptr && plan_.config.is_consumer(refusal->sender))) return;
   evidence_->on_fact(at, node, fact);
   if (const model::PartitionId* partition = model::partition_of(fact)) measure_copies(*partition, highest_, false);
 }

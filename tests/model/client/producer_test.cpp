@@ -258,6 +258,7 @@ TEST_CASE("one request carries a batch for each partition that the broker leads"
     batch.created = driven.now;
     memory.partitions[index(partition)].accumulated.push_back(batch);
   }
+  memory.busy.numbers = {0, 1};
   driven.advance(milliseconds(1));
   driven.give(TimerFired{{TimerKind::produce_linger, 0}});
   const auto request = driven.take<ProduceRequest>(kB1);
