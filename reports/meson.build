@@ -73,6 +73,8 @@ reports_sources = with_nodes + with_rules + files(
   'run/client_summary.cpp',
   'run/closing.cpp',
   'run/compare.cpp',
+  'run/compared_runs.cpp',
+  'run/conclusion.cpp',
   'run/gaps.cpp',
   'run/harm_table.cpp',
   'run/impact_json.cpp',

@@ -13,6 +13,7 @@
 #include "reports/page/comparison_data.h"
 #include "reports/page/page.h"
 #include "reports/run/compare.h"
+#include "reports/run/conclusion.h"
 #include "reports/text/escape.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/loader.h"
@@ -30,9 +31,6 @@ struct CompareArguments {
   // If there are variants, they stand side by side instead of the modes, each in the mode of its file.
   std::vector<RunArguments> variants;
 };
-
-// Seeds are run in blocks of this size, to limit memory.
-constexpr std::uint64_t kComparedAtOnce = 200;
 
 // A file, and what stands side by side of it.
 struct Sides {
@@ -86,38 +84,19 @@ int load_sides(const CompareArguments& arguments, std::vector<Sides>& files) {
   return kGood;
 }
 
-reports::ComparedMode run_side(const RunArguments& arguments, const sim::Plan& plan,
-                               const reports::Comparison& comparison, Progress& progress) {
-  sim::Plan seeded = plan;
-  seeded.seed = comparison.first_seed;
-  sim::MessageCounter counter;
-  sim::Outcome first = sim::run(seeded, {.keep_figures = true, .observer = &counter});
-  std::vector<sim::Tally> tallies{sim::tally_of(plan, first)};
-  tallies.front().messages = counter.messages();
-  progress.add(1);
-  for (std::uint64_t done = comparison.first_seed; done < comparison.last_seed;) {
-    const std::uint64_t count = std::min(comparison.last_seed - done, kComparedAtOnce);
-    std::ranges::move(sim::run_tallied(plan, done + 1, done + count, arguments.jobs), std::back_inserter(tallies));
-    progress.add(count);
-    done += count;
-  }
-  reports::ComparedMode mode = reports::compared(plan, tallies, comparison.first_seed);
-  mode.first = std::move(first);
-  return mode;
-}
-
 const std::vector<std::string>& compare_formats() {
   static const std::vector<std::string> kFormats{"text", "json", "html"};
   return kFormats;
 }
 
-int print_comparison_page(const Sides& sides) {
+int print_comparison_page(Sides& sides) {
   if (sides.plans.size() != 2) {
     return refuse_usage("compare",
                         "--format html shows two runs, but " +
                             (sides.left_out.empty() ? "the options give " + std::to_string(sides.plans.size())
                                                     : sides.left_out.front().why));
   }
+  sides.plans[1].plan.seed = sides.plans[0].plan.seed;
   const auto side = [&](std::size_t i) -> reports::ComparedPlan {
     const sim::Plan& plan = sides.plans[i].plan;
     if (sides.changes.empty()) return {plan, plan.config.is_kraft() ? "KRaft" : "ZooKeeper"};
@@ -155,9 +134,12 @@ int compare_command(const CompareArguments& arguments) {
         run.files[i].empty() ? shown_name("") : run.files[i], seed, seed, {}, sides.left_out, has_variants};
     if (run.seeds) std::tie(comparison.first_seed, comparison.last_seed) = *run.seeds;
     for (std::size_t side = 0; side < sides.plans.size(); ++side) {
-      comparison.modes.push_back(run_side(run, sides.plans[side].plan, comparison, progress));
+      comparison.modes.push_back(reports::run_compared(sides.plans[side].plan, comparison.first_seed,
+                                                       comparison.last_seed, run.jobs,
+                                                       [&](std::uint64_t count) { progress.add(count); }));
       if (has_variants) comparison.modes.back().changes = sides.changes[side];
     }
+    reports::test_differences(comparison.modes, run.jobs);
     comparisons.push_back(std::move(comparison));
   }
   progress.clear();
@@ -178,8 +160,9 @@ instead. A is the scenario as written, and B has these changes. Options without 
 variants. --with takes B from another file. --vary makes a variant for each value of a Kafka
 setting, or of brokers, partitions, replicas, racks, rate, until, fault, mode or kafka-version.
 
-The command does not check the scenario's expectations. With --seeds, each metric is the median of
-all seeds. If the worst seed is far from the median, its value appears too.
+The conclusion names broken invariants, and then what is better and worse. A small scenario runs
+with more seeds, to tell differences from chance, but the table shows the first. With --seeds, the
+table has medians. Of the scenario's expectations, only named invariants are checked.
 
 Examples:
   fencepost compare controller-crash

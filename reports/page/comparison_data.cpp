@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
+#include "model/data/sizes.h"
 #include "reports/page/overview.h"
-#include "reports/run/compare.h"
+#include "reports/run/conclusion.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/mechanism_words.h"
-#include "reports/run/plan_differences.h"
 #include "reports/run/settings.h"
 #include "reports/text/words.h"
 #include "sim/why/causes_of_episodes.h"
@@ -25,6 +25,7 @@ struct ComparedRow {
   std::string change{};  // "falls", "rises" or "changes"; empty if the runs hardly differ
   bool is_phase = false;
   bool is_slight = false;  // one seed can make such a difference, so it is no headline
+  std::string_view key{};  // as in HarmDifference; empty if only the page has this row
 };
 
 ComparedRow measured_row(std::string_view label, bool is_time, std::int64_t a, std::int64_t b) {
@@ -77,6 +78,7 @@ std::vector<ComparedRow> compared_rows(const BothPlans& sides, const BothOutcome
     if (harms[0][i] == 0 && harms[1][i] == 0 && !is_always_shown) continue;
     rows.push_back(
         measured_row(sim::kHarmMeasures[i].label, sim::kHarmMeasures[i].is_time(), harms[0][i], harms[1][i]));
+    rows.back().key = sim::kHarmMeasures[i].key;
     if (sim::kHarmMeasures[i].key == "recovery_us") {
       rows.back().is_slight = true;
       if (!in_a.healthy_from) rows.back().values[0] = "not recovered";
@@ -99,46 +101,60 @@ std::vector<ComparedRow> compared_rows(const BothPlans& sides, const BothOutcome
   return rows;
 }
 
-std::vector<std::string> changed_inputs(const sim::Plan& a, const sim::Plan& b) {
-  constexpr std::size_t kClausesMax = 4;
-  std::vector<std::string> clauses = plan_differences(a, b);
-  if (a.mode != b.mode || (a.version != b.version && timeouts_text(a) != timeouts_text(b)))
-    clauses.insert(clauses.begin() + 1, fmt::format("the timeouts change with it: A has {}, and B has {}",
-                                                    timeouts_text(a), timeouts_text(b)));
-  if (!fault_differences(a, b).empty()) clauses.emplace_back("the faults differ");
-  if (const std::size_t all = clauses.size(); all > kClausesMax) {
-    clauses.resize(kClausesMax);
-    clauses.back() = fmt::format("{} more differences", all + 1 - kClausesMax);
-  }
-  return clauses;
-}
-
-std::string comparison_headline(const std::string& label, const std::vector<ComparedRow>& rows) {
-  const auto first = std::ranges::find_if(
-      rows, [](const ComparedRow& row) { return !row.change.empty() && !row.is_phase && !row.is_slight; });
-  if (first == rows.end()) return fmt::format("With {}, clients notice hardly any difference.", label);
-  std::string subject = first->label;
+std::string change_in_words(const ComparedRow& row) {
+  std::string subject = row.label;
   if (subject.starts_with("records") || subject.starts_with("partitions")) subject = "number of " + subject;
   if (const std::size_t comma = subject.find(", "); comma != std::string::npos)
     subject = subject.substr(comma + 2) + " " + subject.substr(0, comma);
-  return fmt::format("With {}, the {} {} from {} to {}.", label, subject, first->change, first->values[0],
-                     first->values[1]);
+  return fmt::format("the {} {} from {} to {}", subject, row.change, row.values[0], row.values[1]);
+}
+
+// Names the first real difference, and the first one in the other direction.
+std::string comparison_headline(const std::string& label, const std::vector<ComparedRow>& rows,
+                                const Conclusion& conclusion) {
+  using enum HarmDifference::Kind;
+  if (!conclusion.invariants.empty()) return conclusion.invariants.front();
+  const auto is_real = [&](const ComparedRow& row) {
+    const auto found = std::ranges::find(conclusion.differences, row.key, &HarmDifference::key);
+    const bool is_confirmed =
+        found != conclusion.differences.end() && found->kind == (row.change == "falls" ? better : worse);
+    return !row.change.empty() && !row.is_phase && !row.is_slight && (row.key.empty() || is_confirmed);
+  };
+  const auto first = std::ranges::find_if(rows, is_real);
+  if (first == rows.end()) return fmt::format("With {}, clients notice hardly any difference.", label);
+  const auto opposite = std::find_if(first, rows.end(), [&](const ComparedRow& row) {
+    return is_real(row) && !first->key.empty() && !row.key.empty() && row.change != first->change;
+  });
+  return fmt::format("With {}, {}{}.", label, change_in_words(*first),
+                     opposite == rows.end() ? "" : ", but " + change_in_words(*opposite));
 }
 
 }  // namespace
 
-ComparisonData comparison_data(const BothPlans& sides, bool proves_causes) {
-  BothOutcomes outcomes{sim::run(sides[0].plan, {.keep_figures = true}),
-                        sim::run(sides[1].plan, {.keep_figures = true})};
-  for (std::size_t side = 0; proves_causes && side < 2; ++side) sim::prove_causes(sides[side].plan, outcomes[side]);
-  const std::vector<ComparedRow> rows = compared_rows(sides, outcomes);
-  ComparisonData data{comparison_headline(sides[1].label, rows), ""};
+ComparisonData comparison_data(const BothPlans& sides, bool may_rerun) {
+  const auto run = [](const sim::Plan& plan) { return run_compared(plan, plan.seed, plan.seed); };
+  std::array runs{run(sides[0].plan), run(sides[1].plan)};
+  if (may_rerun) test_differences(runs, 1);
+  const Conclusion conclusion = conclusion_of(runs[0], runs[1]);
+  const std::array behind{bytes_behind(runs[0]), bytes_behind(runs[1])};
+  BothOutcomes outcomes{std::move(runs[0].first), std::move(runs[1].first)};
+  for (std::size_t side = 0; may_rerun && side < 2; ++side) sim::prove_causes(sides[side].plan, outcomes[side]);
+  std::vector<ComparedRow> rows = compared_rows(sides, outcomes);
+  if (behind[0] + behind[1] > 0) {
+    rows.push_back(measured_row("data left to copy at the end", true, behind[0], behind[1]));
+    rows.back().values = {model::bytes_text(behind[0]), model::bytes_text(behind[1])};
+    rows.back().key = "bytes_behind";
+  }
+  ComparisonData data{comparison_headline(sides[1].label, rows, conclusion), ""};
   JsonWriter json(data.json);
   json.begin_object();
   json.member("title", sides[0].plan.title.empty() ? sides[0].plan.file : sides[0].plan.title);
   json.member("seed", std::to_string(outcomes[0].seed));
   json.member("headline", data.headline);
-  json.list("changes", changed_inputs(sides[0].plan, sides[1].plan));
+  json.list("changes", conclusion.inputs);
+  std::vector<std::string> lines = lines_of(conclusion);
+  for (const std::string& note : note_lines(sides[1].plan)) lines.push_back("Note: " + note);
+  json.list("conclusion", lines);
   json.list("labels", std::vector{sides[0].label, sides[1].label});
   json.list("fingerprints", std::vector{hex16(outcomes[0].fingerprint), hex16(outcomes[1].fingerprint)});
   json.key("runs");

@@ -18,7 +18,7 @@ struct ComparisonData {
   std::string json;
 };
 
-// Runs both plans with their own seeds.
-ComparisonData comparison_data(const std::array<ComparedPlan, 2>& sides, bool proves_causes = false);
+// Runs both plans with their own seeds. Reruns prove the causes, and try further seeds.
+ComparisonData comparison_data(const std::array<ComparedPlan, 2>& sides, bool may_rerun = false);
 
 }  // namespace reports

@@ -7,10 +7,11 @@
 #include <set>
 #include <utility>
 
+#include "reports/run/conclusion.h"
 #include "reports/run/harm_table.h"
 #include "reports/run/impact_json.h"
 #include "reports/run/limits.h"
-#include "reports/run/plan_differences.h"
+#include "reports/run/settings.h"
 #include "reports/story/outage_words.h"
 #include "reports/text/escape.h"
 #include "reports/text/json_writer.h"
@@ -49,6 +50,8 @@ std::vector<Row> rows_of(const Comparison& comparison) {
   const bool has_acks_0 = any([](const ComparedMode& mode) {
     return std::ranges::count(mode.plan->config.producers, model::Acks::none, &model::ProducerConfig::acks) > 0;
   });
+  if (any([](const ComparedMode& mode) { return !mode.broken.empty(); }))
+    add("invariants broken", [](const ComparedMode& mode) { return grouped(mode.broken.size()); });
   if (has_records)
     add(has_acks_0 ? "records acknowledged, or sent with acks=0" : "records acknowledged",
         [](const ComparedMode& mode) { return figure_text(mode.tally.acknowledged); });
@@ -84,51 +87,28 @@ std::string name_of_column(const Comparison& comparison, std::size_t i) {
   return comparison.is_of_sides ? std::string(1, static_cast<char>('A' + i)) : comparison.modes[i].plan->mode;
 }
 
-// What the change costs or gives users: one line for each harm that differs in B, in the median or in the worst seed.
-std::vector<std::string> contrast(const Comparison& comparison) {
-  const ComparedMode &a = comparison.modes[0], &b = comparison.modes[1];
-  if (a.harms == b.harms) {
-    const bool is_limited = !limits_of(*a.plan, a.first).empty() || !limits_of(*b.plan, b.first).empty();
-    return {is_limited ? "The model shows no difference, but a real cluster may"
-                       : "B changes nothing that users notice"};
-  }
-  std::vector<std::string> lines;
-  for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
-    const auto differs = [&](std::int64_t in_a, std::int64_t in_b, std::string_view where) {
-      if (!is_noticeable(sim::kHarmMeasures[i].is_time(), in_a, in_b)) return false;
-      const auto text = [&](std::int64_t value) { return value == 0 ? "none" : harm_text(i, value); };
-      lines.push_back(
-          fmt::format("{}{}: {} in B, {} in A", sim::kHarmMeasures[i].label, where, text(in_b), text(in_a)));
-      return true;
-    };
-    if (!differs(a.tally.harms[i], b.tally.harms[i], ""))
-      differs(worst_of(comparison, a, i).value, worst_of(comparison, b, i).value, ", in the worst seed");
-  }
-  if (lines.empty()) lines.emplace_back("B differs only slightly: no time in the table changes by both 10 % and 1 ms");
-  return lines;
+std::vector<Conclusion> conclusions_of(const Comparison& comparison) {
+  std::vector<Conclusion> conclusions;
+  for (std::size_t i = 1; i < comparison.modes.size(); ++i)
+    conclusions.push_back(conclusion_of(comparison.modes[0], comparison.modes[i],
+                                        {name_of_column(comparison, 0), name_of_column(comparison, i)}));
+  return conclusions;
 }
 
-// Says what each letter stands for.
-std::string sides_text(const Comparison& comparison) {
-  constexpr std::size_t kClausesShown = 8;
+// Says what each letter stands for, and how the inputs differ.
+std::string sides_text(const Comparison& comparison, const std::vector<Conclusion>& conclusions) {
   std::string text;
   for (std::size_t i = 0; i < comparison.modes.size(); ++i) {
     const std::string& changes = comparison.modes[i].changes;
-    text += fmt::format("{}  {}\n", name_of_column(comparison, i),
-                        changes.empty() ? "as the file says" : one_line(changes.substr(1)));
+    if (comparison.is_of_sides)
+      text += fmt::format("{}  {}\n", name_of_column(comparison, i),
+                          changes.empty() ? "as the file says" : one_line(changes.substr(1)));
+    if (i == 0) continue;
+    const Conclusion& conclusion = conclusions[i - 1];
+    for (const std::string& clause : conclusion.inputs) append_wrapped(text += "   ", one_line(clause), 5, kColumns);
+    if (conclusion.inputs.empty() && comparison.modes[0].first.fingerprint == comparison.modes[i].first.fingerprint)
+      text += fmt::format("{} and {} are the same\n", conclusion.names.a, conclusion.names.b);
   }
-  if (comparison.modes.size() != 2) return text;
-  const ComparedMode &a = comparison.modes[0], &b = comparison.modes[1];
-  std::vector<std::string> clauses = plan_differences(*a.plan, *b.plan);
-  for (const std::string& clause : fault_differences(*a.plan, *b.plan)) clauses.push_back(one_line(clause));
-  if (clauses.empty() && (a.first.fingerprint != b.first.fingerprint || a.plan->config != b.plan->config ||
-                          a.plan->without != b.plan->without))
-    return text;
-  if (const std::size_t all = clauses.size(); all > kClausesShown) {
-    clauses.resize(kClausesShown);
-    clauses.back() = fmt::format("{} more differences", all + 1 - kClausesShown);
-  }
-  append_wrapped(text, clauses.empty() ? "A and B are the same" : joined(clauses, "; "), 0, kColumns);
   return text;
 }
 
@@ -140,6 +120,8 @@ std::string comparison_notes(const Comparison& comparison) {
     const ComparedMode& mode = comparison.modes[i];
     if (mode.first.has_figures && !mode.first.impact.healthy_from)
       endings[ending_line(*mode.plan, mode.first)].push_back(name_of_column(comparison, i));
+    for (const std::string& line : note_lines(*mode.plan)) caveats.insert("note: " + one_line(line));
+    if (const std::string unplaced = unplaced_text(*mode.plan); !unplaced.empty()) caveats.insert("note: " + unplaced);
     for (std::string& line : caveat_lines(*mode.plan, mode.first)) caveats.insert(std::move(line));
   }
   std::string text;
@@ -195,6 +177,11 @@ void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t colu
   json.member("records_acknowledged", tally.acknowledged);
   json.member("records_given_up", tally.failed);
   json.member("records_lost", tally.lost);
+  json.key("broken_invariants");
+  json.begin_array();
+  for (const auto& [name, seed] : mode.broken) json.value(name);
+  json.end_array();
+  json.list("notes", note_lines(*mode.plan));
   write_harms(json, tally.harms);
   write_limits(json, limits_of(*mode.plan, mode.first));
   json.key("worst_seed");
@@ -217,22 +204,6 @@ void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t colu
 
 }  // namespace
 
-ComparedMode compared(const sim::Plan& plan, const std::vector<sim::Tally>& tallies, std::uint64_t first_seed) {
-  ComparedMode mode{&plan, sim::median_of(tallies)};
-  mode.lost.seed = first_seed;
-  mode.silences.assign(plan.config.producers.size(), {0, first_seed});
-  for (std::size_t i = 0; i < tallies.size(); ++i) {
-    const std::uint64_t seed = first_seed + i;
-    mode.harms.push_back(tallies[i].harms);
-    if (tallies[i].lost > mode.lost.value) mode.lost = {tallies[i].lost, seed};
-    for (std::size_t p = 0; p < mode.silences.size(); ++p) {
-      const std::int64_t silence = tallies[i].silences[p].us;
-      if (silence > mode.silences[p].value) mode.silences[p] = {silence, seed};
-    }
-  }
-  return mode;
-}
-
 std::string text_of_comparison(const Comparison& comparison) {
   const std::vector<Row> rows = rows_of(comparison);
   std::vector<std::size_t> widths;
@@ -248,15 +219,20 @@ std::string text_of_comparison(const Comparison& comparison) {
     return text + "\n";
   };
   const sim::Plan& plan = *comparison.modes.front().plan;
-  std::string text =
-      fmt::format("{}  {}  Kafka {} rules\n", one_line(comparison.path), seeds_text(comparison), plan.version);
+  const bool has_one_version = std::ranges::all_of(
+      comparison.modes, [&](const ComparedMode& mode) { return mode.plan->version == plan.version; });
+  std::string text = fmt::format("{}  {}{}\n", one_line(comparison.path), seeds_text(comparison),
+                                 has_one_version ? "  Kafka " + plan.version + " rules" : "");
   if (!plan.title.empty()) text += one_line(plan.title) + "\n";
   for (const LeftOutMode& mode : comparison.left_out) text += fmt::format("without {}: {}\n", mode.mode, mode.why);
-  if (comparison.is_of_sides) text += "\n" + sides_text(comparison);
+  const std::vector<Conclusion> conclusions = conclusions_of(comparison);
+  if (!conclusions.empty())
+    text += (comparison.is_of_sides ? "\n" : "\nThe inputs differ:\n") + sides_text(comparison, conclusions);
   text += "\n" + line("", [&](std::size_t i) { return name_of_column(comparison, i); });
   for (const Row& row : rows) text += line(row.name, [&](std::size_t i) { return row.values[i]; });
   text += comparison_notes(comparison);
-  if (comparison.is_of_sides && comparison.modes.size() == 2) text += "\n" + joined(contrast(comparison), "\n") + "\n";
+  for (const Conclusion& conclusion : conclusions)
+    text += "\n" + with_broken_lines(joined(lines_of(conclusion), "\n") + "\n", kColumns);
   return text;
 }
 
@@ -278,6 +254,10 @@ std::string json_of_comparisons(const std::vector<Comparison>& comparisons) {
     json.key("modes");
     json.begin_array();
     for (std::size_t i = 0; i < comparison.modes.size(); ++i) write_mode(json, comparison, i);
+    json.end_array();
+    json.key("conclusions");
+    json.begin_array();
+    for (const Conclusion& conclusion : conclusions_of(comparison)) write_conclusion(json, conclusion);
     json.end_array();
     json.key("left_out");
     json.begin_array();

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <map>
-#include <tuple>
 #include <utility>
 
 #include "model/data/sizes.h"
@@ -18,17 +17,48 @@ namespace {
 
 using Settings = std::vector<Setting>;
 
+std::string places_text(const sim::Plan& plan) {
+  std::map<std::string, std::vector<model::NodeId>> racks;
+  for (std::size_t node = 0; node < plan.places.size(); ++node) {
+    if (!plan.places[node].empty()) racks[plan.places[node]].push_back(model::node_id(node));
+  }
+  std::string text;
+  for (const auto& [rack, nodes] : racks)
+    text += fmt::format("{}{} ({})", text.empty() ? "" : ", ", rack, names_of(nodes, plan.config));
+  return text.empty() ? "none" : text;
+}
+
+std::string latencies_text(const sim::Plan& plan) {
+  std::map<std::pair<std::string_view, std::string_view>, sim::Latency> ways;
+  const std::size_t nodes = plan.places.size();
+  for (std::size_t i = 0; nodes > 0 && i < plan.links.by_way.size(); ++i) {
+    const std::string_view from = plan.places[i / nodes], to = plan.places[i % nodes];
+    if (from <= to && plan.links.by_way[i].max != plan.links.latency_max) ways[{from, to}] = plan.links.by_way[i];
+  }
+  std::string text;
+  for (const auto& [ends, latency] : ways) {
+    text +=
+        fmt::format("{}{}{} from {} to {}", text.empty() ? "" : ", ", short_seconds((latency.min + latency.max) / 2),
+                    latency.min == latency.max ? "" : " ± " + short_seconds((latency.max - latency.min) / 2),
+                    ends.first, ends.second);
+  }
+  return text.empty() ? "none" : text;
+}
+
 class Differences {
  public:
-  Differences(const sim::Plan& a, const sim::Plan& b) : a_(a), b_(b) {}
+  Differences(const sim::Plan& a, const sim::Plan& b, const SideNames& names) : a_(a), b_(b), names_(names) {}
 
   std::vector<std::string> all() {
-    if (a_.mode != b_.mode) say(fmt::format("A is in {} mode and B in {} mode", a_.mode, b_.mode));
-    if (a_.version != b_.version)
-      say(fmt::format("A uses the rules of {} and B the rules of {}", a_.version, b_.version));
-    if (a_.defects != b_.defects) {
-      say(fmt::format("A has {} and B has {}", planted(a_.defects), planted(b_.defects)));
+    if (a_.mode != b_.mode) {
+      if (names_.a != a_.mode)
+        say(fmt::format("{} is in {} mode and {} in {} mode", names_.a, a_.mode, names_.b, b_.mode));
+      say(fmt::format("{} has {}, and {} has {}", names_.a, timeouts_text(a_), names_.b, timeouts_text(b_)));
     }
+    if (a_.version != b_.version)
+      say(fmt::format("{} uses the rules of {} and {} the rules of {}", names_.a, a_.version, names_.b, b_.version));
+    if (a_.defects != b_.defects) each("has", planted(a_.defects), planted(b_.defects));
+    if (a_.without != b_.without) each("undoes", undone(a_.without), undone(b_.without));
     brokers();
     topics();
     clients();
@@ -38,9 +68,12 @@ class Differences {
 
  private:
   void say(std::string clause) { found_.push_back(std::move(clause)); }
+  void each(std::string_view verb, const std::string& of_a, const std::string& of_b) {
+    say(fmt::format("{0} {1} {2} and {3} {1} {4}", names_.a, verb, of_a, names_.b, of_b));
+  }
   void compare(const std::string& who, const Settings& in_a, const Settings& in_b) {
     for (const auto& [key, value_a, value_b] : differing(in_a, in_b)) {
-      say(fmt::format("{} has {}={} in A and {}={} in B", who, key, value_a, key, value_b));
+      differ(who + " has", key + "=" + value_a, key + "=" + value_b);
     }
   }
 
@@ -61,32 +94,38 @@ class Differences {
     return rows;
   }
 
-  // What all brokers have is said once. Another version brings other defaults with it: only what is set counts then.
+  // One difference of many owners is one clause.
+  using SharedRows = std::map<Row, std::vector<std::string>>;
+  void say_shared(const SharedRows& rows, std::size_t all, const std::string& noun) {
+    for (const auto& [row, who] : rows) {
+      const bool is_every = who.size() == all && (all > 1 || noun == "broker");
+      differ(is_every ? "every " + noun + " has" : first_few(who, noun) + (who.size() == 1 ? " has" : " have"),
+             row.key + "=" + row.a, row.key + "=" + row.b);
+    }
+  }
+
   void brokers() {
     const auto &in_a = a_.config.brokers, &in_b = b_.config.brokers;
-    if (in_a.size() != in_b.size())
-      say(fmt::format("A has {} and B has {}", counted(std::ssize(in_a), "broker"), in_b.size()));
-    if (a_.version != b_.version || a_.mode != b_.mode) {
-      const auto set_a = changed_settings(a_), set_b = changed_settings(b_);
-      if (set_a != set_b) say(fmt::format("A sets {} and B sets {}", listed(set_a), listed(set_b)));
-      return;
-    }
+    const bool has_kraft = a_.config.is_kraft() || b_.config.is_kraft();
+    if (in_a.size() != in_b.size()) each("has", counted(std::ssize(in_a), "broker"), std::to_string(in_b.size()));
     const std::size_t count = std::min(in_a.size(), in_b.size());
-    std::vector<std::pair<Row, std::vector<std::string>>> rows;
+    SharedRows rows;
     for (std::size_t i = 0; i < count; ++i) {
       for (const Row& row : differing(settings_of(in_a[i]), settings_of(in_b[i]))) {
-        auto known = std::find_if(rows.begin(), rows.end(), [&](const auto& one) { return one.first == row; });
-        if (known == rows.end()) known = rows.insert(rows.end(), {row, {}});
-        known->second.push_back(fmt::format("b{}", i + 1));
+        if (!has_kraft || !row.key.starts_with("zookeeper."))
+          rows[row].push_back(a_.config.name_of(model::node_id(i + 1)));
       }
     }
-    for (const auto& [row, who] : rows) {
-      const std::string names = who.size() == count ? "every broker" : joined(who, ", ");
-      const char* verb = who.size() == 1 || who.size() == count ? "has" : "have";
-      say(fmt::format("{} {} {}={} in A and {}={} in B", names, verb, row.key, row.a, row.key, row.b));
-    }
+    say_shared(rows, count, "broker");
     differ("log recovery takes", short_seconds(a_.config.startup.log_recovery),
            short_seconds(b_.config.startup.log_recovery));
+    differ("other_partitions is", std::to_string(a_.config.other_partitions.count),
+           std::to_string(b_.config.other_partitions.count));
+    if (!has_kraft)
+      differ("ZooKeeper's tickTime is", short_seconds(a_.config.zookeeper_tick),
+             short_seconds(b_.config.zookeeper_tick));
+    if (!has_kraft || a_.mode != b_.mode) return;
+    differ("the voters are", model::text_of(a_.config.voters, a_.config), model::text_of(b_.config.voters, b_.config));
     compare("the quorum", settings_of(a_.config.quorum), settings_of(b_.config.quorum));
   }
 
@@ -94,8 +133,8 @@ class Differences {
     return library == model::Library::java ? "the Java client" : "librdkafka";
   }
 
-  static std::string listed(const std::vector<std::string>& settings) {
-    return settings.empty() ? "no setting" : joined(settings, ", ");
+  static std::string undone(const std::vector<std::string>& changes) {
+    return changes.empty() ? "no change of Kafka" : listed(changes);
   }
 
   // Those of the same name are compared, the others are told.
@@ -107,40 +146,48 @@ class Differences {
     for (const T& one : in_a) {
       const auto other = find(in_b, one.name);
       if (other == in_b.end()) {
-        say(fmt::format("only A has the {} {}", noun, one.name));
+        say(fmt::format("only {} has the {} {}", names_.a, noun, one.name));
       } else {
         compare_both(one, *other);
       }
     }
     for (const T& one : in_b) {
-      if (find(in_a, one.name) == in_a.end()) say(fmt::format("only B has the {} {}", noun, one.name));
+      if (find(in_a, one.name) == in_a.end()) say(fmt::format("only {} has the {} {}", names_.b, noun, one.name));
     }
   }
 
-  static std::tuple<bool, bool, std::string, std::string, std::int64_t, std::int64_t> own(
-      const sim::Plan& plan, const model::TopicConfig& topic) {
-    const model::BrokerSettings& broker = plan.config.brokers.front();
-    return {topic.min_insync_replicas != broker.min_insync_replicas,
-            topic.unclean_leader_election_enable != broker.unclean_leader_election_enable,
-            topic.leader_replication_throttled_replicas,
-            topic.follower_replication_throttled_replicas,
-            topic.flush_messages,
-            topic.flush_ms};
+  void assignments(const model::TopicConfig& a, const model::TopicConfig& b) {
+    const auto &in_a = a.assignment, &in_b = b.assignment;
+    if (in_a.size() != in_b.size())
+      differ(a.name + " has", counted(std::ssize(in_a), "partition"), std::to_string(in_b.size()));
+    std::vector<std::size_t> moved;
+    bool is_resized = true;
+    for (std::size_t i = 0; i < std::min(in_a.size(), in_b.size()); ++i) {
+      if (in_a[i] != in_b[i]) moved.push_back(i);
+      is_resized = is_resized && in_a[i].size() == in_a[0].size() && in_b[i].size() == in_b[0].size() &&
+                   in_a[i].size() != in_b[i].size();
+    }
+    if (moved.empty()) return;
+    if (is_resized)
+      return differ(a.name + " has", counted(std::ssize(in_a[0]), "replica"), std::to_string(in_b[0].size()));
+    differ(fmt::format("{}-{} is assigned", a.name, moved[0]), "to " + model::text_of(in_a[moved[0]], a_.config),
+           "to " + model::text_of(in_b[moved[0]], b_.config));
+    if (moved.size() > 1)
+      say(fmt::format("the replicas differ for {} of {}", counted(std::ssize(moved) - 1, "more partition"), a.name));
   }
 
   void topics() {
+    SharedRows rows;
     by_name("topic", a_.config.topics, b_.config.topics, [&](const model::TopicConfig& a, const model::TopicConfig& b) {
       // Settings that a topic inherits from its brokers are compared there.
-      if (own(a_, a) != own(b_, b)) compare(a.name, settings_of(a), settings_of(b));
-      if (a.assignment.size() != b.assignment.size()) {
-        say(fmt::format("{} has {} partitions in A and {} in B", a.name, a.assignment.size(), b.assignment.size()));
+      const std::vector<Row> inherited =
+          differing(settings_of(a_.config.brokers.front()), settings_of(b_.config.brokers.front()));
+      for (const Row& row : differing(settings_of(a), settings_of(b))) {
+        if (!model::is_among(inherited, row)) rows[row].push_back(a.name);
       }
-      for (std::size_t i = 0; i < std::min(a.assignment.size(), b.assignment.size()); ++i) {
-        if (a.assignment[i] == b.assignment[i]) continue;
-        say(fmt::format("{}-{} is assigned to {} in A and to {} in B", a.name, i,
-                        model::text_of(a.assignment[i], a_.config), model::text_of(b.assignment[i], b_.config)));
-      }
+      assignments(a, b);
     });
+    say_shared(rows, a_.config.topics.size(), "topic");
   }
 
   void clients() {
@@ -173,16 +220,15 @@ class Differences {
       const std::string name = a_.config.name_of(start.node);
       const auto other = std::find_if(b_.starts.begin(), b_.starts.end(),
                                       [&](const sim::Start& one) { return b_.config.name_of(one.node) == name; });
-      if (other == b_.starts.end()) continue;
+      // The schedule of the boot follows from the mode and the number of servers.
+      const bool boots_alike = a_.mode == b_.mode && a_.starts.size() == b_.starts.size();
+      if (other == b_.starts.end() || (start.at.us < 0 && !boots_alike)) continue;
+      const std::string &version_a = sim::version_of(a_, start.node), &version_b = sim::version_of(b_, other->node);
+      if (version_a != a_.version || version_b != b_.version) differ(name + " has the version", version_a, version_b);
       differ(name + " starts at", seconds_text(start.at.us) + " s", seconds_text(other->at.us) + " s");
     }
-    for (std::size_t node = 0; node < std::min(a_.places.size(), b_.places.size()); ++node) {
-      const std::string name = a_.config.name_of(model::node_id(node));
-      const auto place = [&](const sim::Plan& plan) {
-        return plan.places[node].empty() ? std::string("any rack") : plan.places[node];
-      };
-      differ(name + " is in", place(a_), place(b_));
-    }
+    differ("the racks are", places_text(a_), places_text(b_));
+    differ("the latencies between racks are", latencies_text(a_), latencies_text(b_));
     const auto data = [](const sim::Plan& plan) {
       return data_texts(plan).empty() ? "without limits" : joined(data_texts(plan), ", ");
     };
@@ -202,18 +248,21 @@ class Differences {
     return plan.config.topics[model::index(topic)].name;
   }
   void differ(const std::string& what, const std::string& in_a, const std::string& in_b) {
-    if (in_a != in_b) say(fmt::format("{} {} in A and {} in B", what, in_a, in_b));
+    if (in_a != in_b) say(fmt::format("{} {} in {} and {} in {}", what, in_a, names_.a, in_b, names_.b));
   }
 
   const sim::Plan &a_, &b_;
+  const SideNames& names_;
   std::vector<std::string> found_;
 };
 
 }  // namespace
 
-std::vector<std::string> plan_differences(const sim::Plan& a, const sim::Plan& b) { return Differences(a, b).all(); }
+std::vector<std::string> plan_differences(const sim::Plan& a, const sim::Plan& b, const SideNames& names) {
+  return Differences(a, b, names).all();
+}
 
-std::vector<std::string> fault_differences(const sim::Plan& a, const sim::Plan& b) {
+std::vector<std::string> input_differences(const sim::Plan& a, const sim::Plan& b, const SideNames& names) {
   std::map<std::string, int> surplus;  // of A
   for (const auto& [plan, sign] : {std::pair(&a, 1), std::pair(&b, -1)}) {
     for (const sim::Fault& fault : plan->faults) {
@@ -224,9 +273,9 @@ std::vector<std::string> fault_differences(const sim::Plan& a, const sim::Plan& 
       surplus[fmt::format("\"{}\" {}", fault.text, when)] += sign;
     }
   }
-  std::vector<std::string> clauses;
+  std::vector<std::string> clauses = plan_differences(a, b, names);
   for (const auto& [text, count] : surplus) {
-    if (count != 0) clauses.push_back(fmt::format("only {} has the fault {}", count > 0 ? 'A' : 'B', text));
+    if (count != 0) clauses.push_back(fmt::format("only {} has the fault {}", count > 0 ? names.a : names.b, text));
   }
   return clauses;
 }

@@ -8,11 +8,15 @@
 
 namespace reports {
 
+struct SideNames {
+  std::string a = "A", b = "B";
+};
+
 // Clauses for behind "because": "p1 has acks=1 in A and acks=all in B", "only B has topic t". The cluster first, then
 // topics, then clients. Faults are left out.
-std::vector<std::string> plan_differences(const sim::Plan& a, const sim::Plan& b);
+std::vector<std::string> plan_differences(const sim::Plan& a, const sim::Plan& b, const SideNames& names = {});
 
-// "only B has the fault crash b1 at 10 s"
-std::vector<std::string> fault_differences(const sim::Plan& a, const sim::Plan& b);
+// The same clauses, followed by those about the faults: "only B has the fault crash b1 at 10 s".
+std::vector<std::string> input_differences(const sim::Plan& a, const sim::Plan& b, const SideNames& names);
 
 }  // namespace reports

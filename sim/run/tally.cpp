@@ -64,6 +64,14 @@ Tally tally_of(const Plan& plan, const Outcome& outcome) {
     tally.failed += producer.failed;
     tally.lost += producer.lost;
   }
+  for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
+    if (outcome.invariants[i].broken) tally.broken.emplace_back(model::invariants()[i].name);
+  }
+  for (std::size_t i = 0; i < outcome.expectations.size(); ++i) {
+    const ExpectationResult& result = outcome.expectations[i];
+    if (plan.expectations[i].is_invariant() && result.decided && !result.met)
+      tally.broken.push_back(plan.expectations[i].name);
+  }
   tally.events = outcome.events;
   tally.harms = harms_of(outcome.impact);
   return tally;
@@ -72,7 +80,7 @@ Tally tally_of(const Plan& plan, const Outcome& outcome) {
 Tally run_tallied(const Plan& plan) {
   MessageCounter counter;
   RunOptions options;
-  options.keep_figures = true;
+  options.keep_figures = options.decides_liveness = true;
   options.observer = &counter;
   Tally tally = tally_of(plan, run(plan, options));
   tally.messages = counter.messages();

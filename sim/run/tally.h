@@ -38,6 +38,7 @@ struct Tally {
   std::array<std::int64_t, kMessageGroups> messages{};  // that arrived
   std::uint64_t events = 0;
   Harms harms{};
+  std::vector<std::string> broken{};  // the names of the broken invariants, including the user's; a median has none
   bool operator==(const Tally&) const = default;
 };
 

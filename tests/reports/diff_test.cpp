@@ -142,8 +142,8 @@ TEST_CASE("settings, topics and clients that differ are named before any draw") 
   CHECK(reason([](sim::Plan& b) { b.config.brokers[0].replica_lag_time_max = model::seconds(5); }) ==
         "b1 has replica.lag.time.max.ms=10000 in A and replica.lag.time.max.ms=5000 in B");
   CHECK(reason([](sim::Plan& b) {
-          b.config.topics[1].assignment[0] = {model::NodeId{3}, model::NodeId{2}};
-        }) == "one-0 is assigned to b2 b3 b1 in A and to b3 b2 in B");
+          b.config.topics[1].assignment[0] = {model::NodeId{3}, model::NodeId{2}, model::NodeId{1}};
+        }) == "one-0 is assigned to b2 b3 b1 in A and to b3 b2 b1 in B");
   const sim::Plan tokyo = library("tokyo-reads-locally");
   sim::Plan moved = tokyo;
   REQUIRE(moved.config.consumers.front().name == "tokyo");

@@ -273,7 +273,8 @@ TEST_CASE("modes stand side by side, with the harms that any of them suffers") {
   Tally fast = slow;
   slow.harms[static_cast<std::size_t>(sim::EpisodeKind::no_controller)] = 8'000'000;
   fast.controller = {milliseconds(2'345), milliseconds(2'345)};
-  const reports::Comparison comparison{"x.json", 1, 9, {{&cluster.plan, slow}, {&kraft, fast}}};
+  const reports::Comparison comparison{
+      "x.json", 1, 9, {reports::compared(cluster.plan, {slow}, 1), reports::compared(kraft, {fast}, 1)}};
   const std::string text = reports::text_of_comparison(comparison);
   CHECK(text.find("x.json  medians of seeds 1 to 9  Kafka 3.9 rules") == 0);
   CHECK(text.find("\n                           zookeeper  kraft\n"

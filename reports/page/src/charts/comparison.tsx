@@ -96,6 +96,11 @@ export function ComparisonPage({ comparison, header, chooser, panel, onLeave }: 
           </div>
         </div>
         <div class="differences" tabIndex={0} role="group" aria-label="What differs">
+          {!panel && (
+            <div class="conclusion">
+              {comparison.conclusion.map((line, i) => <p key={i} class={line.startsWith(' ') ? 'item' : ''}>{line}</p>)}
+            </div>
+          )}
           <table>
             <thead><tr><th>What differs</th><th>A</th><th class="side-1">B</th></tr></thead>
             <tbody>

@@ -49,6 +49,8 @@ export interface Comparison {
   headline: string;
   /** Clauses that say how the inputs of A and B differ. */
   changes: string[];
+  /** The lines that `compare` prints below its table. The items below a heading begin with a space. */
+  conclusion: string[];
   labels: string[];
   fingerprints: string[];
   runs: Overview[];

@@ -1,0 +1,72 @@
+#include "reports/run/compared_runs.h"
+
+#include <algorithm>
+#include <iterator>
+
+namespace reports {
+
+ComparedMode compared(const sim::Plan& plan, const std::vector<sim::Tally>& tallies, std::uint64_t first_seed) {
+  ComparedMode mode{&plan, sim::median_of(tallies)};
+  mode.first_seed = mode.lost.seed = first_seed;
+  mode.silences.assign(plan.config.producers.size(), {0, first_seed});
+  for (std::size_t i = 0; i < tallies.size(); ++i) {
+    const std::uint64_t seed = first_seed + i;
+    mode.harms.push_back(tallies[i].harms);
+    for (const std::string& name : tallies[i].broken) mode.broken.emplace(name, seed);
+    if (tallies[i].lost > mode.lost.value) mode.lost = {tallies[i].lost, seed};
+    for (std::size_t p = 0; p < mode.silences.size(); ++p) {
+      const std::int64_t silence = tallies[i].silences[p].us;
+      if (silence > mode.silences[p].value) mode.silences[p] = {silence, seed};
+    }
+  }
+  return mode;
+}
+
+ComparedMode run_compared(const sim::Plan& plan, std::uint64_t first_seed, std::uint64_t last_seed, int jobs,
+                          const std::function<void(std::uint64_t)>& on_runs) {
+  constexpr std::uint64_t kComparedAtOnce = 200;
+  sim::Plan seeded = plan;
+  seeded.seed = first_seed;
+  sim::MessageCounter counter;
+  sim::Outcome first = sim::run(seeded, {.keep_figures = true, .observer = &counter, .decides_liveness = true});
+  std::vector<sim::Tally> tallies{sim::tally_of(plan, first)};
+  tallies.front().messages = counter.messages();
+  on_runs(1);
+  for (std::uint64_t done = first_seed; done < last_seed;) {
+    const std::uint64_t count = std::min(last_seed - done, kComparedAtOnce);
+    std::ranges::move(sim::run_tallied(plan, done + 1, done + count, jobs), std::back_inserter(tallies));
+    on_runs(count);
+    done += count;
+  }
+  ComparedMode mode = compared(plan, tallies, first_seed);
+  mode.first = std::move(first);
+  return mode;
+}
+
+std::int64_t bytes_behind(const ComparedMode& side) {
+  constexpr std::int64_t kMost = INT64_MAX / 16;
+  std::int64_t bytes = 0;
+  for (const sim::BrokerBehind& broker : side.first.impact.ending.behind)
+    bytes = std::min(bytes + std::min(broker.bytes, kMost), kMost);
+  return bytes;
+}
+
+void try_further_seeds(std::span<ComparedMode> sides, std::size_t seeds, int jobs) {
+  // The limits count events, so that the answer is the same on every machine.
+  constexpr std::size_t kEventsMost = 1'500'000, kPartitionsMost = 500;
+  for (const ComparedMode& side : sides) {
+    if (side.tally.events * seeds > kEventsMost || side.plan->config.partitions.size() > kPartitionsMost) return;
+    if (side.first_seed > UINT64_MAX - seeds) return;
+  }
+  for (ComparedMode& side : sides) {
+    std::uint64_t seed = side.first_seed + side.harms.size() + side.further_harms.size();
+    if (seed >= side.first_seed + seeds) continue;
+    for (const sim::Tally& tally : sim::run_tallied(*side.plan, seed, side.first_seed + seeds - 1, jobs)) {
+      side.further_harms.push_back(tally.harms);
+      for (const std::string& name : tally.broken) side.broken.emplace(name, seed);
+      ++seed;
+    }
+  }
+}
+
+}  // namespace reports
