@@ -44,6 +44,7 @@ with_nodes = files(
   'replay/readers.cpp',
   'replay/replay.cpp',
   'run/impact/node_metrics.cpp',
+  'run/impact/partition_metrics.cpp',
   'search/fitting_fault.cpp',
   'search/moments.cpp',
   'why/divergence.cpp',

@@ -13,6 +13,8 @@ struct ExportArguments {
   RunArguments run;    // has one file
   std::string format;  // of export_formats()
   std::string out;     // file; empty: standard output
+  std::vector<std::string> typed_labels;
+  reports::PrometheusLabels labels;
 };
 
 const std::vector<std::string>& export_formats() {
@@ -20,10 +22,10 @@ const std::vector<std::string>& export_formats() {
   return kWords;
 }
 
-std::string exported(const sim::Plan& plan, const std::string& format) {
+std::string exported(const sim::Plan& plan, const std::string& format, const reports::PrometheusLabels& labels) {
   if (format == "series-csv" || format == "promtool") {
     const sim::Series series = sim::run(plan, {.keep_figures = true, .keep_metrics = true}).impact.series;
-    return format == "promtool" ? reports::promtool_of_series(plan.config, series)
+    return format == "promtool" ? reports::promtool_of_series(plan.config, series, labels)
                                 : reports::csv_of_series(plan.config, series);
   }
   const sim::CausalRun run = sim::run_with_causes(plan);
@@ -36,7 +38,7 @@ int export_command(const ExportArguments& arguments) {
   if (!may_write("export", arguments.out, arguments.run.files)) return kUsage;
   const LoadedPlans loaded = load_plans(arguments.run);
   if (loaded.exit != kGood) return loaded.exit;
-  const std::string text = exported(loaded.plans.front().plan, arguments.format);
+  const std::string text = exported(loaded.plans.front().plan, arguments.format, arguments.labels);
   return (arguments.out.empty() ? print(text) : write_file(arguments.out, text)) ? kGood : kInternal;
 }
 
@@ -47,7 +49,7 @@ Runs a scenario and writes the run in the format of another program.
   mermaid     a sequence diagram of the important steps
   csv         every fact
   series-csv  throughput, latency, lag and each server's metrics over time
-  promtool    each server's metrics as input for `promtool test rules`, to test your alerts
+  promtool    the metrics of the servers and of kafka_exporter, to test your alerts with promtool
 
 Examples:
   fencepost export zombie-controller --format perfetto -o zombie.perfetto.json
@@ -59,11 +61,24 @@ void add_export_options(Options& options, ExportArguments& to) {
       .add({"--format", &to.format, "FORMAT", "one of the formats that are listed here", FileKind::none,
             export_formats()})
       .is_required = true;
+  options.add(
+      {"--label", &to.typed_labels, "NAME=VALUE", "promtool: add this label to every series; {id} is the server's id"});
   options.add({"--out,-o", &to.out, "FILE", "write to this file instead of standard output", FileKind::any});
 }
 
 Wrong read_export(const Texts& texts, ExportArguments& arguments) {
   if (auto wrong = read_scenario_options(texts, arguments.run)) return wrong;
+  for (const std::string& label : arguments.typed_labels) {
+    if (arguments.format != "promtool") return "--label goes with --format promtool";
+    const std::size_t end = label.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_0123456789");
+    if (end == 0 || end == std::string::npos || label[end] != '=' || label.front() <= '9' || label.starts_with("__"))
+      return "--label takes NAME=VALUE, such as 'pod=kafka-{id}', with letters, digits and underscores in NAME";
+    const std::string name = label.substr(0, end);
+    if (name == "topic" || name == "partition" || name == "consumergroup" ||
+        (name == "instance" && label.find("{id}") == std::string::npos))
+      return "--label " + name + " would give several series the same labels";
+    arguments.labels[name] = label.substr(end + 1);
+  }
   return choose("--format", arguments.format, export_formats());
 }
 

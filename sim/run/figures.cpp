@@ -180,7 +180,10 @@ void Figures::conclude(Time end, Outcome& outcome) {
 
   if (!evidence_) return;
   evidence_->on_end(end);
-  if (scraper_) series_.metrics = scraper_->metrics();
+  if (scraper_) {
+    series_.metrics = scraper_->metrics();
+    series_.labelled_metrics = scraper_->labelled_metrics();
+  }
   outcome.impact.series = std::move(series_);
   add_episodes(plan_, *evidence_, forgotten_, outcome);
 }

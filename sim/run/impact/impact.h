@@ -81,10 +81,26 @@ struct NodeMetric {
   std::vector<std::optional<std::int32_t>> values{};  // one for each sample
 };
 
+// A series with labels of its own, which only Prometheus gets.
+struct LabelledMetric {
+  struct Key {
+    std::string_view name;
+    model::NodeId node = model::kNoNode;  // kNoNode: kafka_exporter reports it
+    std::optional<model::PartitionId> partition{};
+    std::string group{};
+    auto operator<=>(const Key&) const = default;
+  };
+  Key key;
+  std::vector<std::optional<std::int32_t>> values{};
+};
+// Only this many partitions, the first of the cluster, have series of their own.
+inline constexpr std::size_t kPartitionsWithMetrics = 1'000;
+
 struct Series {
   model::Duration step;  // sample i is taken at i * step
   std::vector<Sample> samples;
-  std::vector<NodeMetric> metrics;  // if RunOptions::keep_metrics
+  std::vector<NodeMetric> metrics;               // if RunOptions::keep_metrics
+  std::vector<LabelledMetric> labelled_metrics;  // likewise
 };
 
 struct Impact {

@@ -72,6 +72,7 @@ void MetricScraper::on_event(const EventView& event) {
 
 void MetricScraper::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   note_election(node, fact);
+  partitions_.on_fact(node, fact);
   if (const auto* appended = std::get_if<model::MetadataAppended>(&fact); appended != nullptr && appended->as_leader) {
     metadata_appends_.erase(metadata_appends_.lower_bound(appended->base_offset), metadata_appends_.end());
     metadata_appends_.emplace(appended->base_offset, at);
@@ -149,6 +150,7 @@ void MetricScraper::scrape_controller(model::NodeId node, const model::Node& sta
   if (plan_.config.is_kraft() && of_quorum == nullptr) return;
   const ControllerGauges gauges =
       of_quorum != nullptr ? gauges_of(*of_quorum) : gauges_of(std::get<model::Broker>(state).memory.controller, node);
+  if (gauges.active == 1) live_brokers_ = gauges.unfenced;
   report("kafka_controller_kafkacontroller_activecontrollercount", node, gauges.active);
   report("kafka_controller_kafkacontroller_offlinepartitionscount", node, gauges.offline);
   report("kafka_controller_kafkacontroller_preferredreplicaimbalancecount", node, gauges.imbalanced);
@@ -171,6 +173,7 @@ void MetricScraper::scrape(const World& world, bool ends_sample) {
     }
     scrape_controller(node, world.nodes()[i]);
   }
+  partitions_.scrape(world, ends_sample, live_brokers_);
   if (ends_sample) ++scrapes_;
 }
 

@@ -9,14 +9,14 @@
 
 #include "model/broker/broker.h"
 #include "sim/kernel/world.h"
-#include "sim/run/impact/impact.h"
+#include "sim/run/impact/partition_metrics.h"
 
 namespace sim {
 
 class MetricScraper {
  public:
   explicit MetricScraper(const Plan& plan)
-      : plan_(plan), counters_(plan.config.node_count()) {}  // the plan outlives it
+      : plan_(plan), partitions_(plan), counters_(plan.config.node_count()) {}  // the plan outlives it
 
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
   void on_event(const EventView& event);
@@ -26,6 +26,7 @@ class MetricScraper {
   void scrape(const World& world, bool ends_sample);
   // Returns the series, ordered by name and node.
   std::vector<NodeMetric> metrics() const;
+  std::vector<LabelledMetric> labelled_metrics() const { return partitions_.metrics(); }
 
  private:
   struct Counters {
@@ -40,6 +41,8 @@ class MetricScraper {
   void scrape_controller(model::NodeId node, const model::Node& state);
 
   const Plan& plan_;
+  PartitionScraper partitions_;
+  std::int64_t live_brokers_ = 0;                         // as the last active controller has seen them
   std::vector<Counters> counters_;                        // by NodeId
   std::map<model::PartitionId, model::Replicas> adding_;  // by reassignments; such replicas are not missed
   struct Candidates {
