@@ -6,6 +6,7 @@ interpreter.install_sources(
   'fencepost/__init__.py',
   'fencepost/__main__.py',
   'fencepost/audits.py',
+  'fencepost/options.py',
   'fencepost/program.py',
   'fencepost/py.typed',
   'fencepost/pytest_plugin.py',

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import html
 import json
-import os
 from collections.abc import Iterable, Mapping
-from typing import Any, Union
+from typing import TYPE_CHECKING, Any
 
-from fencepost.program import ScenarioError, as_argument, require
+from fencepost.options import File, Options
+from fencepost.program import ScenarioError, require
 from fencepost.result import Scenario, _asked, _warn
 
-File = Union[str, "os.PathLike[str]"]
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
 
 HARMS = {
     "records_lost": "acks=all lost",
@@ -77,18 +78,14 @@ class Audit(dict[str, Any]):
 def audit(
     scenario: Scenario | None = None,
     *,
-    properties: File | Iterable[File] = (),
-    topics: File | None = None,
     repair: str | None = None,
     pairs: int | None = None,
-    settings: Mapping[str, object] | None = None,
-    kafka_version: str | None = None,
-    mode: str | None = None,
     accept: str | Iterable[str] = (),
     controller_racks: Iterable[str] = (),
     broker_racks: Iterable[str] = (),
     out: File | None = None,
     jobs: int = 0,
+    **changes: Unpack[Options],
 ) -> Audit:
     """Audits the cluster of `scenario`, as run() takes it, or that of the files `properties` and `topics`.
 
@@ -99,18 +96,17 @@ def audit(
 
     Raises ScenarioError if one of them is wrong.
     """
-    files = [properties] if isinstance(properties, (str, os.PathLike)) else list(properties)
-    if (scenario is None) != (bool(files) or topics is not None):
+    asked = _asked(scenario, changes)
+    sources = {change.split("=")[0] for change in asked.changes}
+    has_files = bool(sources & {"--from", "--topics"})
+    if (scenario is None) != has_files and not sources & {"--brokers", "--partitions", "--replicas", "--racks"}:
         raise ScenarioError("give either a scenario, or properties or topics")
-    asked = _asked("" if scenario is None else scenario, settings, kafka_version, mode, ())
-    cluster = ["--from", *(as_argument(os.fspath(file)) for file in files)] if files else []
-    cluster += [] if scenario is None else [asked.scenario]
-    named = {"topics": topics, "repair": repair, "pairs": pairs, "out": out, "jobs": jobs, "format": "json"}
+    named = {"repair": repair, "pairs": pairs, "out": out, "jobs": jobs, "format": "json"}
     named["controller-racks"] = ",".join(controller_racks) or None
     named["broker-racks"] = ",".join(broker_racks) or None
     options = [f"--{name}={value}" for name, value in named.items() if value is not None]
     options += [f"--accept={glob}" for glob in ([accept] if isinstance(accept, str) else accept)]
-    answer = require("audit", *cluster, *options, *asked.changes, text=asked.text)
+    answer = require("audit", *asked.scenario, *options, *asked.changes, text=asked.text)
     _warn(answer)
     return Audit(json.loads(answer.out))
 

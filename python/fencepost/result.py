@@ -6,13 +6,18 @@ import html
 import json
 import operator
 import os
+import statistics
 import warnings
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Union
+from typing import TYPE_CHECKING, Any, Union
 
+from fencepost.options import Options, arguments_of
 from fencepost.program import Answer, FencepostError, ScenarioError, ScenarioWarning, as_argument, require
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
 
 # A name of the library, the path of a file, or what such a file holds.
 Scenario = Union[str, "os.PathLike[str]", Mapping[str, Any]]
@@ -24,13 +29,15 @@ PAGE_HEIGHT = 720  # pixels of a notebook
 class Asked:
     """What a run was made of. The program makes the same run of it again."""
 
-    scenario: str  # "-": it is `text`
+    scenario: tuple[str, ...]  # "-" stands for `text`; empty if the options describe the scenario
     text: str | None
     changes: tuple[str, ...]
     folder: str  # in which a relative path holds
 
     def answer(self, command: str, *arguments: str) -> Answer:
-        return require(command, self.scenario, *arguments, *self.changes, text=self.text, folder=self.folder)
+        unknown = {"why": ("--expect=", "--never="), "report": ("--expect=", "--never=", "--invariants=")}
+        changes = [change for change in self.changes if not change.startswith(unknown.get(command, ()))]
+        return require(command, *self.scenario, *arguments, *changes, text=self.text, folder=self.folder)
 
 
 class Run(dict[str, Any]):
@@ -74,6 +81,11 @@ class Run(dict[str, Any]):
         """What the clients suffered, when and why, in the order of time."""
         return list(self["impact"]["episodes"])
 
+    @property
+    def harms(self) -> dict[str, int]:
+        """Every measure that `fencepost describe harms` lists. The keys of times end with _us."""
+        return dict(self["impact"]["harms"])
+
     def text(self) -> str:
         """The run as `fencepost run` tells it, line by line, with the command that repeats it."""
         return self._again("run", "--color", "never")
@@ -104,6 +116,8 @@ class Run(dict[str, Any]):
             "below_min_isr_us": max((outage["below_min_isr_us"] for outage in outages), default=0),
             "events": self["events"],
             "fingerprint": self.fingerprint,
+            # That key is the value of the worst partition here.
+            **{key: value for key, value in self.harms.items() if key != "below_min_isr_us"},
         }
 
     def _name(self) -> str:
@@ -146,47 +160,43 @@ class Runs(list[Run]):
         """Run.record() of each: `pandas.DataFrame(runs.records())` is the table."""
         return [run.record() for run in self]
 
+    @property
+    def harms(self) -> dict[str, dict[str, int]]:
+        """The "median", the "worst" value and the "worst_seed" of each of Run.harms."""
+        spread = {}
+        for key in self[0].harms if self else ():
+            by_seed = dict(sorted((run.seed, run.harms[key]) for run in self))
+            seed = max(by_seed, key=by_seed.__getitem__)
+            median = statistics.median_low(by_seed.values())
+            spread[key] = {"median": median, "worst": by_seed[seed], "worst_seed": seed}
+        return spread
+
     def __repr__(self) -> str:
         failed = [run for run in self if not run.ok]
         first = f"; the first: {failed[0]!r}" if failed else ""
         return f"<Runs: {len(self) - len(failed)} passed, {len(failed)} failed{first}>"
 
 
-def run(
-    scenario: Scenario,
-    *,
-    seed: int | None = None,
-    settings: Mapping[str, object] | None = None,
-    kafka_version: str | None = None,
-    mode: str | None = None,
-    defects: str | Iterable[str] = (),
-) -> Run:
+def run(scenario: Scenario | None = None, *, seed: int | None = None, **options: Unpack[Options]) -> Run:
     """Runs `scenario`: a name of the library, the path of a file, or a dict that holds what such a file does.
 
-    seed: in the place of the scenario's. settings: of Kafka, everywhere, such as {"acks": 1}. kafka_version: whose
-    rules hold. mode: "zookeeper" or "kraft". defects: wrong decisions to plant, from `fencepost describe defects`.
+    The options are those of the command line, such as brokers=6, faults="crash b1 at 10s", settings={"acks": 1} or
+    expect="writes_stopped <= 15s". Without a scenario they change the cluster of `properties`, or the default cluster.
 
     Raises ScenarioError if one of them is wrong. A run that fails is a result: see Run.ok.
     """
-    asked = _asked(scenario, settings, kafka_version, mode, defects)
+    asked = _asked(scenario, options)
     answer = asked.answer("run", "--format", "json", *([] if seed is None else ["--seed", str(operator.index(seed))]))
     _warn(answer)
     return Run(json.loads(answer.out), asked)
 
 
 def runs(
-    scenario: Scenario,
-    seeds: str | Iterable[int],
-    *,
-    settings: Mapping[str, object] | None = None,
-    kafka_version: str | None = None,
-    mode: str | None = None,
-    defects: str | Iterable[str] = (),
-    jobs: int = 0,
+    scenario: Scenario | None = None, seeds: str | Iterable[int] = (), *, jobs: int = 0, **options: Unpack[Options]
 ) -> Runs:
     """Like run(), with each of `seeds`: "1:20" is 1 to 20, as is range(1, 21). jobs: how many at the same time; 0 is as
     many as there are cores."""
-    asked = _asked(scenario, settings, kafka_version, mode, defects)
+    asked = _asked(scenario, options)
     found = Runs()
     for text in [seeds] if isinstance(seeds, str) else _ranges(seeds):
         answer = asked.answer("run", "--format", "json", f"--seeds={text}", "--jobs", str(operator.index(jobs)))
@@ -203,25 +213,12 @@ def library() -> list[dict[str, Any]]:
     return list(json.loads(require("list", "--format", "json").out)["scenarios"])
 
 
-def _asked(
-    scenario: Scenario,
-    settings: Mapping[str, object] | None,
-    kafka_version: str | None,
-    mode: str | None,
-    defects: str | Iterable[str],
-) -> Asked:
-    changes = [f"--set={key}={_value(value)}" for key, value in (settings or {}).items()]
-    changes += [f"--kafka-version={kafka_version}"] if kafka_version is not None else []
-    changes += [f"--mode={mode}"] if mode is not None else []
-    changes += [f"--defect={name}" for name in ([defects] if isinstance(defects, str) else defects)]
+def _asked(scenario: Scenario | None, options: Mapping[str, Any]) -> Asked:
+    changes = arguments_of(options)
     if isinstance(scenario, Mapping):
         # Indented, so that the program can show the line of a mistake.
-        return Asked("-", json.dumps(dict(scenario), indent=2, ensure_ascii=False), tuple(changes), os.getcwd())
-    return Asked(as_argument(os.fspath(scenario)), None, tuple(changes), os.getcwd())
-
-
-def _value(value: object) -> str:
-    return str(value).lower() if isinstance(value, bool) else str(value)
+        return Asked(("-",), json.dumps(dict(scenario), indent=2, ensure_ascii=False), changes, os.getcwd())
+    return Asked(() if scenario is None else (as_argument(os.fspath(scenario)),), None, changes, os.getcwd())
 
 
 def _ranges(seeds: Iterable[int]) -> Iterator[str]:
@@ -251,7 +248,7 @@ def _reasons(run: Run) -> Iterator[str]:
             yield f"{row['name']} was never exercised"
     for row in run["expectations"]:
         if not row["decided"]:
-            yield f"expected {row['text']}; never decided"
+            yield f"expected {row['text']}; never decided{row['found'] and ': '}{row['found']}"
         elif not row["met"]:
             yield f"expected {row['text']}; found: {row['found'] or 'none'}"
     for row in run["faults"]:

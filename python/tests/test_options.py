@@ -1,0 +1,36 @@
+"""The scenario options of the command line are keyword arguments."""
+
+import json
+
+import pytest
+
+import fencepost
+from fencepost.program import require
+
+CRASH = "crash b1 at 5s for 12s"
+
+
+def test_options_give_the_run_of_the_command_line():
+    run = fencepost.run(brokers=4, racks=2, acks=1, faults=[CRASH, {"at": "6s", "pause": "b2", "for": "1s"}])
+    typed = ["--brokers=4", "--racks=2", "--acks=1", f"--fault={CRASH}", "--fault=pause b2 at 6s for 1s"]
+    assert run == json.loads(require("run", *typed, "--format=json").out)
+    assert run.fingerprint in run.text()
+
+
+def test_a_harm_can_be_expected():
+    assert fencepost.run(faults=CRASH, rate=10, expect="writes_stopped <= 15s").ok
+    run = fencepost.run(faults=CRASH, rate=10, expect={"harm": "writes_stopped", "at_most": "2s"})
+    assert run.verdict == "not met"
+    assert run.record()["writes_stopped_us"] > 2_000_000
+    assert "crash of b1" in run.why()
+    assert run.fingerprint in run.page()
+
+
+def test_many_seeds_have_the_spread_that_the_program_prints():
+    printed = json.loads(require("run", f"--fault={CRASH}", "--seeds=1:4", "--format=json").out)
+    assert fencepost.runs(seeds="1:4", faults=CRASH).harms == printed["scenarios"][0]["harms"]
+
+
+def test_an_unknown_option_is_refused():
+    with pytest.raises(TypeError, match="fault"):
+        fencepost.run(fault=CRASH)
