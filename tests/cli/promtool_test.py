@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Prometheus evaluates an exported run. `promtool_test.py PROGRAM PROMTOOL`; speaks TAP."""
 
+import re
 import subprocess
 import sys
 
@@ -33,6 +34,28 @@ def test_alerts():
         exported = PLACE.run("export", "--fault", f"crash {server} at 10s for 30s", "--format", "promtool").out
         command = [sys.argv[2], "test", "rules", PLACE.write("test.yml", exported + EXPECTED)]
         same(subprocess.run(command, cwd=PLACE.name, capture_output=True, check=False).returncode, code)
+
+
+def test_exporter():
+    """kafka_exporter's series follow the run, the file lists them, and a label stays text"""
+    faults = ["--fault", "pause app at 8s", "--fault", "crash b2 at 10s for 30s", "--set", "group.id=it's \\ \"x\""]
+    exported = PLACE.run("export", *faults, "--format", "promtool", "--label", "pod=kafka-{id}").out
+    same(set(re.findall(r"^#   (\w+)$", exported, re.M)), set(re.findall(r"series: '(\w+)", exported)))
+    expected = "    promql_expr_test:\n"
+    for second, query, value in [
+        (9, "sum(kafka_topic_partition_under_replicated_partition)", 0),
+        (30, "sum(kafka_topic_partition_under_replicated_partition)", 4),
+        (30, "min(kafka_topic_partition_in_sync_replica)", 2),
+        (30, "sum(kafka_brokers)", 2),
+        (30, "sum(kafka_cluster_partition_underminisr)", 0),
+        (30, 'sum(up{pod="kafka-2",instance="b2"})', 0),
+        (60, 'round(sum(kafka_topic_partition_current_offset{topic="t"}), 100)', 6000),
+        (60, "round(sum(kafka_consumergroup_lag), 100)", 5500),  # the last commit was at 5 s
+    ]:
+        expected += f"      - {{eval_time: {second}s, expr: '{query}', exp_samples: [{{labels: '{{}}', value: {value}}}]}}\n"
+    command = [sys.argv[2], "test", "rules", PLACE.write("test.yml", exported + expected)]
+    done = subprocess.run(command, cwd=PLACE.name, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
 
 
 if __name__ == "__main__":

@@ -29,19 +29,20 @@ TEST_CASE("two sides of a scenario stand side by side, and what B changes for us
   sim::Plan b = a;
   b.config.producers.front().linger = model::milliseconds(5);
   reports::Comparison comparison{"x.json", 1, 3, {}, {}, true};
-  comparison.modes = {reports::compared(a, {tally_of(5, 900), tally_of(7, 1'000), tally_of(30, 9'000)}, 1),
+  comparison.modes = {reports::compared(a, {tally_of(5, 950), tally_of(7, 1'000), tally_of(30, 9'000)}, 1),
                       reports::compared(b, {tally_of(0, 1'000), tally_of(0, 1'000), tally_of(2, 1'000)}, 1)};
   comparison.modes[1].changes = " --set linger.ms=5";
   const std::string text = reports::text_of_comparison(comparison);
-  CHECK(text.find("\nA  as the file says\nB  --set linger.ms=5\np1 has linger.ms=0 in A and linger.ms=5 in B\n") !=
+  CHECK(text.find("\nA  as the file says\nB  --set linger.ms=5\n   p1 has linger.ms=0 in A and linger.ms=5 in B\n") !=
         std::string::npos);
   CHECK(text.find("time with stopped writes           1.000 s           1.000 s\n"
                   "  the worst seed          9.000 s (seed 3)  1.000 s (seed 1)\n") != std::string::npos);
   CHECK(text.find("records lost                             7                 0\n"
                   "  the worst seed               30 (seed 3)        2 (seed 3)\n") != std::string::npos);
   CHECK(text.find("messages") == std::string::npos);
-  CHECK(text.ends_with(
-      "\nrecords lost: none in B, 7 in A\ntime with stopped writes, in the worst seed: 1.000 s in B, 9.000 s in A\n"));
+  CHECK(
+      text.ends_with("\nBetter in B:\n  records lost: none in B, 7 in A\n  time with stopped writes, with seed 3: "
+                     "1.000 s in B, 9.000 s in A (1 of 3 seeds)\n"));
   const auto json = tests::Json::parse(reports::json_of_comparisons({comparison}))["comparisons"][0];
   CHECK(json["modes"][1]["side"] == "b");
   CHECK(json["modes"][1]["changes"] == "--set linger.ms=5");
@@ -56,9 +57,24 @@ TEST_CASE("a small difference of times is called small") {
                       reports::compared(plan, {tally_of(0, 6'050)}, 1)};
   const std::string text = reports::text_of_comparison(comparison);
   CHECK(text.find("\nA and B are the same\n") != std::string::npos);
-  CHECK(text.find("\nB differs only slightly") != std::string::npos);
+  CHECK(text.find("\nNo harm is clearly smaller or larger in B") != std::string::npos);
   comparison.modes[1] = reports::compared(plan, {tally_of(0, 15'000)}, 1);
-  CHECK(reports::text_of_comparison(comparison).ends_with("\ntime with stopped writes: 15.000 s in B, 6.000 s in A\n"));
+  CHECK(reports::text_of_comparison(comparison)
+            .find("\nWorse in B:\n  time with stopped writes: 15.000 s in B, 6.000 s in A\n") != std::string::npos);
+}
+
+TEST_CASE("a difference is chance if the seeds disagree, but a rare loss of one side is not") {
+  const sim::Plan plan = tests::quiet_plan(1, 20);
+  reports::Comparison comparison{"x.json", 1, 1, {}, {}, true};
+  comparison.modes = {reports::compared(plan, {tally_of(0, 6'000)}, 1),
+                      reports::compared(plan, {tally_of(0, 8'000)}, 1)};
+  comparison.modes[0].further_harms = {tally_of(0, 8'000).harms, tally_of(0, 6'000).harms};
+  comparison.modes[1].further_harms = {tally_of(0, 6'000).harms, tally_of(4, 8'000).harms};
+  CHECK(reports::text_of_comparison(comparison)
+            .ends_with(
+                "\nWorse in B:\n  records lost, with seed 3: 4 in B, none in A (1 of 3 seeds)\nWithin chance, judging "
+                "by 3 seeds:\n"
+                "  time with stopped writes: 8.000 s in B, 6.000 s in A (B is better with 1 seed and worse with 2)\n"));
 }
 
 }  // namespace compare_test
