@@ -4,6 +4,7 @@
 
 #include "model/node.h"
 #include "model/zookeeper/tree.h"
+#include "sim/kernel/committed_metadata.h"
 
 namespace sim {
 namespace {
