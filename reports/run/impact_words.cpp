@@ -358,7 +358,7 @@ std::vector<std::string> chart_lines(const sim::Plan& plan, const sim::Impact& i
 std::string redundancy_line(const sim::Impact& impact) {
   std::vector<std::string> parts;
   if (impact.under_replicated.total >= kNoticed)
-    parts.push_back(fmt::format("Redundancy: an ISR lacked a replica for {}.", rounded(impact.under_replicated.total)));
+    parts.push_back(fmt::format("Redundancy: a replica was missing for {}.", rounded(impact.under_replicated.total)));
   if (impact.healthy_from && impact.recovery >= kNoticed)
     parts.push_back(fmt::format("Recovery took {} after the last fault or repair.", rounded(impact.recovery)));
   return joined(parts, " ");

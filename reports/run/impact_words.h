@@ -31,7 +31,7 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
 std::vector<std::string> harm_lines(const model::ClusterConfig& config, const std::vector<sim::Episode>& episodes);
 // Returns a time axis and a line of bars for each series that shows trouble, within `columns`. May be empty.
 std::vector<std::string> chart_lines(const sim::Plan& plan, const sim::Impact& impact, std::size_t columns);
-// "Redundancy: an ISR lacked a replica for 22.3 s. Recovery took 2.3 s after the last fault or repair." May be empty.
+// "Redundancy: a replica was missing for 22.3 s. Recovery took 2.3 s after the last fault or repair." May be empty.
 std::string redundancy_line(const sim::Impact& impact);
 // "The cluster is healthy again at 43.3 s.", or what is still wrong at the end.
 std::string recovery_line(const sim::Plan& plan, const sim::Outcome& outcome);

@@ -154,7 +154,11 @@ void OutageTallier::measure(Time at, PartitionId id, NodeId before) {
   count(counts_.below_min_isr, counts_.peak_below_min_isr, timed.below_min_isr.watch.is_running(), is_below);
   count(counts_.under_replicated, counts_.peak_under_replicated, std::exchange(timed.is_under_replicated, lacks_copy),
         lacks_copy);
-  under_replicated_.set(counts_.under_replicated > 0, at);
+  // A dead replica stays in the ISR until its session expires, so a longer timeout must not look like more redundancy.
+  const bool is_weakened =
+      lacks_copy || !std::ranges::all_of(partition.stored.isr, [&](NodeId one) { return impairments_.lives(one); });
+  weakened_ += static_cast<int>(is_weakened) - static_cast<int>(std::exchange(timed.is_weakened, is_weakened));
+  under_replicated_.set(weakened_ > 0, at);
   set(timed.leaderless, !has_leader, at, [&] { return missing_leaders(partition, before); });
   set(timed.below_min_isr, is_below, at, [&] { return missing_replicas(partition); });
   if (evidence_ == nullptr) return;
@@ -242,6 +246,7 @@ Ending OutageTallier::ending() const {
         one.kind == Impairment::Kind::hung_disk || one.kind == Impairment::Kind::failed_disk)
       at_work.insert(static_cast<std::int32_t>(one.fault) - 1);
   }
+  ending.lacks_redundancy = weakened_ > 0;
   ending.at_work.assign(at_work.begin(), at_work.end());
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const auto id = model::partition_id(i);

@@ -57,6 +57,7 @@ class OutageTallier {
   struct Partition {
     Timed leaderless, below_min_isr;
     bool is_under_replicated = false;
+    bool is_weakened = false;  // it is under-replicated, or a member of its ISR is down
   };
 
   void office_ends(model::NodeId holder);
@@ -90,7 +91,8 @@ class OutageTallier {
   std::int64_t epoch_ = 0;  // the highest of any controller
   bool has_taken_over_ = false;
   Stopwatch without_controller_, under_replicated_;
-  Sample counts_;  // of partitions, with their peaks
+  std::int64_t weakened_ = 0;  // partitions
+  Sample counts_;              // of partitions, with their peaks
   std::vector<Partition> partitions_;
 };
 

@@ -102,6 +102,7 @@ struct Ending {
   bool lacks_majority = false;         // KRaft mode: at most half of the voters act
   // They have a leader, but their ISR has an absent member that nobody can remove. By PartitionId.
   std::vector<model::PartitionId> frozen{};
+  bool lacks_redundancy = false;  // some replica is down or outside its ISR
   bool operator==(const Ending&) const = default;
 };
 

@@ -104,6 +104,7 @@ def test_figures_keep_their_seed():
     same(compared["modes"][0]["harms"], result("run", *asked)["impact"]["harms"])
     same((compared["seeds"], compared["conclusions"][0]["seeds_tried"] >= 5), ([3, 3], True))
     assert "writes_stopped_us" in compared["conclusions"][0]["worse"]
+    assert "under_replicated_us" not in compared["conclusions"][0]["better"]
 
 
 def test_unfinished_recovery():

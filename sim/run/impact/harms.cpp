@@ -43,7 +43,7 @@ Harms harms_of(const Impact& impact) {
 
 bool is_ongoing(const Impact& impact, std::size_t harm) {
   if (harm == harm_index("recovery_us")) return !impact.healthy_from;
-  if (harm == harm_index("under_replicated_us")) return !impact.ending.under_replicated.empty();
+  if (harm == harm_index("under_replicated_us")) return impact.ending.lacks_redundancy;
   return std::ranges::any_of(impact.episodes, [&](const Episode& episode) {
     if (episode.ended || counts_records(episode.kind)) return false;
     return harm == harm_index("longest_wait_us") ? is_stop(episode.kind)
