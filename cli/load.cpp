@@ -6,11 +6,13 @@
 #include <string_view>
 #include <utility>
 
+#include <fmt/format.h>
 #include "cli/huge_pages.h"
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "cli/standard_input.h"
 #include "model/rules/defect.h"
+#include "model/rules/rules.h"
 #include "reports/run/settings.h"
 #include "reports/text/escape.h"
 #include "scenarios/cluster/what_if.h"
@@ -66,6 +68,8 @@ void explain_missing(const std::string& path, std::vector<scenarios::Problem>& e
     }
     const std::string nearest = nearest_scenario(path);
     problem.hint = nearest.empty() ? "\"fencepost list\" shows the library" : nearest;
+    if (nearest.empty() && library_folder().empty())
+      problem.hint = "the library is missing too; it belongs in share/fencepost, beside the program's bin folder";
   }
 }
 
@@ -141,6 +145,26 @@ bool add_typed_expectations(const RunArguments& arguments, sim::Plan& plan) {
          std::ranges::all_of(arguments.never, [&](const std::string& words) {
            return add_expectation("--never", "never " + words, plan);
          });
+}
+
+// Names the effects of options that a user may not expect.
+void note_side_effects(const std::string& path, const RunArguments& arguments, sim::Plan& plan) {
+  std::vector<std::string>& notes = plan.notes.sentences;
+  if (!arguments.edits.rate.empty() && scenarios::writes_end_before_faults(plan))
+    notes.emplace_back(R"(at this --rate, every producer reaches its "count" before the first fault)");
+  const bool sets_minimum = model::has_any(arguments.settings, [](const std::string& setting) {
+    return setting.find("min.insync.replicas=") != std::string::npos;
+  });
+  for (const model::TopicConfig& topic : plan.config.topics) {
+    const std::ptrdiff_t replicas = std::ssize(topic.assignment.front());
+    if (path.empty() && !arguments.cluster && !sets_minimum && replicas == 2 && topic.name == "t")
+      notes.emplace_back("with 2 replicas, the default cluster has min.insync.replicas=1 instead of 2");
+    if (!sets_minimum && arguments.edits.replicas.empty()) return;
+    if (!plan.rules->min_isr_capped_by_replicas || topic.min_insync_replicas <= replicas) continue;
+    notes.push_back(fmt::format("Kafka {} caps min.insync.replicas at the number of replicas, which is {} in {}",
+                                plan.version, replicas, topic.name));
+    return;
+  }
 }
 
 }  // namespace
@@ -280,12 +304,13 @@ LoadedPlans load_plans(const RunArguments& arguments, Notes notes, bool without_
       continue;
     }
     sim::Plan& plan = *result.value;
-    if (notes == Notes::printed) print_notes(plan);
     if (arguments.seed) plan.seed = *arguments.seed;
     const model::HeldRules rules = plan.rules;
     const std::vector<sim::ClientVersion> clients = plan.clients;
     const std::vector<std::string> defects = plan.defects;
     if (loaded.exit == kGood && !change_plan(arguments, plan)) loaded.exit = kUsage;
+    note_side_effects(path, arguments, plan);
+    if (notes == Notes::printed) print_notes(plan);
     loaded.plans.push_back({path, std::move(plan), rules, clients, defects});
   }
   if (loaded.exit != kGood) loaded.plans.clear();

@@ -162,6 +162,10 @@ Wrong read_runs(const Texts& texts, RunArguments& run) {
     if (!text.value) return "--invariants " + run.invariants + ": " + text.errors.front().message;
     run.invariants_text = *text.value;
   }
+  for (const std::string& setting : run.settings) {
+    if (!texts.acks.empty() && setting.starts_with("acks=") && setting != "acks=" + texts.acks)
+      return "--acks contradicts --set acks; give only one of them";
+  }
   if (!texts.acks.empty()) run.settings.insert(run.settings.begin(), "acks=" + texts.acks);
   if (auto wrong = read_seed(texts, run.seed)) return wrong;
   if (auto wrong = read_seeds(texts.seeds, run.seeds)) return wrong;

@@ -18,6 +18,8 @@
 namespace cli {
 namespace {
 
+constexpr std::string_view kNoAcks = "The producer with acks=0 is tried with acks=1. It loses at least as much.";
+
 std::optional<scenarios::AuditInput> input_of_scenario(const AuditArguments& arguments, int& exit) {
   std::optional<Searched> searched = load_searched(arguments.search, exit);
   if (!searched) return std::nullopt;
@@ -81,7 +83,7 @@ std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& argume
   input.has_producer = described->has_producer;
   input.judges_acks1 = input.has_producer && usual->plan.config.producers.front().acks != model::Acks::all;
   if (input.has_producer && usual->plan.config.producers.front().acks == model::Acks::none)
-    input.assumptions.emplace_back("The producer with acks=0 is tried with acks=1. It loses at least as much.");
+    input.assumptions.emplace_back(kNoAcks);
   for (const scenarios::KafkaRelease& release : described->plausible) {
     if (release == described->release) input.usual = input.releases.size();
     std::optional<Searched> one = release == described->release ? usual : searched_with(release, *files, run);
@@ -178,6 +180,7 @@ std::optional<scenarios::AuditInput> load_audit_input(const AuditArguments& argu
                   [](const std::string& one) { return one.find("--broker-racks") != std::string::npos; });
   for (const std::string& setting : arguments.search.run.settings) {
     if (setting.starts_with("acks=")) input->judges_acks1 = setting == "acks=1" || setting == "acks=0";
+    if (setting == "acks=0" && !model::is_among(input->assumptions, kNoAcks)) input->assumptions.emplace_back(kNoAcks);
   }
   accept_topics(arguments.accept, *input);
   return input;

@@ -69,7 +69,10 @@ std::string why_impossible(const sim::FactPattern& pattern, const model::Cluster
   return "";
 }
 
-std::string why_unmeasured(const sim::HarmMeasure& measure, const model::ClusterConfig& config) {
+std::string why_unmeasured(const sim::HarmMeasure& measure, const sim::Plan& plan) {
+  const model::ClusterConfig& config = plan.config;
+  if (measure.name().starts_with("writes_") && writes_end_before_faults(plan))
+    return R"(every producer finishes before the first fault; raise or remove its "count")";
   const bool lacks_consumer = measure.sufferer == sim::Sufferer::consumer && config.consumers.empty();
   if (!lacks_consumer && (measure.sufferer == sim::Sufferer::cluster || !config.producers.empty())) return "";
   return fmt::format(R"({} needs a {}; add one to "clients")", measure.name(),
@@ -78,6 +81,20 @@ std::string why_unmeasured(const sim::HarmMeasure& measure, const model::Cluster
 
 }  // namespace
 
+bool writes_end_before_faults(const sim::Plan& plan) {
+  std::optional<sim::Time> first;
+  for (const sim::Fault& fault : plan.faults) {
+    if (fault.when || fault.when_state) return false;
+    if (!fault.is_old_topic) first = std::min(fault.at, first.value_or(fault.at));
+  }
+  return first && !plan.config.producers.empty() && std::ranges::all_of(plan.starts, [&](const sim::Start& start) {
+           if (!plan.config.is_producer(start.node)) return true;
+           const model::ProducerConfig& producer = plan.config.producer(start.node);
+           const model::Duration before = *first - start.at - producer.linger - model::seconds(1);
+           return producer.extra_records.empty() && producer.count / producer.burst < before.us / producer.interval.us;
+         });
+}
+
 bool needs_other_mode(const sim::Expectation& expectation, const model::ClusterConfig& config) {
   return std::ranges::any_of(patterns_in(expectation),
                              [&](const sim::FactPattern* pattern) { return is_never_emitted(pattern->fact, config); });
@@ -85,8 +102,7 @@ bool needs_other_mode(const sim::Expectation& expectation, const model::ClusterC
 
 void mark_vacuous_expectations(sim::Plan& plan) {
   for (sim::Expectation& row : plan.expectations) {
-    if (row.form == sim::Expectation::Form::harm)
-      row.why_vacuous = why_unmeasured(sim::kHarmMeasures[row.harm], plan.config);
+    if (row.form == sim::Expectation::Form::harm) row.why_vacuous = why_unmeasured(sim::kHarmMeasures[row.harm], plan);
     for (const sim::FactPattern* pattern : patterns_in(row)) {
       if (row.why_vacuous.empty()) row.why_vacuous = why_impossible(*pattern, plan.config);
     }

@@ -12,4 +12,7 @@ bool needs_other_mode(const sim::Expectation& expectation, const model::ClusterC
 // the plan lacks.
 void mark_vacuous_expectations(sim::Plan& plan);
 
+// Whether every producer has sent its last record a second before the first fault.
+bool writes_end_before_faults(const sim::Plan& plan);
+
 }  // namespace scenarios

@@ -77,6 +77,18 @@ def test_order_of_settings():
     same(PLACE.run("run", settings[0]).returncode, 64)
 
 
+def test_side_effects():
+    """An option that changes more than it names says so"""
+    has(result("run", "--replicas=2", "--until=2s")["notes"][0], "min.insync.replicas=1 instead of 2")
+    has(result("run", "--replicas=2", "--until=2s", "--set=min.insync.replicas=3")["notes"][0], "caps")
+    same(PLACE.run("run", "--set=acks=all", "--acks=1").returncode, 64)
+    cluster = {"topics": {"t": {"partitions": [[1, 2, 3]]}}}
+    file = PLACE.write("few.json", json.dumps({"cluster": cluster, "clients": [{"producer": "p1", "count": 100}]}))
+    asked = ["run", file, "--until=40s", "--fault=crash b1 at 5s", "--expect=writes_stopped <= 2s"]
+    same([PLACE.run(*asked, "--rate", rate).returncode for rate in ("5/s", "100/s")], [11, 12])
+    has(result(*asked, "--rate=100/s")["notes"][0], "before the first fault")
+
+
 def test_implied_inputs():
     """A comparison names the inputs that follow from the option, and carries the session timeout over"""
     has("\n".join(conclusion("--until=2s", "--vary", "replicas=1,2,3")["inputs"]), "min.insync.replicas=2 in C")
