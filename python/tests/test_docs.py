@@ -59,8 +59,8 @@ def first_column(heading):
 
 
 def test_the_tables_name_what_there_is():
-    arguments = inspect.signature(fencepost.run).parameters
-    assert ["scenario", *first_column("argument")] == list(arguments)
+    arguments = {*inspect.signature(fencepost.run).parameters, *fencepost.options.Options.__annotations__}
+    assert {"scenario", "options", *first_column("argument")} == arguments
     members = first_column("member of a run")
     assert {"ok", "lost", "text", "why", "page", "record"} <= set(members)
     for name in members:
