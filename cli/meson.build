@@ -11,6 +11,7 @@ with_rules = files(
   'commands/cmd_describe.cpp',
   'describe_topics.cpp',
   'known_words.cpp',
+  'load.cpp',
 )
 cli_sources = with_nodes + with_rules + files(
   'arguments/completion.cpp',
@@ -58,7 +59,6 @@ cli_sources = with_nodes + with_rules + files(
   'folder_extras.cpp',
   'huge_pages.cpp',
   'lessons.cpp',
-  'load.cpp',
   'main.cpp',
   'meter.cpp',
   'new_scenario.cpp',

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/invariants/invariant.h"
 #include "model/node.h"
 
 namespace sim {
