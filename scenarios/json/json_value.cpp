@@ -262,8 +262,16 @@ bool TreeBuilder::parse_error(std::size_t position, const std::string&, const nl
   std::size_t begin = next;
   if (begin < at && (text[begin] == ',' || text[begin] == ':')) begin = skip_blank(text, begin + 1);
   if (last_end_ == begin_ && text[next] != '{' && text[next] != '[') {
-    problems_.error("syntax", source_.position(next), next + 1, "this is not JSON, which begins with {",
-                    text.substr(next, 3) == "```" ? "delete the lines with ```, which are Markdown" : "");
+    // A file of unknown kind may begin with a password, so its line is not quoted.
+    Problem problem;
+    problem.file = source_.name();
+    problem.line = source_.position(next).line;
+    problem.column = source_.position(next).column;
+    problem.code = "syntax";
+    problem.message = "this is not JSON, which begins with {";
+    problem.hint = text.substr(next, 3) == "```" ? "delete the lines with ```, which are Markdown"
+                                                 : "if the file describes a cluster, give it with --from";
+    problems_.add(std::move(problem));
     return false;
   }
   const bool is_known = message.starts_with("number overflow");

@@ -5,6 +5,7 @@
 #include "scenarios/cluster/deployments/deployment.h"
 #include "scenarios/cluster/readers/cluster_input.h"
 #include "scenarios/cluster/readers/file_kinds.h"
+#include "scenarios/cluster/readers/joined_values.h"
 #include "scenarios/cluster/readers/node_file.h"
 #include "scenarios/cluster/readers/producer_file.h"
 #include "scenarios/cluster/readers/release_clues.h"
@@ -36,7 +37,7 @@ ProcessPart part_of_properties(std::vector<Property> properties, Reading& file, 
   for (Property& property : properties) {
     StatedSetting setting{std::move(property), &file};
     const std::string& key = setting.property.key;
-    if (!is_used(key) || !is_open(setting.property)) {
+    if (!is_used(key) || !is_open(setting.property) || holds_other_setting(setting.property.value)) {
       part.settings.push_back(std::move(setting));
       continue;
     }
@@ -53,26 +54,13 @@ ProcessPart part_of_properties(std::vector<Property> properties, Reading& file, 
   return part;
 }
 
-// The second setting of such a line may be a password.
-bool has_joined_line(const Property& property) {
-  const std::string_view before = std::string_view(property.value).substr(0, property.value.find('='));
-  return before.size() < property.value.size() && placeholder_in(property.value).empty() &&
-         before.find_first_of("._ ") != std::string_view::npos;
-}
-
 ProcessPart read_settings_file(const ClusterFile& file, bool (*is_used)(std::string_view), ClusterInput& input) {
-  PropertiesText text = split_settings(file.text);
-  const auto is_joined = [&](const Property& property) { return is_used(property.key) && has_joined_line(property); };
-  const bool has_joined = std::ranges::any_of(text.entries, is_joined);
+  const PropertiesText text = split_settings(file.text);
+  const bool has_joined = std::ranges::any_of(text.entries, [&](const Property& property) {
+    return is_used(property.key) && holds_other_setting(property.value);
+  });
   Reading& reading = input.readings.emplace_back(file.name, without_values(file.text, text, is_used),
                                                  has_joined ? ShownLines::none : ShownLines::all);
-  for (const Property& property : text.entries) {
-    if (!is_joined(property)) continue;
-    InputPlace{&reading, property.key_begin, property.key_end}.error(
-        "bad-value", "the value of \"" + property.key + "\" contains another setting",
-        "put each setting on its own line");
-  }
-  std::erase_if(text.entries, is_joined);
   return part_of_properties(read_properties(text, reading.problems), reading, is_used, input);
 }
 
@@ -210,6 +198,7 @@ void read_cluster_input(const ClusterFiles& files, ClusterInput& input) {
     for (const InputKind kind : each.recognised.kinds) read_given_file(each, kind, deployments, input);
   }
   if (!deployments.empty()) read_deployment_files(deployments, input);
+  refuse_joined_values(input);
   const bool has_cluster = !input.processes.empty() || !input.topic_lists.empty() || !input.voters.empty() ||
                            !input.topic_settings.empty() || !input.cluster_defaults.empty();
   if (has_cluster || input.has_errors()) return;
