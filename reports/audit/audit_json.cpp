@@ -107,7 +107,7 @@ void write_audit_finding(JsonWriter& json, const sim::AuditFinding& finding, con
 void write_tried_settings(JsonWriter& json, const sim::Audit& audit) {
   std::vector<std::pair<std::string, std::vector<std::string>>> rows;
   for (const sim::AuditFinding& finding : audit.findings) {
-    if (!finding.fix) continue;
+    if (!finding.fix || finding.fix->remedies.contains(sim::Remedy::more_brokers)) continue;
     const std::string setting = joined(changes_of(*finding.fix), ", ");
     auto row = std::find_if(rows.begin(), rows.end(), [&](const auto& one) { return one.first == setting; });
     if (row == rows.end()) row = rows.insert(row, {setting, {}});

@@ -178,6 +178,8 @@ std::string change_text(Remedy remedy, const sim::Fix& fix) {
       return fix.is_of_quorum ? "all controllers running and caught up" : "all replicas back in the ISR";
     case Remedy::persistent_storage:
       return "persistent storage";
+    case Remedy::more_brokers:
+      return "at least three brokers";
     case Remedy::more_racks:
       return "brokers in three racks";
     case Remedy::more_replicas:
@@ -278,6 +280,9 @@ std::vector<std::string> remarks_on(const sim::Audit& audit) {
     const std::vector<std::string> left = risks_left(*audit.all_fixes);
     remarks.push_back("With the topic fixes together, " +
                       (left.empty() ? "those topics have no finding left" : listed(left)) + ".");
+    if (const sim::BrokerGrowth& most = audit.all_fixes->fullest; most.after > 0)
+      remarks.back() +=
+          fmt::format(" {} grows from {} to {}.", most.broker, most.before, counted(most.after, "replica"));
   }
   if (!audit.acks1_losses.empty()) {
     const auto is_smaller = [](const sim::LossSize& a, const sim::LossSize& b) {
@@ -366,7 +371,8 @@ std::string cost_of(const sim::Fix& fix) {
   std::vector<std::string> parts;
   const auto has = [&](Remedy remedy) { return fix.remedies.contains(remedy); };
   if (has(Remedy::newer_kafka)) parts.emplace_back(fix.leaves_zookeeper ? "a migration and an upgrade" : "an upgrade");
-  if (has(Remedy::more_controllers) || has(Remedy::spread_controllers) || has(Remedy::more_racks))
+  if (has(Remedy::more_controllers) || has(Remedy::spread_controllers) || has(Remedy::more_racks) ||
+      has(Remedy::more_brokers))
     parts.emplace_back("new or moved machines");
   if (has(Remedy::acks_all)) parts.emplace_back("each write waits for the followers");
   if (fix.copied_replicas > 0) {

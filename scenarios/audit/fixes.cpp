@@ -150,6 +150,10 @@ std::optional<sim::Fix> best_change(const FoundRisk& found, const AuditInput& in
     if (sim::is_of_quorum(risk.cause) || !adds_risk(*fix, is_new_harm)) return fix;
     if (!with_harm) with_harm = std::move(fix);
   }
+  using enum sim::RiskCause;
+  const bool needs_copies = risk.cause == only_replica || risk.cause == leader_alone || risk.cause == every_copy;
+  if (!with_harm && needs_copies && input.releases[input.usual].plan.config.brokers.size() < 3)
+    with_harm.emplace().remedies = {sim::Remedy::more_brokers};
   return with_harm;
 }
 
@@ -159,6 +163,8 @@ std::optional<sim::Fix> fix_for(const FoundRisk& found, const AuditInput& input,
   std::optional<sim::Fix> fix = best_change(found, input, surveyor);
   if (!fix) return fix;
   const AuditedCluster& described = input.releases[found.in->release];
+  fix->needs_real_racks = found.finding.rests_on_placement && !input.knowledge.unknown_racks.empty() &&
+                          found.finding.risk.cause == sim::RiskCause::shared_rack;
   fix->precautions = precautions_for(*fix, input);
   fix->procedure = procedure_of(*fix, described.plan, input);
   fix->harm_on_the_way = harm_of_steps(fix->procedure.confirmed().steps(), described, surveyor);

@@ -150,7 +150,8 @@ std::int32_t better_min_insync_replicas(const model::TopicConfig& topic, bool pr
   for (const model::Replicas& replicas : topic.assignment) fewest = std::min(fewest, replicas.size());
   const auto replicas = static_cast<std::int32_t>(fewest);
   if (fewest >= kUsualCopies) return std::clamp(topic.min_insync_replicas, 2, replicas - 1);
-  return prefers_writes ? 1 : replicas;
+  // A minimum that needs every replica would make each restart an outage.
+  return prefers_writes ? 1 : std::min(topic.min_insync_replicas, replicas);
 }
 
 void change_topic(const std::set<Remedy>& remedies, bool prefers_writes, const AuditInput& input,

@@ -21,7 +21,8 @@ inline constexpr std::string_view kConsumerOffsets = "__consumer_offsets";
 enum class Remedy : std::uint8_t {
   restore_replicas,  // the brokers that are down run again, and every replica is in its ISR
   persistent_storage,
-  more_racks,  // brokers move, so that there are three racks
+  more_brokers,  // it is never tried, because nobody knows the new machines
+  more_racks,    // brokers move, so that there are three racks
   more_replicas,
   spread_replicas,
   min_insync_replicas,
@@ -54,6 +55,7 @@ struct Fix {
   BrokerGrowth fullest;                                                     // of the brokers that get replicas
   // A lower min.insync.replicas gives up a guarantee. That is the operator's decision, so it gets no command.
   bool lowers_min_insync_replicas = false;
+  bool needs_real_racks = false;  // the finding may only come from racks that the audit has assumed
   Procedure procedure;
   std::string harm_on_the_way;  // what the simulated procedure did to a partition; the procedure is then dropped
   std::vector<std::string> precautions;  // against the bugs of Kafka that the procedure comes close to
