@@ -41,6 +41,7 @@ reports_sources = with_nodes + with_rules + files(
   'audit/audit_verdict.cpp',
   'audit/finding_words.cpp',
   'audit/fix_commands.cpp',
+  'audit/fix_script.cpp',
   'conform/conform_json.cpp',
   'conform/conform_readers.cpp',
   'conform/conform_text.cpp',

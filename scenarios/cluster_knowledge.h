@@ -28,6 +28,20 @@ struct ValueOrigins {
   TopicOrigins of(const std::string& topic) const { return topics.contains(topic) ? topics.at(topic) : TopicOrigins{}; }
 };
 
+// A dynamic setting that kafka-reassign-partitions.sh --verify deletes (ReassignPartitionsCommand.clearAllThrottles).
+struct StandingThrottle {
+  std::string topic;  // empty: the setting is the broker's
+  std::int32_t broker = 0;
+  std::string key, value;
+};
+
+inline bool is_throttle(const StandingThrottle& setting) {
+  const std::string end = setting.topic.empty() ? ".replication.throttled.rate" : ".replication.throttled.replicas";
+  const bool has_key = setting.key == "leader" + end || setting.key == "follower" + end ||
+                       setting.key == "replica.alter.log.dirs.io.max.bytes.per.second";
+  return has_key && !setting.value.empty() && setting.value.find_first_not_of("0123456789:,*") == std::string::npos;
+}
+
 struct ClusterKnowledge {
   ValueOrigins origins{};
   // Input that can affect replication and that the scenario does not reflect. One sentence each, with what settles it.
@@ -39,6 +53,7 @@ struct ClusterKnowledge {
   std::set<std::string> offline{};
   std::string offline_assumption{};  // what the scenario assumes instead
   bool has_made_up_topic = false;
+  std::vector<StandingThrottle> throttles{};
 };
 
 }  // namespace scenarios

@@ -6,6 +6,7 @@
 
 #include "model/rules/releases.h"
 #include "reports/audit/finding_words.h"
+#include "reports/audit/fix_script.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 
@@ -59,6 +60,7 @@ struct CommandWriter {
     for (const sim::FixStep& step : confirmed.steps()) steps.push_back(shell_step(step));
     return steps;
   }
+  ScriptTools tools() const { return {tool("topics", "2.2.0"), tool("configs", "2.5.0")}; }
 
  private:
   // Kafka's tools would take a value that begins with a dash for an option.
@@ -79,8 +81,11 @@ struct CommandWriter {
   ShellStep shell_step(const sim::FixStep& step) const {
     using enum sim::FixStep::Kind;
     std::string configs;
-    for (const auto& [key, value] : step.configs)
-      configs += fmt::format("{}{}={}", configs.empty() ? " --add-config " : ",", key, value);
+    for (const auto& [key, value] : step.configs) {
+      const bool is_list = value.find(',') != std::string::npos;
+      configs += fmt::format("{}{}={}", configs.empty() ? "" : ",", key, is_list ? "[" + value + "]" : value);
+    }
+    configs = option("add-config", configs);
     const std::string describe = tool("topics", "2.2.0") + " --describe", moves = tool("reassign-partitions", "2.6.0");
     const std::string file = option("reassignment-json-file", reassignment_file);
     const std::string alter =
@@ -93,21 +98,24 @@ struct CommandWriter {
         return {"Wait until this shows no Adding or Removing Replicas, because a reassignment is running.", describe,
                 "ing Replicas:"};
       case await_replicas:
-        return {"Bring all replicas back. Wait until this lists nothing: an earlier change can stop writes.",
+        return {"Wait until this lists nothing, because a change can stop writes while replicas are behind.",
                 describe + " --under-replicated-partitions", "Partition:"};
       case pin_min_isr:
         return {
             "Keep the minimum that the few replicas allow now, or the copy stops writes. Skip this if the topic has "
             "more replicas by now.",
-            alter, "",
-            fmt::format("state=$({}{})\nif echo \"$state\" | grep -qE 'ReplicationFactor: ?{}[[:space:]]'", describe,
-                        option("topic", step.topic), step.configs.begin()->second)};
+            alter};
       case reassign:
         return {"The throttle, in bytes per second, must exceed the write rate of these partitions.",
-                fmt::format("{} --execute --throttle {}{}", moves, sim::kFixThrottle, file)};
+                fmt::format("{} --execute --throttle {}{}", moves, step.throttle, file)};
       case await_moves:
-        return {"Wait until this reports every partition as complete. It then removes the throttle.",
+        return {"Wait until this reports every partition as complete. It then removes all throttles.",
                 moves + " --verify" + file, "in progress|rather than| failed$"};
+      case restore_throttle:
+        return {"Restore the throttle that was set before.",
+                step.topic.empty() ? fmt::format("{} --alter --entity-type brokers --entity-name {}{}",
+                                                 tool("configs", "2.5.0"), step.broker, configs)
+                                   : alter};
       case configure_topic:
         return {"", alter};
       case upgrade:
@@ -120,25 +128,6 @@ struct CommandWriter {
     return {"", tool("features") + " upgrade --feature eligible.leader.replicas.version=1"};
   }
 };
-
-// The script stops if a tool fails, so a failed check is never taken for a good state.
-std::string script_of(const sim::Fix& fix, const std::vector<ShellStep>& steps) {
-  std::string text = "# " + advice_of(fix) + "\nset -e\n";
-  for (const ShellStep& step : steps) {
-    if (!step.comment.empty()) text += "# " + step.comment + "\n";
-    if (step.command.empty()) {
-      text += fmt::format("echo '{} Then run the rest of this file.'; exit\n", step.comment);
-    } else if (!step.guard.empty()) {
-      text += fmt::format("{}; then\n  {}\nfi\n", step.guard, step.command);
-    } else if (step.repeats_while.empty()) {
-      text += step.command + "\n";
-    } else {
-      text += fmt::format("while :; do\n  state=$({})\n  echo \"$state\" | grep -E '{}' || break\n  sleep 10\ndone\n",
-                          step.command, step.repeats_while);
-    }
-  }
-  return text;
-}
 
 }  // namespace
 
@@ -204,7 +193,9 @@ std::vector<FixFile> fix_files_of(const sim::Audit& audit, const AuditContext& c
       if (!step.moves.empty()) files.push_back({reassignment_file_of(fix, audit), reassignment_json(step)});
     }
     const std::vector<ShellStep> steps = shell_steps_of(fix, audit, context);
-    if (steps.size() > 1) files.push_back({command_file_of(fix, audit), script_of(fix, steps)});
+    if (steps.empty()) continue;
+    const ScriptTools tools = CommandWriter{context, audit.version, ""}.tools();
+    files.push_back({command_file_of(fix, audit), script_of(fix, steps, tools)});
   }
   return files;
 }

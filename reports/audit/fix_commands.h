@@ -13,13 +13,12 @@ struct ShellStep {
   std::string comment;
   std::string command;          // quoted for a shell; empty if the operator has to act
   std::string repeats_while{};  // an extended regular expression for the command's output; empty: it runs once
-  std::string guard{};          // lines that end with the `if` of a script that may skip the command
 };
 // `fix` is that of one of the audit's findings. There are no steps if one of them would depend on an assumed value.
 std::vector<ShellStep> shell_steps_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context);
 // The same as lines for people: the commands with their comments.
 std::vector<std::string> steps_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context);
-// Returns the name of the shell script with these steps. Only a fix with several commands has that file.
+// Returns the name of the shell script with these steps. Only a fix with commands has that file.
 std::string command_file_of(const sim::Fix& fix, const sim::Audit& audit);
 
 // Returns the inputs that the audit lacks for the commands, each with the tool that prints it.

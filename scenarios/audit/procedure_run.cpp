@@ -42,7 +42,7 @@ class Operator {
       } else if (step.kind == await_moves && !target.empty()) {
         if (!await(step.kind)) return "never finishes its reassignment";
         act("throttle", "none");
-      } else if (step.topic == topic_) {
+      } else if (step.topic == topic_ && step.kind != restore_throttle) {
         Value& config = member_in(act("alter_config", topic_), "config");
         for (const auto& [key, value] : step.configs) member_in(config, key) = tree_of_json(value);
       }

@@ -4,6 +4,7 @@
 
 #include "model/rules/releases.h"
 #include "model/rules/rules.h"
+#include "scenarios/json/text_parts.h"
 
 namespace scenarios {
 namespace {
@@ -52,18 +53,17 @@ class ProcedureWriter {
   }
 
   void await_health() {
-    bool lacks_leader = !input_.knowledge.offline.empty(), lacks_replica = false;
+    bool lacks_leader = !input_.knowledge.offline.empty();
     for (const model::TopicConfig& topic : plan_.config.topics) {
       for (std::size_t number = 0; number < topic.first_isr.size(); ++number) {
         const model::Replicas& isr = topic.first_isr[number];
         lacks_leader = lacks_leader || (!isr.empty() && model::is_among(plan_.down, isr.front()));
-        lacks_replica = lacks_replica || (!isr.empty() && isr.size() < topic.assignment[number].size());
       }
     }
     const sim::Procedure::Basis basis{{NeededInput::release, origin_of_side("2.2.0")}};
     if (lacks_leader) procedure_.add({StepKind::await_leaders}, basis);
     if (!input_.knowledge.moving.empty()) procedure_.add({StepKind::await_other_moves}, basis);
-    if (lacks_replica) procedure_.add({StepKind::await_replicas}, basis);
+    procedure_.add({StepKind::await_replicas}, basis);
   }
 
   // Since Kafka 3.7, the number of replicas caps min.insync.replicas. Adding replicas lifts that cap before they are in
@@ -88,8 +88,20 @@ class ProcedureWriter {
       add_topic(topic.name, basis);
       pin_capped_minimum(topic);
     }
-    procedure_.add({.kind = StepKind::reassign, .moves = fix_.reassignments}, basis);
+    sim::FixStep copy{.kind = StepKind::reassign, .moves = fix_.reassignments};
+    std::map<std::pair<std::string, std::int32_t>, std::map<std::string, std::string>> standing;
+    for (const StandingThrottle& one : input_.knowledge.throttles) {
+      if (one.topic.empty() || moved.contains(one.topic)) standing[{one.topic, one.broker}][one.key] = one.value;
+      const std::int64_t rate = one.key.ends_with(".rate") ? whole_number<std::int64_t>(one.value).value_or(0) : 0;
+      if (rate > 0) copy.throttle = std::min(copy.throttle, rate);
+    }
+    procedure_.add(std::move(copy), basis);
     procedure_.add({StepKind::await_moves}, basis);
+    for (const auto& [owner, configs] : standing) {
+      procedure_.add(
+          {.kind = StepKind::restore_throttle, .topic = owner.first, .configs = configs, .broker = owner.second},
+          basis);
+    }
   }
 
   void enable_feature() {

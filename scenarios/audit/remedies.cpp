@@ -119,6 +119,7 @@ void reassign(const std::vector<bool>& partitions, const AuditInput& input, sim:
         if (bytes != input.topic_bytes.end())
           fix.copied_bytes += bytes->second / static_cast<std::int64_t>(topic.assignment.size());
       }
+      for (const model::NodeId replica : old) move.before.push_back(plan.config.kafka_id(replica));
       if (!input.placed_topics.contains(topic.name)) fix.reassignments.push_back(std::move(move));
       if (number < topic.first_isr.size()) follow_reassignment(topic.first_isr[number], old, replicas);
       old = replicas;

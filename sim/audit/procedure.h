@@ -23,6 +23,7 @@ struct Reassignment {
   std::string topic;
   std::int32_t partition = 0;
   std::vector<std::int32_t> replicas;  // Kafka's ids
+  std::vector<std::int32_t> before{};
   bool operator==(const Reassignment&) const = default;
 };
 
@@ -35,7 +36,8 @@ struct FixStep {
     await_replicas,
     pin_min_isr,  // writes the value that is in force because the topic has so few replicas
     reassign,
-    await_moves,  // this also removes the throttle
+    await_moves,  // this also removes every broker's throttle, and those of the moved topics
+    restore_throttle,
     configure_topic,
     upgrade,
     set_default_min_isr,
@@ -45,6 +47,8 @@ struct FixStep {
   std::string topic{};
   std::map<std::string, std::string> configs{};
   std::vector<Reassignment> moves{};
+  std::int64_t throttle = kFixThrottle;
+  std::int32_t broker = 0;  // Kafka's id, for a throttle without a topic
   bool operator==(const FixStep&) const = default;
 };
 

@@ -128,6 +128,7 @@ void note_origins(const std::vector<NodeFile>& nodes, const ClusterSketch& sketc
     if (!model::has_any(topic.partitions, is_state_assumed)) own.state = Origin::read;
     own.may_inherit_unseen = inherits && origins.default_min_insync_replicas == Origin::assumed;
     note_moves(topic, knowledge);
+    for (const DescribedConfig& config : topic.configs) input.note_throttle({topic.name, 0, config.key, config.value});
   }
 }
 

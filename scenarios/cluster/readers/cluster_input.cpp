@@ -73,6 +73,10 @@ std::string file_name_of(std::string_view path) {
   return name;
 }
 
+void ClusterInput::note_throttle(StandingThrottle setting) {
+  if (is_throttle(setting)) knowledge.throttles.push_back(std::move(setting));
+}
+
 bool ClusterInput::has_errors() const {
   return !errors.empty() ||
          std::any_of(readings.begin(), readings.end(), [](const Reading& file) { return file.problems.has_errors(); });

@@ -128,6 +128,8 @@ struct ClusterInput {
     assumptions.push_back(sentence);
     knowledge.not_understood.push_back(sentence);
   }
+  // Keeps the setting if it is a throttle.
+  void note_throttle(StandingThrottle setting);
   bool has_errors() const;
 };
 

@@ -117,7 +117,11 @@ class ConfigsReader {
     StatedSetting setting = reported_setting(file_, key, assignment.substr(equals + 1),
                                              is_defaults ? SettingOrigin::cluster_default : SettingOrigin::in_force);
     setting.is_default = sources.starts_with("DEFAULT_CONFIG") || sources.starts_with('}');
+    if (section_ == Section::topic)
+      input_.note_throttle({input_.topic_settings.back().name, 0, std::string(key), setting.property.value});
     if (section_ == Section::broker) {
+      if (sources.starts_with("DYNAMIC_BROKER_CONFIG") || process_.part.is_partial)
+        input_.note_throttle({"", process_.part.id.value_or(0), std::string(key), setting.property.value});
       process_.keys.insert(key);
       // A default of the cluster also applies to the nodes that this file does not list, such as the controllers.
       if (sources.starts_with("DYNAMIC_DEFAULT_BROKER_CONFIG")) {
