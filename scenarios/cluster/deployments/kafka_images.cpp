@@ -270,7 +270,22 @@ class KafkaServiceReader {
            (has("zookeeper.connect") && has_place);
   }
 
+  // Such a service may share an env_file or an anchor with the brokers.
+  bool is_other_program() const {
+    const std::string_view program = name_.repository.substr(name_.repository.rfind('/') + 1);
+    if (image_.family != ImageFamily::other) return false;
+    const std::string names = std::string(program) + " " + service_.name;
+    const bool may_be_kafka = contains_any(names, {"kafka", "broker", "controller"});
+    if (contains_any(program, {"-ui", "connect", "exporter", "-rest", "registry", "manager", "ksql"})) return true;
+    if (has_text(program, "zookeeper") && !has_text(program, "kafka")) return true;
+    const bool has_own_variable = model::has_any(service_.environment, [&](const auto& row) {
+      return row.first.starts_with("KAFKA_") && !service_.of_env_files.contains(row.first);
+    });
+    return !may_be_kafka && !has_own_variable && !has("broker.id") && !has("node.id");
+  }
+
   bool is_broker() const {
+    if (is_other_program()) return false;
     const std::string_view words = trimmed(words_);
     if (words.empty() || words == "start") {
       // A service such as kafka-2 must not drop out of the cluster only because its settings are hidden.

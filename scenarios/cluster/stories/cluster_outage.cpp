@@ -140,7 +140,7 @@ Claims claims_of(const ClusterSketch& sketch, const SketchFacts& facts, const St
   Claims claims;
   if (is_certain && is_decided && has_heir) claims.leader = loses_leader ? *next : partition.isr.front();
   claims.is_elected = claims.leader && loses_leader;
-  claims.is_leaderless = is_certain && is_decided && !has_heir && !may_be_unclean;
+  claims.is_leaderless = is_certain && is_decided && !has_heir && !may_be_unclean && facts.clears_dead_leader;
   const bool is_copied =
       std::ranges::all_of(written, [&](const PartitionAtStart& one) { return std::ranges::any_of(one.isr, is_left); });
   // In KRaft mode nobody elects a replica that has lost all it had.

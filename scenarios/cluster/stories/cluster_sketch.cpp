@@ -212,6 +212,7 @@ SketchFacts facts_of(const ClusterSketch& sketch) {
   facts.quorum = plan.config.quorum;
   facts.min_insync = plan.config.topics.front().min_insync_replicas;
   facts.is_capped = plan.rules->min_isr_capped_by_replicas;
+  facts.clears_dead_leader = plan.rules->failover_takes_replicas_offline;
   facts.is_unclean = plan.config.topics.front().unclean_leader_election_enable &&
                      (!sketch.is_kraft || plan.rules->kraft.unclean_election_is_configurable);
   return facts;

@@ -18,9 +18,10 @@ namespace scenarios {
 struct SketchFacts {
   model::BrokerSettings broker;  // of the first partition's preferred leader
   model::QuorumSettings quorum;
-  std::int32_t min_insync = 1;  // of the first topic
-  bool is_capped = true;        // by the number of replicas
-  bool is_unclean = false;      // an election may be, and this version's controllers heed it
+  std::int32_t min_insync = 1;     // of the first topic
+  bool is_capped = true;           // by the number of replicas
+  bool is_unclean = false;         // an election may be, and this version's controllers heed it
+  bool clears_dead_leader = true;  // also if the controller dies with that leader (KAFKA-3143)
 };
 SketchFacts facts_of(const ClusterSketch& sketch);
 
