@@ -52,7 +52,7 @@ struct ClusterKnowledge {
   // start in that state.
   std::set<std::string> offline{};
   std::string offline_assumption{};  // what the scenario assumes instead
-  bool has_made_up_topic = false;
+  bool has_made_up_topic = false, has_made_up_brokers = false;
   std::vector<StandingThrottle> throttles{};
 };
 

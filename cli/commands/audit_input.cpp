@@ -98,6 +98,10 @@ std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& argume
 std::string place_brokers(const std::string& list, scenarios::AuditInput& input) {
   if (input.is_scenario && !input.releases.front().plan.places.empty()) return "the scenario has racks already";
   const model::ClusterConfig& config = input.releases.front().plan.config;
+  input.ignores_racks = config.racks.empty() && input.knowledge.unknown_racks.empty();
+  if (input.ignores_racks && !input.placed_topics.empty())
+    input.assumptions.emplace_back(
+        "Kafka places replicas without regard to the racks, because no file sets broker.rack.");
   std::map<std::int32_t, model::NodeId> open;
   for (std::size_t id = 1; id <= config.brokers.size(); ++id)
     open[config.kafka_id(model::node_id(id))] = model::node_id(id);

@@ -43,19 +43,26 @@ std::string worst_of_one_failure(const sim::Audit& audit) {
   return "Survives " + loss + condition + (audit.accepted.empty() ? "." : ", except in the accepted topics.");
 }
 
+// Follows the sentence about one failure.
+std::string remaining_weakness(const sim::Audit& audit) {
+  const auto needs_two = [](const sim::AuditFinding& finding) { return finding.risk.failures == 2; };
+  if (sim::tolerance_of(audit, 1) != sim::Tolerance::yes || !std::ranges::all_of(audit.findings, needs_two)) return "";
+  if (!std::ranges::all_of(audit.findings, &sim::AuditFinding::is_inherent)) return " Two failures do avoidable harm.";
+  // A few pairs can miss the harm of a weak setting.
+  for (const sim::TopicKind& kind : audit.kinds) {
+    if (kind.is_unclean) return " Elections may be unclean in " + first_names(kind.topics, 1) + ".";
+    if (kind.min_insync_replicas < 2) return " min.insync.replicas is only 1 in " + first_names(kind.topics, 1) + ".";
+  }
+  if (!audit.ephemeral.empty()) return " Its storage is ephemeral.";
+  return audit.scope.empty() ? " No setting to change." : "";
+}
+
 }  // namespace
 
 std::string verdict_of(const sim::Audit& audit) {
-  const bool has_mistake = !std::ranges::all_of(audit.findings, &sim::AuditFinding::is_inherent);
-  const auto needs_two = [](const sim::AuditFinding& finding) { return finding.risk.failures == 2; };
-  std::string text = worst_of_one_failure(audit);
-  if (sim::tolerance_of(audit, 1) != sim::Tolerance::yes || !std::ranges::all_of(audit.findings, needs_two))
-    return text;
-  if (has_mistake) return text + " Two failures do avoidable harm.";
-  // A few pairs can miss the harm of a weak setting.
-  const auto is_weak = [](const sim::TopicKind& kind) { return kind.min_insync_replicas < 2 || kind.is_unclean; };
-  if (model::has_any(audit.kinds, is_weak)) return text;
-  return text + (audit.ephemeral.empty() ? " No setting to change." : " Its storage is ephemeral.");
+  std::string text = worst_of_one_failure(audit) + remaining_weakness(audit);
+  for (const std::string& sentence : audit.scope) text += " " + sentence;
+  return text;
 }
 
 std::string gate_line(const sim::Audit& audit, std::int32_t failures) {

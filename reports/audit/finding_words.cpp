@@ -92,6 +92,7 @@ std::string own_cause_of(const sim::AuditFinding& finding) {
       if (finding.voters == 1) return "The quorum has only one controller.";
       return fmt::format("The quorum needs {} of its {} controllers.", finding.voters / 2 + 1, finding.voters);
     case RiskCause::lost_metadata:
+      if (finding.voters == 1) return "There is only one controller, so no other can restore its metadata log.";
       return "A controller leads without committed metadata, because too many controllers have lost their logs.";
     case RiskCause::never_recovers:
       return "The cluster lacks a controller, a leader or enough in-sync replicas long after every machine is back.";

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include <fmt/ranges.h>
 #include "model/rules/rules.h"
 #include "scenarios/audit/failover.h"
 #include "scenarios/audit/fixes.h"
@@ -22,7 +23,6 @@ std::vector<std::string> not_tried_in(const sim::Plan& cluster, const AuditInput
   all.emplace_back("the load that partitions put on each other");
   all.emplace_back("disks that stall, fill up or corrupt records");
   if (!cluster.config.is_kraft()) all.emplace_back("failures within ZooKeeper");
-  if (cluster.config.voters.size() == 1) all.emplace_back("the lost disk of the only controller");
   if (cluster.config.racks.empty()) all.emplace_back("racks, because no broker has one");
   return all;
 }
@@ -40,6 +40,25 @@ std::string note_on_min_insync_replicas(const AuditInput& input) {
   return "";
 }
 
+std::vector<std::string> scope_of(const AuditInput& input) {
+  const ClusterKnowledge& known = input.knowledge;
+  const auto is_assumed = [&](const model::TopicConfig& topic) {
+    return known.origins.of(topic.name).settings == sim::Origin::assumed;
+  };
+  const model::ClusterConfig& config = input.releases[input.usual].plan.config;
+  std::vector<std::string> scope, assumed;
+  if (known.has_made_up_topic) {
+    scope.emplace_back("Only a topic with the brokers' defaults was audited.");
+  } else if (model::has_any(config.topics, is_assumed)) {
+    assumed.emplace_back("the topics' settings");
+  }
+  if (known.has_made_up_brokers) assumed.push_back(fmt::format("{} brokers", config.brokers.size()));
+  if (config.is_kraft() && known.origins.quorum == sim::Origin::assumed)
+    assumed.push_back(fmt::format("{} controllers", config.voters.size()));
+  if (!assumed.empty()) scope.push_back(fmt::format("Assumed: {}.", fmt::join(assumed, ", ")));
+  return scope;
+}
+
 void describe_audited(const sim::Plan& cluster, const AuditInput& input, sim::Audit& result) {
   result.mode = cluster.mode;
   result.version = cluster.version;
@@ -52,6 +71,7 @@ void describe_audited(const sim::Plan& cluster, const AuditInput& input, sim::Au
   result.release_doubt = input.release_doubt;
   if (input.releases.size() > 1) result.releases_tried = releases_text(input, UINT64_MAX);
   result.assumptions = input.assumptions;
+  result.scope = scope_of(input);
   result.not_understood = input.knowledge.not_understood;
   std::erase_if(result.assumptions,
                 [&](const std::string& one) { return model::is_among(result.not_understood, one); });

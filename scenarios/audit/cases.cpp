@@ -206,11 +206,12 @@ AuditedCluster cluster_of(const AuditCase& one, const AuditInput& input) {
 }
 
 void place_unknown_replicas(const AuditInput& input, std::size_t choice, sim::Plan& plan) {
+  const std::vector<std::string> racks = input.ignores_racks ? std::vector<std::string>() : plan.config.racks;
   // Kafka draws the first broker of a topic, and the distance between its replicas.
   for (model::TopicConfig& topic : plan.config.topics) {
     if (!input.placed_topics.contains(topic.name)) continue;
-    topic.assignment = place_replicas({topic.assignment.size(), topic.assignment.front().size(),
-                                       plan.config.brokers.size(), plan.config.racks, choice, choice});
+    topic.assignment = place_replicas(
+        {topic.assignment.size(), topic.assignment.front().size(), plan.config.brokers.size(), racks, choice, choice});
   }
 }
 

@@ -57,6 +57,7 @@ struct Audit {
   std::string release_doubt;   // why the release is assumed, and what settles it; empty: it is known
   std::string releases_tried;  // "Kafka 3.3 to 4.4"; empty if only one release was tried
   std::vector<std::string> assumptions, not_tried;
+  std::vector<std::string> scope;           // what a pass rests on besides the input, one sentence each
   std::vector<std::string> not_understood;  // input that can affect replication, one sentence each
   std::vector<std::string> ephemeral;       // the servers with ephemeral storage
   std::vector<std::string> known_bugs;      // confirmed bugs of the plausible releases

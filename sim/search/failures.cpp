@@ -38,8 +38,7 @@ class Catalogue {
     for (const model::NodeId node : machines_) add_of(node, FaultKind::power_loss, " loses power");
     add_racks();
     for (const model::NodeId node : machines_) {
-      // Nothing of the cluster would be left without the only copy of its metadata.
-      if (config_.voters != model::Replicas{node}) add_of(node, FaultKind::wipe, " loses its disk");
+      add_of(node, FaultKind::wipe, " loses its disk");
       add_of(node, FaultKind::stop, " is restarted", kRestart);
       add_of(node, FaultKind::pause, " pauses for " + std::to_string(pause.us / 1'000'000) + " s", pause);
       add_of(node, FaultKind::slow_disk, " has a slow disk").by = kSlowWrite;

@@ -104,6 +104,7 @@ class NodeDecider {
       assumed = continue_ids(kAssumedBrokers, voters_, sketch_.brokers);
     }
     if (assumed.empty()) return {};
+    input_.knowledge.has_made_up_brokers = true;
     input_.assumptions.push_back(
         "The files do not say how many brokers there are. Added, with the same settings: " + text_of(assumed) + ".");
     return assumed;

@@ -105,6 +105,25 @@ void note_keys(const NodeFile& node, ClusterKnowledge& knowledge) {
   }
 }
 
+// The configuration of a managed Kafka is such a fragment. Amazon MSK, for example, allows unclean elections unless the
+// fragment forbids them ("Default Amazon MSK configuration" in its developer guide).
+void note_fragment(ClusterInput& input) {
+  constexpr auto kWholeFileKeys = std::to_array<std::string_view>(
+      {"broker.id", "node.id", "process.roles", "zookeeper.connect", "listeners", "log.dirs", "log.dir"});
+  const auto settles = [&](const StatedSetting& setting) {
+    return model::is_among(kWholeFileKeys, setting.property.key) ||
+           setting.property.key == "unclean.leader.election.enable";
+  };
+  const auto is_whole = [&](const ProcessPart& part) {
+    return part.id || part.has_open_id || model::has_any(part.settings, settles);
+  };
+  if (input.processes.empty() || model::has_any(input.processes, is_whole)) return;
+  if (std::ranges::count(input.topic_lists, TopicSource::description, &TopicList::source) > 0) return;
+  input.doubt(file_name_of(input.processes.front().place.file->name) +
+              " names no node, so a provider's defaults may allow unclean elections; set "
+              "unclean.leader.election.enable, or add --topics.");
+}
+
 }  // namespace
 
 void note_origins(const std::vector<NodeFile>& nodes, const ClusterSketch& sketch,
@@ -115,6 +134,7 @@ void note_origins(const std::vector<NodeFile>& nodes, const ClusterSketch& sketc
     if (node.is_broker) brokers.push_back(&node);
     note_keys(node, knowledge);
   }
+  note_fragment(input);
   ValueOrigins& origins = knowledge.origins;
   const bool has_all = !brokers.empty() && brokers.size() >= sketch.brokers.size();
   if (has_all && knows_placement(brokers, input))
