@@ -23,6 +23,7 @@ enum class Colour : std::uint8_t { automatic, always, never };
 struct RealCluster {
   std::string story;                     // the text of a scenario
   std::vector<std::string> assumptions;  // what the files leave open
+  std::string origins{};                 // the same as JSON; only for `new`
 };
 
 struct RunArguments {

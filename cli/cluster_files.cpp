@@ -13,6 +13,8 @@
 #include "scenarios/cluster/readers/cluster_input.h"
 #include "scenarios/cluster/readers/file_kinds.h"
 #include "scenarios/cluster/readers/topic_description.h"
+#include "scenarios/cluster/saved_origins.h"
+#include "scenarios/json/value_tree.h"
 #include "scenarios/loader.h"
 
 namespace cli {
@@ -129,14 +131,6 @@ void leave_out_bystanders(const std::string& command, scenarios::ClusterFiles& f
   tell_left_out(command, "", left_out);
 }
 
-std::optional<bool> eligible_leader_replicas_in(const std::vector<std::string>& settings) {
-  std::optional<bool> is_on;
-  for (const std::string& setting : settings) {
-    if (setting.starts_with("eligible.leader.replicas.version=")) is_on = !setting.ends_with("=0");
-  }
-  return is_on;
-}
-
 std::vector<std::string> assumptions_of(const scenarios::DescribedCluster& cluster) {
   const scenarios::KafkaRelease& release = cluster.release;
   std::vector<std::string> lines;
@@ -203,6 +197,14 @@ bool names_scenario_file(const RunArguments& run) {
          load_plan(run.from.front(), {}).ok();
 }
 
+std::optional<bool> eligible_leader_replicas_in(const std::vector<std::string>& settings) {
+  std::optional<bool> is_on;
+  for (const std::string& setting : settings) {
+    if (setting.starts_with("eligible.leader.replicas.version=")) is_on = !setting.ends_with("=0");
+  }
+  return is_on;
+}
+
 void choose_release(const RunArguments& run, scenarios::ClusterFiles& files) {
   files.version = run.version;
   files.mode = run.mode;
@@ -229,7 +231,9 @@ std::optional<RealCluster> real_cluster(const char* command, const RunArguments&
   }
   const std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
   if (!described) return std::nullopt;
-  return RealCluster{described->scenario, assumptions_of(*described)};
+  RealCluster cluster{described->scenario, assumptions_of(*described)};
+  if (std::string_view(command) == "new") cluster.origins = json_of(scenarios::origins_of(*described, *files));
+  return cluster;
 }
 
 }  // namespace cli

@@ -26,6 +26,8 @@ std::vector<std::string> story_names();
 std::optional<scenarios::ClusterFiles> read_cluster_files(const char* command, const std::vector<std::string>& from,
                                                           const std::string& topics);
 
+// What the values of --set say about the feature.
+std::optional<bool> eligible_leader_replicas_in(const std::vector<std::string>& settings);
 // Lets --kafka-version, --mode and --set settle what the files leave open.
 void choose_release(const RunArguments& run, scenarios::ClusterFiles& files);
 

@@ -16,6 +16,7 @@ struct TopicOrigins {
   sim::Origin state{};  // its replicas and ISRs
   // Before Kafka 3.0, kafka-topics.sh --zookeeper did not show what a topic inherits from the brokers.
   bool may_inherit_unseen = false;
+  bool operator==(const TopicOrigins&) const = default;
 };
 
 // Every value is assumed until a reader says otherwise.

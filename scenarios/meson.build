@@ -59,6 +59,7 @@ scenarios_sources = with_rules + files(
   'cluster/readers/settings_output.cpp',
   'cluster/readers/status_output.cpp',
   'cluster/readers/topic_description.cpp',
+  'cluster/saved_origins.cpp',
   'cluster/stories/cluster_maintenance.cpp',
   'cluster/stories/cluster_outage.cpp',
   'cluster/stories/sketch_state.cpp',

@@ -7,18 +7,129 @@
 #include <set>
 #include <utility>
 
+#include <functional>
+#include <tuple>
 #include "cli/cluster_files.h"
 #include "cli/commands/searching.h"
+#include "cli/load.h"
 #include "cli/output.h"
+#include "cli/standard_input.h"
 #include "reports/text/escape.h"
 #include "scenarios/audit/cases.h"
+#include "scenarios/cluster/saved_origins.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/topics.h"
+#include "scenarios/yaml/yaml_documents.h"
 
 namespace cli {
 namespace {
 
 constexpr std::string_view kNoAcks = "The producer with acks=0 is tried with acks=1. It loses at least as much.";
+
+// Returns the scenario with the plausible release of that index. nullopt: that release does not fit.
+using ScenarioOfRelease = std::function<std::optional<std::string>(std::size_t)>;
+
+scenarios::AuditInput input_of_cluster(const scenarios::DescribedCluster& described, const Searched& usual,
+                                       const ScenarioOfRelease& scenario_of, const AuditArguments& arguments) {
+  scenarios::AuditInput input;
+  input.release_doubt = described.release_doubt;
+  input.assumptions = described.assumptions;
+  input.knowledge = described.knowledge;
+  input.hides_topics = input.knowledge.has_made_up_topic && !arguments.collect.bootstrap_server.empty();
+  if (input.hides_topics)
+    input.knowledge.not_understood.emplace_back("The cluster showed no topic; allow Describe on all topics.");
+  if (const auto& moving = input.knowledge.moving; !moving.empty()) {
+    input.assumptions.push_back(
+        fmt::format("A reassignment of {}-{}{} is running; the present ISR and the final replicas are both tried.",
+                    moving.front().topic, moving.front().partition,
+                    moving.size() > 1 ? fmt::format(" and {} more", moving.size() - 1) : ""));
+  }
+  input.placed_topics = {described.placed_topics.begin(), described.placed_topics.end()};
+  input.topic_bytes = {described.topic_bytes.begin(), described.topic_bytes.end()};
+  input.has_producer = described.has_producer && !usual.plan.config.producers.empty();
+  input.judges_acks1 = input.has_producer && usual.plan.config.producers.front().acks != model::Acks::all;
+  if (input.has_producer && usual.plan.config.producers.front().acks == model::Acks::none)
+    input.assumptions.emplace_back(kNoAcks);
+  for (std::size_t i = 0; i < described.plausible.size(); ++i) {
+    std::optional<Searched> one;
+    if (described.plausible[i] == described.release) {
+      input.usual = input.releases.size();
+      one = usual;
+    } else if (const std::optional<std::string> text = scenario_of(i)) {
+      one = searched_quietly(*text, arguments.search.run);
+    }
+    if (!one || one->plan.config.partitions.size() != usual.plan.config.partitions.size()) continue;
+    input.releases.push_back(
+        scenarios::audited_cluster(std::move(one->plan), std::move(one->scenario), input.has_producer));
+  }
+  return input;
+}
+
+std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& arguments,
+                                                    const std::vector<std::string>& paths, int& exit) {
+  const RunArguments& run = arguments.search.run;
+  exit = kBadScenario;
+  std::optional<scenarios::ClusterFiles> files = read_cluster_files("audit", paths, run.topics);
+  if (!files) return std::nullopt;
+  choose_release(run, *files);
+  const std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
+  if (!described) return std::nullopt;
+  const std::optional<Searched> usual = searched_of_text("cluster", described->scenario, run, exit);
+  if (!usual) return std::nullopt;
+  const auto scenario_of = [&](std::size_t i) { return scenario_with_release(*files, described->plausible[i]); };
+  return input_of_cluster(*described, *usual, scenario_of, arguments);
+}
+
+// The options narrow the plausible releases. Somebody who has edited the scenario's release has settled it.
+void narrow_releases(const scenarios::Value& scenario, const RunArguments& run, scenarios::SavedCluster& saved) {
+  scenarios::DescribedCluster& cluster = saved.described;
+  const bool is_edited = text_at(scenario, "cluster version") != cluster.release.version ||
+                         text_at(scenario, "cluster mode") != cluster.release.mode;
+  const std::optional<bool> has_feature = eligible_leader_replicas_in(run.settings);
+  for (std::ptrdiff_t i = std::ssize(cluster.plausible) - 1; i >= 0; --i) {
+    const auto one = cluster.plausible.begin() + i;
+    const bool has_version = run.version.empty() || (run.version + ".").starts_with(one->version + ".");
+    const bool has_mode = run.mode.empty() || run.mode == one->mode;
+    if (!is_edited && has_version && has_mode && has_feature != !one->has_eligible_leader_replicas) continue;
+    cluster.plausible.erase(one);
+    saved.changes.erase(saved.changes.begin() + i);
+  }
+  if (cluster.plausible.size() < 2) cluster.release_doubt.clear();
+}
+
+scenarios::AuditInput input_of_saved(scenarios::SavedCluster saved, const std::string& text, Searched usual,
+                                     const AuditArguments& arguments) {
+  const RunArguments& run = arguments.search.run;
+  const scenarios::Value scenario = scenarios::tree_of_json(text);
+  narrow_releases(scenario, run, saved);
+  const auto scenario_of = [&](std::size_t i) {
+    scenarios::Value changed = scenario;
+    for (const char* key : {"faults", "expect"}) erase_member(changed, key);
+    merge_patch(changed, saved.changes[i]);
+    return json_of(changed);
+  };
+  scenarios::DescribedCluster& cluster = saved.described;
+  if (cluster.plausible.empty()) {
+    cluster.plausible = {cluster.release};
+  } else if (!model::is_among(cluster.plausible, cluster.release)) {
+    const auto nearest = std::ranges::max_element(cluster.plausible, {}, [&](const scenarios::KafkaRelease& one) {
+      return std::tuple(one.mode == cluster.release.mode, !one.has_eligible_leader_replicas, &one);
+    });
+    cluster.release = *nearest;
+    usual = searched_quietly(scenario_of(static_cast<std::size_t>(nearest - cluster.plausible.begin())), run)
+                .value_or(usual);
+  }
+  // An edit of the scenario may have removed a broker.
+  std::set<std::int32_t> brokers;
+  for (std::size_t id = 1; id <= usual.plan.config.brokers.size(); ++id)
+    brokers.insert(usual.plan.config.kafka_id(model::node_id(id)));
+  std::erase_if(cluster.knowledge.moving, [&](const sim::Reassignment& move) {
+    const std::set<std::int32_t> targets(move.replicas.begin(), move.replicas.end());
+    return targets.size() < move.replicas.size() || targets.size() > model::kReplicasMax ||
+           !std::ranges::includes(brokers, targets);
+  });
+  return input_of_cluster(cluster, usual, scenario_of, arguments);
+}
 
 std::optional<scenarios::AuditInput> input_of_scenario(const AuditArguments& arguments, int& exit) {
   std::optional<Searched> searched = load_searched(arguments.search, exit);
@@ -28,6 +139,13 @@ std::optional<scenarios::AuditInput> input_of_scenario(const AuditArguments& arg
     exit = kBadScenario;
     return std::nullopt;
   }
+  const RunArguments& run = arguments.search.run;
+  const std::string text = base_text(run.files.front(), run).value.value_or("");
+  scenarios::Result<scenarios::SavedCluster> saved = scenarios::read_origins(shown_name(run.files.front()), text);
+  print_problems(saved.errors);
+  exit = kBadScenario;
+  if (!saved.errors.empty()) return std::nullopt;
+  if (saved.value) return input_of_saved(std::move(*saved.value), text, std::move(*searched), arguments);
   scenarios::AuditInput input;
   input.is_scenario = true;
   // `new --from` leaves the key out if no file states it.
@@ -41,56 +159,6 @@ std::optional<scenarios::AuditInput> input_of_scenario(const AuditArguments& arg
     origins.topics[topic.name] = {sim::Origin::read, sim::Origin::read};
   if (!searched->names_version) input.release_doubt = "the default of a scenario; set --kafka-version";
   input.releases.push_back(scenarios::audited_cluster(std::move(searched->plan), std::move(searched->scenario), false));
-  return input;
-}
-
-// nullopt: the options do not fit that release, so it is not plausible.
-std::optional<Searched> searched_with(const scenarios::KafkaRelease& release, scenarios::ClusterFiles files,
-                                      const RunArguments& run) {
-  files.mode = release.mode;
-  files.version = release.version;
-  files.has_eligible_leader_replicas = release.has_eligible_leader_replicas;
-  const scenarios::Result<scenarios::DescribedCluster> described = scenarios::describe_cluster(files);
-  return described.ok() ? searched_quietly(described.value->scenario, run) : std::nullopt;
-}
-
-std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& arguments,
-                                                    const std::vector<std::string>& paths, int& exit) {
-  const RunArguments& run = arguments.search.run;
-  exit = kBadScenario;
-  std::optional<scenarios::ClusterFiles> files = read_cluster_files("audit", paths, run.topics);
-  if (!files) return std::nullopt;
-  choose_release(run, *files);
-  std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
-  if (!described) return std::nullopt;
-  std::optional<Searched> usual = searched_of_text("cluster", described->scenario, run, exit);
-  if (!usual) return std::nullopt;
-  scenarios::AuditInput input;
-  input.release_doubt = described->release_doubt;
-  input.assumptions = described->assumptions;
-  input.knowledge = described->knowledge;
-  input.hides_topics = input.knowledge.has_made_up_topic && !arguments.collect.bootstrap_server.empty();
-  if (input.hides_topics)
-    input.knowledge.not_understood.emplace_back("The cluster showed no topic; allow Describe on all topics.");
-  if (const auto& moving = input.knowledge.moving; !moving.empty()) {
-    input.assumptions.push_back(
-        fmt::format("A reassignment of {}-{}{} is running; the present ISR and the final replicas are both tried.",
-                    moving.front().topic, moving.front().partition,
-                    moving.size() > 1 ? fmt::format(" and {} more", moving.size() - 1) : ""));
-  }
-  input.placed_topics = {described->placed_topics.begin(), described->placed_topics.end()};
-  input.topic_bytes = {described->topic_bytes.begin(), described->topic_bytes.end()};
-  input.has_producer = described->has_producer;
-  input.judges_acks1 = input.has_producer && usual->plan.config.producers.front().acks != model::Acks::all;
-  if (input.has_producer && usual->plan.config.producers.front().acks == model::Acks::none)
-    input.assumptions.emplace_back(kNoAcks);
-  for (const scenarios::KafkaRelease& release : described->plausible) {
-    if (release == described->release) input.usual = input.releases.size();
-    std::optional<Searched> one = release == described->release ? usual : searched_with(release, *files, run);
-    if (!one) continue;
-    input.releases.push_back(
-        scenarios::audited_cluster(std::move(one->plan), std::move(one->scenario), input.has_producer));
-  }
   return input;
 }
 

@@ -14,6 +14,7 @@
 #include "cli/templates.h"
 #include "scenarios/audit/audit.h"
 #include "scenarios/cluster/from_cluster.h"
+#include "scenarios/cluster/saved_origins.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
 #include "scenarios/json/suggest.h"
@@ -132,7 +133,7 @@ int write_cluster(const NewArguments& arguments, const std::string& stem) {
   }
   if (!story) return kUsage;
   const std::string path = stem + ".json", attack = stem + "-attack.json";
-  const std::string scenario = with_schema_from(path, *story);
+  const std::string scenario = with_schema_from(path, with_origins(*story, scenarios::tree_of_json(cluster->origins)));
   if (!create_file("new", path, scenario)) return kUsage;
   if (!loss.empty() && !create_file("new", attack, with_schema_from(attack, loss))) {
     std::remove(path.c_str());

@@ -30,6 +30,7 @@ constexpr auto kScenarioKeys = std::to_array<std::string_view>({
     "finding",
     "lesson",
     "note",
+    "origins",
     "pins",
     "seed",
     "story",
@@ -121,6 +122,8 @@ void read_header(const Value& root, sim::Plan& plan, Problems& problems) {
   if (const Value* title = root.find("title")) plan.title = read_text(*title, "\"title\"", problems).value_or("");
   if (const Value* story = root.find("story")) plan.story = read_text(*story, "\"story\"", problems).value_or("");
   if (const Value* finding = root.find("finding")) read_finding(*finding, plan.finding, problems);
+  if (const Value* origins = root.find("origins"); origins != nullptr && !origins->is_object())
+    problems.error("wrong-type", *origins, "\"origins\" is an object, not " + describe(*origins));
   if (const Value* schema = root.find("$schema")) read_text(*schema, "\"$schema\"", problems);
   if (const Value* until = root.find("until")) {
     const auto end = read_duration(*until, "\"until\"", {model::milliseconds(1), kUntilMax}, problems);
