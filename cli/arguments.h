@@ -45,6 +45,7 @@ struct RunArguments {
   // An empty name in `files` stands for the cluster of these files, or else for the default cluster.
   std::vector<std::string> from;
   std::string topics;
+  std::vector<std::string> ignore;
   std::optional<RealCluster> cluster;  // read from them once; nullopt if that has failed
   // Of diff's B: how many of its settings and defects are A's as well. The others come from --set-b and --defect-b.
   std::string suffix;

@@ -20,12 +20,6 @@ bool names_scenario_file(const RunArguments& run);
 // What --story takes.
 std::vector<std::string> story_names();
 
-// Reads the files and folders of --from, and the file of --topics unless `topics` is empty. Files that only lie beside
-// a broker's file are left out and named in one line, which starts with `command` ("audit"). Prints the problems and
-// returns nullopt if a file cannot be read.
-std::optional<scenarios::ClusterFiles> read_cluster_files(const char* command, const std::vector<std::string>& from,
-                                                          const std::string& topics);
-
 // What the values of --set say about the feature.
 std::optional<bool> eligible_leader_replicas_in(const std::vector<std::string>& settings);
 // Lets --kafka-version, --mode and --set settle what the files leave open.

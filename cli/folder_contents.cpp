@@ -5,15 +5,17 @@
 #include <filesystem>
 #include <set>
 
+#include <fnmatch.h>
 #include "cli/standard_input.h"
 #include "model/base/lower_case.h"
 #include "reports/audit/audit_report.h"
-#include "reports/text/escape.h"
 #include "scenarios/cluster/deployments/compose_variables.h"
 #include "scenarios/cluster/deployments/deployment.h"
+#include "scenarios/cluster/readers/cluster_input.h"
 #include "scenarios/cluster/readers/environment_file.h"
-#include "scenarios/cluster/readers/file_kinds.h"
-#include "scenarios/cluster/readers/node_file.h"
+#include "scenarios/cluster/readers/file_roles.h"
+#include "scenarios/cluster/readers/topic_description.h"
+#include "scenarios/json/text_parts.h"
 
 namespace cli {
 namespace {
@@ -27,7 +29,63 @@ std::optional<std::string> regular_file_text(const fs::path& path) {
       .value;
 }
 
-// Comments often mention an optional file.
+using ComposeNames = std::array<const char*, 4>;
+constexpr ComposeNames kMain{"compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"};
+constexpr ComposeNames kOverrides{"compose.override.yml", "compose.override.yaml", "docker-compose.override.yml",
+                                  "docker-compose.override.yaml"};
+
+bool is_hidden_or_backup(const fs::path& path) {
+  constexpr auto kBackups = std::to_array<std::string_view>(
+      {"~", ".bak", ".backup", ".old", ".orig", ".rej", ".dpkg-dist", ".dpkg-old", ".rpmnew", ".rpmsave"});
+  const std::string name = model::lower_case(path.filename().string());
+  return name.starts_with('.') || std::ranges::any_of(kBackups, [&](auto end) { return name.ends_with(end); });
+}
+
+bool holds_no_input(const fs::path& folder) {
+  std::error_code error;
+  const auto has = [&](const char* name) { return fs::exists(folder / name, error); };
+  const bool is_of_audit =
+      regular_file_text(folder / reports::kWholeAuditFile).value_or("").find("Not tried:") != std::string::npos;
+  const bool is_of_rehearsal =
+      regular_file_text(folder / "script.json").value_or("").find("\"zookeeper_tick_ms\"") != std::string::npos;
+  return is_of_audit || is_of_rehearsal || has("recovery-point-offset-checkpoint") || has("pyvenv.cfg") ||
+         folder.filename() == "node_modules";
+}
+
+// A folder may hold a whole source tree, so the search has a budget.
+struct TreeSearch {
+  const std::vector<std::string>& ignored;
+  FolderTree tree{};
+  std::set<fs::path> seen{};
+  std::int64_t bytes_left = std::int64_t{256} << 20;
+
+  void look_into(const fs::path& folder) {
+    constexpr std::int64_t kCostOfEntry = 4'096;
+    std::error_code error;
+    std::set<std::pair<bool, fs::path>> entries;
+    const fs::directory_iterator opened(folder, error);
+    if (error) tree.unread.push_back(folder.string() + " cannot be opened");
+    for (const fs::directory_entry& entry : opened) {
+      if (entry.is_directory(error) || entry.is_regular_file(error))
+        entries.emplace(entry.is_directory(error), entry.path());
+    }
+    for (const auto& [is_folder, path] : entries) {
+      bytes_left -= kCostOfEntry;
+      if (bytes_left < 0) return;
+      if (is_hidden_or_backup(path) || matches_any(ignored, path.string())) continue;
+      if (!seen.insert(fs::canonical(path, error)).second) continue;
+      if (is_folder && !holds_no_input(path)) look_into(path);
+      if (is_folder || path.filename() == "meta.properties") continue;
+      if (!scenarios::is_unrelated_by_name(path.string()))
+        bytes_left -= static_cast<std::int64_t>(
+            std::min<std::uintmax_t>(fs::file_size(path, error), scenarios::kDescriptionBytesMax));
+      tree.paths.push_back(path.generic_string());
+    }
+  }
+};
+
+}  // namespace
+
 bool names_file(std::string_view text, const std::string& path) {
   const std::string name = fs::path(path).filename().string();
   for (std::size_t at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
@@ -37,66 +95,25 @@ bool names_file(std::string_view text, const std::string& path) {
   return false;
 }
 
-// Hidden folders and the output of an audit are no input.
-std::set<fs::path> subfolders_of(const fs::path& folder) {
-  std::set<fs::path> found;
-  std::error_code error;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder, error)) {
-    const bool is_output = fs::exists(entry.path() / reports::kWholeAuditFile, error);
-    if (entry.is_directory(error) && !entry.path().filename().string().starts_with('.') && !is_output)
-      found.insert(entry.path());
-  }
-  return found;
+bool matches_any(const std::vector<std::string>& patterns, const std::string& path) {
+  return std::ranges::any_of(patterns, [&](const std::string& typed) {
+    const std::string pattern(scenarios::trimmed(fs::path(typed).lexically_normal().string(), "/"));
+    const std::string whole = "/" + fs::path(path).lexically_normal().string();
+    // A pattern without a slash is about one name, so its star must not reach across folders.
+    const bool is_name = pattern.find('/') == std::string::npos;
+    for (std::size_t at = is_name ? whole.rfind('/') : 0; at != std::string::npos; at = whole.find('/', at + 1)) {
+      if (fnmatch(pattern.c_str(), whole.substr(at + 1).c_str(), 0) == 0) return true;
+    }
+    return false;
+  });
 }
 
-// A folder may hold Kafka's data or a whole source tree, so the search has a budget.
-struct SubfolderSearch {
-  std::set<fs::path> given, seen;
-  std::int64_t bytes_left = std::int64_t{64} << 20;
-
-  // Returns why the folder may matter, or an empty text.
-  std::string look_into(const fs::path& folder) {
-    constexpr std::int64_t kCostOfEntry = 4'096;
-    std::error_code error;
-    const fs::path real = fs::canonical(folder, error);
-    if (given.contains(real) || !seen.insert(real).second) return "";
-    if (const fs::directory_iterator opened(folder, error); error) return "cannot be opened";
-    bytes_left -= kCostOfEntry;
-    for (const std::string& path : files_in(folder.string())) {
-      if (bytes_left < 0) break;
-      bytes_left -= kCostOfEntry;
-      const bool is_data = path.ends_with(".log") || path.ends_with("index") || path.ends_with(".jar") ||
-                           path.ends_with("/meta.properties");
-      if (is_data || given.contains(fs::canonical(path, error))) continue;
-      const std::string text = regular_file_text(path).value_or("");
-      bytes_left -= std::ssize(text);
-      if (!path.ends_with(".md") && (!scenarios::recognise_file(text).kinds.empty() || may_matter(path, text)))
-        return "has " + path;
-    }
-    if (bytes_left < 0) return "is too large to search";
-    for (const fs::path& inner : subfolders_of(folder)) {
-      if (std::string reason = look_into(inner); !reason.empty()) return reason;
-    }
-    return "";
-  }
-};
-
-}  // namespace
-
-std::vector<std::string> files_in(const std::string& folder) {
-  constexpr auto kBackups = std::to_array<std::string_view>(
-      {"~", ".bak", ".backup", ".old", ".orig", ".dpkg-dist", ".dpkg-old", ".rpmnew", ".rpmsave"});
-  std::vector<std::string> paths;
+FolderTree files_below(const std::string& folder, const std::vector<std::string>& ignored) {
   std::error_code error;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder, error)) {
-    const std::string name = model::lower_case(entry.path().filename().string());
-    const bool is_backup = std::any_of(kBackups.begin(), kBackups.end(), [&](auto end) { return name.ends_with(end); });
-    if (!is_backup && !name.starts_with('.') && entry.is_regular_file(error)) {
-      paths.push_back(entry.path().generic_string());
-    }
-  }
-  std::sort(paths.begin(), paths.end());
-  return paths;
+  TreeSearch search{ignored, {}, {fs::canonical(folder, error)}};
+  search.look_into(folder);
+  if (search.bytes_left < 0) search.tree.unread.push_back(folder + " is too large to search to its end");
+  return std::move(search.tree);
 }
 
 scenarios::ClusterFile cluster_file_at(const std::string& path, std::string text) {
@@ -108,12 +125,8 @@ scenarios::ClusterFile cluster_file_at(const std::string& path, std::string text
 }
 
 std::vector<std::string> choose_as_compose(std::vector<scenarios::ClusterFile>& files) {
-  using Names = std::array<const char*, 4>;
-  constexpr Names kMain{"compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"};
-  constexpr Names kOverrides{"compose.override.yml", "compose.override.yaml", "docker-compose.override.yml",
-                             "docker-compose.override.yaml"};
   std::vector<scenarios::ClusterFile> chosen;
-  const auto choose_first = [&](const Names& names) {
+  const auto choose_first = [&](const ComposeNames& names) {
     return std::ranges::any_of(names, [&](const char* name) {
       const auto found =
           std::ranges::find_if(files, [&](const auto& file) { return fs::path(file.name).filename() == name; });
@@ -147,23 +160,14 @@ bool redirects_compose(const std::vector<scenarios::ClusterFile>& files) {
   return variables.contains("COMPOSE_FILE") || variables.contains("COMPOSE_ENV_FILES");
 }
 
-bool may_matter(const std::string& path, const std::string& text) {
-  return !path.ends_with(".md") && scenarios::may_decide_replication(text) &&
-         scenarios::recognise_file(text).is_unknown;
-}
-
-std::vector<std::string> unread_subfolders(const std::string& folder, const std::vector<std::string>& given) {
-  SubfolderSearch search;
+std::string override_beside(const std::string& path) {
+  const fs::path file(path);
   std::error_code error;
-  for (const std::string& path : given) search.given.insert(fs::canonical(path, error));
-  std::vector<std::string> sentences;
-  for (const fs::path& inner : subfolders_of(folder)) {
-    const std::string reason = search.look_into(inner);
-    if (reason.empty()) continue;
-    sentences.push_back(reports::one_line("The subfolder " + inner.filename().string() + " was not read, and " +
-                                          reason + "; add it to --from, or name only the files that apply."));
+  if (std::ranges::none_of(kMain, [&](const char* name) { return file.filename() == name; })) return "";
+  for (const char* name : kOverrides) {
+    if (fs::exists(file.parent_path() / name, error)) return (file.parent_path() / name).string();
   }
-  return sentences;
+  return "";
 }
 
 }  // namespace cli

@@ -1,4 +1,4 @@
-// Which files of a folder are read, and which of the others may matter.
+// Which files of a folder are read.
 #pragma once
 
 #include <string>
@@ -8,8 +8,16 @@
 
 namespace cli {
 
-// Returns the files of a folder in the order of their names, without hidden files and backups.
-std::vector<std::string> files_in(const std::string& folder);
+// Returns whether a pattern of --ignore matches the last components of the path.
+bool matches_any(const std::vector<std::string>& patterns, const std::string& path);
+
+struct FolderTree {
+  std::vector<std::string> paths;   // a folder's files by name, and then its subfolders
+  std::vector<std::string> unread;  // one sentence for each folder that could not be searched
+};
+// Leaves out hidden files, backups, the output of an audit, Kafka's data, installed packages and what `ignored`
+// matches.
+FolderTree files_below(const std::string& folder, const std::vector<std::string>& ignored);
 
 // Returns the file with the means to read the files that it refers to.
 scenarios::ClusterFile cluster_file_at(const std::string& path, std::string text);
@@ -21,9 +29,9 @@ std::vector<std::string> choose_as_compose(std::vector<scenarios::ClusterFile>& 
 // Returns whether the `.env` of the folder tells Compose to read other files.
 bool redirects_compose(const std::vector<scenarios::ClusterFile>& files);
 
-// Returns whether a file that Fencepost cannot read seems to set replicas or elections.
-bool may_matter(const std::string& path, const std::string& text);
-// Returns one sentence for each subfolder that has such a file, or a file of a cluster, which `given` does not cover.
-std::vector<std::string> unread_subfolders(const std::string& folder, const std::vector<std::string>& given);
+// Returns the path of the override file that lies beside a Compose file, or an empty text.
+std::string override_beside(const std::string& path);
+// Returns whether the text has the name of that file outside of its comments.
+bool names_file(std::string_view text, const std::string& path);
 
 }  // namespace cli

@@ -339,6 +339,7 @@ std::string repeat_command(const RunArguments& arguments, std::string_view comma
   const bool is_like_option = path.starts_with('-') && path != kStandardInput;
   std::string file = path.empty() ? "" : " " + shell_word(is_like_option ? "./" + path : call_of(path));
   for (const std::string& name : arguments.from) file += (file.empty() ? " --from " : " ") + shell_word(name);
+  for (const std::string& pattern : arguments.ignore) file += " --ignore " + shell_word(pattern);
   if (!arguments.topics.empty()) file += " --topics " + shell_word(arguments.topics);
   std::string text = shell_word(arguments.program) + " " + std::string(command) + file + " --seed " +
                      std::to_string(seed) + changes_of(arguments);

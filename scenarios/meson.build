@@ -52,6 +52,7 @@ scenarios_sources = with_rules + files(
   'cluster/readers/cluster_reading.cpp',
   'cluster/readers/environment_file.cpp',
   'cluster/readers/file_kinds.cpp',
+  'cluster/readers/file_roles.cpp',
   'cluster/readers/joined_values.cpp',
   'cluster/readers/properties.cpp',
   'cluster/readers/release_clues.cpp',

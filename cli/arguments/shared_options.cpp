@@ -70,6 +70,8 @@ void add_scenario_options(Options& options, RunArguments& run) {
   options.add(
       {"--topics", &run.topics, "FILE", "the output of kafka-topics.sh --describe, or of kcat -L", FileKind::any});
   options.add(
+      {"--ignore", &run.ignore, "PATTERN", "exclude files, folders or jobs of --from (a glob); can be repeated"});
+  options.add(
       {"--fault", &run.edits.faults, "WORDS", "add a fault, such as 'crash b1 at 10s for 20s'; can be repeated"});
   for (const scenarios::EditOption& row : scenarios::kEditOptions) {
     options.add({std::string(row.name), &(run.edits.*row.member), std::string(row.value), std::string(row.about)});

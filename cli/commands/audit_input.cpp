@@ -11,6 +11,7 @@
 #include <tuple>
 #include "cli/cluster_files.h"
 #include "cli/commands/searching.h"
+#include "cli/given_files.h"
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/standard_input.h"
@@ -69,7 +70,7 @@ std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& argume
                                                     const std::vector<std::string>& paths, int& exit) {
   const RunArguments& run = arguments.search.run;
   exit = kBadScenario;
-  std::optional<scenarios::ClusterFiles> files = read_cluster_files("audit", paths, run.topics);
+  std::optional<scenarios::ClusterFiles> files = read_cluster_files("audit", paths, run);
   if (!files) return std::nullopt;
   choose_release(run, *files);
   const std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);

@@ -14,6 +14,7 @@ Entry = Union[str, Mapping[str, Any]]  # the words of the command line, or the e
 class Options(TypedDict, total=False):
     properties: File | Iterable[File]
     topics: File | None
+    ignore: str | Iterable[str]
     faults: Entry | Iterable[Entry]
     brokers: int | None
     partitions: int | None

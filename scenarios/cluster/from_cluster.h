@@ -21,6 +21,8 @@ struct ClusterFile {
   std::string text;
   // Reads a file that this one refers to, by its path from this file's folder. Empty: no other file can be read.
   std::function<std::optional<std::string>(const std::string&)> read_beside{};
+  // Whether the user has excluded a service or a script of that name. Empty: nothing is excluded.
+  std::function<bool(const std::string&)> is_ignored{};
 };
 // crash: a leader dies and comes back.
 enum class ClusterScenario : std::uint8_t {

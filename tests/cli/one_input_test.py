@@ -42,6 +42,9 @@ VALUES = {
 CASES = {option: ["base.json", option, value] for option, value in VALUES.items()}
 CASES["--from"] = ["--from", os.path.join(FILES, "kraft-combined.properties"), *SHORT]
 CASES["--topics"] = ["--topics", PLACE.path("topics.txt"), *SHORT]
+PLACE.write("tree/one.properties", "broker.id=1\nzookeeper.connect=zk:2181\n")
+PLACE.write("tree/client.properties", "acks=1\n")
+CASES["--ignore"] = ["--from", "tree", "--ignore", "client.*", *SHORT]
 CASES["no file"] = SHORT
 JSON = ["--format", "json"]
 COMMANDS = {
@@ -61,7 +64,7 @@ COMMANDS = {
     "playground": ["--out", "-"],
 }
 WITHOUT_SCENARIO_OPTIONS = {"list", "validate", "merge", "conform", "lab", "describe", "schema", "completion"}
-REFUSED = {("audit", case) for case in ("--fault", "--rate", "--until", "--from", "--topics", "no file")}
+REFUSED = {("audit", case) for case in ("--fault", "--rate", "--until", "--from", "--topics", "--ignore", "no file")}
 REFUSED.add(("rehearse", "--without"))
 # The defect of a rehearsal is in the model that judges, and the audit takes --acks as a question of its own.
 OWN_MEANING = {("rehearse", "--defect"), ("audit", "--acks")}

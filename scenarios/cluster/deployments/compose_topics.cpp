@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/base/small_vec.h"
+#include "scenarios/cluster/readers/file_roles.h"
 #include "scenarios/cluster/readers/node_file.h"
 #include "scenarios/cluster/readers/text_lines.h"
 #include "scenarios/json/text_parts.h"
@@ -62,14 +63,14 @@ std::optional<DeployedTopic> topic_created_by(const ShellCommand& command, const
   return is_topic_name(topic.name) ? std::optional(std::move(topic)) : std::nullopt;
 }
 
-bool runs_mounted_script(const ComposeService& service, std::string_view script) {
+bool runs_mounted_script(const ComposeService& service, std::string_view script, const DeploymentDraft& draft) {
   const std::string& image = service.image.text;
   if (!contains_any(image, {"kafka", "cp-server"}) || contains_any(image, {"connect", "-ui", "rest", "exporter"}))
     return false;
-  const auto is_own_script = [](std::string_view word) {
+  const auto is_own_script = [&](std::string_view word) {
     const std::string_view name = word.substr(word.rfind('/') + 1);
     return name.ends_with(".sh") && contains_any(name, {"topic", "init", "setup", "create"}) &&
-           name != "kafka-topics.sh";
+           name != "kafka-topics.sh" && !draft.is_ignored(name);
   };
   return std::ranges::any_of(service.mounts, &ComposeMount::supplies_files) &&
          model::has_any(split_at_any(script, " \n;\"'"), is_own_script);
@@ -78,14 +79,18 @@ bool runs_mounted_script(const ComposeService& service, std::string_view script)
 }  // namespace
 
 void read_created_topics(const ComposeService& service, DeploymentDraft& draft) {
+  if (draft.is_ignored(service.name)) return;
   const std::string script = service.entrypoint + " " + service.command;
   const std::string unresolved =
       "The service " + shown_name(service.name) +
       " creates or alters topics with commands that Fencepost cannot resolve, so these commands have no "
       "effect; add the output of kafka-topics.sh --describe.";
-  if (runs_mounted_script(service, script) || has_text(script, "kafka-reassign-partitions"))
+  if (runs_mounted_script(service, script, draft) || has_text(script, "kafka-reassign-partitions"))
     draft.doubt(Doubt::topics, unresolved);
-  if (!contains_any(script, {"kafka-topics", "kafka-configs"})) return;
+  if (!contains_any(script, {"kafka-topics", "kafka-configs"})) {
+    if (has_admin_command(script)) draft.doubt(Doubt::topics, unresolved);
+    return;
+  }
   for (const ShellCommand& command : shell_commands_in(script)) {
     const auto has = [&](std::string_view word) { return model::is_among(command, word); };
     const bool alters_topic =

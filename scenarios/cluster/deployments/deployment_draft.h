@@ -45,6 +45,9 @@ class DeploymentDraft {
   void guess_rack(std::int32_t broker, bool is_spread);
   // Returns a file that the given one refers to, or nullopt if it cannot be read.
   std::optional<std::string> read_beside(std::size_t file, const std::string& path) const;
+  bool is_ignored(std::string_view name) const {
+    return files_[0].is_ignored && files_[0].is_ignored(std::string(name));
+  }
 
   // Counts one copied value of that size. `extends` and replicas multiply a small file, so their total is limited.
   // Returns false if the draft has failed.
