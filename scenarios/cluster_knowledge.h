@@ -3,11 +3,12 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "sim/audit/procedure.h"
+#include "sim/audit/finding.h"
 
 namespace scenarios {
 
@@ -43,6 +44,26 @@ inline bool is_throttle(const StandingThrottle& setting) {
   return has_key && !setting.value.empty() && setting.value.find_first_not_of("0123456789:,*") == std::string::npos;
 }
 
+// Replaces a range of bytes by `before`, the new value and `after`. Insertions at one place share their `heading`.
+struct ValueEdit {
+  std::size_t begin = 0, end = 0;
+  std::string before{}, after{}, heading{};
+  auto operator<=>(const ValueEdit&) const = default;
+};
+
+// These stand beside Kafka's keys in SettingSource.
+inline constexpr const char* kReplicasKey = "replicas";
+inline constexpr const char* kStorageKey = "storage";
+inline constexpr const char* kIsrKey = "Isr";
+
+// Where the files set a value that can cause a finding, or where they could set it.
+struct SettingSource {
+  std::string topic;  // empty: the setting is a server's or a producer's
+  std::string key, value;
+  sim::SourceLine place;
+  std::optional<ValueEdit> edit{};  // nullopt: nobody edits this file, or its form is unusual
+};
+
 struct ClusterKnowledge {
   ValueOrigins origins{};
   // Input that can affect replication and that the scenario does not reflect. One sentence each, with what settles it.
@@ -55,6 +76,8 @@ struct ClusterKnowledge {
   std::string offline_assumption{};  // what the scenario assumes instead
   bool has_made_up_topic = false, has_made_up_brokers = false;
   std::vector<StandingThrottle> throttles{};
+  std::int32_t default_replicas = 0;  // default.replication.factor; 0: no file has the settings of a broker
+  std::vector<SettingSource> sources{};
 };
 
 }  // namespace scenarios

@@ -109,8 +109,10 @@ void reassign(const std::vector<bool>& partitions, const AuditInput& input, sim:
       const model::Replicas replicas = balancer.better(old, topic.min_insync_replicas);
       if (replicas == old || !partitions[static_cast<std::size_t>(topic.first_partition) + number]) continue;
       fix.remedies.insert(replicas.size() > old.size() ? Remedy::more_replicas : Remedy::spread_replicas);
-      if (replicas.size() > old.size())
+      if (replicas.size() > old.size()) {
         fix.replicas = std::max(fix.replicas, static_cast<std::int32_t>(replicas.size()));
+        fix.new_values[topic.name][kReplicasKey] = std::to_string(replicas.size());
+      }
       sim::Reassignment move{topic.name, static_cast<std::int32_t>(number), {}};
       for (const model::NodeId replica : replicas) {
         move.replicas.push_back(plan.config.kafka_id(replica));
@@ -159,6 +161,7 @@ void change_topic(const std::set<Remedy>& remedies, bool prefers_writes, const A
                   model::TopicConfig& topic, sim::Fix& fix) {
   const auto set = [&](Remedy remedy, const char* key, const std::string& value) {
     fix.remedies.insert(remedy);
+    fix.new_values[topic.name][key] = value;
     if (!input.placed_topics.contains(topic.name)) fix.topic_configs[topic.name][key] = value;
   };
   const std::int32_t least = better_min_insync_replicas(topic, prefers_writes);

@@ -72,6 +72,7 @@ void saved_members(OriginsFile& file, const auto& visit) {
   visit("not_understood", known.not_understood);
   visit("placement", known.origins.placement);
   visit("default_min_insync_replicas", known.origins.default_min_insync_replicas);
+  visit("default_replication_factor", known.default_replicas);
   visit("quorum", known.origins.quorum);
   visit("unknown_racks", known.unknown_racks);
   visit("made_up_topic", known.has_made_up_topic);

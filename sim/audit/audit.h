@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include <map>
 #include "sim/audit/finding.h"
 #include "sim/audit/worst.h"
 
@@ -63,6 +64,8 @@ struct Audit {
   std::vector<std::string> known_bugs;      // confirmed bugs of the plausible releases
 
   std::vector<AuditFinding> findings, accepted;  // the most harmful first
+  std::vector<AuditFinding> advice;              // about the next topic with the brokers' defaults; it fails no gate
+  std::map<std::string, std::string> patch;      // by file: the hunks of a unified diff without context
   std::optional<Fix> all_fixes;                  // the fixes of the topics, applied together; set if there are several
   std::vector<LossSize> acks1_losses;            // by one failure
   EverydayCost everyday;

@@ -51,8 +51,10 @@ struct Fix {
   // These leave out the topics whose replicas the files do not name. Such topics are changed in their own files.
   std::vector<Reassignment> reassignments;
   std::map<std::string, std::map<std::string, std::string>> topic_configs;  // by topic, then by key
-  std::int64_t copied_replicas = 0, copied_bytes = 0;                       // no bytes: the sizes are unknown
-  BrokerGrowth fullest;                                                     // of the brokers that get replicas
+  // The same for all topics, with the key "replicas" for their number.
+  std::map<std::string, std::map<std::string, std::string>> new_values;
+  std::int64_t copied_replicas = 0, copied_bytes = 0;  // no bytes: the sizes are unknown
+  BrokerGrowth fullest;                                // of the brokers that get replicas
   // A lower min.insync.replicas gives up a guarantee. That is the operator's decision, so it gets no command.
   bool lowers_min_insync_replicas = false;
   bool needs_real_racks = false;  // the finding may only come from racks that the audit has assumed
@@ -61,6 +63,15 @@ struct Fix {
   std::vector<std::string> precautions;  // against the bugs of Kafka that the procedure comes close to
   // How many of the changed partitions have each risk.
   std::map<Risk, std::int64_t> before, after;
+};
+
+// A line of the user's files. If the key is not set, it is the line at which the key belongs.
+struct SourceLine {
+  std::string file;
+  std::int32_t line = 0;
+  std::string key;  // as that file spells it
+  bool is_set = true;
+  auto operator<=>(const SourceLine&) const = default;
 };
 
 struct AuditFinding {
@@ -82,7 +93,9 @@ struct AuditFinding {
   std::string file, scenario;     // its name and its text
 
   std::vector<LossSize> losses;
-  std::optional<Fix> fix;  // nullopt: the risk survived every change that was tried
+  std::vector<SourceLine> sources;
+  bool is_patched = false;  // the patched files were read and tried again, and the risk was gone
+  std::optional<Fix> fix;   // nullopt: the risk survived every change that was tried
 };
 
 }  // namespace sim

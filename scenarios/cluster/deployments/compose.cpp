@@ -8,6 +8,7 @@
 #include "model/base/small_vec.h"
 #include "model/rules/releases.h"
 #include "scenarios/cluster/deployments/compose_topics.h"
+#include "scenarios/cluster/deployments/deployment_sources.h"
 #include "scenarios/cluster/deployments/kafka_images.h"
 #include "scenarios/cluster/readers/text_lines.h"
 #include "scenarios/json/text_parts.h"
@@ -63,6 +64,7 @@ class ComposeReader {
     for (const KafkaService& kafka : kafka_) {
       if (!kafka.version.empty()) draft_.add_version(kafka.version);
       read_topics(kafka);
+      add_service_sources(kafka, draft_);
       warn_of_ignored(kafka);
     }
     for (const ComposeService& service : services_) read_created_topics(service, draft_);
@@ -296,7 +298,9 @@ class ComposeReader {
                     "write orders:6:3,clicks:1:1");
         return std::nullopt;
       };
-      draft_.add_topic({at.file, at.begin, at.end, std::string(parts.front()), count(1), count(2), {}});
+      DeployedTopic topic{at.file, at.begin, at.end, std::string(parts.front()), count(1), count(2), {}};
+      add_created_topic_sources(topic, draft_);
+      draft_.add_topic(std::move(topic));
       if (kafka.creates_topics) continue;
       draft_.assume(
           "The image ignores KAFKA_CREATE_TOPICS, but its topics exist as written; the output of "

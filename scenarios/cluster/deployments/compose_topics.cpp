@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/base/small_vec.h"
+#include "scenarios/cluster/deployments/deployment_sources.h"
 #include "scenarios/cluster/readers/file_roles.h"
 #include "scenarios/cluster/readers/node_file.h"
 #include "scenarios/cluster/readers/text_lines.h"
@@ -98,6 +99,7 @@ void read_created_topics(const ComposeService& service, DeploymentDraft& draft) 
     if ((!has("--create") && !alters_topic) || !draft.count_copy(service.at, command.size())) continue;
     std::optional<DeployedTopic> topic = alters_topic ? std::nullopt : topic_created_by(command, service.at);
     if (topic) {
+      add_created_topic_sources(*topic, draft);
       draft.add_topic(std::move(*topic));
     } else if (alters_topic && !may_decide_replication(script) && !contains_any(script, {"$", "--add-config-file"})) {
       draft.assume(unresolved);

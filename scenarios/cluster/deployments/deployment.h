@@ -48,6 +48,7 @@ struct Deployment {
   std::map<std::string, Doubt> doubts{};                     // the assumptions that may hide a weakness
   std::set<std::int32_t> guessed_racks{};                    // as in ClusterInput
   bool is_spread = true;  // Kubernetes has to spread those brokers, although the zone of each is unknown
+  std::vector<SettingSource> sources{};
 };
 
 // Returns whether the text is a Compose file or holds Strimzi resources. It does not check that the text is valid.

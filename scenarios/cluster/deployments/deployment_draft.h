@@ -55,6 +55,9 @@ class DeploymentDraft {
   // Fails if the deployment would have more processes than a scenario can hold.
   bool has_room_for(const YamlPlace& at, std::size_t processes);
   void add_process(const YamlPlace& at, DeployedProcess process);
+  void add_source(SettingSource source, const std::string& topic = {}) {
+    deployment_.sources.emplace_back(std::move(source)).topic = topic;
+  }
   // Fails on an invalid name. Of two topics with one name, the first is kept.
   void add_topic(DeployedTopic topic);
   // `number` is Kafka's version. An unknown patch release counts as its minor release. If several versions are given,

@@ -172,6 +172,7 @@ class KafkaServiceReader {
     add_sample_file_defaults();
     kafka_.version = kafka_version_in_tag(image_.family, name_);
     note_tag_variables();
+    kafka_.has_bitnami_names = has_bitnami_names_;
     kafka_.is_ephemeral = is_on_tmpfs();
     kafka_.creates_topics = image_.family == ImageFamily::wurstmeister || image_.family == ImageFamily::other ||
                             image_.family == ImageFamily::debezium;

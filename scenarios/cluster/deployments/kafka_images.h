@@ -16,7 +16,8 @@ struct KafkaService {
   std::vector<Property> properties;  // with the image's defaults; their offsets are in the service's file
   std::string version;               // of Kafka; empty: the image tag does not say
   bool is_ephemeral = false;
-  bool creates_topics = false;  // the image may act on KAFKA_CREATE_TOPICS
+  bool has_bitnami_names = false;  // its variables begin with KAFKA_CFG_
+  bool creates_topics = false;     // the image may act on KAFKA_CREATE_TOPICS
   // What holds further settings that cannot be read, such as "an env_file". Empty: nothing does.
   std::string hidden_settings;
   // The variables of the shell on which a simulated setting or the version depends.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/base/small_vec.h"
+#include "scenarios/cluster/deployments/deployment_sources.h"
 #include "scenarios/cluster/deployments/strimzi_zones.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/yaml/yaml_documents.h"
@@ -143,6 +144,12 @@ class StrimziReader {
     check_ready(kafka, Doubt::cluster);
     read_version(*kafka.root);
     assign_ids(pools);
+    add_kafka_sources(kafka, draft_);
+    for (const NodePool& pool : pools) {
+      const std::string spec = pool.resource.root == kafka.root ? "spec kafka" : "spec";
+      if (pool.is_controller) add_resource_source(pool.resource, "spec replicas", "controller.quorum.voters", draft_);
+      if (pool.is_ephemeral) add_resource_source(pool.resource, spec + " storage", kStorageKey, draft_);
+    }
     add_processes(kafka, pools, is_kraft);
   }
 
@@ -336,6 +343,7 @@ class StrimziReader {
     check_ready(resource, Doubt::topics);
     const auto partitions = count_at(resource, "spec partitions", 1);
     const auto replicas = count_at(resource, "spec replicas", 1);
+    add_topic_sources(resource, name, draft_);
     draft_.add_topic({resource.file, at.begin, at.end, name, partitions, replicas,
                       properties_of_config(value_at(root, "spec config"))});
   }

@@ -88,6 +88,8 @@ Ids continue_ids(std::size_t count, const Ids& taken, Ids& ids) {
 void assume_topics(const std::vector<NodeFile>& nodes, std::vector<DescribedTopic>& topics, ClusterInput& input) {
   constexpr std::int32_t kPartitionsMax = 1'000;  // a topic that nobody has need not be larger
   const auto is_own = [](const DescribedTopic& topic) { return !is_internal(topic.name); };
+  if (std::ranges::any_of(nodes, &NodeFile::has_settings))
+    input.knowledge.default_replicas = least_default(nodes, &NodeFile::replicas).value_or(1);
   // Somebody who names a description with --topics expects its topics, so choose_topics() reports that it has none.
   if (std::none_of(topics.begin(), topics.end(), is_own) && input.topics_option == nullptr) {
     const std::string replicas =

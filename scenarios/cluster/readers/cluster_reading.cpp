@@ -9,6 +9,7 @@
 #include "scenarios/cluster/readers/node_file.h"
 #include "scenarios/cluster/readers/producer_file.h"
 #include "scenarios/cluster/readers/release_clues.h"
+#include "scenarios/cluster/readers/setting_sources.h"
 #include "scenarios/cluster/readers/tool_output.h"
 #include "scenarios/json/lookalikes.h"
 
@@ -113,6 +114,7 @@ void read_deployment_files(const std::vector<ClusterFile>& files, ClusterInput& 
   for (const auto& [sentence, about] : deployment.doubts) {
     if (about != Doubt::topics || !has_description) input.knowledge.not_understood.push_back(sentence);
   }
+  input.knowledge.sources = std::move(deployment.sources);
   input.guessed_racks = deployment.guessed_racks;
   if (deployment.is_spread && !has_description) input.guessed_racks.clear();
   input.assumes_placement = input.assumes_placement || deployment.assumes_placement;
@@ -153,9 +155,12 @@ void read_given_file(const GivenFile& given, InputKind kind, std::vector<Cluster
   switch (kind) {
     case InputKind::process:
       input.processes.push_back(read_settings_file(settings(), shows_value, input));
+      input.processes.back().is_editable = is_alone;
+      if (file.text.find("export KAFKA_") != std::string::npos) input.processes.back().line_prefix = "export ";
       break;
     case InputKind::producer:
       input.producers.push_back(read_settings_file(settings(), is_used_producer_key, input));
+      input.producers.back().is_editable = is_alone;
       break;
     case InputKind::deployment:
       deployments.push_back(file);
@@ -199,6 +204,7 @@ void read_cluster_input(const ClusterFiles& files, ClusterInput& input) {
   }
   if (!deployments.empty()) read_deployment_files(deployments, input);
   refuse_joined_values(input);
+  if (!input.has_errors()) note_sources(input);
   const bool has_cluster = !input.processes.empty() || !input.topic_lists.empty() || !input.voters.empty() ||
                            !input.topic_settings.empty() || !input.cluster_defaults.empty();
   if (has_cluster || input.has_errors()) return;
