@@ -22,6 +22,7 @@ cli_sources = with_nodes + with_rules + files(
   'collect/kept_output.cpp',
   'collect/tool_failure.cpp',
   'collect/tool_process.cpp',
+  'commands/audit_patch.cpp',
   'commands/baseline.cpp',
   'commands/campaign.cpp',
   'commands/cmd_audit.cpp',

@@ -42,6 +42,7 @@ reports_sources = with_nodes + with_rules + files(
   'audit/finding_words.cpp',
   'audit/fix_commands.cpp',
   'audit/fix_script.cpp',
+  'audit/source_words.cpp',
   'conform/conform_json.cpp',
   'conform/conform_readers.cpp',
   'conform/conform_text.cpp',

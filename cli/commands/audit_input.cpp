@@ -10,6 +10,7 @@
 #include <functional>
 #include <tuple>
 #include "cli/cluster_files.h"
+#include "cli/commands/audit_patch.h"
 #include "cli/commands/searching.h"
 #include "cli/given_files.h"
 #include "cli/load.h"
@@ -64,21 +65,6 @@ scenarios::AuditInput input_of_cluster(const scenarios::DescribedCluster& descri
         scenarios::audited_cluster(std::move(one->plan), std::move(one->scenario), input.has_producer));
   }
   return input;
-}
-
-std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& arguments,
-                                                    const std::vector<std::string>& paths, int& exit) {
-  const RunArguments& run = arguments.search.run;
-  exit = kBadScenario;
-  std::optional<scenarios::ClusterFiles> files = read_cluster_files("audit", paths, run);
-  if (!files) return std::nullopt;
-  choose_release(run, *files);
-  const std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
-  if (!described) return std::nullopt;
-  const std::optional<Searched> usual = searched_of_text("cluster", described->scenario, run, exit);
-  if (!usual) return std::nullopt;
-  const auto scenario_of = [&](std::size_t i) { return scenario_with_release(*files, described->plausible[i]); };
-  return input_of_cluster(*described, *usual, scenario_of, arguments);
 }
 
 // The options narrow the plausible releases. Somebody who has edited the scenario's release has settled it.
@@ -219,6 +205,58 @@ std::string place_controllers(const std::string& list, scenarios::AuditInput& in
   return "";
 }
 
+void take_acks(const RunArguments& run, scenarios::AuditInput& input) {
+  for (const std::string& setting : run.settings) {
+    if (setting.starts_with("acks=")) input.judges_acks1 = setting == "acks=1" || setting == "acks=0";
+    if (setting == "acks=0" && !model::is_among(input.assumptions, kNoAcks)) input.assumptions.emplace_back(kNoAcks);
+  }
+}
+
+// `release` settles what the files leave open, and may be null.
+std::optional<scenarios::AuditInput> input_with_texts(scenarios::ClusterFiles files, const scenarios::FileTexts& texts,
+                                                      const sim::Plan* release, const AuditArguments& arguments) {
+  for (scenarios::ClusterFile& file : files.properties) {
+    if (texts.contains(file.name)) file.text = texts.at(file.name);
+  }
+  if (files.topics && texts.contains(files.topics->name)) files.topics->text = texts.at(files.topics->name);
+  if (release != nullptr) {
+    files.mode = release->mode;
+    files.version = release->version;
+    files.has_eligible_leader_replicas = scenarios::has_eligible_leader_replicas(*release);
+  }
+  const std::optional<scenarios::DescribedCluster> described = scenarios::describe_cluster(files).value;
+  if (!described) return std::nullopt;
+  const std::optional<Searched> usual = searched_quietly(described->scenario, arguments.search.run);
+  if (!usual) return std::nullopt;
+  scenarios::AuditInput input = input_of_cluster(
+      *described, *usual, [](std::size_t) { return std::nullopt; }, arguments);
+  if (!arguments.broker_racks.empty()) place_brokers(arguments.broker_racks, input);
+  if (!arguments.controller_racks.empty()) place_controllers(arguments.controller_racks, input);
+  take_acks(arguments.search.run, input);
+  return input;
+}
+
+std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& arguments,
+                                                    const std::vector<std::string>& paths, int& exit) {
+  const RunArguments& run = arguments.search.run;
+  exit = kBadScenario;
+  std::optional<scenarios::ClusterFiles> files = read_cluster_files("audit", paths, run);
+  if (!files) return std::nullopt;
+  choose_release(run, *files);
+  const std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
+  if (!described) return std::nullopt;
+  const std::optional<Searched> usual = searched_of_text("cluster", described->scenario, run, exit);
+  if (!usual) return std::nullopt;
+  const auto scenario_of = [&](std::size_t i) { return scenario_with_release(*files, described->plausible[i]); };
+  scenarios::AuditInput input = input_of_cluster(*described, *usual, scenario_of, arguments);
+  input.editable = editable_files(*files);
+  input.reread = [given = *files, is_open = input.releases.size() > 1, &arguments](const scenarios::FileTexts& texts,
+                                                                                   const sim::Plan& plan) {
+    return input_with_texts(given, texts, is_open ? &plan : nullptr, arguments);
+  };
+  return input;
+}
+
 void accept_topics(const std::vector<std::string>& globs, scenarios::AuditInput& input) {
   for (const std::string& glob : globs) {
     bool matches = false;
@@ -251,10 +289,7 @@ std::optional<scenarios::AuditInput> load_audit_input(const AuditArguments& argu
   if (input->knowledge.origins.placement == sim::Origin::read)
     std::erase_if(input->assumptions,
                   [](const std::string& one) { return one.find("--broker-racks") != std::string::npos; });
-  for (const std::string& setting : arguments.search.run.settings) {
-    if (setting.starts_with("acks=")) input->judges_acks1 = setting == "acks=1" || setting == "acks=0";
-    if (setting == "acks=0" && !model::is_among(input->assumptions, kNoAcks)) input->assumptions.emplace_back(kNoAcks);
-  }
+  take_acks(arguments.search.run, *input);
   accept_topics(arguments.accept, *input);
   return input;
 }

@@ -3,6 +3,7 @@
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/audit_input.h"
+#include "cli/commands/audit_patch.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/searching.h"
 #include "cli/load.h"
@@ -67,7 +68,7 @@ bool write_audit_files(const sim::Audit& audit, const reports::AuditContext& con
     return !written.insert(evidence.file).second ||
            put_evidence(context.folder + evidence.file, evidence.scenario, words);
   };
-  for (const std::vector<sim::AuditFinding>* findings : {&audit.findings, &audit.accepted}) {
+  for (const std::vector<sim::AuditFinding>* findings : {&audit.findings, &audit.accepted, &audit.advice}) {
     for (const sim::AuditFinding& finding : *findings) {
       const sim::Plan::Finding words{reports::heading_of(finding) + ": " + reports::subject_of(finding, audit),
                                      reports::cause_of(finding),
@@ -123,10 +124,16 @@ int audit_command(const AuditArguments& arguments) {
   if (shows_wall_clock(false)) print_preview(scenarios::preview_audit(*input, options));
   const sim::Audit audit = scenarios::audit(*input, options, [&](std::size_t runs) { progress.add(runs, ""); });
   progress.clear();
+  const AuditPatch patch = patch_of(audit.patch, *folder + reports::kPatchFile);
   // A command would take a folder that begins with a dash for an option.
-  const reports::AuditContext context{run.program, folder->starts_with('-') ? "./" + *folder : *folder,
-                                      connection_of(arguments.collect), shell_word, arguments.tolerate};
+  const reports::AuditContext context{run.program,
+                                      folder->starts_with('-') ? "./" + *folder : *folder,
+                                      connection_of(arguments.collect),
+                                      shell_word,
+                                      arguments.tolerate,
+                                      patch.command};
   if (!write_audit_files(audit, context)) return kUsage;
+  if (!patch.text.empty() && !replace_file(*folder + reports::kPatchFile, patch.text)) return kUsage;
   if (!print(audit_output(audit, context, run))) return kInternal;
   const sim::Tolerance tolerance = sim::tolerance_of(audit, arguments.tolerate);
   if (arguments.tolerate == 0 || tolerance == sim::Tolerance::yes) return kGood;

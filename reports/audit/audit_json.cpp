@@ -95,6 +95,18 @@ void write_audit_finding(JsonWriter& json, const sim::AuditFinding& finding, con
   text_or_null("fix", joined(fix, "\n"));
   json.list("commands", commands);
   json.list("repeat_while", waits);
+  json.key("sources");
+  json.begin_array();
+  for (const sim::SourceLine& source : finding.sources) {
+    json.begin_object();
+    json.member("file", source.file);
+    json.member("line", source.line);
+    json.member("key", source.key);
+    json.member("is_set", source.is_set);
+    json.end_object();
+  }
+  json.end_array();
+  json.member("patched", finding.is_patched);
   json.member("inherent", finding.is_inherent);
   json.member("lost_races", finding.lost_races);
   json.list("needs", finding.fix ? inputs_needed_by(*finding.fix) : std::vector<std::string>());
@@ -144,13 +156,15 @@ std::string json_of_audit(const sim::Audit& audit, const AuditContext& context) 
   if (!audit.release_doubt.empty()) assumptions.insert(assumptions.begin(), release_line(audit));
   assumptions.insert(assumptions.end(), audit.not_understood.begin(), audit.not_understood.end());
   json.list("assumptions", assumptions);
-  for (const auto& [name, findings] :
-       {std::pair("findings", &audit.findings), std::pair("accepted", &audit.accepted)}) {
+  for (const auto& [name, findings] : {std::pair("findings", &audit.findings), std::pair("accepted", &audit.accepted),
+                                       std::pair("advice", &audit.advice)}) {
     json.key(name);
     json.begin_array();
     for (const sim::AuditFinding& finding : *findings) write_audit_finding(json, finding, audit, context);
     json.end_array();
   }
+  json.key("patch_command");
+  audit.patch.empty() ? json.null() : json.value(context.patch_command);
   json.list("remarks", remarks_on(audit));
   json.member("markdown", markdown_of_audit(audit, context));
   json.member("runs", audit.runs);

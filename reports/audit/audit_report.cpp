@@ -12,6 +12,7 @@
 #include "reports/audit/audit_verdict.h"
 #include "reports/audit/finding_words.h"
 #include "reports/audit/fix_commands.h"
+#include "reports/audit/source_words.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
@@ -24,8 +25,9 @@ constexpr std::size_t kLabelColumns = 8, kCommandsShown = 5;
 // A finding as people read it. An outage with the cause, the partitions and the fix of a loss is a part of its block.
 struct FindingBlock {
   const sim::AuditFinding* finding = nullptr;
-  std::string title, why, how, fix, cost, see;
+  std::string title, why, where, how, fix, cost, see;
   std::vector<std::string> commands;
+  bool is_advice = false;
 };
 
 bool is_part_of(const sim::AuditFinding& later, const sim::AuditFinding& first) {
@@ -47,6 +49,7 @@ FindingBlock block_of(const sim::AuditFinding& finding, const sim::Audit& audit,
   block.title = heading_of(finding) + ": " + subject_of(finding, audit);
   if (!finding.assumption.empty()) block.title += " (assumed: " + finding.assumption + ")";
   block.why = cause_of(finding);
+  block.where = sources_text(finding);
   if (finding.risk.failures > 0) {
     const bool is_plain = finding.risk.failures == 1 && finding.machines == 1;
     block.how = finding.failures + (is_plain ? "." : " (" + counted(finding.machines, "machine") + ").");
@@ -55,9 +58,10 @@ FindingBlock block_of(const sim::AuditFinding& finding, const sim::Audit& audit,
     block.how += fmt::format(" This race went wrong with {} of {} seeds.", finding.lost_races, sim::kRaceSeeds);
   if (!finding.losses.empty()) block.how += " " + losses_text(finding.losses);
   block.fix = finding.fix ? advice_of(*finding.fix) : "None found: the usual changes did not remove this finding.";
+  if (finding.is_patched) block.fix += " The patch below removes this finding.";
   if (finding.fix) {
     block.commands = steps_of(*finding.fix, audit, context);
-    block.cost = cost_of(*finding.fix);
+    if (!finding.fix->needs_real_racks) block.cost = cost_of(*finding.fix);
   }
   block.see = context.shell_word(context.program) + " run " + context.shell_word(context.folder + finding.file);
   return block;
@@ -75,6 +79,13 @@ std::vector<FindingBlock> blocks_of(const sim::Audit& audit, const AuditContext&
     } else {
       first->why += further_harm(finding);
     }
+  }
+  for (const sim::AuditFinding& finding : audit.advice) {
+    if (are_limits || is_part_of(finding, audit.advice.front())) continue;
+    FindingBlock& block = blocks.emplace_back(block_of(finding, audit, context));
+    block.title = "ADVICE: " + advice_title(finding);
+    block.cost.clear();
+    block.is_advice = true;
   }
   return blocks;
 }
@@ -107,6 +118,8 @@ class AuditText {
     if (shown < blocks_.size())
       text += "... and " + counted(static_cast<std::int64_t>(blocks_.size() - shown), "more finding") + "\n";
     text += "\n";
+    if (!audit_.patch.empty())
+      text += paragraph(patch_sentences(audit_)) + "  " + one_line(context_.patch_command) + "\n";
     for (const std::string& limit : limits_of(audit_)) text += paragraph(limit);
     for (const std::string& remark : remarks_on(audit_)) text += paragraph(remark);
     for (const std::string& assumption : audit_.assumptions) text += labelled("Assumed: ", assumption);
@@ -130,7 +143,7 @@ class AuditText {
       const sim::AuditFinding& finding = *blocks_[i].finding;
       const bool is_doubtful =
           finding.risk.failures > 0 && finding.risk.effect != sim::Effect::loss && !finding.assumption.empty();
-      return std::tuple(is_doubtful ? 2 : finding.risk.failures, i);
+      return std::tuple(is_doubtful || blocks_[i].is_advice ? 2 : finding.risk.failures, i);
     };
     std::size_t rank = 0;
     for (std::size_t other = 0; other < blocks_.size(); ++other) rank += key(other) < key(block) ? 1U : 0U;
@@ -143,20 +156,18 @@ class AuditText {
     return text.empty() ? "" : line;
   }
 
-  // Only the fix. Several commands are in a file, and a single command is shown if one failure is enough.
+  // Only the source and the fix, whose commands are in a file.
   std::string short_block(const FindingBlock& block) const {
-    if (block.commands.size() > 1)
-      return labelled("  fix   ", advice_of(*block.finding->fix, false) + " See " + context_.folder +
-                                      command_file_of(*block.finding->fix, audit_));
-    const bool has_command = !block.commands.empty() && block.finding->risk.failures < 2;
-    return labelled("  fix   ", block.fix) +
-           (has_command ? std::string(kLabelColumns, ' ') + one_line(block.commands.front()) + "\n" : "");
+    const std::string where = labelled("  where ", block.where);
+    if (block.commands.empty()) return where + labelled("  fix   ", block.fix);
+    return where + labelled("  fix   ", advice_of(*block.finding->fix, false) + " See " + context_.folder +
+                                            command_file_of(*block.finding->fix, audit_));
   }
 
   // A command stays on one line, so that it can be copied.
   std::string whole_block(const FindingBlock& block) const {
-    std::string text =
-        labelled("  why   ", block.why) + labelled("  how   ", block.how) + labelled("  fix   ", block.fix);
+    std::string text = labelled("  why   ", block.why) + labelled("  where ", block.where) +
+                       labelled("  how   ", block.how) + labelled("  fix   ", block.fix);
     const std::string indent(kLabelColumns, ' ');
     if (block.commands.size() > kCommandsShown) {
       // A part of a procedure must not invite anybody to run it.
@@ -241,7 +252,8 @@ std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& conte
   text += "- " + markdown_words(release_line(audit)) + "\n- " + markdown_words(cluster_line(audit)) + "\n";
   for (const std::string& assumption : audit.assumptions) text += item("Assumed:", assumption);
   for (FindingBlock& block : blocks_of(audit, context)) {
-    text += "\n### " + markdown_words(block.title) + "\n\n" + item("Why:", block.why) + item("How:", block.how);
+    text += "\n### " + markdown_words(block.title) + "\n\n" + item("Why:", block.why) + item("Where:", block.where) +
+            item("How:", block.how);
     text += item("Fix:", block.fix);
     if (const std::size_t count = block.commands.size(); count > kCommandsMax) {
       block.commands.resize(kCommandsMax);
@@ -251,6 +263,8 @@ std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& conte
     if (!block.commands.empty()) text += fenced_commands(block.commands);
     text += item("Cost:", block.cost) + "- **See:**\n" + fenced_commands({block.see});
   }
+  if (!audit.patch.empty())
+    text += "\n" + markdown_words(patch_sentences(audit)) + "\n" + fenced_commands({context.patch_command});
   for (const std::string& limit : limits_of(audit)) text += "\n" + markdown_words(limit) + "\n";
   for (const std::string& remark : remarks_on(audit)) text += "\n" + markdown_words(remark) + "\n";
   return text + "\n" + markdown_words(runs_line(audit) + " Not tried: " + joined(audit.not_tried, "; ") + ".") + "\n";

@@ -22,11 +22,13 @@ struct AuditContext {
   std::string folder;   // of the scenarios and the other files, with its slash
   KafkaConnection connection;
   std::function<std::string(const std::string&)> shell_word;
-  std::int32_t tolerate = 0;  // the option
+  std::int32_t tolerate = 0;    // the option
+  std::string patch_command{};  // applies kPatchFile; empty: the audit has no patch
 };
 
 inline constexpr std::size_t kAuditLinesMax = 40;
 inline constexpr const char* kWholeAuditFile = "findings.txt";  // in the folder; it has the whole text
+inline constexpr const char* kPatchFile = "fix.patch";
 
 // Fits kAuditLinesMax lines by shortening the findings that need the most failures. The assumptions and one finding
 // stay whole.

@@ -54,13 +54,15 @@ std::string remaining_weakness(const sim::Audit& audit) {
     if (kind.min_insync_replicas < 2) return " min.insync.replicas is only 1 in " + first_names(kind.topics, 1) + ".";
   }
   if (!audit.ephemeral.empty()) return " Its storage is ephemeral.";
-  return audit.scope.empty() ? " No setting to change." : "";
+  return audit.scope.empty() && audit.advice.empty() ? " No setting to change." : "";
 }
 
 }  // namespace
 
 std::string verdict_of(const sim::Audit& audit) {
   std::string text = worst_of_one_failure(audit) + remaining_weakness(audit);
+  if (!audit.advice.empty() && sim::tolerance_of(audit, 1) == sim::Tolerance::yes)
+    text += " The next topic is at risk.";
   for (const std::string& sentence : audit.scope) text += " " + sentence;
   return text;
 }

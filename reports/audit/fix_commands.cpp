@@ -175,6 +175,7 @@ std::string advice_of(const sim::Fix& fix, bool with_precautions) {
 }
 
 bool is_fix_file(std::string_view name) {
+  if (name == kPatchFile) return true;
   const std::size_t end = name.find_first_not_of("0123456789", 4);
   return name.starts_with("fix-") && end > 4 && end != std::string_view::npos &&
          (name.substr(end) == ".json" || name.substr(end) == ".txt");

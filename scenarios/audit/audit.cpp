@@ -9,6 +9,8 @@
 #include "scenarios/audit/failover.h"
 #include "scenarios/audit/fixes.h"
 #include "scenarios/audit/known_bugs.h"
+#include "scenarios/audit/next_topic.h"
+#include "scenarios/audit/source_patch.h"
 #include "scenarios/audit/table.h"
 #include "scenarios/json/quantities.h"
 
@@ -23,6 +25,8 @@ std::vector<std::string> not_tried_in(const sim::Plan& cluster, const AuditInput
   all.emplace_back("the load that partitions put on each other");
   all.emplace_back("disks that stall, fill up or corrupt records");
   if (!cluster.config.is_kraft()) all.emplace_back("failures within ZooKeeper");
+  if (input.knowledge.default_replicas == 0 && !input.is_scenario)
+    all.emplace_back("the next topic, because the brokers' defaults are unknown");
   if (cluster.config.racks.empty()) all.emplace_back("racks, because no broker has one");
   return all;
 }
@@ -146,6 +150,10 @@ sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, cons
     if (!found.is_accepted) found.finding.fix = fix_for(found, input, surveyor);
   }
   result.all_fixes = all_fixes_together(findings, worst, input, surveyor);
+  AuditCases of_next_topic;
+  std::vector<FoundRisk> advice = audit_next_topic(input, worst.release, of_next_topic, surveyor);
+  result.patch = patch_sources(findings, advice, worst.release, input, surveyor);
+  for (FoundRisk& found : advice) result.advice.push_back(std::move(found.finding));
   for (FoundRisk& found : findings)
     (found.is_accepted ? result.accepted : result.findings).push_back(std::move(found.finding));
   if (!input.judges_acks1) result.acks1_losses = acks1_losses_in(worst.survey, surveyor);

@@ -8,11 +8,15 @@
 #include <string>
 #include <vector>
 
+#include <functional>
+#include <optional>
 #include "scenarios/audit/survey.h"
 #include "scenarios/cluster_knowledge.h"
 #include "sim/audit/audit.h"
 
 namespace scenarios {
+
+using FileTexts = std::map<std::string, std::string>;  // by the names of the files
 
 struct AuditInput {
   // The cluster with each plausible release of Kafka, at most 64. They are ordered by version within a mode.
@@ -30,6 +34,9 @@ struct AuditInput {
   bool hides_topics = false;   // a running cluster showed none, so the made-up topics decide nothing
   bool has_producer = false;   // the probes use the settings of the operator's producer
   bool judges_acks1 = false;   // that producer does not wait for all replicas
+  FileTexts editable{};        // the files that a patch may change
+  // Reads the input again with other texts for some files, and with only the release of that plan.
+  std::function<std::optional<AuditInput>(const FileTexts&, const sim::Plan&)> reread{};
 };
 
 sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, const CountRuns& count);

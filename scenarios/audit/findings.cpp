@@ -303,9 +303,11 @@ bool is_inherent(const sim::AuditFinding& finding, const sim::Plan& cluster) {
 
 }  // namespace
 
-std::vector<FoundRisk> findings_in(const AuditCases& cases, const AuditInput& input, Surveyor& surveyor) {
+std::vector<FoundRisk> findings_in(const AuditCases& cases, const AuditInput& input, Surveyor& surveyor,
+                                   const std::function<bool(const sim::Risk&)>& is_wanted) {
   std::vector<FoundRisk> all;
   for (const auto& [key, group] : groups_in(cases, input)) {
+    if (!is_wanted(key.risk)) continue;
     FoundRisk& found = all.emplace_back();
     found.in = &case_that_shows(key.risk, group, cases);
     found.partitions = group.partitions;

@@ -17,6 +17,7 @@ struct FoundRisk {
 // Findings without any failure come first. The others are ordered by their harm, and then by their failures. A risk
 // gives two findings if some of its partitions have it only under an assumption. Accepted topics get findings of their
 // own, and so does the worst risk of __consumer_offsets.
-std::vector<FoundRisk> findings_in(const AuditCases& cases, const AuditInput& input, Surveyor& surveyor);
+std::vector<FoundRisk> findings_in(const AuditCases& cases, const AuditInput& input, Surveyor& surveyor,
+                                   const std::function<bool(const sim::Risk&)>& is_wanted = sim::is_finding);
 
 }  // namespace scenarios

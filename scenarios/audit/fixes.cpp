@@ -144,7 +144,10 @@ std::optional<sim::Fix> best_change(const FoundRisk& found, const AuditInput& in
     return sim::is_finding(other) && other.cause != sim::RiskCause::acks && other.failures < 2;
   };
   std::optional<sim::Fix> with_harm;
-  for (const Remedies& remedies : remedies_for(risk)) {
+  for (Remedies remedies : remedies_for(risk)) {
+    // One replica hides the harm of unclean elections, and the brokers' defaults should need only one change.
+    if (input.knowledge.has_made_up_topic && risk.cause == sim::RiskCause::only_replica)
+      remedies.insert(sim::Remedy::clean_elections);
     std::optional<sim::Fix> fix = try_remedies(remedies, *found.in, found.partitions, risk, input, surveyor);
     if (!fix || !removes(*fix, risk)) continue;
     if (sim::is_of_quorum(risk.cause) || !adds_risk(*fix, is_new_harm)) return fix;
