@@ -53,7 +53,7 @@ def check_withheld(result, needed):
 def test_known_racks():
     """The files of all brokers are enough for a reassignment"""
     finding, files = of_one_replica(nodes(), SINGLE)
-    has(finding["commands"][0], "kafka-reassign-partitions.sh")
+    has(finding["commands"][1], "kafka-reassign-partitions.sh")
     same((finding["needs"], "fix-1.json" in files), ([], True))
 
 
@@ -66,7 +66,7 @@ def test_assumed_racks():
 def test_known_default():
     """The cluster's default is written if every broker states it"""
     finding, _ = of_last_member(nodes(settings=TWO), TEXTBOOK)
-    has(finding["commands"][0], "--entity-default --add-config " + TWO)
+    has(finding["commands"][1], "--entity-default --add-config " + TWO)
 
 
 def test_assumed_default():

@@ -15,12 +15,12 @@ import tap
 import true_cluster
 from audited import audit, write_nodes
 from place import Place
-from tap import same
+from tap import has, same
 from true_cluster import KEY
 
 
 def drawn_topic(dice, brokers):
-    factor = dice.choice([1, 2, 3, 3])
+    factor = min(brokers, dice.choice([1, 2, 3, 3]))
     partitions = []
     for _ in range(dice.choice([1, 2])):
         replicas = dice.sample(range(1, brokers + 1), factor)
@@ -33,7 +33,7 @@ def drawn_topic(dice, brokers):
 
 
 def drawn_cluster(dice):
-    racks = list(dice.choice(["abc", "aabb", "aabc", "aabbcc", "aaa", ["", "", "", ""]]))
+    racks = list(dice.choice(["abc", "aabb", "aabc", "aabbcc", "aaa", ["", "", "", ""], "ab"]))
     dice.shuffle(racks)
     return {
         "version": dice.choice(["2.1", "2.5", "2.8", "3.5", "3.9", "4.0", "4.3"]),
@@ -42,6 +42,7 @@ def drawn_cluster(dice):
         "dynamic": dice.choice([None, None, 1, 2]),
         "topics": {name: drawn_topic(dice, len(racks)) for name in "xy"},
         "throttled": False,
+        "rate": dice.choice([None, "10000000"]),
     }
 
 
@@ -59,21 +60,53 @@ def write_files(place, cluster):
     return files, options + (["--set", "eligible.leader.replicas.version=0"] if cluster["version"] >= "4" else [])
 
 
-def apply_fixes(place, cluster, result, dice):
-    """Runs the scripts and the single commands in any order. Returns their number."""
+def run_scripts(place, cluster, scripts):
+    """Returns how each script has ended, and the cluster afterwards."""
     for tool in ["sleep", *(f"kafka-{name}.sh" for name in ("topics", "configs", "reassign-partitions", "features"))]:
         command = shlex.join([sys.executable, "-S", true_cluster.__file__, tool])
         Path(place.path(place.write(f"bin/{tool}", f'#!/bin/sh\nexec {command} "$@"\n'))).chmod(0o755)
     place.write("truth.json", json.dumps(cluster))
-    scripts = [file.read_text() for file in sorted(Path(place.path("cluster-audit")).glob("fix-*.txt"))]
-    scripts += [finding["commands"][0] for finding in result["findings"] if len(finding["commands"]) == 1]
-    dice.shuffle(scripts)
     environment = {**os.environ, "PATH": place.path("bin") + os.pathsep + os.environ["PATH"]}
-    for script in scripts:
-        ended = subprocess.run(["sh", "-c", script], cwd=place.name, env=environment, capture_output=True, timeout=60)
-        assert ended.returncode == 0, (cluster, script, ended.stderr.decode().splitlines()[-1])
-    same(json.loads(place.read("truth.json"))["throttled"], False)
+    options = {"cwd": place.name, "env": environment, "capture_output": True, "text": True, "timeout": 120}
+    ends = [subprocess.run(["sh", script], **options) for script in scripts]
+    return ends, json.loads(place.read("truth.json"))
+
+
+def survive_restarts(cluster):
+    pairs = true_cluster.partitions_of(cluster)
+    return {i for i, (topic, one) in enumerate(pairs) if len(one["replicas"]) > true_cluster.minimum(cluster, topic, one)}
+
+
+def apply_fixes(place, cluster, dice):
+    """Runs the scripts in any order. Returns their number."""
+    scripts = sorted(Path(place.path("cluster-audit")).glob("fix-*.txt"))
+    dice.shuffle(scripts)
+    ends, after = run_scripts(place, cluster, scripts)
+    for ended in ends:
+        assert ended.returncode == 0, (cluster, ended.args[1].read_text()[-900:], ended.stderr.splitlines()[-1])
+    same((after["throttled"], after["rate"]), (False, cluster["rate"]))
+    assert survive_restarts(cluster) <= survive_restarts(after), (cluster, after)
     return len(scripts)
+
+
+def test_changed_cluster():
+    """A script stops if the cluster has changed or the reassignment is cancelled, and restores what it has changed"""
+
+    def topics(broker):
+        partition = {"replicas": [broker], "isr": [broker], "offline": False, "target": None}
+        return {"x": {"configs": {KEY: "2"}, "partitions": [partition]}}
+
+    place = Place(sys.argv[1])
+    cluster = {"version": "3.9", "racks": [""] * 3, "static": 2, "dynamic": None, "rate": "999999", "topics": topics(1)}
+    files, options = write_files(place, cluster)
+    files.append(place.write("configs.txt", true_cluster.broker_configs(cluster)))
+    commands = audit(place, "--from", "topics.txt", *files, *options)["findings"][0]["commands"]
+    has(" ".join(commands), "--throttle 999999", f"--entity-name 2 --add-config {true_cluster.RATE}=999999")
+    for change, words in [({"topics": topics(2)}, "other replicas"), ({"cancels": True, "rate": "7000"}, "cancelled")]:
+        before = {**cluster, "throttled": False, **change}
+        (ended,), after = run_scripts(place, before, ["cluster-audit/fix-1.txt"])
+        same((ended.returncode, after), (1, before))
+        has(ended.stderr, words)
 
 
 def test_drawn():
@@ -88,7 +121,7 @@ def test_drawn():
         hidden = dice.sample(files, dice.choice([1, 1, len(files)])) if dice.random() < 0.7 else files[-1:]
         for is_partial, kept in enumerate([files, [file for file in files if file not in hidden]]):
             result = audit(place, "--from", "topics.txt", *kept, *options)
-            applied[is_partial] += apply_fixes(place, cluster, result, dice)
+            applied[is_partial] += apply_fixes(place, cluster, dice)
             for finding in [] if is_partial or is_moving else result["findings"]:
                 withheld = (finding["needs"] and not finding["inherent"]) or "no commands" in (finding["fix"] or "")
                 assert not withheld, (seed, cluster, finding["fix"])

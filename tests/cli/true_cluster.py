@@ -12,6 +12,7 @@ from typing import Any
 
 Json = dict[str, Any]
 KEY = "min.insync.replicas"
+RATE = "leader.replication.throttled.rate"
 
 
 def is_before(cluster: Json, version: list[int]) -> bool:
@@ -48,6 +49,16 @@ def description(cluster: Json, names: Any = None, keeps: Callable[[Json], object
     return "\n".join(lines) + "\n"
 
 
+def broker_configs(cluster: Json, has_all: bool = False) -> str:
+    """Only broker 2 can have a throttle of its own."""
+    settings = [f"{RATE}={cluster['rate']}"] if cluster.get("rate") else []
+    if is_before(cluster, [2, 5]):
+        return f"Configs for brokers '2' are {''.join(settings)}\n"
+    settings += [f"{KEY}={cluster['dynamic'] or cluster['static'] or 1}"] if has_all else []
+    lines = [f"  {one} sensitive=false synonyms={{DYNAMIC_BROKER_CONFIG:{one}}}\n" for one in settings]
+    return "Dynamic configs for broker 2 are:\n" + "".join(lines)
+
+
 def partitions_of(cluster: Json) -> list[tuple[Json, Json]]:
     return [(topic, one) for topic in cluster["topics"].values() for one in topic["partitions"]]
 
@@ -55,12 +66,17 @@ def partitions_of(cluster: Json) -> list[tuple[Json, Json]]:
 def reassign(cluster: Json, words: Sequence[str], options: Json) -> None:
     is_moving = any(one["target"] for _, one in partitions_of(cluster))
     if "--verify" in words:
+        cluster["rate"] = cluster.get("rate") if is_moving else None
+        if cluster.get("cancels"):
+            print("There is no active reassignment of partition x-0, but replica set is 1 rather than 1,2,3.")
         print("Reassignment is still in progress." if is_moving else "Reassignment is completed.")
         cluster["throttled"] = is_moving
         return
     assert not is_moving, "another reassignment is running"
     cluster["throttled"] = int(options["--throttle"]) > 0
-    for move in json.loads(Path(options["--reassignment-json-file"]).read_text())["partitions"]:
+    assert int(options["--throttle"]) <= int(cluster.get("rate") or options["--throttle"]), "the rate is raised"
+    moves = json.loads(Path(options["--reassignment-json-file"]).read_text())["partitions"]
+    for move in [] if cluster.get("cancels") else moves:
         one = cluster["topics"][move["topic"]]["partitions"][move["partition"]]
         assert not one["offline"], "an offline partition moves"
         one["target"] = move["replicas"]
@@ -85,6 +101,10 @@ def apply(cluster: Json, tool: str, words: Sequence[str]) -> None:
         reassign(cluster, words, options)
     elif tool == "kafka-features.sh":
         cluster["dynamic"] = cluster["dynamic"] or 1  # the controller's own value
+    elif "--describe" in words:
+        print(broker_configs(cluster, "--all" in words) if "brokers" in words else "")
+    elif options.get("--entity-name") == "2":
+        cluster["rate"] = options["--add-config"].removeprefix(RATE + "=")
     elif "--entity-default" in words:
         cluster["dynamic"] = options["--add-config"].removeprefix(KEY + "=")
     else:

@@ -1,0 +1,123 @@
+#!/usr/bin/env python3
+"""Which files of a tree count, and what a pass says about itself. `audit_folders_test.py PROGRAM`; speaks TAP."""
+
+import itertools
+import json
+import sys
+
+import tap
+from audited import audit, found, write_nodes, write_topics
+from place import Place
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+NUMBERS = itertools.count()
+GOOD = "default.replication.factor=3\nmin.insync.replicas=2\n"
+GATE = ["--kafka-version", "3.9", "--repair", "1m", "--pairs", "1", "--tolerate", "1"]
+CREATE = ["kafka-topics.sh", "--create", "--topic", "x"]
+JOB = json.dumps({"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "seed"}, "spec": {"command": CREATE}})
+STRIMZI = """apiVersion: kafka.strimzi.io/v1beta2
+kind: Kafka
+metadata: {name: k}
+spec:
+  kafka:
+    replicas: 3
+  zookeeper: {replicas: 3}
+"""
+COMPOSE = "services:\n  k:\n    image: apache/kafka:3.9.0\n"
+
+
+def nodes(racks=("", "", ""), settings=GOOD, controllers=()):
+    return write_nodes(PLACE, f"nodes-{next(NUMBERS)}", racks, settings, controllers)
+
+
+def gate(*given):
+    return audit(PLACE, *GATE, "--from", *given)
+
+
+def saved(*given):
+    name = f"saved-{next(NUMBERS)}.json"
+    ended = PLACE.run("new", name, "--story", "rolling-restart", "--kafka-version", "3.9", "--from", *given)
+    assert ended.returncode == 0, ended.err
+    return json.loads(PLACE.read(name))
+
+
+def check_blocks(given, name):
+    has(" ".join(saved(given)["origins"]["not_understood"]), name)
+    same(saved(given, "--ignore", name)["origins"].get("not_understood"), None)
+
+
+def test_unread_configuration():
+    """Configuration of Kafka that is not read blocks a pass, until --ignore excludes it"""
+    for name, text in {
+        "topics.txt": "",
+        "b4.properties": "cat: server.properties: No such file or directory\n",
+        "app/application.properties": "spring.kafka.producer.acks=0\n",
+        "app/application.yml": "spring:\n  kafka:\n    producer:\n      acks: 1\n",
+        "client.properties": "kafka.acks=1\n",
+        "bin/setup": " \\\n".join(CREATE),
+        "job.yaml": JOB,
+        "main.tf": 'resource "kafka_topic" "x" {\n  replication_factor = 1\n}\n',
+    }.items():
+        folder = nodes()
+        PLACE.write(f"{folder}/{name}", text)
+        check_blocks(folder, name)
+    same([gate(folder, *more)["exit"] for more in ([], ["--ignore", "*.tf"])], [12, 0])
+    check_blocks(PLACE.write("both.yaml", f"{STRIMZI}---\n{JOB}\n"), "seed")
+    hook = f"  app:\n    image: app\n    post_start:\n      - command: {json.dumps(CREATE)}\n"
+    check_blocks(PLACE.write("hook.yaml", COMPOSE + hook), "app")
+    PLACE.write("stack/compose.override.yaml", COMPOSE)
+    check_blocks(PLACE.write("stack/compose.yaml", COMPOSE), "compose.override.yaml")
+
+
+def test_two_clusters():
+    """Two clusters are named and not merged"""
+    for name in ("prod", "staging"):
+        write_nodes(PLACE, f"two/{name}", "abc")
+    ended = PLACE.run("audit", "--from", "two")
+    same(ended.returncode, 65)
+    has(ended.err, "prod/b1.properties and staging/b1.properties")
+    same(saved("two", "--ignore", "staging/")["cluster"], saved("two/prod")["cluster"])
+    PLACE.write("two/prod/local/compose.yaml", COMPOSE)
+    check_blocks("two/prod", "local")
+
+
+def test_shared_environment():
+    """ZooKeeper is no broker, although it has the brokers' variables"""
+    PLACE.write("shared/all.env", "KAFKA_CFG_ZOOKEEPER_CONNECT=zk:2181\nKAFKA_CFG_LISTENERS=PLAINTEXT://:9092\n")
+    services = {name: {"image": f"bitnami/{name}", "env_file": "all.env"} for name in ("zookeeper", "kafka")}
+    PLACE.write("shared/compose.yaml", json.dumps({"services": services}))
+    same(saved("shared")["cluster"]["brokers"], [1001])
+
+
+def test_scope():
+    """A pass names a made-up topic, and rests neither on a fragment nor on one controller's disk"""
+    result = gate(nodes([""] * 6, GOOD + "num.partitions=6\n"), "--broker-racks", "a,a,b,b,c,c")
+    same(result["exit"], 0)
+    has(result["verdict"], "can stop writes", "Only a topic with the brokers' defaults was audited")
+    has(saved(PLACE.write("fragment.properties", GOOD))["origins"]["not_understood"][0], "unclean")
+    result = gate(nodes(controllers=(9,)))
+    same((result["exit"], found(result, "METADATA LOST")["failures"]), (10, 1))
+
+
+def test_two_brokers():
+    """Two brokers get a sentence, and neither a command nor a patch that raises the minimum"""
+    given = [nodes(["", ""], "default.replication.factor=2\n"), write_topics(PLACE, "two.txt", {"t": ("", ["1,2"])})]
+    result = audit(PLACE, "--kafka-version", "3.9", "--from", *given)
+    has(found(result, "alone in its ISR")["fix"], "third broker")
+    same((found(result, "alone in its ISR")["commands"], result["patch_command"]), ([], None))
+
+
+def test_next_topic():
+    """Weak defaults are advice, and the patch leaves the minimum alone while a topic has two replicas"""
+    for replicas, raises_minimum in [("0,1,2", True), ("0,1", False)]:
+        topics = write_topics(PLACE, "topics.txt", {"t": ("", [replicas])})
+        result = gate(PLACE.write("kafka.yaml", STRIMZI), topics)
+        same((result["exit"], result["advice"][0]["patched"]), (0, True))
+        patch = PLACE.read("cluster-audit/fix.patch")
+        has(patch, "+    config:\n+      default.replication.factor: 3\n")
+        same("min.insync.replicas: 2" in patch, raises_minimum)
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
