@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 
-#include "cli/folder_clusters.h"
 #include "cli/folder_contents.h"
 #include "cli/folder_extras.h"
 #include "cli/load.h"
@@ -16,6 +15,7 @@
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "scenarios/cluster/deployments/deployment.h"
+#include "scenarios/cluster/folder_clusters.h"
 #include "scenarios/cluster/readers/cluster_input.h"
 #include "scenarios/cluster/readers/environment_file.h"
 #include "scenarios/cluster/readers/file_roles.h"
@@ -126,13 +126,17 @@ class FileGatherer {
       std::optional<ClusterFile> file = scenarios::is_unrelated_by_name(path) ? std::nullopt : read(path, is_required);
       if (!file && (extension == ".yaml" || extension == ".yml" || extension == ".json"))
         note_unread(short_name(path) + " cannot be read");
+      const std::size_t doubts = files_.unread.size();
       const scenarios::RecognisedFile recognised = file ? note_role(*file) : scenarios::RecognisedFile{};
       if (file && !recognised.kinds.empty()) {
         found[fs::path(path).parent_path()].push_back(std::move(*file));
         continue;
       }
       left_out.push_back(path);
-      if (recognised.is_foreign && !foreign_) foreign_ = std::move(file);
+      const bool is_at_top = !fs::path(short_name(path)).has_parent_path();
+      const bool matters = files_.unread.size() > doubts;
+      if ((recognised.is_foreign ? is_at_top || matters : matters && recognised.is_empty) && !foreign_)
+        foreign_ = std::move(file);
     }
     return found;
   }
@@ -153,6 +157,7 @@ class FileGatherer {
       if (scenarios::has_admin_command(file.text))
         note_unread(short_name(file.name) + " creates or alters topics or settings");
       std::erase_if(files, [&](const ClusterFile& other) { return other.name == file.name; });
+      tell(short_name(file.name) + ": no service is recognised as a Kafka broker");
       foreign_ = file;
     }
     if (!stack.empty()) choose_in_one_folder(files);
@@ -170,7 +175,7 @@ class FileGatherer {
       return !scenarios::is_deployment(file.text) && scenarios::is_environment(file.text) &&
              names_file(compose, file.name);
     });
-    ClusterRivals rivals = separate_clusters(files);
+    scenarios::ClusterRivals rivals = separate_clusters(files);
     for (const std::string& folder : rivals.removed)
       note_unread("The subfolder " + short_name(folder) + " describes another cluster");
     for (std::string& name : rivals.equal) name = short_name(name);

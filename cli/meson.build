@@ -56,7 +56,6 @@ cli_sources = with_nodes + with_rules + files(
   'commands/searching.cpp',
   'commands/step_session.cpp',
   'commands/step_session_forks.cpp',
-  'folder_clusters.cpp',
   'folder_contents.cpp',
   'folder_extras.cpp',
   'given_files.cpp',

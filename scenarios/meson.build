@@ -45,6 +45,7 @@ scenarios_sources = with_rules + files(
   'cluster/deployments/kafka_images.cpp',
   'cluster/deployments/strimzi.cpp',
   'cluster/deployments/strimzi_zones.cpp',
+  'cluster/folder_clusters.cpp',
   'cluster/merging/assumptions.cpp',
   'cluster/merging/cluster_nodes.cpp',
   'cluster/merging/cluster_state.cpp',

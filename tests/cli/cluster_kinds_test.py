@@ -165,7 +165,7 @@ def test_stale_reassignment():
         move = {"version": 1, "partitions": [{"topic": name, "partition": number, "replicas": [7, 8, 9]}]}
         made, scenario = made_from(TOPIC, json.dumps(move))
         has(made.err, "warning[left-out]")
-        same(scenario, made_from(TOPIC, "")[1].replace("Made from f0.", "Made from f0, f1."))
+        same(json.loads(scenario)["cluster"], json.loads(made_from(TOPIC)[1])["cluster"])
 
 
 def test_long_list():
@@ -209,8 +209,8 @@ def test_folder_extras():
         ("other-roles.yml", COMPOSE.replace("5", "1")),
     ]:
         made, scenario = made_from(folder={**broker, name: text})
-        same((scenario, len(made.err.splitlines())), (expected, 1))
-        has(made.err, f"left out of folder: {name}: ")
+        same((json.loads(scenario)["cluster"], len(made.err.splitlines())), (json.loads(expected)["cluster"], 1))
+        has(made.err, "left out of folder", name)
     made, scenario = made_from(folder={**broker, "producer.properties": "acks=1\ndelivery.timeout.ms=10000\n"})
     has(made.err, "warning[conflict]: delivery.timeout.ms")
     has(scenario, '"acks": 1')

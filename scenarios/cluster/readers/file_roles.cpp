@@ -81,7 +81,9 @@ bool sets_acks(std::string_view code, bool counts_all) {
 
 // Databases have a replication factor too, and Kafka's clients choose one for their own topics.
 bool sets_replication(const FileName& name, std::string_view code) {
-  if (contains_any(code, {"kind: kafkaconnect", "kind: kafkamirrormaker", "\"connector.class\""})) return false;
+  if (contains_any(code, {"kind: customresourcedefinition", "kind: kafkaconnect", "kind: kafkamirrormaker",
+                          "\"connector.class\""}))
+    return false;
   const bool is_about_kafka =
       contains_any(code, {"kafka", "topic", "msk", "partitions"}) || contains_any(name.whole, {"kafka", "topic"});
   return has_assignment(code, [&](std::string_view key, std::string_view value) {

@@ -1,4 +1,4 @@
-#include "cli/folder_clusters.h"
+#include "scenarios/cluster/folder_clusters.h"
 
 #include <algorithm>
 #include <iterator>
@@ -11,7 +11,7 @@
 #include "scenarios/cluster/readers/text_lines.h"
 #include "scenarios/yaml/yaml_documents.h"
 
-namespace cli {
+namespace scenarios {
 namespace {
 
 // What one file says about the identity of its cluster.
@@ -21,48 +21,47 @@ struct ClusterClaim {
   std::set<std::string> defined{}, coordinators{};
 };
 
-void claim_node(const std::vector<scenarios::Property>& properties, ClusterClaim& claim) {
+void claim_node(const std::vector<Property>& properties, ClusterClaim& claim) {
   for (const auto& property : properties) {
-    const std::string_view value = scenarios::trimmed(property.value, " \t\r");
+    const std::string_view value = trimmed(property.value, " \t\r");
     if (value.find_first_of("${<") != std::string_view::npos) continue;
     if ((property.key == "node.id" || property.key == "broker.id") && value != "-1") claim.defined.emplace(value);
     if (property.key != "zookeeper.connect" && property.key != "controller.quorum.voters") continue;
     const std::size_t root = std::min(value.find('/'), value.size());
-    const std::vector<std::string_view> servers = scenarios::split_at_any(value.substr(0, root), ",");
+    const std::vector<std::string_view> servers = split_at_any(value.substr(0, root), ",");
     for (const std::string_view server : servers) {
-      if (scenarios::contains_any(server, {"localhost", "127.0.0.1"})) continue;
+      if (contains_any(server, {"localhost", "127.0.0.1"})) continue;
       claim.coordinators.insert(std::string(server).append(value.substr(root)));
     }
   }
 }
 
-void claim_deployment(const scenarios::ClusterFile& file, ClusterClaim& claim) {
-  const auto documents = scenarios::read_yaml(scenarios::Source("", file.text)).value;
-  for (const scenarios::Value& document : documents.value_or(std::vector<scenarios::Value>())) {
-    for (const scenarios::Value* resource : scenarios::strimzi_resources_in(document)) {
+void claim_deployment(const ClusterFile& file, ClusterClaim& claim) {
+  const auto documents = read_yaml(Source("", file.text)).value;
+  for (const Value& document : documents.value_or(std::vector<Value>())) {
+    for (const Value* resource : strimzi_resources_in(document)) {
       if (text_at(*resource, "kind") != "Kafka") continue;
       claim.deployment = "strimzi";
       claim.defined.insert("Kafka");
     }
   }
-  const auto read = scenarios::is_compose_file(file.text) ? scenarios::read_deployment({&file, 1}).value : std::nullopt;
+  const auto read = is_compose_file(file.text) ? read_deployment({&file, 1}).value : std::nullopt;
   if (!read) return;
   claim.deployment = "compose";
-  for (const scenarios::DeployedProcess& process : read->processes) claim_node(process.properties, claim);
+  for (const DeployedProcess& process : read->processes) claim_node(process.properties, claim);
 }
 
-ClusterClaim claim_of(const scenarios::ClusterFile& file) {
-  using scenarios::InputKind;
+ClusterClaim claim_of(const ClusterFile& file) {
   ClusterClaim claim{file.name, file.name.substr(0, file.name.rfind('/') + 1)};
-  const std::vector<InputKind> kinds = scenarios::recognise_file(file.text).kinds;
+  const std::vector<InputKind> kinds = recognise_file(file.text).kinds;
   if (kinds == std::vector{InputKind::deployment}) claim_deployment(file, claim);
   if (kinds == std::vector{InputKind::process}) {
     claim.deployment = "properties";
-    claim_node(scenarios::split_settings(file.text).entries, claim);
+    claim_node(split_settings(file.text).entries, claim);
   }
   if (!model::is_among(kinds, InputKind::description)) return claim;
-  scenarios::for_each_text_line(file.text, [&](std::string_view line) {
-    if (line.starts_with("Topic:")) claim.defined.insert("topic " + std::string(scenarios::word_after(line, "Topic:")));
+  for_each_text_line(file.text, [&](std::string_view line) {
+    if (line.starts_with("Topic:")) claim.defined.insert("topic " + std::string(word_after(line, "Topic:")));
   });
   return claim;
 }
@@ -85,15 +84,15 @@ bool are_rivals(const ClusterClaim& a, const ClusterClaim& b) {
 
 }  // namespace
 
-ClusterRivals separate_clusters(std::vector<scenarios::ClusterFile>& files) {
+ClusterRivals separate_clusters(std::vector<ClusterFile>& files) {
   constexpr std::size_t kClaimsMax = 2'000, kNamedMax = 8;  // the readers refuse so many nodes
   std::vector<ClusterClaim> kept;
   ClusterRivals rivals;
-  const auto is_removed = [&](const scenarios::ClusterFile& file) {
+  const auto is_removed = [&](const ClusterFile& file) {
     return model::has_any(rivals.removed, [&](const std::string& folder) { return file.name.starts_with(folder); });
   };
   std::vector<ClusterClaim> named;
-  for (const scenarios::ClusterFile& file : files) {
+  for (const ClusterFile& file : files) {
     if (is_removed(file) || kept.size() >= kClaimsMax || named.size() >= kNamedMax) continue;
     ClusterClaim claim = claim_of(file);
     const auto is_rival = [&](const ClusterClaim& other) { return are_rivals(other, claim); };
@@ -112,17 +111,17 @@ ClusterRivals separate_clusters(std::vector<scenarios::ClusterFile>& files) {
   return rivals;
 }
 
-std::vector<scenarios::ClusterFile> remove_other_stack(std::vector<scenarios::ClusterFile>& files) {
-  const auto is_compose = [](const scenarios::ClusterFile& file) {
-    return scenarios::is_deployment(file.text) && scenarios::is_compose_file(file.text);
+std::vector<ClusterFile> remove_other_stack(std::vector<ClusterFile>& files) {
+  const auto is_compose = [](const ClusterFile& file) {
+    return is_deployment(file.text) && is_compose_file(file.text);
   };
-  std::vector<scenarios::ClusterFile> stack;
+  std::vector<ClusterFile> stack;
   std::ranges::copy_if(files, std::back_inserter(stack), is_compose);
   if (stack.empty()) return {};
-  const std::vector<scenarios::Problem> errors = scenarios::read_deployment(stack).errors;
+  const std::vector<Problem> errors = read_deployment(stack).errors;
   if (errors.empty() || errors.front().code != "no-broker") return {};
   std::erase_if(files, is_compose);
   return stack;
 }
 
-}  // namespace cli
+}  // namespace scenarios

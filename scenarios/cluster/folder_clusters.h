@@ -6,7 +6,7 @@
 
 #include "scenarios/cluster/from_cluster.h"
 
-namespace cli {
+namespace scenarios {
 
 struct ClusterRivals {
   std::vector<std::string> removed;  // the folders of other clusters below the folder of the one that stays
@@ -15,9 +15,9 @@ struct ClusterRivals {
 
 // Two folders hold different clusters if they define the same node or list the same topic, or if they are deployed in
 // different ways. Two properties files do so if they name different quorums or ZooKeeper ensembles.
-ClusterRivals separate_clusters(std::vector<scenarios::ClusterFile>& files);
+ClusterRivals separate_clusters(std::vector<ClusterFile>& files);
 
 // Removes the Compose files of one folder if they have no Kafka service, and returns them.
-std::vector<scenarios::ClusterFile> remove_other_stack(std::vector<scenarios::ClusterFile>& files);
+std::vector<ClusterFile> remove_other_stack(std::vector<ClusterFile>& files);
 
-}  // namespace cli
+}  // namespace scenarios
