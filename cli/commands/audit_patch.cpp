@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <fstream>
 
 #include "cli/load.h"
 
@@ -16,9 +15,8 @@ scenarios::FileTexts editable_files(const scenarios::ClusterFiles& files) {
     const std::filesystem::path path = std::filesystem::canonical(file.name, error);
     if (!std::filesystem::is_regular_file(path, error) || path.string().find_first_of("\t\r\n") != std::string::npos)
       return;
-    std::string start(4, ' ');
-    std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
-    if (start.find('\0') == std::string::npos) texts[file.name] = file.text;
+    // Only UTF-16 takes more bytes than the text.
+    if (std::filesystem::file_size(path, error) <= file.text.size()) texts[file.name] = file.text;
   };
   for (const scenarios::ClusterFile& file : files.properties) take(file);
   if (files.topics) take(*files.topics);

@@ -4,18 +4,15 @@
 
 #include <algorithm>
 
-#include "model/base/lower_case.h"
-#include "scenarios/cluster/deployments/deployment_draft.h"
-#include "scenarios/cluster/readers/joined_values.h"
 #include "scenarios/json/text_file.h"
+#include "scenarios/secret_words.h"
 
 namespace scenarios {
 namespace {
 
 bool may_repeat(std::string_view line) {
   const std::string_view rest = without_mark(line);
-  return !names_secret(line) && !contains_any(model::lower_case(line), {"ssl", "sasl", "auth", "pass", "pwd"}) &&
-         std::ranges::all_of(rest, [](char c) { return static_cast<unsigned char>(c) < 0x80U; });
+  return !names_secret(line) && std::ranges::all_of(rest, [](char c) { return static_cast<unsigned char>(c) < 0x80U; });
 }
 
 // Returns the number of lines.

@@ -7,7 +7,6 @@
 
 #include "scenarios/json/decode.h"
 #include "scenarios/json/value_tree.h"
-#include "scenarios/write/writer.h"
 
 namespace scenarios {
 namespace {
@@ -87,6 +86,13 @@ void saved_members(OriginsFile& file, const auto& visit) {
   visit("own_producer", file.cluster.has_producer);
 }
 
+Value saved_text(const std::string& text) {
+  Value value;
+  value.kind = Value::Kind::string;
+  value.text = text;
+  return value;
+}
+
 bool is_blank_value(const Value& value) {
   return !value.is_integer() && !value.boolean && value.items.empty() && value.members.empty() &&
          (!value.is_string() || value.text.empty());
@@ -97,14 +103,13 @@ Value saved_value(T& source) {
   if constexpr (std::is_same_v<T, Value>) {
     return source;
   } else if constexpr (std::is_same_v<T, std::string>) {
-    return string_value(source.size() > kStringBytesMax ? source.substr(0, source.rfind(' ', kStringBytesMax))
-                                                        : source);
+    return saved_text(source.size() > kStringBytesMax ? source.substr(0, source.rfind(' ', kStringBytesMax)) : source);
   } else if constexpr (std::is_same_v<T, sim::Origin>) {
-    return string_value(std::string(kOriginWords.at(static_cast<std::size_t>(source))));
+    return saved_text(std::string(kOriginWords.at(static_cast<std::size_t>(source))));
   } else if constexpr (std::is_same_v<T, bool>) {
     return tree_of_json(source ? "true" : "false");
   } else if constexpr (std::is_integral_v<T>) {
-    return integer_value(source);
+    return tree_of_json(std::to_string(source));
   } else if constexpr (requires { source.begin(); }) {
     Value list = tree_of_json("[]");
     for (auto item : source) list.items.push_back(saved_value(item));
@@ -237,8 +242,8 @@ Result<SavedCluster> read_origins(const std::string& file_name, const std::strin
       cluster.plausible.push_back({row.release.mode, version, row.release.has_eligible_leader_replicas});
       Value& change = member_in(saved.changes.emplace_back(tree_of_json("{}")), "cluster");
       change.members = row.change.members;
-      member_in(change, "mode") = string_value(row.release.mode);
-      member_in(change, "version") = string_value(version);
+      member_in(change, "mode") = saved_text(row.release.mode);
+      member_in(change, "version") = saved_text(version);
     }
   }
   return problems.finish(std::move(saved));

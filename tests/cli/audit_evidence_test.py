@@ -12,7 +12,7 @@ import sys
 from pathlib import Path
 
 import tap
-from audited import audit
+from audited import audit, write_topics
 from drawn_deployments import FORMATS, SECRET, drawn_files
 from place import Place
 from tap import has, same
@@ -75,7 +75,8 @@ def test_through_new():
 
 def test_open_release():
     """The saved scenario keeps the release open too"""
-    place = place_with({"export.txt": "Topic: t\tPartitionCount: 1\tConfigs:\n\tTopic: t\tPartition: 0\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2,3\tElr: \n"})
+    place = place_with({})
+    write_topics(place, "ours/export.txt", {"t": ("", ["1,2,3"])}, "\tElr: ")
     place.run("new", "cluster", "--from", "ours")
     direct, saved = (audit(place, *given, *GATE[:-2]) for given in (["--from", "ours"], ["cluster.json"]))
     same((gist(saved), saved["assumptions"], saved["runs"]), (gist(direct), direct["assumptions"], direct["runs"]))
@@ -86,6 +87,10 @@ def test_unrelated_files():
     for case in DRAWN:
         place = place_with({**files_of(case), **UNRELATED}, "ours/deep/kafka")
         same((case, gist(audit(place, "--from", "ours", *GATE))), (case, gist(audited(case)[1])))
+
+
+def causes(findings):
+    return {(topic, re.sub(r"^Assumed: .*?\. ", "", one["cause"])[:25]) for one in findings for topic in one["topics"]}
 
 
 def test_patch():
@@ -104,8 +109,7 @@ def test_patch():
             assert not re.search(f"^ |{SECRET}", place.read("cluster-audit/fix.patch"), re.M)
             subprocess.run(["sh", "-c", result["patch_command"]], cwd=place.name, check=True, capture_output=True)
             after = audit(place, "--from", "ours", *GATE)
-            left = {(topic, one["cause"][:25]) for one in after["findings"] + after["advice"] for topic in one["topics"]}
-            patched = {(topic, one["cause"][:25]) for one in findings if one["patched"] for topic in one["topics"]}
+            left, patched = causes(after["findings"] + after["advice"]), causes(one for one in findings if one["patched"])
             same((case, patched & left), (case, set()))
             removed += len(patched)
     assert removed > 0

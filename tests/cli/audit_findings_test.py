@@ -226,7 +226,8 @@ def test_markdown():
     has(AUDIT["markdown"], "### DATA LOSS after one failure", "`__consumer_offsets` (1 partition)", "```sh")
     mistakes = [finding for finding in AUDIT["findings"] if not finding["inherent"]]
     has(AUDIT["markdown"], "As in any such cluster")
-    same(AUDIT["markdown"].count("\n### "), len(mistakes) - 1)  # one outage is a part of its loss
+    same(AUDIT["markdown"].count("\n### ADVICE"), 1)
+    same(AUDIT["markdown"].count("\n### "), len(mistakes))  # one outage is a part of its loss
     topics = write_topics(PLACE, "other.txt", {"t": ("", ["1"])})
     has(PLACE.run("audit", *NODES, "--topics", topics, "--pairs", "1", "--format", "markdown").out, "## Kafka audit\n")
 

@@ -40,7 +40,8 @@ def strimzi(pod, status=None):
 
 def test_textbook():
     """A textbook cluster gets a calm report, and JSON marks its limits as inherent"""
-    given = ["--from", nodes(controllers=(7, 8, 9)), GOOD, "--kafka-version", "3.9", "--tolerate", "1"]
+    brokers = nodes(settings=f"default.replication.factor=3\n{TWO}\n", controllers=(7, 8, 9))
+    given = ["--from", brokers, GOOD, "--kafka-version", "3.9", "--tolerate", "1"]
     given += ["--controller-racks", "a,b,c"]
     ended = PLACE.run("audit", *given, *QUICK)
     same(ended.out.splitlines()[0], "Survives the loss of any one broker or rack. No setting to change.")
@@ -58,10 +59,10 @@ def test_not_understood():
     PLACE.write(f"{folder}/create.sh", "kafka-topics.sh --create --topic u --replication-factor 1\n")
     PLACE.write(f"{folder}/connect.properties", "key.converter=x\noffset.storage.replication.factor=1\n")
     PLACE.write(f"{folder}/certificates/ca.pem", "a certificate\n")
+    result = gate(folder, GOOD, "--ignore", "more")
+    same((result["exit"], len(result["not_understood"])), (12, 3))
+    has(" ".join(result["not_understood"]), "min.insync.replica ", "placeholder", "create.sh")
     result = gate(folder, GOOD)
-    same((result["exit"], len(result["not_understood"])), (12, 4))
-    has(" ".join(result["not_understood"]), "min.insync.replica ", "placeholder", "create.sh", "subfolder more")
-    result = gate(folder, GOOD, f"{folder}/more/deep")
     same((result["exit"], len(result["not_understood"])), (10, 3))
 
 
@@ -98,7 +99,7 @@ def test_lost_metadata():
     """A restart of the only controller fails the gate if its storage is ephemeral"""
     result = audit(PLACE, scenario(controllers=1, ephemeral=["c1"]), *GATE)
     lost = found(result, "METADATA LOST")
-    same((result["exit"], lost["fix"]), (10, "Persistent storage."))
+    same((result["exit"], lost["fix"]), (10, "3 dedicated controllers."))
     has(PLACE.run("run", lost["scenario"], "--format", "json").out, '"metadata_lost"')
 
 

@@ -25,8 +25,8 @@ def cluster(*topics):
         "mode": "kraft",
         "version": "4.4",
         "brokers": 4,
-        "controllers": 1,
-        "racks": {"a": [1, 4], "b": [2], "c": [3]},
+        "controllers": 3,
+        "racks": {"a": [1, 4], "b": [2], "c": [3], "x": ["c1"], "y": ["c2"], "z": ["c3"]},
         "config": {"replica.lag.time.max.ms": 6000, "request.timeout.ms": 5000},
         "topics": {name: TOPICS[name] for name in topics},
     }

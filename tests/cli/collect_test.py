@@ -388,7 +388,8 @@ def test_offline():
     second = json.loads(cluster.place.run(*hint, "--out", "out", *QUICK, "--format", "json").out)
     same((first["kafka"], first["mode"]), ("3.9", "kraft"))
     same(second["findings"], first["findings"])
-    same([each["failures"] for each in first["findings"] if each["harm"] == "loss" and "orders" in each["topics"]], [1])
+    losses = [each for each in first["findings"] if each["title"].startswith("DATA LOSS")]
+    same([each["failures"] for each in losses if "orders" in each["topics"]], [1])
 
 
 def test_manual():

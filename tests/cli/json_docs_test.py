@@ -9,6 +9,7 @@ import re
 import sys
 
 import tap
+from audited import write_nodes, write_topics
 from place import LIBRARY, ROOT, Place, commands_in, source
 from rehearsing import library, rehearse, skipped_epoch
 from tap import has, same
@@ -35,6 +36,10 @@ class Member:
         for part in re.findall(r"\[\]|[^.\[]+", path):
             place = place.members.setdefault(part, Member())
         return place
+
+
+def with_weak_defaults():
+    return write_nodes(PLACE, "nodes", [""] * 3, "", ()), write_topics(PLACE, "listed.txt", {"t": ("", ["1"])})
 
 
 def sections(page):
@@ -239,7 +244,9 @@ def documents_of(section):
         "diff": lambda: each(["diff", "s/good.json"], ["diff", "s/good.json", "--seed-b", "2"],
                              ["diff", "s/good.json", "--defect-b", "controller-epoch-skips"]),
         "audit": lambda: each(*(["audit", *more, "--pairs", "2", "--repair", "40s"] for more in [
-            ["single.json"], ["single.json", "--accept", "*"], ["one-rack.json"], ["one-broker.json"]])),
+            ["single.json"], ["single.json", "--accept", "*"], ["one-rack.json"], ["one-broker.json"],
+            ["one-rack.json", "--defect", "never-rejoins-isr"],
+            ["--from", *with_weak_defaults(), "--kafka-version", "3.9"]])),
         "find": lambda: each(["find", "s/good.json", "--defect", "controller-epoch-reused", "--shard", "1/1"],
                              ["merge", "good-found"], ["find", "--defect", "controller-epoch-skips"],
                              ["find", "election-of-controller", "--exhaustive"]),

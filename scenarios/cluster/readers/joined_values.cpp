@@ -1,12 +1,12 @@
 #include "scenarios/cluster/readers/joined_values.h"
 
-#include "model/base/lower_case.h"
 #include "scenarios/cluster/deployments/deployment_draft.h"
 #include "scenarios/cluster/readers/node_file.h"
 #include "scenarios/cluster/readers/producer_file.h"
 #include "scenarios/cluster/readers/text_lines.h"
 #include "scenarios/json/lookalikes.h"
 #include "scenarios/plan/key_tables.h"
+#include "scenarios/secret_words.h"
 
 namespace scenarios {
 namespace {
@@ -37,11 +37,6 @@ void refuse_joined(std::vector<DescribedTopic>& topics) {
 }
 
 }  // namespace
-
-bool names_secret(std::string_view text) {
-  return contains_any(model::lower_case(text), {"passw", "secret", "jaas", "token", "credential", ".key", "_key",
-                                                "user.info", "user_info", "license"});
-}
 
 bool holds_other_setting(std::string_view value) {
   const std::string_view before = value.substr(0, value.find('='));

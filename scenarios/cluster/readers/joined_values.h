@@ -8,8 +8,6 @@
 
 namespace scenarios {
 
-// Whether the text has a word that the keys of secrets have, such as "password" or "jaas".
-bool names_secret(std::string_view text);
 bool holds_other_setting(std::string_view value);
 
 // Checks every value that any reader has kept for use. A joined value is removed and becomes an error, and no message

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/base/small_vec.h"
+#include "scenarios/cluster/readers/node_file.h"
 #include "scenarios/cluster/readers/text_lines.h"
 
 namespace scenarios {
@@ -13,11 +14,11 @@ std::string line_break_of(std::string_view text) {
   return has_text(text.substr(0, text.find('\n')), "\r") ? "\r\n" : "\n";
 }
 
-// New lines go before the last setting, because the last line may lack its line break or end in a backslash.
+// New lines go before a known setting, because the last line may lack its line break or end in a backslash.
 void note_unset_keys(const ProcessPart& part, std::vector<SettingSource>& sources) {
   const Source& file = part.place.file->source;
   const Property& last = std::ranges::max_element(part.settings, {}, [](const StatedSetting& one) {
-                           return one.property.key_begin;
+                           return std::pair(shows_value(one.property.key), one.property.key_begin);
                          })->property;
   const std::string_view written = file.text().substr(last.key_begin);
   const std::size_t begin = start_of_line(file.text(), last.key_begin);
@@ -28,7 +29,9 @@ void note_unset_keys(const ProcessPart& part, std::vector<SettingSource>& source
       spelling = variable_of_key(written.starts_with("KAFKA_CFG_") ? "KAFKA_CFG_" : "KAFKA_", key);
     SettingSource source{
         "", std::string(key), "", {std::string(file.name()), file.position(begin).line, spelling, false}};
-    if (part.is_editable) source.edit = {begin, begin, part.line_prefix + spelling + "=", line_break_of(file.text())};
+    if (part.is_editable)
+      source.edit = {begin, begin, (spelling == key ? "" : part.line_prefix) + spelling + "=",
+                     line_break_of(file.text())};
     sources.push_back(std::move(source));
   }
 }
