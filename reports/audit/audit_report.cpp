@@ -58,7 +58,7 @@ FindingBlock block_of(const sim::AuditFinding& finding, const sim::Audit& audit,
     block.how += fmt::format(" This race went wrong with {} of {} seeds.", finding.lost_races, sim::kRaceSeeds);
   if (!finding.losses.empty()) block.how += " " + losses_text(finding.losses);
   block.fix = finding.fix ? advice_of(*finding.fix) : "None found: the usual changes did not remove this finding.";
-  if (finding.is_patched) block.fix += " The patch below removes this finding.";
+  if (finding.is_patched) block.fix = (finding.fix ? block.fix + " " : "") + "The patch below removes this finding.";
   if (finding.fix) {
     block.commands = steps_of(*finding.fix, audit, context);
     if (!finding.fix->needs_real_racks) block.cost = cost_of(*finding.fix);

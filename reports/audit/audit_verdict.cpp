@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include <utility>
 #include "reports/audit/finding_words.h"
 #include "reports/text/words.h"
 
@@ -68,7 +69,11 @@ std::string verdict_of(const sim::Audit& audit) {
 }
 
 std::string gate_line(const sim::Audit& audit, std::int32_t failures) {
-  if (failures == 0 || sim::tolerance_of(audit, failures) == sim::Tolerance::yes) return "";
+  if (failures == 0 || sim::tolerance_of(audit, failures) == sim::Tolerance::yes) {
+    const bool is_shallow = failures == 2 && std::cmp_less(audit.pairs, sim::WorstOptions{}.pairs);
+    return is_shallow ? "--tolerate 2 passes, but it covers only " + counted(audit.pairs, "pair") + " of failures."
+                      : "";
+  }
   if (const sim::AuditFinding* worst = first_intolerable(audit, failures, false))
     return fmt::format("--tolerate {} fails: {}.", failures, heading_of(*worst));
   std::vector<std::string> missing;

@@ -277,6 +277,11 @@ std::vector<std::string> remarks_on(const sim::Audit& audit) {
     remarks.push_back(fmt::format("Accepted: {} in {}.", counted(std::ssize(audit.accepted), "finding"),
                                   first_names({topics.begin(), topics.end()}, 3)));
   }
+  const auto refuses_now = [](const sim::AuditFinding& one) {
+    return one.risk.failures == 0 && one.risk.effect != Effect::loss;
+  };
+  if (model::has_any(audit.findings, refuses_now))
+    remarks.emplace_back("Where writes are refused now, the loss of older records was not tried.");
   if (audit.all_fixes) {
     const std::vector<std::string> left = risks_left(*audit.all_fixes);
     remarks.push_back("With the topic fixes together, " +

@@ -91,6 +91,11 @@ void describe_audited(const sim::Plan& cluster, const AuditInput& input, sim::Au
   }
   if (!cluster.config.is_kraft() && result.racks > 0 && cluster.place_of(model::kZooKeeper).empty())
     result.assumptions.emplace_back("ZooKeeper keeps its majority when a rack fails.");
+  if (input.knowledge.default_replicas > result.brokers && !input.knowledge.has_made_up_topic) {
+    result.assumptions.push_back(
+        fmt::format("There is no other broker, so Kafka refuses a topic with default.replication.factor={}.",
+                    input.knowledge.default_replicas));
+  }
   result.not_tried = not_tried_in(cluster, input);
 }
 
@@ -138,6 +143,7 @@ sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, cons
     result.assumptions.push_back(fmt::format(
         "Machines return after {}, but the cluster can need {} to react; a longer --repair may show more harm.",
         text_of(options.repair), text_of(notice)));
+    result.scope.emplace_back("The --repair is too short to show every harm.");
   }
   std::vector<FoundRisk> findings = findings_in(cases, input, surveyor);
   // With unclean elections, the model elects a leader that the real partition does not have.

@@ -32,6 +32,7 @@ AuditInput with_next_topic(const AuditInput& input, std::size_t release) {
 std::vector<FoundRisk> audit_next_topic(const AuditInput& input, std::size_t release, AuditCases& cases,
                                         Surveyor& surveyor) {
   if (input.knowledge.default_replicas == 0 || input.knowledge.has_made_up_topic) return {};
+  if (input.knowledge.default_replicas > std::ssize(input.releases[release].plan.config.brokers)) return {};
   const AuditInput next = with_next_topic(input, release);
   cases = {{{0, {}, 0, Depth::thorough, surveyor.survey(next.releases.front(), Depth::thorough).value()}}};
   const model::TopicConfig& topic = next.releases.front().plan.config.topics.front();

@@ -13,7 +13,7 @@ namespace scenarios {
 AuditInput with_next_topic(const AuditInput& input, std::size_t release);
 
 // Returns the findings that come from the topic's settings, with their fixes. They point into `cases`. There are none
-// if the defaults are unknown, or if the audit is about a made-up topic anyway.
+// if the defaults are unknown or need more brokers, or if the audit is about a made-up topic anyway.
 std::vector<FoundRisk> audit_next_topic(const AuditInput& input, std::size_t release, AuditCases& cases,
                                         Surveyor& surveyor);
 

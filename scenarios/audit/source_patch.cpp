@@ -30,6 +30,8 @@ class SourcePatcher {
     sim::AuditFinding& finding = found.finding;
     if (finding.is_inherent) return;
     finding.sources = index_.lines_of(finding);
+    // The fix of a topic's loss can also end an outage that has no fix of its own.
+    if (!finding.fix && finding.risk.cause == sim::RiskCause::only_replica) candidates_.emplace_back(&found, is_advice);
     if (!finding.fix || finding.fix->needs_real_racks) return;
     bool has_value = finding.risk.cause == sim::RiskCause::acks;
     if (has_value) wanted_[&index_.own("", "acks")] = "all";

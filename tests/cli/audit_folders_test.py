@@ -100,6 +100,13 @@ def test_scope():
     same((result["exit"], found(result, "METADATA LOST")["failures"]), (10, 1))
 
 
+def test_shallow_pass():
+    """A pass names the options that made the search shallow"""
+    shallow = ["--tolerate", "2", "--pairs", "1", "--repair", "1s", "--kafka-version", "3.9"]
+    lines = PLACE.run("audit", "--from", nodes(), *shallow).out.splitlines()
+    has(" ".join(lines[:2]), "--repair is too short", "only 1 pair")
+
+
 def test_two_brokers():
     """Two brokers get a sentence, and neither a command nor a patch that raises the minimum"""
     given = [nodes(["", ""], "default.replication.factor=2\n"), write_topics(PLACE, "two.txt", {"t": ("", ["1,2"])})]

@@ -245,7 +245,7 @@ def documents_of(section):
                              ["diff", "s/good.json", "--defect-b", "controller-epoch-skips"]),
         "audit": lambda: each(*(["audit", *more, "--pairs", "2", "--repair", "40s"] for more in [
             ["single.json"], ["single.json", "--accept", "*"], ["one-rack.json"], ["one-broker.json"],
-            ["one-rack.json", "--defect", "never-rejoins-isr"],
+            ["--brokers", "2", "--racks", "1"],
             ["--from", *with_weak_defaults(), "--kafka-version", "3.9"]])),
         "find": lambda: each(["find", "s/good.json", "--defect", "controller-epoch-reused", "--shard", "1/1"],
                              ["merge", "good-found"], ["find", "--defect", "controller-epoch-skips"],
