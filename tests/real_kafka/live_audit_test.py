@@ -141,7 +141,7 @@ def test_unreachable():
 
 
 def test_fixes():
-    """The scripts of the fixes work, leave no throttle, and a second audit no longer has their findings"""
+    """The scripts of the fixes work, leave only the operator's throttles, and a second audit no longer has their findings"""
     for number in (2, 3):
         RUNNING.enter_context(real_kafka.started(JARS, Path(PLACE.path(f"kafka{number}")), number, kafka()))
     capped = ["--topic", "capped", "--replica-assignment", "2", "--config", "min.insync.replicas=2"]
@@ -153,13 +153,17 @@ def test_fixes():
         return {topic for each in findings if "only one replica" in each["cause"] for topic in each["topics"]}
 
     same(fixable(audit("before", config)), {"orders", "capped"})
+    rate, replicas = "leader.replication.throttled.rate=10000000", "leader.replication.throttled.replicas="
+    kafka().administer("kafka-configs", "--alter", "--broker", "2", "--add-config", rate)
+    kafka().administer("kafka-configs", "--alter", "--topic", "orders", "--add-config", replicas + "[0:1,1:1]")
     for script in sorted(Path(PLACE.path("before")).glob("fix-*.txt")):
         ended = subprocess.run(["sh", script], cwd=PLACE.name, capture_output=True, text=True, timeout=300)
         assert ended.returncode == 0, ended.stdout + ended.stderr
     same(fixable(audit("after", config)), set())
     topics = kafka().administer("kafka-topics", "--describe")
     brokers = kafka().administer("kafka-configs", "--describe", "--entity-type", "brokers")
-    same((topics.count("min.insync.replicas=2"), "throttled" in topics + brokers), (2, False))
+    same((topics.count("min.insync.replicas=2"), topics.count("throttled"), brokers.count("sensitive=")), (2, 1, 1))
+    has(topics + brokers, rate, replicas + "0:1,1:1")
 
 
 def main():
