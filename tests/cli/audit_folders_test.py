@@ -56,6 +56,8 @@ def test_unread_configuration():
         "app/application.yml": "spring:\n  kafka:\n    producer:\n      acks: 1\n",
         "client.properties": "kafka.acks=1\n",
         "bin/setup": " \\\n".join(CREATE),
+        "mixed.properties": "bootstrap.servers=k:1\nlinger.ms=5\nour.acks=0\n",
+        "orders.txt": "Timed out waiting for a node assignment.\n",
         "job.yaml": JOB,
         "main.tf": 'resource "kafka_topic" "x" {\n  replication_factor = 1\n}\n',
     }.items():

@@ -5,6 +5,7 @@
 #include "scenarios/cluster/deployments/compose_services.h"
 #include "scenarios/cluster/deployments/strimzi.h"
 #include "scenarios/cluster/readers/node_file.h"
+#include "scenarios/cluster/readers/producer_file.h"
 #include "scenarios/cluster/readers/text_lines.h"
 #include "scenarios/yaml/yaml_documents.h"
 
@@ -24,6 +25,9 @@ struct FileName {
   bool has_word(std::string_view words) const {
     const std::vector<std::string_view> own = split_at_any(whole, "-_. 0123456789");
     return model::has_any(split_at_any(words, " "), [&](std::string_view word) { return model::is_among(own, word); });
+  }
+  bool is_export() const {
+    return ends_in("txt out log -") && has_word("topics topic describe export configs brokers quorum kcat");
   }
   std::string whole;
 };
@@ -90,44 +94,53 @@ bool sets_replication(const FileName& name, std::string_view code) {
     if (key == "kind") return value == "kafka" || value == "kafkatopic" || value == "kafkanodepool";
     if (!may_decide_replication(key) || contains_any(key, {"storage", "ksql", "control", "kafkastore", "under"}))
       return false;
+    if (name.ends_in("sh bash")) return contains_any(key, {".", "kafka"});
     return is_about_kafka || contains_any(key, {"sync", "unclean", "default.replication"});
   });
 }
 
-bool is_error_message(std::string_view code) {
-  bool is_found = false;
-  for_each_text_line(code.substr(0, 4'096), [&](std::string_view line) {
-    const std::string_view first = line.substr(0, line.find(' '));
-    is_found =
-        is_found || first == "error" || first == "exception" || first == "ssh:" || first == "fatal:" ||
-        first == "error:" ||
-        contains_any(line, {"exception:", "] error ", "] warn ", ": command not found", ": not found", ": no such ",
-                            ": permission denied", ": connection ", "unable to connect", " was refused"});
-  });
-  return is_found;
+bool is_error_line(std::string_view line) {
+  const std::string_view first = line.substr(0, line.find(' '));
+  if (has_text(first, "=")) return false;
+  return first == "error" || first == "exception" || first == "ssh:" || first == "fatal:" || first == "error:" ||
+         first == "failed" || first == "usage:" || line.starts_with("timed out") || line.starts_with("<html") ||
+         line.starts_with("permission denied") || line.starts_with("no resources found") ||
+         contains_any(line, {"exception:", "] error ", "] warn ", ": command not found", ": not found", ": no such ",
+                             ": permission denied", ": connection ", "unable to connect", " was refused",
+                             "could not be established", "not a recognized option"});
 }
 
-bool is_prose(std::string_view code) {
+bool is_error_message(std::string_view code) {
+  return model::has_any(split_at_any(code.substr(0, 4'096), "\n"), is_error_line);
+}
+
+// Prose may quote an export, a command or an error, but does not begin with one.
+bool is_prose(const FileName& name, std::string_view code, std::ptrdiff_t sentences_least) {
+  if (!name.ends_in("txt text -") || name.is_export() || code.empty()) return false;
   const std::vector<std::string_view> lines = split_at_any(code, "\n");
-  return model::has_any(lines, [](std::string_view line) {
-    return split_at_any(line, " ").size() > 3 && (line.ends_with('.') || line.ends_with(':')) && !has_text(line, "--");
+  const std::ptrdiff_t sentences = std::ranges::count_if(lines, [](std::string_view line) {
+    return (line.ends_with('.') || line.ends_with(':')) && split_at_any(line, " ").size() > 2 &&
+           !line.starts_with('[') && !is_error_line(line) &&
+           !contains_any(line, {"--", "configs for ", " partitions:", "(from broker", "config values:", "echo "});
   });
+  return sentences >= sentences_least && sentences * 6 >= std::ssize(lines) && !is_error_line(lines.front()) &&
+         !code.starts_with("topic:");
 }
 
 // Of a file that describes no cluster. Returns an empty text if the file does not matter.
 std::string problem_of_unread(const FileName& name, std::string_view code, const RecognisedFile& recognised) {
-  const bool is_export =
-      name.ends_in("txt out log -") && name.has_word("topics topic describe configs brokers quorum kcat");
+  const bool is_export = name.is_export();
   const bool may_be_input = is_export || name.ends_in("properties txt out env yaml yml json conf cfg");
   // kafka-features.sh prints nothing for a cluster without feature levels.
   const bool is_of_other = name.has_word("features requirements log logging zookeeper alerts rules prometheus gradle");
-  if (may_be_input && !is_of_other && recognised.is_empty) return "is empty, so its export may have failed";
+  if (may_be_input && !is_of_other && (recognised.is_empty || has_text(code, "items: []\nkind: list")))
+    return "is empty, so its export may have failed";
   if (may_be_input && !is_of_other && !recognised.is_foreign && is_error_message(code)) return "holds an error message";
   const bool lacks_structure = (name.ends_in("properties env") && !has_text(code, "=")) ||
                                (name.ends_in("yaml yml") && !recognised.is_foreign && !has_text(code, ":"));
   if (recognised.is_unknown && !code.empty() && (is_export || lacks_structure))
     return "is in no form that Fencepost reads";
-  if (name.ends_in("log") || (name.ends_in("txt") && is_prose(code))) return "";
+  if (name.ends_in("log")) return "";
   if (changes_cluster(code)) return kChangesCluster;
   if (name.ends_in("py js ts rb sh bash txt"))
     return name.ends_in("sh bash") && sets_replication(name, code) ? kChangesCluster : "";
@@ -200,6 +213,15 @@ FileRole role_of_file(std::string_view path, std::string_view text) {
   const std::string code = lower_case_code(text);
   const bool is_script =
       text.starts_with("#!") || name.ends_in("sh bash py js ts rb") || name.has_word("makefile dockerfile");
+  if (!is_script && is_prose(name, code, kinds.empty() && !is_error_message(code) ? 1 : 2)) return {};
+  // A REST proxy and a schema registry share some keys with a broker.
+  if (kinds == std::vector{InputKind::process} && has_text("\n" + code, "\nlisteners=http")) return {};
+  if (kinds == std::vector{InputKind::producer}) {
+    const auto is_unread = [](const Property& one) {
+      return !is_used_producer_key(one.key) && one.key.ends_with(".acks");
+    };
+    if (model::has_any(split_settings(text).entries, is_unread)) role.unread.push_back({kHasClientSettings});
+  }
   if (kinds == std::vector{InputKind::deployment} && !is_script) {
     add_unread_documents(name, read_yaml(Source("", text)).value.value_or(std::vector<Value>()), role.unread);
     return role;
