@@ -111,7 +111,10 @@ def test_patch():
             assert not re.search(f"^ |{SECRET}", place.read("cluster-audit/fix.patch"), re.M)
             subprocess.run(["sh", "-c", result["patch_command"]], cwd=place.name, check=True, capture_output=True)
             after = audit(place, "--from", "ours", *GATE)
-            left, patched = causes(after["findings"] + after["advice"]), causes(one for one in findings if one["patched"])
+            left, patched = (
+                causes(after["findings"] + after["advice"]),
+                causes(one for one in findings if one["patched"]),
+            )
             same((case, patched & left), (case, set()))
             removed += len(patched)
     assert removed > 0

@@ -74,7 +74,9 @@ def run_scripts(place, cluster, scripts):
 
 def survive_restarts(cluster):
     pairs = true_cluster.partitions_of(cluster)
-    return {i for i, (topic, one) in enumerate(pairs) if len(one["replicas"]) > true_cluster.minimum(cluster, topic, one)}
+    return {
+        i for i, (topic, one) in enumerate(pairs) if len(one["replicas"]) > true_cluster.minimum(cluster, topic, one)
+    }
 
 
 def apply_fixes(place, cluster, dice):

@@ -45,7 +45,8 @@ def as_compose(dice: random.Random) -> Files:
         text += f"  k{i}:\n    image: {image}\n    environment:\n"
         text += "".join(f"      {entry}\n".format(prefix + key.upper().replace(".", "_"), node[key]) for key in node)
     if replicas := dice.choice([0, 1, 3]):
-        text += f"  init:\n    image: {image}\n    command: kafka-topics --create --topic made --replication-factor {replicas}\n"
+        text += f"  init:\n    image: {image}\n"
+        text += f"    command: kafka-topics --create --topic made --replication-factor {replicas}\n"
     return {"compose.yaml": text}
 
 

@@ -70,7 +70,11 @@ def test_search():
 
 def test_other_mode():
     """Under --mode the guards fail, and the other expectations are named as dropped"""
-    for guard in [{"never": "record_lost"}, {"harm": "records_lost", "at_most": 0}, {"name": "a", "never": "truncates"}]:
+    for guard in [
+        {"never": "record_lost"},
+        {"harm": "records_lost", "at_most": 0},
+        {"name": "a", "never": "truncates"},
+    ]:
         same((guard, PLACE.run("test", losing(guard), "--mode", "kraft").returncode), (guard, 11))
     path = losing({"fact": "controller_elected"}, {"name": "stable", "never": "controller_moved"})
     run = result("run", path, "--mode", "kraft")

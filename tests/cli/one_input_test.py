@@ -88,7 +88,9 @@ def run_of(scenario):
 def result_of(command, arguments):
     """The exit code, and the output without what only names the scenario's source."""
     shutil.rmtree(PLACE.path("out"), ignore_errors=True)
-    done = PLACE.run(command, *arguments, *COMMANDS[command], commands="run to 3s; fork isolate controller for 1s; goto end")
+    done = PLACE.run(
+        command, *arguments, *COMMANDS[command], commands="run to 3s; fork isolate controller for 1s; goto end"
+    )
     assert done.returncode < 64, (command, arguments, done.err, done.out)
     if command == "audit":
         report = parsed(done.out)

@@ -38,7 +38,7 @@ def test_alerts():
 
 def test_exporter():
     """kafka_exporter's series follow the run, the file lists them, and a label stays text"""
-    faults = ["--fault", "pause app at 8s", "--fault", "crash b2 at 10s for 30s", "--set", "group.id=it's \\ \"x\""]
+    faults = ["--fault", "pause app at 8s", "--fault", "crash b2 at 10s for 30s", "--set", 'group.id=it\'s \\ "x"']
     exported = PLACE.run("export", *faults, "--format", "promtool", "--label", "pod=kafka-{id}").out
     same(set(re.findall(r"^#   (\w+)$", exported, re.M)), set(re.findall(r"series: '(\w+)", exported)))
     expected = "    promql_expr_test:\n"
@@ -52,7 +52,8 @@ def test_exporter():
         (60, 'round(sum(kafka_topic_partition_current_offset{topic="t"}), 100)', 6000),
         (60, "round(sum(kafka_consumergroup_lag), 100)", 5500),  # the last commit was at 5 s
     ]:
-        expected += f"      - {{eval_time: {second}s, expr: '{query}', exp_samples: [{{labels: '{{}}', value: {value}}}]}}\n"
+        sample = f"{{labels: '{{}}', value: {value}}}"
+        expected += f"      - {{eval_time: {second}s, expr: '{query}', exp_samples: [{sample}]}}\n"
     command = [sys.argv[2], "test", "rules", PLACE.write("test.yml", exported + expected)]
     done = subprocess.run(command, cwd=PLACE.name, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr

@@ -28,7 +28,10 @@ def test_racks():
         has(PLACE.run(*cluster, "--racks", "2").out, f"a b1 b3 {servers}, b")
         for racks, rack, is_long in [("2", "a", True), ("2", "b", False), ("3", "a", False)]:
             run = result(*cluster, "--racks", racks, "--fault", f"crash rack({rack}) at 5s for 60s")
-            same((mode, racks, rack, run["impact"]["harms"]["writes_stopped_us"] > 60 * SECOND), (mode, racks, rack, is_long))
+            same(
+                (mode, racks, rack, run["impact"]["harms"]["writes_stopped_us"] > 60 * SECOND),
+                (mode, racks, rack, is_long),
+            )
     placed = PLACE.write("placed.json", '{"cluster": {"mode": "kraft", "racks": {"far": ["c1", "c2"]}}}')
     has(PLACE.run("run", placed, "--racks", "2").out, "a b1 b3, b b2, far c1 c2; no rack's failure hits c3")
 

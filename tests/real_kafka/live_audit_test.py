@@ -141,7 +141,7 @@ def test_unreachable():
 
 
 def test_fixes():
-    """The scripts of the fixes work, leave only the operator's throttles, and a second audit no longer has their findings"""
+    """The fix scripts work, leave only the operator's throttles, and a second audit no longer has their findings"""
     for number in (2, 3):
         RUNNING.enter_context(real_kafka.started(JARS, Path(PLACE.path(f"kafka{number}")), number, kafka()))
     capped = ["--topic", "capped", "--replica-assignment", "2", "--config", "min.insync.replicas=2"]
