@@ -213,6 +213,8 @@ class FileGatherer {
     }
     if (!files.empty() || !files_.properties.empty()) {
       tell_left_out(command_, " of " + folder, left_out);
+    } else if (!tree.unread.empty()) {
+      fail(folder, "error[no-file]: " + tree.unread.front() + "; name the folder of the cluster");
     } else if (foreign_) {
       files.push_back(std::move(*foreign_));  // describe_cluster() names its kind
     } else {

@@ -169,21 +169,62 @@ Value patch_between(const Value& from, const Value& to) {
     Value change = is_nested ? patch_between(*old, member.value) : member.value;
     if (!is_nested || !change.members.empty()) member_in(patch, member.key) = std::move(change);
   }
+  // The user may add settings later, which must stay.
   for (const auto& [key, old] : left) {
-    if (old != nullptr && key != kNoteKey) member_in(patch, key) = Value{};
+    if (old != nullptr && key != kNoteKey) member_in(patch, key) = key == "config" ? patch_between(*old, {}) : Value{};
   }
   return patch;
 }
 
+class ReleaseChanges {
+ public:
+  ReleaseChanges(const DescribedCluster& cluster, const ClusterFiles& files)
+      : cluster_(cluster), files_(files), usual_(tree_of_json(cluster.scenario)) {}
+
+  // Returns null if the files do not fit that plausible release. Reading a large cluster takes long, so there a release
+  // between two releases of its kind with the same change gets that change too.
+  const Value& of(std::size_t wanted) {
+    constexpr std::size_t kLargeBytes = 100'000;
+    if (cluster_.scenario.size() < kLargeBytes) return read(wanted);
+    std::vector<std::size_t> alike;
+    for (std::size_t i = 0; i < cluster_.plausible.size(); ++i) {
+      const KafkaRelease &one = cluster_.plausible[i], &own = cluster_.plausible[wanted];
+      if (one.mode == own.mode && one.has_eligible_leader_replicas == own.has_eligible_leader_replicas)
+        alike.push_back(i);
+    }
+    for (std::size_t low = 0, high = alike.size() - 1; high - low > 1;) {
+      const Value& first = read(alike[low]);
+      if (first.is_object() && json_of(first) == json_of(read(alike[high]))) return first;
+      const std::size_t middle = (low + high) / 2;
+      (wanted <= alike[middle] ? high : low) = middle;
+    }
+    return read(wanted);
+  }
+
+ private:
+  const Value& read(std::size_t release) {
+    const auto [known, is_new] = changes_.try_emplace(release);
+    if (const auto text = is_new ? scenario_with_release(files_, cluster_.plausible[release]) : std::nullopt) {
+      known->second = patch_between(*usual_.find("cluster"), *tree_of_json(*text).find("cluster"));
+      for (const char* key : {"mode", "version"}) erase_member(known->second, key);
+    }
+    return known->second;
+  }
+
+  const DescribedCluster& cluster_;
+  const ClusterFiles& files_;
+  Value usual_;
+  std::map<std::size_t, Value> changes_;
+};
+
 std::vector<ReleaseRow> release_rows(const DescribedCluster& cluster, const ClusterFiles& files) {
   std::vector<ReleaseRow> rows;
   if (cluster.plausible.size() < 2) return rows;
-  const Value usual = tree_of_json(cluster.scenario);
-  for (KafkaRelease release : cluster.plausible) {
-    const std::optional<std::string> text = scenario_with_release(files, release);
-    if (!text) continue;
-    Value change = patch_between(*usual.find("cluster"), *tree_of_json(*text).find("cluster"));
-    for (const char* key : {"mode", "version"}) erase_member(change, key);
+  ReleaseChanges changes(cluster, files);
+  for (std::size_t i = 0; i < cluster.plausible.size(); ++i) {
+    const Value& change = changes.of(i);
+    if (!change.is_object()) continue;
+    KafkaRelease release = cluster.plausible[i];
     const std::string version = std::exchange(release.version, "");
     if (rows.empty() || rows.back().release != release || json_of(rows.back().change) != json_of(change))
       rows.push_back({{}, release, change});
