@@ -70,8 +70,7 @@ struct ProcessPart {
   bool has_open_rack = false;             // its rack is a placeholder
   bool is_partial = false;                // only the dynamic settings are listed
   bool is_deployed = false, is_ephemeral = false;
-  bool is_editable = false;   // the file holds nothing but these settings
-  std::string line_prefix{};  // "export " in a shell script
+  std::string_view editable_text{};  // the file with all its values, if it holds nothing but these settings
 };
 
 // An earlier source outranks a later one, except that a reassignment replaces the replicas of all others.

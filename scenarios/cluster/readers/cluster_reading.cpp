@@ -155,12 +155,11 @@ void read_given_file(const GivenFile& given, InputKind kind, std::vector<Cluster
   switch (kind) {
     case InputKind::process:
       input.processes.push_back(read_settings_file(settings(), shows_value, input));
-      input.processes.back().is_editable = is_alone;
-      if (file.text.find("export KAFKA_") != std::string::npos) input.processes.back().line_prefix = "export ";
+      if (is_alone) input.processes.back().editable_text = file.text;
       break;
     case InputKind::producer:
       input.producers.push_back(read_settings_file(settings(), is_used_producer_key, input));
-      input.producers.back().is_editable = is_alone;
+      if (is_alone) input.producers.back().editable_text = file.text;
       break;
     case InputKind::deployment:
       deployments.push_back(file);

@@ -4,6 +4,7 @@
 
 #include "model/base/small_vec.h"
 #include "scenarios/cluster/readers/node_file.h"
+#include "scenarios/cluster/readers/producer_file.h"
 #include "scenarios/cluster/readers/text_lines.h"
 
 namespace scenarios {
@@ -16,7 +17,7 @@ std::string line_break_of(std::string_view text) {
 
 // New lines go before a known setting, because the last line may lack its line break or end in a backslash.
 void note_unset_keys(const ProcessPart& part, std::vector<SettingSource>& sources) {
-  const Source& file = part.place.file->source;
+  const Source file(part.place.file->name, part.editable_text.empty() ? part.place.file->text : part.editable_text);
   const Property& last = std::ranges::max_element(part.settings, {}, [](const StatedSetting& one) {
                            return std::pair(shows_value(one.property.key), one.property.key_begin);
                          })->property;
@@ -29,21 +30,25 @@ void note_unset_keys(const ProcessPart& part, std::vector<SettingSource>& source
       spelling = variable_of_key(written.starts_with("KAFKA_CFG_") ? "KAFKA_CFG_" : "KAFKA_", key);
     SettingSource source{
         "", std::string(key), "", {std::string(file.name()), file.position(begin).line, spelling, false}};
-    if (part.is_editable)
-      source.edit = {begin, begin, (spelling == key ? "" : part.line_prefix) + spelling + "=",
+    if (!part.editable_text.empty())
+      source.edit = {begin, begin, (file.text().substr(begin).starts_with("export ") ? "export " : "") + spelling + "=",
                      line_break_of(file.text())};
     sources.push_back(std::move(source));
   }
 }
 
-void note_settings(const std::vector<StatedSetting>& settings, bool is_editable, std::vector<SettingSource>& sources) {
+void note_settings(const std::vector<StatedSetting>& settings, std::string_view editable_text,
+                   std::vector<SettingSource>& sources) {
   for (const StatedSetting& setting : settings) {
     Property property = setting.property;
-    if (property.key.ends_with("acks") && !has_text(property.key, "commit")) property.key = "acks";
+    if (property.key.ends_with("acks") && is_used_producer_key(property.key)) property.key = "acks";
     if (!is_source_key(property.key) || setting.is_unset) continue;
-    const std::string spelling = setting.file->text.substr(property.key_begin, property.key_end - property.key_begin);
-    sources.push_back(source_of_value(setting.file->source, property, spelling));
-    if (!is_editable) sources.back().edit.reset();
+    if (editable_text.empty()) {
+      sources.emplace_back(source_of_value(setting.file->source, property, property.key)).edit.reset();
+    } else {
+      const std::string spelling(editable_text.substr(property.key_begin, property.key_end - property.key_begin));
+      sources.push_back(source_of_value(Source(setting.file->name, editable_text), property, spelling));
+    }
   }
 }
 
@@ -118,11 +123,11 @@ void note_sources(ClusterInput& input) {
   std::vector<SettingSource>& sources = input.knowledge.sources;
   for (const ProcessPart& part : input.processes) {
     if (part.is_deployed || part.settings.empty()) continue;
-    note_settings(part.settings, part.is_editable, sources);
+    note_settings(part.settings, part.editable_text, sources);
     if (part.origin == SettingOrigin::file) note_unset_keys(part, sources);
   }
-  for (const ProcessPart& part : input.producers) note_settings(part.settings, part.is_editable, sources);
-  note_settings(input.cluster_defaults, false, sources);
+  for (const ProcessPart& part : input.producers) note_settings(part.settings, part.editable_text, sources);
+  note_settings(input.cluster_defaults, {}, sources);
   for (const DescribedTopic& topic : input.topic_settings) note_listed_topic(topic, sources);
   for (const TopicList& list : input.topic_lists) {
     if (list.source == TopicSource::deployment) continue;
