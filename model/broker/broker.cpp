@@ -229,6 +229,8 @@ void on_zk_reply(const Context& context, Broker& broker, ZkOwner owner, std::uin
       if (const auto* changes = std::get_if<IsrChangeInfo>(&request.ops.front().data))
         return on_notification_reply(broker, *changes, response);
       return on_isr_write_reply(context, broker, tag, response);
+    case ZkOwner::shutdown:
+      return on_shutdown_reply(context, broker, response);
     case ZkOwner::topic_config:
       return on_topic_config_reply(context, broker, tag, response);
   }

@@ -129,7 +129,7 @@ struct AlterPartitionChannel : ControllerChannel {
 };
 
 struct ShutdownProgress {
-  enum class Stage : std::uint8_t { running, asking, backing_off, closing };
+  enum class Stage : std::uint8_t { running, asking, backing_off, closing, finding_controller };
   Stage stage = Stage::running;
   std::int32_t attempts_left = 0;
   NodeId controller = kNoNode;
@@ -416,6 +416,8 @@ void close_down(const Context& context, Broker& broker);
 bool on_shutdown_connected(const Context& context, Broker& broker, const ConnectionId& via);
 bool on_shutdown_disconnected(const Context& context, Broker& broker, const ConnectionId& via);
 bool on_shutdown_timer(const Context& context, Broker& broker, TimerKey key);
+// Before KAFKA-9189: ZooKeeper has answered who the controller is.
+void on_shutdown_reply(const Context& context, Broker& broker, const ZkResponse& response);
 void on_shutdown_answer(const Context& context, Broker& broker, const ControlledShutdownResponse& response);
 
 // --- registration.cpp ----------------------------------------------------------------------------

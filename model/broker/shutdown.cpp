@@ -1,6 +1,7 @@
 // Controlled shutdown (server/KafkaServer.controlledShutdown, shutdown): the broker asks the controller to move its
 // leaders, then closes its parts in order. In KRaft mode it asks with its heartbeats (lifecycle.cpp).
 #include "model/broker/broker.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {
@@ -47,15 +48,22 @@ void attempt_failed(const Context& context, Broker& broker) {
   context.arm({TimerKind::shutdown_retry}, context.config.broker(broker.id).controlled_shutdown_retry_backoff);
 }
 
-void ask(const Context& context, Broker& broker) {
+void ask_controller(const Context& context, Broker& broker, NodeId controller) {
   ShutdownProgress& progress = broker.memory.shutdown;
   const BrokerSettings& settings = context.config.broker(broker.id);
   progress.stage = Stage::asking;
-  progress.controller = broker.memory.cached_controller;
+  progress.controller = controller;
   if (progress.controller == kNoNode) return attempt_failed(context, broker);
   // Not a ControllerChannel: each attempt has a client of its own, and one timer limits the connection and the answer.
   progress.connection = connect_to(context, broker, progress.controller, ChannelKind::controlled_shutdown).number;
   context.arm({TimerKind::shutdown_timeout}, settings.controller_socket_timeout);
+}
+
+void ask(const Context& context, Broker& broker) {
+  if (context.rules.recovery.shutdown_uses_cached_controller)
+    return ask_controller(context, broker, broker.memory.cached_controller);
+  broker.memory.shutdown.stage = Stage::finding_controller;
+  zk_request(context, broker, ZkOwner::shutdown, 0, zk_single(zk_read(ZkOpType::get, paths::controller(), false)));
 }
 
 void finish(const Context& context, Broker& broker) {
@@ -110,6 +118,14 @@ bool on_shutdown_timer(const Context& context, Broker& broker, TimerKey key) {
     finish(context, broker);  // shutdown_steps
   }
   return true;
+}
+
+void on_shutdown_reply(const Context& context, Broker& broker, const ZkResponse& response) {
+  // KafkaServer.shutdown swallows the exception, and continues without the controller's consent.
+  if (response.code == ZkCode::session_expired) return close_down(context, broker);
+  ask_controller(
+      context, broker,
+      response.code == ZkCode::ok ? std::get<ControllerInfo>(response.results.front().data).broker : kNoNode);
 }
 
 void on_shutdown_answer(const Context& context, Broker& broker, const ControlledShutdownResponse& response) {

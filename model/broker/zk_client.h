@@ -23,6 +23,7 @@ enum class ZkOwner : std::uint8_t {
   isr_change,
   topic_config,
   nobody,  // the broker does not use the reply
+  shutdown,
 };
 
 struct ZkPending {

@@ -35,6 +35,11 @@ constexpr auto kSince3 = std::to_array<Change>({
      .mends = kCountedWithoutRecords,
      .broken_since = "2.8.0"},
     {.since = {"3.0.0"},
+     .id = "KAFKA-9189",
+     .what = "A broker can shut down while ZooKeeper is away. Before, it waited for ZooKeeper to name the controller.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.recovery.shutdown_uses_cached_controller = false; }},
+    {.since = {"3.0.0"},
      .id = "KAFKA-12686",
      .what = "A leader proposes an ISR again if an older proposal is still in flight. From 2.7 on the new proposal was "
              "discarded, and the ISR stayed as it was until the next leader epoch.",

@@ -1,5 +1,5 @@
-// The decision points of recovery, a part of Rules (rules.h). All releases have these values; planted defects change
-// them (defects_recovery.cpp).
+// The decision points of recovery, a part of Rules (rules.h). Planted defects change them (defects_recovery.cpp), and a
+// few differ between releases.
 #pragma once
 
 namespace model {
@@ -12,6 +12,7 @@ struct RecoveryRules {
   bool retried_isr_change_keeps_members = true;  // KAFKA-15353
   bool newer_broker_epoch_is_accepted = true;    // KAFKA-9839: the controller may see a registration first
   bool failover_announces_brokers_first = true;  // KAFKA-4443: before any LeaderAndIsr
+  bool shutdown_uses_cached_controller = true;   // KAFKA-9189; false: it asks ZooKeeper, without a timeout
 
   // --- after a power loss or a lost disk ---
   bool checkpoint_is_capped_by_log = true;          // a power loss may leave the log shorter than the checkpoint

@@ -160,6 +160,8 @@ std::string ending_line(const sim::Plan& plan, const sim::Outcome& outcome) {
   for (const sim::ImpairmentSpan& span : sim::spans_of(outcome.impairments)) {
     if (span.what.kind == sim::Impairment::Kind::recovering && span.until == sim::kNoEnd)
       parts.push_back(config.name_of(span.what.node) + " is still recovering its logs");
+    if (span.what.kind == sim::Impairment::Kind::stopping && span.until == sim::kNoEnd)
+      parts.push_back(config.name_of(span.what.node) + " is still shutting down");
   }
   if (ending.lacks_majority) {
     parts.emplace_back("the metadata quorum has no majority, so no leader or ISR can change");
