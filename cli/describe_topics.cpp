@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "model/client/librdkafka.h"
+#include "model/client/libraries.h"
 #include "model/rules/rules.h"
 #include "reports/describe/fidelity.h"
 #include "scenarios/plan/settings.h"

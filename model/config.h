@@ -58,6 +58,7 @@ struct BrokerSettings {
   std::int32_t replication_quota_window_size_seconds = 1;
   std::int64_t log_flush_interval_messages = kNoFlush, log_flush_interval_ms = kInherited;
   std::int64_t log_flush_scheduler_interval_ms = kNoFlush;
+  std::int32_t message_max_bytes = 1'048'588;
   FIELDS(zookeeper_session_timeout, replica_lag_time_max, replica_fetch_wait_max, replica_fetch_min_bytes,
          replica_fetch_max_bytes, replica_fetch_backoff, replica_socket_timeout, num_replica_fetchers,
          replica_high_watermark_checkpoint_interval, request_timeout, controller_socket_timeout,
@@ -67,7 +68,7 @@ struct BrokerSettings {
          min_insync_replicas, replica_selector_class, replica_fetch_response_max_bytes,
          leader_replication_throttled_rate, follower_replication_throttled_rate, replication_quota_window_num,
          replication_quota_window_size_seconds, log_flush_interval_messages, log_flush_interval_ms,
-         log_flush_scheduler_interval_ms);
+         log_flush_scheduler_interval_ms, message_max_bytes);
   bool operator==(const BrokerSettings&) const = default;
 };
 
@@ -113,10 +114,10 @@ struct TopicConfig {
   // By partition number: the ISR when the run begins, with the leader first. An empty list, or no entry at all, means
   // every replica. The other replicas are behind, and do not catch up by themselves.
   std::vector<Replicas> first_isr{};
-  std::int64_t flush_messages = kInherited, flush_ms = kInherited;
+  std::int64_t flush_messages = kInherited, flush_ms = kInherited, max_message_bytes = kInherited;
   FIELDS(name, assignment, min_insync_replicas, unclean_leader_election_enable, first_partition, record_bytes,
          held_records, leader_replication_throttled_replicas, follower_replication_throttled_replicas, first_isr,
-         flush_messages, flush_ms);
+         flush_messages, flush_ms, max_message_bytes);
   bool operator==(const TopicConfig&) const = default;
 };
 
@@ -129,10 +130,13 @@ struct PartitionConfig {
 
 enum class Acks : std::int8_t { none = 0, leader = 1, all = -1 };
 
-// A client of librdkafka has the rules of the newest Java client, except where client/librdkafka.h says otherwise. Its
+// A client of librdkafka has the rules of the newest Java client, except where client/libraries.h says otherwise. Its
 // `request_timeout` is socket.timeout.ms, and its `metadata_max_age` is topic.metadata.refresh.interval.ms.
 enum class Library : std::uint8_t { java, librdkafka };
-enum class KeyHash : std::uint8_t { murmur2, crc32 };
+// librdkafka's partitioners; the Java client hashes like the first. The last three hash a missing key as an empty one.
+enum class KeyHash : std::uint8_t { murmur2_random, consistent_random, fnv1a_random, murmur2, consistent, fnv1a };
+// What a client does when it can reach none of the brokers that it knows (KIP-899).
+enum class RecoveryStrategy : std::uint8_t { none, rebootstrap };
 
 struct ProducerConfig {
   std::string name;
@@ -164,17 +168,19 @@ struct ProducerConfig {
   // Single records besides the steady ones, from the start of the process, ascending. They are part of `count`.
   std::vector<Duration> extra_records{};
   Library library = Library::java;
-  KeyHash key_hash = KeyHash::murmur2;
+  KeyHash key_hash = KeyHash::murmur2_random;
   // Only librdkafka has these. The first is its request.timeout.ms, which only the broker enforces.
   Duration ack_timeout = seconds(30);
   std::int32_t buffer_records = 0;  // queue.buffering.max.messages; 0: no limit
   Duration socket_connection_setup_timeout = seconds(10), socket_connection_setup_timeout_max = seconds(30);
   Duration api_version_request_timeout = seconds(10);  // only librdkafka has one
+  RecoveryStrategy metadata_recovery_strategy = RecoveryStrategy::none;
+  std::int32_t max_request_size = 1 << 20;  // bytes; message.max.bytes of librdkafka
   FIELDS(name, topic, acks, interval, count, enable_idempotence, retries, max_in_flight, batch_records, linger,
          request_timeout, delivery_timeout, retry_backoff, retry_backoff_max, reconnect_backoff, reconnect_backoff_max,
          metadata_max_age, buffer_memory, max_block, record_bytes, burst, partitions, keys, extra_records, library,
          key_hash, ack_timeout, buffer_records, socket_connection_setup_timeout, socket_connection_setup_timeout_max,
-         api_version_request_timeout);
+         api_version_request_timeout, metadata_recovery_strategy, max_request_size);
   bool operator==(const ProducerConfig&) const = default;
 
   // From the start of the process until the application sends that record.
@@ -228,11 +234,12 @@ struct ConsumerConfig {
   Duration fetch_error_backoff{};  // only librdkafka has one
   Duration socket_connection_setup_timeout = seconds(10), socket_connection_setup_timeout_max = seconds(30);
   Duration api_version_request_timeout = seconds(10);  // only librdkafka has one
+  RecoveryStrategy metadata_recovery_strategy = RecoveryStrategy::none;
   FIELDS(name, topic, auto_offset_reset, fetch_max_wait, fetch_min_bytes, max_partition_fetch_bytes, request_timeout,
          retry_backoff, retry_backoff_max, reconnect_backoff, reconnect_backoff_max, metadata_max_age, client_rack,
          seek, first_metadata_max, group_join, group_offsets, group_id, enable_auto_commit, auto_commit_interval,
          library, fetch_error_backoff, socket_connection_setup_timeout, socket_connection_setup_timeout_max,
-         api_version_request_timeout);
+         api_version_request_timeout, metadata_recovery_strategy);
   bool operator==(const ConsumerConfig&) const = default;
 
   // A group without an id comes from a recording or from pins. Its commits are answered, but not stored.

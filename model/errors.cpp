@@ -17,6 +17,7 @@ std::string_view name_of(ErrorCode error) {
     CASE(request_timed_out);
     CASE(broker_not_available);
     CASE(replica_not_available);
+    CASE(message_too_large);
     CASE(stale_controller_epoch);
     CASE(network_exception);
     CASE(coordinator_not_available);

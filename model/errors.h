@@ -16,6 +16,7 @@ enum class ErrorCode : std::int16_t {
   request_timed_out = 7,
   broker_not_available = 8,
   replica_not_available = 9,
+  message_too_large = 10,
   stale_controller_epoch = 11,
   network_exception = 13,
   coordinator_not_available = 15,

@@ -21,7 +21,7 @@ with_rules = files(
   'client/commits.cpp',
   'client/consumer.cpp',
   'client/group.cpp',
-  'client/librdkafka.cpp',
+  'client/libraries.cpp',
   'client/outcomes.cpp',
   'client/partitioner.cpp',
   'client/positions.cpp',

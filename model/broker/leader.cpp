@@ -5,6 +5,7 @@
 
 #include "model/broker/broker.h"
 #include "model/broker/disk.h"
+#include "model/data/sizes.h"
 #include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
@@ -136,6 +137,8 @@ Appended append_as_leader(const Context& context, Broker& broker, const ProduceD
   const PartitionId p = data.partition;
   Appended appended{{p, true, check_write(context, broker, p, acks)}};
   ParkedProduce::Wait& wait = appended.wait;
+  if (wait.error == ErrorCode::none && is_too_large(context.config, broker.id, p, data.batch.producer))
+    wait.error = ErrorCode::message_too_large;
   if (wait.error != ErrorCode::none) return appended;
   Log& log = broker.log(p);
   const Admission admission = admit(context.rules, log, data.batch);

@@ -99,6 +99,14 @@ ProducerBatch take_first(Client& client, ProducerPartition& partition) {
   return partition.accumulated.take(&batch);
 }
 
+bool has_too_many_in_flight(const Client& client, PartitionId partition) {
+  if (!client.config.enable_idempotence || client.library().records_in_flight == 0) return false;
+  std::int32_t records = 0;
+  for_each_batch_in_flight(
+      client.memory, [&](const ProducerBatch& batch) { records += batch.partition == partition ? batch.count : 0; });
+  return records >= client.library().records_in_flight;
+}
+
 }  // namespace
 
 bool append(Client& client, PartitionId partition, std::int32_t value) {
@@ -164,6 +172,13 @@ SmallVec<ProducerBatch, 1> drain(Client& client, NodeId broker) {
     if (partition.leader != broker || partition.accumulated.empty()) continue;
     const ProducerBatch& first = partition.accumulated.front();
     if (first.retry_slot >= 0 || is_muted(client, first.partition)) continue;
+    if (client.library().sends_one_partition) {
+      if (first.lingering || waits_for_sequences(client, first) || has_too_many_in_flight(client, first.partition))
+        continue;
+      turn = static_cast<std::int32_t>(place_in(led, number) + 1);
+      drained.push_back(take_first(client, partition));
+      return drained;
+    }
     if (waits_for_sequences(client, first)) {
       last = place_in(led, number);
       break;
@@ -191,7 +206,8 @@ void queue_again(Client& client, ProducerBatch batch) {
   auto& queue = state_of(client, batch.partition).accumulated;
   std::size_t at = 0;
   while (at != queue.size() && queue[at].first_sequence >= 0 && queue[at].first_sequence < batch.first_sequence) ++at;
-  while (!client.is_java() && at != queue.size() && queue[at].attempts > 0 && queue[at].first_value < batch.first_value)
+  while (client.library().retries_keep_order && at != queue.size() && queue[at].attempts > 0 &&
+         queue[at].first_value < batch.first_value)
     ++at;
   queue.insert(at, batch);
   note_busy(client, batch.partition);

@@ -18,7 +18,7 @@ struct Client {
   NodeId id;
   ProducerMemory& memory;
   RecordNumbers& numbers;
-  bool is_java() const { return config.library == Library::java; }
+  const LibraryRules& library() const { return library_rules(config.library); }
 };
 
 // The number of a partition within its topic.

@@ -119,7 +119,7 @@ void send_fetches(Reader& reader) {
     is_fetching.push_back(has_in_flight(link, ConsumerRequest::Kind::fetch));
   for (std::size_t i = 0; i < memory.partitions.size(); ++i) {
     ConsumerPartition& partition = memory.partitions[i];
-    if (partition.state != PositionState::fetching || (partition.waits && reader.config.library != Library::java))
+    if (partition.state != PositionState::fetching || (partition.waits && reader.library().backs_off_after_fetch_error))
       continue;
     const PartitionId id = reader.context.config.partition_of(reader.config.topic, static_cast<std::int32_t>(i));
     if (partition.leader == kNoNode) {
@@ -363,8 +363,10 @@ void close_timed_out_links(Reader& reader) {
   if (!reader.context.rules.requests_time_out) return;
   const auto check = [&](ConsumerLink& link) {
     if (link.state != LinkState::open || link.in_flight.empty()) return;
-    const Instant sent = link.in_flight.front().sent;
-    if (reader.context.clock.has_elapsed(sent, reader.config.request_timeout)) close_link(reader, link);
+    const ConsumerRequest& oldest = link.in_flight.front();
+    const bool is_extended = oldest.kind == ConsumerRequest::Kind::fetch && reader.library().fetch_wait_extends_timeout;
+    const Duration limit = reader.config.request_timeout + (is_extended ? reader.config.fetch_max_wait : Duration{});
+    if (reader.context.clock.has_elapsed(oldest.sent, limit)) close_link(reader, link);
   };
   for (ConsumerLink& link : reader.memory.links) check(link);
   check(reader.memory.group.link);
@@ -419,8 +421,7 @@ void step(const Context& context, Consumer& consumer, const Input& input) {
   const bool waits = std::any_of(consumer.memory.links.begin(), consumer.memory.links.end(),
                                  [](const ConsumerLink& link) { return !link.in_flight.empty(); });
   if (!waits && consumer.memory.group.link.in_flight.empty()) return;
-  context.arm(kPoll, reader.config.library == Library::java ? reader.config.request_timeout + milliseconds(1)
-                                                            : librdkafka::kTimeoutScan);
+  context.arm(kPoll, timeout_check(reader.library(), reader.config.request_timeout));
 }
 
 }  // namespace model

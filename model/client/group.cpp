@@ -115,7 +115,7 @@ OffsetCommitRequest next_commit(Reader& reader) {
   std::vector<CommittedPosition> positions;
   for (const ConsumerPartition& partition : reader.memory.partitions) {
     // librdkafka stores an offset only for a record that the application has got.
-    const bool has_none = reader.config.library == Library::librdkafka && partition.position_epoch == kNoEpoch;
+    const bool has_none = reader.library().commits_only_read_offsets && partition.position_epoch == kNoEpoch;
     positions.push_back(has_none ? reader.commits.at(reader.memory.group.acknowledged, positions.size())
                                  : CommittedPosition{partition.position, partition.position_epoch});
   }
@@ -134,7 +134,7 @@ void on_group_timer(Reader& reader, TimerKey key) {
   GroupMember& group = reader.memory.group;
   if (key == kCoordinatorRetry) group.waits = false;
   if (key.kind != TimerKind::auto_commit || reader.memory.failed) return;
-  if (reader.config.library == Library::librdkafka && reader.config.auto_commit_interval == Duration{}) return;
+  if (reader.library().zero_interval_stops_commits && reader.config.auto_commit_interval == Duration{}) return;
   group.commits = !group.needs_offsets;
   reader.context.arm(key, std::max(reader.config.auto_commit_interval, kPollLoop));
 }

@@ -10,7 +10,7 @@
 
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
-#include "model/client/librdkafka.h"
+#include "model/client/libraries.h"
 #include "model/client/reports.h"
 #include "model/data/backoff.h"
 #include "model/ids.h"
@@ -42,7 +42,7 @@ struct Network {
   Duration reconnect_backoff, reconnect_backoff_max, request_timeout;
   bool connects_time_out;      // as in Rules
   std::uint32_t& connections;  // counts the connections to all brokers, so that no number is used twice
-  Library library = Library::java;
+  const LibraryRules& library;
   Duration setup_timeout, setup_timeout_max, api_versions_timeout;
 };
 // `Client` is a producer or a consumer, with its context, config and memory.
@@ -56,7 +56,7 @@ Network network_of(Client& client) {
           config.request_timeout,
           client.context.rules.connects_time_out,
           client.memory.connections,
-          config.library,
+          client.library(),
           config.socket_connection_setup_timeout,
           config.socket_connection_setup_timeout_max,
           config.api_version_request_timeout};
@@ -64,9 +64,8 @@ Network network_of(Client& client) {
 
 inline Limit request_limit(const Network& network) {
   const bool writes = network.context.config.is_producer(network.self);
-  if (network.library == Library::librdkafka)
-    return limit_of(writes ? "socket.timeout.ms" : "consumer.socket.timeout.ms", network.request_timeout);
-  return limit_of(writes ? "producer.request.timeout.ms" : "consumer.request.timeout.ms", network.request_timeout);
+  return limit_of(writes ? network.library.producer_timeout_key : network.library.consumer_timeout_key,
+                  network.request_timeout);
 }
 
 template <typename Link>
@@ -124,7 +123,7 @@ void connect(const Network& network, Link& link) {
   if (!network.connects_time_out) {
     timeout = {kConnectTimeout, kConnectTimeout};
     limit = {};
-  } else if (network.library == Library::java) {
+  } else if (network.library.setup_timeout_grows) {
     timeout = backoff(network.setup_timeout, network.setup_timeout_max, link.failed_connects);
     if (timeout.longest >= network.setup_timeout_max)
       limit = limit_of("socket.connection.setup.timeout.max.ms", network.setup_timeout_max);
@@ -149,14 +148,14 @@ bool gives_up_attempt(const Network& network, Link& link) {
 template <typename Link>
 void check_api_versions(const Network& network, Link& link) {
   if (link.state != LinkState::connecting) return;
-  const bool is_java = network.library == Library::java;
+  const bool is_usual = !network.library.has_handshake_timeout;
   enter_state(
       network, link, LinkState::checking_api_versions,
-      is_java ? request_limit(network) : limit_of("api.version.request.timeout.ms", network.api_versions_timeout));
+      is_usual ? request_limit(network) : limit_of("api.version.request.timeout.ms", network.api_versions_timeout));
   link.failed_connects = 0;
   network.context.send(connection_of(network.self, link), ApiVersionsRequest{});
   network.context.arm(timer_of(TimerKind::client_connect_timeout, link),
-                      is_java ? network.request_timeout : network.api_versions_timeout);
+                      is_usual ? network.request_timeout : network.api_versions_timeout);
 }
 
 // The kernel of a paused machine still opens connections. So the reconnect back-off begins anew only when the broker

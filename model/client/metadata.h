@@ -32,7 +32,7 @@ template <typename Client>
 void maybe_bootstrap_anew(Client& client) {
   auto& memory = client.memory;
   if (can_use_any(memory.links, memory.brokers)) return;
-  if (client.context.rules.clients_bootstrap_anew) return memory.brokers.clear();
+  if (client.config.metadata_recovery_strategy == RecoveryStrategy::rebootstrap) return memory.brokers.clear();
   enters_gap(client.context, gap_of(GapId::no_rebootstrap));
 }
 
@@ -71,10 +71,8 @@ void take_partition(Client& client, const MetadataPartition& entry, OnNewLeader&
 template <typename Client, typename OnFirst, typename OnNewLeader>
 void take_metadata(Client& client, const MetadataResponse& answer, OnFirst on_first, OnNewLeader on_new_leader) {
   auto& memory = client.memory;
-  const bool is_java = client.config.library == Library::java;
-  report(client.context, MetadataReceived{answer.brokers, limit_of(is_java ? "metadata.max.age.ms"
-                                                                           : "topic.metadata.refresh.interval.ms",
-                                                                   client.config.metadata_max_age)});
+  report(client.context,
+         MetadataReceived{answer.brokers, limit_of(client.library().metadata_age_key, client.config.metadata_max_age)});
   const auto await_next = [&] {
     arm_metadata_backoff(client);
     client.context.arm(kMetadataAge, client.config.metadata_max_age);

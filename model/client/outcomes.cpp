@@ -60,6 +60,15 @@ bool may_try_again(const Client& client, const ProducerBatch& batch) {
   return !client.context.rules.batches_have_delivery_timeout || !is_too_old(client, batch);
 }
 
+// Only reports read this limit, so the client may look at the brokers' configuration.
+Limit size_limit(const Client& client, PartitionId partition) {
+  const ClusterConfig& config = client.context.config;
+  if (const std::int64_t own = config.topic_of(partition).max_message_bytes; own != kInherited)
+    return {"max.message.bytes", own};
+  const NodeId leader = state_of(client, partition).leader;
+  return leader == kNoNode ? Limit{} : Limit{"broker.message.max.bytes", config.broker(leader).message_max_bytes};
+}
+
 void tell_failure(Client& client, const ProducerBatch& batch, ErrorCode error, Limit limit = {}) {
   report(client.context, GaveUp{batch.partition, batch.count, error, limit});
   client.memory.done_records += batch.count;
@@ -138,7 +147,7 @@ bool expire_in_flight(Client& client, PartitionId partition) {
 Limit delivery_limit(const Client& client) {
   if (!client.context.rules.batches_have_delivery_timeout)
     return limit_of("producer.request.timeout.ms", client.config.request_timeout);
-  return limit_of(client.is_java() ? "delivery.timeout.ms" : "message.timeout.ms", client.config.delivery_timeout);
+  return limit_of(client.library().delivery_timeout_key, client.config.delivery_timeout);
 }
 
 bool is_retriable(ErrorCode error) {
@@ -157,7 +166,7 @@ void complete(Client& client, ProducerBatch batch, ErrorCode error, Offset base_
   }
   batch.maybe_appended |= may_have_appended(client.config, error);
   if (means_stale_metadata(error)) client.memory.metadata_needed = true;
-  if (!client.is_java() && error == ErrorCode::not_leader_or_follower) ++batch.free_attempts;
+  if (!client.library().leader_change_costs_retry && error == ErrorCode::not_leader_or_follower) ++batch.free_attempts;
   const bool has_retries = batch.attempts - batch.free_attempts < client.config.retries;
   const Recovery recovery = may_try_again(client, batch) ? recovery_of(client, batch, error) : Recovery::fail;
   if (recovery == Recovery::retry) {
@@ -171,6 +180,7 @@ void complete(Client& client, ProducerBatch batch, ErrorCode error, Offset base_
   Limit limit;
   if (!may_try_again(client, batch))
     limit = has_retries ? delivery_limit(client) : Limit{"retries", client.config.retries};
+  if (error == ErrorCode::message_too_large) limit = size_limit(client, batch.partition);
   tell_failure(client, batch, has_gap ? ErrorCode::out_of_order_sequence_number : error, limit);
   // Once its retries are used up, an earlier attempt may have been appended. So the sequences stay as they are, and the
   // leader misses them if none was (Sender.completeBatch).

@@ -89,7 +89,9 @@ void choose_by_queues(Client& client) {
 // rd_kafka_msg_sticky_partition
 [[gnu::noinline]] bool hand_over_by_time(Client& client, std::int32_t value) {
   ProducerMemory& memory = client.memory;
-  if (memory.chosen < 0 || client.context.clock.has_elapsed(memory.chosen_at, librdkafka::kStickyTime)) {
+  if (client.config.key_hash >= KeyHash::murmur2) {
+    memory.chosen = partition_for_key(client.config.key_hash, "", static_cast<std::int32_t>(memory.partitions.size()));
+  } else if (memory.chosen < 0 || client.context.clock.has_elapsed(memory.chosen_at, client.config.linger * 2)) {
     memory.chosen = draw(client, candidates(client));
     memory.chosen_at = client.context.clock.now();
   }
@@ -146,7 +148,7 @@ bool hand_over(Client& client) {
   const std::int32_t value = client.memory.next_value;
   client.memory.next_value += next_burst(client);
   if (tied) return append(client, partition_at(client, *tied), value);
-  if (!client.is_java()) return hand_over_by_time(client, value);
+  if (client.library().partitioner_sticks_by_time) return hand_over_by_time(client, value);
   switch (client.context.rules.partitioner) {
     case Partitioner::in_turn:
       return hand_over_in_turn(client, value);

@@ -56,7 +56,7 @@ void look_for_leader(Reader& reader, ConsumerPartition& partition, PartitionId i
 
 // FetchCollector.handleInitializeErrors.
 void take_fetch_error(Reader& reader, ConsumerPartition& partition, PartitionId id, ErrorCode error) {
-  if (reader.config.library == Library::librdkafka) {
+  if (reader.library().backs_off_after_fetch_error) {
     partition.waits = true;
     reader.context.arm(of_partition(reader, TimerKind::position_retry, id), reader.config.fetch_error_backoff);
   }
@@ -147,8 +147,7 @@ void take_fetched(Reader& reader, NodeId from, const FetchPartition& asked, cons
   // The answer is ignored if the position has moved since the fetch (FetchCollector.initialize).
   const bool is_there = partition.position == asked.fetch_offset || !reader.context.rules.consumers_check_fetch_offset;
   if (partition.state != PositionState::fetching || !is_there) return;
-  // librdkafka also discards the answer of a broker that no longer serves it (rd_kafka_fetch_reply_handle_partition).
-  if (reader.config.library == Library::librdkafka && from != partition.position_leader && from != partition.preferred)
+  if (reader.library().drops_answer_of_old_replica && from != partition.position_leader && from != partition.preferred)
     return;
   if (data.error != ErrorCode::none) return take_fetch_error(reader, partition, asked.partition, data.error);
   if (data.preferred_read_replica != kNoNode) {

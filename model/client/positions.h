@@ -17,6 +17,7 @@ struct Reader {
   bool has_changed_all = true;
   SmallVec<PartitionId, 2> changed{};
   bool has_ended_fetch = false;
+  const LibraryRules& library() const { return library_rules(config.library); }
 };
 
 ConsumerPartition& partition_of(Reader& reader, PartitionId id);  // of its topic; it must have metadata

@@ -55,7 +55,7 @@ bool send_batches(Client& client, ProducerLink& link) {
   if (batches.empty()) return false;
   ProduceRequest body;
   body.acks = client.config.acks;
-  body.timeout = client.is_java() ? client.config.request_timeout : client.config.ack_timeout;
+  body.timeout = client.library().has_ack_timeout ? client.config.ack_timeout : client.config.request_timeout;
   for (const ProducerBatch& batch : batches) {
     ProduceData& data = body.partitions.emplace_back();
     data.partition = batch.partition;
@@ -89,7 +89,7 @@ bool send_batches(Client& client, ProducerLink& link) {
 }
 
 ProducerLink* least_loaded(Client& client) {
-  if (!client.is_java()) connect_to_untried_broker(client);
+  if (client.library().prefers_untried_brokers) connect_to_untried_broker(client);
   return least_loaded(network_of(client), client.memory.links, client.memory.brokers,
                       [&](const ProducerLink& link) { return has_room(client, link); });
 }
@@ -124,6 +124,19 @@ bool has_buffer(const Client& client) {
                               client.config.buffer_memory;
 }
 
+// send() fails for the next records.
+[[gnu::noinline]] void refuse_burst(Client& client, ErrorCode error, Limit limit, bool has_blocked) {
+  ProducerMemory& memory = client.memory;
+  const std::int32_t count = next_burst(client);
+  const PartitionId partition =
+      client.context.config.partition_of(client.config.topic, tied_partition(client).value_or(0));
+  client.context.tell(RecordsFailed{partition, memory.next_value, count, error, false,
+                                    number_records(client, partition, memory.next_value, count)});
+  report(client.context, GaveUp{partition, count, error, limit, has_blocked});
+  memory.next_value += count;
+  memory.done_records += count;
+}
+
 // send() blocks until the producer knows the partitions of its topic, and while buffer.memory is full. Then the records
 // that have become due meanwhile follow at once. Returns whether they wake the sending thread.
 inline bool hand_over_due_records(Client& client) {
@@ -131,6 +144,12 @@ inline bool hand_over_due_records(Client& client) {
   if (memory.partitions.empty()) return true;
   bool wakes = false;
   while (memory.next_value < memory.due_records) {
+    if (record_bytes(client.context.config, client.config) + kBatchHeaderBytes > client.config.max_request_size)
+        [[unlikely]] {
+      refuse_burst(client, ErrorCode::message_too_large,
+                   {client.library().record_size_key, client.config.max_request_size}, false);
+      continue;
+    }
     if (!has_buffer(client)) [[unlikely]] {
       if (std::exchange(memory.buffer_is_full, true)) break;
       report(client.context, BufferFull{});
@@ -216,7 +235,7 @@ void start(Client& client) {
   if (memory.next_value >= config.count) return;
   memory.metadata_needed = true;
   if (make_due(client)) client.context.arm(kPace, config.pause_before(memory.due_records));
-  client.context.arm(kBlocked, client.is_java() ? client.config.max_block : client.config.delivery_timeout);
+  client.context.arm(kBlocked, client.library().send_blocks ? client.config.max_block : client.config.delivery_timeout);
 }
 
 // The connection is gone, whichever side closed it. The outcome of its requests is unknown.
@@ -329,23 +348,17 @@ void disconnected(Client& client, const Disconnected& input) {
 void fail_blocked_record(Client& client) {
   ProducerMemory& memory = client.memory;
   if (memory.next_value >= memory.due_records) return;
-  const std::int32_t count = next_burst(client);
-  const std::int32_t number = tied_partition(client).value_or(0);
-  const PartitionId partition = client.context.config.partition_of(client.config.topic, number);
   // Without metadata, librdkafka queues the records, so they expire at the pace at which they were sent.
-  const bool is_queued = !client.is_java() && memory.partitions.empty();
-  Limit limit = client.is_java() ? limit_of("max.block.ms", client.config.max_block) : delivery_limit(client);
-  if (!client.is_java() && !is_queued) {
+  const bool is_queued = !client.library().send_blocks && memory.partitions.empty();
+  Limit limit =
+      client.library().send_blocks ? limit_of("max.block.ms", client.config.max_block) : delivery_limit(client);
+  if (!client.library().send_blocks && !is_queued) {
     const std::int32_t most = client.config.buffer_records;
     limit = most > 0 && memory.next_value - memory.done_records >= most
                 ? Limit{"queue.buffering.max.messages", most}
                 : Limit{"queue.buffering.max.kbytes", client.config.buffer_memory / 1'024};
   }
-  client.context.tell(RecordsFailed{partition, memory.next_value, count, ErrorCode::request_timed_out, false,
-                                    number_records(client, partition, memory.next_value, count)});
-  report(client.context, GaveUp{partition, count, ErrorCode::request_timed_out, limit, client.is_java()});
-  memory.next_value += count;
-  memory.done_records += count;
+  refuse_burst(client, ErrorCode::request_timed_out, limit, client.library().send_blocks);
   memory.buffer_is_full = false;
   if (memory.next_value >= client.config.count) return;
   client.context.arm(kBlocked, is_queued ? client.config.pause_before(memory.next_value) : client.config.max_block);
@@ -358,12 +371,11 @@ void close_timed_out_links(Client& client) {
   for (ProducerLink& link : client.memory.links) {
     if (link.in_flight.empty()) continue;
     const ProducerRequest& oldest = link.in_flight.front();
-    const bool has_expired = !client.is_java() && !oldest.expired.empty();
+    const bool has_expired = client.library().expiry_closes_connection && !oldest.expired.empty();
     if (!has_expired && !client.context.clock.has_elapsed(oldest.sent, client.config.request_timeout)) continue;
     close_link(client, link, client.context.rules.error_of_timed_out_request,
                has_expired ? delivery_limit(client) : request_limit(network_of(client)));
-    // librdkafka counts its back-off from the last attempt, so it reconnects before it turns to another broker.
-    if (client.is_java()) continue;
+    if (!client.library().reconnects_at_timeout) continue;
     client.context.disarm(timer_of(TimerKind::client_backoff, link));
     connect(network_of(client), link);
   }
@@ -423,10 +435,9 @@ bool sleeps_through(Client& client, const TimerKey& key) {
     hand_over_due_records(client);
     run_sender(client);
   }
-  if (!client.is_java()) client.memory.oversleeps = false;
+  if (client.library().timeout_scan > Duration{}) client.memory.oversleeps = false;
   if (has_requests_in_flight(client))
-    return context.arm(kSenderPoll,
-                       client.is_java() ? client.config.request_timeout + milliseconds(1) : librdkafka::kTimeoutScan);
+    return context.arm(kSenderPoll, timeout_check(client.library(), client.config.request_timeout));
   // No sleep is longer (NetworkClient.poll).
   const auto has_batches = [](const ProducerPartition& partition) { return !partition.accumulated.empty(); };
   if (client.memory.oversleeps && has_any(client.memory.partitions, has_batches))

@@ -206,7 +206,7 @@ Recovery recovery_of(Client& client, ProducerBatch& batch, ErrorCode error) {
   if (error == ErrorCode::out_of_order_sequence_number) {
     // If it is not the next one, an earlier batch has failed too and will be sent again first.
     if (waits_for_another) return Recovery::retry;
-    if (!client.is_java() && !partition.unresolved && !partition.wants_producer_epoch &&
+    if (client.library().sequence_gap_is_fatal && !partition.unresolved && !partition.wants_producer_epoch &&
         is_of_present_epoch(client, batch)) {
       client.memory.has_fatal_error = true;
       client.context.tell(ProducerFailed{batch.partition});

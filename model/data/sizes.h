@@ -24,6 +24,13 @@ inline std::int64_t record_bytes(const ClusterConfig& config, PartitionId p, Nod
   const std::int32_t of_topic = config.topic_of(p).record_bytes;
   return of_topic > 0 ? of_topic : config.record_bytes;
 }
+// Whether the broker refuses every record of that producer (UnifiedLog.analyzeAndValidateRecords). Kafka limits the
+// batch, but the Java client splits a refused batch, so the size of one record decides.
+inline bool is_too_large(const ClusterConfig& config, NodeId broker, PartitionId p, NodeId producer) {
+  const std::int64_t own = config.topic_of(p).max_message_bytes;
+  return record_bytes(config, p, producer) + kBatchHeaderBytes >
+         (own == kInherited ? config.broker(broker).message_max_bytes : own);
+}
 // Counts the records at and beyond `from`, and the headers of their batches.
 std::int64_t bytes_of(const ClusterConfig& config, PartitionId p, std::span<const Batch> batches, Offset from = 0);
 

@@ -20,6 +20,8 @@ constexpr auto kCountedWithoutRecords =
 // Settings that came with a change.
 constexpr auto kRetryKeys =
     std::to_array<std::string_view>({"producer.retry.backoff.max.ms", "consumer.retry.backoff.max.ms"});
+constexpr auto kRecoveryKeys =
+    std::to_array<std::string_view>({"producer.metadata.recovery.strategy", "consumer.metadata.recovery.strategy"});
 constexpr auto kSnapshotKeys = std::to_array<std::string_view>({"metadata.log.max.snapshot.interval.ms"});
 constexpr auto kElrKeys = std::to_array<std::string_view>({"eligible.leader.replicas.version"});
 constexpr auto kVoterKeys = std::to_array<std::string_view>({"kraft.version"});
@@ -231,6 +233,14 @@ constexpr auto kSince3 = std::to_array<Change>({
      .undo = [](Profile& p) { p.rules.kraft.repeated_registration = RepeatedRegistration::begins_anew; },
      .has_scenario = false},
     {.since = {"3.8.0"},
+     .id = "KAFKA-8206",
+     .what = "A client can be told to return to its bootstrap servers, with metadata.recovery.strategy=rebootstrap.",
+     .gate = Gate::client,
+     .undo = [](Profile&) {},
+     .keys = kRecoveryKeys,
+     .has_scenario = false,
+     .is_check = true},
+    {.since = {"3.8.0"},
      .id = "KAFKA-15665",
      .what = "A reassignment ends only when all of its target replicas are in the ISR, not just the new ones.",
      .modes = Modes::kraft,
@@ -306,7 +316,10 @@ constexpr auto kSince4 = std::to_array<Change>({
      .id = "KIP-899",
      .what = "A client that can reach no broker that it knows asks its bootstrap servers again.",
      .gate = Gate::client,
-     .undo = [](Profile& p) { p.rules.clients_bootstrap_anew = false; }},
+     .undo =
+         [](Profile& p) {
+           p.producer.metadata_recovery_strategy = p.consumer.metadata_recovery_strategy = RecoveryStrategy::none;
+         }},
     {.since = {"4.0.0"},
      .id = "KIP-966",
      .what =

@@ -216,6 +216,11 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .gate = Gate::client,
      .undo = [](Profile& p) { p.rules.partitioner = Partitioner::in_turn; }},
     {.since = {"2.5.0"},
+     .id = "KAFKA-4203",
+     .what = "message.max.bytes is 1,048,588 instead of 1,000,012, so a broker accepts what a default producer sends.",
+     .undo = [](Profile& p) { p.broker.message_max_bytes = 1'000'012; },
+     .has_scenario = false},
+    {.since = {"2.5.0"},
      .id = "KAFKA-8710",
      .what = "A leader accepts any first sequence from a producer that has no batch in its log. Before, it accepted "
              "only sequence 0, so a producer's second batch could not overtake the first.",

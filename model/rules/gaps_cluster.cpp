@@ -162,13 +162,11 @@ Gap no_rebootstrap_gap() {
       .id = GapId::no_rebootstrap,
       .name = "gap-no-rebootstrap",
       .kind = GapKind::by_design,
-      .is_present = [](const Rules& rules) { return !rules.clients_bootstrap_anew; },
       .what = "Every broker in a client's metadata is down, and the client does not return to its bootstrap servers.",
-      .harm = "The client waits until one of those brokers returns.",
+      .harm = "The client waits until one of those brokers returns, unless metadata.recovery.strategy=rebootstrap.",
       .evidence = "NetworkClient.DefaultMetadataUpdater, KIP-899",
       .scope = GapScope::node,
       .suspends = {"writes-answered", "reads-progress"},
-      .repair = [](Rules& rules) { rules.clients_bootstrap_anew = true; },
       .nearby_defect = "metadata-keeps-old-leader-epoch"};
 }
 

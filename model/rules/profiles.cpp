@@ -14,6 +14,8 @@ constexpr std::string_view kFirstWithKraft = "3.3.0", kFirstWithoutZooKeeper = "
 Profile newest() {
   Profile profile;
   profile.rules = newest_rules();
+  profile.producer.metadata_recovery_strategy = profile.consumer.metadata_recovery_strategy =
+      RecoveryStrategy::rebootstrap;
   profile.producer.linger = milliseconds(5);
   profile.quorum.eligible_leader_replicas_version = 1;
   return profile;

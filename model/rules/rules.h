@@ -190,7 +190,6 @@ struct Rules {
   bool requests_time_out = true;    // request.timeout.ms
   bool deliveries_time_out = true;  // delivery.timeout.ms
   bool retries_keep_sequence = true;
-  bool clients_bootstrap_anew = true;                // KIP-899: when they cannot reach any broker that they know
   bool leaderless_partitions_renew_metadata = true;  // KAFKA-7831: at once; false: when there is a batch for one
   bool metadata_backoff_grows = true;                // KIP-580: while the answers bring nothing new
   Partitioner partitioner = Partitioner::by_bytes;

@@ -160,9 +160,9 @@ void add_data(std::vector<TableRow>& rows) {
                   "with one key. Only the bytes of records count against buffer.memory.",
                   "It has the latencies of large batches. It has one connection to each broker, so write one producer "
                   "for each application."});
-  rows.push_back({"record-size",
-                  "A record of any size is accepted; max.request.size and message.max.bytes have no effect.",
-                  "With their defaults, a real producer and a real broker refuse a record of more than about 1 MB."});
+  rows.push_back({"record-size", "The size limits apply to one uncompressed record and the header of its batch.",
+                  "A real broker also refuses a batch of several records above its limit, and librdkafka does not "
+                  "split that batch."});
   rows.push_back({"held-records", "No producer has written the records that a partition \"holds\".",
                   "If they are lost, log_lost reports the loss and record_lost does not."});
   rows.push_back({"throttles",
@@ -200,8 +200,8 @@ void add_disks_and_clients(std::vector<TableRow>& rows) {
   rows.push_back({"librdkafka",
                   "The client has librdkafka 2's keys, defaults, timeouts and retries, and otherwise the rules of the "
                   "newest Java client. Its fatal errors, full queue and partitioners were not rehearsed.",
-                  "It may ask another broker for metadata than the real library does. Only consistent_random and "
-                  "murmur2_random are modelled."});
+                  "It may ask another broker for metadata than the real library does. The partitioner random is not "
+                  "modelled, and linger.ms is rounded up to whole milliseconds."});
 }
 
 void add_cluster(std::vector<TableRow>& rows) {

@@ -108,19 +108,10 @@ bool disturbs_group(const sim::Plan& plan, const sim::Outcome& outcome) {
   return false;
 }
 
-bool sends_oversized_records(const sim::Plan& plan, const sim::Outcome&) {
-  return std::ranges::any_of(plan.config.producers, [&](const model::ProducerConfig& producer) {
-    const std::int64_t limit = producer.library == model::Library::java ? 1 << 20 : 1'000'000;
-    return model::record_bytes(plan.config, producer) + model::kBatchHeaderBytes > limit;
-  });
-}
-
 constexpr auto kModelLimits = std::to_array<ModelLimit>({
     {"flush-settings", "A flush takes no time here, so its cost is missing.", forces_flushes},
     {"tcp-window", "No TCP window slows a long link here, so a real one may carry less.", fills_tcp_window},
     {"consumers", "Consumers use assign(). One that subscribes may wait much longer.", disturbs_group},
-    {"record-size", "Kafka refuses records above max.request.size or message.max.bytes (1 MB by default).",
-     sends_oversized_records},
 });
 
 }  // namespace

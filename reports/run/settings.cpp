@@ -8,7 +8,7 @@
 #include <type_traits>
 #include <utility>
 
-#include "model/client/librdkafka.h"
+#include "model/client/libraries.h"
 #include "model/data/sizes.h"
 #include "model/rules/rules.h"
 #include "reports/text/words.h"
@@ -31,7 +31,8 @@ std::string value_text(std::string_view field, model::Duration d) {
 }
 std::string value_text(std::string_view, bool truth) { return truth ? "true" : "false"; }
 std::string value_text(std::string_view field, std::integral auto number) {
-  return field.find("flush") != std::string_view::npos && std::cmp_less(number, 0) ? "not set" : std::to_string(number);
+  const bool may_inherit = field.find("flush") != std::string_view::npos || field == "max_message_bytes";
+  return may_inherit && std::cmp_less(number, 0) ? "not set" : std::to_string(number);
 }
 std::string value_text(std::string_view, model::Acks acks) {
   return acks == model::Acks::all ? "all" : std::to_string(static_cast<int>(acks));
@@ -43,6 +44,10 @@ std::string value_text(std::string_view, model::ReplicaSelector selector) {
 std::string value_text(std::string_view, model::OffsetReset reset) {
   if (reset == model::OffsetReset::none) return "none";
   return reset == model::OffsetReset::earliest ? "earliest" : "latest";
+}
+
+std::string value_text(std::string_view, model::RecoveryStrategy strategy) {
+  return strategy == model::RecoveryStrategy::none ? "none" : "rebootstrap";
 }
 
 // False for members of the model that are no settings of Kafka or its Java clients.
@@ -75,6 +80,7 @@ std::vector<Setting> librdkafka_rows(std::vector<Setting> rows, const std::vecto
   for (Setting& row : rows) {
     if (row.key == "request.timeout.ms") row.key = "socket.timeout.ms";
     if (row.key == "metadata.max.age.ms") row.key = "topic.metadata.refresh.interval.ms";
+    if (row.key == "max.request.size") row.key = "message.max.bytes";
     if (row.key == "fetch.max.wait.ms") row.key = "fetch.wait.max.ms";
   }
   rows.insert(rows.end(), own.begin(), own.end());
@@ -157,7 +163,7 @@ std::vector<Setting> settings_of(const model::ProducerConfig& producer) {
        {"api.version.request.timeout.ms", value_text("", producer.api_version_request_timeout)},
        {"queue.buffering.max.messages", std::to_string(producer.buffer_records)},
        {"queue.buffering.max.kbytes", std::to_string(producer.buffer_memory / 1'024)},
-       {"partitioner", producer.key_hash == model::KeyHash::crc32 ? "consistent_random" : "murmur2_random"}});
+       {"partitioner", std::string(model::kKeyHashNames.at(static_cast<std::size_t>(producer.key_hash)))}});
 }
 std::vector<Setting> settings_of(const model::ConsumerConfig& consumer) {
   std::vector<Setting> rows = rows_of(consumer);
@@ -176,7 +182,8 @@ std::vector<Setting> settings_of(const model::TopicConfig& topic) {
           {"leader.replication.throttled.replicas", list(topic.leader_replication_throttled_replicas)},
           {"follower.replication.throttled.replicas", list(topic.follower_replication_throttled_replicas)},
           {"flush.messages", value_text("flush_messages", topic.flush_messages)},
-          {"flush.ms", value_text("flush_ms", topic.flush_ms)}};
+          {"flush.ms", value_text("flush_ms", topic.flush_ms)},
+          {"max.message.bytes", value_text("max_message_bytes", topic.max_message_bytes)}};
 }
 
 std::vector<std::string> changed_settings(const sim::Plan& plan) {

@@ -204,13 +204,9 @@ Complaint apply(const Setting<Owner>& row, std::string_view text, Owner& owner) 
   std::int64_t value = 0;
   Complaint complaint = read_value(row, text, value);
   if (complaint.message.empty()) row.set(owner, value);
-  if constexpr (requires { owner.library; }) {
-    // Stored scenarios may give these keys any value, because older releases of Fencepost did not read them.
-    const bool was_ignored = row.key.starts_with(kSetupTimeouts) || row.key == "api.version.request.timeout.ms";
-    if (was_ignored && !complaint.message.empty()) {
-      complaint.is_warning = true;
-      complaint.message += ", so the value is ignored";
-    }
+  if (row.was_ignored && !complaint.message.empty()) {
+    complaint.is_warning = true;
+    complaint.message += ", so the value is ignored";
   }
   return complaint;
 }

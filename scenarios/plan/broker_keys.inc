@@ -182,7 +182,6 @@
 "max.decompressed.message.bytes",
 "max.incremental.fetch.session.cache.slots",
 "max.request.partition.size.limit",
-"message.max.bytes",
 "metadata.log.dir",
 "metadata.log.segment.bytes",
 "metadata.log.segment.min.bytes",

@@ -6,8 +6,7 @@
 #include <map>
 
 #include "model/client/group.h"
-#include "model/client/librdkafka.h"
-#include "model/client/partitioner.h"
+#include "model/client/libraries.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/topics.h"
@@ -83,9 +82,7 @@ bool assign_client_partitions(model::ClusterConfig& config) {
     const auto count = static_cast<std::int32_t>(config.topics[index(producer.topic)].assignment.size());
     producer.partitions.clear();
     for (const std::string& key : producer.keys)
-      producer.partitions.push_back(producer.key_hash == model::KeyHash::crc32
-                                        ? model::librdkafka::partition_for_key(key, count)
-                                        : model::partition_for_key(key, count));
+      producer.partitions.push_back(model::partition_for_key(producer.key_hash, key, count));
   }
   const auto offsets = std::ranges::find(config.topics, model::kOffsetsTopic, &model::TopicConfig::name);
   for (model::ConsumerConfig& consumer : config.consumers) {

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "model/client/librdkafka.h"
+#include "model/client/libraries.h"
 #include "model/rules/changes.h"
 
 namespace scenarios {

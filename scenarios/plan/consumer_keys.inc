@@ -25,7 +25,6 @@
 "max.poll.records",
 "metadata.cluster.check.enable",
 "metadata.recovery.rebootstrap.trigger.ms",
-"metadata.recovery.strategy",
 "metric.reporters",
 "metrics.num.samples",
 "metrics.recording.level",

@@ -4,7 +4,7 @@
 #include <array>
 #include <limits>
 
-#include "model/client/librdkafka.h"
+#include "model/client/libraries.h"
 #include "model/rules/rules.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"

@@ -4,6 +4,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "model/client/libraries.h"
 #include "model/data/sizes.h"
 #include "scenarios/plan/settings.h"
 
@@ -82,6 +83,13 @@ constexpr Setting<Owner> word(std::string_view key, std::span<const std::string_
           words};
 }
 
+template <typename Owner>
+constexpr Setting<Owner> lenient(Setting<Owner> row) {
+  row.was_ignored = true;
+  return row;
+}
+
+constexpr std::string_view kRecoveryStrategies[] = {"none", "rebootstrap"};  // in the order of model::RecoveryStrategy
 // In the order of model::ReplicaSelector. Kafka's default, no class at all, is what the first does.
 constexpr std::string_view kSelectors[] = {"org.apache.kafka.common.replica.LeaderSelector",
                                            "org.apache.kafka.common.replica.RackAwareReplicaSelector"};
@@ -101,6 +109,7 @@ constexpr Setting<B> kBrokerSettings[] = {
     bytes<B, &B::log_flush_interval_messages>("log.flush.interval.messages", 1, model::kNoFlush),
     bytes<B, &B::log_flush_interval_ms>("log.flush.interval.ms", 0, model::kNoFlush),
     bytes<B, &B::log_flush_scheduler_interval_ms>("log.flush.scheduler.interval.ms", 1, model::kNoFlush),
+    lenient(integer<B, &B::message_max_bytes>("message.max.bytes", 0)),
     integer<B, &B::min_insync_replicas>("min.insync.replicas", 1),
     integer<B, &B::num_replica_fetchers>("num.replica.fetchers", 1, 64),
     ms<B, &B::replica_fetch_backoff>("replica.fetch.backoff.ms", 0),
@@ -146,6 +155,7 @@ constexpr Setting<T> kTopicSettings[] = {
     bytes<T, &T::flush_ms>("flush.ms", 0, model::kNoFlush),
     {.key = kThrottledFollowers, .kind = SettingKind::text, .text = &T::follower_replication_throttled_replicas},
     {.key = kThrottledLeaders, .kind = SettingKind::text, .text = &T::leader_replication_throttled_replicas},
+    lenient(bytes<T, &T::max_message_bytes>("max.message.bytes", 0, kInt)),
     integer<T, &T::min_insync_replicas>("min.insync.replicas", 1),
     boolean<T, &T::unclean_leader_election_enable>("unclean.leader.election.enable"),
 };
@@ -189,15 +199,17 @@ constexpr Setting<P> kProducerSettings[] = {
     ms<P, &P::linger>("linger.ms", 0),
     max_block(),
     integer<P, &P::max_in_flight>("max.in.flight.requests.per.connection", 1, 1'000),
+    lenient(integer<P, &P::max_request_size>("max.request.size", 0)),
     ms<P, &P::metadata_max_age>("metadata.max.age.ms", 1),
+    lenient(word<P, &P::metadata_recovery_strategy>("metadata.recovery.strategy", kRecoveryStrategies)),
     ms<P, &P::reconnect_backoff_max>("reconnect.backoff.max.ms", 0),
     ms<P, &P::reconnect_backoff>("reconnect.backoff.ms", 0),
     ms<P, &P::request_timeout>("request.timeout.ms"),
     integer<P, &P::retries>("retries", 0),
     ms<P, &P::retry_backoff_max>("retry.backoff.max.ms", 0),
     ms<P, &P::retry_backoff>("retry.backoff.ms", 0),
-    ms<P, &P::socket_connection_setup_timeout_max>("socket.connection.setup.timeout.max.ms"),
-    ms<P, &P::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms"),
+    lenient(ms<P, &P::socket_connection_setup_timeout_max>("socket.connection.setup.timeout.max.ms")),
+    lenient(ms<P, &P::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms")),
 };
 
 using C = ConsumerConfig;
@@ -211,13 +223,14 @@ constexpr Setting<C> kConsumerSettings[] = {
     {.key = "group.id", .kind = SettingKind::text, .text = &C::group_id},
     integer<C, &C::max_partition_fetch_bytes>("max.partition.fetch.bytes", 1),
     ms<C, &C::metadata_max_age>("metadata.max.age.ms", 1),
+    lenient(word<C, &C::metadata_recovery_strategy>("metadata.recovery.strategy", kRecoveryStrategies)),
     ms<C, &C::reconnect_backoff_max>("reconnect.backoff.max.ms", 0),
     ms<C, &C::reconnect_backoff>("reconnect.backoff.ms", 0),
     ms<C, &C::request_timeout>("request.timeout.ms"),
     ms<C, &C::retry_backoff_max>("retry.backoff.max.ms", 0),
     ms<C, &C::retry_backoff>("retry.backoff.ms", 0),
-    ms<C, &C::socket_connection_setup_timeout_max>("socket.connection.setup.timeout.max.ms"),
-    ms<C, &C::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms"),
+    lenient(ms<C, &C::socket_connection_setup_timeout_max>("socket.connection.setup.timeout.max.ms")),
+    lenient(ms<C, &C::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms")),
 };
 
 // --- librdkafka: each alias has a row ---------------------------------------------------------------
@@ -243,21 +256,22 @@ constexpr Setting<Owner> synonyms(std::string_view key, std::span<const std::str
   return row;
 }
 
-constexpr std::string_view kPartitioners[] = {"murmur2_random", "consistent_random"};  // in the order of model::KeyHash
 constexpr std::string_view kResetSynonyms[] = {"latest",   "earliest", "error", "largest",
                                                "smallest", "none",     "end",   "beginning"};
 
 constexpr Setting<P> kLibrdkafkaProducerSettings[] = {
-    ms<P, &P::api_version_request_timeout>("api.version.request.timeout.ms", 1, 300'000),
+    lenient(ms<P, &P::api_version_request_timeout>("api.version.request.timeout.ms", 1, 300'000)),
     batch_size(),
     limit_ms<P, &P::delivery_timeout>("delivery.timeout.ms", 0, kInt),
     boolean<P, &P::enable_idempotence>("enable.idempotence"),
     ms<P, &P::linger>("linger.ms", 0, 900'000),
     integer<P, &P::max_in_flight>("max.in.flight", 1, 1'000'000),
     integer<P, &P::max_in_flight>("max.in.flight.requests.per.connection", 1, 1'000'000),
+    lenient(integer<P, &P::max_request_size>("message.max.bytes", 1'000, 1'000'000'000)),
     integer<P, &P::retries>("message.send.max.retries", 0),
     limit_ms<P, &P::delivery_timeout>("message.timeout.ms", 0, kInt),
-    word<P, &P::key_hash>("partitioner", kPartitioners),
+    lenient(word<P, &P::metadata_recovery_strategy>("metadata.recovery.strategy", kRecoveryStrategies)),
+    word<P, &P::key_hash>("partitioner", model::kKeyHashNames),
     {"queue.buffering.max.kbytes", SettingKind::integer, 1, kInt,
      [](P& producer, std::int64_t value) { producer.buffer_memory = value * 1'024; },
      [](const P& producer) { return producer.buffer_memory / 1'024; }},
@@ -269,13 +283,13 @@ constexpr Setting<P> kLibrdkafkaProducerSettings[] = {
     integer<P, &P::retries>("retries", 0),
     ms<P, &P::retry_backoff_max>("retry.backoff.max.ms", 1, 300'000),
     ms<P, &P::retry_backoff>("retry.backoff.ms", 1, 300'000),
-    ms<P, &P::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms", 1'000, kInt),
+    lenient(ms<P, &P::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms", 1'000, kInt)),
     ms<P, &P::request_timeout>("socket.timeout.ms", 10, 300'000),
     limit_ms<P, &P::metadata_max_age>("topic.metadata.refresh.interval.ms", -1, 3'600'000),
 };
 
 constexpr Setting<C> kLibrdkafkaConsumerSettings[] = {
-    ms<C, &C::api_version_request_timeout>("api.version.request.timeout.ms", 1, 300'000),
+    lenient(ms<C, &C::api_version_request_timeout>("api.version.request.timeout.ms", 1, 300'000)),
     ms<C, &C::auto_commit_interval>("auto.commit.interval.ms", 0),
     synonyms<C, &C::auto_offset_reset, 3>("auto.offset.reset", kResetSynonyms),
     {.key = "client.rack", .kind = SettingKind::text, .text = &C::client_rack},
@@ -286,11 +300,12 @@ constexpr Setting<C> kLibrdkafkaConsumerSettings[] = {
     ms<C, &C::fetch_max_wait>("fetch.wait.max.ms", 0, 300'000),
     {.key = "group.id", .kind = SettingKind::text, .text = &C::group_id},
     integer<C, &C::max_partition_fetch_bytes>("max.partition.fetch.bytes", 1),
+    lenient(word<C, &C::metadata_recovery_strategy>("metadata.recovery.strategy", kRecoveryStrategies)),
     ms<C, &C::reconnect_backoff_max>("reconnect.backoff.max.ms", 0, 3'600'000),
     ms<C, &C::reconnect_backoff>("reconnect.backoff.ms", 0, 3'600'000),
     ms<C, &C::retry_backoff_max>("retry.backoff.max.ms", 1, 300'000),
     ms<C, &C::retry_backoff>("retry.backoff.ms", 1, 300'000),
-    ms<C, &C::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms", 1'000, kInt),
+    lenient(ms<C, &C::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms", 1'000, kInt)),
     ms<C, &C::request_timeout>("socket.timeout.ms", 10, 300'000),
     limit_ms<C, &C::metadata_max_age>("topic.metadata.refresh.interval.ms", -1, 3'600'000),
 };

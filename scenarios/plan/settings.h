@@ -29,6 +29,8 @@ struct Setting {
   std::int64_t (*get)(const Owner&) = nullptr;
   std::span<const std::string_view> words = {};
   std::string Owner::*text = nullptr;  // in the place of set and get
+  // Released versions of Fencepost did not read the key, so stored scenarios may have any value. A bad one only warns.
+  bool was_ignored = false;
 };
 // A setting's value as it would be written in a properties file.
 template <typename Owner>

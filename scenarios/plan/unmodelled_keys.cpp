@@ -58,7 +58,6 @@ constexpr std::string_view kIdleTopicKeys[] = {
     "local.retention.bytes",
     "local.retention.ms",
     "max.compaction.lag.ms",
-    "max.message.bytes",
     "message.downconversion.enable",
     "message.format.version",
     "message.timestamp.after.max.ms",

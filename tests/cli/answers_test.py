@@ -160,7 +160,7 @@ def test_limits():
         f"{far} --rate 5MB/s": ["tcp-window"],
         "@crash-consumer --until 20s": ["consumers"],
         "@group-never-forms": ["consumers"],
-        "@large-records": ["record-size"],
+        "@large-records": [],
         far: [],
         "--until 3s --rate 5MB/s": [],
         "--until 3s --set group.id=g": [],

@@ -18,6 +18,7 @@ FAILED = (10, 11)
 
 MIXED = "one sees it only where a producer writes to several partitions at once"
 SETTING = "it only brought a setting, and --without leaves the setting in force"
+DEFAULT = "it only changed a default, which defaults_oracle_test compares with Kafka's"
 CHECK = "it decides with which settings a producer starts, and the loader judges that by the version alone"
 NO_UPGRADE = "a broker that runs registers again only after an upgrade of the metadata, which a scenario cannot do"
 # A row that gets a scenario leaves this table.
@@ -36,6 +37,8 @@ NOT_SHOWN = {
     "KAFKA-16757": NO_UPGRADE,
     "KAFKA-16536": "the same release brought KAFKA-17030, by which a controller finds the leader itself",
     "KAFKA-16952": NO_UPGRADE,
+    "KAFKA-8206": CHECK,
+    "KAFKA-4203": DEFAULT,
     "KIP-853": SETTING,
     "KAFKA-8365": "a consumer that has it names the leader epoch, so a follower that it did not choose refuses it anyway",
     "KIP-380-requests": "it takes a control request that outlives a process, which kip-380.json does not time",

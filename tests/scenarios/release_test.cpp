@@ -90,8 +90,7 @@ TEST_CASE("a client has a version of its own, or the cluster's") {
   CHECK(sim::version_of(plan, plan.config.producer_id(0)) == "1.1");
   CHECK(sim::version_of(plan, plan.config.producer_id(1)) == "3.9");
   CHECK(!sim::rules_of(plan, plan.config.producer_id(0)).batches_have_delivery_timeout);
-  CHECK(sim::rules_of(plan, plan.config.consumer_id(0)).clients_bootstrap_anew);
-  CHECK(!plan.rules->clients_bootstrap_anew);
+  CHECK(plan.config.consumers.front().metadata_recovery_strategy == model::RecoveryStrategy::rebootstrap);
   CHECK(has(errors_of(load(R"("version": "3.9")", R"({"producer": "p", "version": "5"})")), "not a known release"));
 }
 

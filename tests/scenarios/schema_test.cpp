@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "model/client/librdkafka.h"
+#include "model/client/libraries.h"
 #include "model/invariants/invariant.h"
 #include "model/rules/gaps.h"
 #include "model/rules/rules.h"

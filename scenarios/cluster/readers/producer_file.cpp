@@ -7,7 +7,7 @@
 
 #include "model/base/lower_case.h"
 #include "model/base/small_vec.h"
-#include "model/client/librdkafka.h"
+#include "model/client/libraries.h"
 #include "model/rules/rules.h"
 #include "scenarios/cluster/readers/text_lines.h"
 #include "scenarios/plan/apply_key.h"

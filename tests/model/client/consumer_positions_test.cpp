@@ -415,7 +415,7 @@ TEST_CASE("an answer to something else than what was asked changes nothing") {
 TEST_CASE("a consumer that has lost the only broker it knows turns to the bootstrap list, from 4.0 on") {
   for (const bool is_new : {false, true}) {
     DrivenConsumer reader = after_reading();
-    reader.rules.clients_bootstrap_anew = is_new;
+    reader.settings().metadata_recovery_strategy = is_new ? RecoveryStrategy::rebootstrap : RecoveryStrategy::none;
     reader.learn(kB1, kB1, 0, {kB1});
     reader.lose(kB1);
     reader.fire({TimerKind::metadata_refresh, 0});

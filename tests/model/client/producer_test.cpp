@@ -95,7 +95,8 @@ TEST_CASE("refused connections are tried again with a growing back-off") {
 TEST_CASE("whose only known broker is gone asks the bootstrap list again, from 4.0 on") {
   for (const bool bootstraps_anew : {false, true}) {
     Driven driven(two_brokers(1));
-    driven.rules.clients_bootstrap_anew = bootstraps_anew;
+    driven.config.producers.front().metadata_recovery_strategy =
+        bootstraps_anew ? RecoveryStrategy::rebootstrap : RecoveryStrategy::none;
     driven.give(Started{});
     driven.open(kB1);
     REQUIRE(driven.take<MetadataRequest>(kB1));

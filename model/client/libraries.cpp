@@ -1,5 +1,6 @@
-#include "model/client/librdkafka.h"
+#include "model/client/libraries.h"
 
+#include "model/client/partitioner.h"
 #include "model/data/sizes.h"
 
 namespace model::librdkafka {
@@ -13,6 +14,7 @@ Config common_defaults() {
   config.reconnect_backoff = milliseconds(100);
   config.reconnect_backoff_max = seconds(10);
   config.socket_connection_setup_timeout = seconds(30);
+  config.metadata_recovery_strategy = RecoveryStrategy::rebootstrap;
   return config;
 }
 
@@ -28,7 +30,8 @@ ProducerConfig producer_defaults() {
   producer.buffer_memory = std::int64_t{1} << 30;
   producer.buffer_records = 100'000;
   producer.max_block = {};
-  producer.key_hash = KeyHash::crc32;
+  producer.key_hash = KeyHash::consistent_random;
+  producer.max_request_size = 1'000'000;
   return producer;
 }
 
@@ -38,14 +41,34 @@ ConsumerConfig consumer_defaults() {
   return consumer;
 }
 
-std::int32_t partition_for_key(std::string_view key, std::int32_t partitions) {
+}  // namespace model::librdkafka
+
+namespace model {
+namespace {
+
+std::uint32_t crc32_of(std::string_view key) {
   constexpr std::uint32_t kPolynomial = 0xedb88320;  // CRC-32 of IEEE 802.3, reflected
   std::uint32_t crc = ~0U;
   for (const char byte : key) {
     crc ^= static_cast<unsigned char>(byte);
     for (int bit = 0; bit < 8; ++bit) crc = (crc >> 1U) ^ ((crc & 1U) * kPolynomial);
   }
-  return static_cast<std::int32_t>(~crc % static_cast<std::uint32_t>(partitions));
+  return ~crc;
 }
 
-}  // namespace model::librdkafka
+// librdkafka takes the magnitude of the signed hash, as Sarama does.
+std::uint32_t fnv1a_of(std::string_view key) {
+  std::uint32_t hash = 0x811c9dc5;
+  for (const char byte : key) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x01000193U;
+  return hash >> 31U == 0 ? hash : -hash;
+}
+
+}  // namespace
+
+std::int32_t partition_for_key(KeyHash hash, std::string_view key, std::int32_t partitions) {
+  if (hash == KeyHash::murmur2 || hash == KeyHash::murmur2_random) return partition_for_key(key, partitions);
+  const bool is_crc = hash == KeyHash::consistent || hash == KeyHash::consistent_random;
+  return static_cast<std::int32_t>((is_crc ? crc32_of(key) : fnv1a_of(key)) % static_cast<std::uint32_t>(partitions));
+}
+
+}  // namespace model
