@@ -91,6 +91,7 @@ scenarios_sources = with_rules + files(
   'loader.cpp',
   'plan/boot.cpp',
   'plan/client_partitions.cpp',
+  'plan/client_spelling.cpp',
   'plan/data.cpp',
   'plan/expectations.cpp',
   'plan/fact_patterns.cpp',

@@ -131,7 +131,7 @@ AuditedCluster audited_cluster(sim::Plan plan, Value scenario, bool keeps_produc
     const Value* settings = keeps_producer ? scenario.find("clients")->items.front().find(key) : nullptr;
     for (std::size_t i = 0; settings != nullptr && i < clients.items.size(); ++i) {
       Value& own = member_in(clients.items[i], "config") = *settings;
-      erase_member(own, "acks");
+      std::erase_if(own.members, [](const Member& setting) { return setting.key.ends_with("acks"); });
       // Failures come within seconds, and only records that have been sent can be lost.
       if (plan.config.producers.front().linger > model::milliseconds(500))
         member_in(own, "linger.ms") = integer_value(500);

@@ -13,6 +13,7 @@
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
+#include "scenarios/plan/client_spelling.h"
 #include "scenarios/plan/key_tables.h"
 
 namespace scenarios {
@@ -50,24 +51,6 @@ std::string advice_on_count(SettingKind kind, std::string_view text) {
   return advice_on_number(text, true);
 }
 
-// librdkafka's names for keys and values that Java's clients have under another name. The most similar spelling would
-// often be a different setting.
-struct LibrdkafkaName {
-  KeyOwner owner{};
-  std::string_view theirs, java;
-};
-constexpr auto kLibrdkafkaAliases = std::to_array<LibrdkafkaName>({
-    {KeyOwner::producer, "compression.codec", "compression.type"},
-    {KeyOwner::producer, "max.in.flight", "max.in.flight.requests.per.connection"},
-    {KeyOwner::producer, "message.send.max.retries", "retries"},
-    {KeyOwner::producer, "message.timeout.ms", "delivery.timeout.ms"},
-    {KeyOwner::producer, "queue.buffering.max.ms", "linger.ms"},
-    {KeyOwner::producer, "request.required.acks", "acks"},
-    {KeyOwner::producer, "topic.metadata.refresh.interval.ms", "metadata.max.age.ms"},
-    {KeyOwner::consumer, "fetch.message.max.bytes", "max.partition.fetch.bytes"},
-    {KeyOwner::consumer, "fetch.wait.max.ms", "fetch.max.wait.ms"},
-    {KeyOwner::consumer, "topic.metadata.refresh.interval.ms", "metadata.max.age.ms"},
-});
 constexpr auto kLibrdkafkaResets = std::to_array<LibrdkafkaName>({
     {KeyOwner::consumer, "beginning", "earliest"},
     {KeyOwner::consumer, "smallest", "earliest"},
@@ -81,7 +64,7 @@ std::string advice_on_librdkafka(std::span<const LibrdkafkaName> names, KeyOwner
   for (const LibrdkafkaName& name : names) {
     if (name.owner != owner || name.theirs != word) continue;
     return "that is librdkafka's name: add \"library\": \"librdkafka\" to the client, or write \"" +
-           std::string(name.java) + "\"" + (name.java == "acks" ? " in the client itself" : "");
+           std::string(name.java) + "\"";
   }
   return {};
 }
@@ -90,9 +73,6 @@ template <typename Owner>
 Complaint read_value(const Setting<Owner>& row, std::string_view text, std::int64_t& value) {
   const std::string shown = text.size() <= 40 ? "\"" + std::string(text) + "\"" : "a long text";
   if (row.kind == SettingKind::boolean) {
-    // Stored scenarios may spell this value as Kafka allows, because older releases of Fencepost did not read it.
-    const std::string lower = model::lower_case(text);
-    if (row.key == "enable.auto.commit") text = lower;
     if (text == "true" || text == "false") {
       value = text == "true" ? 1 : 0;
       return {};
@@ -151,10 +131,6 @@ std::string hint_for_unknown(std::string_view key) {
 template <typename Owner>
 Complaint unknown_key(std::string_view key) {
   const std::string name = "\"" + std::string(key) + "\" is ";
-  if (key == "acks") {
-    return {false, true, "unknown-key", name + "a member of the client itself",
-            "write {\"producer\": \"p1\", \"acks\": 1}"};
-  }
   const std::string home = kind_of_key(key);
   return {false,
           true,
@@ -232,8 +208,21 @@ Complaint not_modelled(std::string_view key) {
 
 template <typename Client>
 Complaint apply_to_librdkafka(std::string_view key, std::string_view text, Client& client) {
-  if (const Setting<Client>* row = find_in(keys_of(&client).modelled, key)) return apply(*row, text, client);
-  if (key == "acks" || key == "request.required.acks") return unknown_key<Client>("acks");
+  if (key == "partitioner" && text == "random")
+    return {true, false, "not-modelled", "the partitioner random is not modelled, so the default one applies", {}};
+  if (const Setting<Client>* row = find_in(keys_of(&client).modelled, key)) {
+    Complaint complaint = apply(*row, text, client);
+    // Stored scenarios may have these two values, so the model still runs them.
+    const std::string setting = std::string(key).append("=").append(text);
+    if (setting != "auto.offset.reset=none" && setting != "batch.size=0") return complaint;
+    return {true,
+            false,
+            "conflict",
+            "librdkafka does not start with " + setting,
+            text == "0" ? "write 1" : "write \"error\"",
+            {},
+            true};
+  }
   const std::string name = "\"" + std::string(key) + "\" is ";
   if (std::ranges::binary_search(librdkafka_keys(), key))
     return {true, true, "not-modelled", name + "a real key of librdkafka, but has no effect in the model", {}};
@@ -320,15 +309,20 @@ void settle_waits(std::string_view version, Client& client) {
 
 template <typename Owner>
 Complaint apply_in(std::string_view version, std::string_view key, std::string_view text, Owner&& owner) {
-  using Kind = std::remove_cvref_t<Owner>;
-  if constexpr (requires { owner.library; }) {
-    if (owner.library == model::Library::librdkafka) return apply_to_librdkafka(key, text, owner);
-  }
-  Complaint complaint = missing_in<Kind>(version, key);
-  if (!complaint.message.empty()) return complaint;
-  complaint = apply(key, text, owner);
-  if constexpr (std::is_same_v<Kind, ProducerConfig> || std::is_same_v<Kind, ConsumerConfig>)
-    settle_waits(version, owner);
+  Complaint complaint = missing_in<std::remove_cvref_t<Owner>>(version, key);
+  return complaint.message.empty() ? apply(key, text, owner) : complaint;
+}
+
+template <typename Client>
+Complaint apply_to_client(std::string_view version, std::string_view written, std::string_view text, Client& client) {
+  const std::string_view key = client_key_of(client.library, written);
+  const Setting<Client>* row = find_in(keys_of(&client).modelled, key);
+  const std::string value =
+      row == nullptr ? std::string(text) : client_value_of(client.library, key, row->kind, row->max, text);
+  if (client.library == model::Library::librdkafka)  // a message names the alias that the user wrote
+    return apply_to_librdkafka(written.starts_with("topic.") ? key : written, value, client);
+  Complaint complaint = apply_in(version, key, value, client);
+  settle_waits(version, client);
   return complaint;
 }
 
@@ -356,10 +350,14 @@ Complaint apply_key(std::string_view version, std::string_view key, std::string_
   return apply_in(version, key, text, topic);
 }
 Complaint apply_key(std::string_view version, std::string_view key, std::string_view text, ProducerConfig& producer) {
-  return apply_in(version, key, text, producer);
+  if (client_key_of(producer.library, key) != "acks") return apply_to_client(version, key, text, producer);
+  const std::optional<model::Acks> acks = acks_of(model::lower_case(trimmed(text)));
+  if (!acks) return {false, false, "bad-value", "acks is 0, 1, all or -1", advice_on_text(text)};
+  producer.acks = *acks;
+  return {};
 }
 Complaint apply_key(std::string_view version, std::string_view key, std::string_view text, ConsumerConfig& consumer) {
-  return apply_in(version, key, text, consumer);
+  return apply_to_client(version, key, text, consumer);
 }
 
 }  // namespace scenarios

@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include <vector>
 #include "model/config.h"
 
 namespace scenarios {
@@ -11,21 +12,19 @@ namespace scenarios {
 // Empty, or why a broker with these settings would not start (KafkaConfig.validateValues).
 std::string broker_conflict(const model::BrokerSettings& settings);
 
-// Which keys the user has set himself: the others give way.
-struct ExplicitKeys {
-  bool idempotence = false;
-  bool delivery_timeout = false;
-  bool in_flight = false;
-};
-
+// The keys that the user has set, in any spelling. The defaults of the other keys give way to them.
+using ExplicitKeys = std::vector<std::string_view>;
 struct SettledProducer {
   std::string conflict;  // why the client refuses the keys that were set
-  // What Kafka refuses as well, but the model runs: "does not start with ...". And what to write instead.
+  // What the real client refuses as well, but the model runs; what to write instead; and the key to change.
   std::string refusal, hint;
+  std::string_view key;
 };
 // Turns idempotence off and raises the delivery timeout where their defaults conflict with other keys, as clients of
 // that version do (ProducerConfig.postProcessAndValidateIdempotenceConfigs, KafkaProducer.configureInflightRequests and
 // configureDeliveryTimeout).
-SettledProducer settle_producer(model::ProducerConfig& producer, ExplicitKeys set, std::string_view version);
+SettledProducer settle_producer(model::ProducerConfig& producer, const ExplicitKeys& keys, std::string_view version);
+// Returns why the real consumer would not start, or an empty text. The model runs such a consumer.
+std::string consumer_refusal(const model::ConsumerConfig& consumer);
 
 }  // namespace scenarios

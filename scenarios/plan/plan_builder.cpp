@@ -318,23 +318,23 @@ model::TopicId read_client_topic(const Value* topic, const Value& client, const 
 
 void read_producer_props(const ProducerParts& parts, const ClusterParts& cluster, const sim::Plan& plan,
                          model::NodeId node, ProducerConfig& producer, Problems& problems) {
-  constexpr std::string_view kInFlight = "max.in.flight.requests.per.connection";
   const std::string& version = sim::version_of(plan, node);
   if (cluster.producer_retries) producer.retries = *cluster.producer_retries;
   if (cluster.producer_linger) producer.linger = *cluster.producer_linger;
+  const model::Acks own = producer.acks;
   ExplicitKeys set;
   if (parts.props != nullptr) {
     apply_config(*parts.props, producer, problems, version);
-    set.idempotence = parts.props->find("enable.idempotence") != nullptr;
-    set.delivery_timeout = parts.props->find("delivery.timeout.ms") != nullptr;
-    set.in_flight = parts.props->find(kInFlight) != nullptr;
+    for (const Member& member : parts.props->members) set.push_back(member.key);
   }
+  if (parts.acks != nullptr && std::exchange(producer.acks, own) != own)
+    problems.warning("conflict", *parts.acks, "the producer's config has another acks, which is ignored",
+                     "keep one of the two");
   const SettledProducer settled = settle_producer(producer, set, version);
   if (!settled.conflict.empty() && parts.props != nullptr) problems.error("conflict", *parts.props, settled.conflict);
-  if (!settled.refusal.empty() && set.in_flight) {
-    problems.warning("conflict", *parts.props->find(kInFlight),
-                     "a producer of Kafka " + version + " " + settled.refusal, settled.hint);
-  }
+  if (settled.refusal.empty() || parts.props == nullptr) return;
+  const Value* place = parts.props->find(settled.key);
+  problems.warning("conflict", place != nullptr ? *place : *parts.props, settled.refusal, settled.hint);
 }
 
 sim::Time read_client_start(const Value* start, const ClusterParts& cluster, const sim::Plan& plan,
@@ -409,6 +409,8 @@ void read_consumer(const ConsumerParts& parts, const ClusterParts& cluster, cons
   consumer.topic =
       read_client_topic(parts.topic, *parts.name, "which topic does the consumer read?", plan.config, problems);
   if (parts.props != nullptr) apply_config(*parts.props, consumer, problems, sim::version_of(plan, start.node));
+  if (const std::string refusal = consumer_refusal(consumer); !refusal.empty() && parts.props != nullptr)
+    problems.warning("conflict", *parts.props, refusal);
   if (cluster.ignores_groups) consumer.group_id.clear();
   if (parts.seek != nullptr) consumer.seek = read_integer(*parts.seek, "\"seek\"", 0, kOffsetMax, problems);
   start.at = read_client_start(parts.start, cluster, plan, problems);

@@ -51,14 +51,12 @@ Complaint apply_to_producer(const std::string& version, ProducerConfig& producer
                             std::string_view text) {
   Complaint complaint = apply_key(version, key, text, producer);
   if (!complaint.message.empty()) return complaint;
-  const ExplicitKeys set{key == "enable.idempotence", key == "delivery.timeout.ms",
-                         key == "max.in.flight.requests.per.connection"};
-  SettledProducer settled = settle_producer(producer, set, version);
+  SettledProducer settled = settle_producer(producer, {key}, version);
   if (!settled.conflict.empty()) return conflict(producer.name + ": " + settled.conflict);
   if (settled.refusal.empty()) return {};
   return {.is_warning = true,
           .code = "conflict",
-          .message = producer.name + ": a producer of Kafka " + version + " " + settled.refusal,
+          .message = producer.name + ": " + settled.refusal,
           .hint = std::move(settled.hint),
           .is_applied = true};
 }

@@ -7,6 +7,7 @@
 
 #include "scenarios/json/quantities.h"
 #include "scenarios/loader.h"
+#include "scenarios/plan/client_spelling.h"
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/places.h"
 #include "scenarios/plan/settings.h"
@@ -155,7 +156,10 @@ void write_clients(const model::ClusterConfig& wanted, const model::ClusterConfi
     const model::ProducerConfig &producer = wanted.producers[producers], &was = read.producers[producers];
     ++producers;
     if (producer.count != was.count) member_in(client, "count") = integer_value(producer.count);
-    if (producer.acks != was.acks) {
+    const auto is_acks = [&](const Member& member) { return client_key_of(producer.library, member.key) == "acks"; };
+    std::size_t moved = 0;  // out of its config, so that later edits have to change only one place
+    for (Member& part : client.members) moved += std::erase_if(part.value.members, is_acks);
+    if (producer.acks != was.acks || moved > 0) {
       member_in(client, "acks") =
           producer.acks == model::Acks::all ? string_value("all") : integer_value(static_cast<int>(producer.acks));
     }

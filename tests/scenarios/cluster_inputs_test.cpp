@@ -206,7 +206,7 @@ TEST_CASE("a producer's file sets the first client, with the defaults of its lib
   CHECK(native.described.has_producer);
   CHECK(first.acks == model::Acks::leader);
   CHECK(first.delivery_timeout == model::seconds(8));
-  CHECK(first.linger == model::milliseconds(20));
+  CHECK(first.linger == model::milliseconds(21));
   CHECK(first.reconnect_backoff_max == model::seconds(10));
   const ClusterFile java{"java", "linger.ms=9\ndelivery.timeout.ms=2147483647\nsasl.jaas.config=swordfish\n"};
   const auto usual = load_cluster(given({java, broker(1)}));

@@ -11,25 +11,14 @@
 #include "model/rules/rules.h"
 #include "scenarios/cluster/readers/text_lines.h"
 #include "scenarios/plan/apply_key.h"
+#include "scenarios/plan/client_spelling.h"
 #include "scenarios/plan/consistency.h"
 #include "scenarios/plan/key_tables.h"
 
 namespace scenarios {
 namespace {
 
-constexpr std::string_view kInFlightKey = "max.in.flight.requests.per.connection";
-
-struct ProducerAlias {
-  std::string_view of_librdkafka, of_java;
-};
-constexpr auto kProducerAliases = std::to_array<ProducerAlias>({
-    {"max.in.flight", kInFlightKey},
-    {"message.send.max.retries", "retries"},
-    {"message.timeout.ms", "delivery.timeout.ms"},
-    {"queue.buffering.max.ms", "linger.ms"},
-    {"request.required.acks", "acks"},
-});
-// More keys that show which library reads the file.
+// These keys, and its aliases, show that librdkafka reads the file.
 constexpr auto kLibrdkafkaKeys = std::to_array<std::string_view>({
     "api.version.request",
     "batch.num.messages",
@@ -61,15 +50,8 @@ std::string_view without_producer_prefix(std::string_view key) {
   return key;
 }
 
-// librdkafka's tools also accept a key of a topic with the prefix "topic.".
 std::string_view java_key_of(std::string_view key) {
-  constexpr std::string_view kTopic = "topic.";
-  key = without_producer_prefix(key);
-  const std::string_view of_topic = key.starts_with(kTopic) ? key.substr(kTopic.size()) : key;
-  for (const ProducerAlias& alias : kProducerAliases) {
-    if (alias.of_librdkafka == key || alias.of_librdkafka == of_topic) return alias.of_java;
-  }
-  return of_topic == "acks" || of_topic.ends_with(".timeout.ms") ? of_topic : key;
+  return client_key_of(model::Library::librdkafka, without_producer_prefix(key));
 }
 
 // 0, 1, and 2 for all.
@@ -92,7 +74,11 @@ class ProducerReader {
     config.acks = producer.acks = acks_.value_or(model::Acks::all);
     for (const auto& [key, value] : values_) {
       const Complaint complaint = apply_key(profile_.version, key, value.text, config);
-      if (complaint.message.empty()) producer.config.push_back({key, value.text});
+      if (complaint.message.empty() || complaint.is_applied) {
+        const auto& row = *row_of(key);
+        const std::string text = client_value_of(config.library, key, row.kind, row.max, value.text);
+        producer.config.push_back({key, row.kind == SettingKind::word ? scenarios::quoted(text) : text});
+      }
       if (!complaint.message.empty() && !complaint.is_warning) value.place.error(complaint.code, complaint.message);
     }
     const auto is_set = [&](std::string_view key) {
@@ -106,7 +92,8 @@ class ProducerReader {
                          "delivery.timeout.ms must be at least linger.ms + request.timeout.ms; it is taken as not set");
       std::erase_if(producer.config, [](const SketchSetting& row) { return row.key == "delivery.timeout.ms"; });
     }
-    const ExplicitKeys set{is_set("enable.idempotence"), is_set("delivery.timeout.ms"), is_set(kInFlightKey)};
+    ExplicitKeys set;
+    for (const SketchSetting& row : producer.config) set.push_back(row.key);
     const std::string conflict = settle_producer(config, set, profile_.version).conflict;
     if (!conflict.empty()) part_.place.error("conflict", conflict);
     if (!acks_ && !is_librdkafka_) {
@@ -126,26 +113,22 @@ class ProducerReader {
     return find_in(producer_settings(is_librdkafka_ ? model::Library::librdkafka : model::Library::java), key);
   }
 
-  // People write huge numbers to mean "no limit". The model's largest value means the same within a run.
-  void set(std::string_view key, std::string text, const InputPlace& place) {
-    const auto* row = row_of(key);
-    const std::optional<std::int64_t> number = whole_number<std::int64_t>(text);
-    if (number && row->kind != SettingKind::boolean) text = std::to_string(std::min(*number, row->max));
-    values_[std::string(key)] = {std::move(text), place};
-  }
-
   void collect(const StatedSetting& setting) {
     const std::string_view key = java_key_of(setting.property.key);
-    std::string text = model::lower_case(trimmed(setting.property.value, kLineBlanks));
+    std::string text(trimmed(setting.property.value, kLineBlanks));
     if (key == "acks") {
-      const std::optional<model::Acks> acks = acks_of(text);
-      if (!acks) return setting.value_place().error("bad-value", "acks is 0, 1, all or -1");
-      if (!acks_ || strength_of(*acks) < strength_of(*acks_)) acks_ = acks;  // several keys can set it
+      model::ProducerConfig probe;
+      const Complaint complaint = apply_key({}, key, text, probe);
+      if (!complaint.message.empty()) return setting.value_place().error(complaint.code, complaint.message);
+      if (!acks_ || strength_of(probe.acks) < strength_of(*acks_)) acks_ = probe.acks;  // several keys can set it
     }
     // The generated client has no keys, so its partitioner does not matter.
-    if (row_of(key) == nullptr || key == "partitioner") return;
-    if (key == "linger.ms" && is_librdkafka_) text.resize(std::min(text.find('.'), text.size()));  // it takes 0.5
-    set(key, std::move(text), setting.value_place());
+    const auto* row = row_of(key);
+    if (row == nullptr || key == "partitioner") return;
+    // Released audits accepted any number that is too large, and saved inputs must still open.
+    if (whole_number<std::int64_t>(text) > row->max && row->kind != SettingKind::boolean)
+      text = std::to_string(row->max);
+    values_[std::string(key)] = {std::move(text), setting.value_place()};
   }
 
   void add_implied_idempotence() {
@@ -154,7 +137,7 @@ class ProducerReader {
       return java_key_of(setting.property.key) == "transactional.id" && !setting.property.value.empty();
     };
     if (model::has_any(part_.settings, is_transactional) && !values_.contains("enable.idempotence"))
-      set("enable.idempotence", "true", part_.place);
+      values_["enable.idempotence"] = {"true", part_.place};
   }
 
   const ProcessPart& part_;

@@ -1,0 +1,93 @@
+#!/usr/bin/env python3
+"""Compares the reader of client settings with librdkafka's constructor. `librdkafka_settings_test.py PROGRAM`.
+
+The test speaks TAP. It needs no broker, and pip fetches confluent-kafka into the cache of `rehearse`.
+"""
+
+import importlib
+import json
+import random
+import sys
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "tests" / "cli"), str(ROOT / "python")]
+tap = importlib.import_module("tap")
+PLACE = importlib.import_module("place").Place(sys.argv[1])
+sys.path.insert(0, str(importlib.import_module("fencepost.rehearse.distribution").confluent_kafka_folder()))
+KAFKA = importlib.import_module("confluent_kafka")
+
+LIMITS = (0, 1, 5, 10, 1000, 300_000, 900_000, 10**6, 3_600_000, 86_400_000, 10**8, 10**9)
+NUMBERS = sorted({str(limit + step) for limit in LIMITS for step in (-1, 0, 1)} | {"2147483647", "soon"})
+TRUTHS = ["true", "False", "TRUE", "t", "0", "1", "yes"]
+WORDS = {
+    "acks": ["all", "ALL", "-1", "0", "1", "-2", "most"],
+    "request.required.acks": ["all", "1"],
+    "topic.message.timeout.ms": ["1", "9000", "-5"],
+    "auto.offset.reset": ["smallest", "Earliest", "end", "error", "none", "first"],
+    "enable.auto.commit": TRUTHS,
+    "enable.idempotence": TRUTHS,
+    "linger.ms": [*NUMBERS, "0.5", "2.25", "900000.5"],
+    "metadata.recovery.strategy": ["none", "REBOOTSTRAP", "always"],
+    "partitioner": ["random", "consistent", "murmur2", "murmur2_random", "fnv1a", "fnv1a_random", "Murmur2", "crc"],
+}
+
+
+def keys_of(kind):
+    rows = json.loads(PLACE.run("describe", "settings", "--format", "json").out)["settings"]
+    keys = [row["name"] for row in rows if f"librdkafka {kind}" in json.dumps(row)]
+    assert len(keys) > 15, keys
+    return keys + (["acks", "request.required.acks", "topic.message.timeout.ms"] if kind == "producer" else [])
+
+
+def starts(kind, config):
+    try:
+        if kind == "producer":
+            # Without any setting of a topic, librdkafka checks the topic's defaults only at the first record.
+            KAFKA.Producer({"log_level": 0, "compression.level": -1, **config})
+        else:
+            KAFKA.Consumer({"log_level": 0, "group.id": "g", **config}).close()
+    except KAFKA.KafkaException:
+        return False
+    return True
+
+
+def is_accepted(kind, config):
+    """A value that stored scenarios may have is refused with a warning instead of an error."""
+    client = {kind: "x", "library": "librdkafka", "config": config}
+    scenario = {"cluster": {"topics": {"t": {"partitions": 1}}}, "clients": [client]}
+    ended = PLACE.run("validate", PLACE.write("s.json", json.dumps(scenario)))
+    text = " ".join((ended.out + ended.err).split())
+    return ended.returncode == 0 and "does not start" not in text and "value is ignored" not in text
+
+
+def test_single_values():
+    """Each modelled key accepts the values that librdkafka accepts"""
+    cases = [
+        (kind, {key: value})
+        for kind in ("producer", "consumer")
+        for key in keys_of(kind)
+        for value in WORDS.get(key, NUMBERS)
+    ]
+    tap.same([case for case in cases if starts(*case) != is_accepted(*case)], [])
+
+
+def test_combinations():
+    """Settings that depend on each other conflict where they conflict in librdkafka"""
+    related = {
+        "enable.idempotence": ["true", "false"],
+        "acks": ["all", "1"],
+        "max.in.flight": ["1", "5", "6", "1000000"],
+        "message.send.max.retries": ["0", "3"],
+        "queue.buffering.max.ms": ["5", "100"],
+        "message.timeout.ms": ["0", "4", "100", "101"],
+        "reconnect.backoff.ms": ["50", "20000"],
+        "reconnect.backoff.max.ms": ["50", "20000"],
+    }
+    draw = random.Random(1)
+    configs = [{key: draw.choice(related[key]) for key in draw.sample(list(related), 3)} for _ in range(300)]
+    tap.same([one for one in configs if starts("producer", one) != is_accepted("producer", one)], [])
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
