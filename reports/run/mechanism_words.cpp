@@ -142,6 +142,8 @@ std::string reason_sentence(const model::ClusterConfig& config, const sim::Episo
                          reason.setting);
     case sim::ReasonKind::long_link:
       return fmt::format("A packet takes {} ms between the leader of {} and {}.", reason.value, partition, node);
+    case sim::ReasonKind::oversized_records:
+      return fmt::format("The records of {} are larger than {}.", node, setting);
     case sim::ReasonKind::open_gap:
       return fmt::format("Kafka has a known flaw here ({}). {}", model::name_of(reason.gap),
                          model::row_of(reason.gap).what);

@@ -9,7 +9,7 @@ import zlib
 import tap
 from place import Place
 from tap import has, same
-from traced import SECOND, library, named, run_traced
+from traced import ROOT, SECOND, library, named, run_traced
 
 PLACE = Place(sys.argv[1])
 
@@ -49,6 +49,34 @@ def test_fatal_error():
     _, facts = run_traced(PLACE, scenario, "--set", "flush.messages=50")
     failed = named(facts, "producer_failed")[0]["t_us"]
     assert named(facts, "records_acknowledged")[-1]["t_us"] < failed < named(facts, "records_failed")[-1]["t_us"]
+
+
+def test_oversized_records():
+    """The producer or the broker refuses a large record, and the result names the limit"""
+    for name, key, usual in (("java", "max.request.size", 1 << 20), ("librdkafka", "producer.message.max.bytes", 10**6)):
+        scenario = with_client(producer="p1", library=name, rate="2/s", count=4)
+        scenario["cluster"]["topics"]["t"]["record_size"] = "2MB"
+        file, options = PLACE.write("large.json", json.dumps(scenario)), []
+        for limit, value in ((key, usual), ("broker.message.max.bytes", 1048588)):
+            has(PLACE.run("run", file, *options).out, f"{limit}={value}", "0 acknowledged", "healthy throughout")
+            options += ["--set", f"{limit}=3000000"]
+        has(PLACE.run("run", file, *options).out, "all acknowledged")
+        has(PLACE.run("run", file, *options, "--set", "max.message.bytes=1000").out, "0 acknowledged")
+
+
+def test_long_fetch_wait():
+    """A fetch may wait for longer than socket.timeout.ms"""
+    scenario = with_client(consumer="r", config={"fetch.wait.max.ms": 5000, "socket.timeout.ms": 1000})
+    scenario["clients"][0]["config"] |= {"fetch.min.bytes": 100000, "auto.offset.reset": "earliest"}
+    scenario["clients"].append({"producer": "p1", "count": 5})
+    has(PLACE.run("run", PLACE.write("s.json", json.dumps(scenario)), "--until", "15s").out, "5 of 5 records read")
+
+
+def test_recovery_strategy():
+    """metadata.recovery.strategy decides whether a client finds the cluster again"""
+    file = str(ROOT / "scenarios" / "history" / "kip-899.json")
+    for version, strategy, verdict in (("4.0", "none", "FAIL"), ("3.9", "rebootstrap", "PASS")):
+        has(PLACE.run("run", file, "--kafka-version", version, "--set", f"metadata.recovery.strategy={strategy}").out, verdict)
 
 
 def test_answer():

@@ -76,6 +76,7 @@ class Diagnosis {
                      std::vector<EpisodeReason>& reasons) const;
   void add_read_replica(const Episode& episode, model::PartitionId partition, Time at,
                         std::vector<EpisodeReason>& reasons) const;
+  void add_oversized_records(const Episode& episode, std::vector<EpisodeReason>& reasons) const;
   void add_preferred_election(const Episode& episode, model::PartitionId partition,
                               std::vector<EpisodeReason>& reasons) const;
 

@@ -304,7 +304,11 @@ std::optional<Time> time_of_recovery(const Plan& plan, const Evidence& evidence,
   const auto note = [&](Time from, Time until, bool ended) {
     if (!ended || from + ignored <= until) last = std::max(last, ended ? until : kNoEnd);
   };
-  for (const Episode& episode : impact.episodes) note(episode.from, episode.until, episode.ended);
+  for (const Episode& episode : impact.episodes) {
+    // A healthy cluster refuses oversized records too.
+    if (std::ranges::count(episode.reasons, model::ErrorCode::message_too_large, &EpisodeReason::error) == 0)
+      note(episode.from, episode.until, episode.ended);
+  }
   for (const ImpairmentSpan& span : spans) {
     const bool is_client = plan.config.is_producer(span.what.node) || plan.config.is_consumer(span.what.node);
     if (!is_client || span.what.is_of_link()) note(span.from, span.until, true);

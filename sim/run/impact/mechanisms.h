@@ -52,6 +52,7 @@ enum class ReasonKind : std::uint8_t {
   limit_expired,        // `count` of the failed records ended with `error`, at the limit `setting` if there is one
   preferred_election,   // the controller gave `partition` back to `node`, as `setting` tells it to
   long_link,            // a packet takes `value` ms between the leader of `partition` and `node`
+  oversized_records,    // every record of `node` exceeds `setting`
   open_gap,             // `gap`
 };
 

@@ -102,6 +102,20 @@ void Diagnosis::add_read_replica(const Episode& episode, model::PartitionId part
   }
 }
 
+void Diagnosis::add_oversized_records(const Episode& episode, std::vector<EpisodeReason>& reasons) const {
+  for (std::size_t i = 0; i < config_.producers.size(); ++i) {
+    const model::NodeId producer = config_.producer_id(i);
+    const auto& failures = evidence_.of(producer).failures;
+    if (failures.empty() || failures.back().second.error != model::ErrorCode::message_too_large) continue;
+    const model::GaveUp& last = failures.back().second;
+    const bool is_concerned =
+        config_.is_consumer(episode.clients.front()) || model::is_among(episode.clients, producer);
+    if (is_concerned && std::ranges::binary_search(episode.partitions, last.partition))
+      add_reason(reasons,
+                 {ReasonKind::oversized_records, producer, {}, last.limit.setting, last.limit.value, 0, last.error});
+  }
+}
+
 // Only a preferred election replaces a working leader by the first replica, and leaves the ISR as it is.
 void Diagnosis::add_preferred_election(const Episode& episode, model::PartitionId partition,
                                        std::vector<EpisodeReason>& reasons) const {
@@ -133,6 +147,7 @@ std::vector<EpisodeReason> Diagnosis::reasons_of(const Episode& episode) const {
     if (is_client_wait(episode.kind)) add_read_replica(episode, partition, middle, reasons);
     if (episode.faults.empty()) add_preferred_election(episode, partition, reasons);
   }
+  if (is_stop(episode.kind)) add_oversized_records(episode, reasons);
   std::vector<Phase> phases = episode.phases;
   if (limit.partition)
     phases = of({episode.kind, limit.node, *limit.partition, middle, middle + model::microseconds(1)}).phases;
