@@ -46,6 +46,8 @@ ProducerRequest& await_answer(Client& client, ProducerLink& link) {
   ProducerRequest& request = link.in_flight.emplace_back();
   request.sent = client.context.clock.now();
   request.number = ++client.memory.requests;
+  constexpr std::size_t kUsualInFlight = 5;
+  request.is_backlogged = link.in_flight.size() > kUsualInFlight && client.library().sends_one_partition;
   return request;
 }
 
@@ -274,6 +276,9 @@ void take_new_leader(Client& client, const ProduceResult& result) {
 
 // The partitions in the order of the answer, as Sender.handleProduceResponse.
 void take_produce_answer(Client& client, const ProducerRequest& request, const ProduceResponse& answer) {
+  if (request.is_backlogged && answer.partitions.front().error == ErrorCode::none &&
+      client.context.clock.has_elapsed(request.sent, seconds(1)))
+    enters_gap(client.context, gap_of(GapId::request_backlog));
   for (const ProduceResult& result : answer.partitions) {
     for (const ProducerBatch& batch : request.batches) {
       if (batch.partition == result.partition) complete(client, batch, result.error, result.base_offset);

@@ -44,8 +44,9 @@ struct ProducerRequest {
   bool metadata = false;
   bool init_producer_id = false;
   Instant sent;
-  std::uint32_t number = 0;  // orders the requests to all brokers
-  FIELDS(batches, expired, metadata, init_producer_id, sent, number);
+  std::uint32_t number = 0;    // orders the requests to all brokers
+  bool is_backlogged = false;  // see gap-request-backlog
+  FIELDS(batches, expired, metadata, init_producer_id, sent, number, is_backlogged);
 };
 
 using ProducerLink = ClientLink<ProducerRequest>;

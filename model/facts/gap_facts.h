@@ -79,6 +79,7 @@ enum class GapId : std::uint8_t {
   epoch_not_noted,
   cached_isr,
   zombie_write,
+  request_backlog,
   count,
 };
 // "gap-skipped-epoch", or "none".

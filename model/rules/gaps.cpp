@@ -15,6 +15,7 @@ std::vector<Gap> all_gaps() {
   for (const auto& some : {record_gaps(), partition_gaps(), cluster_gaps(), old_replication_gaps()}) {
     rows.insert(rows.end(), some.begin(), some.end());
   }
+  std::ranges::sort(rows, {}, &Gap::id);
   ENSURE(rows.size() + 1 == static_cast<std::size_t>(GapId::count));
   for (std::size_t i = 0; i < rows.size(); ++i) ENSURE(static_cast<std::size_t>(rows[i].id) == i + 1);
   return rows;

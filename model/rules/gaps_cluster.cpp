@@ -170,6 +170,21 @@ Gap no_rebootstrap_gap() {
       .nearby_defect = "metadata-keeps-old-leader-epoch"};
 }
 
+Gap request_backlog_gap() {
+  return {.id = GapId::request_backlog,
+          .name = "gap-request-backlog",
+          .kind = GapKind::by_design,
+          .what =
+              "librdkafka sends one request for each partition, and the broker answers them in turn. An answered "
+              "request has waited for over a second behind five or more others.",
+          .harm = "If requests come faster than the leader can commit them, the latency grows without a fault.",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence = "rd_kafka_toppar_producer_serve, SocketServer; librdkafka 2.16 with Kafka 3.9.1",
+          .scope = GapScope::node,
+          .suspends = {"writes-answered"},
+          .nearby_defect = "high-watermark-one-short"};
+}
+
 Gap no_delivery_timeout_gap() {
   return {.id = GapId::no_delivery_timeout,
           .name = "gap-no-delivery-timeout",
@@ -308,7 +323,8 @@ std::vector<Gap> cluster_gaps() {
           early_control_request_gap(),    late_metadata_gap(),           voter_disk_gap(),
           no_rebootstrap_gap(),           no_delivery_timeout_gap(),     no_controller_gap(),
           removed_leader_gap(),           vacancy_missed_gap(),          rebalance_waits_gap(),
-          no_connect_timeout_gap(),       fetch_outlasts_timeout_gap(),  expiry_order_gap()};
+          no_connect_timeout_gap(),       fetch_outlasts_timeout_gap(),  expiry_order_gap(),
+          request_backlog_gap()};
 }
 
 }  // namespace model

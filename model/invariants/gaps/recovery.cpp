@@ -212,6 +212,12 @@ bool is_client_healthy(const View& view, NodeId id) {
   return knows_running_broker(view, id) && all_open_batches(view, index_of_producer(view.config, id), is_in_time);
 }
 
+bool has_request_backlog(const View& view, NodeId producer) {
+  return has_any(
+      std::get<Producer>(view.nodes[static_cast<std::size_t>(producer)]).memory.links,
+      [](const ProducerLink& link) { return std::ranges::any_of(link.in_flight, &ProducerRequest::is_backlogged); });
+}
+
 bool is_node_healthy(const View& view, NodeId id) {
   if (view.config.is_broker(id)) return is_broker_healthy(view, id);
   return raft_disk_at(view, id) != nullptr ? follows_quorum(view, id) : is_client_healthy(view, id);
@@ -243,6 +249,7 @@ bool is_healthy_again(const View& view, OpenGap& gap) {
     case GapScope::partition:
       return is_partition_healthy(view, gap);
     case GapScope::node:
+      if (gap.what.gap == GapId::request_backlog) return !has_request_backlog(view, gap.what.broker);
       return is_node_healthy(view, gap.what.broker);
     case GapScope::cluster:
       return is_cluster_healthy(view);
