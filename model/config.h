@@ -59,6 +59,8 @@ struct BrokerSettings {
   std::int64_t log_flush_interval_messages = kNoFlush, log_flush_interval_ms = kInherited;
   std::int64_t log_flush_scheduler_interval_ms = kNoFlush;
   std::int32_t message_max_bytes = 1'048'588;
+  Duration group_initial_rebalance_delay = seconds(3);
+  Duration group_min_session_timeout = seconds(6), group_max_session_timeout = seconds(1'800);
   FIELDS(zookeeper_session_timeout, replica_lag_time_max, replica_fetch_wait_max, replica_fetch_min_bytes,
          replica_fetch_max_bytes, replica_fetch_backoff, replica_socket_timeout, num_replica_fetchers,
          replica_high_watermark_checkpoint_interval, request_timeout, controller_socket_timeout,
@@ -68,7 +70,8 @@ struct BrokerSettings {
          min_insync_replicas, replica_selector_class, replica_fetch_response_max_bytes,
          leader_replication_throttled_rate, follower_replication_throttled_rate, replication_quota_window_num,
          replication_quota_window_size_seconds, log_flush_interval_messages, log_flush_interval_ms,
-         log_flush_scheduler_interval_ms, message_max_bytes);
+         log_flush_scheduler_interval_ms, message_max_bytes, group_initial_rebalance_delay, group_min_session_timeout,
+         group_max_session_timeout);
   bool operator==(const BrokerSettings&) const = default;
 };
 
@@ -203,8 +206,7 @@ struct ProducerConfig {
 // Where a consumer begins if it has no position, or if no log has its position.
 enum class OffsetReset : std::uint8_t { latest, earliest, none };
 
-// Reads all partitions of a topic, as with KafkaConsumer.assign. Groups are not modelled, except for two effects that
-// recordings show: a member begins to read late, and it reads only while its coordinator answers.
+// Reads one topic: all its partitions, as with KafkaConsumer.assign, or those that its group gives it.
 struct ConsumerConfig {
   std::string name;
   TopicId topic{};
@@ -235,15 +237,21 @@ struct ConsumerConfig {
   Duration socket_connection_setup_timeout = seconds(10), socket_connection_setup_timeout_max = seconds(30);
   Duration api_version_request_timeout = seconds(10);  // only librdkafka has one
   RecoveryStrategy metadata_recovery_strategy = RecoveryStrategy::none;
+  bool subscribes = false;
+  GroupId group{};  // only subscribing consumers share a group
+  std::string group_instance_id{};
+  Duration session_timeout = seconds(45), heartbeat_interval = seconds(3), max_poll_interval = seconds(300);
   FIELDS(name, topic, auto_offset_reset, fetch_max_wait, fetch_min_bytes, max_partition_fetch_bytes, request_timeout,
          retry_backoff, retry_backoff_max, reconnect_backoff, reconnect_backoff_max, metadata_max_age, client_rack,
          seek, first_metadata_max, group_join, group_offsets, group_id, enable_auto_commit, auto_commit_interval,
          library, fetch_error_backoff, socket_connection_setup_timeout, socket_connection_setup_timeout_max,
-         api_version_request_timeout, metadata_recovery_strategy);
+         api_version_request_timeout, metadata_recovery_strategy, subscribes, group, group_instance_id, session_timeout,
+         heartbeat_interval, max_poll_interval);
   bool operator==(const ConsumerConfig&) const = default;
 
-  // A group without an id comes from a recording or from pins. Its commits are answered, but not stored.
-  bool stores_commits() const { return group_offsets && !group_id.empty(); }
+  // A group without an id comes from a recording or from pins. Its consumer commits after each poll.
+  bool has_group_id() const { return group_offsets && !group_id.empty(); }
+  bool commits_each_poll() const { return group_offsets && (group_id.empty() || !enable_auto_commit); }
   PartitionId offsets_partition() const { return group_offsets.value_or(PartitionId{}); }
 };
 
@@ -313,9 +321,11 @@ struct ClusterConfig {
   bool data_takes_time = false;
   // A fetcher of so many partitions opens a fetch session (broker/fetch_session.cpp). No run depends on the number.
   std::int32_t fetch_session_partitions = 4;
+  // offsets.topic.replication.factor, if it exceeds the number of brokers so that the topic is never created; else 0.
+  std::int32_t unmet_offsets_replicas = 0;
   FIELDS(brokers, topics, partitions, producers, zookeeper_tick, startup, record_bytes, racks, topic_configs_change,
          voters, quorum_bootstrap_servers, controllers, quorum, other_partitions, consumers, broker_ids, controller_ids,
-         data_takes_time, fetch_session_partitions);
+         data_takes_time, fetch_session_partitions, unmet_offsets_replicas);
   bool operator==(const ClusterConfig&) const = default;
 
   // How many partitions each cost a ZooKeeper controller time when it takes over. The first controller finds no topics.
@@ -355,6 +365,26 @@ struct ClusterConfig {
   NodeId consumer_id(std::size_t index) const { return node_id(first_consumer() + index); }
   std::size_t consumer_index(NodeId id) const { return static_cast<std::size_t>(id) - first_consumer(); }
   const ConsumerConfig& consumer(NodeId id) const { return consumers[consumer_index(id)]; }
+  GroupId group_of(NodeId id) const {
+    return consumer(id).subscribes ? consumer(id).group : static_cast<GroupId>(consumer_index(id));
+  }
+  // The consumers that share the partitions of a topic with this one, including itself, ascending.
+  std::vector<NodeId> members_with(NodeId id) const {
+    if (!consumer(id).subscribes) return {id};
+    std::vector<NodeId> members;
+    for (std::size_t i = 0; i < consumers.size(); ++i) {
+      if (group_of(consumer_id(i)) == group_of(id) && consumers[i].topic == consumer(id).topic)
+        members.push_back(consumer_id(i));
+    }
+    return members;
+  }
+  bool can_create(TopicId topic) const {
+    return unmet_offsets_replicas == 0 || topics[index(topic)].name != kOffsetsTopic;
+  }
+  std::string name_of(GroupId group) const {
+    return static_cast<std::size_t>(group) < consumers.size() ? consumers[static_cast<std::size_t>(group)].group_id
+                                                              : "none";
+  }
   // kNoRack for an empty name, kForeignRack if no broker is in that rack.
   RackId rack_id(std::string_view name) const {
     if (name.empty()) return kNoRack;

@@ -42,6 +42,12 @@ std::string_view name_of(ErrorCode error) {
     CASE(eligible_leaders_not_available);
     CASE(election_not_needed);
     CASE(invalid_update_version);
+    CASE(illegal_generation);
+    CASE(unknown_member_id);
+    CASE(invalid_session_timeout);
+    CASE(rebalance_in_progress);
+    CASE(member_id_required);
+    CASE(fenced_instance_id);
     CASE(unsupported_version);
     CASE(no_reassignment_in_progress);
     CASE(inconsistent_voter_set);

@@ -38,6 +38,8 @@ constexpr PartitionId partition_id(N index) {
   return PartitionId(static_cast<std::uint32_t>(index));
 }
 // Index into ClusterConfig::topics.
+// A consumer group. The number is the index of its first consumer in the configuration.
+enum class GroupId : std::uint16_t {};
 enum class TopicId : std::uint16_t {};
 constexpr std::size_t index(TopicId id) { return static_cast<std::size_t>(id); }
 template <std::integral N>

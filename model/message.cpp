@@ -66,7 +66,13 @@ constexpr std::array<BodyRow, kBodyKinds> kBodies{{{"Fetch", false},
                                                    {"ApiVersions", false},
                                                    {"ApiVersions answer", true},
                                                    {"OffsetFetch", false},
-                                                   {"OffsetFetch answer", true}}};
+                                                   {"OffsetFetch answer", true},
+                                                   {"SyncGroup", false},
+                                                   {"SyncGroup answer", true},
+                                                   {"Heartbeat", false},
+                                                   {"Heartbeat answer", true},
+                                                   {"LeaveGroup", false},
+                                                   {"LeaveGroup answer", true}}};
 
 }  // namespace
 

@@ -15,6 +15,7 @@
 #include "model/data/znode.h"
 #include "model/errors.h"
 #include "model/ids.h"
+#include "model/message_groups.h"
 #include "model/message_kraft.h"
 #include "model/time.h"
 
@@ -238,9 +239,10 @@ struct FetchData {
   Offset log_start = 0;
   EpochEnd diverging;  // defined if the logs diverge (KIP-595)
   SmallVec<Batch, 1> records;
-  NodeId preferred_read_replica = kNoNode;  // the consumer has to read from this one, and gets no records (KIP-392)
-  bool rests = false;                       // neither side names it again until it changes
-  FIELDS(partition, error, high_watermark, log_start, diverging, records, preferred_read_replica, rests);
+  NodeId preferred_read_replica = kNoNode;   // the consumer has to read from this one, and gets no records (KIP-392)
+  bool rests = false;                        // neither side names it again until it changes
+  std::vector<GroupRecord> group_records{};  // the contents of those `records` that have one
+  FIELDS(partition, error, high_watermark, log_start, diverging, records, preferred_read_replica, rests, group_records);
 };
 struct FetchResponse {
   SmallVec<FetchData, 1> partitions;
@@ -334,44 +336,6 @@ struct InitProducerIdResponse {
   FIELDS(error);
 };
 
-// A group's coordinator leads the partition that keeps the group's offsets (GroupCoordinator.partitionFor).
-struct FindCoordinatorRequest {
-  PartitionId offsets{};  // the partition with the group's offsets, in place of the group's name
-  FIELDS(offsets);
-};
-struct FindCoordinatorResponse {
-  ErrorCode error = ErrorCode::none;
-  NodeId coordinator = kNoNode;
-  FIELDS(error, coordinator);
-};
-struct JoinGroupRequest {
-  PartitionId offsets{};  // as in FindCoordinatorRequest
-  FIELDS(offsets);
-};
-struct JoinGroupResponse {
-  ErrorCode error = ErrorCode::none;
-  FIELDS(error);
-};
-inline constexpr std::int32_t kNoCommit = -1;
-struct OffsetFetchRequest {
-  PartitionId offsets{};  // as in FindCoordinatorRequest
-  FIELDS(offsets);
-};
-struct OffsetFetchResponse {
-  ErrorCode error = ErrorCode::none;
-  std::int32_t commit = kNoCommit;
-  FIELDS(error, commit);
-};
-struct OffsetCommitRequest {
-  PartitionId offsets{};            // as in FindCoordinatorRequest
-  std::int32_t commit = kNoCommit;  // its number stands for the positions (client/commits.h)
-  FIELDS(offsets, commit);
-};
-struct OffsetCommitResponse {
-  ErrorCode error = ErrorCode::none;
-  FIELDS(error);
-};
-
 // --- the handshake -----------------------------------------------------------------------------
 
 // Kafka's NetworkClient sends nothing else on a new connection until this request is answered. A paused server
@@ -396,7 +360,8 @@ using Body = OneOf<std::variant<
     BrokerRegistrationResponse, BrokerHeartbeatRequest, BrokerHeartbeatResponse, FindCoordinatorRequest,
     FindCoordinatorResponse, JoinGroupRequest, JoinGroupResponse, OffsetCommitRequest, OffsetCommitResponse,
     AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, ApiVersionsRequest, ApiVersionsResponse,
-    OffsetFetchRequest, OffsetFetchResponse>>;
+    OffsetFetchRequest, OffsetFetchResponse, SyncGroupRequest, SyncGroupResponse, HeartbeatRequest, HeartbeatResponse,
+    LeaveGroupRequest, LeaveGroupResponse>>;
 extern template class OneOf<Body::Alternatives>;
 
 std::string_view name_of(const Body& body);              // "Fetch", "LeaderAndIsr": Kafka's API names

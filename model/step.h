@@ -100,6 +100,13 @@ enum class TimerKind : std::uint8_t {
   log_recovery,
   // consumer
   auto_commit,
+  group_heartbeat,
+  group_session,  // no heartbeat has succeeded for session.timeout.ms
+  consumer_close,
+  // group coordinator
+  member_session,   // about = the member's slot
+  group_rebalance,  // about = group: the initial delay or the rebalance timeout is over
+  group_store,      // about = group: its generation was not replicated in time
   kinds,
 };
 std::string_view name_of(TimerKind kind);
@@ -142,7 +149,7 @@ struct Disconnected {
   DisconnectReason reason{};
 };
 
-// Acts of an operator. Elect and Reassign go to the active controller. Stop goes to a broker or a controller. The
+// Acts of an operator. Elect and Reassign go to the active controller. Stop goes to the process itself. The
 // others go to ZooKeeper or, in KRaft mode, to the active controller, which does not know MoveController and
 // ExpireSession.
 struct Elect {

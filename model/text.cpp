@@ -47,6 +47,9 @@ struct Writer {
   void operator()(std::string_view name, ErrorCode value) { text(name, std::string(name_of(value))); }
   void operator()(std::string_view name, LossReason value) { text(name, std::string(name_of(value))); }
   void operator()(std::string_view name, ResetReason value) { text(name, std::string(name_of(value))); }
+  void operator()(std::string_view name, GroupId value) { text(name, config.name_of(value)); }
+  void operator()(std::string_view name, GroupState value) { text(name, std::string(name_of(value))); }
+  void operator()(std::string_view name, RemovalReason value) { text(name, std::string(name_of(value))); }
   void operator()(std::string_view name, QuorumRole value) { text(name, std::string(name_of(value))); }
   void operator()(std::string_view name, QuorumFault value) { text(name, std::string(name_of(value))); }
   void operator()(std::string_view name, VoteRefusal value) { text(name, std::string(name_of(value))); }
@@ -169,6 +172,12 @@ constexpr std::array kTimerNames{
     ROW(flush_logs),
     ROW(log_recovery),
     ROW(auto_commit),
+    ROW(group_heartbeat),
+    ROW(group_session),
+    ROW(consumer_close),
+    ROW(member_session),
+    ROW(group_rebalance),
+    ROW(group_store),
 };
 static_assert(kTimerNames.size() == static_cast<std::size_t>(TimerKind::kinds), "every kind has a row");
 

@@ -103,6 +103,7 @@ reports_sources = with_nodes + with_rules + files(
   'story/narrate.cpp',
   'story/narrator.cpp',
   'story/narrator_clients.cpp',
+  'story/narrator_groups.cpp',
   'story/narrator_quorum.cpp',
   'story/narrator_votes.cpp',
   'story/narrator_zookeeper.cpp',

@@ -179,8 +179,8 @@ Wrong read_audit(const Texts& texts, AuditArguments& audit) {
   std::erase(run.files, "");
   if (auto wrong = read_collect(audit.collect)) return wrong;
   const bool has_cluster = run.has_cluster_files() || !audit.collect.bootstrap_server.empty();
-  if (!run.edits.faults.empty() || !run.edits.rate.empty() || !run.edits.until.empty())
-    return "the audit chooses its own faults and clients; give --fault, --rate and --until to run";
+  if (!run.edits.faults.empty() || !run.edits.rate.empty() || !run.edits.consumers.empty() || !run.edits.until.empty())
+    return "the audit chooses its own faults and clients; give --fault, --rate, --consumers and --until to run";
   if (has_cluster && run.edits.any())
     return "the audit's fixes are for the cluster as it is; save a changed cluster with new, and audit that file";
   if (run.files.empty() && run.edits.any()) run.files.emplace_back();

@@ -124,7 +124,7 @@ bool on_common_timer(const Context& context, Broker& broker, TimerKey key) {
   }
   if (is_of_shutdown(key.kind)) return on_shutdown_timer(context, broker, key);
   return on_fetcher_timer(context, broker, key) || on_alter_partition_timer(context, broker, key) ||
-         on_disk_timer(context, broker, key);
+         on_disk_timer(context, broker, key) || on_coordinator_timer(context, broker, key);
 }
 
 // ISR changes stay on the list until their notification is written (ReplicaManager.maybePropagateIsrChanges).
@@ -213,6 +213,7 @@ void step(const Context& context, Broker& broker, const Input& input) {
     take_input(context, broker, input);
   if (broker.memory.requests_queued > 0) serve_queued_requests(context, broker);
   if (broker.memory.kraft) run_kraft(context, broker);
+  if (!broker.memory.groups.empty()) run_coordinator(context, broker);
   remember_controller(broker);
 }
 

@@ -10,7 +10,8 @@
 //   quota.cpp               the rate of throttled replicas
 //   read_replica.cpp        the replica that a consumer is told to read from
 //   metadata_service.cpp    answers from the metadata cache: leaders, and coordinators of groups
-//   coordinator.cpp         the commits of groups
+//   coordinator.cpp         the records of consumer groups (groups.h)
+//   rebalance.cpp           the members of consumer groups
 //   disk.cpp                flushes, and log recovery
 //   isr.cpp                 when the ISR shrinks or expands; the change written to ZooKeeper
 //   alter_partition.cpp     the change committed through the controller
@@ -40,6 +41,7 @@
 #include "model/base/sparse_vec.h"
 #include "model/broker/controller_channel.h"
 #include "model/broker/fetches.h"
+#include "model/broker/groups.h"
 #include "model/broker/kraft.h"
 #include "model/broker/partition.h"
 #include "model/broker/quota.h"
@@ -67,10 +69,11 @@ struct ParkedProduce {
     FIELDS(partition, decided, error, base_offset, required);
   };
   SmallVec<Wait, 1> waits;
-  bool is_commit = false;  // the request was an OffsetCommit
-  FIELDS(waits, is_commit);
+  enum class Kind : std::uint8_t { produce, commit, heartbeat };
+  Kind kind = Kind::produce;  // of the request
+  FIELDS(waits, kind);
 };
-// The controller's event loop has the request and will answer it.
+// The controller's event loop or a consumer group has the request and will answer it.
 struct ParkedEvent {
   NO_FIELDS();
 };
@@ -207,12 +210,14 @@ struct BrokerMemory {
 
   Controller controller;
   std::optional<KraftMemory> kraft;  // in KRaft mode; then neither `zk` nor `controller` is used
+  std::vector<CoordinatedGroup> groups;
+  std::uint32_t member_slots = 0;  // how many members of groups this process has known
   FIELDS(phase, zk, registered_before, registered_session, broker_epoch, controller_epoch, checkpointing,
          counts_unflushed, logs, logs_loaded, has_created_log, has_been_controller, serving, requests_queued,
          cached_controller, cached_live, cached, partitions, served, fetchers, served_slots, fetcher_slots,
          leader_quota, follower_quota, alter_partition, shutdown, isr_check_started, isr_check_blocked,
          isr_checks_missed, isr_check_next, isr_changes, last_isr_change, last_isr_propagation, topic_settings,
-         controller, kraft);
+         controller, kraft, groups, member_slots);
 };
 
 struct Broker {
@@ -298,7 +303,7 @@ bool on_stop_replica(const Context& context, Broker& broker, const ConnectionId&
 // --- leader.cpp ----------------------------------------------------------------------------------
 // Returns false if the request must wait for a frozen partition.
 bool serve_produce(const Context& context, Broker& broker, const ConnectionId& via, const ProduceRequest& request);
-// Appends with acks=1, and completes the parked requests that can be answered now.
+// Appends with acks=1. The caller then has to complete the parked requests.
 ParkedProduce::Wait append_own_batch(const Context& context, Broker& broker, const ProduceData& data);
 // Moves the high watermark as far as the replicas allow. If it moved, completes the parked requests that waited for it.
 void advance_high_watermark(const Context& context, Broker& broker, PartitionId p);
@@ -350,15 +355,11 @@ NodeId preferred_read_replica(const Context& context, Broker& broker, const Fetc
 void serve_metadata(const Context& context, Broker& broker, const ConnectionId& via, const MetadataRequest& request);
 void serve_find_coordinator(const Context& context, Broker& broker, const ConnectionId& via,
                             const FindCoordinatorRequest& request);
-// not_coordinator, unless this broker coordinates the groups whose offsets are kept in that partition.
-ErrorCode check_coordinator(Broker& broker, PartitionId offsets);
 
 // --- coordinator.cpp -----------------------------------------------------------------------------
-// Returns false if the request must wait for a frozen partition.
-bool serve_commit(const Context& context, Broker& broker, const ConnectionId& via, const OffsetCommitRequest& request);
-void answer_commit(const Context& context, Broker& broker, const ConnectionId& via, const ParkedProduce::Wait& wait);
-void serve_offset_fetch(const Context& context, Broker& broker, const ConnectionId& via,
-                        const OffsetFetchRequest& request);
+// Answers a commit or a heartbeat that has waited for the high watermark.
+void answer_as_coordinator(const Context& context, Broker& broker, const ConnectionId& via, ParkedProduce::Kind kind,
+                           const ParkedProduce::Wait& wait);
 
 // --- topic_configs.cpp ---------------------------------------------------------------------------
 // The settings that the broker goes by: those with which the topic was created, or those that it has read since.

@@ -146,6 +146,7 @@ void make_leader(const Context& context, Broker& broker, const LeaderAndIsrParti
     context.tell(BecameLeader{p, item.leader_epoch, previous, item.partition_epoch, partition.epoch_start,
                               partition.high_watermark, partition.isr});
   }
+  if (!was_leader) load_groups(context, broker, p);
   if (learns_isr) context.tell(IsrCommitted{p, partition.isr, partition.partition_epoch});
   advance_high_watermark(context, broker, p);
 }

@@ -19,6 +19,15 @@ struct Read {
   bool at_once = false;  // an error or a divergence is answered without waiting for records
 };
 
+[[gnu::noinline]] void add_content(const Log& log, const Batch& batch, FetchData& data) {
+  data.group_records.push_back(content_of(log, batch));
+}
+
+void drop_records(FetchData& data) {
+  data.records.clear();
+  data.group_records.clear();
+}
+
 // Reads whole batches that end at or below `bound`, and returns their bytes. The first one is cut so that it begins at
 // `from`, and is read even if it is larger than `bytes_max` (KIP-74).
 [[gnu::always_inline]] inline std::int64_t read_records(const ClusterConfig& config, const Log& log, Offset from,
@@ -43,6 +52,8 @@ struct Read {
       break;
     }
     bytes += size;
+    if (batch.is_of_group()) [[unlikely]]
+      add_content(log, batch, data);
     if (batch.end() < log.batches[i].end()) break;
   }
   return bytes;
@@ -148,9 +159,9 @@ using EpochCheck = ErrorCode (*)(LeaderEpoch requested, LeaderEpoch local);
       const std::int64_t most = std::min(left, bytes_of(context.config, data.partition, data.records));
       const Offset from = data.records.front().base_offset;
       const Log& log = broker.log(data.partition);
-      data.records.clear();
+      drop_records(data);
       const std::int64_t read = read_records(context.config, log, from, log.end(), most, data);
-      if (bytes > 0 && read > left) data.records.clear();
+      if (bytes > 0 && read > left) drop_records(data);
       bytes += read;  // once a partition has not fitted, none behind it gets ahead
     }
   }

@@ -223,6 +223,8 @@ void append_fetched(const Context& context, Broker& broker, PartitionId p, const
     append(log, batch);
     context.tell(RecordsAppended{p, batch.base_offset, batch.count, false});
   }
+  if (!data.group_records.empty()) [[unlikely]]
+    log.group_records.insert(log.group_records.end(), data.group_records.begin(), data.group_records.end());
   flush_if_full(context, broker, p);
   partition.fetch_offset = log.end();
   const bool lags = log.end() < data.high_watermark;

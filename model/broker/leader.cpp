@@ -112,8 +112,8 @@ void name_leader(const Context& context, const Broker& broker, ProduceResult& re
 }
 
 void answer_produce(const Context& context, Broker& broker, const ConnectionId& via, const ParkedProduce& parked) {
-  if (parked.is_commit) [[unlikely]]
-    return answer_commit(context, broker, via, parked.waits.front());
+  if (parked.kind != ParkedProduce::Kind::produce) [[unlikely]]
+    return answer_as_coordinator(context, broker, via, parked.kind, parked.waits.front());
   ProduceResponse response;
   for (const ParkedProduce::Wait& wait : parked.waits) {
     ProduceResult& result = response.partitions.emplace_back(wait.partition, wait.error);
@@ -258,9 +258,7 @@ bool serve_produce(const Context& context, Broker& broker, const ConnectionId& v
 }
 
 ParkedProduce::Wait append_own_batch(const Context& context, Broker& broker, const ProduceData& data) {
-  const Appended appended = append_as_leader(context, broker, data, Acks::leader);
-  if (appended.log_grew) complete_parked_requests(context, broker, data.partition);
-  return appended.wait;
+  return append_as_leader(context, broker, data, Acks::leader).wait;
 }
 
 void complete_parked_produces(const Context& context, Broker& broker, PartitionId p) {

@@ -33,8 +33,4 @@ void serve_find_coordinator(const Context& context, Broker& broker, const Connec
                   : FindCoordinatorResponse{ErrorCode::coordinator_not_available, kNoNode});
 }
 
-ErrorCode check_coordinator(Broker& broker, PartitionId offsets) {
-  return broker.partition(offsets).role == Role::leader ? ErrorCode::none : ErrorCode::not_coordinator;
-}
-
 }  // namespace model

@@ -35,9 +35,10 @@ void forget(const Context& context, Broker& broker, Served& served) {
           [&](const ListOffsetsRequest& r) { return serve_list_offsets(context, broker, via, r), true; },
           [&](const MetadataRequest& r) { return serve_metadata(context, broker, via, r), true; },
           [&](const FindCoordinatorRequest& r) { return serve_find_coordinator(context, broker, via, r), true; },
-          [&](const JoinGroupRequest& r) {
-            return answer(context, broker, via, JoinGroupResponse{check_coordinator(broker, r.offsets)}), true;
-          },
+          [&](const JoinGroupRequest& r) { return serve_join(context, broker, via, r), true; },
+          [&](const SyncGroupRequest& r) { return serve_sync(context, broker, via, r), true; },
+          [&](const HeartbeatRequest& r) { return serve_heartbeat(context, broker, via, r), true; },
+          [&](const LeaveGroupRequest& r) { return serve_leave(context, broker, via, r), true; },
           [&](const OffsetCommitRequest& r) { return serve_commit(context, broker, via, r); },
           [&](const OffsetFetchRequest& r) { return serve_offset_fetch(context, broker, via, r), true; },
           [&](const ApiVersionsRequest&) { return answer(context, broker, via, ApiVersionsResponse{}), true; },

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/client/group.h"
+#include "model/client/membership.h"
 #include "model/client/metadata.h"
 #include "model/client/positions.h"
 #include "model/rules/rules.h"
@@ -15,23 +16,12 @@ constexpr TimerKey kPoll{TimerKind::client_timeout, 0};
 constexpr TimerKey kFirstMetadata{TimerKind::group_join, 0};
 constexpr TimerKey kGroupJoined{TimerKind::group_join, 1};
 
-bool has_in_flight(const ConsumerLink& link, ConsumerRequest::Kind kind) {
-  // A fetch stands behind the questions about positions, of which there may be thousands.
-  for (std::size_t i = link.in_flight.size(); i-- > 0;) {
-    if (link.in_flight[i].kind == kind) return true;
-  }
-  return false;
-}
-
 // --- what is sent ----------------------------------------------------------------------------
 
 Body body_of(Reader& reader, const ConsumerRequest& request) {
   const ConsumerConfig& config = reader.config;
   if (request.kind == ConsumerRequest::Kind::metadata) return MetadataRequest{config.topic};
-  if (request.kind == ConsumerRequest::Kind::find_coordinator) return FindCoordinatorRequest{*config.group_offsets};
-  if (request.kind == ConsumerRequest::Kind::join_group) return JoinGroupRequest{*config.group_offsets};
-  if (request.kind == ConsumerRequest::Kind::offset_commit) return next_commit(reader);
-  if (request.kind == ConsumerRequest::Kind::offset_fetch) return OffsetFetchRequest{*config.group_offsets};
+  if (request.partitions.empty()) return group_request_body(reader, request.kind);
   const FetchPartition& asked = request.partitions.front();
   if (request.kind == ConsumerRequest::Kind::list_offsets) {
     const bool earliest = reader.config.auto_offset_reset == OffsetReset::earliest;
@@ -62,6 +52,7 @@ void send(Reader& reader, ConsumerLink& link, ConsumerRequest& request) {
 // to connect fails.
 void enqueue(Reader& reader, ConsumerLink& link, ConsumerRequest request) {
   if (link.state == LinkState::closed) connect(network_of(reader), link);
+  request.revocations = reader.memory.member.revocations;
   link.in_flight.push_back(std::move(request));
   if (link.state == LinkState::open) send(reader, link, link.in_flight.back());
 }
@@ -168,14 +159,15 @@ void ask_for_metadata(Reader& reader) {
 }
 
 void turn_to_coordinator(Reader& reader) {
-  GroupMember& group = reader.memory.group;
+  GroupSession& group = reader.memory.group;
   if (group.waits) return;
   if (group.coordinator == kNoNode) return ask_anybody(reader, ConsumerRequest::Kind::find_coordinator);
-  ConsumerLink* link = reader.config.stores_commits() ? &group.link : link_to(reader, group.coordinator);
-  if (link == nullptr || link->state == LinkState::backing_off) return;
-  if (link->state == LinkState::closed) connect(network_of(reader), *link);
-  const std::optional<ConsumerRequest::Kind> kind = next_group_request(reader);
-  if (kind && !has_in_flight(*link, *kind)) enqueue(reader, *link, {*kind, {}, {}});
+  if (group.link.state == LinkState::closed) connect(network_of(reader), group.link);
+  while (group.link.state == LinkState::open) {
+    const std::optional<ConsumerRequest::Kind> kind = next_group_request(reader);
+    if (!kind || has_in_flight(group.link, *kind)) return;
+    enqueue(reader, group.link, {*kind, {}, {}});
+  }
 }
 
 // What the application's poll() does now: sends every request that can be sent.
@@ -183,9 +175,10 @@ void poll(Reader& reader) {
   ConsumerMemory& memory = reader.memory;
   if (!memory.joined) return ask_for_metadata(reader);
   if (reader.config.group_offsets) {
-    const bool is_held = is_held_by_group(reader.config, memory);
-    if (reader.config.stores_commits() ? next_group_request(reader).has_value() : is_held) turn_to_coordinator(reader);
-    if (is_held) return ask_for_metadata(reader);
+    advance_member(reader);
+    if (reader.context.out.exits) return;
+    if (next_group_request(reader)) turn_to_coordinator(reader);
+    if (is_held_by_group(reader.config, memory)) return ask_for_metadata(reader);
   }
   AskedPartitions resetting, validating;
   const bool visits_all = reader.has_changed_all || memory.brokers.empty();
@@ -195,6 +188,7 @@ void poll(Reader& reader) {
                                ? reader.context.config.partition_of(reader.config.topic, static_cast<std::int32_t>(i))
                                : reader.changed[i];
     ConsumerPartition& partition = partition_of(reader, id);
+    if (partition.state == PositionState::unassigned) continue;
     follow_leader(reader, partition, id);
     if (memory.failed) return;
     if (partition.state == PositionState::awaits_reset) {
@@ -218,8 +212,7 @@ void give_up(Reader& reader, const ConsumerRequest& request) {
   if (request.kind == ConsumerRequest::Kind::metadata) return arm_metadata_backoff(reader);
   if (request.kind == ConsumerRequest::Kind::find_coordinator)
     return lose_coordinator(reader, ErrorCode::network_exception);
-  if (request.kind == ConsumerRequest::Kind::offset_commit)
-    reader.memory.group.commits |= reader.config.stores_commits();
+  if (request.kind == ConsumerRequest::Kind::offset_commit) reader.memory.group.commits = true;
   for (const FetchPartition& asked : request.partitions) {
     ConsumerPartition& partition = partition_of(reader, asked.partition);
     if (request.kind == ConsumerRequest::Kind::fetch) {
@@ -233,7 +226,7 @@ void give_up(Reader& reader, const ConsumerRequest& request) {
 void fail_link(Reader& reader, ConsumerLink& link) {
   note_lost(network_of(reader), link);
   reader.has_changed_all = true;
-  const bool serves_group = link.is_to_coordinator || !reader.config.stores_commits();
+  const bool serves_group = link.is_to_coordinator || !reader.config.has_group_id();
   if (serves_group && link.broker == reader.memory.group.coordinator)
     lose_coordinator(reader, ErrorCode::network_exception);
   reader.memory.metadata_needed = true;
@@ -244,8 +237,8 @@ void fail_link(Reader& reader, ConsumerLink& link) {
   }
 }
 
-void close_link(Reader& reader, ConsumerLink& link) {
-  report(reader.context, TimedOut{link.broker, link.state, link.is_to_coordinator, request_limit(network_of(reader))});
+void close_link(Reader& reader, ConsumerLink& link, Limit limit) {
+  report(reader.context, TimedOut{link.broker, link.state, link.is_to_coordinator, limit});
   reader.context.out.closes.push_back(connection_of(reader.id, link));
   fail_link(reader, link);
 }
@@ -257,13 +250,11 @@ void take_answer(Reader& reader, NodeId from, const ConsumerRequest& request, co
         reader, *metadata, [&] { seek(reader); }, [](PartitionId) {});
     look_at_racks(reader, before);
   }
+  if (!request.partitions.empty() && request.revocations != reader.memory.member.revocations) return;
   if (const auto* offsets = std::get_if<ListOffsetsResponse>(&body)) take_offsets(reader, request, *offsets);
   if (const auto* epochs = std::get_if<OffsetsForLeaderEpochResponse>(&body)) take_epoch_end(reader, request, *epochs);
   const auto* fetched = std::get_if<FetchResponse>(&body);
-  if (fetched == nullptr) return take_group_answer(reader, body);
-  // A member that may have to join again drops the records that arrive meanwhile. It fetches them again, since its
-  // position has not moved.
-  if (!reader.config.stores_commits() && is_held_by_group(reader.config, reader.memory)) return;
+  if (fetched == nullptr) return take_group_answer(reader, request, body);
   for (const FetchData& data : fetched->partitions) {
     const FetchPartition* asked =  // a broker answers for no other
         std::ranges::lower_bound(request.partitions, data.partition, {}, &FetchPartition::partition);
@@ -290,6 +281,12 @@ bool answers(const Body& body, ConsumerRequest::Kind kind) {
       return std::holds_alternative<OffsetCommitResponse>(body);
     case ConsumerRequest::Kind::offset_fetch:
       return std::holds_alternative<OffsetFetchResponse>(body);
+    case ConsumerRequest::Kind::sync_group:
+      return std::holds_alternative<SyncGroupResponse>(body);
+    case ConsumerRequest::Kind::heartbeat:
+      return std::holds_alternative<HeartbeatResponse>(body);
+    case ConsumerRequest::Kind::leave_group:
+      return std::holds_alternative<LeaveGroupResponse>(body);
   }
   return false;
 }
@@ -334,12 +331,14 @@ void disconnected(Reader& reader, const Disconnected& input) {
 
 // --- timers ----------------------------------------------------------------------------------
 
-ReadsBegin terms_of(const ConsumerConfig& config) {
+ReadsBegin terms_of(const Reader& reader) {
+  const ConsumerConfig& config = reader.config;
   ReadsBegin terms{config.topic, config.seek, config.seek.has_value()};
   if (!config.seek && config.auto_offset_reset == OffsetReset::earliest) terms.first = 0;
-  if (config.stores_commits()) terms.offsets = config.group_offsets;
-  terms.awaits_commits = config.stores_commits() && !config.enable_auto_commit;
+  terms.offsets = config.group_offsets;
+  terms.awaits_commits = config.commits_each_poll();
   terms.joining = config.group_join;
+  if (config.subscribes) terms.session = limit_of("session.timeout.ms", config.session_timeout);
   if (config.fetch_min_bytes > 1) terms.gathering = config.fetch_max_wait;
   return terms;
 }
@@ -354,19 +353,36 @@ void start(Reader& reader) {
     reader.context.arm(kGroupJoined, reader.config.group_join);
   }
   reader.context.tell(ConsumerStarted{});
-  report(reader.context, terms_of(reader.config));
+  report(reader.context, terms_of(reader));
   add_links(reader.context, reader.memory.links);
   start_commits(reader);
+}
+
+// How long a request may take, and the setting from which that time follows.
+std::pair<Duration, Limit> timeout_of(Reader& reader, ConsumerRequest::Kind kind) {
+  using enum ConsumerRequest::Kind;
+  const ConsumerConfig& config = reader.config;
+  const LibraryRules& library = reader.library();
+  const Duration join = config.max_poll_interval + library.join_grace;
+  if (kind == join_group && (library.session_limits_requests || join > config.request_timeout))
+    return {join, limit_of("max.poll.interval.ms", config.max_poll_interval)};
+  if (library.session_limits_requests && (kind == heartbeat || kind == sync_group))
+    return {config.session_timeout + (kind == sync_group ? library.join_grace : Duration{}),
+            limit_of("session.timeout.ms", config.session_timeout)};
+  const bool is_extended = kind == fetch && library.fetch_wait_extends_timeout;
+  return {config.request_timeout + (is_extended ? config.fetch_max_wait : Duration{}),
+          limit_of(library.consumer_timeout_key, config.request_timeout)};
 }
 
 void close_timed_out_links(Reader& reader) {
   if (!reader.context.rules.requests_time_out) return;
   const auto check = [&](ConsumerLink& link) {
     if (link.state != LinkState::open || link.in_flight.empty()) return;
-    const ConsumerRequest& oldest = link.in_flight.front();
-    const bool is_extended = oldest.kind == ConsumerRequest::Kind::fetch && reader.library().fetch_wait_extends_timeout;
-    const Duration limit = reader.config.request_timeout + (is_extended ? reader.config.fetch_max_wait : Duration{});
-    if (reader.context.clock.has_elapsed(oldest.sent, limit)) close_link(reader, link);
+    // Only the requests to the coordinator have very different limits.
+    for (std::size_t i = 0; i < (link.is_to_coordinator ? link.in_flight.size() : 1); ++i) {
+      const auto [time, limit] = timeout_of(reader, link.in_flight[i].kind);
+      if (reader.context.clock.has_elapsed(link.in_flight[i].sent, time)) return close_link(reader, link, limit);
+    }
   };
   for (ConsumerLink& link : reader.memory.links) check(link);
   check(reader.memory.group.link);
@@ -378,6 +394,9 @@ void fire(Reader& reader, const TimerKey& key) {
   if (key == kMetadataAge || key == kFirstMetadata) note_metadata_age(reader);
   if (key == kGroupJoined) memory.joined = true;
   on_group_timer(reader, key);
+  on_member_timer(reader, key);
+  if (key.kind == TimerKind::group_session && owns_partitions(memory.member) && has_connection(memory.group.link))
+    close_link(reader, memory.group.link, limit_of("session.timeout.ms", reader.config.session_timeout));
   if (key.kind == TimerKind::preferred_replica_lease) memory.partitions[key.about].preferred = kNoNode;
   if (key.kind == TimerKind::position_retry) {
     memory.partitions[key.about].waits = reader.has_changed_all = false;
@@ -389,7 +408,7 @@ void fire(Reader& reader, const TimerKey& key) {
   if (key.kind == TimerKind::client_backoff && link->state == LinkState::backing_off)
     enter_state(network_of(reader), *link, LinkState::closed);
   if (key.kind == TimerKind::client_connect_timeout && gives_up_attempt(network_of(reader), *link))
-    close_link(reader, *link);
+    close_link(reader, *link, request_limit(network_of(reader)));
 }
 
 // The application has ended. Its client closes all connections.
@@ -405,13 +424,16 @@ void leave(Reader& reader) {
 }  // namespace
 
 void step(const Context& context, Consumer& consumer, const Input& input) {
-  Reader reader{context, context.config.consumer(consumer.id), consumer.id, consumer.memory, consumer.commits};
+  Reader reader{context, context.config.consumer(consumer.id), consumer.id, consumer.memory};
   std::visit(overloaded{
-                 [&](const Started&) { start(reader); }, [&](const Received& received) { receive(reader, received); },
+                 [&](const Started&) { start(reader); },
+                 [&](const Received& received) { receive(reader, received); },
                  [&](const TimerFired& timer) { fire(reader, timer.key); },
                  [&](const Connected& opened) { connected(reader, opened); },
                  [&](const Disconnected& closed) { disconnected(reader, closed); },
-                 [&](const Act&) {},  // operators act on brokers and ZooKeeper
+                 [&](const Act& act) {
+                   if (reader.config.subscribes && std::holds_alternative<Stop>(act)) close_member(reader);
+                 },
              },
              input);
   if (consumer.memory.failed) return leave(reader);
@@ -421,7 +443,9 @@ void step(const Context& context, Consumer& consumer, const Input& input) {
   const bool waits = std::any_of(consumer.memory.links.begin(), consumer.memory.links.end(),
                                  [](const ConsumerLink& link) { return !link.in_flight.empty(); });
   if (!waits && consumer.memory.group.link.in_flight.empty()) return;
-  context.arm(kPoll, timeout_check(reader.library(), reader.config.request_timeout));
+  const Duration check = timeout_check(reader.library(), reader.config.request_timeout);
+  // The heartbeat thread of a member looks at the connections too.
+  context.arm(kPoll, reader.config.subscribes ? std::min(check, seconds(1)) : check);
 }
 
 }  // namespace model

@@ -1,14 +1,13 @@
-// A consuming application and its client (clients KafkaConsumer with assign(), AbstractFetch, FetchCollector,
-// OffsetFetcher, SubscriptionState; KIP-320, KIP-392). It reads all partitions of a topic. It looks up its first
+// A consuming application and its client (clients KafkaConsumer, AbstractFetch, FetchCollector,
+// OffsetFetcher, SubscriptionState; KIP-320, KIP-392). It reads one topic. It looks up its first
 // position, validates the position after a change of the leader, and reads from the replica that the leader prefers.
 // The application takes records as soon as they arrive, and polls again at once. Fetch sessions and isolation levels
-// are not modelled. group.h describes its commits.
+// are not modelled. group.h describes its commits, and membership.h its part in rebalances.
 #pragma once
 
 #include <cstdint>
 
 #include "model/base/small_vec.h"
-#include "model/client/commits.h"
 #include "model/client/link.h"
 #include "model/config.h"
 #include "model/facts/facts.h"
@@ -27,17 +26,29 @@ struct ConsumerRequest {
     find_coordinator,
     join_group,
     offset_commit,
-    offset_fetch
+    offset_fetch,
+    sync_group,
+    heartbeat,
+    leave_group
   };
   Kind kind{};
   SmallVec<FetchPartition, 1> partitions;  // what a fetch asked; else the one partition, with the position at that time
   Instant sent;
-  FIELDS(kind, partitions, sent);
+  std::int32_t revocations = 0;  // Membership::revocations at that time
+  FIELDS(kind, partitions, sent, revocations);
 };
 using ConsumerLink = ClientLink<ConsumerRequest>;
 
+inline bool has_in_flight(const ConsumerLink& link, ConsumerRequest::Kind kind) {
+  // A fetch stands behind the questions about positions, of which there may be thousands.
+  for (std::size_t i = link.in_flight.size(); i-- > 0;) {
+    if (link.in_flight[i].kind == kind) return true;
+  }
+  return false;
+}
+
 // SubscriptionState.FetchStates. INITIALIZING and AWAIT_RESET are one state here.
-enum class PositionState : std::uint8_t { awaits_reset, awaits_validation, fetching };
+enum class PositionState : std::uint8_t { awaits_reset, awaits_validation, fetching, unassigned };
 
 struct ConsumerPartition {
   // From the metadata. An entry with a smaller epoch is ignored.
@@ -55,24 +66,34 @@ struct ConsumerPartition {
   bool waits = false;             // its reset or validation waits for the timer position_retry
   NodeId preferred = kNoNode;     // preferred read replica, until the timer preferred_replica_lease
   NodeId fetches_from = kNoNode;  // the broker that it fetched from last
+  Offset committing = kUnknownOffset, committed = kUnknownOffset;  // last sent, and last acknowledged
   FIELDS(leader, leader_epoch, state, reset_reason, position, position_epoch, position_leader, position_leader_epoch,
-         waits, preferred, fetches_from);
+         waits, preferred, fetches_from, committing, committed);
 };
 
-// A consumer's membership in a group. The application commits its offsets before it polls again
-// (KafkaConsumer.commitSync). The client returns no records while it has no coordinator or has to join again
-// (AbstractCoordinator.ensureCoordinatorReady, ConsumerCoordinator.rejoinNeededOrPending).
-struct GroupMember {
+// A consumer's dealings with its coordinator.
+struct GroupSession {
   NodeId coordinator = kNoNode;  // kNoNode: the client has to find it
-  bool joins = false;            // it has to join again, since the racks of its partitions have changed (KIP-881)
-  bool commits = false;          // it has read records whose offsets are not committed
+  bool commits = false;          // a commit is due
   bool waits = false;            // for the back-off before the next request to find the coordinator
-  // If ConsumerConfig::stores_commits():
-  bool needs_offsets = false;  // it has not learned its last commit yet
-  bool is_failing = false;     // it has told CoordinatorLost
-  std::int32_t acknowledged = kNoCommit;
+  bool needs_offsets = false;    // it has not learned its last commit yet
+  bool is_failing = false;       // it has told CoordinatorLost
   ConsumerLink link{};
-  FIELDS(coordinator, joins, commits, waits, needs_offsets, is_failing, acknowledged, link);
+  FIELDS(coordinator, commits, waits, needs_offsets, is_failing, link);
+};
+
+// `revoking`: the member commits before it gives up its partitions.
+enum class MemberStage : std::uint8_t { unsubscribed, joining, syncing, stable, revoking, leaving };
+
+struct Membership {
+  MemberStage stage = MemberStage::unsubscribed;
+  MemberId id{};
+  Generation generation = kNoGeneration;
+  std::vector<MemberAssignment> assignments{};  // that it has made as the group's leader
+  std::int32_t revocations = 0;                 // an answer that was asked for before a revocation is outdated
+  bool heartbeat_due = false;
+  bool closes = false;  // the application has called close()
+  FIELDS(stage, id, generation, assignments, revocations, heartbeat_due, closes);
 };
 
 struct ConsumerMemory {
@@ -82,20 +103,20 @@ struct ConsumerMemory {
   bool metadata_needed = false;
   bool metadata_backing_off = false;
   std::int32_t equal_metadata = 0;  // how many answers in a row have brought nothing new
-  GroupMember group;
+  GroupSession group;
+  Membership member;
   std::uint32_t connections = 0;
   Brokers brokers;                            // in the last metadata; empty: it only knows the bootstrap list
   SmallVec<ConsumerPartition, 2> partitions;  // by number; empty before the first metadata
   SmallVec<ConsumerLink, 2> links;            // by broker, from broker 1
-  FIELDS(started, joined, failed, metadata_needed, metadata_backing_off, equal_metadata, group, connections, brokers,
-         partitions, links);
+  FIELDS(started, joined, failed, metadata_needed, metadata_backing_off, equal_metadata, group, member, connections,
+         brokers, partitions, links);
 };
 
 struct Consumer {
   NodeId id{};
   ConsumerMemory memory;
-  Commits commits{};  // outlives the process
-  FIELDS(id, memory, commits);
+  FIELDS(id, memory);
 };
 
 // Whether the consumer fetches nothing until its coordinator has answered.

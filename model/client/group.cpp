@@ -3,6 +3,7 @@
 #include <bit>
 #include <utility>
 
+#include "model/client/membership.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -10,62 +11,69 @@ namespace {
 
 constexpr TimerKey kCoordinatorRetry{TimerKind::group_join, 2};
 
-PartitionId nth_partition(const Reader& reader, std::size_t number) {
-  return reader.context.config.partition_of(reader.config.topic, static_cast<std::int32_t>(number));
+// The consumer of a recording polls without a timeout, so it gets no record until its coordinator has answered.
+void hold_recorded_member(Reader& reader) {
+  reader.memory.group.needs_offsets = true;
+  ++reader.memory.member.revocations;
 }
 
 void take_coordinator(Reader& reader, const FindCoordinatorResponse& answer) {
   if (answer.error != ErrorCode::none) return lose_coordinator(reader, answer.error);
-  GroupMember& group = reader.memory.group;
+  GroupSession& group = reader.memory.group;
   group.coordinator = answer.coordinator;
-  if (!reader.config.stores_commits() || group.link.broker == answer.coordinator) return;
+  if (reader.config.subscribes && !reader.library().expires_itself) renew_own_session(reader);
+  if (group.link.broker == answer.coordinator) return;
   close_coordinator_link(reader);
   group.link.broker = answer.coordinator;
   group.link.is_to_coordinator = true;
 }
 
-void take_commit(Reader& reader, const OffsetCommitResponse& answer) {
-  GroupMember& group = reader.memory.group;
+void take_commit(Reader& reader, const ConsumerRequest& request, const OffsetCommitResponse& answer) {
+  GroupSession& group = reader.memory.group;
   if (answer.error != ErrorCode::none) {
-    group.commits |= reader.config.stores_commits();
-    return lose_coordinator(reader, answer.error);
+    group.commits = true;
+    if (request.revocations == reader.memory.member.revocations) take_group_error(reader, answer.error);
+    if (answer.error == ErrorCode::rebalance_in_progress) group.commits = false;
+    return;
   }
-  group.commits &= reader.config.stores_commits();
   group.is_failing = false;
-  const std::int32_t before = std::exchange(group.acknowledged, reader.commits.latest());
   for (std::size_t i = 0; i < reader.memory.partitions.size(); ++i) {
-    const Offset offset = reader.commits.at(group.acknowledged, i).offset;
-    if (offset != reader.commits.at(before, i).offset)
-      reader.context.tell(OffsetCommitted{nth_partition(reader, i), offset});
+    ConsumerPartition& partition = reader.memory.partitions[i];
+    if (std::exchange(partition.committed, partition.committing) != partition.committing)
+      reader.context.tell(OffsetCommitted{nth_partition(reader, i), partition.committed});
   }
 }
 
 // A partition without a commit is left to auto.offset.reset. follow_leader() has the others validated.
 void resume_from(Reader& reader, const OffsetFetchResponse& answer) {
   if (answer.error != ErrorCode::none) return lose_coordinator(reader, answer.error);
-  GroupMember& group = reader.memory.group;
+  GroupSession& group = reader.memory.group;
   group.needs_offsets = group.is_failing = false;
-  group.acknowledged = answer.commit;
   for (std::size_t i = 0; i < reader.memory.partitions.size(); ++i) {
-    const CommittedPosition committed = reader.commits.at(answer.commit, i);
-    if (committed.offset == kUnknownOffset) continue;
+    const PartitionId id = nth_partition(reader, i);
     ConsumerPartition& partition = reader.memory.partitions[i];
-    reader.context.tell(
-        PositionReset{nth_partition(reader, i), kUnknownOffset, committed.offset, ResetReason::committed});
-    partition.position = committed.offset;
-    partition.position_epoch = committed.epoch;
+    const auto committed = std::ranges::lower_bound(answer.offsets, id, {}, &CommittedOffset::partition);
+    if (committed == answer.offsets.end() || committed->partition != id ||
+        partition.state != PositionState::awaits_reset)
+      continue;
+    reader.context.tell(PositionReset{id, kUnknownOffset, committed->offset, ResetReason::committed});
+    partition.position = partition.committing = partition.committed = committed->offset;
+    partition.position_epoch = committed->leader_epoch;
     partition.state = PositionState::fetching;
   }
 }
 
-// The member gets the same partitions again, but forgets its preferred read replicas.
-void take_join(Reader& reader, const JoinGroupResponse& answer) {
-  if (answer.error != ErrorCode::none) return lose_coordinator(reader, answer.error);
-  reader.memory.group.joins = false;
+std::vector<CommittedOffset> offsets_to_commit(Reader& reader) {
+  reader.memory.group.commits = false;
+  std::vector<CommittedOffset> offsets;
   for (std::size_t i = 0; i < reader.memory.partitions.size(); ++i) {
-    const PartitionId id = nth_partition(reader, i);
-    forget_preferred(reader, reader.memory.partitions[i], id);
+    ConsumerPartition& partition = reader.memory.partitions[i];
+    const bool has_none = partition.position == kUnknownOffset ||
+                          (reader.library().commits_only_read_offsets && partition.position_epoch == kNoEpoch);
+    partition.committing = has_none ? partition.committed : partition.position;
+    if (!has_none) offsets.push_back({nth_partition(reader, i), partition.position_epoch, partition.position});
   }
+  return offsets;
 }
 
 }  // namespace
@@ -86,82 +94,108 @@ std::int32_t partition_for_group(std::string_view id, std::int32_t partitions) {
   return static_cast<std::int32_t>(magnitude) % partitions;
 }
 
+bool has_open_commit(const GroupSession& group) {
+  return group.commits || has_in_flight(group.link, ConsumerRequest::Kind::offset_commit);
+}
+
 bool is_held_by_group(const ConsumerConfig& config, const ConsumerMemory& memory) {
-  const GroupMember& group = memory.group;
-  if (!config.group_offsets) return false;
-  if (config.stores_commits())
-    return group.needs_offsets || (!config.enable_auto_commit && (group.commits || !group.link.in_flight.empty()));
-  const ConsumerLink* link = find_link(memory.links, static_cast<std::uint32_t>(group.coordinator));
-  return group.commits || group.joins || link == nullptr || link->state != LinkState::open;
+  if (config.subscribes && memory.member.stage != MemberStage::stable) return true;
+  return memory.group.needs_offsets || (config.commits_each_poll() && has_open_commit(memory.group));
 }
 
 void start_commits(Reader& reader) {
-  if (!reader.config.stores_commits()) return;
+  if (!reader.config.group_offsets) return;
+  if (reader.config.subscribes) reader.memory.member.stage = MemberStage::joining;
   reader.memory.group.needs_offsets = !reader.config.seek;
-  if (reader.config.enable_auto_commit) on_group_timer(reader, {TimerKind::auto_commit});
+  on_group_timer(reader, {TimerKind::auto_commit});
+}
+
+void arm_auto_commit(Reader& reader) {
+  constexpr Duration kPollLoop = milliseconds(10);  // the application polls no more often
+  reader.context.arm({TimerKind::auto_commit}, std::max(reader.config.auto_commit_interval, kPollLoop));
 }
 
 std::optional<ConsumerRequest::Kind> next_group_request(const Reader& reader) {
-  const GroupMember& group = reader.memory.group;
-  if (reader.config.stores_commits() && reader.memory.partitions.empty()) return std::nullopt;
-  if (group.needs_offsets) return ConsumerRequest::Kind::offset_fetch;
-  if (group.commits) return ConsumerRequest::Kind::offset_commit;
-  return group.joins ? std::optional(ConsumerRequest::Kind::join_group) : std::nullopt;
+  using enum ConsumerRequest::Kind;
+  const GroupSession& group = reader.memory.group;
+  const Membership& member = reader.memory.member;
+  if (reader.memory.partitions.empty()) return std::nullopt;
+  if (member.stage == MemberStage::joining) return join_group;
+  if (member.stage == MemberStage::syncing) return sync_group;
+  if (member.stage == MemberStage::leaving) return leave_group;
+  if (group.commits && !group.needs_offsets && !has_in_flight(group.link, offset_commit)) return offset_commit;
+  if (member.heartbeat_due && !has_in_flight(group.link, heartbeat)) return heartbeat;
+  return group.needs_offsets ? std::optional(offset_fetch) : std::nullopt;
 }
 
-OffsetCommitRequest next_commit(Reader& reader) {
-  if (!reader.config.stores_commits()) return {reader.config.offsets_partition()};
-  reader.memory.group.commits = false;
-  std::vector<CommittedPosition> positions;
-  for (const ConsumerPartition& partition : reader.memory.partitions) {
-    // librdkafka stores an offset only for a record that the application has got.
-    const bool has_none = reader.library().commits_only_read_offsets && partition.position_epoch == kNoEpoch;
-    positions.push_back(has_none ? reader.commits.at(reader.memory.group.acknowledged, positions.size())
-                                 : CommittedPosition{partition.position, partition.position_epoch});
-  }
-  return {reader.config.offsets_partition(), reader.commits.add(positions)};
+Body group_request_body(Reader& reader, ConsumerRequest::Kind kind) {
+  using enum ConsumerRequest::Kind;
+  const ConsumerConfig& config = reader.config;
+  Membership& member = reader.memory.member;
+  const GroupSender from{config.offsets_partition(), reader.context.config.group_of(reader.id), member.generation,
+                         member.id, config.group_instance_id};
+  if (kind == find_coordinator) return FindCoordinatorRequest{from.offsets};
+  if (kind == offset_commit) return OffsetCommitRequest{from, offsets_to_commit(reader)};
+  if (kind == offset_fetch) return OffsetFetchRequest{from};
+  if (kind == join_group)
+    return JoinGroupRequest{from, config.session_timeout, config.max_poll_interval, subscription_of(reader)};
+  if (kind == sync_group) return SyncGroupRequest{from, member.assignments};
+  if (kind == leave_group) return LeaveGroupRequest{from};
+  member.heartbeat_due = false;
+  return HeartbeatRequest{from};
 }
 
-void take_group_answer(Reader& reader, const Body& body) {
+void take_group_answer(Reader& reader, const ConsumerRequest& request, const Body& body) {
   if (const auto* found = std::get_if<FindCoordinatorResponse>(&body)) take_coordinator(reader, *found);
-  if (const auto* joined = std::get_if<JoinGroupResponse>(&body)) take_join(reader, *joined);
-  if (const auto* committed = std::get_if<OffsetCommitResponse>(&body)) take_commit(reader, *committed);
+  if (const auto* committed = std::get_if<OffsetCommitResponse>(&body)) take_commit(reader, request, *committed);
+  if (request.revocations != reader.memory.member.revocations) return;
   if (const auto* fetched = std::get_if<OffsetFetchResponse>(&body)) resume_from(reader, *fetched);
+  take_member_answer(reader, body);
 }
 
 void on_group_timer(Reader& reader, TimerKey key) {
-  constexpr Duration kPollLoop = milliseconds(10);  // the application polls no more often
-  GroupMember& group = reader.memory.group;
+  GroupSession& group = reader.memory.group;
   if (key == kCoordinatorRetry) group.waits = false;
-  if (key.kind != TimerKind::auto_commit || reader.memory.failed) return;
+  if (key.kind != TimerKind::auto_commit || reader.memory.failed || reader.config.commits_each_poll()) return;
   if (reader.library().zero_interval_stops_commits && reader.config.auto_commit_interval == Duration{}) return;
-  group.commits = !group.needs_offsets;
-  reader.context.arm(key, std::max(reader.config.auto_commit_interval, kPollLoop));
+  if (!is_held_by_group(reader.config, reader.memory)) group.commits = true;
+  arm_auto_commit(reader);
 }
 
 void lose_coordinator(Reader& reader, ErrorCode error) {
-  GroupMember& group = reader.memory.group;
+  GroupSession& group = reader.memory.group;
   group.coordinator = kNoNode;
   group.waits = true;
+  Membership& member = reader.memory.member;
+  member.heartbeat_due = reader.config.subscribes;
+  if (!reader.config.has_group_id()) hold_recorded_member(reader);
+  if (member.stage == MemberStage::syncing) member.stage = MemberStage::joining;
   const Backoff wait = backoff(reader.config.retry_backoff, reader.config.retry_backoff_max, 0);
   reader.context.arm(kCoordinatorRetry, wait.shortest, wait.longest);
-  if (reader.config.stores_commits() && !std::exchange(group.is_failing, true))
+  if (reader.config.has_group_id() && !std::exchange(group.is_failing, true))
     reader.context.tell(CoordinatorLost{reader.config.offsets_partition(), error});
 }
 
 void close_coordinator_link(Reader& reader) {
   ConsumerLink& link = reader.memory.group.link;
   if (has_connection(link)) reader.context.out.closes.push_back(connection_of(reader.id, link));
+  reader.memory.group.commits = has_open_commit(reader.memory.group);
   link = {};
 }
 
 void look_at_racks(Reader& reader, const Brokers& before) {
   const ConsumerConfig& config = reader.config;
-  if (!config.group_offsets || config.stores_commits() || config.client_rack.empty() || before.empty()) return;
-  if (!reader.context.rules.members_rejoin_for_racks) return;
+  const bool leads =
+      config.has_group_id() ? !reader.memory.member.assignments.empty() : config.group_offsets.has_value();
+  if (!leads || config.client_rack.empty() || before.empty()) return;
+  if (!reader.context.rules.members_rejoin_for_racks || !reader.library().rejoins_for_racks) return;
   for (const Replicas& replicas : reader.context.config.topics[index(config.topic)].assignment) {
     for (const NodeId replica : replicas) {
-      reader.memory.group.joins |= before.contains(replica) != reader.memory.brokers.contains(replica);
+      if (before.contains(replica) == reader.memory.brokers.contains(replica)) continue;
+      if (config.subscribes) return request_rejoin(reader);
+      for (std::size_t i = 0; i < reader.memory.partitions.size(); ++i)
+        forget_preferred(reader, reader.memory.partitions[i], nth_partition(reader, i));
+      return hold_recorded_member(reader);
     }
   }
 }

@@ -43,6 +43,13 @@ struct LibraryRules {
   bool drops_answer_of_old_replica = false;  // rd_kafka_fetch_reply_handle_partition
   bool commits_only_read_offsets = false;    // not a position that came from a reset
   bool zero_interval_stops_commits = false;
+
+  // --- members of groups ---
+  Duration join_grace = seconds(5);        // that JoinGroup may take beyond max.poll.interval.ms
+  bool session_limits_requests = false;    // Heartbeat and SyncGroup (rdkafka_request.c)
+  bool expires_itself = false;             // false: it only drops its coordinator (rd_kafka_cgrp_session_timeout_check)
+  bool rebalance_restarts_commits = true;  // auto.commit.interval.ms counts from the assignment
+  bool rejoins_for_racks = true;           // if its release has KIP-881
 };
 
 // By Library.
@@ -73,6 +80,11 @@ inline constexpr std::array kLibraryRules{
         .drops_answer_of_old_replica = true,
         .commits_only_read_offsets = true,
         .zero_interval_stops_commits = true,
+        .join_grace = seconds(3),
+        .session_limits_requests = true,
+        .expires_itself = true,
+        .rebalance_restarts_commits = false,
+        .rejoins_for_racks = false,
     },
 };
 constexpr const LibraryRules& library_rules(Library library) {

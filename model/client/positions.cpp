@@ -42,9 +42,7 @@ void hand_over(Reader& reader, ConsumerPartition& partition, NodeId from, const 
     if (reader.context.rules.recovery.position_epoch_follows_records || partition.position_epoch == kNoEpoch) {
       partition.position_epoch = batch.epoch;
     }
-    const ConsumerConfig& config = reader.config;
-    if (config.group_offsets && !(config.stores_commits() && config.enable_auto_commit))
-      reader.memory.group.commits = true;
+    reader.memory.group.commits |= reader.config.commits_each_poll();
   }
 }
 
@@ -94,8 +92,9 @@ void follow_leader(Reader& reader, ConsumerPartition& partition, PartitionId id)
 }
 
 void seek(Reader& reader) {
-  if (!reader.config.seek) return;
   for (ConsumerPartition& partition : reader.memory.partitions) {
+    if (reader.config.subscribes) partition.state = PositionState::unassigned;
+    if (!reader.config.seek) continue;
     partition.position = *reader.config.seek;
     partition.state = PositionState::fetching;
   }

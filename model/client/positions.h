@@ -12,7 +12,6 @@ struct Reader {
   const ConsumerConfig& config;
   NodeId id;
   ConsumerMemory& memory;
-  Commits& commits;
   // If this step has changed only some partitions, poll() can skip the others, which the previous poll has served.
   bool has_changed_all = true;
   SmallVec<PartitionId, 2> changed{};
@@ -20,12 +19,15 @@ struct Reader {
   const LibraryRules& library() const { return library_rules(config.library); }
 };
 
+inline PartitionId nth_partition(const Reader& reader, std::size_t number) {
+  return reader.context.config.partition_of(reader.config.topic, static_cast<std::int32_t>(number));
+}
 ConsumerPartition& partition_of(Reader& reader, PartitionId id);  // of its topic; it must have metadata
 
 // If the metadata names a new leader, the position has to be validated there, provided that the epoch of the record
 // before it is known (SubscriptionState.maybeValidatePosition).
 void follow_leader(Reader& reader, ConsumerPartition& partition, PartitionId id);
-// Takes the position that the application has asked for before its first poll.
+// Takes the position that the application has asked for before its first poll. A subscriber has no partition yet.
 void seek(Reader& reader);
 void forget_preferred(Reader& reader, ConsumerPartition& partition, PartitionId id);
 // The reset or validation failed. The consumer tries again after retry.backoff.ms, with new metadata.

@@ -57,6 +57,7 @@ struct ReadsBegin {
   bool awaits_commits = false;           // after each poll
   Duration joining{};                    // before it may read
   Duration gathering{};                  // that it lets a broker wait for fetch.min.bytes
+  Limit session{};                       // of a consumer that subscribes
 };
 
 enum class LinkState : std::uint8_t { closed, backing_off, connecting, checking_api_versions, open };

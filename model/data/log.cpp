@@ -37,14 +37,22 @@ void truncate(Log& log, Offset offset) {
     Batch& last = log.batches.back();
     last.count = static_cast<std::int32_t>(offset - last.base_offset);
   }
+  while (!log.group_records.empty() && log.group_records.back().offset >= offset) log.group_records.pop_back();
   if (log.batches.empty()) log.start = std::min(log.start, offset);
   log.flushed = std::min(log.flushed, offset);
 }
 
-const Batch* last_commit(const Log& log, std::size_t consumer, Offset below) {
+const GroupRecord& content_of(const Log& log, const Batch& batch) {
+  const auto found = std::ranges::lower_bound(log.group_records, batch.base_offset, {}, &GroupRecord::offset);
+  ENSURE(found != log.group_records.end() && found->offset == batch.base_offset);
+  return *found;
+}
+
+const Batch* last_group_batch(const Log& log, GroupId group, Generation generation, Offset below) {
   for (std::size_t i = first_batch_at(log, below); i-- > 0;) {
     const Batch& batch = log.batches[i];
-    if (batch.is_commit() && static_cast<std::size_t>(batch.producer_epoch) == consumer) return &batch;
+    if (batch.is_of_group() && batch.first_value == generation && static_cast<GroupId>(batch.producer_epoch) == group)
+      return &batch;
   }
   return nullptr;
 }

@@ -9,6 +9,7 @@
 
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
+#include "model/data/group_records.h"
 #include "model/data/record_numbers.h"
 #include "model/ids.h"
 
@@ -30,11 +31,11 @@ struct Batch {
   // The log had these records when the run began. No producer wrote them, and a fetch may take any part of them.
   bool is_held() const { return first_sequence == kHeld; }
   static constexpr std::int32_t kHeld = -2;
-  // A consumer's commit in __consumer_offsets. producer_epoch is the consumer's index, and first_value the number of
-  // the commit (client/commits.h).
-  bool is_commit() const { return first_sequence == kCommit; }
-  static constexpr std::int32_t kCommit = -3;
-  bool has_producer() const { return !is_held() && !is_commit(); }
+  // A GroupRecord. producer_epoch is its group, and first_value its generation.
+  bool is_of_group() const { return first_sequence == kOfGroup; }
+  bool is_commit() const { return is_of_group() && first_value == kNoGeneration; }
+  static constexpr std::int32_t kOfGroup = -3;
+  bool has_producer() const { return !is_held() && !is_of_group(); }
   FIELDS(base_offset, count, epoch, first_value, first_sequence, producer_epoch, producer, elsewhere);
   bool operator==(const Batch&) const = default;
 };
@@ -58,8 +59,9 @@ struct Log {
   SmallVec<Batch, 2> batches;
   SmallVec<EpochStart, 2> epochs;  // both members strictly increase
   Offset start = 0;
-  Offset flushed = 0;  // <= end(); a power loss cuts the log to here
-  FIELDS(batches, epochs, start, flushed);
+  Offset flushed = 0;                        // <= end(); a power loss cuts the log to here
+  std::vector<GroupRecord> group_records{};  // the contents of the batches of groups, by offset
+  FIELDS(batches, epochs, start, flushed, group_records);
   bool operator==(const Log&) const = default;
 
   [[gnu::always_inline]] Offset end() const {
@@ -114,7 +116,10 @@ template <typename Batches>
   return first_batch_in(log.batches, from);
 }
 
-// The last commit of the consumer with that index below an offset; null: there is none.
-const Batch* last_commit(const Log& log, std::size_t consumer, Offset below);
+// The content of a batch of this log for which is_of_group() holds.
+const GroupRecord& content_of(const Log& log, const Batch& batch);
+// The group's last record of that generation below an offset, or its last commit for kNoGeneration. Null: there is
+// none.
+const Batch* last_group_batch(const Log& log, GroupId group, Generation generation, Offset below);
 
 }  // namespace model

@@ -44,6 +44,32 @@ std::string_view name_of(ResetReason reason) {
   return "";
 }
 
+std::string_view name_of(GroupState state) {
+  switch (state) {
+    case GroupState::empty:
+      return "empty";
+    case GroupState::preparing_rebalance:
+      return "preparing_rebalance";
+    case GroupState::completing_rebalance:
+      return "completing_rebalance";
+    case GroupState::stable:
+      return "stable";
+  }
+  return "";
+}
+
+std::string_view name_of(RemovalReason reason) {
+  switch (reason) {
+    case RemovalReason::left:
+      return "left";
+    case RemovalReason::session_expired:
+      return "session_expired";
+    case RemovalReason::rebalance_timeout:
+      return "rebalance_timeout";
+  }
+  return "";
+}
+
 std::string_view name_of(QuorumRole role) {
   switch (role) {
     case QuorumRole::unattached:
@@ -210,6 +236,13 @@ constexpr std::array<FactRow, kFactKinds> kRows{{
     {"coordinator_lost", "A consumer could not commit or fetch its offsets."},
     {"commit_stored", "A group coordinator acknowledged a commit at this offset of __consumer_offsets."},
     {"commit_loaded", "A group coordinator looked up a consumer's last commit; the offset is -1 if there is none."},
+    {"group_state", "A coordinator changed or loaded a group's state."},
+    {"member_awaited", "A rebalance waits for this member."},
+    {"member_removed", "A coordinator removed a member from its group."},
+    {"commit_checked", "A coordinator checked the generation of a commit."},
+    {"partition_assigned", "A member got this partition."},
+    {"partitions_revoked", "A member gave up its partitions."},
+    {"member_failed", "A coordinator refused a member for good."},
 }};
 
 }  // namespace

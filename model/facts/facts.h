@@ -19,6 +19,7 @@
 #include "model/errors.h"
 #include "model/facts/client_facts.h"
 #include "model/facts/gap_facts.h"
+#include "model/facts/group_facts.h"
 #include "model/facts/quorum_facts.h"
 #include "model/facts/record_facts.h"
 #include "model/ids.h"
@@ -425,7 +426,8 @@ using Fact = OneOf<std::variant<
     QuorumFailed, RegistrationRefused, ConsumerStarted, FetchesFrom, ReadReplicaPreferred, RecordsConsumed,
     PositionReset, ConsumerFailed, LatestOffsetAnswered, ControllerRaceLost, VotersChanged, VoterChangeRefused,
     RecordDuplicated, RecordReordered, GapOpened, InvariantSuspended, Halted, LogRecoveryStarted, LogRecovered,
-    ProducerFailed, OffsetCommitted, CoordinatorLost, CommitStored, CommitLoaded>>;
+    ProducerFailed, OffsetCommitted, CoordinatorLost, CommitStored, CommitLoaded, GroupStateChanged, MemberAwaited,
+    MemberRemoved, CommitChecked, PartitionAssigned, PartitionsRevoked, MemberFailed>>;
 extern template class OneOf<Fact::Alternatives>;
 
 // The same as visit_some, for the facts that come with each write.

@@ -65,6 +65,9 @@ Duration standstill_of(const View& view, std::size_t consumer, PartitionId p) {
     return {};
   }
   const auto number = static_cast<std::size_t>(partition.number);
+  if (memory.member.stage != MemberStage::unsubscribed &&
+      (number >= memory.partitions.size() || memory.partitions[number].state == PositionState::unassigned))
+    return {};
   const Offset position = number < memory.partitions.size() ? memory.partitions[number].position : kUnknownOffset;
   if (std::max<Offset>(position, 0) >= leader_at(view, p, leader)->high_watermark) return {};
   return {view.history.writes.moment.now.us - progress_of(view.history.readers, view.config, id, p).waiting_since.us};

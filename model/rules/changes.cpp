@@ -53,6 +53,12 @@ constexpr auto kSince3 = std::to_array<Change>({
      .what = "Producers use acks=all by default.",
      .gate = Gate::client,
      .undo = [](Profile& p) { p.producer.acks = Acks::leader; }},
+    {.since = {"3.0.0"},
+     .id = "KIP-735",
+     .what = "session.timeout.ms of a consumer is 45 s instead of 10 s.",
+     .gate = Gate::client,
+     .undo = [](Profile& p) { p.consumer.session_timeout = seconds(10); },
+     .has_scenario = false},
     {.since = {"3.1.0"},
      .id = "KAFKA-13091",
      .what = "The high watermark moves as soon as the ISR has shrunk. From 2.7 on it waited for the next write.",
@@ -311,7 +317,10 @@ constexpr auto kSince4 = std::to_array<Change>({
      .id = "KIP-848",
      .what = "The new group coordinator appends a commit even below min.insync.replicas, so a failed commit can count.",
      .modes = Modes::kraft,
-     .undo = [](Profile& p) { p.rules.recovery.commit_is_appended_below_min_isr = false; }},
+     .undo =
+         [](Profile& p) {
+           p.rules.recovery.commit_is_appended_below_min_isr = p.rules.recovery.initial_delay_always_extends = false;
+         }},
     {.since = {"4.0.0"},
      .id = "KIP-899",
      .what = "A client that can reach no broker that it knows asks its bootstrap servers again.",

@@ -23,6 +23,8 @@ constexpr auto kZombieController = std::to_array<std::string_view>({"zombie-cont
 constexpr auto kReconnectKeys =
     std::to_array<std::string_view>({"producer.reconnect.backoff.max.ms", "consumer.reconnect.backoff.max.ms"});
 constexpr auto kIdempotenceKeys = std::to_array<std::string_view>({"producer.enable.idempotence"});
+constexpr auto kInitialDelayKeys = std::to_array<std::string_view>({"group.initial.rebalance.delay.ms"});
+constexpr auto kStaticMemberKeys = std::to_array<std::string_view>({"consumer.group.instance.id"});
 constexpr auto kDeliveryKeys = std::to_array<std::string_view>({"producer.delivery.timeout.ms"});
 constexpr auto kConnectKeys =
     std::to_array<std::string_view>({"socket.connection.setup.timeout.ms", "socket.connection.setup.timeout.max.ms"});
@@ -47,6 +49,12 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .what = "Unclean leader election is off by default.",
      .modes = Modes::zookeeper,
      .undo = [](Profile& p) { p.broker.unclean_leader_election_enable = true; }},
+    {.since = {"0.11.0.0"},
+     .id = "KIP-134",
+     .what = "An empty group waits for more members before its first rebalance.",
+     .undo = [](Profile& p) { p.broker.group_initial_rebalance_delay = {}; },
+     .keys = kInitialDelayKeys,
+     .has_scenario = false},
     {.since = {"0.11.0.0"},
      .id = "KIP-144",
      .what = "A client waits longer after each failure to connect, up to reconnect.backoff.max.ms.",
@@ -199,6 +207,12 @@ constexpr auto kUntil2 = std::to_array<Change>({
              "consumer, which then looks up the new leader.",
      .gate = Gate::client,
      .undo = [](Profile& p) { p.rules.consumers_accept_followers = false; },
+     .has_scenario = false},
+    {.since = {"2.3.0"},
+     .id = "KIP-345",
+     .what = "A consumer can have a group.instance.id, and a session can last 30 minutes instead of 5.",
+     .undo = [](Profile& p) { p.broker.group_max_session_timeout = seconds(300); },
+     .keys = kStaticMemberKeys,
      .has_scenario = false},
     {.since = {"2.4.0"},
      .id = "KAFKA-9198",

@@ -77,6 +77,12 @@ constexpr std::array kRecoveryDefects{
            [](Rules& rules) { rules.recovery.commit_waits_for_high_watermark = false; }},
     Defect{"commit-not-loaded", Modes::both, "A new group coordinator does not load the commits of earlier leaders.",
            [](Rules& rules) { rules.recovery.coordinator_loads_older_epochs = false; }},
+    Defect{"sync-keeps-old-assignment", Modes::both,
+           "A coordinator answers a member's SyncGroup at once with its previous assignment.",
+           [](Rules& rules) { rules.recovery.sync_waits_for_assignment = false; }},
+    Defect{"commit-not-fenced", Modes::both,
+           "A coordinator accepts a commit without checking its member and generation.",
+           [](Rules& rules) { rules.recovery.commits_are_fenced = false; }},
 };
 
 }  // namespace

@@ -24,11 +24,11 @@ std::vector<Gap> all_gaps() {
 }  // namespace
 
 std::vector<std::string_view> loss_of_records_and(std::initializer_list<std::string_view> others) {
-  std::vector<std::string_view> names{"acked-record-not-lost", "leader-complete",    "no-committed-rewrite",
-                                      "truncation-bound",      "zombie-harmless",    "isr-complete",
-                                      "believed-isr-complete", "committed-reads",    "repeatable-reads",
-                                      "positions-kept",        "latest-offset-kept", "eligible-replicas-complete",
-                                      "commit-not-forgotten"};
+  std::vector<std::string_view> names{"acked-record-not-lost", "leader-complete",         "no-committed-rewrite",
+                                      "truncation-bound",      "zombie-harmless",         "isr-complete",
+                                      "believed-isr-complete", "committed-reads",         "repeatable-reads",
+                                      "positions-kept",        "latest-offset-kept",      "eligible-replicas-complete",
+                                      "commit-not-forgotten",  "one-owner-per-generation"};
   names.insert(names.end(), others);
   return names;
 }

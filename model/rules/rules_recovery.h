@@ -40,6 +40,11 @@ struct RecoveryRules {
   bool coordinator_loads_older_epochs = true;
   bool commit_is_appended_below_min_isr = true;  // CoordinatorPartitionWriter.append uses acks=1
 
+  // --- groups ---
+  bool initial_delay_always_extends = true;  // false: only before the first generation
+  bool sync_waits_for_assignment = true;
+  bool commits_are_fenced = true;
+
   // --- consumers ---
   bool position_epoch_follows_records = true;  // false: it stays that of the first record
   bool validates_for_same_leader = true;       // it may have lost records between its two epochs

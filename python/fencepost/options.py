@@ -21,6 +21,7 @@ class Options(TypedDict, total=False):
     replicas: int | None
     racks: int | None
     rate: str | int | None
+    consumers: int | None
     until: str | None
     acks: str | int | None
     settings: Mapping[str, object] | None

@@ -81,6 +81,13 @@ struct FactWriter {
   void operator()(const model::CoordinatorLost&) const {}
   void operator()(const model::CommitStored&) const {}
   void operator()(const model::CommitLoaded&) const {}
+  void operator()(const model::GroupStateChanged&) const {}
+  void operator()(const model::MemberAwaited&) const {}
+  void operator()(const model::MemberRemoved&) const {}
+  void operator()(const model::CommitChecked&) const {}
+  void operator()(const model::PartitionAssigned&) const {}
+  void operator()(const model::PartitionsRevoked&) const {}
+  void operator()(const model::MemberFailed&) const {}
   void operator()(const model::LatestOffsetAnswered&) const {}
   void operator()(const model::TopicConfigChanged&) const {}
   void operator()(const model::TopicConfigApplied&) const {}

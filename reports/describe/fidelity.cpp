@@ -194,7 +194,7 @@ void add_disks_and_clients(std::vector<TableRow>& rows) {
   rows.push_back({"log-recovery", "Not rehearsed. Each unclean stop costs the stated time, whatever the logs hold.",
                   "A KRaft broker accepts connections meanwhile, although its port is closed since Kafka 3.5."});
   rows.push_back({"committed-offsets",
-                  "A group has one member. A commit is one record, never expires and is loaded in no time. Commits "
+                  "A commit is one record, never expires and is loaded in no time. Commits "
                   "below min.insync.replicas were not rehearsed.",
                   "A real coordinator with a large log needs longer to take over."});
   rows.push_back({"librdkafka",
@@ -228,11 +228,16 @@ void add_cluster(std::vector<TableRow>& rows) {
        "A broker handles a request in one step, so applying LeaderAndIsr to many partitions cannot be interrupted.",
        "Races between threads inside one broker are not explored."});
   rows.push_back({"consumers",
-                  "A consumer reads all partitions of one topic, as by assign(): no rebalances and no "
-                  "fetch.max.bytes. Its application takes what arrives at once, and is gone after an exception.",
-                  "Rebalances and lag from slow processing cannot be studied. A consumer that subscribes may stop "
-                  "while its coordinator is away even with automatic commits. Here it reads on. After a crash, it "
-                  "would also wait for its old session to expire."});
+                  "A consumer reads one topic, without fetch.max.bytes. Its application takes what arrives at once, "
+                  "and is gone after an exception.",
+                  "Lag from slow processing cannot be studied. Without \"subscribe\", a consumer waits for no session "
+                  "and no rebalance."});
+  rows.push_back({"groups",
+                  "Groups use the classic protocol with eager range assignment, in the order of the scenario's clients "
+                  "and without racks. Members of every release join and commit as those of Kafka 3.9 do.",
+                  "Cooperative rebalancing and the protocol of KIP-848 cannot be studied. Real members are ordered by "
+                  "their client.id and a random number. Without its coordinator, a real Java member reads only once in "
+                  "each poll timeout."});
   rows.push_back({"racks",
                   "Latencies between racks are drawn uniformly for each packet; no bandwidth limits a whole rack, and "
                   "a controller or client without a rack is equally near to everybody.",

@@ -64,6 +64,13 @@ struct BodyWriter {
   void field_of(const model::FetchData&, std::string_view name, const model::EpochEnd& end) const {
     if (end.epoch != model::kNoEpoch) field(name, std::optional(model::OffsetAndEpoch{end.epoch, end.end}));
   }
+  void field_of(const model::FetchData&, std::string_view name, const std::vector<model::GroupRecord>& records) const {
+    if (!records.empty()) field(name, records);
+  }
+  void field_of(const model::OffsetCommitRequest&, std::string_view,
+                const std::vector<model::CommittedOffset>& offsets) const {
+    field("partitions", offsets);  // its sender has "offsets" too
+  }
   // The turn can lie behind the last partition. The answer then begins with the first partition.
   void field_of(const model::FetchRequest&, std::string_view name, model::PartitionId turn) const {
     line.member(name, model::index(turn) < line.config().partitions.size() ? turn : model::PartitionId{});
@@ -93,6 +100,12 @@ struct BodyWriter {
       }
       line.put("]");
     }
+  }
+  void field(std::string_view, const model::GroupSender& from) const { fields(from); }
+  void field(std::string_view name, const model::MemberId& id) const {
+    line.member(name, id == model::MemberId{} ? "none"
+                                              : line.config().name_of(id.client) + "-" +
+                                                    std::to_string(id.leader_epoch) + "-" + std::to_string(id.number));
   }
   void field(std::string_view name, model::SessionId number) const {
     name == "session" ? line.session(name, number) : line.member(name, number);

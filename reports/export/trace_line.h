@@ -63,6 +63,9 @@ class TraceLine {
   void member(std::string_view name, model::ErrorCode error) { member(name, model::name_of(error)); }
   void member(std::string_view name, model::ResetReason reason) { member(name, model::name_of(reason)); }
   void member(std::string_view name, model::LossReason reason) { member(name, model::name_of(reason)); }
+  void member(std::string_view name, model::GroupId group) { member(name, config().name_of(group)); }
+  void member(std::string_view name, model::GroupState state) { member(name, model::name_of(state)); }
+  void member(std::string_view name, model::RemovalReason reason) { member(name, model::name_of(reason)); }
   void member(std::string_view name, model::QuorumRole role) { member(name, model::name_of(role)); }
   void member(std::string_view name, model::QuorumFault fault) { member(name, model::name_of(fault)); }
   void member(std::string_view name, model::VoteRefusal reason) { member(name, model::name_of(reason)); }

@@ -95,7 +95,7 @@ bool disturbs_group(const sim::Plan& plan, const sim::Outcome& outcome) {
   using enum sim::Impairment::Kind;
   for (std::size_t i = 0; i < plan.config.consumers.size(); ++i) {
     const model::ConsumerConfig& consumer = plan.config.consumers[i];
-    if (!consumer.stores_commits()) continue;
+    if (!consumer.has_group_id() || consumer.subscribes) continue;
     for (const sim::PartitionOutage& outage : outcome.impact.outages) {
       if (outage.partition == consumer.offsets_partition() && outage.longest() >= sim::kLate) return true;
     }
@@ -111,7 +111,7 @@ bool disturbs_group(const sim::Plan& plan, const sim::Outcome& outcome) {
 constexpr auto kModelLimits = std::to_array<ModelLimit>({
     {"flush-settings", "A flush takes no time here, so its cost is missing.", forces_flushes},
     {"tcp-window", "No TCP window slows a long link here, so a real one may carry less.", fills_tcp_window},
-    {"consumers", "Consumers use assign(). One that subscribes may wait much longer.", disturbs_group},
+    {"consumers", R"(A consumer uses assign(). With "subscribe": true it may wait much longer.)", disturbs_group},
 });
 
 }  // namespace

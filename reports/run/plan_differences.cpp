@@ -211,6 +211,8 @@ class Differences {
               compare(a.name, rack(a), rack(b));
               compare(a.name, settings_of(a), settings_of(b));
               differ(a.name + " uses", library_text(a.library), library_text(b.library));
+              differ(a.name + " calls", a.subscribes ? "subscribe()" : "assign()",
+                     b.subscribes ? "subscribe()" : "assign()");
               differ(a.name + " reads", topic_of(a_, a.topic), topic_of(b_, b.topic));
             });
   }

@@ -55,7 +55,7 @@ bool is_kafka_setting(std::string_view field) {
   return field != "name" && field != "topic" && field != "interval" && field != "count" && field != "batch_records" &&
          field != "metadata_record_bytes" && field != "first_metadata_max" && field != "group_join" &&
          field != "record_bytes" && field != "burst" && field != "ack_timeout" && field != "buffer_records" &&
-         field != "fetch_error_backoff" && field != "api_version_request_timeout";
+         field != "subscribes" && field != "fetch_error_backoff" && field != "api_version_request_timeout";
 }
 
 template <typename T>
@@ -168,6 +168,7 @@ std::vector<Setting> settings_of(const model::ProducerConfig& producer) {
 std::vector<Setting> settings_of(const model::ConsumerConfig& consumer) {
   std::vector<Setting> rows = rows_of(consumer);
   rows.push_back({"group.id", consumer.group_id.empty() ? "none" : consumer.group_id});
+  rows.push_back({"group.instance.id", consumer.group_instance_id.empty() ? "none" : consumer.group_instance_id});
   if (consumer.library == model::Library::java) return rows;
   return librdkafka_rows(rows,
                          {{"fetch.error.backoff.ms", value_text("", consumer.fetch_error_backoff)},
@@ -270,6 +271,7 @@ std::string consumer_text(const sim::Plan& plan, const model::ConsumerConfig& co
   const model::NodeId id = named(plan, consumer.name);
   const bool is_java = consumer.library == model::Library::java;
   text += is_java ? version_text(plan, id) : ", librdkafka";
+  if (consumer.subscribes) text += ", subscribes";
   if (!consumer.client_rack.empty()) text += ", client.rack=" + consumer.client_rack;
   const std::vector<Setting> usual =
       settings_of(is_java ? defaults_of(sim::version_of(plan, id)).consumer : model::librdkafka::consumer_defaults());

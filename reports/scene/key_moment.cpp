@@ -22,6 +22,9 @@ class FactScale {
   int operator()(const model::StartFailed&) const { return 85; }
   int operator()(const model::Halted&) const { return 85; }
   int operator()(const model::ProducerFailed&) const { return 85; }
+  int operator()(const model::MemberFailed&) const { return 85; }
+  int operator()(const model::MemberRemoved&) const { return 82; }
+  int operator()(const model::CommitChecked&) const { return 83; }
   int operator()(const model::CoordinatorLost&) const { return 70; }
   int operator()(const model::LogRecoveryStarted&) const { return 70; }
   int operator()(const model::LogRecovered&) const { return 60; }

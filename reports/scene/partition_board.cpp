@@ -108,8 +108,10 @@ PartitionBoard::PartitionBoard(const model::ClusterConfig& config, model::Partit
     const bool writes_here = numbers.empty() || std::count(numbers.begin(), numbers.end(), about.number) > 0;
     if (config.producers[i].topic == about.topic && writes_here) producers_.push_back(config.producer_id(i));
   }
-  for (std::size_t i = 0; i < config.consumers.size() && readers_.size() < kClientsOfKindMax; ++i) {
-    if (config.consumers[i].topic == about.topic) readers_.push_back(config.consumer_id(i));
+  for (std::size_t i = 0; i < config.consumers.size(); ++i) {
+    if (config.consumers[i].topic == about.topic &&
+        (readers_.size() < kClientsOfKindMax || config.consumers[i].subscribes))
+      readers_.push_back(config.consumer_id(i));
   }
 }
 
@@ -257,8 +259,14 @@ std::vector<Offset> PartitionBoard::add_readers(const Sight& sight, NodeId leade
     const model::ConsumerMemory& memory = std::get<model::Consumer>(sight.node(id)).memory;
     const model::ConsumerPartition known =
         number < memory.partitions.size() ? memory.partitions[number] : model::ConsumerPartition{};
+    // A member of a group appears only at the partitions that it believes it owns.
+    const bool is_member = config_.consumer(id).subscribes;
+    if (is_member && (memory.partitions.empty() || known.state == model::PositionState::unassigned ||
+                      positions.size() >= kClientsOfKindMax))
+      continue;
     if (row_of(board, {known.preferred, known.fetches_from, known.leader, leader}) != row) continue;
     ClientView client{.node = id, .reads = true, .setting = "reader", .is_stopped = !sight.is_awake(id)};
+    if (is_member) client.setting = "generation " + std::to_string(memory.member.generation);
     client.status = known.position >= 0 ? "at offset " + amount(known.position) : "no position yet";
 
     if (memory.failed) client.alarm = "has failed";

@@ -53,7 +53,7 @@ class PartitionBoard {
   const model::ClusterConfig& config_;
   model::PartitionId partition_;
   std::vector<Replica> replicas_;  // in the order of their first assignment, so that rows keep their places
-  std::vector<model::NodeId> producers_, readers_;  // the first few
+  std::vector<model::NodeId> producers_, readers_;  // the first few, and all members of groups
   std::map<model::NodeId, Tally> tallies_;
   std::map<model::LossReason, std::int64_t> losses_;
   RecordFates fates_;

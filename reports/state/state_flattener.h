@@ -61,7 +61,7 @@ class Flattener {
 
   template <typename T>
   void add_enumerator(const std::string& path, const T& value) {
-    if constexpr (std::is_same_v<T, model::PartitionId>) {
+    if constexpr (std::is_same_v<T, model::PartitionId> || std::is_same_v<T, model::GroupId>) {
       put(path, config_.name_of(value));
     } else if constexpr (std::is_same_v<T, model::TopicId>) {
       put(path, config_.topics[model::index(value)].name);

@@ -210,6 +210,14 @@ class Narrator {
   void operator()(const model::ProducerFailed&);
   void operator()(const model::CoordinatorLost&);
   void operator()(const model::CommitLoaded&);
+  // narrator_groups.cpp
+  void operator()(const model::GroupStateChanged&);
+  void operator()(const model::MemberRemoved&);
+  void operator()(const model::CommitChecked&);
+  void operator()(const model::PartitionAssigned&);
+  void operator()(const model::PartitionsRevoked&);
+  void operator()(const model::MemberFailed&);
+  void operator()(const model::MemberAwaited&) {}
   // Followed from the lines about what caused them.
   void operator()(const model::GapOpened&) {}
   void operator()(const model::InvariantSuspended&) {}
@@ -351,6 +359,7 @@ class Narrator {
   std::vector<PartitionStory> partitions_;
   std::vector<ProcessStory> processes_;                 // by node
   std::set<model::NodeId> recovering_, commit_askers_;  // both outlive a process
+  std::set<model::GroupId> rebalancing_;                // a line has said so, and the group has not been stable since
   sim::Impairments impairments_;
   std::size_t since_fault_ = 0;                   // the first line after the last fault or act
   std::vector<MemberStory> members_;              // by node

@@ -124,7 +124,9 @@ void Narrator::operator()(const model::FetchesFrom& f) {
   }
   // It asks its leader now and then whether another replica would be better.
   const std::int64_t turns = std::exchange(story.turns, 0);
-  if (std::exchange(story.broker, f.broker) == f.broker) return;
+  const model::NodeId earlier = std::exchange(story.broker, f.broker);
+  if (earlier == f.broker || (earlier == model::kNoNode && is_served && config_.consumer(now_->node).subscribes))
+    return;
   const std::string before =
       turns > 2 ? fmt::format("after {} at other brokers", counted(turns, "failed attempt")) : "";
   const std::optional<model::PartitionState>& state = partitions_[index(f.partition)].state;
@@ -157,7 +159,7 @@ void Narrator::operator()(const model::FetchesFrom& f) {
 }
 
 void Narrator::operator()(const model::RecordsConsumed& f) {
-  if (!is_milestone_) return;
+  if (!is_milestone_ || config_.consumer(now_->node).subscribes) return;
   const sim::Backlog& backlog = milestones_.backlog(now_->node, f.partition);
   const std::string took = short_seconds(now_->at - backlog.began), label = "<who> [has|have] read the backlog";
   const std::string has_read = "The [consumer|consumers] <who> [has|have] read the backlog<of>";
@@ -173,6 +175,8 @@ void Narrator::operator()(const model::RecordsConsumed& f) {
 void Narrator::operator()(const model::PositionReset& f) {
   const bool resumes = f.reason == model::ResetReason::committed;
   const bool is_first = resumes || f.reason == model::ResetReason::no_position;
+  // The assignment has its own line.
+  if (config_.consumer(now_->node).subscribes && (resumes || (is_first && f.to == 0))) return;
   const auto wording = [&](const std::string& offset) {
     if (resumes)
       return Wording(
@@ -227,7 +231,9 @@ void Narrator::operator()(const model::CoordinatorLost& f) {
 
 // A first start has no commit either, which needs no line.
 void Narrator::operator()(const model::CommitLoaded& f) {
-  if (commit_askers_.insert(f.consumer).second || f.offset != model::kUnknownOffset) return;
+  if (config_.consumer(f.consumer).subscribes || commit_askers_.insert(f.consumer).second ||
+      f.offset != model::kUnknownOffset)
+    return;
   say(teller(), fmt::format("has no commit of {}, so auto.offset.reset decides", name(f.consumer)),
       {"there is no commit", fmt::format("The group coordinator *<who> [has|have] no commit* of {}.", name(f.consumer)),
        "auto.offset.reset decides where the consumer continues."},

@@ -281,8 +281,8 @@ class EpisodeHistory {
       if (const std::int64_t gone = outcome_.impact.consumers[config_.consumer_index(client)].read_then_lost; gone > 0)
         moral = fmt::format("The cluster lost {} that the consumer had read.", counted(gone, "record"));
     } else {
-      moral = consumer.stores_commits() ? "A new process knows only what the old one had committed."
-                                        : "A consumer without a group.id forgets its position when it restarts.";
+      moral = consumer.has_group_id() ? "A new process knows only what the old one had committed."
+                                      : "A consumer without a group.id forgets its position when it restarts.";
       return;
     }
     follow_states(episode_.until);

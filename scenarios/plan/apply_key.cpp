@@ -313,9 +313,32 @@ Complaint apply_in(std::string_view version, std::string_view key, std::string_v
   return complaint.message.empty() ? apply(key, text, owner) : complaint;
 }
 
+// These keys can ask for a protocol that the model lacks.
+std::optional<Complaint> of_other_protocol(KeyOwner owner, std::string_view key, std::string_view text) {
+  const std::string lower = model::lower_case(trimmed(text));
+  const auto unless = [&](bool is_modelled, std::string_view instead) {
+    return is_modelled ? Complaint{}
+                       : Complaint{true,
+                                   true,
+                                   "not-modelled",
+                                   "\"" + std::string(key) + "\" has no effect, because " + std::string(instead),
+                                   {}};
+  };
+  if (key == (owner == KeyOwner::producer ? "transactional.id" : "isolation.level"))
+    return unless(lower == "read_uncommitted", "the model has no transactions");
+  if (owner != KeyOwner::consumer) return std::nullopt;
+  if (key == "group.protocol") return unless(lower == "classic", "the model has only the classic group protocol");
+  if (key != "partition.assignment.strategy") return std::nullopt;
+  const std::string first = lower.substr(0, lower.find(','));
+  return unless(first == "range" || first.ends_with(".rangeassignor"),
+                "the model has only eager rebalances with range assignment");
+}
+
 template <typename Client>
 Complaint apply_to_client(std::string_view version, std::string_view written, std::string_view text, Client& client) {
   const std::string_view key = client_key_of(client.library, written);
+  if (std::optional<Complaint> complaint = of_other_protocol(keys_of<Client>().owner, key, text))
+    return *std::move(complaint);
   const Setting<Client>* row = find_in(keys_of(&client).modelled, key);
   const std::string value =
       row == nullptr ? std::string(text) : client_value_of(client.library, key, row->kind, row->max, text);

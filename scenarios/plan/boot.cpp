@@ -64,7 +64,7 @@ void add_boot(sim::Plan& plan, bool together) {
     const auto creates_it = [topic](const sim::Fault& fault) {
       return fault.kind == sim::FaultKind::create_topic && fault.topic == topic;
     };
-    if (std::any_of(plan.faults.begin(), plan.faults.end(), creates_it)) continue;
+    if (std::any_of(plan.faults.begin(), plan.faults.end(), creates_it) || !plan.config.can_create(topic)) continue;
     sim::Fault creation;
     creation.kind = sim::FaultKind::create_topic;
     creation.at = std::max(sim::Time{-3'000'000}, plan.begins);

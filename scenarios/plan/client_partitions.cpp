@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "model/client/group.h"
 #include "model/client/libraries.h"
+#include "scenarios/json/decode.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/topics.h"
@@ -54,7 +54,12 @@ void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSett
       std::ranges::count(parts.topics, model::kOffsetsTopic, &TopicParts::name) > 0)
     return read_topics(parts, usual, config, problems);
   const auto most = static_cast<std::int64_t>(std::min(config.brokers.size(), model::kReplicasMax));
-  const Value partitions = offsets_setting(parts, kOffsetsPartitions, 1, 10'000);
+  const bool has_subscriber = std::ranges::any_of(
+      parts.consumers, [](const ConsumerParts& one) { return one.subscribe != nullptr && one.subscribe->boolean; });
+  if (const std::int64_t wanted = offsets_setting(parts, kOffsetsReplicas, 3, INT16_MAX).integer;
+      has_subscriber && wanted > std::ssize(config.brokers))
+    config.unmet_offsets_replicas = static_cast<std::int32_t>(wanted);
+  const Value partitions = offsets_setting(parts, kOffsetsPartitions, has_subscriber ? 50 : 1, 10'000);
   const Value replicas = offsets_setting(parts, kOffsetsReplicas, 3, most);
   ClusterParts more = parts;
   more.topics.push_back({std::string(model::kOffsetsTopic), parts.topics.back().name_at, parts.topics.back().name_end,
@@ -69,11 +74,25 @@ std::optional<Complaint> check_offsets_setting(const model::ClusterConfig& confi
   if (topic == config.topics.end() || topic->assignment.empty()) return std::nullopt;
   const std::size_t used = key == kOffsetsReplicas ? topic->assignment.front().size() : topic->assignment.size();
   const std::optional<std::size_t> asked = whole_number<std::size_t>(trimmed(text));
-  if (asked == used) return Complaint{};
+  if (asked == used || (key == kOffsetsReplicas && config.unmet_offsets_replicas > 0)) return Complaint{};
   return Complaint{true, false, "no-effect", fmt::format("the run uses {}={} instead of this value", key, used),
                    key == kOffsetsReplicas && asked > config.brokers.size()
                        ? "with too few brokers, a real Kafka does not create __consumer_offsets, and no group can read"
                        : "the value must fit the limits of a topic, and a listed __consumer_offsets keeps its size"};
+}
+
+void read_subscription(const ConsumerParts& parts, const ClusterParts& cluster, model::ConsumerConfig& consumer,
+                       Problems& problems) {
+  consumer.subscribes =
+      parts.subscribe != nullptr && read_boolean(*parts.subscribe, "\"subscribe\"", problems).value_or(false);
+  if (!consumer.subscribes) return;
+  if (consumer.group_id.empty()) consumer.group_id = last_value_in(cluster.asked_settings, "group.id").value_or("");
+  if (consumer.group_id.empty())
+    problems.error("conflict", *parts.subscribe, "a consumer that subscribes needs a group.id",
+                   R"(add "config": {"group.id": "app"})");
+  if (parts.seek != nullptr)
+    problems.error("conflict", *parts.seek, "a consumer that subscribes has no partition in which to seek",
+                   "use auto.offset.reset");
 }
 
 bool assign_client_partitions(model::ClusterConfig& config) {
@@ -87,6 +106,12 @@ bool assign_client_partitions(model::ClusterConfig& config) {
   const auto offsets = std::ranges::find(config.topics, model::kOffsetsTopic, &model::TopicConfig::name);
   for (model::ConsumerConfig& consumer : config.consumers) {
     if (consumer.group_id.empty()) continue;
+    const auto is_fellow = [&](const model::ConsumerConfig& other) {
+      return other.subscribes && other.group_id == consumer.group_id;
+    };
+    if (consumer.subscribes)
+      consumer.group =
+          static_cast<model::GroupId>(std::ranges::find_if(config.consumers, is_fellow) - config.consumers.begin());
     if (offsets == config.topics.end()) return false;
     consumer.group_offsets = model::partition_id(
         offsets->first_partition +
@@ -97,15 +122,14 @@ bool assign_client_partitions(model::ClusterConfig& config) {
 
 void warn_of_idle_settings(const ClusterParts& parts, const model::ClusterConfig& config, Problems& problems) {
   warn_of_offsets_settings(parts, config, problems);
-  std::map<std::string, std::string> members;
   for (std::size_t i = 0; i < config.consumers.size(); ++i) {
     const model::ConsumerConfig& consumer = config.consumers[i];
-    const auto [first, is_new] = members.emplace(consumer.group_id, consumer.name);
-    if (is_new || consumer.group_id.empty()) continue;
-    problems.warning(
-        "not-modelled", *parts.consumers[i].name,
-        consumer.name + " has the group.id of " + first->second + ", but a group has one member in the model",
-        "each consumer reads all partitions and keeps its own commits; rebalances are not simulated");
+    const auto& first = *std::ranges::find(config.consumers, consumer.group_id, &model::ConsumerConfig::group_id);
+    if (&first == &consumer || consumer.group_id.empty() || (first.subscribes && consumer.subscribes)) continue;
+    problems.warning("not-modelled", *parts.consumers[i].name,
+                     consumer.name + " has the group.id of " + first.name +
+                         ", but each reads all partitions and keeps its own commits",
+                     R"(add "subscribe": true to both, so that they share the partitions)");
   }
   if (std::ranges::count(config.brokers, model::kNoFlush, &model::BrokerSettings::log_flush_scheduler_interval_ms) <
       std::ssize(config.brokers))

@@ -9,17 +9,21 @@
 
 namespace scenarios {
 
-// Reads the topics. If a consumer has a group.id and the scenario lists no __consumer_offsets, that topic is added. It
-// has one partition unless offsets.topic.num.partitions is set, because a group uses only one.
+// Reads the topics. If a consumer has a group.id and the scenario lists no __consumer_offsets, that topic is added.
+// With a subscriber it has Kafka's defaults. Otherwise it has one partition, and at most one replica for each broker.
 void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSettings& usual,
                               model::ClusterConfig& config, Problems& problems);
 // Warns if __consumer_offsets does not have the size that the setting asks for. A bad value is no error, because stored
 // scenarios may have one. Returns nullopt if the key does not size that topic, or if the cluster lacks the topic.
 std::optional<Complaint> check_offsets_setting(const model::ClusterConfig& config, std::string_view key,
                                                std::string_view text);
+// Reads "subscribe", after the consumer's config and "seek".
+void read_subscription(const ConsumerParts& parts, const ClusterParts& cluster, model::ConsumerConfig& consumer,
+                       Problems& problems);
 // Returns false if a group has no __consumer_offsets.
 bool assign_client_partitions(model::ClusterConfig& config);
-// Warns of a group with several members, a flush.ms that nothing checks, and an unused size of __consumer_offsets.
+// Warns of a shared group.id without "subscribe", a flush.ms that nothing checks, and an unused size of
+// __consumer_offsets.
 void warn_of_idle_settings(const ClusterParts& parts, const model::ClusterConfig& config, Problems& problems);
 
 }  // namespace scenarios

@@ -25,7 +25,12 @@ std::string backoff_refusal(const Client& client) {
 }  // namespace
 
 std::string consumer_refusal(const model::ConsumerConfig& consumer) {
-  if (consumer.library == model::Library::java) return {};
+  if (consumer.library == model::Library::java) {
+    const bool is_late = !consumer.group_id.empty() && consumer.heartbeat_interval >= consumer.session_timeout;
+    return is_late ? "a Java consumer does not start unless heartbeat.interval.ms is below session.timeout.ms" : "";
+  }
+  if (consumer.max_poll_interval < consumer.session_timeout)
+    return "librdkafka does not start unless max.poll.interval.ms is at least session.timeout.ms";
   if (consumer.fetch_min_bytes > 100'000'000) return "librdkafka does not start with fetch.min.bytes above 100000000";
   if (consumer.max_partition_fetch_bytes > 1'000'000'000)
     return "librdkafka does not start with max.partition.fetch.bytes above 1000000000";

@@ -45,8 +45,10 @@ FieldKind kind_of() {
     return FieldKind::duration;
   } else if constexpr (std::is_same_v<T, model::Path> || IsPaths<T>::value || std::is_same_v<T, model::LossReason> ||
                        std::is_same_v<T, model::ResetReason> || std::is_same_v<T, model::QuorumRole> ||
-                       std::is_same_v<T, model::QuorumFault> || std::is_same_v<T, model::VoteRefusal> ||
-                       std::is_same_v<T, model::VoterChangeRefusal> || std::is_same_v<T, model::ZkCode>) {
+                       std::is_same_v<T, model::GroupId> || std::is_same_v<T, model::GroupState> ||
+                       std::is_same_v<T, model::RemovalReason> || std::is_same_v<T, model::QuorumFault> ||
+                       std::is_same_v<T, model::VoteRefusal> || std::is_same_v<T, model::VoterChangeRefusal> ||
+                       std::is_same_v<T, model::ZkCode>) {
     return FieldKind::text;
   } else {
     static_assert(std::is_integral_v<T>);

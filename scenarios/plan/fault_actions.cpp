@@ -112,6 +112,9 @@ void check_who(const Member& verb, const Fault& fault, const FaultContext& conte
   for (const sim::Target& target : fault.who) {
     if (target.form != sim::Target::Form::node || context.plan.config.is_broker(target.node)) continue;
     if (context.plan.config.is_controller(target.node)) continue;  // a controller's process can do what a broker's can
+    const bool is_member =
+        context.plan.config.is_consumer(target.node) && context.plan.config.consumer(target.node).subscribes;
+    if (fault.kind == FaultKind::stop && is_member) continue;
     if (row->or_zookeeper && target.node == model::kZooKeeper) continue;
     context.problems.error("bad-target", verb.value,
                            "\"" + verb.key + "\" " + std::string(row->what) + ", and " + target.text +

@@ -52,7 +52,7 @@ void read_producer_pins(const Value& pins, model::ProducerConfig& producer, Prob
 void read_consumer_pins(const Value& pins, const Names& names, model::ConsumerConfig& consumer, Problems& problems) {
   read_pin(pins, "group_join", consumer.group_join, problems);
   read_pin(pins, "first_metadata_max", consumer.first_metadata_max, problems, {{0}, consumer.group_join});
-  const Value* offsets = consumer.stores_commits() ? nullptr : pins.find("group_offsets");
+  const Value* offsets = consumer.has_group_id() ? nullptr : pins.find("group_offsets");
   if (const auto name = offsets == nullptr ? std::nullopt : read_text(*offsets, "a partition", problems)) {
     consumer.group_offsets = names.find_partition(*name, offsets->at, offsets->end, problems);
   }

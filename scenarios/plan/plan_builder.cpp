@@ -413,6 +413,7 @@ void read_consumer(const ConsumerParts& parts, const ClusterParts& cluster, cons
     problems.warning("conflict", *parts.props, refusal);
   if (cluster.ignores_groups) consumer.group_id.clear();
   if (parts.seek != nullptr) consumer.seek = read_integer(*parts.seek, "\"seek\"", 0, kOffsetMax, problems);
+  read_subscription(parts, cluster, consumer, problems);
   start.at = read_client_start(parts.start, cluster, plan, problems);
   plan.config.consumers.push_back(std::move(consumer));
   plan.starts.push_back(start);

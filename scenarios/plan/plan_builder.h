@@ -59,6 +59,7 @@ struct ConsumerParts {
   const Value* seek = nullptr;
   const Value* version = nullptr;  // as a producer's
   const Value* library = nullptr;
+  const Value* subscribe = nullptr;
 };
 // Where each part stands in the file; null if it is left out.
 struct ClusterParts {

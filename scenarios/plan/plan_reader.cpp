@@ -63,7 +63,7 @@ constexpr auto kProducerKeys = std::to_array<std::string_view>({
 constexpr auto kTopicKeys =
     std::to_array<std::string_view>({"config", "holds", "isr", "note", "partitions", "record_size", "replicas"});
 constexpr auto kConsumerKeys = std::to_array<std::string_view>(
-    {"config", "consumer", "library", "note", "props", "rack", "seek", "start", "topic", "version"});
+    {"config", "consumer", "library", "note", "props", "rack", "seek", "start", "subscribe", "topic", "version"});
 
 bool is_in(std::span<const std::string_view> keys, std::string_view key) {
   return std::find(keys.begin(), keys.end(), key) != keys.end();
@@ -240,7 +240,7 @@ void read_client(const Value& client, ClusterParts& parts, Problems& problems) {
     check_members(client, kConsumerKeys, "a consumer", KeyOwner::consumer, problems);
     parts.consumers.push_back({client.find("consumer"), client.find("topic"), client.find("start"),
                                config_of(client, problems), client.find("rack"), client.find("seek"),
-                               client.find("version"), client.find("library")});
+                               client.find("version"), client.find("library"), client.find("subscribe")});
     return;
   }
   check_members(client, kProducerKeys, "a client", KeyOwner::producer, problems);

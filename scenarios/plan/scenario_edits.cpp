@@ -7,6 +7,7 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/plan_builder.h"
 #include "scenarios/plan/plan_reader.h"
 #include "scenarios/plan/rack_edits.h"
 #include "scenarios/plan/rolling_restart.h"
@@ -101,6 +102,35 @@ void edit_rate(const std::string& rate, Value& root, Problems& problems) {
     problems.error("conflict", typed_value(rate), "--rate needs a producer, and the scenario has none");
 }
 
+// The consumer app becomes app1, app2, ... The other subscribers of its group are replaced too.
+void edit_consumers(const std::string& text, Value& root, Problems& problems) {
+  const auto count = read_integer(typed_value(text), "--consumers", 1, kConsumersMax, problems);
+  std::vector<Value>& clients = list_in(root, "clients").items;
+  const auto first = std::ranges::find_if(clients, [](const Value& one) { return one.find("consumer") != nullptr; });
+  Value member =
+      first != clients.end()
+          ? *first
+          : without_place(tree_of_json(R"({"consumer": "app", "config": {"auto.offset.reset": "earliest"}})"));
+  if (!count) return;
+  if (first != clients.end()) clients.erase(first);
+  std::string stem = member.find("consumer")->text;
+  stem.resize(stem.find_last_not_of("0123456789") + 1);
+  member_in(member, "subscribe") = without_place(tree_of_json("true"));
+  const auto config_key = [](const Value& one) { return one.find("props") != nullptr ? "props" : "config"; };
+  Value& config = member_in(member, config_key(member));
+  if (config.find("group.id") == nullptr) member_in(config, "group.id") = typed_value(stem);
+  std::erase_if(clients, [&](const Value& other) {
+    const Value *own = other.find(config_key(other)), *group = own == nullptr ? nullptr : own->find("group.id");
+    return other.find("subscribe") != nullptr && group != nullptr && group->text == member_in(config, "group.id").text;
+  });
+  for (std::int64_t i = 1; i <= *count; ++i) {
+    const Value name = typed_value(stem + std::to_string(i));
+    member_in(member, "consumer") = name;
+    if (config.find("group.instance.id") != nullptr) member_in(config, "group.instance.id") = name;
+    clients.push_back(member);
+  }
+}
+
 }  // namespace
 
 void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems) {
@@ -110,6 +140,7 @@ void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems) {
   edit_servers(edits, member_in(root, "cluster"), problems);
   edit_topics(edits, member_in(root, "cluster"), problems);
   if (!edits.rate.empty()) edit_rate(edits.rate, root, problems);
+  if (!edits.consumers.empty()) edit_consumers(edits.consumers, root, problems);
   if (!edits.until.empty()) member_in(root, "until") = typed_value(edits.until);
 }
 
@@ -143,7 +174,7 @@ std::int64_t default_seconds(const ScenarioEdits& edits, std::int64_t brokers) {
                   length("for", turns > 0 || fault.find("restart") != nullptr ? kRestartDowntime : model::Duration{}) +
                   length("every", kRestartInterval) * turns);
   }
-  return std::min(last + model::seconds(30), kUntilMax).us / 1'000'000;
+  return std::min(last + model::seconds(edits.consumers.empty() ? 30 : 60), kUntilMax).us / 1'000'000;
 }
 
 std::string default_scenario(const ScenarioEdits& edits, std::string_view mode) {

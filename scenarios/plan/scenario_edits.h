@@ -13,7 +13,7 @@ namespace scenarios {
 
 // Each value is the text that the user typed. An empty text changes nothing.
 struct ScenarioEdits {
-  std::string brokers{}, partitions{}, replicas{}, racks{}, rate{}, until{};
+  std::string brokers{}, partitions{}, replicas{}, racks{}, rate{}, until{}, consumers{};
   std::vector<std::string> faults{};  // "crash leader(t-0) at 10s for 20s"
   bool operator==(const ScenarioEdits&) const = default;
   bool any() const { return *this != ScenarioEdits{}; }
@@ -29,6 +29,7 @@ inline constexpr auto kEditOptions = std::to_array<EditOption>({
     {"--replicas", "N", "the number of replicas of each partition", &ScenarioEdits::replicas},
     {"--racks", "N", "spread the brokers and controllers over the racks a, b, c, ...", &ScenarioEdits::racks},
     {"--rate", "RATE", "the rate of each producer, such as 500/s or 5MB/s", &ScenarioEdits::rate},
+    {"--consumers", "N", "replace the first consumer by a group of N subscribers", &ScenarioEdits::consumers},
     {"--until", "TIME", "when the run ends, such as 5m", &ScenarioEdits::until},
 });
 
@@ -37,7 +38,8 @@ inline constexpr auto kEditOptions = std::to_array<EditOption>({
 void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems);  // except for the faults
 void add_typed_faults(const ScenarioEdits& edits, Value& root, Problems& problems);
 
-// Returns an end of the run that leaves half a minute for the recovery from the last typed fault.
+// Returns an end of the run that leaves half a minute for the recovery from the last typed fault. A group
+// gets a minute, because a member's session lasts 45 s.
 std::int64_t default_seconds(const ScenarioEdits& edits, std::int64_t brokers);
 
 // Returns the scenario that the options edit if there is no file: a KRaft cluster with one topic, a producer with keys

@@ -127,8 +127,12 @@ std::vector<OwnerReply> apply_to_owners(const sim::Plan& plan, model::ClusterCon
   for (std::size_t i = 0; scoped.reaches(KeyOwner::consumer) && i < config.consumers.size(); ++i) {
     ConsumerConfig& consumer = config.consumers[i];
     if (!is_modelled_for(consumer, key)) continue;
-    if (consumer.stores_commits()) consumer.group_offsets.reset();  // it is assigned anew
+    if (consumer.subscribes && key == "group.id" && text.empty())
+      return {{consumer.name, conflict("a consumer that subscribes needs a group.id")}};
+    if (consumer.has_group_id()) consumer.group_offsets.reset();  // it is assigned anew
     replies.push_back({consumer.name, apply_key(sim::version_of(plan, config.consumer_id(i)), key, text, consumer)});
+    if (const std::string refusal = consumer_refusal(consumer); !refusal.empty() && replies.back().is_accepted())
+      replies.back().complaint = {true, false, "conflict", consumer.name + ": " + refusal, {}, {}, true};
   }
   return replies;
 }

@@ -60,6 +60,9 @@ std::optional<model::Acks> acks_of(std::string_view word) {
 }
 
 std::string why_without_effect(std::string_view key, const sim::Plan& plan) {
+  if (model::is_among(kMemberKeys, key) &&
+      std::ranges::none_of(plan.config.consumers, &model::ConsumerConfig::subscribes))
+    return "\"" + std::string(key) + R"(" has no effect without --consumers or "subscribe": true)";
   const bool chooses_replica = key == "client.rack" || key == "replica.selector.class";
   if (!chooses_replica || plan.rules->consumers_read_from_followers) return {};
   return "\"" + std::string(key) + "\" chooses no replica in Kafka " + plan.version +

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include <array>
 #include "model/config.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/result.h"
@@ -93,6 +94,10 @@ inline constexpr std::string_view kMetadataVersion = "metadata.version";
 
 inline constexpr std::string_view kThrottledLeaders = "leader.replication.throttled.replicas";
 inline constexpr std::string_view kThrottledFollowers = "follower.replication.throttled.replicas";
+
+// Only a consumer that subscribes uses these keys.
+inline constexpr auto kMemberKeys = std::to_array<std::string_view>(
+    {"group.instance.id", "heartbeat.interval.ms", "max.poll.interval.ms", "session.timeout.ms"});
 
 // Topics are never created by use in the model, so that only `true` asks for something else.
 inline constexpr std::string_view kAutoCreate = "auto.create.topics.enable";

@@ -135,6 +135,7 @@ void write_servers(const model::ClusterConfig& wanted, const model::ClusterConfi
     });
   }
   for (std::size_t i = 0; !is_for_all && i < wanted.topics.size(); ++i) {
+    if (!wanted.can_create(model::topic_id(i))) continue;
     Value& topic = member_in(cluster, "topics").members[i].value;
     write_settings(topic_settings(), wanted.topics[i], read.topics[i],
                    [&](const auto&) -> Value& { return member_in(topic, "config"); });
@@ -187,8 +188,11 @@ void write_release(const sim::Plan& plan, Value& cluster) {
 // A topic may be written as its partitions alone, and __consumer_offsets may be implied.
 void spell_out_topics(const model::ClusterConfig& config, Value& cluster) {
   if (cluster.find("topics") == nullptr) return;
-  if (!config.topics.empty() && config.topics.back().name == model::kOffsetsTopic &&
-      cluster.find("topics")->find(model::kOffsetsTopic) == nullptr) {
+  if (config.unmet_offsets_replicas > 0) {
+    member_in(member_in(cluster, "config"), "offsets.topic.replication.factor") =
+        integer_value(config.unmet_offsets_replicas);
+  } else if (!config.topics.empty() && config.topics.back().name == model::kOffsetsTopic &&
+             cluster.find("topics")->find(model::kOffsetsTopic) == nullptr) {
     member_in(member_in(cluster, "topics"), model::kOffsetsTopic) =
         partitions_value(config.topics.back().assignment, config);
   }

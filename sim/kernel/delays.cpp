@@ -35,7 +35,9 @@ constexpr Work work_of() {
                        std::is_same_v<T, BrokerRegistrationResponse> || std::is_same_v<T, BrokerHeartbeatResponse> ||
                        std::is_same_v<T, FindCoordinatorResponse> || std::is_same_v<T, JoinGroupResponse> ||
                        std::is_same_v<T, OffsetCommitResponse> || std::is_same_v<T, AssignReplicasToDirsResponse> ||
-                       std::is_same_v<T, ApiVersionsResponse> || std::is_same_v<T, OffsetFetchResponse>) {
+                       std::is_same_v<T, ApiVersionsResponse> || std::is_same_v<T, OffsetFetchResponse> ||
+                       std::is_same_v<T, SyncGroupResponse> || std::is_same_v<T, HeartbeatResponse> ||
+                       std::is_same_v<T, LeaveGroupResponse>) {
     return Work::none;
   } else {
     return Work::request;
@@ -73,7 +75,8 @@ bool writes_quorum(const model::Body& body) {
   if (const auto* request = std::get_if<model::ZkRequest>(&body)) return writes(*request);
   // A new session is a transaction, one that is taken up again is not.
   if (const auto* connect = std::get_if<model::ZkConnectRequest>(&body)) return connect->session == 0;
-  if (const auto* commit = std::get_if<model::OffsetCommitRequest>(&body)) return commit->commit != model::kNoCommit;
+  if (const auto* sync = std::get_if<model::SyncGroupRequest>(&body)) return !sync->assignments.empty();
+  if (std::holds_alternative<model::OffsetCommitRequest>(body)) return true;
   if (std::holds_alternative<model::ProduceRequest>(body) || writes_quorum(body)) return true;
   const auto* fetched = std::get_if<model::FetchResponse>(&body);
   return fetched != nullptr && std::any_of(fetched->partitions.begin(), fetched->partitions.end(),

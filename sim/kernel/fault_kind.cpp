@@ -52,7 +52,8 @@ constexpr auto kTraits = std::to_array<FaultTraits>({
      .label = "Shut down",
      .summary = "The server hands over its leaderships and then exits.",
      .description = "SIGTERM: a broker hands its leaderships over (controlled shutdown, with retries), flushes its "
-                    "logs, closes its session and exits in its own time. A paused broker begins when it resumes.",
+                    "logs, closes its session and exits in its own time. A paused broker begins when it resumes. A "
+                    "subscribing consumer commits and leaves its group.",
      .undoing = "starts the process again, but not before it has exited",
      .vacuous_if = "no process was running",
      .example = R"j({"at": "10s", "stop": "b2"})j"},

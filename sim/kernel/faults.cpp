@@ -60,7 +60,9 @@ bool stop(Engine& engine, model::NodeId node, std::int32_t row) {
   Process& there = engine.process(node);
   if (!there.running) return false;
   if (there.causes.stopping == 0) there.causes.stopping = engine.current_fault;
-  if (!config.is_broker(node) && !config.is_controller(node)) return engine.end_process(node, row, ProcessEnd::exit);
+  const bool is_member = config.is_consumer(node) && config.consumer(node).subscribes;
+  if (!config.is_broker(node) && !config.is_controller(node) && !is_member)
+    return engine.end_process(node, row, ProcessEnd::exit);
   there.stopped_by = row;
   publish_machines(engine);
   return engine.act(node, model::Stop{});

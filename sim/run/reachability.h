@@ -23,7 +23,7 @@ inline bool is_unreachable_leader(const model::ClusterConfig& config, const Impa
                                   model::NodeId leader, model::TopicId topic) {
   const auto uses_topic = [&](const model::ConsumerConfig& consumer) {
     return consumer.topic == topic ||
-           (consumer.stores_commits() && config.partitions[index(consumer.offsets_partition())].topic == topic);
+           (consumer.has_group_id() && config.partitions[index(consumer.offsets_partition())].topic == topic);
   };
   std::size_t brokers = 0, clients = 0;
   for (std::size_t i = 1; i < config.node_count(); ++i) {

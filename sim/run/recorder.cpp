@@ -16,11 +16,13 @@ constexpr model::Duration kCommitSpreads = model::milliseconds(1'100);
 
 // They come with each record and would fill memory.
 bool is_record_fact(const model::Fact& fact) {
+  const auto* checked = std::get_if<model::CommitChecked>(&fact);
   return std::holds_alternative<model::HighWatermarkMoved>(fact) ||
          std::holds_alternative<model::RecordsAppended>(fact) ||
          std::holds_alternative<model::RecordsAcknowledged>(fact) ||
          std::holds_alternative<model::RecordsConsumed>(fact) || std::holds_alternative<model::AcksAllAnswered>(fact) ||
          std::holds_alternative<model::OffsetCommitted>(fact) || std::holds_alternative<model::CommitStored>(fact) ||
+         (checked != nullptr && checked->error == model::ErrorCode::none) ||
          std::holds_alternative<model::ControlRequestApplied>(fact);
 }
 

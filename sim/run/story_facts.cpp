@@ -7,8 +7,10 @@ namespace {
 
 // Facts that have no line in any story, unless they are milestones.
 bool is_never_told(const model::Fact& fact) {
+  const auto* checked = std::get_if<model::CommitChecked>(&fact);
   return std::holds_alternative<model::RecordsAppended>(fact) || std::holds_alternative<model::AcksAllAnswered>(fact) ||
          std::holds_alternative<model::OffsetCommitted>(fact) || std::holds_alternative<model::CommitStored>(fact) ||
+         (checked != nullptr && checked->error == model::ErrorCode::none) ||
          std::holds_alternative<model::ControlRequestApplied>(fact) ||
          std::holds_alternative<model::RecordsAcknowledged>(fact) ||
          std::holds_alternative<model::MetadataAppended>(fact) ||

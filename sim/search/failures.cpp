@@ -57,7 +57,7 @@ class Catalogue {
     }
     for (const model::TopicId topic : topics) add_settings(topic);
     for (std::size_t i = 0; i < config_.consumers.size(); ++i) {
-      if (config_.consumers[i].stores_commits()) add_of(config_.consumer_id(i), FaultKind::crash, " crashes");
+      if (config_.consumers[i].has_group_id()) add_of(config_.consumer_id(i), FaultKind::crash, " crashes");
     }
     for (const model::NodeId node : is_about_disks(plan_) ? machines_ : Machines{}) {
       add_of(node, FaultKind::fail_disk, " has a failed disk");
@@ -224,7 +224,7 @@ std::vector<model::PartitionId> used_partitions(const model::ClusterConfig& conf
     if (topics.empty() || topics.contains(config.partitions[p].topic)) used.push_back(model::partition_id(p));
   }
   for (const model::ConsumerConfig& consumer : config.consumers) {
-    if (consumer.stores_commits() && std::ranges::count(used, consumer.offsets_partition()) == 0)
+    if (consumer.has_group_id() && std::ranges::count(used, consumer.offsets_partition()) == 0)
       used.push_back(consumer.offsets_partition());
   }
   return used;

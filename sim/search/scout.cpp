@@ -21,7 +21,7 @@ void Scout::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   using namespace model;
   // Of those that come with each record, an acknowledgement stands for all.
   constexpr FactSet kRoutine = facts_of<HighWatermarkMoved, RecordsAppended, RecordsAcknowledged, RecordsConsumed,
-                                        MetadataHighWatermarkMoved, OffsetCommitted, CommitStored>();
+                                        MetadataHighWatermarkMoved, OffsetCommitted, CommitStored, CommitChecked>();
   if (contains(kRoutine, fact.index())) return;
   Opening opening{at, node, {}};
   if (const PartitionId* partition = partition_of(fact)) opening.partition = *partition;

@@ -30,6 +30,7 @@ VALUES = {
     "--replicas": "3",
     "--racks": "2",
     "--rate": "3/s",
+    "--consumers": "2",
     "--until": "15s",
     "--acks": "1",
     "--set": "broker.session.timeout.ms=6000",
@@ -65,6 +66,7 @@ COMMANDS = {
 }
 WITHOUT_SCENARIO_OPTIONS = {"list", "validate", "merge", "conform", "lab", "describe", "schema", "completion"}
 REFUSED = {("audit", case) for case in ("--fault", "--rate", "--until", "--from", "--topics", "--ignore", "no file")}
+REFUSED.add(("audit", "--consumers"))
 REFUSED.add(("rehearse", "--without"))
 # The defect of a rehearsal is in the model that judges, and the audit takes --acks as a question of its own.
 OWN_MEANING = {("rehearse", "--defect"), ("audit", "--acks")}

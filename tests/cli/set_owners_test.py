@@ -72,10 +72,12 @@ def test_named_settings():
     names = {name for file in files for name in re.findall(r'"([a-z]+(?:\.[a-z]+){2,})"', file.read_text("utf-8"))}
     assert {SETUP, "broker.session.timeout.ms"} <= names
     names |= {name.removeprefix("producer.").removeprefix("consumer.") for name in names}
-    values = {"auto.leader.rebalance.enable": "false", "delivery.timeout.ms": 90000}
+    values = {"auto.leader.rebalance.enable": "false", "delivery.timeout.ms": 90000, "max.poll.interval.ms": 90000}
+    member = {"consumer": "member", "subscribe": True, "config": {"group.id": "g"}}
     for mode, others in [("kraft", "zookeeper."), ("zookeeper", ("broker.", "controller."))]:
         settings = [f"{name}={values.get(name, 7000)}" for name in sorted(names) if not name.startswith(others)]
-        same([line for line in run(*settings, mode=mode).err.splitlines() if line.startswith("--set")], [])
+        lines = run(*settings, mode=mode, clients=[*CLIENTS, member]).err.splitlines()
+        same([line for line in lines if line.startswith("--set")], [])
 
 
 if __name__ == "__main__":

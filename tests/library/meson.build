@@ -54,6 +54,8 @@ library_scenarios = [
   'logs-part-for-ever',
   'lost-packets',
   'many-partitions',
+  'member-crashes',
+  'member-expelled',
   'min-insync-blocks',
   'min-insync-raised',
   'missed-epoch',

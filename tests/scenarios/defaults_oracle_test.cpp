@@ -81,7 +81,12 @@ bool is_told_without_effect(Part part, const model::Profile& profile, std::strin
   if (part == Part::cluster || part == Part::quorum) text += ", " + member;
   text += "}";
   if (part == Part::producer) text += R"(, "clients": [{"producer": "p1", )" + member + "}]";
-  if (part == Part::consumer) text += R"(, "clients": [{"consumer": "c", )" + member + "}]";
+  if (part == Part::consumer && model::is_among(kMemberKeys, key)) {
+    text += R"(, "clients": [{"consumer": "c", "subscribe": true, )" + member.substr(0, member.rfind('}')) +
+            R"(, "group.id": "g"}}])";
+  } else if (part == Part::consumer) {
+    text += R"(, "clients": [{"consumer": "c", )" + member + "}]";
+  }
   const auto loaded = load_scenario("t.json", text + "}");
   for (const Problem& problem : loaded.errors) FAIL(headline_of(problem));
   return std::any_of(loaded.warnings.begin(), loaded.warnings.end(),

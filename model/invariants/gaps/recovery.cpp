@@ -105,6 +105,7 @@ bool is_consumer_current(const View& view, std::size_t consumer, PartitionId p, 
       return false;
   }
   const ConsumerPartition& reader = memory.partitions[number];
+  if (reader.state == PositionState::unassigned) return true;
   if (reader.state == PositionState::awaits_reset) return reader.reset_reason == ResetReason::no_position;
   const PartitionState& stored = history_of(view, p).stored;
   const bool is_validated =

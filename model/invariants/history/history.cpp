@@ -366,6 +366,14 @@ struct Fold {
   if (!history.quorum.members.empty()) observe_quorum(history.quorum, view, told);
   if (!history.readers.progress.empty()) {
     observe(history.readers, view.config, history.writes.moment.now, told.teller, told.fact);
+    // If the log has lost a generation, a later generation gets the same number.
+    const auto* begun = std::get_if<GroupStateChanged>(&told.fact);
+    if (begun != nullptr && begun->state == GroupState::completing_rebalance &&
+        history.readers.owners.contains({begun->group, begun->generation})) {
+      const Log& committed = history.partitions[index(begun->partition)].committed;
+      if (last_group_batch(committed, begun->group, begun->generation, committed.end()) == nullptr)
+        history.readers.owners.erase({begun->group, begun->generation});
+    }
   }
   if (!visit_write_fact(Fold{history, view, told.teller, lost}, told.fact)) observe_other(history, view, told, lost);
   if (view.config.data_takes_time) observe(history.copies, view, told);

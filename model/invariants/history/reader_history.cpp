@@ -103,6 +103,12 @@ void observe(ReaderHistory& history, const ClusterConfig& config, Instant now, N
     progress_of(history, config, teller, reset->partition) = {reset->to, now, true, kNoEpoch,
                                                               reset->reason == ResetReason::committed};
   }
+  if (const auto* assigned = std::get_if<PartitionAssigned>(&fact)) {
+    progress_of(history, config, teller, assigned->partition) = {kUnknownOffset, now};
+    history.owners[{assigned->group, assigned->generation}][assigned->partition] = teller;
+  }
+  if (const auto* changed = std::get_if<GroupStateChanged>(&fact))
+    history.generations[{teller, changed->group}] = changed->generation;
   if (const auto* answered = std::get_if<LatestOffsetAnswered>(&fact)) {
     Offset& end = history.shown_end[index(answered->partition)];
     end = std::max(end, answered->offset);

@@ -5,6 +5,8 @@
 #include <span>
 #include <vector>
 
+#include <map>
+#include <utility>
 #include "model/config.h"
 #include "model/data/log.h"
 #include "model/facts/facts.h"
@@ -31,6 +33,9 @@ struct ReaderHistory {
   std::vector<ReaderProgress> progress;   // by consumer, then PartitionId
   std::vector<std::vector<Batch>> shown;  // by PartitionId: what any consumer was given, by offset, without overlaps
   std::vector<Offset> shown_end;          // by PartitionId: the highest offset that was given, or told as the end
+  // The member that has got each partition in a generation of a group.
+  std::map<std::pair<GroupId, Generation>, std::map<PartitionId, NodeId>> owners;
+  std::map<std::pair<NodeId, GroupId>, Generation> generations;  // that each coordinator has loaded or begun last
 };
 
 ReaderHistory make_reader_history(const ClusterConfig& config);

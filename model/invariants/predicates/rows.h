@@ -23,6 +23,7 @@ std::span<const Invariant> liveness_rows();     // what must work again when the
 std::span<const Invariant> write_rows();        // writes are committed and answered
 std::span<const Invariant> vote_rows();
 std::span<const Invariant> durability_rows();
+std::span<const Invariant> group_rows();
 std::span<const Invariant> quorum_rows();  // KRaft mode: the metadata quorum and its log
 std::span<const Invariant> kraft_rows();   // KRaft mode: the controller above it, and brokers
 

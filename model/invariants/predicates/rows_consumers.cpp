@@ -167,7 +167,7 @@ bool consumers_make_progress(const View& view, PartitionId p, Breach& breach) {
     if (stands <= read_time(view.config, consumer)) continue;
     // A member of a group also needs its coordinator, which is no matter of this partition.
     const ConsumerMemory& memory = std::get<Consumer>(view.nodes[static_cast<std::size_t>(id)]).memory;
-    if (consumer.stores_commits() ? is_held_by_group(consumer, memory) : consumer.group_offsets.has_value()) continue;
+    if (consumer.has_group_id() ? is_held_by_group(consumer, memory) : consumer.group_offsets.has_value()) continue;
     const NodeId leader = current_leader(view, p);
     breach.broker = id;
     breach.what = name_of(view, id) + " has read nothing for " + std::to_string(stands.us / 1'000'000) +

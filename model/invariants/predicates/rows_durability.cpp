@@ -35,7 +35,8 @@ bool commit_is_kept(const View& view, const Told& told, Breach& breach) {
            });
   }
   const auto& loaded = std::get<CommitLoaded>(told.fact);
-  const Batch* last = last_commit(committed, view.config.consumer_index(loaded.consumer), committed.end());
+  const Batch* last =
+      last_group_batch(committed, view.config.group_of(loaded.consumer), kNoGeneration, committed.end());
   if (last == nullptr || loaded.offset >= last->base_offset) return true;
   breach = {told.teller, true, p,
             name_of(view, told.teller) + " has forgotten the commit of " + name_of(view, loaded.consumer) +

@@ -402,18 +402,15 @@ TEST_CASE("a group's coordinator is the leader of the partition that keeps its o
     const auto found = leader.only<model::FindCoordinatorResponse>();
     return std::pair{found.error, found.coordinator};
   };
-  const auto joins = [&] {
-    leader.ask(kConsumer, ChannelKind::client, model::JoinGroupRequest{kPartition0});
-    const ErrorCode joined = leader.only<model::JoinGroupResponse>().error;
-    leader.ask(kConsumer, ChannelKind::client, model::OffsetCommitRequest{kPartition0});
-    CHECK(leader.only<model::OffsetCommitResponse>().error == joined);
-    return joined;
+  const auto serves = [&] {
+    leader.ask(kConsumer, ChannelKind::client, model::OffsetFetchRequest{{kPartition0}});
+    return leader.only<model::OffsetFetchResponse>().error;
   };
   CHECK(coordinator() == std::pair{ErrorCode::none, kBroker});
-  CHECK(joins() == ErrorCode::none);
+  CHECK(serves() == ErrorCode::none);
   leader.move_to(kOne);
   CHECK(coordinator() == std::pair{ErrorCode::none, kOne});
-  CHECK(joins() == ErrorCode::not_coordinator);
+  CHECK(serves() == ErrorCode::not_coordinator);
   leader.commit({model::BrokerRegistrationChangeRecord{kOne, 5, model::FenceChange::fence, false}});
   CHECK(coordinator() == std::pair{ErrorCode::coordinator_not_available, kNoNode});
 }

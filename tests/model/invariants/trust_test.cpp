@@ -108,6 +108,7 @@ Scenarios scenarios_of(const model::Defect& defect) {
   if (defect.name.starts_with("flush-") || defect.name == "commit-not-loaded" ||
       defect.name == "commit-answered-at-append")
     return {"durability"};
+  if (defect.name == "commit-not-fenced" || defect.name == "sync-keeps-old-assignment") return {"groups"};
   Scenarios names;
   const auto add = [&](const auto& some) { names.insert(names.end(), std::begin(some), std::end(some)); };
   if (model::applies_in(defect.modes, false)) add(kZooKeeperMode);

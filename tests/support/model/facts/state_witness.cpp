@@ -90,6 +90,13 @@ const std::vector<Unshown>& unshown() {
       {kKind<model::OffsetCommitted>, "", "commits_test.py compares it with the position after a restart"},
       {kKind<model::CoordinatorLost>, "", "it repeats the error of an answer"},
       {kKind<model::CommitStored>, "", "an answer changes no state"},
+      {kKind<model::GroupStateChanged>, "", "groups_test.py compares it with what the members read"},
+      {kKind<model::MemberAwaited>, "", "groups_test.py compares it with what the members read"},
+      {kKind<model::MemberRemoved>, "", "groups_test.py compares it with what the members read"},
+      {kKind<model::CommitChecked>, "", "groups_test.py compares it with what the members read"},
+      {kKind<model::PartitionAssigned>, "", "groups_test.py compares it with what the members read"},
+      {kKind<model::PartitionsRevoked>, "", "groups_test.py compares it with what the members read"},
+      {kKind<model::MemberFailed>, "", "groups_test.py compares it with what the members read"},
       {kKind<model::CommitLoaded>, "", "an answer changes no state"},
   };
   return kUnshown;

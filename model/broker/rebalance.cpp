@@ -1,0 +1,305 @@
+// The membership of a group (GroupCoordinator.handleJoinGroup, handleSyncGroup, handleLeaveGroup, onCompleteJoin and
+// onExpireHeartbeat). Old timers may fire in vain, so each handler checks the state first.
+#include <algorithm>
+#include <utility>
+
+#include "model/broker/broker.h"
+#include "model/rules/rules.h"
+
+namespace model {
+namespace {
+
+CoordinatedMember* find_member(std::vector<CoordinatedMember>& members, const MemberId& id) {
+  const auto found = std::ranges::find(members, id, [](const CoordinatedMember& member) { return member.metadata.id; });
+  return found == members.end() ? nullptr : &*found;
+}
+
+CoordinatedMember* find_static_member(CoordinatedGroup& group, const std::string& instance) {
+  for (CoordinatedMember& member : group.members) {
+    if (!instance.empty() && member.metadata.group_instance_id == instance) return &member;
+  }
+  return nullptr;
+}
+
+// GroupCoordinator.validateCurrentMember
+ErrorCode check_member(CoordinatedGroup& group, const GroupSender& from) {
+  const CoordinatedMember* holder = find_static_member(group, from.group_instance_id);
+  if (holder != nullptr && holder->metadata.id != from.member) return ErrorCode::fenced_instance_id;
+  return find_member(group.members, from.member) == nullptr ? ErrorCode::unknown_member_id : ErrorCode::none;
+}
+
+void renew_session(const Context& context, CoordinatedMember& member) {
+  member.last_heard = context.clock.now();
+  context.arm({TimerKind::member_session, member.slot}, member.metadata.session_timeout);
+}
+
+// One group during one step.
+struct Coordination {
+  const Context& context;
+  Broker& broker;
+  CoordinatedGroup& group;
+
+  CoordinatedMember& add(std::vector<CoordinatedMember>& list, MemberMetadata metadata) const {
+    renew_session(context, list.emplace_back(CoordinatedMember{std::move(metadata), broker.memory.member_slots++}));
+    return list.back();
+  }
+
+  void enter(GroupState state, bool loaded = false) const {
+    group.state = state;
+    group.awaited = kNoNode;
+    group.must_store = false;
+    group.stored_end.reset();
+    context.tell(GroupStateChanged{group.partition, group.id, state, group.generation,
+                                   static_cast<std::int32_t>(group.members.size()), loaded});
+  }
+
+  template <typename Response>
+  void reply(CoordinatedMember& member, std::optional<ConnectionId>& request, Response response) const {
+    const std::optional<ConnectionId> via = std::exchange(request, std::nullopt);
+    if (!via) return;
+    answer(context, broker, *via, std::move(response));
+    renew_session(context, member);
+  }
+
+  void refuse_waiting(CoordinatedMember& member, ErrorCode error) const {
+    reply(member, member.join, JoinGroupResponse{error});
+    reply(member, member.sync, SyncGroupResponse{error});
+  }
+
+  void hold(CoordinatedMember& member, std::optional<ConnectionId>& request, const ConnectionId& via) const {
+    refuse_waiting(member, ErrorCode::rebalance_in_progress);
+    find_served(broker, via)->parked = ParkedEvent{};
+    request = via;
+  }
+
+  // A stable group asks nobody for an assignment, so it names no leader to the leader's successor.
+  void answer_join(CoordinatedMember& member) const {
+    JoinGroupResponse response{ErrorCode::none, member.metadata.id, group.generation,
+                               group.members.front().metadata.id};
+    if (response.leader == response.member && group.state == GroupState::stable) response.leader = {};
+    if (response.leader == response.member) {
+      for (const CoordinatedMember& each : group.members) response.members.push_back(each.metadata);
+    }
+    reply(member, member.join, std::move(response));
+  }
+
+  Duration rebalance_timeout() const {
+    Duration longest;
+    for (const CoordinatedMember& member : group.members)
+      longest = std::max(longest, member.metadata.rebalance_timeout);
+    return longest;
+  }
+
+  void wait(Duration limit) const { context.arm(group_timer(TimerKind::group_rebalance, group.id), limit); }
+
+  void delay_join(Duration left) const {
+    const Duration delay = std::min(context.config.broker(broker.id).group_initial_rebalance_delay, left);
+    group.delay_left = left - delay;
+    group.has_new_member = false;
+    wait(delay);
+  }
+
+  void prepare_rebalance() const {
+    if (group.state == GroupState::preparing_rebalance) return;
+    for (CoordinatedMember& member : group.members)
+      reply(member, member.sync, SyncGroupResponse{ErrorCode::rebalance_in_progress});
+    group.state == GroupState::empty ? delay_join(rebalance_timeout()) : wait(rebalance_timeout());
+    enter(GroupState::preparing_rebalance);
+  }
+
+  template <typename IsGone>
+  void remove(RemovalReason reason, IsGone is_gone) const {
+    for (auto member = group.members.begin(); member != group.members.end();) {
+      if (!is_gone(*member)) {
+        ++member;
+        continue;
+      }
+      context.tell(MemberRemoved{group.partition, group.id, member->metadata.id.client, reason});
+      refuse_waiting(*member, ErrorCode::unknown_member_id);
+      member = group.members.erase(member);
+      prepare_rebalance();
+    }
+  }
+
+  // A static member that has not joined keeps its place, and gets partitions, until its session expires.
+  void complete_join() const {
+    remove(RemovalReason::rebalance_timeout,
+           [](const CoordinatedMember& member) { return !member.join && member.metadata.group_instance_id.empty(); });
+    std::ranges::stable_partition(group.members,
+                                  [](const CoordinatedMember& member) { return member.join.has_value(); });
+    if (!group.members.empty()) {
+      wait(rebalance_timeout());
+      if (!group.members.front().join) return;
+    }
+    ++group.generation;
+    enter(group.members.empty() ? GroupState::empty : GroupState::completing_rebalance);
+    group.must_store = group.members.empty();
+    for (CoordinatedMember& member : group.members) answer_join(member);
+  }
+
+  void on_wait_over() const {
+    if (group.state == GroupState::completing_rebalance)
+      return remove(RemovalReason::rebalance_timeout, [&](const CoordinatedMember& member) {
+        return !member.sync && group.state == GroupState::completing_rebalance;
+      });
+    if (group.state != GroupState::preparing_rebalance) return;
+    const Duration left = std::exchange(group.delay_left, std::nullopt).value_or(Duration{});
+    group.has_new_member&& left > Duration{} ? delay_join(left) : complete_join();
+  }
+
+  void admit_member(const ConnectionId& via, MemberMetadata metadata) const {
+    CoordinatedMember& member = add(group.members, std::move(metadata));
+    hold(member, member.join, via);
+    group.has_new_member = group.generation == 0 || context.rules.recovery.initial_delay_always_extends;
+    prepare_rebalance();
+  }
+
+  void join_without_id(const ConnectionId& via, MemberMetadata metadata) const {
+    metadata.id = {via.client, broker.partition(group.partition).leader_epoch, ++group.issued_ids};
+    if (metadata.group_instance_id.empty())
+      return answer(
+          context, broker, via,
+          JoinGroupResponse{ErrorCode::member_id_required, add(group.pending, std::move(metadata)).metadata.id});
+    CoordinatedMember* member = find_static_member(group, metadata.group_instance_id);
+    if (member == nullptr) return admit_member(via, std::move(metadata));
+    // The new process of a static member takes over its assignment (KIP-345).
+    refuse_waiting(*member, ErrorCode::fenced_instance_id);
+    metadata.assignment = member->metadata.assignment;
+    member->metadata = std::move(metadata);
+    hold(*member, member->join, via);
+    if (group.state != GroupState::stable) return prepare_rebalance();
+    group.must_store = true;
+  }
+
+  void join_again(const ConnectionId& via, MemberMetadata metadata) const {
+    CoordinatedMember& member = *find_member(group.members, metadata.id);
+    const bool is_unchanged = member.metadata.subscription == metadata.subscription;
+    metadata.assignment = member.metadata.assignment;
+    member.metadata = std::move(metadata);
+    hold(member, member.join, via);
+    // Only the leader of a stable group may ask for a rebalance without a new subscription.
+    const bool has_missed_answer = group.state == GroupState::completing_rebalance ||
+                                   (group.state == GroupState::stable && &member != group.members.data());
+    is_unchanged&& has_missed_answer ? answer_join(member) : prepare_rebalance();
+  }
+};
+
+}  // namespace
+
+void serve_join(const Context& context, Broker& broker, const ConnectionId& via, const JoinGroupRequest& request) {
+  const GroupSender& from = request.from;
+  CoordinatedGroup* group = coordinated_group(broker, from);
+  if (group == nullptr) return answer(context, broker, via, JoinGroupResponse{ErrorCode::not_coordinator});
+  const BrokerSettings& settings = context.config.broker(broker.id);
+  if (request.session_timeout < settings.group_min_session_timeout ||
+      request.session_timeout > settings.group_max_session_timeout)
+    return answer(context, broker, via, JoinGroupResponse{ErrorCode::invalid_session_timeout});
+  const Coordination step{context, broker, *group};
+  const MemberMetadata metadata{from.member, from.group_instance_id, request.session_timeout, request.rebalance_timeout,
+                                request.subscription};
+  if (from.member == MemberId{}) return step.join_without_id(via, metadata);
+  if (std::erase_if(group->pending,
+                    [&](const CoordinatedMember& member) { return member.metadata.id == from.member; }) > 0)
+    return step.admit_member(via, metadata);
+  const ErrorCode error = check_member(*group, from);
+  error == ErrorCode::none ? step.join_again(via, metadata) : answer(context, broker, via, JoinGroupResponse{error});
+}
+
+void serve_sync(const Context& context, Broker& broker, const ConnectionId& via, const SyncGroupRequest& request) {
+  CoordinatedGroup* group = coordinated_group(broker, request.from);
+  if (group == nullptr) return answer(context, broker, via, SyncGroupResponse{ErrorCode::not_coordinator});
+  ErrorCode error = hear_member(context, *group, request.from);
+  if (error == ErrorCode::none && group->state == GroupState::preparing_rebalance)
+    error = ErrorCode::rebalance_in_progress;
+  if (error != ErrorCode::none) return answer(context, broker, via, SyncGroupResponse{error});
+  CoordinatedMember& member = *find_member(group->members, request.from.member);
+  const bool keeps_old = !context.rules.recovery.sync_waits_for_assignment && !member.metadata.assignment.empty();
+  if (group->state == GroupState::stable || keeps_old) {
+    answer(context, broker, via, SyncGroupResponse{ErrorCode::none, member.metadata.assignment});
+  } else {
+    Coordination{context, broker, *group}.hold(member, member.sync, via);
+  }
+  if (group->state == GroupState::stable || &member != group->members.data()) return;
+  for (CoordinatedMember& each : group->members) {
+    const auto given = std::ranges::find(request.assignments, each.metadata.id, &MemberAssignment::member);
+    each.metadata.assignment = given == request.assignments.end() ? "" : given->assignment;
+  }
+  group->must_store = true;
+}
+
+void serve_leave(const Context& context, Broker& broker, const ConnectionId& via, const LeaveGroupRequest& request) {
+  CoordinatedGroup* group = coordinated_group(broker, request.from);
+  if (group == nullptr) return answer(context, broker, via, LeaveGroupResponse{ErrorCode::not_coordinator});
+  const auto is_sender = [&](const CoordinatedMember& member) { return member.metadata.id == request.from.member; };
+  const bool was_pending = std::erase_if(group->pending, is_sender) > 0;
+  answer(context, broker, via, LeaveGroupResponse{was_pending ? ErrorCode::none : check_member(*group, request.from)});
+  Coordination{context, broker, *group}.remove(RemovalReason::left, is_sender);
+}
+
+ErrorCode hear_member(const Context& context, CoordinatedGroup& group, const GroupSender& from) {
+  if (const ErrorCode error = check_member(group, from); error != ErrorCode::none) return error;
+  if (from.generation != group.generation) return ErrorCode::illegal_generation;
+  renew_session(context, *find_member(group.members, from.member));
+  return ErrorCode::none;
+}
+
+void restore_generation(const Context& context, Broker& broker, CoordinatedGroup& group, const GroupRecord& record) {
+  const Coordination step{context, broker, group};
+  group.generation = record.generation;
+  for (const MemberMetadata& member : record.members) step.add(group.members, member);
+  step.enter(group.members.empty() ? GroupState::empty : GroupState::stable, true);
+}
+
+void try_complete_join(const Context& context, Broker& broker, CoordinatedGroup& group) {
+  const bool is_preparing = group.state == GroupState::preparing_rebalance;
+  if ((!is_preparing && group.state != GroupState::completing_rebalance) || group.delay_left) return;
+  const CoordinatedMember* missing = nullptr;
+  for (const auto* list : {&group.members, &group.pending}) {
+    for (const CoordinatedMember& member : *list) {
+      const bool is_needed = is_preparing ? !member.join : &member == group.members.data() && !member.sync;
+      if (is_needed && (missing == nullptr || context.clock.is_older(member.last_heard, missing->last_heard)))
+        missing = &member;
+    }
+  }
+  if (is_preparing && missing == nullptr) return Coordination{context, broker, group}.complete_join();
+  const NodeId awaited = missing == nullptr ? kNoNode : missing->metadata.id.client;
+  if (std::exchange(group.awaited, awaited) != awaited) context.tell(MemberAwaited{group.partition, group.id, awaited});
+}
+
+void on_generation_stored(const Context& context, Broker& broker, CoordinatedGroup& group, ErrorCode error) {
+  const Coordination step{context, broker, group};
+  group.stored_end.reset();
+  for (CoordinatedMember& member : group.members) {
+    if (error != ErrorCode::none) step.refuse_waiting(member, error);
+    if (member.join) step.answer_join(member);
+    step.reply(member, member.sync, SyncGroupResponse{ErrorCode::none, member.metadata.assignment});
+  }
+  if (group.state == GroupState::completing_rebalance)
+    error == ErrorCode::none ? step.enter(GroupState::stable) : step.prepare_rebalance();
+}
+
+void abandon_group(const Context& context, Broker& broker, CoordinatedGroup& group) {
+  for (CoordinatedMember& member : group.members)
+    Coordination{context, broker, group}.refuse_waiting(member, ErrorCode::not_coordinator);
+}
+
+bool on_coordinator_timer(const Context& context, Broker& broker, TimerKey key) {
+  if (key.kind != TimerKind::member_session && key.kind != TimerKind::group_rebalance &&
+      key.kind != TimerKind::group_store)
+    return false;
+  // A member cannot send heartbeats while its request waits, so its session begins anew with the answer.
+  const auto has_expired = [&](const CoordinatedMember& member) {
+    return key == TimerKey{TimerKind::member_session, member.slot} && !member.join && !member.sync;
+  };
+  for (CoordinatedGroup& group : broker.memory.groups) {
+    const Coordination step{context, broker, group};
+    std::erase_if(group.pending, has_expired);
+    step.remove(RemovalReason::session_expired, has_expired);
+    if (key == group_timer(TimerKind::group_rebalance, group.id)) step.on_wait_over();
+    if (key == group_timer(TimerKind::group_store, group.id) && group.stored_end)
+      on_generation_stored(context, broker, group, ErrorCode::rebalance_in_progress);
+  }
+  return true;
+}
+
+}  // namespace model
