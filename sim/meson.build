@@ -31,6 +31,7 @@ impact_sources = files(
   'run/impact/diagnosis.cpp',
   'run/impact/episode.cpp',
   'run/impact/episodes.cpp',
+  'run/impact/group_waits.cpp',
   'run/impact/harms.cpp',
   'run/impact/impairment_index.cpp',
   'run/impact/open_path.cpp',

@@ -338,7 +338,15 @@ ReadsBegin terms_of(const Reader& reader) {
   terms.offsets = config.group_offsets;
   terms.awaits_commits = config.commits_each_poll();
   terms.joining = config.group_join;
-  if (config.subscribes) terms.session = limit_of("session.timeout.ms", config.session_timeout);
+  if (config.subscribes) {
+    terms.session = limit_of("session.timeout.ms", config.session_timeout);
+    // A second member doubles the coordinator's initial delay.
+    const ClusterConfig& cluster = reader.context.config;
+    const auto members = std::ranges::count_if(cluster.consumers, [&](const ConsumerConfig& other) {
+      return other.subscribes && other.group == config.group;
+    });
+    terms.joining = terms.joining + cluster.brokers.front().group_initial_rebalance_delay * (members > 1 ? 2 : 1);
+  }
   if (config.fetch_min_bytes > 1) terms.gathering = config.fetch_max_wait;
   return terms;
 }

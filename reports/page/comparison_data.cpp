@@ -94,7 +94,7 @@ std::vector<ComparedRow> compared_rows(const BothPlans& sides, const BothOutcome
   constexpr std::size_t kConsumersMax = 4;
   for (std::size_t i = 0;
        a.consumers.size() > 1 && i < std::min({a.consumers.size(), b.consumers.size(), kConsumersMax}); ++i) {
-    if (a.consumers[i].name == b.consumers[i].name)
+    if (a.consumers[i].name == b.consumers[i].name && !a.consumers[i].subscribes && !b.consumers[i].subscribes)
       rows.push_back(measured_row("median latency of " + a.consumers[i].name, true, in_a.consumers[i].median.us,
                                   in_b.consumers[i].median.us));
   }

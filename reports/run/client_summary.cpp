@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "reports/run/impact_words.h"
 #include "reports/story/outage_words.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
@@ -134,10 +135,14 @@ void write_partitions(JsonWriter& json, const model::ClusterConfig& config, cons
   json.end_array();
 }
 
+bool has_account(const model::ClusterConfig& config, std::size_t consumer) {
+  return config.members_with(config.consumer_id(consumer)).front() == config.consumer_id(consumer);
+}
+
 std::string text_of_consumer(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t i, bool with_silence) {
   const sim::ConsumerFigures& figures = outcome.impact.consumers[i];
-  std::string text = fmt::format("{}: {} of {} read", plan.config.consumers[i].name, number(figures.read),
-                                 counted(figures.committed, "record"));
+  std::string text = fmt::format("{}: {} of {} read", account_name(plan.config, plan.config.consumer_id(i)),
+                                 number(figures.read), counted(figures.committed, "record"));
   if (figures.read_again > 0) text += fmt::format(", {} of them again", number(figures.read_again));
   if (figures.read_then_lost > 0) text += fmt::format(", {} of them later lost", number(figures.read_then_lost));
   if (figures.skipped > 0) text += fmt::format(", {} skipped", number(figures.skipped));
@@ -146,7 +151,12 @@ std::string text_of_consumer(const sim::Plan& plan, const sim::Outcome& outcome,
                         short_seconds(figures.p99), number(figures.most_behind),
                         plan.config.partitions.size() > 1 ? " in one partition" : "");
   }
+  std::vector<std::string> shares;
+  for (const model::NodeId member : plan.config.members_with(plan.config.consumer_id(i)))
+    shares.push_back(plan.config.name_of(member) + " got " +
+                     number(outcome.impact.consumers[plan.config.consumer_index(member)].delivered));
   text += across_racks(plan, plan.config.consumer_id(i), figures.bytes_across_racks);
+  if (shares.size() > 1) text += "; " + first_few(shares, "members");
   if (!with_silence || figures.silence.fault == sim::kNoFault) return text;
   return text + silence_text(plan, outcome, figures.silence, "a record that was due");
 }
@@ -182,7 +192,7 @@ std::vector<std::string> client_summaries(const sim::Plan& plan, const sim::Outc
     if (!keys.empty()) texts.push_back(std::move(keys));
   }
   for (std::size_t i = 0; i < outcome.impact.consumers.size(); ++i) {
-    texts.push_back(text_of_consumer(plan, outcome, i, with_silences));
+    if (has_account(plan.config, i)) texts.push_back(text_of_consumer(plan, outcome, i, with_silences));
   }
   return texts;
 }
@@ -214,9 +224,20 @@ void write_clients(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
   json.key("consumers");
   json.begin_array();
   for (std::size_t i = 0; i < outcome.impact.consumers.size(); ++i) {
+    if (!has_account(plan.config, i)) continue;
     const sim::ConsumerFigures& figures = outcome.impact.consumers[i];
     json.begin_object();
     json.member("name", plan.config.consumers[i].name);
+    json.member_or_null("group", plan.config.consumers[i].subscribes, plan.config.consumers[i].group_id);
+    json.key("members");
+    json.begin_array();
+    for (const model::NodeId member : plan.config.members_with(plan.config.consumer_id(i))) {
+      json.begin_object();
+      json.member("name", plan.config.name_of(member));
+      json.member("delivered", outcome.impact.consumers[plan.config.consumer_index(member)].delivered);
+      json.end_object();
+    }
+    json.end_array();
     json.member("records", figures.committed);
     json.member("read", figures.read);
     json.member("read_again", figures.read_again);

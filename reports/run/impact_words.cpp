@@ -12,6 +12,7 @@
 #include "reports/story/fault_words.h"
 #include "reports/story/outage_words.h"
 #include "reports/story/waits.h"
+#include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "sim/run/impact/harms.h"
 #include "sim/run/impact/mechanisms.h"
@@ -28,23 +29,28 @@ std::string rounded(sim::Time at) { return rounded(std::max(at, sim::Time{0}) - 
 std::string client_names(const model::ClusterConfig& config, const Episode& episode) {
   std::vector<std::string> names;
   names.reserve(episode.clients.size());
-  for (const model::NodeId client : episode.clients) names.push_back(config.name_of(client));
+  for (const model::NodeId client : episode.clients) {
+    if (std::string name = account_name(config, client); !model::is_among(names, name))
+      names.push_back(std::move(name));
+  }
   return first_few(names, "clients");
 }
 
-// The partitions of __consumer_offsets count only if the episode concerns one of them.
-std::size_t partitions_at_stake(const model::ClusterConfig& config, const Episode& episode) {
+// The partitions of __consumer_offsets do not count.
+std::size_t partitions_at_stake(const model::ClusterConfig& config) {
   const auto offsets = std::ranges::find(config.topics, model::kOffsetsTopic, &model::TopicConfig::name);
-  const auto is_internal = [&](model::PartitionId one) { return config.topic_of(one).name == model::kOffsetsTopic; };
-  if (offsets == config.topics.end() || std::ranges::any_of(episode.partitions, is_internal))
-    return config.partitions.size();
-  return config.partitions.size() - offsets->assignment.size();
+  return config.partitions.size() - (offsets == config.topics.end() ? 0 : offsets->assignment.size());
 }
 
 std::string harmed_partitions(const model::ClusterConfig& config, const Episode& episode) {
   if (episode.partitions.size() <= 3) return partitions_text(episode.partitions, config);
-  return fmt::format("{} of {} partitions", grouped(episode.partitions.size()),
-                     grouped(partitions_at_stake(config, episode)));
+  const std::int64_t internal = std::ranges::count_if(
+      episode.partitions, [&](model::PartitionId one) { return config.topic_of(one).name == model::kOffsetsTopic; });
+  std::vector<std::string> parts;
+  if (const std::size_t others = episode.partitions.size() - static_cast<std::size_t>(internal); others > 0)
+    parts.push_back(fmt::format("{} of {} partitions", grouped(others), grouped(partitions_at_stake(config))));
+  if (internal > 0) parts.push_back(counted(internal, "partition") + " of __consumer_offsets");
+  return joined(parts, " and ");
 }
 
 // "Writes of p2 to t-0 stopped". What all clients or all partitions share needs no names.
@@ -53,7 +59,7 @@ std::string traffic(const model::ClusterConfig& config, const Episode& episode, 
   std::string text = capitalized(traffic_of(config, episode));
   if (episode.clients.size() < (writes ? config.producers.size() : 0) + (reads ? config.consumers.size() : 0))
     text += " of " + client_names(config, episode);
-  if (episode.partitions.size() == partitions_at_stake(config, episode)) return text + verb;
+  if (episode.partitions.size() == partitions_at_stake(config)) return text + verb;
   if (writes && reads) return text + verb + " in " + harmed_partitions(config, episode);
   return text + (writes ? " to " : " from ") + harmed_partitions(config, episode) + verb;
 }
@@ -66,6 +72,10 @@ std::string harm_clause(const model::ClusterConfig& config, const Episode& episo
     return fmt::format("{} of {} {} {} in {}{}", counted(episode.records, noun), client_names(config, episode),
                        episode.records == 1 ? "was" : "were", fate, harmed_partitions(config, episode), by);
   };
+  const auto readers = [&] {
+    const std::string names = client_names(config, episode);
+    return config.consumer(episode.clients.front()).subscribes ? capitalized(names) : names;
+  };
   const auto has_no_answers = [&](model::NodeId client) { return config.producer(client).acks == model::Acks::none; };
   switch (episode.kind) {
     case EpisodeKind::metadata_lost:
@@ -75,10 +85,10 @@ std::string harm_clause(const model::ClusterConfig& config, const Episode& episo
       if (std::ranges::none_of(episode.clients, has_no_answers)) return records("acknowledged record", "lost");
       return records("record", "lost") + " (counting those sent with acks=0)";
     case EpisodeKind::records_skipped:
-      return fmt::format("{} skipped {} of {}{}", client_names(config, episode), counted(episode.records, "record"),
+      return fmt::format("{} skipped {} of {}{}", readers(), counted(episode.records, "record"),
                          harmed_partitions(config, episode), by);
     case EpisodeKind::records_read_again:
-      return fmt::format("{} read {} of {} again{}", client_names(config, episode), counted(episode.records, "record"),
+      return fmt::format("{} read {} of {} again{}", readers(), counted(episode.records, "record"),
                          harmed_partitions(config, episode), by);
     case EpisodeKind::records_failed:
       return records("record", "given up");
@@ -170,6 +180,11 @@ bool has_episode(const sim::Impact& impact, std::initializer_list<EpisodeKind> k
 }
 
 }  // namespace
+
+std::string account_name(const model::ClusterConfig& config, model::NodeId client) {
+  const bool is_member = config.is_consumer(client) && config.consumer(client).subscribes;
+  return is_member ? "group " + one_line(config.consumer(client).group_id) : config.name_of(client);
+}
 
 std::string cause_clause(const sim::Plan& plan, const sim::Outcome& outcome, const Episode& episode,
                          std::size_t faults) {

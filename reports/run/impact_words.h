@@ -36,4 +36,7 @@ std::string redundancy_line(const sim::Impact& impact);
 // "The cluster is healthy again at 43.3 s.", or what is still wrong at the end.
 std::string recovery_line(const sim::Plan& plan, const sim::Outcome& outcome);
 
+// "p1", or "group billing" for a subscriber, because records are counted for its whole group.
+std::string account_name(const model::ClusterConfig& config, model::NodeId client);
+
 }  // namespace reports

@@ -34,6 +34,8 @@ constexpr auto kPhaseWords = std::to_array<PhaseWords>({
     {sim::PhaseKind::quorum_majority, "The quorum has no majority", "a majority of the controllers"},
     {sim::PhaseKind::group_coordinator, "The group coordinator is away",
      "the group coordinator of {}, which needs __consumer_offsets"},
+    {sim::PhaseKind::member_session, "The group waits for a member", "the group session of {} to expire",
+     "the group sessions of {} to expire"},
     {sim::PhaseKind::log_recovery, "A broker recovers its logs", "the log recovery of {}"},
     {sim::PhaseKind::hung_disk, "A disk hangs", "the hung disk of {}"},
     {sim::PhaseKind::bootstrap, "The client knows only dead brokers", "a broker that {} knows",
@@ -43,6 +45,7 @@ constexpr auto kPhaseWords = std::to_array<PhaseWords>({
     {sim::PhaseKind::topic_creation, "The topic does not exist", "the topic to be created"},
     {sim::PhaseKind::link_repair, "A link stays cut", "a cut link of {} to heal"},
     {sim::PhaseKind::fault_end, "A process stays away", "{} to be available again"},
+    {sim::PhaseKind::rebalance, "The group rebalances", "the group to rebalance"},
     {sim::PhaseKind::stale_broker, "A broker has old metadata", "{} to learn the new leader epoch"},
     {sim::PhaseKind::retransmission, "TCP waits to retransmit", "TCP to retransmit on a connection of {}"},
     {sim::PhaseKind::fetch_backoff, "A follower backs off", "{} to repeat a refused fetch"},
@@ -142,6 +145,9 @@ std::string reason_sentence(const model::ClusterConfig& config, const sim::Episo
                          reason.setting);
     case sim::ReasonKind::long_link:
       return fmt::format("A packet takes {} ms between the leader of {} and {}.", reason.value, partition, node);
+    case sim::ReasonKind::no_offsets_topic:
+      return fmt::format("Kafka cannot create __consumer_offsets on {} with {}.", counted(reason.count, "broker"),
+                         setting);
     case sim::ReasonKind::oversized_records:
       return fmt::format("The records of {} are larger than {}.", node, setting);
     case sim::ReasonKind::open_gap:

@@ -30,15 +30,25 @@ Line line_of_wait(const model::ClusterConfig& config, const sim::Episode& wait, 
   const std::string after = !has_length ? "as well" : (is_stop ? "after " : "after being slow for ") + length;
   Cast cast;
   std::vector<std::string> others;
+  // A group waits as a whole. Some of its members may be dead when it reads again.
+  const auto is_member = [&](model::NodeId client) {
+    return !config.is_producer(client) && config.members_with(client).size() > 1;
+  };
   for (const model::NodeId client : wait.clients) {
     cast.tellers.insert(config.name_of(client));
-    if (client != wait.clients.front()) others.push_back(config.name_of(client));
+    const std::string name =
+        is_member(client) ? "group " + one_line(config.consumer(client).group_id) : config.name_of(client);
+    if (!is_member(client) || std::ranges::count(others, name) == 0) others.push_back(name);
   }
+  const std::string first = others.front();
+  others.erase(others.begin());
+  const bool is_group = is_member(wait.clients.front());
+  const char* whose = model::has_any(wait.clients, is_member) ? "" : " of <who>";
   const Wording wording(fmt::format("{} {}", traffic, verb),
-                        fmt::format("*The {} of <who> {}* {}.", traffic, verb, after));
+                        fmt::format("*The {}{} {}* {}.", traffic, whose, verb, after));
   return {.at = wait.until,
-          .who = config.name_of(wait.clients.front()),
-          .what = fmt::format("{} {} {}{}", traffic, verb, after,
+          .who = is_group ? "" : first,
+          .what = fmt::format("{}{} {} {}{}", traffic, is_group ? " of " + first : "", verb, after,
                               others.empty() ? "" : " (" + first_few(others, "clients") + " too)"),
           .why = "",
           .plain = plain_line(wording, cast, config)};

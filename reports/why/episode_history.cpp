@@ -238,30 +238,45 @@ class EpisodeHistory {
       moral = "A broker serves nobody during log recovery, and starts again if it is killed meanwhile.";
   }
 
+  void follow_group(model::NodeId client) {
+    if (!config_.is_consumer(client) || !config_.consumer(client).subscribes) return;
+    const model::GroupId group = config_.group_of(client);
+    for (const sim::RecordedFact& told : outcome_.facts) {
+      if (told.at < episode_.from || told.at > episode_.until) continue;
+      if (const auto* one = here<model::PartitionAssigned>(told); one != nullptr && one->group == group)
+        steps.emplace(told.at,
+                      fmt::format("{} gets the partition in generation {}.", name(told.node), one->generation));
+      if (const auto* one = std::get_if<model::MemberRemoved>(&told.fact); one != nullptr && one->group == group)
+        steps.emplace(told.at, fmt::format("The coordinator {} removes {} from the group ({}).", name(told.node),
+                                           name(one->consumer), model::name_of(one->reason)));
+    }
+  }
+
   void follow_position() {
     const model::NodeId client = episode_.clients.front();
     const model::ConsumerConfig& consumer = config_.consumer(client);
     partition_ = episode_.partitions.front();
-    heading =
-        fmt::format("This is the history of the position of {} in {}:", name(client), config_.name_of(partition_));
+    heading = fmt::format("This is the history of the position of {} in {}:", account_name(config_, client),
+                          config_.name_of(partition_));
     std::pair<sim::Time, std::string> commit, read;
     model::Offset committed = model::kUnknownOffset;
     bool has_reset = false, has_lost_commit = false, was_truncated = false;
+    const std::vector<model::NodeId> members = config_.members_with(client);
     for (const sim::RecordedFact& told : outcome_.facts) {
-      if (told.node != client || told.at > episode_.until) continue;
+      if (!model::is_among(members, told.node) || told.at > episode_.until) continue;
       if (const auto* one = here<model::OffsetCommitted>(told); one != nullptr && !has_reset) {
         committed = one->offset;
-        commit = {told.at, fmt::format("{} commits offset {}.", name(client), committed)};
+        commit = {told.at, fmt::format("{} commits offset {}.", name(told.node), committed)};
       }
       if (const auto* one = here<model::RecordsConsumed>(told); one != nullptr && !has_reset)
-        read = {told.at, fmt::format("{} reaches offset {}.", name(client), one->base_offset + one->count)};
+        read = {told.at, fmt::format("{} reaches offset {}.", name(told.node), one->base_offset + one->count)};
       const auto* reset = here<model::PositionReset>(told);
       if (reset == nullptr || told.at <= episode_.from) continue;
       constexpr auto kReasons = std::to_array<std::string_view>(
           {"has no commit, so auto.offset.reset takes it",
            "has a position outside the log, so auto.offset.reset takes it",
            "finds that the log was truncated, and goes", "asks for its last commit, and goes"});
-      steps.emplace(told.at, fmt::format("{} {} to offset {}.", name(client),
+      steps.emplace(told.at, fmt::format("{} {} to offset {}.", name(told.node),
                                          kReasons[static_cast<std::size_t>(reset->reason)], reset->to));
       const bool is_restart =
           reset->reason == model::ResetReason::no_position || reset->reason == model::ResetReason::committed;
@@ -273,10 +288,14 @@ class EpisodeHistory {
     for (const auto& step : {commit, read}) {
       if (!step.second.empty()) steps.insert(step);
     }
+    follow_group(client);
     if (has_lost_commit) {
       partition_ = consumer.offsets_partition();
       moral = fmt::format("The changes of leader and ISR are those of {}, whose new leader lacks the commit.",
                           config_.name_of(partition_));
+    } else if (consumer.subscribes && !was_truncated) {
+      moral = "A new owner starts at the group's last commit, and an expelled member reads until it finds out.";
+      return;
     } else if (was_truncated || !has_reset) {
       if (const std::int64_t gone = outcome_.impact.consumers[config_.consumer_index(client)].read_then_lost; gone > 0)
         moral = fmt::format("The cluster lost {} that the consumer had read.", counted(gone, "record"));
@@ -296,7 +315,8 @@ class EpisodeHistory {
           std::ranges::find(episode_.phases, sim::PhaseKind::group_coordinator, &sim::Phase::kind)->node;
       partition_ = config_.consumer(consumer).offsets_partition();
       moral = fmt::format(
-          "The leader of {} coordinates the group of {}. A consumer reads nothing while it waits for a commit, or for "
+          "The leader of {} coordinates the group of {}. A consumer reads nothing while it waits for a rebalance or a "
+          "commit, or for "
           "its offsets after a start.",
           config_.name_of(partition_), name(consumer));
     }
@@ -305,6 +325,7 @@ class EpisodeHistory {
     if (episode_.clients.empty()) return;
     const model::NodeId client = episode_.clients.front();
     follow_timeouts(client, episode_.until);
+    follow_group(episode_.clients.back());
     if (!episode_.ended) steps.emplace(episode_.until, "The run ends, and records are still waiting.");
     if (has_resumed(outcome_, episode_))
       steps.emplace(later_end_of_reads(outcome_.impact, episode_).value_or(episode_.until),

@@ -38,6 +38,7 @@ struct ProducerFigures {
   bool operator==(const ProducerFigures&) const = default;
 };
 
+// The first member of a group has the figures of all members that read its topic, except for `delivered`.
 struct ConsumerFigures {
   std::int64_t read = 0;        // records, each once...
   std::int64_t read_again = 0;  // ...and those that it was given another time
@@ -53,6 +54,7 @@ struct ConsumerFigures {
   Silence silence;                      // the longest time in which records were due in a partition that gave it none
   std::int64_t skipped = 0;             // committed records that a reset of its position jumped over
   std::int64_t read_then_lost = 0;      // of `read`, those that are no longer stored at the end
+  std::int64_t delivered = 0;           // to this consumer itself, counting repetitions
   bool operator==(const ConsumerFigures&) const = default;
 };
 

@@ -171,24 +171,29 @@ Phase Diagnosis::at_client(const Moment& now) const {
 }
 
 // A commit has the obstacles of a write with acks=all to the group's partition of __consumer_offsets.
-std::optional<Phase> Diagnosis::until_coordinator(const Moment& now) const {
-  const model::NodeId consumer = now.harmed.node;
-  if (!is_within(evidence_.of(consumer).coordinator_waits, now.at, now.next)) return std::nullopt;
+std::optional<Phase> Diagnosis::towards_coordinator(const Moment& now, model::NodeId consumer) const {
   Harmed commit = now.harmed;
+  commit.node = consumer;
   commit.partition = evidence_.of(consumer).offsets;
   commit.awaits_commit = true;
   const auto statuses = statuses_from(commit.partition, now.at);
   if (statuses.empty() || statuses.front().at > now.at) return std::nullopt;
   if (statuses.size() > 1) now.next = std::min(now.next, statuses[1].at);
-  const Phase inner = phase_at({commit, now.at, statuses.front(), now.causes, now.next});
-  return inner.node == consumer ? inner : Phase{PhaseKind::group_coordinator, {}, inner.until, consumer};
+  return phase_at({commit, now.at, statuses.front(), now.causes, now.next});
+}
+
+std::optional<Phase> Diagnosis::until_coordinator(const Moment& now) const {
+  const model::NodeId consumer = now.harmed.node;
+  if (!is_within(evidence_.of(consumer).coordinator_waits, now.at, now.next)) return std::nullopt;
+  const std::optional<Phase> inner = towards_coordinator(now, consumer);
+  return !inner || inner->node == consumer ? inner : Phase{PhaseKind::group_coordinator, {}, inner->until, consumer};
 }
 
 // A consumer that has read every committed record waits for whatever holds up the next write.
 Phase Diagnosis::of_consumer(const Moment& now) const {
   const Harmed& harmed = now.harmed;
   if (const auto phase = behind_stale_replica(now)) return *phase;
-  if (is_within(route_of(harmed.node, harmed.partition).backlogs, now.at, now.next)) {
+  if (is_within(route_of(config_.members_with(harmed.node).front(), harmed.partition).backlogs, now.at, now.next)) {
     const std::optional<Phase> held = until_coordinator(now);
     return held ? *held : phase_at(now);
   }

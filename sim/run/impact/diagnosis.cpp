@@ -304,6 +304,13 @@ Phase Diagnosis::with_log_recovery(const Moment& now, Phase phase) const {
 Causes Diagnosis::of_misreading(const Harmed& harmed) const {
   if (harmed.follows_truncation) return around(harmed);
   Causes causes;
+  if (config_.consumer(harmed.node).subscribes) {
+    for (const model::NodeId member : config_.members_with(harmed.node))
+      blame(absences_of(member, harmed.from, harmed.until), causes);
+    return causes.empty() ? around({harmed.kind, harmed.node, config_.consumer(harmed.node).offsets_partition(),
+                                    harmed.from, harmed.until})
+                          : causes;
+  }
   Spans own;
   index_.of_node(harmed.node, harmed.from, harmed.until, own);
   for (const ImpairmentSpan* span : own) {
@@ -326,7 +333,9 @@ Diagnosed Diagnosis::of(const Harmed& harmed) const {
     } else if (auto statuses = statuses_from(harmed.partition, at); !statuses.empty()) {
       if (statuses.front().at <= at) {
         const Moment now{harmed, at, statuses.front(), found.causes, next};
-        phase = with_log_recovery(now, config_.is_consumer(harmed.node) ? of_consumer(now) : phase_at(now));
+        phase = with_log_recovery(now, !config_.is_consumer(harmed.node)          ? phase_at(now)
+                                       : config_.consumer(harmed.node).subscribes ? of_group(now)
+                                                                                  : of_consumer(now));
         statuses = statuses.subspan(1);
       }
       if (!statuses.empty()) next = std::min(next, statuses.front().at);

@@ -58,6 +58,8 @@ class Diagnosis {
 
   // In client_waits.cpp.
   Phase of_consumer(const Moment& now) const;
+  // What holds up a write of the consumer to its partition of __consumer_offsets. nullopt: that partition is missing.
+  std::optional<Phase> towards_coordinator(const Moment& now, model::NodeId consumer) const;
   Phase at_client(const Moment& now) const;
   std::optional<Phase> until_coordinator(const Moment& now) const;
   std::optional<Phase> until_answer(const Moment& now, model::NodeId link) const;
@@ -69,6 +71,13 @@ class Diagnosis {
   model::NodeId read_replica(const Moment& now) const;  // kNoNode: the client turns to the leader
   model::NodeId server_of(const Moment& now) const;
 
+  // In group_waits.cpp. The harmed node is the first member of the group.
+  Phase of_group(const Moment& now) const;
+  Phase without_owner(const Moment& now, const GroupEvents& group, model::NodeId candidate) const;
+  std::optional<Phase> until_member_expires(const Moment& now, model::NodeId member, Time latest) const;
+  // What kept the member from its coordinator in that period.
+  Spans absences_of(model::NodeId member, Time from, Time until) const;
+
   // In reasons.cpp.
   bool gap_at(model::GapId id, const Harmed& harmed) const;
   EpisodeReason of_failures(const Episode& episode, Time& middle) const;
@@ -76,6 +85,7 @@ class Diagnosis {
                      std::vector<EpisodeReason>& reasons) const;
   void add_read_replica(const Episode& episode, model::PartitionId partition, Time at,
                         std::vector<EpisodeReason>& reasons) const;
+  void add_offsets_topic(const Episode& episode, Time at, std::vector<EpisodeReason>& reasons) const;
   void add_oversized_records(const Episode& episode, std::vector<EpisodeReason>& reasons) const;
   void add_preferred_election(const Episode& episode, model::PartitionId partition,
                               std::vector<EpisodeReason>& reasons) const;
@@ -107,6 +117,7 @@ class Diagnosis {
   const Evidence& evidence_;
   const std::vector<model::OpenGap>& gaps_;
   Route no_route_;
+  GroupEvents no_group_;
   ImpairmentIndex index_;
   std::vector<model::NodeId> deciders_;  // ZooKeeper, or the controllers of KRaft mode
   std::vector<Time> controller_changes_;

@@ -27,6 +27,7 @@ std::string_view name_of(PhaseKind kind) {
                                                            "connection_timeout",
                                                            "quorum_majority",
                                                            "group_coordinator",
+                                                           "member_session",
                                                            "log_recovery",
                                                            "hung_disk",
                                                            "bootstrap",
@@ -35,6 +36,7 @@ std::string_view name_of(PhaseKind kind) {
                                                            "topic_creation",
                                                            "link_repair",
                                                            "fault_end",
+                                                           "rebalance",
                                                            "stale_broker",
                                                            "retransmission",
                                                            "fetch_backoff",
@@ -55,7 +57,7 @@ std::string_view name_of(ReasonKind kind) {
   constexpr auto kNames = std::to_array<std::string_view>(
       {"no_broker", "one_replica", "too_few_replicas", "no_spare_replica", "replica_copying", "only_dead_brokers",
        "unreachable_replica", "stale_replica", "send_blocked", "limit_expired", "preferred_election", "long_link",
-       "oversized_records", "open_gap"});
+       "no_offsets_topic", "oversized_records", "open_gap"});
   static_assert(kNames.size() == static_cast<std::size_t>(ReasonKind::open_gap) + 1);
   return kNames[static_cast<std::size_t>(kind)];
 }

@@ -22,9 +22,10 @@ void for_each_period(const std::vector<PartitionStatus>& past, Time end, Has has
   }
 }
 
-std::vector<Harmed> cluster_harms(const Evidence& evidence, Time end) {
+std::vector<Harmed> cluster_harms(const model::ClusterConfig& config, const Evidence& evidence, Time end) {
   std::vector<Harmed> all = evidence.vacancies;
   for (std::size_t i = 0; i < evidence.statuses.size(); ++i) {
+    if (is_unused(config, model::partition_id(i))) continue;
     for (const EpisodeKind kind : {EpisodeKind::no_leader, EpisodeKind::below_min_isr}) {
       const auto has = [&](const PartitionStatus& status) {
         return kind == EpisodeKind::no_leader ? !status.is_led : status.is_below_min_isr;
@@ -130,7 +131,9 @@ class EpisodeFinder {
   Episode episode_of(std::span<const Harmed> periods) const {
     const Harmed& first = periods.front();
     Episode episode{first.kind, first.from, first.until};
-    if (first.kind < EpisodeKind::no_leader) episode.clients = {first.node};
+    if (first.kind < EpisodeKind::no_leader)
+      episode.clients =
+          plan_.config.is_consumer(first.node) ? plan_.config.members_with(first.node) : std::vector{first.node};
     for (const Harmed& one : periods) {
       episode.until = std::max(episode.until, one.until);
       episode.ended = episode.ended && one.ended;
@@ -321,6 +324,12 @@ std::optional<Time> time_of_recovery(const Plan& plan, const Evidence& evidence,
 
 }  // namespace
 
+bool is_unused(const model::ClusterConfig& config, model::PartitionId partition) {
+  return config.topic_of(partition).name == model::kOffsetsTopic &&
+         std::ranges::any_of(config.consumers, &model::ConsumerConfig::subscribes) &&
+         std::ranges::count(config.consumers, std::optional(partition), &model::ConsumerConfig::group_offsets) == 0;
+}
+
 std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::vector<RecordedFault>& faults) {
   // Faults of one instant are one reason, however the scenario has divided them into entries.
   const auto reason = [&](const Episode& episode) {
@@ -375,7 +384,8 @@ void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& f
   });
   const EpisodeFinder finder(plan, evidence, outcome, felt);
   std::vector<Episode> episodes = finder.of_clients();
-  for (const Harmed& harmed : cluster_harms(evidence, plan.until)) episodes.push_back(finder.episode_of({&harmed, 1}));
+  for (const Harmed& harmed : cluster_harms(plan.config, evidence, plan.until))
+    episodes.push_back(finder.episode_of({&harmed, 1}));
   if (evidence.metadata_lost) episodes.push_back(finder.of_metadata(*evidence.metadata_lost, forgotten));
 
   Impact& impact = outcome.impact;

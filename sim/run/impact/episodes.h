@@ -25,4 +25,7 @@ void name_triggers(const Plan& plan, Outcome& outcome);
 // that has lost nothing, or delays of less than 10 ms each that add up to less than half of the fault's time.
 bool is_measurable(const Plan& plan, const RecordedFault& recorded);
 
+// Whether the partition is one of __consumer_offsets that none of the scenario's groups needs. It has no episodes.
+bool is_unused(const model::ClusterConfig& config, model::PartitionId partition);
+
 }  // namespace sim

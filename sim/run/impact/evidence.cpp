@@ -55,7 +55,7 @@ void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   } else if (std::holds_alternative<model::MetadataLogLost>(fact)) {
     of(node).metadata_losses.push_back(at);
   } else if (std::holds_alternative<model::ProducerFailed>(fact) ||
-             std::holds_alternative<model::ConsumerFailed>(fact)) {
+             std::holds_alternative<model::ConsumerFailed>(fact) || std::holds_alternative<model::MemberFailed>(fact)) {
     of(node).fatal_errors.push_back(at);
   } else if (const auto* stored = std::get_if<model::CommitStored>(&fact)) {
     NodeEvents& consumer = of(stored->consumer);
@@ -70,6 +70,24 @@ void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
       consumer.commit_troubles[at] = consumer.last_commit_at;
   } else if (shows_lost_metadata(fact)) {
     metadata_lost = metadata_lost.value_or(at);
+  } else {
+    on_group_fact(at, node, fact);
+  }
+}
+
+void Evidence::on_group_fact(Time at, model::NodeId node, const model::Fact& fact) {
+  if (const auto* assigned = std::get_if<model::PartitionAssigned>(&fact)) {
+    groups[assigned->group].owners[assigned->partition][at] = node;
+  } else if (std::holds_alternative<model::PartitionsRevoked>(fact)) {
+    of(node).revocations.push_back(at);
+  } else if (const auto* removed = std::get_if<model::MemberRemoved>(&fact)) {
+    of(removed->consumer).removals.push_back(at);
+    if (removed->reason == model::RemovalReason::session_expired) of(removed->consumer).session_ends.push_back(at);
+  } else if (const auto* awaited = std::get_if<model::MemberAwaited>(&fact)) {
+    groups[awaited->group].awaited[at] = awaited->consumer;
+  } else if (const auto* changed = std::get_if<model::GroupStateChanged>(&fact)) {
+    groups[changed->group].awaited[at] = model::kNoNode;
+    groups[changed->group].states[at] = changed->state;
   }
 }
 
@@ -158,6 +176,7 @@ void Evidence::on_report(Time at, model::NodeId client, const model::ClientRepor
     own.acks = writes->acks;
     on_start(at, client);
   } else if (const auto* reads = std::get_if<model::ReadsBegin>(&report)) {
+    own.session = reads->session;
     own.offsets = reads->offsets.value_or(own.offsets);
     on_start(at, client);
   }

@@ -102,6 +102,16 @@ struct NodeEvents {
   Time last_commit_at;
   model::Offset last_commit = model::kUnknownOffset;
   bool has_failed_commit = false;
+  // Of a consumer that subscribes.
+  model::Limit session;
+  std::vector<Time> revocations, removals;  // session_ends has the removals for an expired session
+};
+
+// The maps have the value from each time on.
+struct GroupEvents {
+  std::map<model::PartitionId, std::map<Time, model::NodeId>> owners;  // the member that got the partition last
+  std::map<Time, model::NodeId> awaited;                               // by a rebalance; kNoNode: nobody
+  std::map<Time, model::GroupState> states;
 };
 
 class Evidence {
@@ -130,12 +140,14 @@ class Evidence {
   std::map<Time, model::NodeId> controllers;  // from each time on
   // The long ones, by the two nodes in ascending order.
   std::map<std::pair<model::NodeId, model::NodeId>, std::vector<Retransmission>> retransmissions;
+  std::map<model::GroupId, GroupEvents> groups;
   std::vector<NodeEvents> nodes;
   std::vector<ClientTimeout> timeouts;
   std::vector<Time> fetch_timeouts;  // a follower of the quorum began an election
   std::optional<Time> metadata_lost;
 
  private:
+  void on_group_fact(Time at, model::NodeId node, const model::Fact& fact);
   void on_start(Time at, model::NodeId client);
 
   struct Lagging {

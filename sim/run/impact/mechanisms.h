@@ -17,6 +17,7 @@ enum class PhaseKind : std::uint8_t {
   connection_timeout,
   quorum_majority,
   group_coordinator,  // a consumer could not commit, or fetch its commit
+  member_session,     // the coordinator waited for an absent member of a group
   log_recovery,
   hung_disk,
   bootstrap,     // the client knows only dead brokers, and does not return to its bootstrap servers
@@ -25,6 +26,7 @@ enum class PhaseKind : std::uint8_t {
   topic_creation,
   link_repair,        // the cluster did not work around a cut
   fault_end,          // the cluster did not work around an absent process
+  rebalance,          // the members of a group joined, and got their partitions
   stale_broker,       // a broker had not learned the current leader epoch
   retransmission,     // TCP's timer outlasted the fault
   fetch_backoff,      // a follower paused after a refused fetch
@@ -52,6 +54,7 @@ enum class ReasonKind : std::uint8_t {
   limit_expired,        // `count` of the failed records ended with `error`, at the limit `setting` if there is one
   preferred_election,   // the controller gave `partition` back to `node`, as `setting` tells it to
   long_link,            // a packet takes `value` ms between the leader of `partition` and `node`
+  no_offsets_topic,     // `setting` exceeds the `count` brokers
   oversized_records,    // every record of `node` exceeds `setting`
   open_gap,             // `gap`
 };

@@ -28,7 +28,7 @@ std::optional<model::Offset> newest_offset(const World& world, model::PartitionI
 void PartitionScraper::on_fact(model::NodeId node, const model::Fact& fact) {
   const auto* commit = std::get_if<model::OffsetCommitted>(&fact);
   if (commit != nullptr && model::index(commit->partition) < kPartitionsWithMetrics)
-    commits_[{node, commit->partition}] = commit->offset;
+    commits_[{plan_.config.members_with(node).front(), commit->partition}] = commit->offset;
   has_changed_ |= model::contains(
       model::facts_of<model::PartitionStateChanged, model::BecameLeader, model::IsrCommitted>(), fact.index());
 }

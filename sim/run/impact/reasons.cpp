@@ -102,6 +102,22 @@ void Diagnosis::add_read_replica(const Episode& episode, model::PartitionId part
   }
 }
 
+void Diagnosis::add_offsets_topic(const Episode& episode, Time at, std::vector<EpisodeReason>& reasons) const {
+  if (config_.unmet_offsets_replicas > 0)
+    return add_reason(reasons, {ReasonKind::no_offsets_topic,
+                                model::kNoNode,
+                                {},
+                                "offsets.topic.replication.factor",
+                                config_.unmet_offsets_replicas,
+                                std::ssize(config_.brokers)});
+  Episode commits = episode;
+  commits.phases = {{PhaseKind::isr_growth, episode.from, episode.until}};
+  add_placement(
+      commits,
+      evidence_.of(std::ranges::find(episode.phases, PhaseKind::group_coordinator, &Phase::kind)->node).offsets, at,
+      reasons);
+}
+
 void Diagnosis::add_oversized_records(const Episode& episode, std::vector<EpisodeReason>& reasons) const {
   for (std::size_t i = 0; i < config_.producers.size(); ++i) {
     const model::NodeId producer = config_.producer_id(i);
@@ -147,6 +163,7 @@ std::vector<EpisodeReason> Diagnosis::reasons_of(const Episode& episode) const {
     if (is_client_wait(episode.kind)) add_read_replica(episode, partition, middle, reasons);
     if (episode.faults.empty()) add_preferred_election(episode, partition, reasons);
   }
+  if (episode.time_in(PhaseKind::group_coordinator) * 2 > episode.length()) add_offsets_topic(episode, middle, reasons);
   if (is_stop(episode.kind)) add_oversized_records(episode, reasons);
   std::vector<Phase> phases = episode.phases;
   if (limit.partition)

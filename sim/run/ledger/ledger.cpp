@@ -48,7 +48,10 @@ Ledger::Ledger(const Plan& plan, const model::History& history, Evidence* eviden
       writers_(config_.producers.size()),
       readers_(config_.consumers.size()),
       partitions_(config_.partitions.size()) {
-  for (std::size_t i = 0; i < readers_.size(); ++i) readers_[i].id = config_.consumer_id(i);
+  for (std::size_t i = 0; i < readers_.size(); ++i) {
+    readers_[i].id = config_.consumer_id(i);
+    readers_[i].account = config_.members_with(readers_[i].id).front();
+  }
 }
 
 void Ledger::on_report(Time at, model::NodeId client, const model::ClientReport& report) {
@@ -84,8 +87,13 @@ void Ledger::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   } else if (const auto* leads = std::get_if<model::BecameLeader>(&fact)) {
     note_commit(at, leads->partition);
   } else if (const auto* reset = std::get_if<model::PositionReset>(&fact)) {
-    note_reset(at, reader(node), *reset);
-  } else if (std::holds_alternative<model::OffsetCommitted>(fact)) {
+    note_reset(at, account(node), *reset);
+  } else if (const auto* assigned = std::get_if<model::PartitionAssigned>(&fact)) {
+    account(node).readings[number_of(assigned->partition)].owner = node;
+    account(node).since = std::min(account(node).since, at);
+    reader(node).held_since = reader(node).held_since.value_or(at);
+  } else if (std::holds_alternative<model::OffsetCommitted>(fact) ||
+             std::holds_alternative<model::PartitionsRevoked>(fact)) {
     end_hold(at, reader(node));
   } else if (const auto* loaded = std::get_if<model::CommitLoaded>(&fact)) {
     end_hold(at, reader(loaded->consumer));

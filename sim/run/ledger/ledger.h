@@ -88,12 +88,14 @@ class Ledger {
     std::int64_t count = 0, lag = 0;                   // records that it has read, and that it has yet to read
     std::map<model::NodeId, std::int32_t> next_index;  // by producer: it waits for no earlier record
     std::optional<Time> backlog_since;
-    Time advanced;               // when it last got a record that it did not have
-    Time served, left_off;       // its last read, and its last read before its last reset
-    bool was_truncated = false;  // that reset came from the log, not from a restart
+    Time advanced;                         // when it last got a record that it did not have
+    Time served, left_off;                 // its last read, and its last read before its last reset
+    model::NodeId owner = model::kNoNode;  // the member that got the partition last
+    bool was_truncated = false;            // that reset came from the log, not from a restart
   };
   struct Reader {
     model::NodeId id{};
+    model::NodeId account{};  // the first member of its group keeps the readings of all members
     ConsumerFigures figures;
     model::ReadsBegin terms;
     Time since;                     // no record has waited for it before this time
@@ -128,9 +130,10 @@ class Ledger {
 
   // reads.cpp
   Reader& reader(model::NodeId id) { return readers_[config_.consumer_index(id)]; }
+  Reader& account(model::NodeId id) { return reader(reader(id).account); }
   Reading* reading_of(Reader& reader, model::PartitionId partition);  // null: it does not read that partition
-  void begin_reads(Time at, Reader& reader, const model::ReadsBegin& terms);
-  void note_read(Time at, Reader& reader, const model::RecordsConsumed& fact);
+  void begin_reads(Time at, Reader& member, const model::ReadsBegin& terms);
+  void note_read(Time at, Reader& member, const model::RecordsConsumed& fact);
   void note_reset(Time at, Reader& reader, const model::PositionReset& fact);
   void note_commit(Time at, model::PartitionId partition);
   void note_cuts(Time at);

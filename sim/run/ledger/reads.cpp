@@ -11,12 +11,14 @@ Ledger::Reading* Ledger::reading_of(Reader& reader, model::PartitionId partition
   return reads ? &reader.readings[number_of(partition)] : nullptr;
 }
 
-void Ledger::begin_reads(Time at, Reader& reader, const model::ReadsBegin& terms) {
+void Ledger::begin_reads(Time at, Reader& member, const model::ReadsBegin& terms) {
+  Reader& reader = account(member.id);
   const bool is_first = reader.readings.empty();
-  end_hold(at, reader);
-  if (terms.offsets && !terms.seeks) reader.held_since = at;
+  end_hold(at, member);
+  if (terms.offsets && !terms.seeks) member.held_since = at;
   if (is_first) reader.since = at + terms.joining;
-  reader.terms = terms;
+  if (is_first) reader.terms = terms;
+  member.terms = terms;
   reader.readings.resize(config_.topics[index(terms.topic)].assignment.size());
   for (std::int32_t number = 0; number < std::ssize(reader.readings); ++number) {
     const model::PartitionId partition = config_.partition_of(terms.topic, number);
@@ -131,7 +133,9 @@ Time Ledger::pass_over(Time at, Reader& reader, model::PartitionId partition, mo
   return wait->from;
 }
 
-void Ledger::note_read(Time at, Reader& reader, const model::RecordsConsumed& fact) {
+void Ledger::note_read(Time at, Reader& member, const model::RecordsConsumed& fact) {
+  Reader& reader = account(member.id);
+  member.figures.delivered += fact.count;
   const model::PartitionId partition = fact.partition;
   Reading& reading = reader.readings[number_of(partition)];
   const RecordRange records = records_of(fact);
@@ -153,9 +157,10 @@ void Ledger::note_read(Time at, Reader& reader, const model::RecordsConsumed& fa
       reading.was_truncated = true;
     }
     pass(at, reader, partition, fact.base_offset);
-    reading.position = end;
-    reading.passed = std::max(reading.passed, reading.position);
-    reading.read_offsets.add(fact.base_offset, reading.position);
+    // An expelled member reads until it finds out.
+    if (reading.owner == model::kNoNode || reading.owner == member.id || end > reading.position) reading.position = end;
+    reading.passed = std::max(reading.passed, end);
+    reading.read_offsets.add(fact.base_offset, end);
     reading.skipped_offsets.remove(fact.base_offset, end);
     update_lag(at, reader, partition);
   }
@@ -178,9 +183,9 @@ void Ledger::note_read(Time at, Reader& reader, const model::RecordsConsumed& fa
   reading.read.add(records);
   reading.count += fact.count - again;
   reading.served = at;
-  if (reader.terms.awaits_commits && !reader.held_since) reader.held_since = at;
+  if (member.terms.awaits_commits && !member.held_since) member.held_since = at;
   reader.figures.bytes_across_racks +=
-      bytes_between(reader.id, fact.broker, fact.count * model::record_bytes(config_, partition, fact.producer));
+      bytes_between(member.id, fact.broker, fact.count * model::record_bytes(config_, partition, fact.producer));
   sample_.read += fact.count;
 }
 
