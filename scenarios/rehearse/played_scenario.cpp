@@ -23,8 +23,8 @@ constexpr auto kUnplayedParts = std::to_array<std::string_view>(
      "password.",  "providers",         "remote.",     "reporter",    "rlmm.",       "rsm.",
      "sasl.",      "security.",         "serializer",  "ssl."});
 constexpr auto kUnplayedKeys = std::to_array<std::string_view>(
-    {"broker.id", "client.id", "controller.quorum.voters", "eligible.leader.replicas.version", "group.instance.id",
-     "host.name", "kraft.version", "metadata.version", "node.id", "port", "process.roles", "transactional.id",
+    {"broker.id", "client.id", "controller.quorum.voters", "eligible.leader.replicas.version", "host.name",
+     "kraft.version", "metadata.version", "node.id", "port", "process.roles", "transactional.id",
      "zookeeper.clientCnxnSocket", "zookeeper.connect", "zookeeper.set.acl"});
 
 void spell_out_clients(const sim::Plan& plan, Value& clients) {

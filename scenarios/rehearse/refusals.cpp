@@ -55,7 +55,8 @@ void refuse_in_cluster(const sim::Plan& plan, const Value& cluster, RefusalList&
     refusals.add(kMetadataVersion, "format a cluster with an older feature level");
   }
   for (const model::TopicConfig& topic : plan.config.topics) {
-    if (cluster.find("topics")->find(topic.name)->find("isr") != nullptr) {
+    if (const Value* written = cluster.find("topics")->find(topic.name);
+        written != nullptr && written->find("isr") != nullptr) {
       refusals.add("isr", "start with replicas that are out of sync");
     }
     if (topic.held_records > 0) refusals.add("holds", "start with records in a topic");

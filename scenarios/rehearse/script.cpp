@@ -154,6 +154,7 @@ class ScriptWriter {
 
   void write_topics(Value& topics) {
     for (std::size_t i = 0; i < config_.topics.size(); ++i) {
+      if (!config_.can_create(model::topic_id(i))) continue;
       const model::TopicConfig& topic = config_.topics[i];
       Value& row = new_row(topics);
       member_in(row, "name") = string_value(topic.name);
@@ -187,6 +188,7 @@ class ScriptWriter {
       } else {
         const auto seek = config_.consumer(node).seek;
         member_in(row, "seek") = seek ? integer_value(*seek) : Value{};
+        if (config_.consumer(node).subscribes) member_in(row, "subscribes") = truth_value(true);
       }
       copy_config(written.find(written.find("props") != nullptr ? "props" : "config"), row);
     }

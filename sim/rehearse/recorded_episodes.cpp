@@ -47,7 +47,13 @@ class RecordedEpisodes {
                                records});
       }
     }
-    for (std::size_t i = 0; i < outcome_.partitions.size(); ++i) add_partition(model::partition_id(i));
+    for (std::size_t i = 0; i < outcome_.partitions.size(); ++i) {
+      if (!is_unused(config_, model::partition_id(i))) add_partition(model::partition_id(i));
+    }
+    for (Episode& one : episodes_) {
+      if (!one.clients.empty() && config_.is_consumer(one.clients.front()))
+        one.clients = config_.members_with(one.clients.front());
+    }
     add_vacancies();
     std::erase_if(episodes_, [](const Episode& one) { return one.clients.empty() && one.length() < kNoticed; });
     return joined_episodes(std::move(episodes_), {});

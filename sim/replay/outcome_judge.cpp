@@ -102,6 +102,7 @@ std::string version_of_client(const RecordingSetup& setup, model::NodeId client)
 bool are_equal_clients(const RecordingSetup& setup, model::NodeId a, model::NodeId b) {
   const model::ClusterConfig& config = setup.config;
   if (config.is_producer(a) != config.is_producer(b)) return false;
+  if (config.is_consumer(a) && config.consumer(a).subscribes) return false;  // members read different partitions
   const bool is_set_alike = config.is_producer(a) ? have_same_settings(config.producer(a), config.producer(b))
                                                   : have_same_settings(config.consumer(a), config.consumer(b));
   if (!is_set_alike || version_of_client(setup, a) != version_of_client(setup, b)) return false;

@@ -66,7 +66,11 @@ void ReaderLog::note(Millis t, model::NodeId node, const model::Fact& fact) {
   auto& readings = readings_[setup_.config.consumer_index(node)];
   if (const auto* records = std::get_if<model::RecordsConsumed>(&fact)) {
     consumed(t, result, *records);
-    if (setup_.settling > 0) readings[records->partition].records.push_back(*records);
+    // The first member of a group has the checks and the slowest record of all members.
+    const std::size_t first = setup_.config.consumer_index(setup_.config.members_with(node).front());
+    const std::optional<Millis> slowest = std::exchange(result.slowest, std::nullopt);
+    results_[first].slowest = std::max(results_[first].slowest, slowest);
+    if (setup_.settling > 0) readings_[first][records->partition].records.push_back(*records);
   } else if (const auto* asks = std::get_if<model::FetchesFrom>(&fact)) {
     if (readings[asks->partition].sources++ < kAskedMax)
       result.asked.push_back({t, asks->partition, asks->broker, asks->offset});

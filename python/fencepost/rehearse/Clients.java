@@ -127,22 +127,29 @@ public final class Clients {
         return;
       } catch (TimeoutException e) {
         e.printStackTrace();
+      } catch (KafkaException e) {
+        e.printStackTrace();
+        return;  // the group has rebalanced, and the next poll joins it again
       }
     }
   }
 
-  // Like the simulated consumer, this one assigns itself all partitions and uses its group only for commits.
   private static void consume(Client client) {
     var consumer = new KafkaConsumer<>(client.settings(), new StringDeserializer(), new StringDeserializer());
     String topic = client.task().getProperty("topic");
     List<TopicPartition> assigned = Arrays.stream(client.partitions()).mapToObj(n -> new TopicPartition(topic, n)).toList();
-    consumer.assign(assigned);
+    if (client.number("subscribes") == 1) {
+      consumer.subscribe(List.of(topic));
+    } else {
+      consumer.assign(assigned);
+    }
     if (client.task().containsKey("seek")) {
       assigned.forEach(partition -> consumer.seek(partition, client.number("seek")));
     }
     try {
       while (true) {
-        ConsumerRecords<String, String> records = consumer.poll(Duration.ofSeconds(1));
+        // Without a coordinator, each poll of a subscriber takes its whole timeout.
+        ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
         if (!records.isEmpty()) {
           StringBuilder line = new StringBuilder("read " + records.count());
           for (var one : records) {

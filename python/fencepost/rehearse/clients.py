@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import signal
 import subprocess
 import sys
 from collections.abc import Mapping
@@ -49,7 +50,7 @@ def _task_of(script: Script, client: Producer | Consumer) -> dict[str, object]:
     if isinstance(client, Consumer):
         count = next(len(topic.assignment) for topic in script.topics if topic.name == client.topic)
         seek = {} if client.seek is None else {"seek": client.seek}
-        return {**task, "partitions": ",".join(map(str, range(count))), **seek}
+        return {**task, "partitions": ",".join(map(str, range(count))), "subscribes": int(client.subscribes), **seek}
     return {
         **task,
         "number": script.producers.index(client),
@@ -117,7 +118,7 @@ class Clients:
             self._release(process)
 
     def inject(self, what: str, consumers: list[str]) -> list[str]:
-        """Crashes or starts consumers, and returns those that it has changed."""
+        """Crashes, starts, pauses or resumes consumers, and returns those that it has changed."""
         hit = []
         for name in consumers:
             process = self._processes[self._hosts[name]]
@@ -129,6 +130,9 @@ class Clients:
                 hit.append(name)
             elif what == "start" and not is_running:
                 self._release(process)
+                hit.append(name)
+            elif what in ("pause", "resume") and is_running:
+                process.send_signal(signal.SIGSTOP if what == "pause" else signal.SIGCONT)
                 hit.append(name)
         return hit
 

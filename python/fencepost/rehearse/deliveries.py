@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any, NamedTuple
 
 from fencepost.rehearse.client_log import Event, Identity
-from fencepost.rehearse.script import Consumer, Producer
+from fencepost.rehearse.script import Consumer, Producer, Script
 
 _LATE = 1.0  # seconds; kLate of sim/run/impact/episode.h
+_FIRST_REBALANCE_MS = 10_000  # a longer wait for the first assignment counts as late
 
 
 class _Wait(NamedTuple):
@@ -120,3 +122,23 @@ def checked_reads(
         "slowest": max(ages, default=None),
         "late": [row for partition, rows in waits.items() for row in _late_periods(partition, rows, patience)],
     }
+
+
+def checked_group(
+    consumer: Consumer,
+    script: Script,
+    events: Mapping[str, Sequence[Event]],
+    logs: Mapping[str, Mapping[int, Identity]],
+    end: float,
+) -> dict[str, Any]:
+    """As checked_reads, but the first member of a group gets the results of all members that read its topic."""
+    if not consumer.subscribes:
+        return checked_reads(consumer, script.producers, events, logs, end)
+    key = (consumer.topic, consumer.config["group.id"])
+    members = [each for each in script.consumers if each.subscribes and (each.topic, each.config["group.id"]) == key]
+    if consumer != members[0]:
+        return checked_reads(consumer, [], {consumer.name: []}, logs, end)
+    reads = sorted((event for each in members for event in events[each.name]), key=lambda event: event.t)
+    start_ms = min([each.start_ms + _FIRST_REBALANCE_MS for each in members] + [int(e.t * 1000) for e in reads[:1]])
+    group = replace(consumer, start_ms=start_ms)
+    return checked_reads(group, script.producers, {**events, consumer.name: reads}, logs, end)

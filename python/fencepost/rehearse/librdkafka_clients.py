@@ -15,6 +15,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+_REBALANCED = ("ILLEGAL_GENERATION", "REBALANCE_IN_PROGRESS", "UNKNOWN_MEMBER_ID", "_ASSIGNMENT_LOST", "_NO_OFFSET")
+
 
 class _Client:
     def __init__(self, kafka: Any, name: str) -> None:
@@ -69,7 +71,10 @@ class _Client:
         kafka, task = self._kafka, self._task
         consumer = kafka.Consumer({**task["settings"], "debug": "fetch"}, logger=logging.getLogger(self._name))
         offset = task.get("seek", kafka.OFFSET_STORED)
-        consumer.assign([kafka.TopicPartition(task["topic"], number, offset) for number in self._partitions])
+        if task["subscribes"]:
+            consumer.subscribe([task["topic"]])
+        else:
+            consumer.assign([kafka.TopicPartition(task["topic"], number, offset) for number in self._partitions])
         while True:
             records = [one for one in consumer.consume(500, 0.01) if not one.error()]
             if not records:
@@ -80,7 +85,9 @@ class _Client:
                 try:
                     consumer.commit(asynchronous=False)
                     break
-                except kafka.KafkaException:
+                except kafka.KafkaException as error:
+                    if error.args[0].name() in _REBALANCED:
+                        break
                     time.sleep(0.1)
 
 

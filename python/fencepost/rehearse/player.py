@@ -16,7 +16,7 @@ from fencepost.rehearse.cuts import Cuts, directions_of
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.holds import KILLING, Hold, Holds
 from fencepost.rehearse.progress import Progress
-from fencepost.rehearse.script import ZOOKEEPER, Latency, Step
+from fencepost.rehearse.script import OFFSETS_TOPIC, ZOOKEEPER, Latency, Step
 from fencepost.rehearse.triggers import Trigger
 
 # The program has checked that the outcome survives moving a step by this many seconds.
@@ -108,6 +108,9 @@ class Player:
     def _show(self, fact: Fact) -> None:
         t, name_of = fact["t"] - self._play.zero, self._script.name_of
         if t >= 0 and fact["fact"] == "partition_state":
+            # The default 50 partitions of commits would bury the other lines.
+            if fact["partition"].startswith(OFFSETS_TOPIC + "-"):
+                return
             isr = " ".join(map(name_of, fact["isr"])) or "empty"
             self._progress.event(t, f"  {fact['partition']}: leader {name_of(fact['leader'])}, isr {isr}")
         elif t >= 0 and fact["fact"] in ("controller_elected", "leader_change"):

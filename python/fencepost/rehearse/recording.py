@@ -9,7 +9,7 @@ from typing import Any
 
 from fencepost.rehearse.client_log import Identity, consumer_result, events_of, identities_in, producer_result
 from fencepost.rehearse.clients import client_id, hosts_of_clients
-from fencepost.rehearse.deliveries import checked_reads, checked_writes
+from fencepost.rehearse.deliveries import checked_group, checked_writes
 from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.metadata_log import MetadataDecoder
@@ -178,7 +178,7 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
         lines = _lines(logs / f"{hosts_of_clients(script)[consumer.name]}.log")
         own = (line for line in lines if f"clientId={client_id(script, consumer.name)}," in line)
         consumers[consumer.name] = consumer_result(events[consumer.name], own, play.zero, play.end)
-        consumers[consumer.name].update(checked_reads(consumer, script.producers, events, deciding, play.end))
+        consumers[consumer.name].update(checked_group(consumer, script, events, deciding, play.end))
     first_acks = {
         name: min((each["first_ack"] for each in result["partitions"].values()), default=None)
         for name, result in producers.items()

@@ -14,6 +14,7 @@ OLDEST_SERVER = (2, 6)  # older brokers do not log when they become followers
 OLDEST_CLIENT = (2, 0)  # Clients.java calls poll(Duration)
 _FIRST_KRAFT, _FIRST_DYNAMIC_QUORUM, _FIRST_WITHOUT_ZOOKEEPER = (3, 3), (3, 9), (4, 0)
 
+_OF_CONSUMERS = ("crash", "start", "pause", "resume")
 _UNPLAYABLE = {
     "lose": "lose a share of the packets",
     "reset": "reset connections",
@@ -52,8 +53,8 @@ def _of_cluster(script: Script) -> Iterator[str]:
     if script.delays_packets and not os.access(TUN, os.R_OK | os.W_OK):
         yield f'"{"latency" if script.latencies else "delay"}": a rehearsal needs access to {TUN} to delay packets'
     groups = [each.config["group.id"] for each in script.consumers if each.config.get("group.id")]
-    if len(set(groups)) < len(groups):
-        yield '"group.id": a rehearsal cannot play a group with several members'
+    if any(not each.subscribes and groups.count(each.config.get("group.id", "")) > 1 for each in script.consumers):
+        yield '"group.id": a rehearsal cannot play a group with several members unless they subscribe'
     if any(each.library == "librdkafka" and not each.config.get("group.id") for each in script.consumers):
         yield '"library": a real consumer of librdkafka needs a group.id'
     used = {node_id for topic in script.topics if topic.at_boot for row in topic.assignment for node_id in row}
@@ -104,8 +105,8 @@ def _of_step(script: Script, step: Step, can_mount_disks: bool) -> Iterator[str]
         yield '"power_loss": a rehearsal needs root and loop devices to cut the power of a disk'
     elif step.do == "fail_disk" and not can_mount_disks:
         yield '"fail_disk": a rehearsal needs root and loop devices to fail a disk'
-    elif named & {client.name for client in (script.producers if step.do in ("crash", "start") else script.clients)}:
-        yield f'"{step.do}": a rehearsal can cut clients off, and can crash and start only consumers'
+    elif named & {client.name for client in (script.producers if step.do in _OF_CONSUMERS else script.clients)}:
+        yield f'"{step.do}": a rehearsal can cut clients off, and can crash, pause and start only consumers'
     elif step.do == "wipe" and ZOOKEEPER in named:
         yield '"wipe": the recording is made from the disk of ZooKeeper, so that disk cannot be replaced'
     if step.at_ms is not None and step.at_ms < 0:

@@ -75,6 +75,7 @@ class Consumer:
     seek: int | None
     config: dict[str, str]
     library: str = "java"
+    subscribes: bool = False
 
 
 @dataclass(frozen=True)
