@@ -48,14 +48,28 @@ def cluster(seed: int) -> Json:
     }
 
 
+def members(seed: int, reader: Json) -> list[Json]:
+    draw = random.Random(f"group {seed}")
+    is_static, props = draw.random() < 0.25, {**reader["props"], "group.id": "g"}
+    props |= draw.choice([{}, {}, {"session.timeout.ms": 10000}, {"enable.auto.commit": False}])
+    return [
+        reader | {"consumer": name, "subscribe": True, "props": props | ({"group.instance.id": name} if is_static else {})}
+        for name in ["r", "r2", "r3"][: draw.choice([1, 2, 2, 3])]
+    ]
+
+
 def default_cluster(seed: int) -> Json:
-    """3 to 6 brokers with Kafka's default timeouts, slow clients of either library, and no fault."""
+    """3 to 6 brokers with Kafka's default timeouts, slow clients of either library, and no fault.
+
+    With an even seed, the consumer is the first of one to three members of a group.
+    """
     draw = random.Random(f"default {seed}")
     mode, version = draw.choice([("zookeeper", "2.8"), ("zookeeper", "3.9"), ("kraft", "3.9"), ("kraft", "4.4")])
     brokers, replicas = draw.choice([3, 3, 4, 6]), draw.choice([2, 3, 3])
     topic = {"partitions": draw.choice([1, 3, 12]), "replicas": replicas}
     writes, reads = draw.choices(["java", "librdkafka"], [3, 2], k=2)
     group = {"group.id": "g"} if reads == "librdkafka" or draw.random() < 0.5 else {}
+    reader = {"consumer": "r", "library": reads, "props": {"auto.offset.reset": "earliest", **group}}
     return {
         "cluster": {
             "mode": mode,
@@ -67,7 +81,7 @@ def default_cluster(seed: int) -> Json:
         },
         "clients": [
             {"producer": "p1", "library": writes, "acks": draw.choice(["all", "all", 1]), "rate": 10, "keys": 100},
-            {"consumer": "r", "library": reads, "props": {"auto.offset.reset": "earliest", **group}},
+            *(members(seed, reader) if seed % 2 == 0 else [reader]),
         ],
         "until": "150s",
         "seed": seed,
@@ -87,7 +101,7 @@ def actions(draw: random.Random, settings: Json, clients: list[str]) -> dict[str
     broker = draw.choice(brokers[:3])
     server = draw.choice([broker, broker, broker, "controller", "rack(a)", "c2" if is_kraft else "zookeeper"])
     kafka = broker if server == "zookeeper" else server
-    node = draw.choice([server] * 5 + clients)
+    node = draw.choice([server] * 5 + clients + ["r"] * 3 * ("r2" in clients))
     others = [other for other in brokers if other != broker]
     peers = draw.choice([draw.sample(others + clients, 2), [*others, "controllers" if is_kraft else "zookeeper"]])
     sides = draw.choice([[[node]], [[broker], peers], [[broker], peers]])
@@ -137,7 +151,7 @@ def with_faults(place: Any, scenario: Json, spared: Collection[str] = (), withou
     """
     seed, table = scenario["seed"], fault_table(place)
     draw, until = random.Random(f"faults {seed}"), 1000 * int(scenario["until"][:-1])
-    clients = [name for name in ("p1", "r") if name not in spared]
+    clients = [name for name in ("p1", "r", "r2")[: len(scenario["clients"])] if name not in spared]
     choices = actions(draw, scenario["cluster"], clients)
     allowed = [kind for kind in table if kind in choices and kind not in without]
     lasting = [kind for kind in allowed if table[kind]]

@@ -208,7 +208,7 @@ def test_longest_harm(result, **_):
 def test_sessions(result, **_):
     """A session expires within twice its timeout"""
     for phase in phases_of(result):
-        if phase["kind"] == "session_expiry" and length(phase) > 2000 * phase["value"] + 3 * SECOND:
+        if phase["kind"] in ("session_expiry", "member_session") and length(phase) > 2000 * phase["value"] + 3 * SECOND:
             yield f"{phase} is too long"
 
 
