@@ -78,8 +78,10 @@ struct GroupSession {
   bool waits = false;            // for the back-off before the next request to find the coordinator
   bool needs_offsets = false;    // it has not learned its last commit yet
   bool is_failing = false;       // it has told CoordinatorLost
+  Instant commit_due_since{};
+  bool commits_without_id = false;  // that commit has outlived the membership
   ConsumerLink link{};
-  FIELDS(coordinator, commits, waits, needs_offsets, is_failing, link);
+  FIELDS(coordinator, commits, commit_due_since, commits_without_id, waits, needs_offsets, is_failing, link);
 };
 
 // `revoking`: the member commits before it gives up its partitions.

@@ -30,6 +30,7 @@ void take_coordinator(Reader& reader, const FindCoordinatorResponse& answer) {
 
 void take_commit(Reader& reader, const ConsumerRequest& request, const OffsetCommitResponse& answer) {
   GroupSession& group = reader.memory.group;
+  group.commits_without_id = false;
   if (answer.error != ErrorCode::none) {
     group.commits = true;
     if (request.revocations == reader.memory.member.revocations) take_group_error(reader, answer.error);
@@ -120,6 +121,9 @@ std::optional<ConsumerRequest::Kind> next_group_request(const Reader& reader) {
   const GroupSession& group = reader.memory.group;
   const Membership& member = reader.memory.member;
   if (reader.memory.partitions.empty()) return std::nullopt;
+  if (group.commits_without_id &&
+      !reader.context.clock.has_elapsed(group.commit_due_since, reader.config.session_timeout))
+    return offset_commit;
   if (member.stage == MemberStage::joining) return join_group;
   if (member.stage == MemberStage::syncing) return sync_group;
   if (member.stage == MemberStage::leaving) return leave_group;
@@ -158,7 +162,8 @@ void on_group_timer(Reader& reader, TimerKey key) {
   if (key == kCoordinatorRetry) group.waits = false;
   if (key.kind != TimerKind::auto_commit || reader.memory.failed || reader.config.commits_each_poll()) return;
   if (reader.library().zero_interval_stops_commits && reader.config.auto_commit_interval == Duration{}) return;
-  if (!is_held_by_group(reader.config, reader.memory)) group.commits = true;
+  if (!is_held_by_group(reader.config, reader.memory) && !std::exchange(group.commits, true))
+    group.commit_due_since = reader.context.clock.now();
   arm_auto_commit(reader);
 }
 

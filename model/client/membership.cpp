@@ -25,6 +25,18 @@ void lose_membership(Reader& reader, bool keeps_id) {
   if (!keeps_id) reader.memory.member.id = {};
 }
 
+// A commit that waits for a coordinator is sent later, when the member id is gone. The coordinator then fences a static
+// member (rd_kafka_defer_offset_commit; tests/rehearsals/groups/drawn-1046.json).
+void expire_own_session(Reader& reader) {
+  GroupSession& group = reader.memory.group;
+  const auto has_read_on = [](const ConsumerPartition& partition) {
+    return partition.position_epoch != kNoEpoch && partition.position != partition.committed;
+  };
+  group.commits_without_id = group.commits && !reader.config.group_instance_id.empty() &&
+                             std::ranges::any_of(reader.memory.partitions, has_read_on);
+  lose_membership(reader, false);
+}
+
 void take_join(Reader& reader, const JoinGroupResponse& answer) {
   Membership& member = reader.memory.member;
   if (answer.error != ErrorCode::none && answer.error != ErrorCode::member_id_required)
@@ -48,7 +60,7 @@ void take_assignment(Reader& reader, const SyncGroupResponse& answer) {
     reader.context.tell(PartitionAssigned{nth_partition(reader, i), reader.config.group, memory.member.generation});
   }
   memory.group.needs_offsets = first < end;
-  memory.group.commits = memory.member.heartbeat_due = false;
+  memory.group.commits = memory.group.commits_without_id = memory.member.heartbeat_due = false;
   reader.context.arm({TimerKind::group_heartbeat}, reader.config.heartbeat_interval);
   renew_own_session(reader);
   if (reader.library().rebalance_restarts_commits) arm_auto_commit(reader);
@@ -107,7 +119,7 @@ void take_group_error(Reader& reader, ErrorCode error) {
 void on_member_timer(Reader& reader, TimerKey key) {
   if (key.kind == TimerKind::consumer_close) reader.context.out.exits = true;
   if (!owns_partitions(reader.memory.member) || reader.memory.failed) return;
-  if (key.kind == TimerKind::group_session && reader.library().expires_itself) lose_membership(reader, false);
+  if (key.kind == TimerKind::group_session && reader.library().expires_itself) expire_own_session(reader);
   if (key.kind != TimerKind::group_heartbeat) return;
   reader.memory.member.heartbeat_due = true;
   reader.context.arm(key, reader.config.heartbeat_interval);

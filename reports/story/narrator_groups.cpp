@@ -66,7 +66,7 @@ void Narrator::operator()(const model::PartitionsRevoked& f) {
 
 void Narrator::operator()(const model::MemberFailed& f) {
   const std::string why = f.error == model::ErrorCode::fenced_instance_id
-                              ? "another process has the same group.instance.id"
+                              ? "the coordinator knows its group.instance.id under another member id"
                               : "the broker does not allow this session.timeout.ms";
   say(teller(), "has a fatal error, because " + why,
       {"<who> [gives|give] up", "The [consumer|consumers] *<who> [stops|stop] with an error*, because " + why + "."},
