@@ -232,11 +232,37 @@ std::optional<std::string> read_field(const FactField& field, const Value& value
   return value.text;
 }
 
+void read_field_relation(const FactField& field, const Member& relation, sim::FactPattern& pattern,
+                         Problems& problems) {
+  const auto has_size = [](FieldKind kind) { return kind == FieldKind::integer || kind == FieldKind::nodes; };
+  std::vector<FactField> others = fields_of_fact(pattern.fact);
+  others.push_back({"node", FieldKind::node});
+  std::vector<std::string_view> known;
+  for (const FactField& other : others) {
+    const bool fits = relation.key.ends_with("in") ? field.kind == FieldKind::node && other.kind == FieldKind::nodes
+                      : relation.key == "above" || relation.key == "below"
+                          ? has_size(field.kind) && has_size(other.kind)
+                          : field.kind == other.kind;
+    if (fits && other.name != field.name) known.push_back(other.name);
+  }
+  if (!relation.value.is_string() || !model::is_among(known, relation.value.text))
+    return problems.error(
+        "unknown-field", relation.value,
+        describe(relation.value) + " is not a field that \"" + relation.key + "\" can relate to " +
+            std::string(field.name),
+        known.empty() ? "this fact has no such field" : did_you_mean_or_list(relation.value.text, known, "known"));
+  pattern.fields.emplace_back(field.name, " " + relation.key + " " + relation.value.text);
+}
+
 bool read_comparisons(const FactField& field, const Value& object, const Names& names, sim::FactPattern& pattern,
                       Problems& problems) {
-  constexpr auto kKeys = std::to_array<std::string_view>({"at_least", "at_most", "not"});
-  check_keys(object, kKeys, "a comparison", problems);
+  std::vector<std::string_view> keys{"at_least", "at_most", "not"};
+  keys.insert(keys.end(), sim::kFieldRelations.begin(), sim::kFieldRelations.end());
+  check_keys(object, keys, "a comparison", problems);
   const std::size_t before = pattern.fields.size();
+  for (const Member& member : object.members) {
+    if (model::is_among(sim::kFieldRelations, member.key)) read_field_relation(field, member, pattern, problems);
+  }
   if (const Value* other = object.find("not")) {
     if (const auto text = read_field(field, *other, names, problems))
       pattern.fields.emplace_back(field.name, "!=" + *text);

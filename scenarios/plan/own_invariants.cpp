@@ -10,6 +10,7 @@
 #include "scenarios/plan/expectations.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/plan_reader.h"
+#include "scenarios/plan/state_words.h"
 #include "scenarios/plan/topics.h"
 #include "scenarios/plan/vacuous_expectations.h"
 
@@ -48,7 +49,10 @@ bool read_sequel(const Value& entry, const Value& sequel, const Names& names, si
   row.form = sim::Expectation::Form::followed_by;
   row.sequel = *pattern;
   row.within = read_duration(*within, R"("within")", {{0}, kUntilMax}, problems).value_or(model::Duration{});
-  row.text = text_of(row.sequel) + " within " + text_of(row.within) + " after " + text_of(row.pattern);
+  if (const Value* calm = entry.find("while_calm"))
+    row.needs_calm = read_boolean(*calm, R"("while_calm")", problems).value_or(false);
+  row.text = text_of(row.sequel) + " within " + text_of(row.within) + (row.needs_calm ? " of calm" : "") + " after " +
+             text_of(row.pattern);
   return true;
 }
 
@@ -71,6 +75,53 @@ bool read_relation(const Value& entry, const Member& relation, const Names& name
   return true;
 }
 
+void read_qualifiers(const Value& entry, const Names& names, sim::Expectation& row, Problems& problems) {
+  if (const Value* once = entry.find("once_per")) {
+    for (const Value& item : once->is_array() ? once->items : std::vector{*once}) {
+      row.once_per.push_back(read_field_name(item, row.pattern.fact, false, problems));
+      row.text += (row.once_per.size() == 1 ? ", once per " : " and ") + row.once_per.back();
+    }
+  }
+  const Value* restart = entry.find("restart_at");
+  if (restart == nullptr) return;
+  const Member* fact = restart->find_member("fact");
+  if (fact == nullptr)
+    return problems.error("missing-key", *restart, R"("restart_at" needs a fact)",
+                          R"(write "restart_at": {"fact": "metadata_log_lost"})");
+  row.restart = read_pattern(*restart, *fact, {}, names, problems);
+  if (row.restart) row.text += ", anew at " + text_of(*row.restart);
+}
+
+bool read_lasting_state(const Value& entry, const Member& state, const Names& names, sim::Expectation& row,
+                        Problems& problems) {
+  const std::vector<std::string_view> keys{"after", "always", "name", state.key};
+  check_keys(entry, keys, "an invariant about a state", problems);
+  const auto condition = read_condition(state, names, problems, StateUse::expectation);
+  if (!condition) return false;
+  row.form = sim::Expectation::Form::state;
+  row.condition = *condition;
+  row.always = true;
+  row.from = {};  // no state holds throughout the boot
+  row.state_text = state.key;
+  row.text = "always " + text_of(*condition, names.config());
+  return true;
+}
+
+bool read_rule_of_facts(const Value& entry, const Member& fact, const Member* relation, const Names& names,
+                        sim::Expectation& row, Problems& problems) {
+  std::vector<std::string_view> keys{"name", "after"};
+  if (relation != nullptr) keys.insert(keys.end(), {relation->key, "per", "once_per", "restart_at"});
+  if (relation != nullptr && relation->key == "followed_by") keys.insert(keys.end(), {"within", "while_calm"});
+  const auto pattern = read_pattern(entry, fact, keys, names, problems);
+  if (!pattern) return false;
+  row.form = sim::Expectation::Form::never;
+  row.pattern = *pattern;
+  row.text = "never " + text_of(row.pattern);
+  if (relation != nullptr && !read_relation(entry, *relation, names, row, problems)) return false;
+  read_qualifiers(entry, names, row, problems);
+  return true;
+}
+
 const Member* relation_in(const Value& entry) {
   const auto found = std::ranges::find_first_of(entry.members, kRelations, {}, &Member::key);
   return found == entry.members.end() ? nullptr : &*found;
@@ -84,27 +135,31 @@ std::optional<sim::Expectation> read_own_invariant(const Value& entry, const Nam
   const Member* relation = relation_in(entry);
   const Member* fact = entry.find_member(relation == nullptr ? "never" : "fact");
   const Value* name = entry.find("name");
-  if (fact == nullptr || name == nullptr) {
-    problems.error(
-        "missing-key", entry,
-        R"(an invariant has a "name", and either "never" or a "fact" with "same", "never_decreases" or "followed_by")",
-        R"(write {"name": "two-copies", "never": "partition_state", "isr": {"at_most": 1}})");
+  const auto state =
+      std::ranges::find_if(entry.members, [](const Member& one) { return state_word_of(one.key) != nullptr; });
+  const bool is_of_state = fact == nullptr && state != entry.members.end() && entry.find("always") != nullptr &&
+                           entry.find("always")->boolean;
+  if ((fact == nullptr && !is_of_state) || name == nullptr) {
+    problems.error("missing-key", entry,
+                   R"(an invariant has a "name", and "never", a state with "always", )"
+                   R"(or a "fact" with "same", "never_decreases" or "followed_by")",
+                   R"(write {"name": "two-copies", "never": "partition_state", "isr": {"at_most": 1}})");
     return std::nullopt;
   }
   if (!name->is_string() || !is_name(name->text) || model::find_invariant(name->text) != nullptr) {
     problems.error("bad-value", *name, describe(*name) + " cannot name your invariant",
                    "use letters, digits and dashes, and no name of a built-in invariant");
   }
-  std::vector<std::string_view> keys{"name"};
-  if (relation != nullptr) keys.insert(keys.end(), {relation->key, "per"});
-  if (relation != nullptr && relation->key == "followed_by") keys.emplace_back("within");
-  const auto pattern = read_pattern(entry, *fact, keys, names, problems);
-  if (!pattern) return std::nullopt;
   sim::Expectation row;
-  row.form = sim::Expectation::Form::never;
-  row.pattern = *pattern;
-  row.text = "never " + text_of(row.pattern);
-  if (relation != nullptr && !read_relation(entry, *relation, names, row, problems)) return std::nullopt;
+  if (is_of_state ? !read_lasting_state(entry, *state, names, row, problems)
+                  : !read_rule_of_facts(entry, *fact, relation, names, row, problems))
+    return std::nullopt;
+  if (const Value* after = entry.find("after")) {
+    const model::Duration from =
+        read_duration(*after, R"("after")", {{0}, kUntilMax}, problems).value_or(model::Duration{});
+    row.from = {from.us};
+    row.text += " after " + text_of(from);
+  }
   row.name = name->text;
   row.text = row.name + ": " + row.text;
   row.json = json_of(entry);

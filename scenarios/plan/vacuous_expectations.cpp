@@ -53,7 +53,7 @@ std::string why_impossible(const sim::FactPattern& pattern, const model::Cluster
   const std::vector<FactField> fields = fields_of_fact(pattern.fact);
   for (const auto& [name, wanted] : pattern.fields) {
     const auto field = std::ranges::find(fields, name, &FactField::name);
-    if (field == fields.end()) continue;
+    if (field == fields.end() || wanted.starts_with(' ')) continue;
     const std::string value = wanted.substr(sim::is_comparison(wanted) ? 2 : 0);
     if (!field->words.empty() && std::ranges::count(field->words, value) == 0) {
       std::string known;

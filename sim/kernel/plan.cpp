@@ -36,10 +36,20 @@ bool satisfies(std::string_view text, std::string_view wanted) {
                                : magnitude_of(text) <= magnitude_of(operand);
 }
 
+bool is_related(const std::string& text, std::string_view relation, const std::string& other) {
+  if (relation == "above") return magnitude_of(text) > magnitude_of(other);
+  if (relation == "below") return magnitude_of(text) < magnitude_of(other);
+  if (relation.ends_with("in")) {
+    const bool is_in = text != "none" && (" " + other + " ").find(" " + text + " ") != std::string::npos;
+    return is_in == (relation == "in");
+  }
+  return (text == other) == (relation == "equals");
+}
+
 }  // namespace
 
 bool is_comparison(std::string_view wanted) {
-  return wanted.starts_with(">=") || wanted.starts_with("<=") || wanted.starts_with("!=");
+  return wanted.starts_with(">=") || wanted.starts_with("<=") || wanted.starts_with("!=") || wanted.starts_with(' ');
 }
 
 std::string field_text(std::string_view field, const model::ClusterConfig& config, model::NodeId teller,
@@ -55,6 +65,11 @@ std::size_t agreeing_fields(const FactPattern& pattern, const model::ClusterConf
   if (pattern.fields.empty()) return 0;
   const std::vector<model::FieldText> fields = model::fields_of(fact, config);
   const auto agrees = [&](const auto& wanted) {
+    if (const std::string_view text = wanted.second; text.starts_with(' ')) {
+      const std::size_t last = text.rfind(' ');
+      return is_related(field_text(wanted.first, config, teller, fact), text.substr(1, last - 1),
+                        field_text(text.substr(last + 1), config, teller, fact));
+    }
     const auto field = std::find_if(fields.begin(), fields.end(),
                                     [&](const model::FieldText& held) { return held.name == wanted.first; });
     if (field != fields.end()) return satisfies(field->text, wanted.second);

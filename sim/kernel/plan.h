@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include <array>
 #include "model/config.h"
 #include "model/facts/facts.h"
 #include "model/ids.h"
@@ -56,6 +57,9 @@ struct Target {
 
 // A fact with some of its fields given, as text: {"broker", "b2"}, {"epoch", "2"}, {"isr", "b1 b2"}.
 // A text that begins with ">=", "<=" or "!=" is a comparison. The first two compare a number, or the length of a list.
+// A text like " not_in isr" relates the field to another field of the fact.
+inline constexpr auto kFieldRelations =
+    std::to_array<std::string_view>({"above", "below", "differs_from", "equals", "in", "not_in"});
 struct FactPattern {
   std::size_t fact = 0;                                     // index of model::Fact
   std::vector<std::pair<std::string, std::string>> fields;  // "node": who told it
@@ -142,6 +146,9 @@ struct Expectation {
   std::int64_t least = 0, most = INT64_MAX;  // microseconds or a count
   // If this text is not empty, it says why no run of the plan can test the expectation. The run is then vacuous.
   std::string why_vacuous{};
+  std::optional<FactPattern> restart{};  // a relation forgets the earlier facts of that group
+  std::vector<std::string> once_per{};   // a fact counts only if no earlier match has had its values in these fields
+  bool needs_calm = false;               // the deadline runs only while the cluster is calm (expect.h)
 
   bool is_relation() const { return form >= Form::same; }
   bool is_invariant() const { return !name.empty(); }

@@ -11,9 +11,11 @@
 namespace sim {
 namespace {
 
-bool is_about_state(const Expectation& row) { return row.form == Expectation::Form::state; }
+// A search runs the world by itself, so the state of an invariant is judged in on_step_over() instead.
+bool is_about_state(const Expectation& row) { return row.form == Expectation::Form::state && !row.is_invariant(); }
+bool is_lasting_state(const Expectation& row) { return row.form == Expectation::Form::state && row.is_invariant(); }
 bool is_about_facts(const Expectation& row) {
-  return !is_about_state(row) && row.form != Expectation::Form::harm && row.why_vacuous.empty();
+  return row.form != Expectation::Form::state && row.form != Expectation::Form::harm && row.why_vacuous.empty();
 }
 
 // "14.250 s"; negative during the boot.
@@ -44,6 +46,8 @@ Expectations::Expectations(const Plan& plan)
   for (const Expectation& row : plan.expectations) {
     if (is_about_facts(row)) facts_ |= model::FactSet{1} << row.pattern.fact;
     if (row.form == Expectation::Form::followed_by) facts_ |= model::FactSet{1} << row.sequel.fact;
+    if (row.restart) facts_ |= model::FactSet{1} << row.restart->fact;
+    watches_steps_ |= row.needs_calm || is_lasting_state(row);
     if (is_count(row.condition.word)) facts_ |= facts_about(row.condition.word);
   }
 }
@@ -69,21 +73,62 @@ void Expectations::on_fact(Time at, model::NodeId teller, const model::Fact& fac
   }
 }
 
+void Expectations::on_step_over(Time at, const World& world, bool is_calm) {
+  for (std::size_t i = 0; i < results_.size(); ++i) {
+    const Expectation& row = plan_.expectations[i];
+    if (results_[i].decided || at < row.from) continue;
+    if (row.needs_calm && calm_since_ && !is_calm) look_for_overdue(i, at);
+    if (!is_lasting_state(row)) continue;
+    results_[i].is_exercised = true;
+    judge_state(i, at, false, world);
+    if (results_[i].decided) results_[i].found += " at " + seconds_text(at);
+  }
+  calm_since_ = is_calm ? std::optional(calm_since_.value_or(at)) : std::nullopt;
+}
+
+Time Expectations::deadline_of(const Expectation& row, Time at) const {
+  if (!row.needs_calm) return at + row.within;
+  return calm_since_ ? std::max(at, *calm_since_) + row.within : kNoDeadline;
+}
+
+// A field of `per` that the fact lacks does not restrict the groups.
+void Expectations::restart_groups(std::size_t i, model::NodeId teller, const model::Fact& fact) {
+  const std::vector<model::FieldText> fields = model::fields_of(fact, plan_.config);
+  std::erase_if(progress_[i].sightings, [&](const auto& entry) {
+    const RecordedFact& told = entry.second.told;
+    return std::ranges::all_of(plan_.expectations[i].per, [&](const std::string& field) {
+      return (field != "node" && std::ranges::count(fields, field, &model::FieldText::name) == 0) ||
+             field_text(field, plan_.config, teller, fact) == field_text(field, plan_.config, told.node, told.fact);
+    });
+  });
+}
+
 void Expectations::judge_relation(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact) {
   const Expectation& row = plan_.expectations[i];
   const model::ClusterConfig& config = plan_.config;
   const bool waits = row.form == Expectation::Form::followed_by;
+  if (row.restart && matches(*row.restart, config, teller, fact)) {
+    if (waits) look_for_overdue(i, at);
+    if (results_[i].decided) return;
+    restart_groups(i, teller, fact);
+  }
   const bool is_sequel = waits && matches(row.sequel, config, teller, fact),
              is_match = matches(row.pattern, config, teller, fact);
   if (!is_sequel && !is_match) return;
-  std::string key;
-  for (const std::string& field : row.per) key += field_text(field, config, teller, fact) + "\n";
+  const auto values_of = [&](const std::vector<std::string>& fields) {
+    std::string values;
+    for (const std::string& field : fields) values += field_text(field, config, teller, fact) + "\n";
+    return values;
+  };
+  const std::string key = values_of(row.per);
   auto& sightings = progress_[i].sightings;
   if (const auto open = sightings.find(key); is_sequel && open != sightings.end()) {
-    if (at > open->second.told.at + row.within) return look_for_overdue(i, at);
+    if (at > deadline_of(row, open->second.told.at)) return look_for_overdue(i, at);
     sightings.erase(open);
   }
-  if (!is_match) return;
+  if (!is_match || (!row.once_per.empty() && !progress_[i].counted.insert(values_of(row.once_per)).second) ||
+      at < row.from)
+    return;
   results_[i].is_exercised = true;
   const Sighting now{{at, teller, fact}, progress_[i].seen};
   const auto [known, is_first] = sightings.try_emplace(key, now);
@@ -102,7 +147,7 @@ void Expectations::look_for_overdue(std::size_t i, Time now) {
   const auto oldest = std::ranges::min_element(open, {}, [](const auto& entry) { return entry.second.number; });
   if (oldest == open.end()) return;
   const RecordedFact& told = oldest->second.told;
-  const Time due = told.at + plan_.expectations[i].within;
+  const Time due = deadline_of(plan_.expectations[i], told.at);
   if (now <= due) return;
   results_[i].found =
       "nothing until " + seconds_text(due) + " after " + fact_text(plan_.config, told.at, told.node, told.fact);
@@ -230,13 +275,13 @@ std::vector<ExpectationResult> Expectations::conclude(const Impact& impact) {
       continue;
     }
     if (row.form == Expectation::Form::harm) judge_harm(i, impact);
+    if (is_lasting_state(row) && results_[i].is_exercised && !results_[i].decided) decide(i, true, plan_.until);
     // Every run could have had the fact that a "never" forbids.
-    if (row.form == Expectation::Form::never) results_[i].is_exercised = true;
+    if (row.form == Expectation::Form::never) results_[i].is_exercised = row.from <= plan_.until;
     if (!results_[i].decided && row.form == Expectation::Form::followed_by) look_for_overdue(i, plan_.until);
     if (results_[i].decided || !is_about_facts(row)) continue;
     // If the run ends before the window does, the expectation stays undecided. A window without an end lasts as long as
-    // the
-    // run.
+    // the run.
     const bool seen = row.from <= plan_.until && (row.to <= plan_.until || row.to.us == INT64_MAX);
     if (!seen) continue;
     const bool met = row.form == Expectation::Form::never || row.is_relation() ||

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include <set>
 #include "model/facts/facts.h"
 #include "sim/kernel/plan.h"
 #include "sim/kernel/world.h"
@@ -19,6 +20,10 @@ class Expectations {
   explicit Expectations(const Plan& plan);
 
   void on_fact(Time at, model::NodeId teller, const model::Fact& fact);
+  // Whether an invariant of the user's needs on_step_over().
+  bool watches_steps() const { return watches_steps_; }
+  // The cluster is calm while no fault lasts, every server runs, and no gap of a Kafka bug is open.
+  void on_step_over(Time at, const World& world, bool is_calm);
   // Runs the world to its end and looks at states on the way: at single times, and after every event while the
   // window of some expectation is open.
   void run(World& world) { run_until(world, plan_.until); }
@@ -35,7 +40,8 @@ class Expectations {
     std::int64_t seen = 0;  // facts of the pattern's kind
     // Of a relation, by the values of `per`: the last match, or the oldest one that waits for its sequel.
     std::map<std::string, Sighting> sightings;
-    std::int32_t count = 0;  // matches within the window
+    std::set<std::string> counted;  // the values of `once_per`
+    std::int32_t count = 0;         // matches within the window
     // Of the fact of that name that came nearest so far: in how much it agrees, how far it is outside the window.
     std::size_t agreeing = 0;
     model::Duration nearest_outside;
@@ -44,6 +50,9 @@ class Expectations {
 
   void judge_fact(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact);
   void judge_relation(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact);
+  void restart_groups(std::size_t i, model::NodeId teller, const model::Fact& fact);
+  // kNoDeadline: it does not run now.
+  Time deadline_of(const Expectation& row, Time at) const;
   void judge_harm(std::size_t i, const Impact& impact);
   void look_for_overdue(std::size_t i, Time now);
   void note_nearest(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact);
@@ -56,6 +65,9 @@ class Expectations {
 
   const Plan& plan_;
   Time looked_ = plan_.begins - model::microseconds(1);  // states are judged up to this time
+  static constexpr Time kNoDeadline{INT64_MAX};
+  bool watches_steps_ = false;
+  std::optional<Time> calm_since_;
   std::vector<ExpectationResult> results_;
   std::vector<Progress> progress_;
   model::FactSet facts_ = 0;          // bit i: some expectation is about the i-th kind

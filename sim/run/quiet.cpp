@@ -1,6 +1,7 @@
 #include "sim/run/quiet.h"
 
 #include <algorithm>
+#include "model/rules/gaps.h"
 
 namespace sim {
 
@@ -48,6 +49,17 @@ model::Duration Quiet::known_length(Time now) const {
   const std::optional<model::Instant>& since = moment_.quiet_since;
   if (!since) return model::Duration{-1};
   return *since == model::kNever ? now - Time{0} : model::Duration{now.us - since->us};
+}
+
+bool is_calm(const World& world, const model::View& view) {
+  if (world.is_disturbed() || world.has_late_packets()) return false;
+  for (std::size_t i = view.config.is_kraft() ? 1 : 0; i < view.config.first_consumer(); ++i) {
+    if (!view.config.is_producer(model::node_id(i)) && !world.is_running(model::node_id(i))) return false;
+  }
+  return std::ranges::none_of(view.history.gaps.open, [&](std::uint32_t number) {
+    const model::OpenGap& gap = view.history.gaps.all[number];
+    return !gap.until && model::row_of(gap.what.gap).kind == model::GapKind::kafka_bug;
+  });
 }
 
 void tell(model::Judge& judge, const Plan& plan, const AppliedFault& applied) {

@@ -27,6 +27,9 @@ class Quiet {
   bool is_known_ = true;
 };
 
+// As Expectations::on_step_over defines it.
+bool is_calm(const World& world, const model::View& view);
+
 // What a fault changes in how the run is judged.
 void tell(model::Judge& judge, const Plan& plan, const AppliedFault& applied);
 

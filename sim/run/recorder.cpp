@@ -138,6 +138,8 @@ void Recorder::on_step_over(Time at) {
   judge_->on_step_over();
   if (judge_->has_news()) [[unlikely]]
     take_news(at);
+  if (expectations_.watches_steps() && !is_past_end_) [[unlikely]]
+    expectations_.on_step_over(at, *world_, at >= Time{0} && is_calm(*world_, judge_->view()));
   if (observer_ != nullptr) observer_->on_step_over(at);
 }
 

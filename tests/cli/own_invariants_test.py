@@ -12,6 +12,9 @@ from tap import has, same
 PLACE = Place(sys.argv[1])
 GUIDE = source("docs/guide/scenarios.md").split("## Your own invariants")[1]
 RULES = {rule["name"]: rule for rule in json.loads(re.search(r"```jsonc\n(.*?)```", GUIDE, re.S)[1])}
+LED_AGAIN = {"fact": "partition_state", "leader": "none", "per": "partition", "followed_by": {"fact": "became_leader"}}
+RULES["led-again"] = {"name": "led-again", **LED_AGAIN, "within": "5s"}
+RULES["two-copies"] = {"name": "two-copies", "never": "partition_state", "isr": {"at_most": 1}}
 
 
 def file_of(*names):
@@ -36,7 +39,8 @@ def test_run():
     """Each invariant holds in an ordinary failover, and breaks where it should"""
     rules = ["--invariants", file_of(*RULES)]
     same(broken_in(scenario([1, 2, 3], crash("20s")), *rules), [])
-    same(broken_in("ours.json", *rules, "--mode", "zookeeper"), [])
+    same(broken_in("ours.json", "--invariants", file_of("one-leader", "led-again"), "--mode", "zookeeper"), [])
+    file_of(*RULES)
     same(broken_in(scenario([1, 2], crash("20s")), *rules), ["two-copies"])
     same(broken_in(scenario([1], crash("10s")), *rules), ["two-copies"])
     same(broken_in(scenario([1], crash("20s")), *rules), ["led-again", "two-copies"])
@@ -47,6 +51,41 @@ def test_groups():
     """Facts are compared only within their group"""
     rules = [{**RULES["one-leader"], "per": "partition"}, {**RULES["epochs-grow"], "per": []}]
     same(broken_in(scenario([1, 2, 3], crash("20s"), expect=rules)), ["one-leader", "epochs-grow"])
+
+
+def test_qualifiers():
+    """Each qualifier turns a breach into a pass"""
+    wipe = {"at": "5s", "wipe": "b1", "for": "20s"}
+    office = {"name": "office", **LED_AGAIN, "leader": {"not": "none"}, "within": "5s"}
+    for replicas, fault, rule, key, value in [
+        ([1], crash("20s"), RULES["led-again"], "while_calm", True),
+        ([1, 2], crash("20s"), RULES["two-copies"], "after", "30s"),
+        ([1, 2], wipe, RULES["terms-grow"], "restart_at", {"fact": "metadata_log_lost"}),
+        ([1, 2], crash("20s"), office, "once_per", ["partition", "leader_epoch"]),
+    ]:
+        plain = {name: part for name, part in rule.items() if name != key}
+        same(broken_in(scenario(replicas, fault, expect=[plain])), [rule["name"]])
+        same(broken_in(scenario(replicas, fault, expect=[plain | {key: value}])), [])
+    hasty = {**RULES["led-again"], "within": "100ms", "while_calm": True}
+    same(broken_in(scenario([1], crash("20s"), expect=[hasty])), ["led-again"])
+
+
+def test_two_fields():
+    """A field can be compared with another field of its fact"""
+    others = {"above": "previous_epoch", "below": "previous_epoch", "in": "isr", "not_in": "isr"}
+    others |= {"equals": "previous_epoch", "differs_from": "previous_epoch"}
+    rules = [
+        {"name": key, "never": "became_leader", "node" if other == "isr" else "leader_epoch": {key: other}}
+        for key, other in others.items()
+    ]
+    same(broken_in(scenario([1, 2], crash("20s"), expect=rules)), ["above", "in", "differs_from"])
+
+
+def test_state():
+    """A search checks a named state after every step"""
+    rule = {"name": "stays", "leader(t-0)": "b1", "always": True}
+    same(broken_in(scenario([1, 2], expect=[rule])), [])
+    has(PLACE.run("find", "ours.json", "--breaks", "stays", "--out", "state").out, "stays is broken: b2 at")
 
 
 def test_find():

@@ -69,8 +69,9 @@ Json schema_of(FieldKind kind) {
 // The fields of one fact, with the keys that stand beside them in "expect" and "when".
 Json told(std::size_t fact) {
   Json properties = Json::object();
-  Json::Items names{"fact",   "never", "note", "after", "before",          "between",     "times", "node",
-                    "broker", "name",  "per",  "same",  "never_decreases", "followed_by", "within"};
+  Json::Items names{"fact",   "never",      "note",     "after",     "before", "between",         "times",
+                    "node",   "broker",     "name",     "per",       "same",   "never_decreases", "followed_by",
+                    "within", "while_calm", "once_per", "restart_at"};
   for (const FactField& field : fields_of_fact(fact)) {
     properties.set(field.name, Json{{"anyOf", Json::Items{schema_of(field.kind), reference("comparison")}}});
     if (field.name != "node" && field.name != "broker") names.emplace_back(field.name);
