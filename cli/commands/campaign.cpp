@@ -43,6 +43,7 @@ bool take_hit(const sim::Hit& hit, const Campaign& campaign, const std::string& 
   found.broken = hit.reached.broken;
   found.run = static_cast<std::int64_t>(hit.run);
   found.times = hit.times;
+  if (record.has_random_clusters) found.mode = hit.plan.mode;
   found.faults_before = static_cast<std::int64_t>(scenarios::fault_lines(hit.plan).size());
   if (sim::is_best(record, found)) {
     // An invariant holds in every cluster. The other goals ask about this one, so it keeps its brokers and settings.

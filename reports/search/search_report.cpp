@@ -33,6 +33,7 @@ void write_discovery(JsonWriter& json, const sim::Discovery& found, const std::s
   json.begin_object();
   json.member("cause", found.cause);
   json.member("sentence", found.sentence);
+  if (!found.mode.empty()) json.member("mode", found.mode);
   if (!found.cluster.empty()) json.member("cluster", found.cluster);
   json.member("unsafe", found.is_unsafe);
   json.list("broken", found.broken);

@@ -53,6 +53,7 @@ sim::Discovery read_discovery(const RecordFields& fields) {
   found.broken = fields.texts("broken");
   found.faults = fields.texts("faults");
   if (fields.has("cluster")) found.cluster = fields.text("cluster");
+  if (fields.has("mode")) found.mode = fields.text("mode");
   found.run = fields.number("run");
   found.times = fields.number("times");
   found.faults_before = fields.number("faults_before");

@@ -14,6 +14,10 @@ bool is_simpler(const Discovery& a, const Discovery& b) {
   return std::tie(a.faults_before, a.run) < std::tie(b.faults_before, b.run);
 }
 
+bool are_alike(const Discovery& a, const Discovery& b) {
+  return a.mode == b.mode && severity_of(a.broken) == severity_of(b.broken);
+}
+
 template <typename T>
 void unite(std::vector<T>& all, const std::vector<T>& more) {
   all.insert(all.end(), more.begin(), more.end());
@@ -22,6 +26,16 @@ void unite(std::vector<T>& all, const std::vector<T>& more) {
 }
 
 }  // namespace
+
+int severity_of(const std::vector<std::string>& broken) {
+  int severity = 0;
+  for (const std::string& name : broken) {
+    if (name == "acked-record-not-lost" || name == "leader-complete" || name == "no-committed-rewrite") return 2;
+    const model::Invariant* row = model::find_invariant(name);
+    if (row != nullptr && row->kind == model::InvariantKind::safety) severity = 1;
+  }
+  return severity;
+}
 
 void Coverage::add(const Coverage& more) {
   runs += more.runs;
@@ -49,14 +63,15 @@ bool is_vacuous(const SearchRecord& record) {
 }
 
 bool is_best(const SearchRecord& record, const Discovery& found) {
-  return std::none_of(record.discoveries.begin(), record.discoveries.end(),
-                      [&](const Discovery& known) { return known.cause == found.cause && is_simpler(known, found); });
+  return std::none_of(record.discoveries.begin(), record.discoveries.end(), [&](const Discovery& known) {
+    return known.cause == found.cause && are_alike(known, found) && is_simpler(known, found);
+  });
 }
 
 void add_discovery(SearchRecord& record, Discovery found) {
   auto& all = record.discoveries;
-  const auto known =
-      std::find_if(all.begin(), all.end(), [&](const Discovery& one) { return one.cause == found.cause; });
+  const auto known = std::find_if(
+      all.begin(), all.end(), [&](const Discovery& one) { return one.cause == found.cause && are_alike(one, found); });
   if (known != all.end()) {
     if (is_simpler(*known, found)) std::swap(*known, found);
     found.times += known->times;
@@ -85,8 +100,9 @@ std::vector<Discovery> findings_in(const SearchRecord& record) {
   std::vector<Discovery> findings;
   for (const Discovery& found : record.discoveries) {
     const auto same = std::find_if(findings.begin(), findings.end(), [&](const Discovery& known) {
-      return std::find_first_of(known.broken.begin(), known.broken.end(), found.broken.begin(), found.broken.end()) !=
-             known.broken.end();
+      return are_alike(known, found) &&
+             std::find_first_of(known.broken.begin(), known.broken.end(), found.broken.begin(), found.broken.end()) !=
+                 known.broken.end();
     });
     if (same == findings.end()) {
       findings.push_back(found);

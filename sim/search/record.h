@@ -19,6 +19,7 @@ struct Discovery {
   std::int64_t run = 0, times = 0;  // the number of the run; how many runs had this cause
   std::int64_t faults_before = 0;   // shrinking
   bool is_unsafe = false;
+  std::string mode{};  // of a random cluster; empty in a record of an older release
 };
 
 struct InvariantRuns {
@@ -52,6 +53,10 @@ struct SearchRecord {
   std::map<std::string, std::int64_t> known;  // by cause: the runs whose hit the baseline has too
 };
 
+// 2: committed records are lost or changed; 1: another safety invariant is broken; 0: neither.
+int severity_of(const std::vector<std::string>& broken);
+
+// Discoveries of different modes or severity are never merged, even if they have the same cause.
 // Whether a run would be the one that stands for its cause.
 bool is_best(const SearchRecord& record, const Discovery& found);
 void add_discovery(SearchRecord& record, Discovery found);

@@ -118,7 +118,9 @@ void add_hit(Block& block, const SearchOptions& options, Hit hit) {
     return;
   }
   for (Hit& known : block.hits) {
-    if (known.reached.cause != hit.reached.cause) continue;
+    if (known.reached.cause != hit.reached.cause || known.plan.mode != hit.plan.mode ||
+        severity_of(known.reached.broken) != severity_of(hit.reached.broken))
+      continue;
     hit.times = ++known.times;
     if (hit.faults < known.faults) known = std::move(hit);
     return;

@@ -333,4 +333,20 @@ TEST_CASE("discoveries with a broken invariant in common are one finding, and th
   CHECK(findings[1].cause == "c");
 }
 
+TEST_CASE("findings of different modes or severity stay apart") {
+  sim::SearchRecord record;
+  const auto add = [&](const char* mode, const char* also_broken) {
+    sim::Discovery found;
+    found.cause = "positions-kept";
+    found.mode = mode;
+    found.broken = {found.cause, also_broken};
+    sim::add_discovery(record, found);
+    return sim::findings_in(record).size();
+  };
+  CHECK(add("kraft", "isr-recovers") == 1);
+  CHECK(add("kraft", "reads-progress") == 1);
+  CHECK(add("zookeeper", "isr-recovers") == 2);
+  CHECK(add("kraft", "acked-record-not-lost") == 3);
+}
+
 }  // namespace search_test
