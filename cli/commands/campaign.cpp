@@ -36,7 +36,8 @@ sim::SearchOptions options_of(const SearchArguments& arguments, std::int64_t bud
 }
 
 // Only a hit that stands for its cause is shrunk. False: its file could not be written.
-bool take_hit(const sim::Hit& hit, const Campaign& campaign, const std::string& folder, sim::SearchRecord& record) {
+bool take_hit(const sim::Hit& hit, const Campaign& campaign, const std::string& folder,
+              const scenarios::IsKnownFailure& is_known, sim::SearchRecord& record) {
   const sim::Goal& goal = campaign.goal;
   sim::Discovery found;
   found.cause = hit.reached.cause;
@@ -50,7 +51,7 @@ bool take_hit(const sim::Hit& hit, const Campaign& campaign, const std::string& 
     const auto how_far = goal.kind == sim::Goal::Kind::breaks ? scenarios::Shrinks::cluster : scenarios::Shrinks::load;
     std::optional<scenarios::Shrunk> small =
         scenarios::shrink(scenarios::scenario_of(hit.plan, campaign.origin_of(hit)), goal, how_far,
-                          scenarios::FaultsAre::drawn, campaign.fixed_faults);
+                          scenarios::FaultsAre::drawn, campaign.fixed_faults, is_known);
     ENSURE(small.has_value());
     found.sentence = small->reached.sentence;
     found.is_unsafe = small->reached.is_unsafe;
@@ -237,12 +238,14 @@ bool continue_search(const SearchArguments& arguments, const Campaign& campaign,
   Progress progress(static_cast<std::uint64_t>(std::max<std::int64_t>(record.budget / record.shards - record.runs, 0)));
   sim::SearchOptions options = options_of(arguments, record.budget, record.blocks);
   Baseline baseline(arguments.baseline, folder);
+  scenarios::IsKnownFailure is_known;
   if (!arguments.baseline.empty()) {
+    is_known = [&](const scenarios::Shrunk& one) { return baseline.has({one.plan, one.reached}, one.scenario); };
     if (!baseline.works()) return false;
     options.is_known = [&](const sim::Hit& hit) { return baseline.has(hit, campaign.origin_of(hit)); };
   }
   campaign.run(options, [&](const sim::Block& block) {
-    for (const sim::Hit& hit : block.hits) is_written = is_written && take_hit(hit, campaign, folder, record);
+    for (const sim::Hit& hit : block.hits) is_written = is_written && take_hit(hit, campaign, folder, is_known, record);
     ++record.blocks;
     record.coverage.add(block.coverage);
     for (const auto& [cause, runs] : block.known) record.known[cause] += runs;

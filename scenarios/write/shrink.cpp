@@ -30,11 +30,15 @@ std::optional<std::int64_t> time_in(const Value& object, std::string_view key) {
 
 class Shrinker {
  public:
-  Shrinker(Shrunk start, const sim::Goal& goal, std::uint64_t events)
-      : best_(std::move(start)), goal_(goal), events_most_(std::max(kShrinkEvents, events * kShrinkRuns)) {}
+  Shrinker(Shrunk start, const sim::Goal& goal, std::uint64_t events, IsKnownFailure is_known)
+      : best_(std::move(start)),
+        goal_(goal),
+        is_known_(std::move(is_known)),
+        events_most_(std::max(kShrinkEvents, events * kShrinkRuns)) {}
 
   Shrunk shrink(Shrinks how_far, FaultsAre origin, std::size_t fixed_faults) {
     fixed_faults_ = fixed_faults;
+    needs_defects_ = !best_.plan.defects.empty() && !fails_without_defects(best_.scenario);
     drop_items("expect", Change::of_faults);
     end_earlier();
     keep_needed_faults();
@@ -72,6 +76,18 @@ class Shrinker {
     return reached && reached->cause == best_.reached.cause ? reached : std::nullopt;
   }
 
+  bool fails_without_defects(Value scenario) {
+    erase_member(scenario, "defects");
+    const std::optional<sim::Plan> plan = plan_of_tree(scenario);
+    return plan && reach(*plan);
+  }
+
+  // A search wipes a voter only with kraft.version=1, because Raft promises nothing otherwise.
+  bool leaves_limits_of_search(const sim::Plan& plan) const {
+    return plan.config.quorum.kraft_version != best_.plan.config.quorum.kraft_version &&
+           std::ranges::count(plan.faults, sim::FaultKind::wipe, &sim::Fault::kind) > 0;
+  }
+
   bool needs_fault(Value scenario, std::size_t fault) {
     if (fault < fixed_faults_) return true;
     erase_item(faults_in(scenario), fault);
@@ -89,7 +105,7 @@ class Shrinker {
       if (!same_value(faults_in(scenario)[i], faults_in(best_.scenario)[i])) return false;
     }
     std::optional<sim::Plan> plan = plan_of_tree(scenario);
-    if (!plan) return false;
+    if (!plan || leaves_limits_of_search(*plan)) return false;
     std::optional<sim::Reached> reached = reach(*plan);
     for (std::uint64_t seed = 1; !reached && change == Change::of_cluster && seed <= 3; ++seed) {
       plan->seed = seed;
@@ -100,7 +116,10 @@ class Shrinker {
     for (std::size_t i = 0; (keeps_faults_ || change == Change::of_cluster) && i < faults_in(scenario).size(); ++i) {
       if (!needs_fault(scenario, i)) return false;
     }
-    best_ = {std::move(scenario), std::move(*plan), std::move(*reached), best_.runs};
+    if (needs_defects_ && fails_without_defects(scenario)) return false;
+    Shrunk smaller{std::move(scenario), std::move(*plan), std::move(*reached), best_.runs};
+    if (is_known_ && is_known_(smaller)) return false;
+    best_ = std::move(smaller);
     return true;
   }
 
@@ -293,6 +312,8 @@ class Shrinker {
 
   Shrunk best_;
   sim::Goal goal_;
+  IsKnownFailure is_known_;
+  bool needs_defects_ = false;
   std::size_t fixed_faults_ = 0;
   bool keeps_faults_ = false;  // each that is left has to stay necessary
   std::uint64_t events_ = 0, events_most_;
@@ -301,13 +322,13 @@ class Shrinker {
 }  // namespace
 
 std::optional<Shrunk> shrink(const Value& scenario, const sim::Goal& goal, Shrinks how_far, FaultsAre origin,
-                             std::size_t fixed_faults) {
+                             std::size_t fixed_faults, const IsKnownFailure& is_known) {
   std::optional<sim::Plan> plan = plan_of_tree(scenario);
   if (!plan) return std::nullopt;
   const sim::Outcome outcome = sim::run(*plan, sim::options_for(goal));
   std::optional<sim::Reached> reached = sim::reached_by(goal, *plan, outcome);
   if (!reached) return std::nullopt;
-  return Shrinker({scenario, std::move(*plan), std::move(*reached), 1}, goal, outcome.events)
+  return Shrinker({scenario, std::move(*plan), std::move(*reached), 1}, goal, outcome.events, is_known)
       .shrink(how_far, origin, fixed_faults);
 }
 

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include <functional>
 #include "scenarios/json/value_tree.h"
 #include "sim/search/goal.h"
 
@@ -32,10 +33,15 @@ struct Shrunk {
   std::int64_t runs = 0;
 };
 
+// Whether an earlier build fails in the same way. May be empty.
+using IsKnownFailure = std::function<bool(const Shrunk&)>;
+
 // `scenario`: as scenario_of() writes it. nullopt: it does not reach the goal. The work is bounded by a count of
-// events. The first `fixed_faults` faults stay as they are.
+// events. The first `fixed_faults` faults stay as they are. A regression stays a regression: the result is not
+// known, and needs its planted defects if `scenario` needs them.
 std::optional<Shrunk> shrink(const Value& scenario, const sim::Goal& goal, Shrinks how_far,
-                             FaultsAre origin = FaultsAre::kept, std::size_t fixed_faults = 0);
+                             FaultsAre origin = FaultsAre::kept, std::size_t fixed_faults = 0,
+                             const IsKnownFailure& is_known = {});
 
 // The text of its file, with a title and a story that say what happens.
 std::string file_text(const Shrunk& shrunk);
