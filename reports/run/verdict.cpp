@@ -95,6 +95,7 @@ Ink ink_of_word(std::string_view word) {
 std::string undecided_text(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t expectation) {
   const sim::Expectation& row = plan.expectations[expectation];
   if (!row.why_vacuous.empty()) return "never checked: " + row.why_vacuous;
+  if (row.form == sim::Expectation::Form::catches) return outcome.expectations[expectation].found;
   if (row.form == sim::Expectation::Form::harm)
     return "never decided: " + outcome.expectations[expectation].found + R"(; raise "until")";
   return fmt::format("never decided: the run ends at {} s", seconds_text(plan.until.us));

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "model/facts/facts.h"
+#include "model/rules/defect.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/fact_patterns.h"
@@ -17,7 +18,7 @@ namespace {
 using sim::Expectation;
 
 constexpr auto kWindowKeys = std::to_array<std::string_view>({"after", "before", "between", "times"});
-constexpr auto kForms = std::to_array<std::string_view>({"fact", "never", "violates", "harm"});
+constexpr auto kForms = std::to_array<std::string_view>({"fact", "never", "violates", "harm", "catches"});
 constexpr auto kStateWindowKeys = std::to_array<std::string_view>({"after", "before", "between"});
 constexpr auto kStateKeys = std::to_array<std::string_view>({"after", "always", "at", "before", "between", kNoteKey});
 
@@ -123,6 +124,18 @@ bool read_violates(const Value& object, const Member& name, Expectation& expecta
   return invariant.has_value();
 }
 
+bool read_catches(const Value& object, const Member& name, Expectation& expectation, Problems& problems) {
+  constexpr auto kKeys = std::to_array<std::string_view>({"catches"});
+  check_keys(object, kKeys, "such an expectation", problems);
+  expectation.form = Expectation::Form::catches;
+  expectation.field = name.value.text;
+  expectation.text = "catches " + name.value.text;
+  if (model::find_defect(name.value.text) != nullptr) return true;
+  problems.error("unknown-defect", name.value, describe(name.value) + " is not a planted defect",
+                 "`fencepost describe defects` lists them");
+  return false;
+}
+
 // One time, or a window; without an end it is that of the run.
 bool read_instants(const Value& object, const Member& state, Expectation& expectation, const Context& context) {
   const Value* at = object.find("at");
@@ -212,10 +225,11 @@ void read_expectation(const Value& object, const Context& context, std::vector<E
                                   [](const Member& member) { return state_word_of(member.key) != nullptr; });
   bool is_good = false;
   if (form != nullptr) {
-    is_good = form->key == "fact"    ? read_fact(object, *form, expectation, context)
-              : form->key == "harm"  ? read_harm(object, expectation, context.problems)
-              : form->key == "never" ? read_never(object, *form, expectation, context)
-                                     : read_violates(object, *form, expectation, context);
+    is_good = form->key == "fact"      ? read_fact(object, *form, expectation, context)
+              : form->key == "harm"    ? read_harm(object, expectation, context.problems)
+              : form->key == "catches" ? read_catches(object, *form, expectation, context.problems)
+              : form->key == "never"   ? read_never(object, *form, expectation, context)
+                                       : read_violates(object, *form, expectation, context);
   } else if (state != object.members.end()) {
     is_good = read_state(object, *state, expectation, context);
   } else {

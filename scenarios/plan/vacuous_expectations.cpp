@@ -38,7 +38,9 @@ std::string_view advice_on_missing_fact(std::size_t fact) {
 }
 
 std::vector<const sim::FactPattern*> patterns_in(const sim::Expectation& row) {
-  if (row.form == sim::Expectation::Form::state || row.form == sim::Expectation::Form::harm) return {};
+  if (row.form == sim::Expectation::Form::state || row.form == sim::Expectation::Form::harm ||
+      row.form == sim::Expectation::Form::catches)
+    return {};
   if (row.form == sim::Expectation::Form::followed_by) return {&row.pattern, &row.sequel};
   return {&row.pattern};
 }

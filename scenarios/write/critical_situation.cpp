@@ -66,6 +66,8 @@ Value with_critical_situation(const Shrunk& finding, const sim::Goal& goal) {
     if (still_tests(changed, finding, goal)) best = std::move(changed);
   }
   const model::Invariant* row = model::find_invariant(finding.reached.cause);
+  if (row != nullptr && plan.defects.size() == 1 && plan.expectations.empty() && sim::ends_with_breach(plan, outcome))
+    member_in(best, "expect") = tree_of_json(R"([{"catches": )" + json_string(plan.defects.front()) + "}]");
   if (row == nullptr || outcome.invariants[static_cast<std::size_t>(model::id_of(*row))].exposures == 0) return best;
   Value changed = best;
   member_in(changed, "exposes") = tree_of_json("[" + json_string(row->name) + "]");

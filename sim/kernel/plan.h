@@ -120,6 +120,7 @@ struct Expectation {
     state,     // `condition` holds: at `from`, or at some instant of [from, to], or always within it
     violates,  // the invariant is broken: `pattern` says by which fact that is told
     harm,      // the measure `harm` is within [least, most] at the end of the run
+    catches,   // the run breaks an invariant with the planted defect `field`; otherwise the scenario is vacuous
     // These relate the facts of the pattern that agree in the fields `per`.
     same,             // they also agree in `field`
     never_decreases,  // `field` does not

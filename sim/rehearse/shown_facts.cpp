@@ -155,6 +155,7 @@ std::string first_time(const OccurrenceCount& count) { return "it happened at " 
 
 CheckedExpectation check_fact(const Expectation& expectation, const Recording& recording) {
   if (!expectation.why_vacuous.empty()) return {Shown::not_comparable, expectation.why_vacuous};
+  if (expectation.form == Expectation::Form::catches) return lacking("a planted defect");
   if (expectation.form == Expectation::Form::harm) return lacking("this harm");
   if (expectation.form == Expectation::Form::violates || expectation.is_relation())
     return lacking("whether an invariant held");

@@ -15,7 +15,8 @@ namespace {
 bool is_about_state(const Expectation& row) { return row.form == Expectation::Form::state && !row.is_invariant(); }
 bool is_lasting_state(const Expectation& row) { return row.form == Expectation::Form::state && row.is_invariant(); }
 bool is_about_facts(const Expectation& row) {
-  return row.form != Expectation::Form::state && row.form != Expectation::Form::harm && row.why_vacuous.empty();
+  return row.form != Expectation::Form::state && row.form != Expectation::Form::harm &&
+         row.form != Expectation::Form::catches && row.why_vacuous.empty();
 }
 
 // "14.250 s"; negative during the boot.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/base/ensure.h"
+#include "model/rules/defect.h"
 #include "sim/run/exit_codes.h"
 #include "sim/run/recorder.h"
 #include "sim/run/story_facts.h"
@@ -39,6 +40,21 @@ bool expects_loss(const Plan& plan, const RecordedFact& loss) {
     return row.form == Expectation::Form::fact && row.from <= loss.at && loss.at <= row.to &&
            matches(row.pattern, plan.config, loss.node, loss.fact);
   });
+}
+
+// A saved finding tests nothing once its faults no longer meet the step that its defect changes.
+void judge_catches(const Plan& plan, Outcome& outcome) {
+  for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
+    const Expectation& row = plan.expectations[i];
+    if (row.form != Expectation::Form::catches) continue;
+    Plan planted = plan;
+    planted.expectations.clear();
+    plant(*model::find_defect(row.field), planted);
+    ExpectationResult& result = outcome.expectations[i];
+    result.at = plan.until;
+    result.decided = result.met = ends_with_breach(planted, run(planted, {.decides_liveness = true}));
+    if (!result.met) result.found = "with this seed, the defect breaks no invariant, so the scenario is stale";
+  }
 }
 
 }  // namespace
@@ -106,6 +122,7 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   outcome.simulated = plan.until - plan.begins;
   recorder.decide_liveness(world);
   outcome.expectations = recorder.expectations().conclude(outcome.impact);
+  judge_catches(plan, outcome);
   outcome.verdict = judge(plan, outcome, effects);
   outcome.losses_are_expected =
       !outcome.impact.losses.empty() && std::all_of(outcome.impact.losses.begin(), outcome.impact.losses.end(),
