@@ -6,6 +6,8 @@
 #include <array>
 #include <filesystem>
 
+#include <map>
+#include <utility>
 #include "cli/commands/campaign.h"
 #include "cli/load.h"
 #include "cli/output.h"
@@ -18,6 +20,7 @@
 namespace cli {
 namespace {
 
+constexpr const char* kFindingsStage = "saved findings";
 constexpr const char* kGateFolder = "protocol-found/";
 // docs/evidence/ says what these find. A commit that changes them says why.
 constexpr std::uint64_t kGateSeed = 1;
@@ -86,20 +89,27 @@ struct GateStages {
   bool scenarios_pass(const std::string& stage, const std::vector<std::string>& files) {
     RunArguments own_seeds = run;
     own_seeds.seed.reset();
-    const auto tested = test(own_seeds, files);
-    if (!tested) return false;
-    const auto first = std::ranges::find_if(*tested, [](const auto& one) { return !reports::is_good(one); });
-    result.scenarios.insert(result.scenarios.end(), tested->begin(), first);
-    if (first == tested->end()) {
-      result.text += fmt::format("PASS  {}: {}\n", stage, reports::counted(std::ssize(files), "scenario"));
-      return true;
+    // A defect can make runs very slow, so the gate does not wait for the rest of the stage.
+    constexpr std::ptrdiff_t kAtOnce = 4;
+    for (auto next = files.begin(); next != files.end();) {
+      const auto first = std::exchange(next, next + std::min(kAtOnce, files.end() - next));
+      const auto tested = test(own_seeds, {first, next});
+      if (!tested) return false;
+      for (const reports::TestedScenario& one : *tested) {
+        if (reports::is_good(one)) {
+          result.scenarios.push_back(one);
+        } else if (stage == kFindingsStage && reports::exit_of(one) == kVacuous) {
+          // A harmless edit moves the steps that a finding aims at.
+          result.text += "VACUOUS  " + one.name + " is stale; another \"seed\" may renew it\n";
+        } else {
+          fail(stage, one);
+          if (!one.is_bad) shrink_failure(one.file);
+          return false;
+        }
+      }
     }
-    // A broken invariant says more than an unmet expectation, and that says more than a stale scenario.
-    const auto rank = [](const auto& one) { return std::pair(reports::is_good(one), reports::exit_of(one)); };
-    const reports::TestedScenario& worst = *std::ranges::min_element(*tested, {}, rank);
-    fail(stage, worst);
-    if (!worst.is_bad) shrink_failure(worst.file);
-    return false;
+    result.text += fmt::format("PASS  {}: {}\n", stage, reports::counted(std::ssize(files), "scenario"));
+    return true;
   }
 
   bool folder_passes(const std::string& stage, const std::string& folder) {
@@ -127,7 +137,11 @@ struct GateStages {
     const sim::Discovery& found = record.discoveries.front();
     const auto tested = test(plain, {kGateFolder + found.file});
     ENSURE(tested && !reports::is_good(tested->front()));
-    return fail(fmt::format("{}: schedule {}, shrunk", stage, found.run), tested.value().front());
+    fail(fmt::format("{}: schedule {}, shrunk", stage, found.run), tested.value().front());
+    if (record.has_random_clusters && baseline.empty())
+      result.text +=
+          "This failure may be older than your change. --baseline PROGRAM skips the failures of an earlier build.\n";
+    return false;
   }
 
   bool election_passes(const GateElection& election) {
@@ -150,6 +164,22 @@ struct GateStages {
   }
 };
 
+// Returns a line that names the invariants whose precondition occurred in no stage, or an empty text.
+std::string unexercised_in(const std::vector<reports::TestedScenario>& scenarios) {
+  std::map<std::string, bool> is_exercised;
+  for (const reports::TestedScenario& scenario : scenarios) {
+    for (const reports::Check& check : scenario.checks) {
+      if (check.kind == reports::Check::Kind::invariant)
+        is_exercised[check.text] |= check.standing == reports::Standing::held;
+    }
+  }
+  std::vector<std::string> names;
+  for (const auto& [name, is_so] : is_exercised) {
+    if (!is_so) names.push_back(name);
+  }
+  return names.empty() ? "" : "never exercised: " + reports::listed(names) + "\n";
+}
+
 }  // namespace
 
 std::optional<GateResult> run_gate(RunArguments run, const std::string& baseline,
@@ -163,7 +193,7 @@ std::optional<GateResult> run_gate(RunArguments run, const std::string& baseline
   GateStages first{built_in, baseline, test};
   bool goes_on = first.folder_passes("library", built_in_folder("library")) &&
                  first.folder_passes("history", built_in_folder("history")) &&
-                 first.folder_passes("saved findings", built_in_folder("findings"));
+                 first.folder_passes(kFindingsStage, built_in_folder("findings"));
   GateStages stages{run, baseline, test, std::move(first.result), first.has_failed};
   goes_on = goes_on && (own_files.empty() || stages.scenarios_pass("your scenarios", own_files));
   for (const GateElection& election : kGateElections) goes_on = goes_on && stages.election_passes(election);
@@ -171,6 +201,7 @@ std::optional<GateResult> run_gate(RunArguments run, const std::string& baseline
   std::error_code error;
   std::filesystem::remove(kGateFolder, error);  // only if it is empty
   if (!goes_on && !stages.has_failed) return std::nullopt;
+  if (goes_on) stages.result.text += unexercised_in(stages.result.scenarios);
   stages.result.text += reports::text_of_totals(stages.result.scenarios) + "\n";
   return std::move(stages.result);
 }
