@@ -17,6 +17,7 @@
 #include "model/facts/facts.h"
 
 #include "model/rules/modes.h"
+#include "model/rules/properties.h"
 
 namespace model {
 
@@ -83,6 +84,7 @@ struct Invariant {
 
   // A planted defect that must break it in random runs. Which others do is measured: see sightings.h.
   std::string_view broken_by;
+  Properties relies_on{};  // empty: no gap suspends it
 };
 
 // In a fixed order; InvariantId is the place in it. At most kBits.
@@ -91,6 +93,8 @@ const Invariant& row_of(InvariantId id);
 // Null if there is none of that name.
 const Invariant* find_invariant(std::string_view name);
 InvariantId id_of(const Invariant& row);
+// The names of the invariants that rely on one of these properties.
+std::vector<std::string_view> invariants_relying_on(Properties damaged);
 // Whether the cluster has what the invariant is about.
 bool applies_to(const Invariant& row, const ClusterConfig& config);
 // How much time a liveness invariant needs before it can be judged: since the last fault, or since the start.

@@ -1,8 +1,6 @@
 // The rows of the table of gaps, for the files that define them. gaps.cpp joins them in this order.
 #pragma once
 
-#include <initializer_list>
-
 #include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
@@ -12,11 +10,6 @@ std::vector<Gap> record_gaps();           // scopes replica and records
 std::vector<Gap> partition_gaps();        // scope partition
 std::vector<Gap> cluster_gaps();          // scopes node and cluster
 std::vector<Gap> old_replication_gaps();  // the bugs that were fixed between Kafka 0.11 and 2.8.1
-
-// The invariants that fail when a replica may lead without committed records, followed by `others`.
-std::vector<std::string_view> loss_of_records_and(std::initializer_list<std::string_view> others);
-// The invariants that fail when a leader cannot change its ISR, followed by `others`.
-std::vector<std::string_view> stuck_isr_and(std::initializer_list<std::string_view> others);
 
 template <GapId kGap>
 void switch_off(Rules& rules) {

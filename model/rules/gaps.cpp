@@ -23,23 +23,6 @@ std::vector<Gap> all_gaps() {
 
 }  // namespace
 
-std::vector<std::string_view> loss_of_records_and(std::initializer_list<std::string_view> others) {
-  std::vector<std::string_view> names{"acked-record-not-lost", "leader-complete",         "no-committed-rewrite",
-                                      "truncation-bound",      "zombie-harmless",         "isr-complete",
-                                      "believed-isr-complete", "committed-reads",         "repeatable-reads",
-                                      "positions-kept",        "latest-offset-kept",      "eligible-replicas-complete",
-                                      "commit-not-forgotten",  "one-owner-per-generation"};
-  names.insert(names.end(), others);
-  return names;
-}
-
-std::vector<std::string_view> stuck_isr_and(std::initializer_list<std::string_view> others) {
-  std::vector<std::string_view> names{"isr-recovers",     "no-change-pending", "reassignment-ends", "preferred-leaders",
-                                      "writes-committed", "writes-answered",   "reads-progress"};
-  names.insert(names.end(), others);
-  return names;
-}
-
 std::span<const Gap> gaps() {
   static const std::vector<Gap> kRows = all_gaps();
   return kRows;

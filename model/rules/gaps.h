@@ -16,6 +16,7 @@
 
 #include "model/facts/facts.h"
 #include "model/rules/modes.h"
+#include "model/rules/properties.h"
 
 namespace model {
 
@@ -56,8 +57,8 @@ struct Gap {
   EvidenceGrade grade = EvidenceGrade::read;
   std::string_view evidence;  // class and method, KAFKA number, recordings
   GapScope scope{};
-  std::vector<std::string_view> suspends;  // names of invariants
-  LossReason reason = LossReason::none;    // of acknowledged records that are lost; none: the gap loses no records
+  Properties damages;
+  LossReason reason = LossReason::none;  // of acknowledged records that are lost; none: the gap loses no records
   // Set for a gap that opens when a replica becomes the leader without records. If one election opens several such
   // gaps, the gap with the lowest rank explains a loss. No two rows have the same rank.
   std::optional<int> election_rank = {};

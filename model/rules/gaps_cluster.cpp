@@ -15,8 +15,7 @@ Gap dead_candidate_gap() {
           .harm = "The broker is fenced and gets no metadata until the quorum elects again.",
           .evidence = "KafkaRaftClient.maybeHandleCommonResponse",
           .scope = GapScope::node,
-          .suspends = stuck_isr_and(
-              {"one-controller", "partition-led", "quorum-led", "metadata-arrives", "fencing-follows-life"}),
+          .damages = {Property::node_view},
           .nearby_defect = "broker-stops-reading"};
 }
 
@@ -31,8 +30,7 @@ Gap leader_not_asked_gap() {
           .harm = "The broker gets no metadata while that voter leads.",
           .evidence = "KafkaRaftClient.pollFollowerAsObserver, KAFKA-19354",
           .scope = GapScope::node,
-          .suspends = stuck_isr_and(
-              {"one-controller", "partition-led", "quorum-led", "metadata-arrives", "fencing-follows-life"}),
+          .damages = {Property::node_view},
           .repair = [](Rules& rules) { rules.quorum.observers_return_to_leader = true; },
           .nearby_defect = "broker-stops-reading"};
 }
@@ -49,8 +47,7 @@ Gap late_registration_gap() {
               "broker restarts.",
           .evidence = "ClusterControlManager.registerBroker",
           .scope = GapScope::node,
-          .suspends = stuck_isr_and(
-              {"one-controller", "partition-led", "quorum-led", "metadata-arrives", "fencing-follows-life"}),
+          .damages = {Property::node_view},
           .nearby_defect = "unfences-at-log-end-only"};
 }
 
@@ -65,7 +62,7 @@ Gap restart_keeps_leadership_gap() {
           .harm = "A fenced broker leads, or is in an ISR, until it has caught up with the metadata log.",
           .evidence = "ClusterControlManager.registerBroker, KAFKA-18106",
           .scope = GapScope::node,
-          .suspends = {"inactive-brokers-lead-nothing"},
+          .damages = {Property::fencing},
           .repair = [](Rules& rules) { rules.kraft.new_incarnation_leaves_isr = true; },
           .nearby_defect = "fenced-broker-stays-in-isr"};
 }
@@ -80,7 +77,7 @@ Gap unfenced_while_stopping_gap() {
           .harm = "A broker that is shutting down leads.",
           .evidence = "ReplicationControlManager.handleBrokerUnfenced",
           .scope = GapScope::node,
-          .suspends = {"inactive-brokers-lead-nothing"},
+          .damages = {Property::fencing},
           .nearby_defect = "isr-admits-inactive"};
 }
 
@@ -97,7 +94,7 @@ Gap unseen_restart_gap() {
               "lost (see gap-reused-epoch).",
           .evidence = "KafkaController's BrokerChange event, KAFKA-7235, fixed by KIP-380",
           .scope = GapScope::node,
-          .suspends = {"one-controller", "partition-led", "isr-recovers", "preferred-leaders", "reassignment-ends"},
+          .damages = {Property::node_view},
           .repair = [](Rules& rules) { rules.broker_epochs = rules.requests_name_broker_epoch = true; },
           .nearby_defect = "vacancy-ignored",
           .fixed_by = "KIP-380"};
@@ -115,7 +112,7 @@ Gap early_control_request_gap() {
           .harm = "The broker does not learn the controller or its roles until they change again.",
           .evidence = "KAFKA-9839",
           .scope = GapScope::node,
-          .suspends = stuck_isr_and({"one-controller", "partition-led"}),
+          .damages = {Property::node_view},
           .repair =
               [](Rules& rules) {
                 rules.accepts_broker_epoch = [](BrokerEpoch requested, BrokerEpoch own) {
@@ -135,7 +132,7 @@ Gap late_metadata_gap() {
           .harm = "The broker treats a live broker as dead. It neither follows that broker nor admits it to an ISR.",
           .evidence = "ReplicaManager.maybeUpdateMetadataCache",
           .scope = GapScope::node,
-          .suspends = {"isr-recovers", "reassignment-ends"},
+          .damages = {Property::replication, Property::write_path, Property::read_path},
           .nearby_defect = "stopped-replica-fetcher"};
 }
 
@@ -153,7 +150,7 @@ Gap voter_disk_gap() {
           .grade = EvidenceGrade::real_cluster,
           .evidence = "KafkaRaftClient.hasConsistentLeader, KIP-853; rehearsal gap-voter-disk (Kafka 4.4.0)",
           .scope = GapScope::node,
-          .suspends = {"nothing-impossible"},
+          .damages = {Property::voter_state},
           .nearby_defect = "quorum-minority-elects"};
 }
 
@@ -166,7 +163,7 @@ Gap no_rebootstrap_gap() {
       .harm = "The client waits until one of those brokers returns, unless metadata.recovery.strategy=rebootstrap.",
       .evidence = "NetworkClient.DefaultMetadataUpdater, KIP-899",
       .scope = GapScope::node,
-      .suspends = {"writes-answered", "reads-progress"},
+      .damages = {Property::write_path, Property::read_path},
       .nearby_defect = "metadata-keeps-old-leader-epoch"};
 }
 
@@ -181,7 +178,7 @@ Gap request_backlog_gap() {
           .grade = EvidenceGrade::real_cluster,
           .evidence = "rd_kafka_toppar_producer_serve, SocketServer; librdkafka 2.16 with Kafka 3.9.1",
           .scope = GapScope::node,
-          .suspends = {"writes-answered"},
+          .damages = {Property::write_path},
           .nearby_defect = "high-watermark-one-short"};
 }
 
@@ -196,7 +193,7 @@ Gap no_delivery_timeout_gap() {
           .harm = "A record can wait for its outcome without a limit.",
           .evidence = "Sender.canRetry before KIP-91",
           .scope = GapScope::node,
-          .suspends = {"outcome-known"},
+          .damages = {Property::expiry},
           .repair = [](Rules& rules) { rules.batches_have_delivery_timeout = true; },
           .nearby_defect = "produce-never-times-out"};
 }
@@ -212,9 +209,7 @@ Gap no_controller_gap() {
               "KafkaController and QuorumController write every change before they act on it; rehearsal "
               "gap-no-controller (Kafka 4.4.0)",
           .scope = GapScope::cluster,
-          .suspends = {"one-controller", "partition-led", "isr-recovers", "no-change-pending", "reassignment-ends",
-                       "notifications-drain", "preferred-leaders", "quorum-led", "metadata-arrives",
-                       "fencing-follows-life"},
+          .damages = {Property::controller},
           .nearby_defect = "never-gives-up-leader"};
 }
 
@@ -233,9 +228,7 @@ Gap removed_leader_gap() {
               "QuorumState.transitionToProspective refuses observers; needs kraft.version=1; rehearsal "
               "gap-removed-leader (Kafka 4.4.0, with four voters)",
           .scope = GapScope::cluster,
-          .suspends = {"one-controller", "partition-led", "isr-recovers", "no-change-pending", "reassignment-ends",
-                       "notifications-drain", "preferred-leaders", "quorum-led", "metadata-arrives",
-                       "fencing-follows-life"},
+          .damages = {Property::controller},
           .nearby_defect = "never-gives-up-leader"};
 }
 
@@ -250,9 +243,7 @@ Gap vacancy_missed_gap() {
           .grade = EvidenceGrade::real_cluster,
           .evidence = "KafkaController.processControllerChange; rehearsal gap-vacancy-missed (Kafka 3.9.1)",
           .scope = GapScope::cluster,
-          .suspends = {"one-controller", "partition-led", "isr-recovers", "no-change-pending", "reassignment-ends",
-                       "notifications-drain", "preferred-leaders", "quorum-led", "metadata-arrives",
-                       "fencing-follows-life"},
+          .damages = {Property::controller},
           .repair = switch_off<GapId::vacancy_missed>,
           .nearby_defect = "vacancy-ignored"};
 }
@@ -266,7 +257,7 @@ Gap rebalance_waits_gap() {
           .harm = "Leadership stays unbalanced until the reassignment ends.",
           .evidence = "checkAndTriggerAutoLeaderRebalance in KafkaController, KAFKA-10149",
           .scope = GapScope::cluster,
-          .suspends = {"preferred-leaders"},
+          .damages = {Property::leader_balance},
           .repair = [](Rules& rules) { rules.rebalances_while_reassigning = true; },
           .nearby_defect = "no-preferred-election"};
 }
@@ -282,7 +273,7 @@ Gap no_connect_timeout_gap() {
           .harm = "The client connects to no other broker for metadata, for about two minutes.",
           .evidence = "NetworkClient.leastLoadedNode and isAnyNodeConnecting, KIP-601",
           .scope = GapScope::node,
-          .suspends = {"writes-answered", "reads-progress"},
+          .damages = {Property::write_path, Property::read_path},
           .repair = [](Rules& rules) { rules.connects_time_out = true; },
           .nearby_defect = "metadata-keeps-old-leader-epoch"};
 }
@@ -298,7 +289,7 @@ Gap fetch_outlasts_timeout_gap() {
       .harm = "If every answer takes longer than replica.socket.timeout.ms, the follower never catches up.",
       .evidence = "NetworkClient.handleTimedOutRequests closes the connection however much of an answer has arrived",
       .scope = GapScope::node,
-      .suspends = {"isr-recovers", "reassignment-ends"},
+      .damages = {Property::replication},
       .nearby_defect = "never-rejoins-isr"};
 }
 
@@ -311,7 +302,7 @@ Gap expiry_order_gap() {
           .harm = "A batch outlives delivery.timeout.ms until the younger batch before it has gone.",
           .evidence = "RecordAccumulator.reenqueue and expiredBatches",
           .scope = GapScope::node,
-          .suspends = {"outcome-known"},
+          .damages = {Property::expiry},
           .nearby_defect = "produce-never-times-out"};
 }
 

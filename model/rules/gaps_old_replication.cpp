@@ -13,10 +13,6 @@ bool admits_before_epoch_start(const Rules& rules) {
   return rules.may_join_isr(leader, follower, true);
 }
 
-std::vector<std::string_view> diverged_logs() {
-  return loss_of_records_and({"log-matching", "epoch-order", "high-watermark-covered", "isr-recovers"});
-}
-
 Gap high_watermark_truncation_gap() {
   return {.id = GapId::high_watermark_truncation,
           .name = "gap-high-watermark-truncation",
@@ -27,7 +23,7 @@ Gap high_watermark_truncation_gap() {
           .harm = "Logs diverge. If that follower leads next, committed records are lost.",
           .evidence = "ReplicaManager.makeFollowers, as KIP-101 describes",
           .scope = GapScope::records,
-          .suspends = diverged_logs(),
+          .damages = {Property::committed_log, Property::log_agreement, Property::epoch_history},
           .reason = LossReason::fixed_replication_bug,
           .nearby_defect = "commits-alone",
           .fixed_by = "KIP-101"};
@@ -47,7 +43,7 @@ Gap unknown_epoch_gap() {
           .harm = "The follower keeps diverged records.",
           .evidence = "LeaderEpochFileCache.endOffsetFor, as KIP-279 describes",
           .scope = GapScope::records,
-          .suspends = diverged_logs(),
+          .damages = {Property::committed_log, Property::log_agreement, Property::epoch_history},
           .reason = LossReason::fixed_replication_bug,
           .nearby_defect = "never-truncates",
           .fixed_by = "KIP-279"};
@@ -63,7 +59,7 @@ Gap same_leader_gap() {
           .harm = "The follower appends behind records that the leader lacks.",
           .evidence = "Partition.makeFollower, as KAFKA-7164 describes",
           .scope = GapScope::records,
-          .suspends = diverged_logs(),
+          .damages = {Property::committed_log, Property::log_agreement, Property::epoch_history},
           .reason = LossReason::fixed_replication_bug,
           .nearby_defect = "commits-alone",
           .fixed_by = "KAFKA-7164"};
@@ -77,7 +73,7 @@ Gap early_isr_entry_gap() {
           .harm = "The replica may lack committed records. If it leads next, they are lost.",
           .evidence = "Partition.maybeExpandIsr, as KAFKA-7128 describes",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({"isr-entry"}),
+          .damages = {Property::committed_log, Property::isr_admission},
           .reason = LossReason::fixed_replication_bug,
           .nearby_defect = "joins-isr-at-once",
           .fixed_by = "KAFKA-7128"};
@@ -92,7 +88,7 @@ Gap unfenced_fetch_gap() {
       .harm = "The leader counts records that the follower lacks, logs diverge, and a deposed leader resets consumers.",
       .evidence = "the Fetch and OffsetsForLeaderEpoch requests without current_leader_epoch, as KIP-320 describes",
       .scope = GapScope::records,
-      .suspends = diverged_logs(),
+      .damages = {Property::committed_log, Property::log_agreement, Property::epoch_history},
       .reason = LossReason::fixed_replication_bug,
       .nearby_defect = "commits-alone",
       .fixed_by = "KIP-320"};
@@ -106,7 +102,7 @@ Gap diverged_fetch_gap() {
           .harm = "The leader commits records that the follower lacks. If that follower leads next, they are lost.",
           .evidence = "ReplicaManager.updateFollowerFetchState, as KAFKA-13141 describes",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({"high-watermark-covered"}),
+          .damages = {Property::committed_log, Property::follower_offsets},
           .reason = LossReason::fixed_replication_bug,
           .nearby_defect = "commits-alone",
           .fixed_by = "KAFKA-13141"};
@@ -127,7 +123,7 @@ Gap epoch_not_noted_gap() {
           .harm = "The follower drops committed records, or keeps diverged ones.",
           .evidence = "LeaderEpochFileCache.endOffsetFor in Kafka 2.0.0",
           .scope = GapScope::records,
-          .suspends = diverged_logs(),
+          .damages = {Property::committed_log, Property::log_agreement, Property::epoch_history},
           .reason = LossReason::fixed_replication_bug,
           .nearby_defect = "never-truncates",
           .fixed_by = "KAFKA-7415"};
@@ -144,7 +140,7 @@ Gap cached_isr_gap() {
           .harm = "The leader commits with another ISR than the stored one, and its next change of the ISR fails.",
           .evidence = "ReplicaStateMachine, the transition to OnlineReplica, in Kafka 2.0.0",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({"high-watermark-covered", "isr-recovers"}),
+          .damages = {Property::committed_log, Property::follower_offsets, Property::replication},
           .reason = LossReason::fixed_replication_bug,
           .nearby_defect = "commits-alone",
           .fixed_by = "KIP-497"};
@@ -161,7 +157,7 @@ Gap zombie_write_gap() {
               "Two controllers may also complete one reassignment.",
           .evidence = "KAFKA-6082",
           .scope = GapScope::partition,
-          .suspends = stuck_isr_and({"partition-led", "isr-assigned"}),
+          .damages = {Property::isr_changes, Property::assignment, Property::leadership},
           .nearby_defect = "never-rejoins-isr",
           .fixed_by = "KAFKA-6082"};
 }

@@ -21,7 +21,7 @@ Gap given_up_leader_gap() {
           "KafkaController.updateCurrentReassignment and stopRemovedReplicasOfReassignedPartition, KAFKA-14808; "
           "rehearsal gap-given-up-leader (Kafka 3.9.1)",
       .scope = GapScope::partition,
-      .suspends = loss_of_records_and({"partition-led", "isr-assigned"}),
+      .damages = {Property::committed_log, Property::assignment, Property::leadership},
       .reason = LossReason::reassignment,
       .nearby_defect = "broker-failure-ignored"};
 }
@@ -35,8 +35,8 @@ Gap zombie_reassignment_gap() {
           .harm = "The ISR names replicas that are not assigned, and one of them can remain the stored leader.",
           .evidence = "KAFKA-6082",
           .scope = GapScope::partition,
-          .suspends = loss_of_records_and(
-              {"partition-led", "isr-assigned", "high-watermark-covered", "isr-recovers", "reassignment-ends"}),
+          .damages = {Property::committed_log, Property::follower_offsets, Property::assignment, Property::leadership,
+                      Property::replication},
           .reason = LossReason::reassignment,
           .repair = [](Rules& rules) { rules.controller_writes_are_guarded = true; },
           .nearby_defect = "removed-replicas-stay-in-isr"};
@@ -58,7 +58,7 @@ Gap elected_off_disk_gap() {
       .evidence =
           "handleAssignReplicasToDirs in ReplicationControlManager; seen with Kafka 4.0.2, not kept as a recording",
       .scope = GapScope::partition,
-      .suspends = {"leader-in-isr", "inactive-brokers-lead-nothing", "partition-led", "isr-assigned", "clean-election"},
+      .damages = {Property::election, Property::assignment, Property::fencing, Property::leadership},
       .nearby_defect = "fenced-broker-stays-in-isr"};
 }
 
@@ -76,7 +76,7 @@ Gap new_disk_gap() {
               "ReplicationControlManager.LeaderAcceptor tests the directory from before the change; rehearsal "
               "gap-new-disk (Kafka 3.9.1)",
           .scope = GapScope::partition,
-          .suspends = {"partition-led"},
+          .damages = {Property::leadership},
           .repair = [](Rules& rules) { rules.kraft.leads_only_from_known_disk = false; },
           .nearby_defect = "unfencing-elects-nobody"};
 }
@@ -96,7 +96,7 @@ Gap cleared_eligible_gap() {
               "ReplicationControlManager.removeTopicElrs, KAFKA-16540; rehearsal gap-cleared-eligible (Kafka 4.4.0); "
               "also seen with 4.3.1",
           .scope = GapScope::partition,
-          .suspends = {"isr-never-empty"},
+          .damages = {Property::last_candidate},
           .repair = switch_off<GapId::cleared_eligible>,
           .nearby_defect = "any-config-change-clears-elr"};
 }
@@ -116,7 +116,7 @@ Gap stopping_leader_gap() {
       .evidence =
           "PartitionChangeBuilder.canElectLastKnownLeader, KAFKA-19522; rehearsal gap-stopping-leader (Kafka 4.0.2)",
       .scope = GapScope::partition,
-      .suspends = stuck_isr_and({"inactive-brokers-lead-nothing", "partition-led"}),
+      .damages = {Property::isr_changes, Property::fencing, Property::leadership},
       .repair = [](Rules& rules) { rules.kraft.last_known_leader_must_be_active = true; },
       .nearby_defect = "fenced-broker-stays-in-isr"};
 }
@@ -132,7 +132,7 @@ Gap pending_isr_change_gap() {
           .harm = "The ISR neither shrinks nor grows. The leader waits for the larger ISR, so it loses no records.",
           .evidence = "Partition.handleAlterPartitionError",
           .scope = GapScope::partition,
-          .suspends = stuck_isr_and({}),
+          .damages = {Property::isr_changes},
           .nearby_defect = "alter-partition-not-retried"};
 }
 
@@ -147,7 +147,7 @@ Gap discarded_isr_change_gap() {
           .harm = "The ISR neither shrinks nor grows until the next leader epoch.",
           .evidence = "KAFKA-12686",
           .scope = GapScope::partition,
-          .suspends = stuck_isr_and({}),
+          .damages = {Property::isr_changes},
           .repair = [](Rules& rules) { rules.isr_change_waits_for_older = true; },
           .nearby_defect = "alter-partition-not-retried"};
 }
@@ -163,7 +163,7 @@ Gap unknown_isr_change_gap() {
           .harm = "A reassignment that waited for this change ends only with the next change or the next controller.",
           .evidence = "KafkaController.tryProcessAlterPartition",
           .scope = GapScope::partition,
-          .suspends = {"reassignment-ends", "preferred-leaders"},
+          .damages = {Property::controllers_isr},
           .nearby_defect = "failover-forgets-removing-replicas"};
 }
 
@@ -177,7 +177,7 @@ Gap high_watermark_rests_gap() {
           .harm = "The last records stay uncommitted until the next write, although every member of the ISR has them.",
           .evidence = "Partition.updateFollowerFetchState and handleAlterPartitionError",
           .scope = GapScope::partition,
-          .suspends = {"writes-committed"},
+          .damages = {Property::high_watermark},
           .nearby_defect = "high-watermark-wants-one-more"};
 }
 
@@ -190,7 +190,7 @@ Gap shrink_commits_nothing_gap() {
           .harm = "The last records stay uncommitted until the next write.",
           .evidence = "KAFKA-13091",
           .scope = GapScope::partition,
-          .suspends = {"writes-committed"},
+          .damages = {Property::high_watermark},
           .repair = [](Rules& rules) { rules.isr_answer_moves_high_watermark = true; },
           .nearby_defect = "high-watermark-wants-one-more"};
 }
@@ -207,7 +207,7 @@ Gap forgotten_leader_gap() {
           "The broker still acts as leader, and clients with old metadata wait for it until their requests time out.",
       .evidence = "KafkaController.onBrokerStartup",
       .scope = GapScope::partition,
-      .suspends = {"writes-answered", "reads-progress"},
+      .damages = {Property::write_path, Property::read_path},
       .nearby_defect = "leader-refuses-writes"};
 }
 
@@ -221,7 +221,7 @@ Gap reassignment_unclean_gap() {
           .harm = "The reassignment ends only with the next change of the partition.",
           .evidence = "PartitionChangeBuilder.build completes before it elects; KafkaController since KIP-497",
           .scope = GapScope::partition,
-          .suspends = {"reassignment-ends"},
+          .damages = {Property::reassignment},
           .nearby_defect = "failover-forgets-removing-replicas"};
 }
 
@@ -237,7 +237,7 @@ Gap reassignment_replaced_gap() {
       .harm = "The partition keeps all its replicas, and the reassignment never ends by itself.",
       .evidence = "maybeCompleteReassignment in PartitionReassignmentReplicas",
       .scope = GapScope::partition,
-      .suspends = {"reassignment-ends"},
+      .damages = {Property::reassignment},
       .repair = [](Rules& rules) { rules.kraft.reassignment_needs = ReassignmentNeeds::all_targets; },
       .nearby_defect = "never-rejoins-isr"};
 }
@@ -254,7 +254,7 @@ Gap frozen_isr_gap() {
               "wait behind it on the same connection.",
           .evidence = "Partition.maybeShrinkIsr needs ZooKeeper or the controller",
           .scope = GapScope::partition,
-          .suspends = {"writes-committed", "writes-answered", "reads-progress"},
+          .damages = {Property::high_watermark, Property::write_path, Property::read_path},
           .nearby_defect = "high-watermark-wants-one-more"};
 }
 
@@ -268,7 +268,7 @@ Gap still_copying_gap() {
           .harm = "No setting bounds the time that the copy takes.",
           .evidence = "ReplicaFetcherThread and ReplicationQuotaManager",
           .scope = GapScope::partition,
-          .suspends = {"isr-recovers", "no-change-pending", "reassignment-ends", "writes-committed"},
+          .damages = {Property::replication},
           .nearby_defect = "never-rejoins-isr"};
 }
 
@@ -286,7 +286,7 @@ Gap offset_not_available_gap() {
               "Partition.maybeIncrementLeaderHW and fetchOffsetForTimestamp, since KAFKA-15583; rehearsal "
               "gap-offset-not-available (Kafka 3.9.1)",
           .scope = GapScope::partition,
-          .suspends = {"reads-progress"},
+          .damages = {Property::read_path},
           .nearby_defect = "high-watermark-one-short"};
 }
 
@@ -305,7 +305,7 @@ Gap removed_but_admitted_gap() {
           "moveReassignedPartitionLeaderIfRequired and tryProcessAlterPartition in KafkaController; rehearsal "
           "gap-removed-but-admitted (Kafka 3.9.1)",
       .scope = GapScope::partition,
-      .suspends = {"isr-assigned", "isr-complete", "believed-isr-complete", "high-watermark-covered"},
+      .damages = {Property::isr_members, Property::follower_offsets, Property::assignment},
       .nearby_defect = "removed-replicas-stay-in-isr"};
 }
 

@@ -16,7 +16,7 @@ Gap unclean_election_gap() {
           .grade = EvidenceGrade::real_cluster,
           .evidence = "recordings n08, q07, w05 and w06",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({}),
+          .damages = {Property::committed_log},
           .reason = LossReason::unclean_election,
           .election_rank = 1,
           .nearby_defect = "unclean-election-too-early"};
@@ -36,7 +36,7 @@ Gap last_known_leader_gap() {
           .evidence =
               "PartitionChangeBuilder.canElectLastKnownLeader, KIP-966; rehearsal gap-last-known-leader (Kafka 4.4.0)",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({}),
+          .damages = {Property::committed_log},
           .reason = LossReason::power_loss,
           .election_rank = 2,
           .nearby_defect = "last-known-leader-before-elr"};
@@ -56,7 +56,7 @@ Gap power_loss_gap() {
               "KafkaController and ReplicationControlManager elect by ISR membership alone; rehearsal gap-power-loss "
               "(Kafka 3.9.1)",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({}),
+          .damages = {Property::committed_log},
           .reason = LossReason::power_loss,
           .election_rank = 3,
           .nearby_defect = "elr-survives-unclean-shutdown"};
@@ -77,7 +77,7 @@ Gap eligible_but_dead_gap() {
               "ReplicationControlManager.handleBrokerUnfenced; only ClusterControlManager.registerBroker asks how a "
               "process ended; rehearsal gap-eligible-but-dead (Kafka 4.4.0)",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({}),
+          .damages = {Property::committed_log},
           .reason = LossReason::power_loss,
           .election_rank = 4,
           .nearby_defect = "elr-survives-unclean-shutdown"};
@@ -98,7 +98,7 @@ Gap reused_epoch_gap() {
       .evidence =
           "Partition.makeLeader does not know that the log has lost records; rehearsal gap-reused-epoch (Kafka 3.9.1)",
       .scope = GapScope::records,
-      .suspends = loss_of_records_and({"log-matching", "high-watermark-covered", "isr-recovers"}),
+      .damages = {Property::committed_log, Property::log_agreement},
       .reason = LossReason::power_loss,
       .election_rank = 5,
       .nearby_defect = "election-keeps-leader-epoch"};
@@ -116,7 +116,7 @@ Gap lost_records_gap() {
       .grade = EvidenceGrade::real_cluster,
       .evidence = "recordings w01 and w02",
       .scope = GapScope::replica,
-      .suspends = {"isr-complete", "believed-isr-complete", "zombie-harmless", "committed-reads", "repeatable-reads"},
+      .damages = {Property::replica_log},
       .nearby_defect = "joins-isr-at-once"};
 }
 
@@ -134,7 +134,7 @@ Gap skipped_epoch_gap() {
           "Replica.resetReplicaState; recordings x02b (Kafka 4.4.0) and x04 (3.9.1), with x03 as the control; see "
           "docs/evidence/kafka-bugs.md",
       .scope = GapScope::records,
-      .suspends = loss_of_records_and({"high-watermark-covered"}),
+      .damages = {Property::committed_log, Property::follower_offsets},
       .reason = LossReason::skipped_leader_epoch,
       .repair = switch_off<GapId::skipped_epoch>,
       .nearby_defect = "follower-keeps-log-ends"};
@@ -155,7 +155,7 @@ Gap forgotten_isr_change_gap() {
           "Partition.makeLeader accepts an equal partition epoch; Partition.handleAlterPartitionError; rehearsal "
           "gap-forgotten-isr-change (Kafka 3.9.1 and 4.4.0, the refused copy only)",
       .scope = GapScope::records,
-      .suspends = loss_of_records_and({"replication-quorum"}),
+      .damages = {Property::committed_log, Property::leaders_isr},
       .reason = LossReason::forgotten_isr_change,
       .repair = switch_off<GapId::forgotten_isr_change>,
       .nearby_defect = "isr-change-forgotten"};
@@ -176,7 +176,7 @@ Gap lost_isr_write_gap() {
           "ZooKeeperClient.waitUntilConnected, fixed by KIP-497; Kafka 1.0 and older repeat the write in the new "
           "session, which the model does not do; rehearsal gap-lost-isr-write (Kafka 2.6.3)",
       .scope = GapScope::records,
-      .suspends = loss_of_records_and({"replication-quorum"}),
+      .damages = {Property::committed_log, Property::leaders_isr},
       .reason = LossReason::lost_isr_write,
       .repair = [](Rules& rules) { rules.isr_channel = IsrChannel::alter_partition; },
       .nearby_defect = "isr-read-back-skipped"};
@@ -196,7 +196,7 @@ Gap raised_min_isr_gap() {
               "getTopicEffectiveMinIsr in ReplicationControlManager and Partition.isUnderMinIsr; rehearsal "
               "gap-raised-min-isr (Kafka 4.4.0)",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({}),
+          .damages = {Property::committed_log},
           .reason = LossReason::raised_min_isr,
           .nearby_defect = "high-watermark-ignores-min-isr"};
 }
@@ -214,7 +214,7 @@ Gap admitted_after_loss_gap() {
               "KafkaController.tryProcessAlterPartition ignores broker epochs; KIP-903 fixes only KRaft mode; "
               "KAFKA-14139; rehearsal gap-admitted-after-loss (Kafka 3.9.1)",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({}),
+          .damages = {Property::committed_log},
           .reason = LossReason::power_loss,
           .nearby_defect = "joins-isr-at-once"};
 }
@@ -231,7 +231,7 @@ Gap reassignment_gap() {
               "are lost.",
           .evidence = "KafkaController.onPartitionReassignment, steps B3 and B4",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({"high-watermark-covered"}),
+          .damages = {Property::committed_log, Property::follower_offsets},
           .reason = LossReason::reassignment,
           .nearby_defect = "reassignment-completes-at-once"};
 }
@@ -251,7 +251,7 @@ Gap given_up_replica_gap() {
               "KafkaController.updateCurrentReassignment, as in KAFKA-14808; compare KAFKA-9672; rehearsal "
               "gap-given-up-replica (Kafka 3.9.1)",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({"isr-assigned", "high-watermark-covered"}),
+          .damages = {Property::committed_log, Property::follower_offsets, Property::assignment},
           .reason = LossReason::reassignment,
           .nearby_defect = "removed-replicas-stay-in-isr"};
 }
@@ -268,7 +268,7 @@ Gap revived_replica_gap() {
           .evidence =
               "ReplicaManager.stopPartitions and becomeLeaderOrFollower; rehearsal gap-revived-replica (Kafka 3.9.1)",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({"log-matching", "high-watermark-covered", "isr-recovers"}),
+          .damages = {Property::committed_log, Property::log_agreement},
           .reason = LossReason::reassignment,
           .repair = switch_off<GapId::revived_replica>,
           .nearby_defect = "never-truncates"};
@@ -289,7 +289,7 @@ Gap removed_but_eligible_gap() {
           "PartitionChangeBuilder.maybePopulateTargetElr keeps brokers that are no longer replicas; the effect of the "
           "exception was not traced; rehearsal gap-eligible-replicas (Kafka 4.4.0)",
       .scope = GapScope::records,
-      .suspends = {"eligible-replicas-complete"},
+      .damages = {Property::eligible_replicas},
       .nearby_defect = "elr-kept"};
 }
 
@@ -306,7 +306,7 @@ Gap eligible_replicas_gap() {
           .grade = EvidenceGrade::real_cluster,
           .evidence = "rehearsals gap-eligible-replicas and gap-moved-replica-stays-eligible (Kafka 4.4.0)",
           .scope = GapScope::records,
-          .suspends = loss_of_records_and({}),
+          .damages = {Property::committed_log},
           .reason = LossReason::reassignment,
           .nearby_defect = "leaving-replicas-not-awaited"};
 }
@@ -323,7 +323,7 @@ Gap second_batch_gap() {
               "refuses it until it expires.",
           .evidence = "ProducerAppendInfo.checkSequence, KAFKA-15591",
           .scope = GapScope::records,
-          .suspends = {"committed-order", "writes-answered"},
+          .damages = {Property::producer_order},
           .repair = [](Rules& rules) { rules.unknown_producers_begin_anywhere = false; },
           .nearby_defect = "sequence-gaps-taken"};
 }
@@ -345,7 +345,7 @@ Gap reused_sequence_gap() {
               "Sender.completeBatch and adjustSequencesDueToFailedBatch in TransactionManager; rehearsal "
               "gap-reused-sequence (Kafka 2.4.1 as the producer)",
           .scope = GapScope::records,
-          .suspends = {"acked-record-not-lost", "committed-order", "writes-answered"},
+          .damages = {Property::producer_order, Property::deduplication},
           .reason = LossReason::reused_sequence,
           .repair = [](Rules& rules) { rules.sequence_recovery = SequenceRecovery::new_epoch_by_partition; },
           .nearby_defect = "acknowledges-at-append"};

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "model/invariants/invariant.h"
 #include "model/rules/rules.h"
 #include "reports/text/words.h"
 
@@ -44,8 +45,14 @@ TableRow gap_row(const model::Gap& gap) {
                   releases_with(gap), mode_prefix(gap.modes), gap.what);
   std::string why(gap.harm);
   if (gap.reason != model::LossReason::none) why += fmt::format(" Such a loss has the reason {}.", name_of(gap.reason));
+  std::vector<std::string> damaged;
+  for (std::size_t i = 0; i < model::kPropertyWords.size(); ++i) {
+    if (gap.damages.overlaps({static_cast<model::Property>(i)})) damaged.emplace_back(model::kPropertyWords.at(i));
+  }
+  why += " The gap damages " + listed(damaged) + ".";
+  const std::vector<std::string_view> suspended = model::invariants_relying_on(gap.damages);
   why += fmt::format(" Evidence, {}: {}. Scope: {}. Suspends: {}.", name_of(gap.grade), gap.evidence,
-                     name_of(gap.scope), joined({gap.suspends.begin(), gap.suspends.end()}, ", "));
+                     name_of(gap.scope), joined({suspended.begin(), suspended.end()}, ", "));
   return {std::string(gap.name), what, why};
 }
 

@@ -14,21 +14,6 @@
 namespace model {
 namespace {
 
-RowSet suspended_by(GapId gap) {
-  static const std::vector<RowSet> kSets = [] {
-    std::vector<RowSet> sets(static_cast<std::size_t>(GapId::count));
-    for (const Gap& row : gaps()) {
-      for (const std::string_view name : row.suspends) {
-        const Invariant* invariant = find_invariant(name);
-        ENSURE(invariant != nullptr);
-        sets[static_cast<std::size_t>(row.id)] |= RowSet{1} << static_cast<std::size_t>(id_of(*invariant));
-      }
-    }
-    return sets;
-  }();
-  return kSets[static_cast<std::size_t>(gap)];
-}
-
 template <typename AnyHistory>
 auto& openings_around(AnyHistory& history, const GapOpened& gap) {
   return gap.has_partition ? history.partitions[index(gap.partition)].gaps : history.gaps.without_partition;
@@ -52,7 +37,7 @@ bool concerns_current_log(const View& view, const Invariant& invariant, const Br
 }
 
 bool suspends(const View& view, const OpenGap& gap, InvariantId id, const Breach& breach) {
-  if (!contains(suspended_by(gap.what.gap), static_cast<std::size_t>(id))) return false;
+  if (!row_of(id).relies_on.overlaps(row_of(gap.what.gap).damages)) return false;
   if (breach.cause) return gap.what.gap == *breach.cause;
   const Invariant& invariant = row_of(id);
   if (!is_in_scope(view, gap.what, invariant, breach)) return false;

@@ -45,4 +45,12 @@ Duration quiet_needed(const Invariant& row, const ClusterConfig& config, bool ha
   return !had_faults && row.settles_without_fault != nullptr ? row.settles_without_fault(config) : row.settles(config);
 }
 
+std::vector<std::string_view> invariants_relying_on(Properties damaged) {
+  std::vector<std::string_view> names;
+  for (const Invariant& row : invariants()) {
+    if (row.relies_on.overlaps(damaged)) names.push_back(row.name);
+  }
+  return names;
+}
+
 }  // namespace model

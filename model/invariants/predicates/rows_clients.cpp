@@ -149,6 +149,7 @@ const std::array kClientsRows{
         .occurs = has_acknowledged,
         .allows = loss_was_not_promised,
         .broken_by = "election-outside-isr",
+        .relies_on = {Property::committed_log, Property::deduplication},
     },
     Invariant{
         .name = "no-phantom",
@@ -177,6 +178,7 @@ const std::array kClientsRows{
         .exposed_by = facts_of<HighWatermarkMoved>(),
         .allows = committed_in_order,
         .broken_by = "sequence-gaps-taken",
+        .relies_on = {Property::producer_order},
     },
 };
 

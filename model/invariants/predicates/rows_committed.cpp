@@ -104,6 +104,7 @@ const std::array kCommittedRows{
         .occurs = is_election,
         .holds = leader_is_complete,
         .broken_by = "election-outside-isr",
+        .relies_on = {Property::committed_log},
     },
     Invariant{
         .name = "no-committed-rewrite",
@@ -114,6 +115,7 @@ const std::array kCommittedRows{
         .occurs = is_election,
         .holds = committed_is_not_rewritten,
         .broken_by = "election-outside-isr",
+        .relies_on = {Property::committed_log},
     },
     Invariant{
         .name = "truncation-bound",
@@ -124,6 +126,7 @@ const std::array kCommittedRows{
         .occurs = cuts_something,
         .allows = truncation_is_bounded,
         .broken_by = "truncates-to-high-watermark",
+        .relies_on = {Property::committed_log},
     },
     Invariant{
         .name = "zombie-harmless",
@@ -136,6 +139,7 @@ const std::array kCommittedRows{
         .occurs = leaves_a_zombie,
         .holds = zombies_commit_nothing,
         .broken_by = "commits-alone",
+        .relies_on = {Property::committed_log, Property::replica_log},
     },
 };
 

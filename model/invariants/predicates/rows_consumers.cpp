@@ -196,6 +196,7 @@ const std::array kConsumersRows{
         .exposed_by = facts_of<RecordsConsumed>(),
         .allows = reads_are_committed,
         .broken_by = "consumers-see-uncommitted",
+        .relies_on = {Property::committed_log, Property::replica_log},
     },
     Invariant{
         .name = "repeatable-reads",
@@ -206,6 +207,7 @@ const std::array kConsumersRows{
         .occurs = is_given_again,
         .allows = reads_repeat,
         .broken_by = "consumers-see-uncommitted",
+        .relies_on = {Property::committed_log, Property::replica_log},
     },
     Invariant{
         .name = "reads-without-gaps",
@@ -226,6 +228,7 @@ const std::array kConsumersRows{
         .occurs = loses_position,
         .allows = position_is_kept,
         .broken_by = "consumers-see-uncommitted",
+        .relies_on = {Property::committed_log},
     },
     Invariant{
         .name = "truncation-noticed",
@@ -247,6 +250,7 @@ const std::array kConsumersRows{
         .occurs = epoch_is_young,
         .allows = latest_offset_is_kept,
         .broken_by = "latest-offset-of-new-leader",
+        .relies_on = {Property::committed_log},
     },
     Invariant{
         .name = "reads-progress",
@@ -259,6 +263,7 @@ const std::array kConsumersRows{
         .was_tested = has_something_to_read,
         .waits_for_clients = true,
         .broken_by = "high-watermark-one-short",
+        .relies_on = {Property::node_view, Property::isr_changes, Property::read_path},
     },
 };
 

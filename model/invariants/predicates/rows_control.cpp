@@ -379,6 +379,7 @@ const std::array kControlRows{
         .occurs = changes_leader_epoch,
         .allows = election_is_clean,
         .broken_by = "election-outside-isr",
+        .relies_on = {Property::election},
     },
     Invariant{
         .name = "leader-in-isr",
@@ -389,6 +390,7 @@ const std::array kControlRows{
         .occurs = changes_leader_epoch,
         .holds = leader_is_in_isr,
         .broken_by = "elected-leader-not-in-isr",
+        .relies_on = {Property::election},
     },
     Invariant{
         .name = "isr-never-empty",
@@ -399,6 +401,7 @@ const std::array kControlRows{
         .occurs = loses_a_member,
         .holds = isr_is_not_empty,
         .broken_by = "last-isr-member-removed",
+        .relies_on = {Property::last_candidate},
     },
     Invariant{
         .name = "isr-assigned",
@@ -409,6 +412,7 @@ const std::array kControlRows{
         .occurs = gains_a_member,
         .holds = isr_is_assigned,
         .broken_by = "new-partition-isr-all-live",
+        .relies_on = {Property::assignment},
     },
     Invariant{
         .name = "reassignment-waits",

@@ -64,6 +64,7 @@ const std::array kDurabilityRows{
         .exposed_by = facts_of<CommitStored, CommitLoaded>(),
         .allows = commit_is_kept,
         .broken_by = "commit-not-loaded",
+        .relies_on = {Property::committed_log},
     },
 };
 

@@ -50,6 +50,7 @@ const std::array kGroupRows{
         .occurs = is_shared,
         .allows = has_one_owner,
         .broken_by = "sync-keeps-old-assignment",
+        .relies_on = {Property::committed_log},
     },
     Invariant{
         .name = "stale-commit-refused",

@@ -255,6 +255,7 @@ const std::array kKraftRows{
         .occurs = fences,
         .holds = inactive_brokers_lead_nothing,
         .broken_by = "fenced-broker-stays-in-isr",
+        .relies_on = {Property::fencing},
     },
     Invariant{
         .name = "eligible-replicas-consistent",
@@ -278,6 +279,7 @@ const std::array kKraftRows{
         .occurs = is_elr,
         .holds = eligible_replicas_are_complete,
         .broken_by = "elr-kept",
+        .relies_on = {Property::committed_log, Property::eligible_replicas},
     },
     Invariant{
         .name = "quorum-led",
@@ -287,6 +289,7 @@ const std::array kKraftRows{
         .holds_everywhere = quorum_has_a_leader,
         .settles = election_time,
         .broken_by = "never-gives-up-leader",
+        .relies_on = {Property::controller, Property::node_view},
     },
     Invariant{
         .name = "metadata-arrives",
@@ -296,6 +299,7 @@ const std::array kKraftRows{
         .holds_everywhere = metadata_has_arrived,
         .settles = fencing_time,
         .broken_by = "broker-stops-reading",
+        .relies_on = {Property::controller, Property::node_view},
     },
     Invariant{
         .name = "fencing-follows-life",
@@ -305,6 +309,7 @@ const std::array kKraftRows{
         .holds_everywhere = brokers_are_seen_as_they_are,
         .settles = fencing_time,
         .broken_by = "unfences-at-log-end-only",
+        .relies_on = {Property::controller, Property::node_view},
     },
 };
 

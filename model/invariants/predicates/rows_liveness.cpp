@@ -212,6 +212,7 @@ const std::array kLivenessRows{
         .holds_everywhere = one_controller_acts,
         .settles = failover_time,
         .broken_by = "vacancy-ignored",
+        .relies_on = {Property::controller, Property::node_view},
     },
     Invariant{
         .name = "partition-led",
@@ -222,6 +223,7 @@ const std::array kLivenessRows{
         .holds = partition_is_led,
         .settles = failover_time,
         .broken_by = "broker-failure-ignored",
+        .relies_on = {Property::controller, Property::node_view, Property::leadership},
     },
     Invariant{
         .name = "isr-recovers",
@@ -231,6 +233,8 @@ const std::array kLivenessRows{
         .holds = replicas_are_in_sync,
         .settles = isr_time,
         .broken_by = "never-rejoins-isr",
+        .relies_on = {Property::log_agreement, Property::controller, Property::node_view, Property::isr_changes,
+                      Property::replication},
     },
     Invariant{
         .name = "no-change-pending",
@@ -240,6 +244,7 @@ const std::array kLivenessRows{
         .holds = no_change_is_pending,
         .settles = isr_time,
         .broken_by = "alter-partition-not-retried",
+        .relies_on = {Property::controller, Property::node_view, Property::isr_changes, Property::replication},
     },
     Invariant{
         .name = "reassignment-ends",
@@ -249,6 +254,8 @@ const std::array kLivenessRows{
         .holds = reassignment_has_ended,
         .settles = isr_time,
         .broken_by = "reassignment-not-resumed",
+        .relies_on = {Property::controller, Property::node_view, Property::isr_changes, Property::controllers_isr,
+                      Property::replication, Property::reassignment},
     },
     Invariant{
         .name = "notifications-drain",
@@ -259,6 +266,7 @@ const std::array kLivenessRows{
         .holds_everywhere = notifications_are_gone,
         .settles = failover_time,
         .broken_by = "isr-notifications-kept",
+        .relies_on = {Property::controller},
     },
     Invariant{
         .name = "preferred-leaders",
@@ -270,6 +278,8 @@ const std::array kLivenessRows{
         .was_tested = copies_at_once,
         .is_periodic = true,
         .broken_by = "no-preferred-election",
+        .relies_on = {Property::controller, Property::node_view, Property::isr_changes, Property::controllers_isr,
+                      Property::leader_balance},
     },
     Invariant{
         .name = "outcome-known",
@@ -279,6 +289,7 @@ const std::array kLivenessRows{
         .holds_everywhere = every_record_has_an_outcome,
         .settles = delivery_time,
         .broken_by = "produce-never-times-out",
+        .relies_on = {Property::expiry},
     },
 };
 

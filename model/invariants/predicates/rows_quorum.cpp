@@ -409,6 +409,7 @@ const std::array kQuorumRows{
         .occurs = leads_after_the_first,
         .allows = nothing_impossible_happens,
         .broken_by = "quorum-minority-elects",
+        .relies_on = {Property::voter_state},
     },
 };
 

@@ -275,6 +275,7 @@ const std::array kReplicationRows{
         .occurs = follows_another_reign,
         .holds = epochs_in_order,
         .broken_by = "stamps-older-epoch",
+        .relies_on = {Property::epoch_history},
     },
     Invariant{
         .name = "log-matching",
@@ -285,6 +286,7 @@ const std::array kReplicationRows{
         .occurs = is_election,
         .holds = logs_match,
         .broken_by = "truncates-by-epoch-end-only",
+        .relies_on = {Property::log_agreement},
     },
     Invariant{
         .name = "replication-quorum",
@@ -296,6 +298,7 @@ const std::array kReplicationRows{
         .occurs = is_isr_change,
         .holds = quorum_covers_isr,
         .broken_by = "lost-isr-change-taken-back",
+        .relies_on = {Property::leaders_isr},
     },
     Invariant{
         .name = "isr-complete",
@@ -307,6 +310,7 @@ const std::array kReplicationRows{
         .occurs = is_isr_change,
         .holds = isr_is_complete,
         .broken_by = "joins-isr-at-once",
+        .relies_on = {Property::committed_log, Property::replica_log, Property::isr_members},
     },
     Invariant{
         .name = "believed-isr-complete",
@@ -318,6 +322,7 @@ const std::array kReplicationRows{
         .exposed_by = facts_of<IsrCommitted, BecameLeader>(),
         .holds = believed_isr_is_complete,
         .broken_by = "commits-alone",
+        .relies_on = {Property::committed_log, Property::replica_log, Property::isr_members},
     },
     Invariant{
         .name = "high-watermark-covered",
@@ -327,6 +332,7 @@ const std::array kReplicationRows{
         .exposed_by = facts_of<HighWatermarkMoved>(),
         .allows = high_watermark_is_covered,
         .broken_by = "commits-alone",
+        .relies_on = {Property::log_agreement, Property::follower_offsets},
     },
     Invariant{
         .name = "high-watermark-min-isr",
@@ -358,6 +364,7 @@ const std::array kReplicationRows{
         .exposed_by = facts_of<IsrExpandProposed>(),
         .allows = isr_entry_is_earned,
         .broken_by = "joins-isr-at-once",
+        .relies_on = {Property::isr_admission},
     },
 };
 

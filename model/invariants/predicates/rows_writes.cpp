@@ -108,6 +108,7 @@ const std::array kWritesRows{
         .settles = commit_time_after_faults,
         .settles_without_fault = commit_time,
         .broken_by = "high-watermark-wants-one-more",
+        .relies_on = {Property::node_view, Property::isr_changes, Property::replication, Property::high_watermark},
     },
     Invariant{
         .name = "writes-answered",
@@ -122,6 +123,7 @@ const std::array kWritesRows{
         .was_tested = has_undisturbed_writes,
         .waits_for_clients = true,
         .broken_by = "leader-refuses-writes",
+        .relies_on = {Property::producer_order, Property::node_view, Property::isr_changes, Property::write_path},
     },
 };
 

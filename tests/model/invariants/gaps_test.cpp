@@ -41,9 +41,21 @@ TEST_CASE("every gap names its evidence and existing invariants, and loses recor
     CAPTURE(gap.name);
     CHECK(model::find_gap(gap.name) == &gap);
     CHECK_FALSE(gap.evidence.empty());
-    REQUIRE_FALSE(gap.suspends.empty());
-    for (const std::string_view name : gap.suspends) CHECK(model::find_invariant(name) != nullptr);
-    CHECK((std::ranges::count(gap.suspends, "acked-record-not-lost") == 1) == (gap.reason != model::LossReason::none));
+    REQUIRE_FALSE(model::invariants_relying_on(gap.damages).empty());
+    CHECK((std::ranges::count(model::invariants_relying_on(gap.damages), "acked-record-not-lost") == 1) ==
+          (gap.reason != model::LossReason::none));
+  }
+}
+
+TEST_CASE("each property connects a gap with an invariant, and a standstill never excuses a breach of safety") {
+  for (std::size_t i = 0; i < model::kPropertyWords.size(); ++i) {
+    CAPTURE(model::kPropertyWords[i]);
+    const auto property = static_cast<model::Property>(i);
+    CHECK(model::has_any(model::gaps(), [&](const model::Gap& gap) { return gap.damages.overlaps({property}); }));
+    CHECK_FALSE(model::invariants_relying_on({property}).empty());
+    for (const std::string_view name : model::invariants_relying_on({property}))
+      CHECK((property < model::Property::controller ||
+             model::find_invariant(name)->kind == model::InvariantKind::liveness));
   }
 }
 
@@ -90,7 +102,7 @@ TEST_CASE("in a release that has the gap, the nearby defect still breaks an inva
     CHECK(model::applies_in(gap.modes, plan.config.is_kraft()));
     CHECK(model::has_gap(plan.rules, gap.id));
     const sim::Outcome outcome = sim::run(plan, {});
-    CHECK(model::has_any(gap.suspends, [&](std::string_view name) {
+    CHECK(model::has_any(model::invariants_relying_on(gap.damages), [&](std::string_view name) {
       const sim::InvariantResult& result =
           outcome.invariants[static_cast<std::size_t>(model::id_of(*model::find_invariant(name)))];
       return result.broken && result.promised;
