@@ -54,14 +54,13 @@ void append_fetched(const Context& context, Raft raft, NodeId from, const Quorum
   flush_if_voter(context, raft);
 }
 
-// An answer that brings no records and does not change the role counts as a failure, so that a back-off follows. A real
-// member asks again at once, as fast as the network allows.
-std::optional<bool> take_common_of_fetch(const Context& context, Raft raft, const CommonFields& common) {
+// After an answer that brings no records and does not change the role, a real member asks again at once.
+std::optional<bool> take_common_of_fetch(const Context& context, Raft raft, NodeId from, const CommonFields& common) {
   const LeaderEpoch epoch = raft.memory.epoch;
   const std::size_t role = raft.memory.state.index();
   const auto done = take_common_fields(context, raft, common);
-  if (!done) return done;
-  return raft.memory.epoch != epoch || raft.memory.state.index() != role;
+  if (done == true && raft.memory.epoch == epoch && raft.memory.state.index() == role) pace(context, raft, from);
+  return done;
 }
 
 }  // namespace
@@ -99,7 +98,8 @@ void poll_follower(const Context& context, Raft raft, const Follower& follower) 
 
 bool on_fetch_answer(const Context& context, Raft raft, NodeId from, const QuorumFetchResponse& answer) {
   RaftMemory& memory = raft.memory;
-  if (const auto done = take_common_of_fetch(context, raft, {answer.error, answer.leader, answer.epoch})) return *done;
+  if (const auto done = take_common_of_fetch(context, raft, from, {answer.error, answer.leader, answer.epoch}))
+    return *done;
   auto* follower = std::get_if<Follower>(&memory.state);
   if (follower == nullptr || answer.error != ErrorCode::none) return false;
   if (answer.diverging) {
@@ -118,9 +118,10 @@ bool on_fetch_answer(const Context& context, Raft raft, NodeId from, const Quoru
   return true;
 }
 
-bool on_snapshot_answer(const Context& context, Raft raft, const FetchSnapshotResponse& answer) {
+bool on_snapshot_answer(const Context& context, Raft raft, NodeId from, const FetchSnapshotResponse& answer) {
   RaftMemory& memory = raft.memory;
-  if (const auto done = take_common_of_fetch(context, raft, {answer.error, answer.leader, answer.epoch})) return *done;
+  if (const auto done = take_common_of_fetch(context, raft, from, {answer.error, answer.leader, answer.epoch}))
+    return *done;
   auto* follower = std::get_if<Follower>(&memory.state);
   if (follower == nullptr || !follower->fetching_snapshot) return true;
   if (answer.error == ErrorCode::snapshot_not_found) {

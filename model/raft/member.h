@@ -46,6 +46,9 @@ std::int32_t count(const SmallVec<VoterAnswer, 5>& answers, Vote vote);
 // --- peers.cpp -----------------------------------------------------------------------------------
 
 bool is_ready(const RaftMemory& memory, NodeId node);  // may be asked
+// Delays the next request to `node` by the retry back-off, where Kafka would repeat it as fast as the network allows.
+// This saves events. The node does not count as backing off.
+void pace(const Context& context, Raft raft, NodeId node);
 bool is_backing_off(const RaftMemory& memory, NodeId node);
 bool is_awaited(const RaftMemory& memory, NodeId node);  // a request to the node may still be answered in time
 bool is_overdue(const RaftMemory& memory, NodeId node);
@@ -105,7 +108,7 @@ void fetch_from(const Context& context, Raft raft, NodeId node);
 void fetch_from_anybody(const Context& context, Raft raft);
 void poll_follower(const Context& context, Raft raft, const Follower& follower);
 bool on_fetch_answer(const Context& context, Raft raft, NodeId from, const QuorumFetchResponse& answer);
-bool on_snapshot_answer(const Context& context, Raft raft, const FetchSnapshotResponse& answer);
+bool on_snapshot_answer(const Context& context, Raft raft, NodeId from, const FetchSnapshotResponse& answer);
 void move_follower_high_watermark(const Context& context, Raft raft, Offset leaders);
 void flush_if_voter(const Context& context, Raft raft);
 

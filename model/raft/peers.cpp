@@ -106,6 +106,7 @@ void lose(const Context& context, Peer& peer) {
 void back_off(const Context& context, Peer& peer) {
   stop_awaiting(context, peer);
   peer.retry_backoff = true;
+  peer.paced = false;
   context.arm(about(TimerKind::quorum_retry, peer.node), context.config.quorum.controller_quorum_retry_backoff);
 }
 
@@ -116,7 +117,7 @@ bool take_answer(const Context& context, Raft raft, NodeId from, const Body& bod
           [&](const BeginQuorumEpochResponse& answer) { return on_begin_epoch_answer(context, raft, from, answer); },
           [&](const EndQuorumEpochResponse& answer) { return on_end_epoch_answer(context, raft, from, answer); },
           [&](const QuorumFetchResponse& answer) { return on_fetch_answer(context, raft, from, answer); },
-          [&](const FetchSnapshotResponse& answer) { return on_snapshot_answer(context, raft, answer); },
+          [&](const FetchSnapshotResponse& answer) { return on_snapshot_answer(context, raft, from, answer); },
           [&](const ApiVersionsResponse&) { return on_new_voter_answer(context, raft, from), true; },
           [](const auto&) { return true; },
       },
@@ -133,7 +134,7 @@ bool is_ready(const RaftMemory& memory, NodeId node) {
 
 bool is_backing_off(const RaftMemory& memory, NodeId node) {
   const Peer* peer = find_peer(memory, node);
-  return peer != nullptr && (peer->retry_backoff || peer->link == Peer::Link::backing_off);
+  return peer != nullptr && ((peer->retry_backoff && !peer->paced) || peer->link == Peer::Link::backing_off);
 }
 
 bool is_awaited(const RaftMemory& memory, NodeId node) {
@@ -156,6 +157,12 @@ void ask(const Context& context, Raft raft, NodeId node, Body body) {
   peer.request_timer = true;
   context.arm(since_made(node), context.config.quorum.controller_quorum_request_timeout);
   if (peer.link == Peer::Link::closed && raft.memory.asks) connect(context, raft, peer);
+}
+
+void pace(const Context& context, Raft raft, NodeId node) {
+  Peer& peer = peer_of(raft.memory, node);
+  back_off(context, peer);
+  peer.paced = true;
 }
 
 void hold_requests(Raft raft) { raft.memory.asks = false; }

@@ -164,7 +164,8 @@ void become_unattached(const Context& context, Raft raft, LeaderEpoch epoch, Nod
   // The election timer continues in these roles. Otherwise a member that keeps hearing of higher epochs would never
   // become a candidate.
   const bool keep = std::holds_alternative<Unattached>(memory.state) ||
-                    std::holds_alternative<Candidate>(memory.state) || std::holds_alternative<Resigned>(memory.state) ||
+                    std::holds_alternative<Candidate>(memory.state) ||
+                    (std::holds_alternative<Resigned>(memory.state) && context.rules.quorum.pre_vote) ||
                     (prospective != nullptr && !has_lost(prospective->answers, majority_of(context, memory)));
   stop_timers(context, memory, keep);
   Unattached next{leader, vote_for_next_role(context, memory, epoch)};
@@ -249,6 +250,7 @@ void record_vote(const Context& context, Raft raft, ReplicaKey candidate) {
     unattached->voted = candidate;
   } else if (auto* prospective = std::get_if<Prospective>(&raft.memory.state)) {
     prospective->voted = candidate;
+    prospective->answers = unanswered(raft.memory);  // QuorumState.prospectiveAddVotedKey makes a new state
   }
   write_election(context, raft);
   tell_role(context, raft.memory);

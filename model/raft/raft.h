@@ -135,14 +135,15 @@ struct Peer {
   std::int32_t failures = 0;         // in a row; raises the reconnect back-off
   std::int32_t failed_connects = 0;  // in a row; raises the time that the next attempt to connect is given
   bool retry_backoff = false;        // RequestManager BACKING_OFF
+  bool paced = false;                // that back-off is only the model's, where Kafka would ask again at once
   std::uint32_t awaited = 0;         // the request whose answer RequestManager waits for; 0: none
   bool overdue = false;              // that request is so old that the node may be asked again
   LeaderEpoch asked_in = kNoEpoch;   // the epoch in which it was made
   bool request_timer = false;        // it could not be sent at once, and has a time-out of its own
   std::uint32_t on_wire = 0;         // the request that was sent and is not answered; 0: none
   std::vector<Body> waiting;         // the awaited request, until the connection is open and free; at most one
-  FIELDS(node, link, connection, failures, failed_connects, retry_backoff, awaited, overdue, asked_in, request_timer,
-         on_wire, waiting);
+  FIELDS(node, link, connection, failures, failed_connects, retry_backoff, paced, awaited, overdue, asked_in,
+         request_timer, on_wire, waiting);
 };
 struct ParkedQuorumFetch {
   bool used = false;  // slots are stable: timers name them

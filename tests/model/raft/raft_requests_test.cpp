@@ -411,8 +411,9 @@ TEST_CASE("a leader that is told of a later epoch of its own ends its process") 
   CHECK(led.leader().told<QuorumFailed>().fault == QuorumFault::two_leaders);
 }
 
-TEST_CASE("a resigned leader that hears of a higher epoch keeps what is left of its election timer") {
+TEST_CASE("since Kafka 4.0, a resigned leader that hears of a higher epoch keeps its election timer") {
   Led led;
+  led.quorum.rules.quorum.pre_vote = true;
   led.leader().fire(TimerKind::quorum_check);
   REQUIRE(led.leader().is_armed(TimerKind::quorum_election));
   const VoteRequest behind{{led.quorum.id(3), 0}, {led.leader().id(), 0}, 5, {0, 0}, false};
