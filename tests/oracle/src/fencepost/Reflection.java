@@ -2,8 +2,10 @@ package fencepost;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -27,6 +29,22 @@ public final class Reflection {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(name, e);
         }
+    }
+
+    /** A class that has moved between packages of org.apache.kafka. A class that was renamed is written "Old|New". */
+    public static Class<?> type(String names, String... packages) {
+        for (String name : names.split("\\|")) {
+            for (String each : packages) {
+                Class<?> found = Class.forName(Reflection.class.getModule(), "org.apache.kafka." + each + "." + name);
+                if (found != null) return found;
+            }
+        }
+        throw new AssertionError("this version of Kafka has no " + names);
+    }
+
+    /** Implements an interface whose signatures differ between versions. */
+    public static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
     /** Calls a setter if there is one. */
