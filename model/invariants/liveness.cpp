@@ -10,18 +10,20 @@ namespace {
 // A leader has written its own removal from the voters, and `other` lacks that record. It no longer stands for election
 // (QuorumState.transitionToCandidate), and votes for no shorter log. Raft lets it stand until the record is committed
 // (Ongaro, section 4.2.2).
-bool has_left_unheard(const View& view, const RaftMemory& former, NodeId other) {
-  return other != kNoNode && former.voters_at >= raft_disk_at(view, other)->log.end() &&
-         !nodes_of(former.voters).contains(former.self.node);
+bool has_left_unheard(const View& view, NodeId former, NodeId other) {
+  if (other == kNoNode) return false;
+  const LoggedVoters logged = logged_voters(view.config, raft_disk_at(view, former)->log);
+  return logged.at >= raft_disk_at(view, other)->log.end() && !nodes_of(logged.voters).contains(former);
 }
 
+// The voters are read from the disks, so that a node's wrong belief cannot excuse a missing controller.
 bool majority_of_voters_runs(const View& view, bool must_vote) {
   const auto has_majority = [&](const Voters& voters, NodeId whose) {
     std::size_t running = 0;
     for (const ReplicaKey& voter : voters) {
-      const RaftMemory* raft = raft_at(view, voter.node);
-      if (raft == nullptr || (voter.directory != 0 && voter.directory != raft->self.directory)) continue;
-      if (!must_vote || !has_left_unheard(view, *raft, whose)) ++running;
+      if (raft_at(view, voter.node) == nullptr) continue;
+      if (voter.directory != 0 && voter.directory != raft_disk_at(view, voter.node)->directory) continue;
+      if (!must_vote || !has_left_unheard(view, voter.node, whose)) ++running;
     }
     return running > voters.size() / 2;
   };
@@ -29,8 +31,8 @@ bool majority_of_voters_runs(const View& view, bool must_vote) {
   Voters committed;
   for (const NodeId voter : view.history.quorum.voters) {
     committed.push_back({voter, 0});
-    const RaftMemory* raft = view.config.quorum.kraft_version > 0 ? raft_at(view, voter) : nullptr;
-    if (raft != nullptr && !raft->voters.empty() && !has_majority(raft->voters, voter)) return false;
+    if (view.config.quorum.kraft_version == 0 || raft_at(view, voter) == nullptr) continue;
+    if (!has_majority(voters_of(view.config, raft_disk_at(view, voter)->log), voter)) return false;
   }
   return has_majority(committed, kNoNode);
 }

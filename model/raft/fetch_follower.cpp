@@ -35,7 +35,7 @@ bool cut(const Context& context, Raft raft, OffsetAndEpoch diverging) {
   const Offset from = log.end();
   truncate(log, to);
   if (log.end() < from) context.tell(MetadataTruncated{from, log.end()});
-  find_voters(context, raft);
+  if (context.rules.quorum.truncation_restores_voters) find_voters(context, raft);
   return true;
 }
 

@@ -249,6 +249,11 @@ void make_snapshot_if_due(const Context& context, Raft raft, const MetadataImage
 NodeId leader_of(const RaftMemory& memory);  // as far as this member knows; the member itself while it leads
 ReplicaKey voted_of(const RaftMemory& memory);
 bool is_voter(const Context& context, const Raft& raft);
+struct LoggedVoters {
+  Voters voters;
+  Offset at = kUnknownOffset;  // of their VotersRecord; unknown: they come from a snapshot or the configuration
+};
+LoggedVoters logged_voters(const ClusterConfig& config, const MetadataLog& log);
 Voters voters_of(const ClusterConfig& config, const MetadataLog& log);  // in force
 inline bool is_leader(const RaftMemory& memory) { return std::holds_alternative<Leader>(memory.state); }
 

@@ -14,12 +14,7 @@ namespace {
 constexpr std::uint32_t kFirstDirectory = 1;
 constexpr Duration kCaughtUpWithin = seconds(3'600);
 
-struct Found {
-  Voters voters;
-  Offset at = kUnknownOffset;
-};
-
-Found find_in(const MetadataLog& log) {
+LoggedVoters find_in(const MetadataLog& log) {
   for (std::size_t i = log.batches.size(); i > 0; --i) {
     const MetadataBatch& batch = log.batches[i - 1];
     for (std::size_t r = batch.records.size(); r > 0; --r) {
@@ -28,19 +23,13 @@ Found find_in(const MetadataLog& log) {
     }
   }
   const Snapshot* latest = latest_snapshot(log);
-  return latest != nullptr ? Found{latest->voters, kUnknownOffset} : Found{};
+  return latest != nullptr ? LoggedVoters{latest->voters, kUnknownOffset} : LoggedVoters{};
 }
 
 Voters configured(const ClusterConfig& config, std::uint32_t directory) {
   Voters voters;
   for (const NodeId voter : config.voters) voters.push_back({voter, directory});
   return voters;
-}
-
-Found in_force(const ClusterConfig& config, const MetadataLog& log) {
-  Found found = config.quorum.kraft_version > 0 ? find_in(log) : Found{};
-  if (found.voters.empty()) found.voters = configured(config, 0);
-  return found;
 }
 
 // LeaderState.updateVoterStates: the leader keeps what it knows of a replica when that replica becomes a voter or an
@@ -129,7 +118,7 @@ ErrorCode refuse(const Context& context, ReplicaKey voter, bool adds, VoterChang
 
 }  // namespace
 
-Voters voters_of(const ClusterConfig& config, const MetadataLog& log) { return in_force(config, log).voters; }
+Voters voters_of(const ClusterConfig& config, const MetadataLog& log) { return logged_voters(config, log).voters; }
 
 Voters first_voters(const ClusterConfig& config) { return configured(config, kFirstDirectory); }
 
@@ -139,8 +128,14 @@ bool is_voter(const Context&, const Raft& raft) {
                      [&](const ReplicaKey& voter) { return is_same_replica(voter, raft.memory.self); });
 }
 
+LoggedVoters logged_voters(const ClusterConfig& config, const MetadataLog& log) {
+  LoggedVoters found = config.quorum.kraft_version > 0 ? find_in(log) : LoggedVoters{};
+  if (found.voters.empty()) found.voters = configured(config, 0);
+  return found;
+}
+
 void find_voters(const Context& context, Raft raft) {
-  const Found found = in_force(context.config, raft.disk.log);
+  const LoggedVoters found = logged_voters(context.config, raft.disk.log);
   raft.memory.voters = found.voters;
   raft.memory.voters_at = found.at;
 }

@@ -49,6 +49,8 @@ constexpr std::array kQuorumDefects{
     Defect{"metadata-never-truncates", Modes::kraft,
            "A member keeps records that its leader does not have, and appends after them.",
            [](Rules& rules) { rules.quorum.truncates_when_diverging = false; }},
+    Defect{"truncation-keeps-voters", Modes::kraft, "A member keeps the voters of a record that it has truncated.",
+           [](Rules& rules) { rules.quorum.truncation_restores_voters = false; }},
     Defect{"no-check-quorum", Modes::kraft,
            "A leader does not resign when no majority fetches from it (before KAFKA-15489).",
            [](Rules& rules) { rules.quorum.check_quorum = false; }},

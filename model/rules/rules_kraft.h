@@ -53,6 +53,7 @@ struct QuorumRules {
   // --- followers ---
   bool voters_flush_before_fetching = true;  // KAFKA-10533
   bool truncates_when_diverging = true;
+  bool truncation_restores_voters = true;  // KRaftControlRecordStateMachine.truncateNewEntries
   bool log_starts_at_snapshots = true;     // KAFKA-14238: retention deletes only records that a snapshot holds
   bool appends_only_current_epoch = true;  // KAFKA-18723: answers to fetches of an earlier epoch are ignored
   bool operator==(const QuorumRules&) const = default;

@@ -11,15 +11,14 @@ namespace model {
 namespace {
 
 bool has_epoch_of_dead_candidate(const View& view, NodeId broker) {
-  const RaftMemory* own = raft_at(view, broker);
-  if (own == nullptr) return false;
+  if (raft_at(view, broker) == nullptr) return false;
+  const LeaderEpoch own = raft_disk_at(view, broker)->election.epoch;
   bool is_known = false;
   for (const NodeId voter : view.history.quorum.voters) {
-    const RaftMemory* raft = raft_at(view, voter);
-    if (raft != nullptr && raft->epoch >= own->epoch) return false;
-    // A voter with a new disk has forgotten its epochs.
     const RaftDisk& disk = *raft_disk_at(view, voter);
-    is_known = is_known || disk.election.epoch >= own->epoch || disk.directory > 1;
+    if (raft_at(view, voter) != nullptr && disk.election.epoch >= own) return false;
+    // A voter with a new disk has forgotten its epochs.
+    is_known = is_known || disk.election.epoch >= own || disk.directory > 1;
   }
   return is_known;
 }

@@ -1,8 +1,9 @@
-// When a voter may support a candidate.
+// Who the voters are, and when a voter may support a candidate.
 #include <array>
 #include <utility>
 
 #include "model/invariants/predicates/rows.h"
+#include "model/text.h"
 
 namespace model {
 namespace {
@@ -50,6 +51,18 @@ bool healthy_leader_stays(const View& view, const Told& told, Breach& breach) {
   return false;
 }
 
+// vote-on-disk and quorum-epoch-grows check the rest of what a member reads from its disk.
+bool voters_match_disk(const View& view, const Told& told, Breach& breach) {
+  const RaftMemory* raft = raft_at(view, told.teller);
+  if (raft == nullptr) return true;
+  const LoggedVoters logged = logged_voters(view.config, raft_disk_at(view, told.teller)->log);
+  if (logged.voters == raft->voters && (logged.at == kUnknownOffset || logged.at == raft->voters_at)) return true;
+  breach.broker = told.teller;
+  breach.what = name_of(view, told.teller) + " uses the voters " + text_of(nodes_of(raft->voters), view.config) +
+                " of another record than its disk, which names " + text_of(nodes_of(logged.voters), view.config);
+  return false;
+}
+
 const std::array kVoteRows{
     Invariant{
         .name = "vote-needs-current-log",
@@ -73,6 +86,16 @@ const std::array kVoteRows{
         .occurs = challenges_healthy_leader,
         .allows = healthy_leader_stays,
         .broken_by = "pre-votes-always-granted",
+    },
+    Invariant{
+        .name = "voters-match-disk",
+        .statement = "A member uses the voters that it would read from its disk after a restart.",
+        .precondition = "a member truncates its metadata log, or makes or loads a snapshot",
+        .modes = Modes::kraft,
+        .facts = facts_of<MetadataTruncated, MetadataSnapshot, QuorumRoleChanged>(),
+        .exposed_by = facts_of<MetadataTruncated, MetadataSnapshot>(),
+        .allows = voters_match_disk,
+        .broken_by = "truncation-keeps-voters",
     },
 };
 
