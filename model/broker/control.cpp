@@ -261,6 +261,7 @@ void on_update_metadata(const Context& context, Broker& broker, const Connection
       const CachedLeader& cached = memory.cached[index(item.partition)];
       if (!context.rules.recovery.metadata_cache_takes_every_epoch && cached.known && cached.leader == item.leader)
         continue;
+      if (item.leader_epoch < cached.leader_epoch) enters_gap(context, gap_of(GapId::late_metadata));
       memory.cached[index(item.partition)] = {true, item.leader, item.leader_epoch};
     }
   }

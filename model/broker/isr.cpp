@@ -178,6 +178,7 @@ void on_isr_write_reply(const Context& context, Broker& broker, std::uint32_t ta
   }
   if (response.code == ZkCode::session_expired && partition.pending == PendingIsr::expand)
     enters_gap(context, gap_of(GapId::lost_isr_write, p));
+  if (response.code == ZkCode::session_expired) enters_gap(context, gap_of(GapId::stale_isr_version, p));
   end_isr_write(context, broker, p, false, 0);
 }
 

@@ -10,6 +10,7 @@
 #include "model/broker/broker.h"
 #include "model/broker/disk.h"
 #include "model/metadata/replay_cache.h"
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -190,6 +191,8 @@ void apply_partitions(const Context& context, Broker& broker, const Before& befo
     if (!partition.replicas.contains(broker.id)) {
       // Also a replica that only an earlier process has had (LogManager.isStrayKraftReplica).
       if (!std::as_const(broker.disk).partitions[i].created) return;
+      const bool has_records = std::as_const(broker.disk).partitions[i].log.end() > 0;
+      if (!before.published && has_records) enters_gap(context, gap_of(GapId::old_snapshot, p));
       stop_fetching(context, broker, p);
       delete_replica(context, broker, p);
     } else {

@@ -80,6 +80,10 @@ enum class GapId : std::uint8_t {
   cached_isr,
   zombie_write,
   request_backlog,
+  restarted_loser,
+  old_snapshot,
+  stale_isr_version,
+  shared_buffer,
   count,
 };
 // "gap-skipped-epoch", or "none".

@@ -129,7 +129,9 @@ Gap late_metadata_gap() {
           .what =
               "A network cut delays an UpdateMetadata request on an old connection. The request replaces newer "
               "metadata, because no epoch fences it.",
-          .harm = "The broker treats a live broker as dead. It neither follows that broker nor admits it to an ISR.",
+          .harm =
+              "The broker tells clients an old leader. Or it treats a live broker as dead, and neither follows that "
+              "broker nor admits it to an ISR.",
           .evidence = "ReplicaManager.maybeUpdateMetadataCache",
           .scope = GapScope::node,
           .damages = {Property::replication, Property::write_path, Property::read_path},
@@ -152,6 +154,34 @@ Gap voter_disk_gap() {
           .scope = GapScope::node,
           .damages = {Property::voter_state},
           .nearby_defect = "quorum-minority-elects"};
+}
+
+Gap restarted_loser_gap() {
+  return {.id = GapId::restarted_loser,
+          .name = "gap-restarted-loser",
+          .modes = Modes::kraft,
+          .is_present = [](const Rules& rules) { return rules.quorum.pre_vote; },
+          .what =
+              "A candidate loses, fetches records from the winner, and restarts in that epoch. Its stored vote makes "
+              "it a candidate again, and its request for votes is invalid.",
+          .harm = "If a voter that knows no leader answers first, the process ends.",
+          .grade = EvidenceGrade::run,
+          .evidence = "QuorumState.initialize and KafkaRaftClient.maybeHandleCommonResponse of Kafka 4.4.0",
+          .scope = GapScope::node,
+          .damages = {Property::voter_state},
+          .nearby_defect = "quorum-minority-elects"};
+}
+
+Gap shared_buffer_gap() {
+  return {.id = GapId::shared_buffer,
+          .name = "gap-shared-buffer",
+          .kind = GapKind::by_design,
+          .what = "A producer's buffer.memory is full, and holds records of a partition that takes no writes.",
+          .harm = "send() also blocks for the records of healthy partitions.",
+          .evidence = "RecordAccumulator has one BufferPool for all partitions",
+          .scope = GapScope::node,
+          .damages = {Property::write_path},
+          .nearby_defect = "leader-refuses-writes"};
 }
 
 Gap no_rebootstrap_gap() {
@@ -315,7 +345,7 @@ std::vector<Gap> cluster_gaps() {
           no_rebootstrap_gap(),           no_delivery_timeout_gap(),     no_controller_gap(),
           removed_leader_gap(),           vacancy_missed_gap(),          rebalance_waits_gap(),
           no_connect_timeout_gap(),       fetch_outlasts_timeout_gap(),  expiry_order_gap(),
-          request_backlog_gap()};
+          request_backlog_gap(),          restarted_loser_gap(),         shared_buffer_gap()};
 }
 
 }  // namespace model

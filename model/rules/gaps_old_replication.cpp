@@ -162,12 +162,27 @@ Gap zombie_write_gap() {
           .fixed_by = "KAFKA-6082"};
 }
 
+Gap stale_isr_version_gap() {
+  return {
+      .id = GapId::stale_isr_version,
+      .name = "gap-stale-isr-version",
+      .modes = Modes::zookeeper,
+      .is_present = [](const Rules& rules) { return !has_alter_partition(rules); },
+      .what = "A leader writes an ISR to ZooKeeper, and its session expires before the answer arrives.",
+      .harm = "The leader keeps the znode's old version, so its changes of the ISR fail until the next leader epoch.",
+      .evidence = "ReplicationUtils.updateLeaderAndIsr before KIP-497",
+      .scope = GapScope::records,
+      .damages = {Property::isr_changes},
+      .nearby_defect = "never-rejoins-isr"};
+}
+
 }  // namespace
 
 std::vector<Gap> old_replication_gaps() {
   return {high_watermark_truncation_gap(), unknown_epoch_gap(),  same_leader_gap(),
           early_isr_entry_gap(),           unfenced_fetch_gap(), diverged_fetch_gap(),
-          epoch_not_noted_gap(),           cached_isr_gap(),     zombie_write_gap()};
+          epoch_not_noted_gap(),           cached_isr_gap(),     zombie_write_gap(),
+          stale_isr_version_gap()};
 }
 
 }  // namespace model

@@ -201,10 +201,10 @@ Gap forgotten_leader_gap() {
       .name = "gap-forgotten-leader",
       .modes = Modes::zookeeper,
       .what =
-          "A reassignment removes the replica of a leader that is paused or cut off. When the broker returns, the "
+          "A reassignment removes the replica of a broker that is paused or cut off. When the broker returns, the "
           "controller tells it only about the replicas that it still has.",
       .harm =
-          "The broker still acts as leader, and clients with old metadata wait for it until their requests time out.",
+          "The broker keeps its role. Clients that write to it or read from it wait until they renew their metadata.",
       .evidence = "KafkaController.onBrokerStartup",
       .scope = GapScope::partition,
       .damages = {Property::write_path, Property::read_path},
@@ -248,7 +248,7 @@ Gap frozen_isr_gap() {
           .kind = GapKind::by_design,
           .what =
               "The cluster has no controller. The leader is writing an ISR to ZooKeeper, or a member of the ISR is "
-              "down or has not been told of its leader.",
+              "down, or a broker has missed the last decision.",
           .harm =
               "The ISR cannot shrink, so the partition commits nothing. Requests for the leader's other partitions can "
               "wait behind it on the same connection.",

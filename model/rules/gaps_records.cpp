@@ -351,6 +351,22 @@ Gap reused_sequence_gap() {
           .nearby_defect = "acknowledges-at-append"};
 }
 
+Gap old_snapshot_gap() {
+  return {.id = GapId::old_snapshot,
+          .name = "gap-old-snapshot",
+          .modes = Modes::kraft,
+          .what =
+              "A broker that has lost its metadata log fetches a snapshot, and acts on it before the later records "
+              "arrive. The broker removes the replicas that are newer than the snapshot.",
+          .harm = "If every member of the ISR does that, the partition starts again with an empty log.",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence = "KafkaRaftClient.handleFetchSnapshotResponse and MetadataLoader.stillNeedToCatchUp; Kafka 4.4.0",
+          .scope = GapScope::records,
+          .damages = {Property::committed_log, Property::log_agreement},
+          .reason = LossReason::power_loss,
+          .nearby_defect = "elr-survives-unclean-shutdown"};
+}
+
 }  // namespace
 
 std::vector<Gap> record_gaps() {
@@ -358,7 +374,7 @@ std::vector<Gap> record_gaps() {
           reused_epoch_gap(),     lost_records_gap(),      skipped_epoch_gap(),        forgotten_isr_change_gap(),
           lost_isr_write_gap(),   raised_min_isr_gap(),    admitted_after_loss_gap(),  reassignment_gap(),
           given_up_replica_gap(), revived_replica_gap(),   removed_but_eligible_gap(), eligible_replicas_gap(),
-          second_batch_gap(),     reused_sequence_gap()};
+          second_batch_gap(),     reused_sequence_gap(),   old_snapshot_gap()};
 }
 
 }  // namespace model

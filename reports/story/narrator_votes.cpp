@@ -75,7 +75,7 @@ void Narrator::operator()(const model::QuorumRoleChanged& f) {
 // Why a voter becomes a candidate or asks for pre-votes. Its previous role says which timer has run out (on_role_timer
 // in model/raft/raft.cpp).
 Grounds Narrator::why_standing(const MemberStory& before) const {
-  if (!before.role) return {"it was a candidate when its last process ended", "it was one before its restart"};
+  if (!before.role) return {"its stored vote is for itself", "it had voted for itself before its restart"};
   if (voters_.size() == 1 && voters_.contains(now_->node)) return {"it is the only voter", "it is the only voter"};
   const model::QuorumRoleChanged& was = *before.role;
   switch (was.role) {

@@ -62,6 +62,24 @@ bool knows_only_dead_brokers(const View& view, PartitionId /*unused*/, NodeId cl
   return !knows_running_broker(view, client);
 }
 
+// The broker's disk has no metadata after its snapshot, and the controller still counts on the replica.
+bool is_needed_beyond_snapshot(const View& view, PartitionId p, NodeId broker) {
+  const PartitionHistory& past = history_of(view, p);
+  const MetadataLog& log = raft_disk_at(view, broker)->log;
+  const Snapshot* snapshot = latest_snapshot(log);
+  return snapshot != nullptr && snapshot->id.offset == log.end() && log.end() < view.history.quorum.image.offset &&
+         (past.stored.isr.contains(broker) || past.eligible_leader_replicas.contains(broker));
+}
+
+// A request that its controller still waits for is not late, whatever it contains.
+bool awaits_no_metadata(const View& view, PartitionId /*unused*/, NodeId broker) {
+  const NodeId controller = broker_at(view, broker).memory.cached_controller;
+  return !has_any(broker_at(view, controller).memory.controller.senders, [&](const Sender& sender) {
+    return sender.broker == broker && sender.in_flight &&
+           std::holds_alternative<UpdateMetadataRequest>(sender.queue.front());
+  });
+}
+
 // The part of a gap's precondition that the judge confirms from its own history. A gap that loses records must have
 // one, or else a new wrong path into the reporting function would pass for Kafka's bug.
 struct RemotePrecondition {
@@ -78,6 +96,9 @@ constexpr std::array kRemotePreconditions{
     RemotePrecondition{GapId::forgotten_isr_change, was_ahead_of_metadata},
     RemotePrecondition{GapId::eligible_replicas, has_unassigned_eligible},
     RemotePrecondition{GapId::reused_sequence, has_given_up_batch},
+    RemotePrecondition{GapId::late_metadata, awaits_no_metadata},
+    RemotePrecondition{GapId::old_snapshot, is_needed_beyond_snapshot},
+    RemotePrecondition{GapId::stale_isr_version, is_proposal_stored},
 };
 
 // --- elections ------------------------------------------------------------------------------------
@@ -136,6 +157,15 @@ void open_gaps_of_config(History& history, const View& view, NodeId broker, cons
 bool has_led_with_other_disk(const View& view, NodeId member) {
   return raft_disk_at(view, member)->directory > 1 &&
          std::ranges::count(view.history.quorum.leader_of_epoch, member) > 0;
+}
+
+// The member voted for itself, and has records of the voter that won that epoch.
+bool has_followed_winner(const View& view, NodeId member) {
+  const RaftDisk& disk = *raft_disk_at(view, member);
+  const std::vector<NodeId>& leaders = view.history.quorum.leader_of_epoch;
+  const auto epoch = static_cast<std::size_t>(disk.election.epoch);
+  return disk.processes > 1 && disk.election.voted.node == member &&
+         last_fetched_epoch(disk.log) == disk.election.epoch && epoch < leaders.size() && leaders[epoch] != member;
 }
 
 }  // namespace
@@ -232,6 +262,8 @@ void open_gaps_of_fact(History& history, const View& view, const Told& told) {
   } else if (const auto* failed = std::get_if<QuorumFailed>(&told.fact)) {
     if (failed->fault == QuorumFault::two_leaders && has_led_with_other_disk(view, told.teller))
       open_gap(history, view, gap_of(GapId::voter_disk, told.teller));
+    if (failed->fault == QuorumFault::invalid_request && has_followed_winner(view, told.teller))
+      open_gap(history, view, gap_of(GapId::restarted_loser, told.teller));
   }
 }
 

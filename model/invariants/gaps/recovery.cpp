@@ -219,6 +219,13 @@ bool has_request_backlog(const View& view, NodeId producer) {
       [](const ProducerLink& link) { return std::ranges::any_of(link.in_flight, &ProducerRequest::is_backlogged); });
 }
 
+bool has_current_metadata(const View& view, NodeId broker) {
+  for (std::size_t p = 0; p < view.history.partitions.size(); ++p) {
+    if (view.history.partitions[p].created && !caches_stored_leader(view, broker, partition_id(p))) return false;
+  }
+  return knows_live_brokers(view, broker);
+}
+
 bool is_node_healthy(const View& view, NodeId id) {
   if (view.config.is_broker(id)) return is_broker_healthy(view, id);
   return raft_disk_at(view, id) != nullptr ? follows_quorum(view, id) : is_client_healthy(view, id);
@@ -241,6 +248,11 @@ bool knows_live_brokers(const View& view, NodeId broker) {
   return true;
 }
 
+bool caches_stored_leader(const View& view, NodeId broker, PartitionId p) {
+  const auto& cached = broker_at(view, broker).memory.cached;
+  return index(p) >= cached.size() || cached[index(p)].leader_epoch >= history_of(view, p).stored.leader_epoch;
+}
+
 bool is_healthy_again(const View& view, OpenGap& gap) {
   switch (row_of(gap.what.gap).scope) {
     case GapScope::replica:
@@ -251,6 +263,9 @@ bool is_healthy_again(const View& view, OpenGap& gap) {
       return is_partition_healthy(view, gap);
     case GapScope::node:
       if (gap.what.gap == GapId::request_backlog) return !has_request_backlog(view, gap.what.broker);
+      if (gap.what.gap == GapId::late_metadata && is_alive(view, gap.what.broker) &&
+          !has_current_metadata(view, gap.what.broker))
+        return false;
       return is_node_healthy(view, gap.what.broker);
     case GapScope::cluster:
       return is_cluster_healthy(view);

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "model/invariants/gaps/gap_history.h"
+#include "model/invariants/gaps/recovery.h"
 #include "model/invariants/history/copy_history.h"
 #include "model/invariants/liveness.h"
 #include "model/invariants/view.h"
@@ -23,16 +24,23 @@ bool has_epoch_of_dead_candidate(const View& view, NodeId broker) {
   return is_known;
 }
 
-// The leader waits for ZooKeeper. Or a member of the ISR, or one that the leader has asked for, is down or has not been
-// told of its leader.
+// The leader waits for ZooKeeper. Or a member of the ISR, or one that the leader has asked for, is down. Or a broker
+// has missed the controller's last decision.
 bool needs_controller(const View& view, PartitionId p) {
   const PartitionHistory& past = history_of(view, p);
   const Partition* leader = past.stored.leader == kNoNode ? nullptr : leader_at(view, p, past.stored.leader);
-  if (leader != nullptr && leader->frozen) return true;
+  if (leader != nullptr && (leader->frozen || leader->partition_epoch != past.stored_epoch)) return true;
+  if (leader != nullptr && broker_at(view, past.stored.leader).memory.kraft &&
+      published_min_insync_replicas(view, p, past.stored.leader) != past.min_insync_replicas)
+    return true;
+  for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
+    if (is_alive(view, node_id(id)) && !caches_stored_leader(view, node_id(id), p)) return true;
+  }
   return has_any(past.hosts, [&](NodeId host) {
-    if (!past.stored.isr.contains(host) && (leader == nullptr || !in_maximal_isr(*leader, host))) return false;
     const Partition* replica = replica_at(view, p, host);
-    return !is_alive(view, host) || replica == nullptr || replica->leader_epoch != past.stored.leader_epoch;
+    if (replica != nullptr && replica->leader_epoch != past.stored.leader_epoch) return true;
+    const bool is_needed = past.stored.isr.contains(host) || (leader != nullptr && in_maximal_isr(*leader, host));
+    return is_needed && (!is_alive(view, host) || replica == nullptr);
   });
 }
 
@@ -67,12 +75,12 @@ bool withholds_latest_offset(const View& view, PartitionId p, NodeId id) {
 }
 
 // The controller's request to delete the replica is lost only with a session or with the controller.
-bool has_forgotten_leader(const View& view, PartitionId p) {
+bool has_forgotten_replica(const View& view, PartitionId p) {
   const PartitionHistory& past = history_of(view, p);
   return has_any(past.hosts, [&](NodeId host) {
-    const Partition* leader = past.assignment.replicas.contains(host) ? nullptr : leader_at(view, p, host);
-    return leader != nullptr && (view.history.brokers[static_cast<std::size_t>(host)].registrations > 1 ||
-                                 leader->controller_epoch < view.history.controller_epoch);
+    const Partition* replica = past.assignment.replicas.contains(host) ? nullptr : replica_at(view, p, host);
+    return replica != nullptr && (view.history.brokers[static_cast<std::size_t>(host)].registrations > 1 ||
+                                  replica->controller_epoch < view.history.controller_epoch);
   });
 }
 
@@ -105,10 +113,21 @@ bool has_batch_behind_younger(const View& view, NodeId producer) {
          has_any(std::get<Producer>(view.nodes[static_cast<std::size_t>(producer)]).memory.partitions, is_blocked);
 }
 
+bool is_buffer_held_by_offline_partition(const View& view, std::size_t producer) {
+  const Node& node = view.nodes[static_cast<std::size_t>(view.config.producer_id(producer))];
+  const auto can_be_written = [&](const ProducerBatch& batch) {
+    return view.history.writes.partitions[index(batch.partition)].able_since &&
+           is_alive(view, history_of(view, batch.partition).stored.leader);
+  };
+  return std::get<Producer>(node).memory.buffer_is_full && !all_open_batches(view, producer, can_be_written);
+}
+
 void open_standstills_of_cluster(History& history, const View& view) {
   for (std::size_t i = 0; i < view.config.producers.size(); ++i) {
     const NodeId producer = view.config.producer_id(i);
     if (has_batch_behind_younger(view, producer)) open_standstill(history, view, gap_of(GapId::expiry_order, producer));
+    if (is_buffer_held_by_offline_partition(view, i))
+      open_standstill(history, view, gap_of(GapId::shared_buffer, producer));
   }
   const bool has_majority = can_have_controller(view);
   const bool is_blocked = has_majority && view.config.is_kraft() && !can_elect_quorum_leader(view);
@@ -124,7 +143,7 @@ void open_standstills_of_cluster(History& history, const View& view) {
 }
 
 void open_standstills_of_partition(History& history, const View& view, PartitionId p) {
-  if (has_forgotten_leader(view, p)) open_standstill(history, view, gap_of(GapId::forgotten_leader, p));
+  if (has_forgotten_replica(view, p)) open_standstill(history, view, gap_of(GapId::forgotten_leader, p));
   const NodeId leader = current_leader(view, p);
   if (leader == kNoNode) return;
   if (is_held_back_from_outside(view, p, leader))
