@@ -206,6 +206,7 @@ std::optional<Campaign> campaign_of_random_clusters(const SearchArguments& argum
   campaign.subject += arguments.run.invariants_text;
   campaign.record.budget = arguments.runs;
   campaign.record.has_random_clusters = true;
+  campaign.record.generator = scenarios::kClusterGenerator;
   campaign.run = [all = *clusters, goal = campaign.goal](const auto& options, const auto& take) {
     const auto plan_of = [&](std::uint64_t number, sim::Defects defects) { return all.at(number, defects).plan; };
     sim::search(sim::ClusterSeries(plan_of), goal, options, take);

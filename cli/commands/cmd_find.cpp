@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include <utility>
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/campaign.h"
 #include "cli/commands/commands.h"
@@ -43,6 +44,8 @@ int find_command(const FindArguments& find) {
     if (!record) return kBadScenario;
     print_error(
         fmt::format("fencepost find: continuing after {} of {}\n", reports::counted(record->runs, "run"), path));
+    if (std::exchange(record->generator, campaign->record.generator) != campaign->record.generator)
+      print_error("fencepost find: those runs had another generator of random clusters; the rest uses this build's\n");
   }
   if (!continue_search(arguments, *campaign, *folder, path, *record)) return kUsage;
   record->shards_done = record->shards_seen;

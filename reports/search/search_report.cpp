@@ -255,6 +255,7 @@ std::string json_of_search(const sim::SearchRecord& record, const std::string& f
   json.member("budget", record.budget);
   json.member("exhaustive", record.is_exhaustive);
   json.member("random_clusters", record.has_random_clusters);
+  if (record.has_random_clusters) json.member("generator", record.generator);
   json.member("schedules", record.schedules);
   json.list("bounds", record.bounds);
   json.member("shards", record.shards);

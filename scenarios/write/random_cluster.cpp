@@ -13,82 +13,12 @@
 #include "model/rules/changes.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/release.h"
+#include "scenarios/write/random_settings.h"
 #include "scenarios/write/writer.h"
 #include "sim/kernel/dice.h"
 
 namespace scenarios {
 namespace {
-
-// A setting that gets one of its values, written as JSON, in `percent` of the draws.
-struct RandomSetting {
-  std::string_view key;
-  std::uint64_t percent = 0;
-  std::array<std::string_view, 3> values;  // unused places are empty
-  model::Modes modes = model::Modes::both;
-};
-constexpr auto kKraftOnly = model::Modes::kraft, kZooKeeperOnly = model::Modes::zookeeper;
-
-constexpr auto kShortTimeouts = std::to_array<RandomSetting>({
-    {"replica.lag.time.max.ms", 100, {"2000", "3000", "5000"}},
-    {"replica.socket.timeout.ms", 100, {"3000", "5000"}},
-    {"request.timeout.ms", 100, {"3000", "5000"}},
-    {"controller.socket.timeout.ms", 100, {"3000", "5000"}},
-    {"socket.connection.setup.timeout.ms", 50, {"2000"}},
-    {"zookeeper.session.timeout.ms", 100, {"2000", "3000", "4000"}, kZooKeeperOnly},
-    {"broker.session.timeout.ms", 100, {"3000", "3000", "5000"}, kKraftOnly},
-    {"broker.heartbeat.interval.ms", 100, {"1000"}, kKraftOnly},
-});
-constexpr auto kRandomBrokerSettings = std::to_array<RandomSetting>({
-    {"leader.imbalance.check.interval.seconds", 100, {"5", "10", "20"}},
-    {"auto.leader.rebalance.enable", 30, {"false"}},
-    {"controlled.shutdown.enable", 8, {"false"}},
-    {"controlled.shutdown.retry.backoff.ms", 50, {"500"}, kZooKeeperOnly},
-    {"num.replica.fetchers", 10, {"2"}},
-    {"replica.fetch.max.bytes", 30, {"1", "1", "220"}},
-    {"replica.fetch.response.max.bytes", 5, {"1"}},
-    {"replica.fetch.wait.max.ms", 50, {"1000"}},
-    {"replica.fetch.backoff.ms", 20, {"200"}},
-    {"replica.high.watermark.checkpoint.interval.ms", 20, {"1000", "20000"}},
-    {"metadata.max.idle.interval.ms", 90, {"0", "2000", "5000"}, kKraftOnly},
-    {"controller.quorum.append.linger.ms", 15, {"0", "200"}, kKraftOnly},
-    {"controller.quorum.fetch.timeout.ms", 15, {"1500", "4000"}, kKraftOnly},
-    {"initial.broker.registration.timeout.ms", 4, {"15000"}, kKraftOnly},
-});
-constexpr auto kFrequentSnapshots = std::to_array<RandomSetting>({
-    {"metadata.log.max.record.bytes.between.snapshots", 85, {"500", "2000"}, kKraftOnly},
-    {"metadata.log.max.snapshot.interval.ms", 25, {"5000"}, kKraftOnly},
-    {"metadata.max.retention.bytes", 100, {"1000", "5000"}, kKraftOnly},
-});
-constexpr auto kRandomProducerSettings = std::to_array<RandomSetting>({
-    {"request.timeout.ms", 100, {"2000", "4000"}},
-    {"delivery.timeout.ms", 100, {"6000", "15000", "15000"}},
-    {"linger.ms", 15, {"0", "300"}},
-    {"batch.size", 10, {"91"}},
-    {"metadata.max.age.ms", 20, {"3000"}},
-});
-constexpr auto kSmallBuffer = std::to_array<RandomSetting>({
-    {"batch.size", 100, {"161"}},
-    {"buffer.memory", 100, {"300"}},
-    {"max.block.ms", 70, {"2000"}},
-});
-constexpr auto kWithoutIdempotence = std::to_array<RandomSetting>({
-    {"enable.idempotence", 100, {"false"}},
-    {"retries", 40, {"0", "2"}},
-    {"max.in.flight.requests.per.connection", 30, {"1", "8"}},
-});
-constexpr auto kWithIdempotence = std::to_array<RandomSetting>({
-    {"enable.idempotence", 70, {"true"}},
-    {"retries", 100, {"3", "1000", "1000"}},  // the default of old producers is 0, which idempotence refuses
-    {"max.in.flight.requests.per.connection", 10, {"1"}},
-});
-constexpr auto kRandomConsumerSettings = std::to_array<RandomSetting>({
-    {"request.timeout.ms", 100, {"2000", "4000"}},
-    {"auto.offset.reset", 65, {R"("earliest")"}},
-    {"metadata.max.age.ms", 50, {"2000", "5000"}},
-    {"max.partition.fetch.bytes", 20, {"1"}},
-    {"fetch.min.bytes", 8, {"200"}},
-    {"fetch.max.wait.ms", 40, {"1000"}},
-});
 
 bool has_key(const model::Release& release, const std::string& key) {
   const model::Change* change = model::change_that_brought(key);
@@ -122,6 +52,12 @@ class ClusterDraw {
     add_topics();
     add_odd_start();
     add_clients();
+    if (chance(10)) add_flushes();
+    if (scenario_.find("pins") == nullptr) vary_clients();
+    if (chance(12)) add_rare_settings();
+    if (config().find("leader.replication.throttled.rate") != nullptr && scenario_.find("faults") == nullptr &&
+        chance(30))
+      put_json(scenario_, "faults", R"([{"at": "8s", "throttle": "400kB/s"}])");
     // The search decides when a run ends. Producers without a count write until then.
     put_json(scenario_, "until", R"("15s")");
     return json_of(scenario_);
@@ -158,8 +94,9 @@ class ClusterDraw {
   void draw_settings(std::span<const RandomSetting> settings, const std::string& prefix, const model::Release& release,
                      Value& into) {
     for (const RandomSetting& setting : settings) {
-      const bool applies =
-          model::applies_in(setting.modes, is_kraft_) && has_key(release, prefix + std::string(setting.key));
+      // Brokers and clients got the limits of connecting in the same release.
+      const std::string key = (setting.key.starts_with("socket.connection.") ? "" : prefix) + std::string(setting.key);
+      const bool applies = model::applies_in(setting.modes, is_kraft_) && has_key(release, key);
       if (!applies || !chance(setting.percent)) continue;
       const auto unused = static_cast<std::size_t>(std::ranges::count(setting.values, ""));
       put_json(into, setting.key, setting.values[dice_.below(setting.values.size() - unused)]);
@@ -364,7 +301,80 @@ class ClusterDraw {
     if (cluster().find("down") == nullptr && chance(8)) join_group();
   }
 
-  // Only the pins of a boot can put a consumer into a group, and pins must list every process that starts.
+  Value& topic_config() { return member_in(member_in(member_in(cluster(), "topics"), "t"), "config"); }
+  std::vector<Value>& clients() { return member_in(scenario_, "clients").items; }
+
+  // With these settings, the search also makes disks fail and hang.
+  void add_flushes() {
+    draw_settings(kBrokerFlushes, "", release_, config());
+    draw_settings(kTopicFlushes, "", release_, topic_config());
+    if (chance(30)) put_json(cluster(), "log_recovery", R"("2s")");
+  }
+
+  void draw_for_client(std::span<const RandomSetting> settings, Value& client) {
+    const bool is_java = client.find("library") == nullptr;
+    const model::Release release = is_java ? release_of(client) : model::release_of(known_versions().back()).value();
+    const std::string prefix = client.find("producer") != nullptr ? "producer." : "consumer.";
+    draw_settings(settings, prefix, release, member_in(client, "config"));
+  }
+
+  void vary_clients() {
+    const bool commits = chance(10);
+    const bool subscribes = commits && chance(70);
+    for (const std::string name : {"r3", "r4"}) {
+      const auto has_consumers = [&](std::ptrdiff_t count) {
+        return std::ranges::count_if(clients(), [](const Value& one) { return one.find("consumer") != nullptr; }) >=
+               count;
+      };
+      if (commits && !has_consumers(subscribes ? 2 : 1)) add_consumer(name);
+    }
+    const bool has_librdkafka = chance(commits ? 30 : 10);
+    for (Value& client : clients()) {
+      if (has_librdkafka && chance(75)) use_librdkafka(client);
+    }
+    if (commits) add_group(subscribes);
+  }
+
+  void use_librdkafka(Value& client) {
+    const bool reads_nearby = client.find("config")->find("client.rack") != nullptr;
+    erase_member(client, "version");
+    put_json(client, "library", R"("librdkafka")");
+    put_json(client, "config", "{}");
+    draw_for_client(kLibrdkafkaConnections, client);
+    if (client.find("consumer") != nullptr) {
+      if (reads_nearby) member_in(member_in(client, "config"), "client.rack") = *client.find("rack");
+      return draw_for_client(kRandomLibrdkafkaConsumer, client);
+    }
+    draw_for_client(kRandomLibrdkafkaProducer, client);
+    if (client.find("acks")->text == "all" && has_key(release_, "producer.enable.idempotence") && chance(50))
+      put_json(member_in(client, "config"), "enable.idempotence", "true");
+  }
+
+  void add_group(bool subscribes) {
+    add_topic("__consumer_offsets", 1);
+    if (subscribes) draw_settings(kRandomCoordinatorSettings, "", release_, config());
+    for (Value& client : clients()) {
+      if (client.find("consumer") == nullptr) continue;
+      erase_member(client, "seek");
+      draw_for_client(kRandomCommitSettings, client);
+      if (!subscribes) return;  // two such consumers would overwrite each other's commits
+      put_json(client, "subscribe", "true");
+      draw_for_client(kRandomMemberSettings, client);
+      const std::string key = "consumer.group.instance.id";
+      if (has_key(release_, key) && has_key(release_of(client), key) && chance(25))
+        member_in(member_in(client, "config"), "group.instance.id") = *client.find("consumer");
+    }
+  }
+
+  void add_rare_settings() {
+    draw_settings(kRareBrokerSettings, "", release_, config());
+    for (Value& client : clients()) {
+      draw_for_client(kRareClientSettings, client);
+      if (client.find("library") == nullptr) draw_for_client(kRareJavaSettings, client);
+    }
+  }
+
+  // Recordings put a consumer into a group with the pins of a boot. Pins must list every process that starts.
   void join_group() {
     erase_member(cluster(), "boot");
     erase_member(cluster(), "boots_first");

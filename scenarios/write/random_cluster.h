@@ -8,6 +8,9 @@
 
 namespace scenarios {
 
+// Raise this number when a seed gives another cluster, so that a resumed search can say so.
+inline constexpr std::int64_t kClusterGenerator = 2;
+
 struct ClusterLimits {
   model::Modes modes = model::Modes::both;
   std::string version;  // a known release that runs in `modes`; empty: any

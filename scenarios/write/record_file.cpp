@@ -97,6 +97,7 @@ Result<sim::SearchRecord> read_search_record(std::string_view file_name, std::st
     record.is_exhaustive = fields.flag("exhaustive");
     // Release 0.2.0 did not write these members.
     if (fields.has("random_clusters")) record.has_random_clusters = fields.flag("random_clusters");
+    if (fields.has("generator")) record.generator = fields.number("generator");
     if (fields.has("schedules")) record.schedules = fields.number("schedules");
     if (fields.has("bounds")) record.bounds = fields.texts("bounds");
     if (fields.has("unrelated_runs")) record.unrelated_runs = fields.number("unrelated_runs");

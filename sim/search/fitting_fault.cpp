@@ -152,6 +152,8 @@ class FaultDraw {
     const model::NodeId client = is_consumer ? config_.consumer_id(dice_.below(config_.consumers.size()))
                                              : config_.producer_id(dice_.below(config_.producers.size()));
     if (chance(50)) return cut_from(client, {one_of(replicas())});
+    if (is_consumer && config_.consumer(client).subscribes && chance(30))
+      return lasting(on_nodes(FaultKind::stop, {client}));
     return lasting(on_nodes(is_consumer && chance(50) ? FaultKind::crash : FaultKind::pause, {client}));
   }
 

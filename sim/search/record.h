@@ -43,6 +43,7 @@ struct SearchRecord {
   std::vector<std::int64_t> shards_seen, shards_done;  // ascending
   bool is_exhaustive = false;                          // once all shards are done, everything was tried
   bool has_random_clusters = false;                    // the search had no scenario (cluster_search.h)
+  std::int64_t generator = 1;                          // of the latest random clusters, see kClusterGenerator
   std::int64_t schedules = 0;                          // --exhaustive: how many schedules there are; otherwise 0
   std::vector<std::string> bounds;                     // --exhaustive: sentences that say what these schedules cover
   std::int64_t unrelated_runs = 0;                     // as Block::unrelated
