@@ -277,7 +277,8 @@ bool on_stop_replica(const Context& context, Broker& broker, const ConnectionId&
   if (error == ErrorCode::none) {
     for (const StopReplicaPartition& item : request.partitions) {
       Partition& partition = broker.partition(item.partition);
-      if (item.leader_epoch >= 0 && item.leader_epoch < partition.leader_epoch) {
+      if (context.rules.stop_replica_checks_epoch && item.leader_epoch >= 0 &&
+          item.leader_epoch < partition.leader_epoch) {
         context.tell(RequestFenced{via.client, ErrorCode::fenced_leader_epoch, true, item.partition, item.leader_epoch,
                                    partition.leader_epoch});
         continue;

@@ -97,6 +97,8 @@ constexpr std::array kControlDefects{
            "A reassignment deletes replicas and does not take them out of the ISR.",
            [](Rules& rules) { rules.removed_replicas_leave_isr_first = false; }},
     // Any state with a smaller leader epoch has a smaller partition epoch as well: both comparisons go.
+    Defect{"obeys-old-stop-replica", Modes::zookeeper, "A broker obeys a StopReplica request of an older leader epoch.",
+           [](Rules& rules) { rules.stop_replica_checks_epoch = false; }},
     Defect{"takes-older-leader-epoch", Modes::both, "A broker acts on a LeaderAndIsr with a stale leader epoch.",
            [](Rules& rules) {
              rules.is_new_leader_epoch = [](LeaderEpoch requested, LeaderEpoch local) { return requested != local; };

@@ -140,6 +140,7 @@ struct Rules {
   // Must a broker act on this LeaderAndIsr? (ReplicaManager.becomeLeaderOrFollower)
   bool (*is_new_leader_epoch)(LeaderEpoch requested, LeaderEpoch local);
   bool skips_older_partition_epoch = true;       // KAFKA-13790: LeaderAndIsr with a smaller partition epoch than ours
+  bool stop_replica_checks_epoch = true;         // if the request has a leader epoch (KIP-570)
   bool deleted_replica_answers_requests = true;  // KAFKA-9198; false: waiting requests time out
   bool follower_fetches_from_new_leader = true;
   bool brokers_run_for_vacancy = true;  // when /controller is deleted
