@@ -61,6 +61,11 @@ void resume_from(Reader& reader, const OffsetFetchResponse& answer) {
     partition.position = partition.committing = partition.committed = committed->offset;
     partition.position_epoch = committed->leader_epoch;
     partition.state = PositionState::fetching;
+    // Metadata.updateLastSeenEpochIfNewer: a leader of an older epoch must not validate this position.
+    if (partition.leader_epoch == kNoEpoch || committed->leader_epoch <= partition.leader_epoch) continue;
+    partition.leader_epoch = committed->leader_epoch;
+    partition.leader = kNoNode;
+    reader.memory.metadata_needed = true;
   }
 }
 

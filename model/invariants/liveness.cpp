@@ -124,7 +124,14 @@ Duration failover_time(const ClusterConfig& config) {
     return quorum.broker_session_timeout * 5 / 4 + quorum.controller_quorum_fetch_timeout * 2 +
            quorum.controller_quorum_election_timeout * 4 + longest_request(config) + seconds(8);
   }
-  return longest(config, &BrokerSettings::zookeeper_session_timeout) + config.zookeeper_tick * 2 +
+  // A controlled shutdown that fails is still part of its fault. The margin below covers Kafka's default retries.
+  const auto retry_time = [](const BrokerSettings& broker) {
+    return broker.controlled_shutdown_retry_backoff * broker.controlled_shutdown_max_retries;
+  };
+  Duration longer_shutdown;
+  for (const BrokerSettings& broker : config.brokers)
+    longer_shutdown = std::max(longer_shutdown, retry_time(broker) - retry_time(BrokerSettings{}));
+  return longer_shutdown + longest(config, &BrokerSettings::zookeeper_session_timeout) + config.zookeeper_tick * 2 +
          longest_request(config) + seconds(10);
 }
 

@@ -93,7 +93,8 @@ void make_snapshot_if_due(const Context& context, Raft raft, const MetadataImage
       since * settings.metadata_record_bytes >= settings.metadata_log_max_record_bytes_between_snapshots;
   const bool is_time = interval > Duration{} &&
                        context.clock.has_elapsed(raft.memory.snapshot_interval_began, interval - microseconds(1));
-  if (!is_enough && !is_time) return;
+  // A new leader knows no high watermark yet.
+  if ((!is_enough && !is_time) || image.offset > raft.memory.high_watermark) return;
   raft.memory.snapshot_interval_began = context.clock.now();
   make_snapshot(context, raft, image);
 }

@@ -59,6 +59,10 @@ void accept_losses(History& history, const View& view, PartitionId p, std::vecto
   commit(past, view, p, leader, high_watermark);
   write_off(past, view, p, leader);
   if (history.readers.shown.empty()) return;
+  // A coordinator that has lost generations uses their numbers again.
+  std::erase_if(history.readers.owners, [&](const auto& generation) {
+    return view.config.consumer(generation.second.begin()->second).offsets_partition() == p;
+  });
   history.readers.shown[index(p)].clear();
   history.readers.shown_end[index(p)] = std::min(history.readers.shown_end[index(p)], high_watermark);
 }
