@@ -32,6 +32,7 @@ struct LibraryRules {
   bool has_ack_timeout = false;             // the broker gets another timeout than the one that the client enforces
   bool send_blocks = true;                  // false: it queues without metadata, and a full queue refuses at once
   bool expiry_closes_connection = false;    // rd_kafka_broker_timeout_scan
+  bool expires_single_records = false;      // that it has not sent yet (rd_kafka_msgq_age_scan)
   bool leader_change_costs_retry = true;    // rd_kafka_handle_Produce_error
   bool retries_keep_order = false;          // even without idempotence
   bool sequence_gap_is_fatal = false;       // rd_kafka_handle_idempotent_Produce_error
@@ -71,6 +72,7 @@ inline constexpr std::array kLibraryRules{
         .has_ack_timeout = true,
         .send_blocks = false,
         .expiry_closes_connection = true,
+        .expires_single_records = true,
         .leader_change_costs_retry = false,
         .retries_keep_order = true,
         .sequence_gap_is_fatal = true,

@@ -42,6 +42,11 @@ struct Age {
 };
 Age longest_age(const Client& client, const ProducerBatch& batch) {
   const ProducerConfig& config = client.config;
+  // The rest of a batch that has partly expired waits for the next scan.
+  const Duration scan = client.library().timeout_scan;
+  if (client.library().expires_single_records && batch.attempts == 0 && batch.queued != batch.created &&
+      batch.queued.us + scan.us > batch.created.us + config.delivery_timeout.us)
+    return {batch.queued, scan};
   // It expires as soon as delivery.timeout.ms have passed, not after that.
   if (client.context.rules.batches_have_delivery_timeout) {
     return {batch.created, config.delivery_timeout - microseconds(1)};
@@ -103,12 +108,36 @@ void look_for_overdue(Client& client) {
   });
 }
 
+// Expires the records of an unsent batch that are too old. Returns false, and does nothing, if all of them are.
+bool expire_oldest_records(Client& client, ProducerBatch& batch) {
+  const auto value_at = [&](std::int32_t i) {
+    return client.numbers.value_at(number_of(client, batch.partition), first_index(batch) + i);
+  };
+  const Instant now = client.context.clock.now();
+  const auto created = [&](std::int32_t i) {
+    const Duration later = client.config.due_after(value_at(i)) - client.config.due_after(batch.first_value);
+    return Instant{std::min(now.us, batch.created.us + later.us)};
+  };
+  ProducerBatch old = batch;
+  old.count = 1;
+  while (old.count < batch.count && created(old.count).us + client.config.delivery_timeout.us <= now.us) ++old.count;
+  if (old.count == batch.count) return false;
+  batch.created = created(old.count);
+  batch.first_value = value_at(old.count);
+  batch.elsewhere = {batch.first_value - end_index(old)};
+  batch.count -= old.count;
+  batch.queued = now;
+  expire(client, old, false);
+  return true;
+}
+
 // The batches of a partition expire in order. The first that is not too old protects those behind it.
 bool expire_waiting(Client& client, PartitionId partition) {
   auto& queue = state_of(client, partition).accumulated;
   bool any = false;
   while (!queue.empty() && is_too_old(client, queue.front())) {
-    expire(client, queue.take(queue.begin()), false);
+    const bool splits = client.library().expires_single_records && queue.front().attempts == 0;
+    if (!splits || !expire_oldest_records(client, queue.front())) expire(client, queue.take(queue.begin()), false);
     any = true;
   }
   return any;

@@ -138,6 +138,7 @@ std::string reason_sentence(const model::ClusterConfig& config, const sim::Episo
     case sim::ReasonKind::limit_expired:
       if (reason.setting.starts_with("queue."))
         return fmt::format("{} found the producer's queue full ({}).", failed, setting);
+      if (reason.setting == "message.timeout.ms") return fmt::format("{} timed out at the limit {}.", failed, setting);
       return fmt::format("{} failed with {}{}.", failed, model::name_of(reason.error),
                          reason.setting.empty() ? "" : " at the limit " + setting);
     case sim::ReasonKind::preferred_election:

@@ -42,6 +42,15 @@ def test_limits():
         same(round(named(facts, "records_failed")[0]["t_us"] / SECOND - 0.3), second)
 
 
+def test_records_expire_singly():
+    """Each record fails within a second after its own timeout, also in a batch with older records"""
+    scenario = with_client(producer="p1", partition=0, rate=10, start="0s", config={"message.timeout.ms": 5000})
+    _, facts = run_traced(PLACE, scenario | {"faults": [{"at": "3050ms", "crash": "brokers"}], "until": "30s"})
+    failed = named(facts, "records_failed")
+    ages = [one["t_us"] / SECOND - (one["first_value"] + i) / 10 for one in failed for i in range(one["count"])]
+    same((len(ages) > 200, round(min(ages)), round(max(ages))), (True, 5, 6))
+
+
 def test_fatal_error():
     """An idempotent producer gives up for good when the leader has lost some of its records"""
     scenario = with_client(producer="p1", partition=0, config={"enable.idempotence": True})
