@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
-
 #include <map>
 #include <utility>
+
 #include "cli/commands/campaign.h"
 #include "cli/load.h"
 #include "cli/output.h"
