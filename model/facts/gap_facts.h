@@ -84,6 +84,7 @@ enum class GapId : std::uint8_t {
   old_snapshot,
   stale_isr_version,
   shared_buffer,
+  unused_leader,
   count,
 };
 // "gap-skipped-epoch", or "none".

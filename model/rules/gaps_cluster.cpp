@@ -184,6 +184,19 @@ Gap shared_buffer_gap() {
           .nearby_defect = "leader-refuses-writes"};
 }
 
+Gap unused_leader_gap() {
+  return {
+      .id = GapId::unused_leader,
+      .name = "gap-unused-leader",
+      .kind = GapKind::by_design,
+      .what = "A producer has not used a broker since its machine died, and now makes its first attempt to reach it.",
+      .harm = "Records wait for that attempt to time out, however long ago the broker was replaced.",
+      .evidence = "NetworkClient renews its metadata only after a failure, or after metadata.max.age.ms",
+      .scope = GapScope::node,
+      .damages = {Property::write_path},
+      .nearby_defect = "leader-refuses-writes"};
+}
+
 Gap no_rebootstrap_gap() {
   return {
       .id = GapId::no_rebootstrap,
@@ -339,13 +352,28 @@ Gap expiry_order_gap() {
 }  // namespace
 
 std::vector<Gap> cluster_gaps() {
-  return {dead_candidate_gap(),           leader_not_asked_gap(),        late_registration_gap(),
-          restart_keeps_leadership_gap(), unfenced_while_stopping_gap(), unseen_restart_gap(),
-          early_control_request_gap(),    late_metadata_gap(),           voter_disk_gap(),
-          no_rebootstrap_gap(),           no_delivery_timeout_gap(),     no_controller_gap(),
-          removed_leader_gap(),           vacancy_missed_gap(),          rebalance_waits_gap(),
-          no_connect_timeout_gap(),       fetch_outlasts_timeout_gap(),  expiry_order_gap(),
-          request_backlog_gap(),          restarted_loser_gap(),         shared_buffer_gap()};
+  return {dead_candidate_gap(),
+          leader_not_asked_gap(),
+          late_registration_gap(),
+          restart_keeps_leadership_gap(),
+          unfenced_while_stopping_gap(),
+          unseen_restart_gap(),
+          early_control_request_gap(),
+          late_metadata_gap(),
+          voter_disk_gap(),
+          no_rebootstrap_gap(),
+          no_delivery_timeout_gap(),
+          no_controller_gap(),
+          removed_leader_gap(),
+          vacancy_missed_gap(),
+          rebalance_waits_gap(),
+          no_connect_timeout_gap(),
+          fetch_outlasts_timeout_gap(),
+          expiry_order_gap(),
+          request_backlog_gap(),
+          restarted_loser_gap(),
+          shared_buffer_gap(),
+          unused_leader_gap()};
 }
 
 }  // namespace model

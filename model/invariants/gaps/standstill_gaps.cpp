@@ -75,13 +75,23 @@ bool withholds_latest_offset(const View& view, PartitionId p, NodeId id) {
 }
 
 // The controller's request to delete the replica is lost only with a session or with the controller.
-bool has_forgotten_replica(const View& view, PartitionId p) {
-  const PartitionHistory& past = history_of(view, p);
-  return has_any(past.hosts, [&](NodeId host) {
-    const Partition* replica = past.assignment.replicas.contains(host) ? nullptr : replica_at(view, p, host);
-    return replica != nullptr && (view.history.brokers[static_cast<std::size_t>(host)].registrations > 1 ||
-                                  replica->controller_epoch < view.history.controller_epoch);
-  });
+bool is_forgotten(const View& view, PartitionId p, NodeId host) {
+  const Partition* replica =
+      history_of(view, p).assignment.replicas.contains(host) ? nullptr : replica_at(view, p, host);
+  return replica != nullptr && (view.history.brokers[static_cast<std::size_t>(host)].registrations > 1 ||
+                                replica->controller_epoch < view.history.controller_epoch);
+}
+
+// The writes to a forgotten leader also delay the other partitions on their connection.
+void open_forgotten_replicas(History& history, const View& view, PartitionId p) {
+  for (const NodeId host : history_of(view, p).hosts) {
+    if (!is_forgotten(view, p, host)) continue;
+    open_standstill(history, view, gap_of(GapId::forgotten_leader, p));
+    for (std::size_t i = 0; leader_at(view, p, host) != nullptr && i < history.partitions.size(); ++i) {
+      if (history.partitions[i].stored.leader == host)
+        open_standstill(history, view, gap_of(GapId::forgotten_leader, partition_id(i)));
+    }
+  }
 }
 
 // A broker answers the requests of a connection in order, so a stuck partition delays the leader's other partitions.
@@ -122,10 +132,23 @@ bool is_buffer_held_by_offline_partition(const View& view, std::size_t producer)
   return std::get<Producer>(node).memory.buffer_is_full && !all_open_batches(view, producer, can_be_written);
 }
 
+bool first_tries_dead_broker(const View& view, NodeId producer) {
+  const Clock clock(view.history.writes.moment.now);
+  return has_any(
+      std::get<Producer>(view.nodes[static_cast<std::size_t>(producer)]).memory.links, [&](const ProducerLink& link) {
+        const bool is_trying =
+            link.in_flight.empty()
+                ? link.state == LinkState::connecting
+                : !clock.has_elapsed(link.in_flight.front().sent, view.config.producer(producer).request_timeout);
+        return is_trying && link.failures == 0 && broker_at(view, link.broker).memory.phase == BrokerPhase::down;
+      });
+}
+
 void open_standstills_of_cluster(History& history, const View& view) {
   for (std::size_t i = 0; i < view.config.producers.size(); ++i) {
     const NodeId producer = view.config.producer_id(i);
     if (has_batch_behind_younger(view, producer)) open_standstill(history, view, gap_of(GapId::expiry_order, producer));
+    if (first_tries_dead_broker(view, producer)) open_standstill(history, view, gap_of(GapId::unused_leader, producer));
     if (is_buffer_held_by_offline_partition(view, i))
       open_standstill(history, view, gap_of(GapId::shared_buffer, producer));
   }
@@ -143,7 +166,7 @@ void open_standstills_of_cluster(History& history, const View& view) {
 }
 
 void open_standstills_of_partition(History& history, const View& view, PartitionId p) {
-  if (has_forgotten_replica(view, p)) open_standstill(history, view, gap_of(GapId::forgotten_leader, p));
+  open_forgotten_replicas(history, view, p);
   const NodeId leader = current_leader(view, p);
   if (leader == kNoNode) return;
   if (is_held_back_from_outside(view, p, leader))
