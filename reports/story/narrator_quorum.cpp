@@ -219,6 +219,7 @@ void Narrator::operator()(const model::MetadataSnapshot& f) {
 }
 
 void Narrator::operator()(const model::MetadataLogLost& f) {
+  if (f.from == f.to) return;  // the disk had only an epoch
   const std::string what = counted(f.from - f.to, "record") + " of the metadata log";
   const bool is_wiped = was_wiped(now_->node, now_->at);
   const std::string with = is_wiped ? " with its disk" : " that had not been written to its disk";

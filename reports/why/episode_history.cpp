@@ -213,7 +213,7 @@ class EpisodeHistory {
   void follow_metadata() {
     for (const sim::RecordedFact& told : outcome_.facts) {
       const auto* lost = std::get_if<model::MetadataLogLost>(&told.fact);
-      if (lost == nullptr || told.at > episode_.from) continue;
+      if (lost == nullptr || lost->from == lost->to || told.at > episode_.from) continue;
       steps.emplace(told.at, fmt::format("The disk of {} loses {} of the metadata log.", name(told.node),
                                          counted(lost->from - lost->to, "record")));
     }

@@ -49,8 +49,6 @@ bool read_sequel(const Value& entry, const Value& sequel, const Names& names, si
   row.form = sim::Expectation::Form::followed_by;
   row.sequel = *pattern;
   row.within = read_duration(*within, R"("within")", {{0}, kUntilMax}, problems).value_or(model::Duration{});
-  if (const Value* calm = entry.find("while_calm"))
-    row.needs_calm = read_boolean(*calm, R"("while_calm")", problems).value_or(false);
   row.text = text_of(row.sequel) + " within " + text_of(row.within) + (row.needs_calm ? " of calm" : "") + " after " +
              text_of(row.pattern);
   return true;
@@ -59,11 +57,14 @@ bool read_sequel(const Value& entry, const Value& sequel, const Names& names, si
 bool read_relation(const Value& entry, const Member& relation, const Names& names, sim::Expectation& row,
                    Problems& problems) {
   const bool has_sequel = relation.key == "followed_by", is_same = relation.key == "same";
+  if (const Value* calm = entry.find("while_calm"))
+    row.needs_calm = read_boolean(*calm, R"("while_calm")", problems).value_or(false);
   if (has_sequel && !read_sequel(entry, relation.value, names, row, problems)) return false;
   if (!has_sequel) {
     row.form = is_same ? sim::Expectation::Form::same : sim::Expectation::Form::never_decreases;
     row.field = read_field_name(relation.value, row.pattern.fact, !is_same, problems);
-    row.text = (is_same ? "the same " : "no decrease of ") + row.field + " in " + text_of(row.pattern);
+    row.text = (is_same ? "the same " : "no decrease of ") + row.field + " in " + text_of(row.pattern) +
+               (row.needs_calm ? " while calm" : "");
   }
   const Value* per = entry.find("per");
   if (per == nullptr) return true;
@@ -110,8 +111,8 @@ bool read_lasting_state(const Value& entry, const Member& state, const Names& na
 bool read_rule_of_facts(const Value& entry, const Member& fact, const Member* relation, const Names& names,
                         sim::Expectation& row, Problems& problems) {
   std::vector<std::string_view> keys{"name", "after"};
-  if (relation != nullptr) keys.insert(keys.end(), {relation->key, "per", "once_per", "restart_at"});
-  if (relation != nullptr && relation->key == "followed_by") keys.insert(keys.end(), {"within", "while_calm"});
+  if (relation != nullptr) keys.insert(keys.end(), {relation->key, "per", "once_per", "restart_at", "while_calm"});
+  if (relation != nullptr && relation->key == "followed_by") keys.emplace_back("within");
   const auto pattern = read_pattern(entry, fact, keys, names, problems);
   if (!pattern) return false;
   row.form = sim::Expectation::Form::never;

@@ -114,11 +114,15 @@ namespace {
 struct Ends {
   std::vector<model::Offset> partitions;
   model::Offset metadata = 0;
+  model::LeaderEpoch quorum_epoch = 0;
 };
 
 Ends ends_of(const model::Node& node) {
   Ends ends;
-  if (const model::RaftDisk* raft = raft_disk_of(node)) ends.metadata = raft->log.end();
+  if (const model::RaftDisk* raft = raft_disk_of(node)) {
+    ends.metadata = raft->log.end();
+    ends.quorum_epoch = raft->election.epoch;
+  }
   const auto* broker = std::get_if<model::Broker>(&node);
   if (broker == nullptr) return ends;
   for (const model::PartitionDisk& disk : broker->disk.partitions) ends.partitions.push_back(disk.log.end());
@@ -136,12 +140,13 @@ std::int64_t tell_lost(Engine& engine, model::NodeId node, const Ends& before) {
     engine.writeback.on_shorter(node, partition, to);
     engine.tell(node, model::LogLost{partition, from, to});
   }
-  if (after.metadata < before.metadata) {
+  const bool loses_epoch = after.quorum_epoch < before.quorum_epoch;
+  if (after.metadata < before.metadata || loses_epoch) {
     records += before.metadata - after.metadata;
     engine.writeback.on_shorter_metadata(node, after.metadata);
     engine.tell(node, model::MetadataLogLost{before.metadata, after.metadata});
   }
-  if (records > 0 && engine.observer != nullptr) engine.observer->on_step_over(engine.now());
+  if ((records > 0 || loses_epoch) && engine.observer != nullptr) engine.observer->on_step_over(engine.now());
   return records;
 }
 

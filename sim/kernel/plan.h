@@ -149,7 +149,7 @@ struct Expectation {
   std::string why_vacuous{};
   std::optional<FactPattern> restart{};  // a relation forgets the earlier facts of that group
   std::vector<std::string> once_per{};   // a fact counts only if no earlier match has had its values in these fields
-  bool needs_calm = false;               // the deadline runs only while the cluster is calm (expect.h)
+  bool needs_calm = false;               // the rule applies only while the cluster is calm (expect.h)
 
   bool is_relation() const { return form >= Form::same; }
   bool is_invariant() const { return !name.empty(); }

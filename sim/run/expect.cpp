@@ -78,7 +78,8 @@ void Expectations::on_step_over(Time at, const World& world, bool is_calm) {
   for (std::size_t i = 0; i < results_.size(); ++i) {
     const Expectation& row = plan_.expectations[i];
     if (results_[i].decided || at < row.from) continue;
-    if (row.needs_calm && calm_since_ && !is_calm) look_for_overdue(i, at);
+    if (row.needs_calm && row.form == Expectation::Form::followed_by && calm_since_ && !is_calm)
+      look_for_overdue(i, at);
     if (!is_lasting_state(row)) continue;
     results_[i].is_exercised = true;
     judge_state(i, at, false, world);
@@ -115,7 +116,7 @@ void Expectations::judge_relation(std::size_t i, Time at, model::NodeId teller, 
   }
   const bool is_sequel = waits && matches(row.sequel, config, teller, fact),
              is_match = matches(row.pattern, config, teller, fact);
-  if (!is_sequel && !is_match) return;
+  if ((!is_sequel && !is_match) || (row.needs_calm && !waits && !calm_since_)) return;
   const auto values_of = [&](const std::vector<std::string>& fields) {
     std::string values;
     for (const std::string& field : fields) values += field_text(field, config, teller, fact) + "\n";

@@ -22,7 +22,8 @@ class Expectations {
   void on_fact(Time at, model::NodeId teller, const model::Fact& fact);
   // Whether an invariant of the user's needs on_step_over().
   bool watches_steps() const { return watches_steps_; }
-  // The cluster is calm while no fault lasts, every server runs, and no gap of a Kafka bug is open.
+  // The cluster is calm while no fault lasts, every server runs, the voters can elect a leader, and no gap of a Kafka
+  // bug or of lost records is open.
   void on_step_over(Time at, const World& world, bool is_calm);
   // Runs the world to its end and looks at states on the way: at single times, and after every event while the
   // window of some expectation is open.

@@ -1,6 +1,8 @@
 #include "sim/run/quiet.h"
 
 #include <algorithm>
+
+#include "model/invariants/liveness.h"
 #include "model/rules/gaps.h"
 
 namespace sim {
@@ -56,9 +58,11 @@ bool is_calm(const World& world, const model::View& view) {
   for (std::size_t i = view.config.is_kraft() ? 1 : 0; i < view.config.first_consumer(); ++i) {
     if (!view.config.is_producer(model::node_id(i)) && !world.is_running(model::node_id(i))) return false;
   }
+  if (view.config.is_kraft() && !model::can_elect_quorum_leader(view)) return false;
   return std::ranges::none_of(view.history.gaps.open, [&](std::uint32_t number) {
     const model::OpenGap& gap = view.history.gaps.all[number];
-    return !gap.until && model::row_of(gap.what.gap).kind == model::GapKind::kafka_bug;
+    const model::Gap& row = model::row_of(gap.what.gap);
+    return !gap.until && (row.kind == model::GapKind::kafka_bug || row.reason != model::LossReason::none);
   });
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The four invariants of the guide, in every command that takes them. `own_invariants_test.py PROGRAM`; speaks TAP."""
+"""The invariants of the guide, in every command that takes them. `own_invariants_test.py PROGRAM`; speaks TAP."""
 
 import json
 import re
@@ -45,6 +45,14 @@ def test_run():
     same(broken_in(scenario([1], crash("10s")), *rules), ["two-copies"])
     same(broken_in(scenario([1], crash("20s")), *rules), ["led-again", "two-copies"])
     same(broken_in(scenario([1], crash("200s")), *rules), ["led-again", "two-copies"])
+
+
+def test_rules_hold():
+    """The examples of the guide and eight typical rules hold in random clusters, and each of them is exercised"""
+    for rules in (re.search(r"```jsonc\n(.*?)```", GUIDE, re.S)[1], source("tests/random/own-invariants.jsonc")):
+        ended = PLACE.run("find", "--runs", "600", "--invariants", PLACE.write("all.json", rules), "--format", "json")
+        counts = {row["name"]: row["exercised"] for row in json.loads(ended.out)["checked"]["invariants"]}
+        same((ended.returncode, [rule["name"] for rule in json.loads(rules) if not counts[rule["name"]]]), (14, []))
 
 
 def test_groups():
