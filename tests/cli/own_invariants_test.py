@@ -93,7 +93,7 @@ def test_state():
     """A search checks a named state after every step"""
     rule = {"name": "stays", "leader(t-0)": "b1", "always": True}
     same(broken_in(scenario([1, 2], expect=[rule])), [])
-    has(PLACE.run("find", "ours.json", "--breaks", "stays", "--out", "state").out, "stays is broken: b2 at")
+    has(PLACE.run("find", "ours.json", "--breaks", "stays", "--out", "state").out, "stays is broken: none at")
 
 
 def test_find():

@@ -106,10 +106,10 @@ def test_other_goals():
 
 
 def test_workers_and_shards():
-    """One worker, three workers and three merged shards find the same; one defect is one finding"""
+    """One worker, three workers and three merged shards find the same; a defect has one finding for each severity"""
     search = ["find", cluster([2, 3]), *DEFECT, "--all", "--runs", "750", "--out", "shards"]
     code, whole = printed(*search, "--jobs", "1")
-    same((code, len(whole["findings"]), whole["findings"][0]["times"] > 1), (10, 1, True))
+    same((code, len(whole["findings"]), whole["findings"][0]["times"] > 1), (10, 2, True))
     same(PLACE.run("run", whole["findings"][0]["scenario"]).returncode, 10)
     same(printed(*search, "--jobs", "3")[1], whole)
     for shard in ("3/3", "1/3"):

@@ -109,6 +109,7 @@ Scenarios scenarios_of(const model::Defect& defect) {
       defect.name == "commit-answered-at-append")
     return {"durability"};
   if (defect.name == "commit-not-fenced" || defect.name == "sync-keeps-old-assignment") return {"groups"};
+  if (defect.name == "truncation-keeps-voters") return {"removed-voter"};
   Scenarios names;
   const auto add = [&](const auto& some) { names.insert(names.end(), std::begin(some), std::end(some)); };
   if (model::applies_in(defect.modes, false)) add(kZooKeeperMode);
