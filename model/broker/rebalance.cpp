@@ -125,8 +125,8 @@ struct Coordination {
   void complete_join() const {
     remove(RemovalReason::rebalance_timeout,
            [](const CoordinatedMember& member) { return !member.join && member.metadata.group_instance_id.empty(); });
-    std::ranges::stable_partition(group.members,
-                                  [](const CoordinatedMember& member) { return member.join.has_value(); });
+    std::stable_partition(group.members.begin(), group.members.end(),
+                          [](const CoordinatedMember& member) { return member.join.has_value(); });
     if (!group.members.empty()) {
       wait(rebalance_timeout());
       if (!group.members.front().join) return;

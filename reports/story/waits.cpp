@@ -8,6 +8,7 @@
 
 #include "model/invariants/invariant.h"
 #include "reports/story/wording.h"
+#include "reports/text/escape.h"
 #include "reports/text/words.h"
 
 namespace reports {

@@ -4,6 +4,7 @@
 
 #include "model/base/lower_case.h"
 #include "model/base/small_vec.h"
+#include "scenarios/json/text_parts.h"
 
 namespace scenarios {
 
