@@ -284,7 +284,10 @@ class Shrinker {
                             "boots_first", "config", "zookeeper_tick_ms", "down", "ephemeral"}) {
       reset(cluster, key);
     }
-    for (std::size_t t = 0; t < best_.plan.config.topics.size(); ++t) {
+    // The plan can have __consumer_offsets although the scenario does not declare that topic.
+    const Value* topics = cluster(best_.scenario).find("topics");
+    const std::size_t declared = topics == nullptr ? 0 : topics->members.size();
+    for (std::size_t t = 0; t < declared; ++t) {
       for (const char* key : {"config", "isr"}) {
         reset([&](Value& scenario) -> Value& { return member_in(cluster(scenario), "topics").members[t].value; }, key);
       }
