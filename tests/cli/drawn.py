@@ -53,7 +53,8 @@ def members(seed: int, reader: Json) -> list[Json]:
     is_static, props = draw.random() < 0.25, {**reader["props"], "group.id": "g"}
     props |= draw.choice([{}, {}, {"session.timeout.ms": 10000}, {"enable.auto.commit": False}])
     return [
-        reader | {"consumer": name, "subscribe": True, "props": props | ({"group.instance.id": name} if is_static else {})}
+        reader
+        | {"consumer": name, "subscribe": True, "props": props | ({"group.instance.id": name} if is_static else {})}
         for name in ["r", "r2", "r3"][: draw.choice([1, 2, 2, 3])]
     ]
 

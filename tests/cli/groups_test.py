@@ -97,7 +97,9 @@ def test_static_member():
 def test_rebalance_timeout():
     """A rebalance waits for at most max.poll.interval.ms"""
     _, facts = run_traced(PLACE, library("member-crashes"), "--set", "max.poll.interval.ms=10000")
-    same([(one["reason"], one["t_us"] // SECOND) for one in named(facts, "member_removed")], [("rebalance_timeout", 26)])
+    same(
+        [(one["reason"], one["t_us"] // SECOND) for one in named(facts, "member_removed")], [("rebalance_timeout", 26)]
+    )
 
 
 def test_no_group():

@@ -62,7 +62,10 @@ def test_fatal_error():
 
 def test_oversized_records():
     """The producer or the broker refuses a large record, and the result names the limit"""
-    for name, key, usual in (("java", "max.request.size", 1 << 20), ("librdkafka", "producer.message.max.bytes", 10**6)):
+    for name, key, usual in (
+        ("java", "max.request.size", 1 << 20),
+        ("librdkafka", "producer.message.max.bytes", 10**6),
+    ):
         scenario = with_client(producer="p1", library=name, rate="2/s", count=4)
         scenario["cluster"]["topics"]["t"]["record_size"] = "2MB"
         file, options = PLACE.write("large.json", json.dumps(scenario)), []
@@ -85,7 +88,10 @@ def test_recovery_strategy():
     """metadata.recovery.strategy decides whether a client finds the cluster again"""
     file = str(ROOT / "scenarios" / "history" / "kip-899.json")
     for version, strategy, verdict in (("4.0", "none", "FAIL"), ("3.9", "rebootstrap", "PASS")):
-        has(PLACE.run("run", file, "--kafka-version", version, "--set", f"metadata.recovery.strategy={strategy}").out, verdict)
+        has(
+            PLACE.run("run", file, "--kafka-version", version, "--set", f"metadata.recovery.strategy={strategy}").out,
+            verdict,
+        )
 
 
 def test_answer():

@@ -14,6 +14,7 @@ import sys
 import tempfile
 import threading
 import time
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import real_kafka
@@ -27,12 +28,12 @@ KAFKA = importlib.import_module("confluent_kafka")
 class Link:
     """Forwards connections to a port while `is_up`."""
 
-    def __init__(self, target):
+    def __init__(self, target: int) -> None:
         self.server = socket.create_server(("127.0.0.1", 0))
         self.target, self.is_up, self.delay = target, True, 0.0
         threading.Thread(target=self.accept, daemon=True).start()
 
-    def accept(self):
+    def accept(self) -> None:
         while True:
             client = self.server.accept()[0]
             if not self.is_up:
@@ -42,7 +43,7 @@ class Link:
             for ends in ((client, server), (server, client)):
                 threading.Thread(target=self.forward, args=ends, daemon=True).start()
 
-    def forward(self, source, sink):
+    def forward(self, source: socket.socket, sink: socket.socket) -> None:
         with contextlib.suppress(OSError):
             sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             while data := source.recv(1 << 20):
@@ -51,7 +52,7 @@ class Link:
             sink.shutdown(socket.SHUT_WR)
 
 
-def wait_until(condition):
+def wait_until(condition: Callable[[], bool]) -> None:
     deadline = time.monotonic() + 120
     while not condition():
         if time.monotonic() > deadline:
@@ -60,16 +61,18 @@ def wait_until(condition):
 
 
 @contextlib.contextmanager
-def running(jars, folder, settings):
+def running(jars: Path, folder: Path, settings: str) -> Iterator[Path]:
     properties, logging, log = (folder.with_suffix(end) for end in (".properties", ".log4j", ".log"))
     common = "controller.listener.names=C listener.security.protocol.map=C:PLAINTEXT,PLAINTEXT:PLAINTEXT"
-    properties.write_text("\n".join([*f"{common} {settings}".split(), f"log.dirs={folder}", "log.cleaner.enable=false"]))
+    properties.write_text(
+        "\n".join([*f"{common} {settings}".split(), f"log.dirs={folder}", "log.cleaner.enable=false"])
+    )
     logging.write_text(real_kafka.LOGGING.format(level="INFO", target="System.out"))
     with log.open("wb") as file:
         if not folder.exists():
             tool = real_kafka.java_command(jars, logging, "kafka.tools.StorageTool")
             subprocess.run([*tool, "format", "-t", "RmVuY2Vwb3N0VGVzdDAwMQ", "-c", properties], stdout=file, check=True)
-        command = [*real_kafka.java_command(jars, logging, "kafka.Kafka"), properties]
+        command = [*real_kafka.java_command(jars, logging, "kafka.Kafka"), str(properties)]
         with subprocess.Popen(command, stdout=file, stderr=file) as node:
             try:
                 wait_until(lambda: "Kafka Server started" in log.read_text())
@@ -78,15 +81,15 @@ def running(jars, folder, settings):
                 node.terminate()
 
 
-def offset_of_new_record(port):
-    offsets = []
+def offset_of_new_record(port: int) -> object:
+    offsets: list[object] = []
     producer = KAFKA.Producer({"bootstrap.servers": f"127.0.0.1:{port}", "acks": "all"})
     producer.produce("t", b"record", on_delivery=lambda error, record: offsets.append(error or record.offset()))
     producer.flush(30)
     return offsets[0] if offsets else "none"
 
 
-def main(home, version, delay_ms, outage_s):
+def main(home: Path, version: str, delay_ms: str, outage_s: str) -> None:
     DISTRIBUTION.from_maven(version)
     jars = DISTRIBUTION.cache_folder() / f"kafka-{DISTRIBUTION.release_of(version)}"
     port, quorum = real_kafka.free_ports()
