@@ -84,6 +84,11 @@ def test_leaving():
     same(result["consumers"][0]["read_again"], 0)
 
 
+def test_dead_member_does_not_resume():
+    """The timeline says that the group reads again, not its dead member"""
+    has(text_of(group({"at": "14s", "crash": "r1"})), "reads of group billing resume after")
+
+
 def test_static_member():
     """A static member returns without a rebalance, and a second process with its id fences the first"""
     for kind in ("crash", "stop"):

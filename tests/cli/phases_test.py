@@ -20,9 +20,9 @@ def phases_of(file, *options):
 
 
 def last_part(episode, phase):
-    """If another fault interrupts a wait, the timeout ends only the part after that fault."""
+    """If another fault or a new member interrupts a wait, the timeout ends only the last part."""
     later = [one for one in episode["phases"] if one["from_us"] >= phase["until_us"]]
-    if len(later) < 2 or later[0]["kind"] != "fault_end":
+    if len(later) < 2 or later[0]["kind"] not in ("fault_end", "rebalance"):
         return phase
     return later[1] if all(later[1][key] == phase[key] for key in ("kind", "node", "setting")) else phase
 
