@@ -69,6 +69,8 @@ std::string_view name_of(model::BrokerState state) {
 }
 std::string_view name_of(model::PositionState state) {
   switch (state) {
+    case model::PositionState::unassigned:
+      return "not assigned";
     case model::PositionState::awaits_reset:
       return "awaits reset";
     case model::PositionState::awaits_validation:
