@@ -129,7 +129,7 @@ void send_fetches(Reader& reader) {
       to.push_back(link);
       requests.emplace_back().kind = ConsumerRequest::Kind::fetch;
     }
-    const bool names_epoch = reader.context.rules.fetch_names_leader_epoch;
+    const bool names_epoch = reader.context.rules.consumers_name_leader_epoch;
     requests[at].partitions.push_back(
         {id, names_epoch ? partition.position_leader_epoch : kNoEpoch, kNoEpoch, partition.position});
   }

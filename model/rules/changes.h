@@ -33,6 +33,8 @@ struct Change {
   std::string_view guarantees = {};  // one of them that Kafka did not promise at all before; the others have gaps
   std::span<const std::string_view> keys = {};  // settings that came with it: "producer.delivery.timeout.ms"
   std::string_view level = {};  // Gate::feature: the feature level that turns it on, if that is older than `since`
+  // Gate::feature: undoes the part that an older feature level turns off. Null: the level turns off the whole change.
+  void (*undo_by_level)(Profile&) = nullptr;
   std::string_view broken_since = {};  // the release that brought the bug; older ones behave as with the fix
   bool has_scenario = true;            // scenarios/history/ID.json, which fails without the change
   bool is_check = false;               // it decides which settings a process starts with, and nothing in a run

@@ -145,7 +145,11 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .modes = Modes::zookeeper,
      .gate = Gate::feature,
      .undo = [](Profile& p) { before_kip_320(p.rules); },
-     .mends = kForkedLogs},
+     .mends = kForkedLogs,
+     // The protocol version only selects the requests of followers. A broker still checks the epoch of a consumer's
+     // fetch (Partition.readRecords). The model does not validate positions against the older epoch answers.
+     .undo_by_level =
+         [](Profile& p) { p.rules.fetch_names_leader_epoch = p.rules.consumers_validate_positions = false; }},
     {.since = {"2.1.1", "2.2.0"},
      .id = "KAFKA-7786",
      .what = "A follower ignores a late refusal from an earlier leader epoch. In 2.1.0 such a refusal stopped the "

@@ -68,7 +68,8 @@ Profile profile_of(const ReleaseChoice& choice) {
   const std::span<const Change> all = changes();
   for (auto change = all.rbegin(); change != all.rend(); ++change) {
     if (!is_undone(choice, *change)) continue;
-    change->undo(profile);
+    const bool is_by_level = !is_undone({choice.release, std::nullopt, choice.without}, *change);
+    (is_by_level && change->undo_by_level != nullptr ? change->undo_by_level : change->undo)(profile);
     add_gaps(profile.rules, *change);
   }
   const Release level = std::min(choice.feature_level.value_or(choice.release), choice.release);

@@ -120,7 +120,7 @@ struct Rules {
   // If check_fetch_epoch accepts a fetch in another leader epoch: may its sender join the ISR, move the high watermark?
   bool other_epochs_move_high_watermark = true;
   bool other_epochs_join_isr = true;
-  bool fetch_names_leader_epoch = true;  // KIP-320
+  bool fetch_names_leader_epoch = true;  // KIP-320, for followers
   TruncationProtocol truncation = TruncationProtocol::fetch_answer;
   // The answer to OffsetsForLeaderEpoch (LeaderEpochFileCache.endOffsetFor)
   EpochEnd (*answer_epoch_end)(const Log&, LeaderEpoch);
@@ -207,6 +207,7 @@ struct Rules {
   bool preferred_replica_is_in_isr = true;       // KAFKA-14372
   bool followers_wake_fetches = true;            // KAFKA-14334: when their high watermark moves
   bool refers_consumers_at_once = true;          // KAFKA-13767: to their preferred read replica
+  bool consumers_name_leader_epoch = true;       // KIP-320, in their fetches
   bool consumers_validate_positions = true;      // KIP-320, the consumer's half
   bool consumers_check_fetch_offset = true;      // they ignore an answer if their position has moved since the fetch
   bool consumers_doubt_lagging_replicas = true;  // if a follower says out of range, they ask the leader
