@@ -16,8 +16,13 @@ bool is_elected_as_it_joins(const View& view, const PartitionStateChanged& chang
   const PartitionHistory& past = history_of(view, changed.partition);
   if (!view.config.is_kraft() || past.stored.leader == kNoNode) return false;
   const ReplicaHistory& leader = past.replicas[static_cast<std::size_t>(past.stored.leader)];
+  // An unclean election can choose the replica of a refused change, but it drops the other members of that change.
+  const auto is_dropped = [&](NodeId member) {
+    return !changed.state.isr.contains(member) && target_of(past.assignment).contains(member);
+  };
   const auto admits = [&](const IsrChange& change) {
-    return change.changes + 1 == changed.partition_epoch && change.joining.contains(changed.state.leader);
+    return change.changes + 1 == changed.partition_epoch && change.joining.contains(changed.state.leader) &&
+           !has_any(change.isr, is_dropped);
   };
   if (!admits(leader.proposed) && !admits(leader.abandoned)) return false;
   const bool needs_all = view.rules.kraft.reassignment_needs == ReassignmentNeeds::all_targets;
