@@ -76,6 +76,7 @@ void reset_remotes(const Context& context, Partition& partition, bool was_leader
     remote.last_fetch_leader_end = was_leader ? partition.epoch_start : kUnknownOffset;
     remote.last_fetch = was_leader ? if_in_isr : kNever;
     remote.last_caught_up = if_in_isr;
+    remote.connection = 0;  // no fetch has arrived in this epoch
   }
 }
 

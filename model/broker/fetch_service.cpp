@@ -207,7 +207,7 @@ void note_fetch(const Context& context, Remote& remote, Offset fetch_offset, Off
 // What the leader learns from a follower's fetch. It does so once, when the fetch arrives, after it has read the
 // records for it. A follower in another leader epoch may still truncate its log. Rules say whether such a fetch counts
 // (KIP-320).
-void learn_from_fetch(const Context& context, Broker& broker, const FetchRequest& request,
+void learn_from_fetch(const Context& context, Broker& broker, const ConnectionId& via, const FetchRequest& request,
                       const FetchPartition& asked) {
   const PartitionId p = asked.partition;
   Partition& partition = broker.partition(p);
@@ -221,6 +221,7 @@ void learn_from_fetch(const Context& context, Broker& broker, const FetchRequest
   if (!same_epoch && !context.rules.other_epochs_move_high_watermark) kept = *remote;
   note_fetch(context, *remote, asked.fetch_offset, broker.log(p).end());
   remote->broker_epoch = request.replica_epoch;
+  remote->connection = via.number;
   if (same_epoch || context.rules.other_epochs_join_isr) maybe_expand_isr(context, broker, p, request.replica);
   if (kept) *remote = *kept;
   if (end_before == remote->log_end) return;
@@ -288,7 +289,7 @@ bool serve_partitions(const Context& context, Broker& broker, Served& served, co
     if (is_older) {
       refuse_older_incarnation(context, broker, request, read, data);
     } else {
-      learn_from_fetch(context, broker, request, request.partitions[i]);
+      learn_from_fetch(context, broker, served.via, request, request.partitions[i]);
     }
   }
   const bool is_empty = request.partitions.empty() && request.kind != FetchKind::incremental;

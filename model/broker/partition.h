@@ -29,8 +29,9 @@ struct Remote {
   Instant last_fetch;
   Instant last_caught_up;
   BrokerEpoch broker_epoch = -1;  // of its last fetch (KIP-903); -1: it has not fetched or does not say
+  std::uint32_t connection = 0;   // the number of that fetch's connection; only the invariants read it
   std::optional<Rest> rest{};
-  FIELDS(replica, log_end, last_fetch_leader_end, last_fetch, last_caught_up, broker_epoch, rest);
+  FIELDS(replica, log_end, last_fetch_leader_end, last_fetch, last_caught_up, broker_epoch, connection, rest);
 };
 
 // An ISR change that the leader has proposed and that is not committed yet, as far as it knows.

@@ -63,7 +63,12 @@ struct ReplicaHistory {
   ControllerEpoch noticed_under = 0;     // of the controller that saw its broker go after that loss; 0: none did
   Offset reported_end = 0;               // where its log ended before it was lost or deleted; 0: it has fetched since
   std::int32_t min_insync_replicas = 1;  // as its broker knows the topic
-  bool deleted = false;                  // by order of the controller, and not created again since
+  // At its machine's last loss: where its log ended, and the number of the broker's last connection.
+  Offset end_at_loss = 0;
+  std::uint32_t connection_at_loss = 0;
+  // When it last appended records outside the ISR, and when such an append last reached the end of the leader's log.
+  Instant copied = kNever, copied_all = kNever;
+  bool deleted = false;  // by order of the controller, and not created again since
 };
 
 using GapNumbers = SmallVec<std::uint32_t, 1>;  // indexes into GapHistory::all, ascending

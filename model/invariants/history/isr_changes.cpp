@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "model/invariants/gaps/gap_history.h"
+#include "model/invariants/history/machine_losses.h"
 #include "model/invariants/view.h"
 
 namespace model {
@@ -51,9 +52,7 @@ void note_isr_proposed(PartitionHistory& past, const View& view, PartitionId p, 
       partition != nullptr ? partition->partition_epoch : past.stored_epoch, to, without(to, isr), {}, false};
   // The fetch that earned the proposal was on its way when the machine lost its records.
   for (const NodeId member : replica.proposed.joining) {
-    const bool has_lost_since_fetch =
-        replica_of(past, member).lost_end > 0 && replica_of(past, member).reported_end > 0;
-    if (has_lost_since_fetch && broker_at(view, member).memory.phase == BrokerPhase::down)
+    if (replica_of(past, member).lost_end > 0 && is_last_fetch_from_before_loss(view, p, leader, member))
       replica.proposed.bereft.push_back(member);
   }
 }

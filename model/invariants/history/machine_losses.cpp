@@ -13,6 +13,8 @@ void note_machine_loss(History& history, const View& view, NodeId broker, const 
   replica.reign_high_watermark = kUnknownOffset;
   replica.lost_end = std::max(replica.lost_end, told.from);
   replica.reported_end = std::max(replica.reported_end, told.from);
+  replica.end_at_loss = std::max(replica.end_at_loss, told.from);
+  replica.connection_at_loss = broker_at(view, broker).disk.connections;
   replica.survived = replica.committed_held;
   replica.lost_in_epoch = past.stored.leader_epoch;
   replica.registered_since = false;
@@ -38,8 +40,17 @@ bool misses_what_it_lost(const View& view, PartitionId p, NodeId replica) {
   return end < own.lost_end || own.committed_held < std::min(own.lost_end, past.committed.end());
 }
 
-Offset reported_end(const View& view, PartitionId p, NodeId replica) {
-  return std::max(log_at(view, p, replica).end(), history_of(view, p, replica).reported_end);
+bool is_last_fetch_from_before_loss(const View& view, PartitionId p, NodeId leader, NodeId replica) {
+  const Partition* leading = leader_at(view, p, leader);
+  const Remote* remote = leading == nullptr ? nullptr : find_remote(*leading, replica);
+  return remote != nullptr && remote->connection > 0 &&
+         remote->connection <= history_of(view, p, replica).connection_at_loss;
+}
+
+Offset reported_end(const View& view, PartitionId p, NodeId leader, NodeId replica) {
+  const ReplicaHistory& own = history_of(view, p, replica);
+  const Offset late = is_last_fetch_from_before_loss(view, p, leader, replica) ? own.end_at_loss : 0;
+  return std::max({log_at(view, p, replica).end(), own.reported_end, late});
 }
 
 bool is_loss_unnoticed(const ReplicaHistory& replica, ControllerEpoch epoch) {

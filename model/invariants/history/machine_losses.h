@@ -12,9 +12,13 @@ void note_machine_loss(History& history, const View& view, NodeId broker, const 
 // lacks committed records that survived on its disk, because the machine's loss does not explain that.
 bool misses_what_it_lost(const View& view, PartitionId p, NodeId replica);
 
-// The highest log end that the replica's last fetch can have reported. It is above the replica's log end if the log was
-// lost or deleted after that fetch.
-Offset reported_end(const View& view, PartitionId p, NodeId replica);
+// Whether the replica sent the leader's last fetch before its machine lost records. A cut or a pause can delay such a
+// fetch until the next process has fetched too (KAFKA-14139).
+bool is_last_fetch_from_before_loss(const View& view, PartitionId p, NodeId leader, NodeId replica);
+
+// The highest log end that the replica's last fetch at the leader can have reported. It is above the replica's log end
+// if the log was lost or deleted after the replica sent that fetch.
+Offset reported_end(const View& view, PartitionId p, NodeId leader, NodeId replica);
 
 // No controller of this epoch has seen the broker go since its machine lost records. Only a controller that sees a
 // broker go takes it out of the ISR, and the next controller sees only the broker that came back.

@@ -154,7 +154,7 @@ bool high_watermark_is_covered(const View& view, const Told& told, Breach& breac
   if (leader->leader_epoch < history_of(view, p).stored.leader_epoch) return true;  // zombie-harmless has it
   for (const NodeId member : leader->isr) {
     const Offset end = log_at(view, p, member).end();
-    if (member == told.teller || end >= moved.to || reported_end(view, p, member) >= moved.to) continue;
+    if (member == told.teller || end >= moved.to || reported_end(view, p, told.teller, member) >= moved.to) continue;
     return broken_at(told.teller, p, breach, [&, member, end] {
       return name_of(view, told.teller) + " moves its high watermark to " + offset_text(moved.to) + " while " +
              name_of(view, member) + " of its ISR has a log up to " + offset_text(end);
@@ -220,7 +220,7 @@ bool isr_entry_is_earned(const View& view, const Told& told, Breach& breach) {
   const Offset needed = std::max(then == kUnknownOffset ? leader->high_watermark : then, leader->epoch_start);
   for (const NodeId member : proposed.to) {
     if (proposed.isr.contains(member)) continue;
-    const Offset end = reported_end(view, proposed.partition, member);
+    const Offset end = reported_end(view, proposed.partition, told.teller, member);
     if (end >= needed) continue;
     breach = {told.teller, true, proposed.partition, {}};
     breach.what = name_of(view, told.teller) + " wants " + name_of(view, member) + " in the ISR with a log up to " +
