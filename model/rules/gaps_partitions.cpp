@@ -263,8 +263,8 @@ Gap still_copying_gap() {
           .name = "gap-still-copying",
           .kind = GapKind::by_design,
           .what =
-              "The scenario limits the bandwidth, and a follower is still copying records. Its log advances, or it "
-              "waits for other copies that advance.",
+              "The scenario limits the bandwidth or the size of fetches, and a follower is still copying records. Its "
+              "log advances, or it waits for other copies that advance.",
           .harm = "No setting bounds the time that the copy takes.",
           .evidence = "ReplicaFetcherThread and ReplicationQuotaManager",
           .scope = GapScope::partition,

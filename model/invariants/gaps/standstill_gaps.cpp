@@ -172,7 +172,7 @@ void open_standstills_of_partition(History& history, const View& view, Partition
   if (is_held_back_from_outside(view, p, leader))
     open_standstill(history, view, gap_of(GapId::high_watermark_rests, p));
   if (withholds_latest_offset(view, p, leader)) open_standstill(history, view, gap_of(GapId::offset_not_available, p));
-  if (view.config.data_takes_time && is_being_copied(view, p, leader))
+  if (view.config.data_takes_time ? is_being_copied(view, p, leader) : is_limited_by_fetch_size(view, p, leader))
     open_standstill(history, view, gap_of(GapId::still_copying, p));
 }
 

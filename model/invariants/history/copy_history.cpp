@@ -1,7 +1,9 @@
 #include "model/invariants/history/copy_history.h"
 
+#include <algorithm>
 #include <variant>
 
+#include "model/data/sizes.h"
 #include "model/invariants/liveness.h"
 #include "model/invariants/view.h"
 
@@ -79,6 +81,24 @@ bool is_being_copied(const View& view, PartitionId p, NodeId leader) {
     }
   }
   return is_copied;
+}
+
+bool is_limited_by_fetch_size(const View& view, PartitionId p, NodeId leader) {
+  const PartitionHistory& past = history_of(view, p);
+  const Clock clock(view.history.writes.moment.now);
+  const auto& batches = log_at(view, p, leader).batches;
+  bool is_limited = false;
+  for (const NodeId replica : without(past.assignment.replicas, past.stored.isr)) {
+    if (!is_able_to_follow(view, p, replica)) continue;
+    const BrokerSettings& settings = view.config.broker(replica);
+    const ReplicaHistory& own = history_of(view, p, replica);
+    is_limited = !clock.has_elapsed(own.copied, settings.replica_fetch_wait_max + kSlowButWorking) &&
+                 clock.has_elapsed(own.copied_all, kSlowButWorking) &&
+                 bytes_of(view.config, p, {batches.begin(), batches.size()}, log_at(view, p, replica).end()) >
+                     std::min(settings.replica_fetch_max_bytes, settings.replica_fetch_response_max_bytes);
+    if (!is_limited) break;
+  }
+  return is_limited;
 }
 
 }  // namespace model

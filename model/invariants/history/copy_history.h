@@ -1,4 +1,5 @@
-// Whether lagging followers make progress, in a cluster whose copies take time (ClusterConfig::data_takes_time).
+// Whether lagging followers make progress, in a cluster whose copies take time (ClusterConfig::data_takes_time) or
+// whose fetches are small.
 #pragma once
 
 #include <map>
@@ -29,5 +30,9 @@ void observe(CopyHistory& history, const View& view, const Told& told);
 // Whether a follower of `leader` is catching up, and no running replica outside the ISR is stuck. A follower is stuck
 // if neither its log nor a copy that it waits for has advanced for as long as an ISR may take to recover (isr_time).
 bool is_being_copied(const View& view, PartitionId p, NodeId leader);
+
+// Whether there are running replicas outside the ISR, and the size limit of a fetch keeps each of them behind. Such a
+// replica keeps appending, has not reached the leader's log end for seconds, and lacks more than one fetch may carry.
+bool is_limited_by_fetch_size(const View& view, PartitionId p, NodeId leader);
 
 }  // namespace model

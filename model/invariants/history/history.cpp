@@ -142,6 +142,13 @@ void note_cut(History& history, const View& view, PartitionId p, NodeId broker, 
   find_lost(history, view, p, leader, lost);
 }
 
+void note_copy_outside_isr(ReplicaHistory& follower, const View& view, const RecordsAppended& told) {
+  const NodeId leader = history_of(view, told.partition).stored.leader;
+  follower.copied = view.history.writes.moment.now;
+  if (leader != kNoNode && told.base_offset + told.count >= log_at(view, told.partition, leader).end())
+    follower.copied_all = follower.copied;
+}
+
 // As if the replica had never been there: records that its machine lost are no longer missed.
 void note_deleted(PartitionHistory& past, const View& view, NodeId broker, const ReplicaDeleted& told) {
   view.logs.cut(told.partition, broker, 0);
@@ -237,6 +244,8 @@ struct Fold {
   void operator()(const RecordsAppended& f) {
     ReplicaHistory& appender = replica(f.partition);
     appender.reported_end = 0;
+    if (!f.as_leader && !past(f.partition).stored.isr.contains(teller)) [[unlikely]]
+      note_copy_outside_isr(appender, view, f);
     if (appender.committed_held != past(f.partition).committed.end()) [[unlikely]]
       look_at_replica(past(f.partition), view, f.partition, teller);
   }
