@@ -74,10 +74,12 @@ bool is_known_to_cluster(const View& view, NodeId broker);
   const Partition* leader = leader_at(view, p, stored.leader);
   return leader != nullptr && leader->leader_epoch == stored.leader_epoch ? stored.leader : kNoNode;
 }
+inline const Producer& producer_at(const View& view, NodeId id) {
+  return std::get<Producer>(view.nodes[static_cast<std::size_t>(id)]);
+}
 // The value of the producer's record with that index in the partition (record_numbers.h).
 inline std::int32_t value_at(const View& view, PartitionId p, NodeId producer, std::int32_t record) {
-  const Producer& sender = std::get<Producer>(view.nodes[static_cast<std::size_t>(producer)]);
-  return sender.numbers.value_at(view.config.partitions[index(p)].number, record);
+  return producer_at(view, producer).numbers.value_at(view.config.partitions[index(p)].number, record);
 }
 
 // "b2". Only a breach needs it: `cold` keeps the words of breaches out of the code that runs with each record.

@@ -214,9 +214,9 @@ bool is_client_healthy(const View& view, NodeId id) {
 }
 
 bool has_request_backlog(const View& view, NodeId producer) {
-  return has_any(
-      std::get<Producer>(view.nodes[static_cast<std::size_t>(producer)]).memory.links,
-      [](const ProducerLink& link) { return std::ranges::any_of(link.in_flight, &ProducerRequest::is_backlogged); });
+  return has_any(producer_at(view, producer).memory.links, [](const ProducerLink& link) {
+    return std::ranges::any_of(link.in_flight, &ProducerRequest::is_backlogged);
+  });
 }
 
 bool has_current_metadata(const View& view, NodeId broker) {

@@ -38,9 +38,10 @@ bool needs_controller(const View& view, PartitionId p) {
   }
   return has_any(past.hosts, [&](NodeId host) {
     const Partition* replica = replica_at(view, p, host);
-    if (replica != nullptr && replica->leader_epoch != past.stored.leader_epoch) return true;
-    const bool is_needed = past.stored.isr.contains(host) || (leader != nullptr && in_maximal_isr(*leader, host));
-    return is_needed && (!is_alive(view, host) || replica == nullptr);
+    if (replica != nullptr && history_of(view, p, host).highest_epoch != past.stored.leader_epoch) return true;
+    const bool is_asked_for = leader != nullptr && leader->pending == PendingIsr::expand &&
+                              history_of(view, p, past.stored.leader).last_asked_isr.contains(host);
+    return (past.stored.isr.contains(host) || is_asked_for) && (!is_alive(view, host) || replica == nullptr);
   });
 }
 
@@ -50,6 +51,8 @@ bool is_held_back_from_outside(const View& view, PartitionId p, NodeId id) {
   const Partition& leader = *leader_at(view, p, id);
   const PartitionWrites& writes = view.history.writes.partitions[index(p)];
   if (!writes.able_since || leader.high_watermark >= log_at(view, p, id).end()) return false;
+  const auto lacks_records = [&](NodeId member) { return log_at(view, p, member).end() <= leader.high_watermark; };
+  if (has_any(history_of(view, p).stored.isr, lacks_records)) return false;
   const Duration lag = view.config.broker(id).replica_lag_time_max;
   bool has_waited = false;
   for (const Remote& remote : leader.remotes) {
@@ -119,29 +122,26 @@ bool has_batch_behind_younger(const View& view, NodeId producer) {
     const auto& queue = partition.accumulated;
     return !queue.empty() && queue.front().attempts > 0 && !is_overdue(queue.front()) && has_any(queue, is_overdue);
   };
-  return !config.enable_idempotence &&
-         has_any(std::get<Producer>(view.nodes[static_cast<std::size_t>(producer)]).memory.partitions, is_blocked);
+  return !config.enable_idempotence && has_any(producer_at(view, producer).memory.partitions, is_blocked);
 }
 
 bool is_buffer_held_by_offline_partition(const View& view, std::size_t producer) {
-  const Node& node = view.nodes[static_cast<std::size_t>(view.config.producer_id(producer))];
   const auto can_be_written = [&](const ProducerBatch& batch) {
     return view.history.writes.partitions[index(batch.partition)].able_since &&
            is_alive(view, history_of(view, batch.partition).stored.leader);
   };
-  return std::get<Producer>(node).memory.buffer_is_full && !all_open_batches(view, producer, can_be_written);
+  return producer_at(view, view.config.producer_id(producer)).memory.buffer_is_full &&
+         !all_open_batches(view, producer, can_be_written);
 }
 
 bool first_tries_dead_broker(const View& view, NodeId producer) {
   const Clock clock(view.history.writes.moment.now);
-  return has_any(
-      std::get<Producer>(view.nodes[static_cast<std::size_t>(producer)]).memory.links, [&](const ProducerLink& link) {
-        const bool is_trying =
-            link.in_flight.empty()
-                ? link.state == LinkState::connecting
-                : !clock.has_elapsed(link.in_flight.front().sent, view.config.producer(producer).request_timeout);
-        return is_trying && link.failures == 0 && broker_at(view, link.broker).memory.phase == BrokerPhase::down;
-      });
+  return has_any(producer_at(view, producer).memory.links, [&](const ProducerLink& link) {
+    const bool is_trying = link.in_flight.empty() ? link.state == LinkState::connecting
+                                                  : !clock.has_elapsed(link.in_flight.front().sent,
+                                                                       view.config.producer(producer).request_timeout);
+    return is_trying && link.failures == 0 && broker_at(view, link.broker).memory.phase == BrokerPhase::down;
+  });
 }
 
 void open_standstills_of_cluster(History& history, const View& view) {
