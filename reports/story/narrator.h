@@ -295,6 +295,8 @@ class Narrator {
     }
     return nullptr;
   }
+  // Whether the rest of the present batch of metadata records registers the broker.
+  bool registers_now(model::NodeId broker) const;
   bool resigns_soon(model::NodeId node) {
     return take_next<model::ControllerResigned>(kDirectEffect,
                                                 [&](const auto& told, const model::ControllerResigned& f) {

@@ -50,6 +50,14 @@ bool Narrator::was_eligible(PartitionId partition, NodeId node) const {
   return known.eligible.contains(node) || (known.elr_changed_at == now_->at && known.just_eligible.contains(node));
 }
 
+bool Narrator::registers_now(NodeId broker) const {
+  for (std::size_t i = index_ + 1; i < facts_.size() && facts_[i].at == now_->at; ++i) {
+    const auto* registered = std::get_if<model::BrokerRegistered>(&facts_[i].fact);
+    if (registered != nullptr && registered->broker == broker) return true;
+  }
+  return false;
+}
+
 // Empty: the broker could go on leading.
 std::optional<Departure> Narrator::why_replaced(PartitionId partition, NodeId leader) const {
   if (!alive_.contains(leader)) return absence_of(leader);
@@ -64,6 +72,7 @@ Departure Narrator::departure_of(PartitionId partition, NodeId node, const model
   if (std::optional<Departure> found = why_replaced(partition, node)) return *std::move(found);
   const bool led = node == before.leader && after.leader != node;
   const bool lags = partitions_[model::index(partition)].found_lagging.contains(node);
+  if (config_.is_kraft() && registers_now(node)) return {"has restarted", "has restarted", "have restarted"};
   if (config_.is_kraft() && (led || (!lags && was_wiped(node, sim::Time{INT64_MIN})))) {
     return {"has a new disk", "has a new disk", "have new disks"};
   }
@@ -111,6 +120,8 @@ std::string Narrator::reason(PartitionId partition, const model::PartitionState&
   // One change may admit a replica and elect it. An unclean election leaves its leader alone in the ISR.
   const bool has_joined = after.isr.size() > 1 && after.isr.contains(after.leader);
   if (has_new_leader && !before.isr.contains(after.leader) && !is_eligible && !gives_way && !has_joined) {
+    if (before.isr.empty())
+      return fmt::format("UNCLEAN: the isr was empty, and {} was not eligible", name(after.leader));
     return fmt::format("UNCLEAN: {} was not in isr {}", name(after.leader), names(before.isr));
   }
   if (has_new_leader && parts.empty() && before.leader != model::kNoNode) {
