@@ -306,7 +306,7 @@ bool serve_partitions(const Context& context, Broker& broker, Served& served, co
 
 bool serve_fetch(const Context& context, Broker& broker, Served& served, const FetchRequest& request) {
   if (request.kind != FetchKind::incremental && served.session.fetches > 0) end_fetch_session(broker, served);
-  const bool is_older = is_from_older_incarnation(broker, request);
+  const bool is_older = is_from_older_incarnation(broker, request) && context.rules.kraft.fetches_check_broker_epoch;
   if (request.kind != FetchKind::incremental) return serve_partitions(context, broker, served, request, is_older);
   const bool anew = is_older || request.replica_epoch != served.session.replica_epoch;
   return serve_partitions(context, broker, served, with_woken(broker, served, request, anew), is_older);

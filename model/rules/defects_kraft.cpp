@@ -51,6 +51,9 @@ constexpr std::array kKraftDefects{
     Defect{"isr-without-broker-epochs", Modes::kraft,
            "An ISR admits a broker that is not the one which had caught up (before KIP-903).",
            [](Rules& rules) { rules.kraft.isr_names_broker_epochs = false; }},
+    Defect{"old-process-fetch-counts", Modes::kraft,
+           "A leader counts a fetch that a follower sent before the follower restarted.",
+           [](Rules& rules) { rules.kraft.fetches_check_broker_epoch = false; }},
     Defect{"isr-admits-inactive", Modes::both,
            "An ISR admits brokers that are fenced or shutting down (before KIP-841).",
            [](Rules& rules) {

@@ -151,6 +151,8 @@ struct KraftRules {
   bool newer_epochs_are_not_controller = true;  // KAFKA-14154; false: fenced_leader_epoch
   bool checks_partition_epoch = true;
   bool isr_admits_only_active = true;  // KIP-841
+  // A leader refuses a fetch whose broker epoch is older than the follower's registration (KIP-903).
+  bool fetches_check_broker_epoch = true;
 
   // --- how a broker reads the metadata ---
   // A broker opens its logs as soon as it has read the metadata. False: only when it is registered and the controller
