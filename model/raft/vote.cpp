@@ -20,7 +20,7 @@ bool undecided_grants(const Context& context, const VoteRequest& request, Replic
   if (voted.node != kNoNode && context.rules.quorum.votes_once_per_epoch) {
     return is_same_replica(voted, request.candidate);
   }
-  return leader == kNoNode && up_to_date;
+  return (leader == kNoNode || !context.rules.quorum.known_leader_prevents_vote) && up_to_date;
 }
 
 bool may_grant_pre_vote(const Context& context, const Follower& role) {
