@@ -30,6 +30,7 @@ bool may_grant_pre_vote(const Context& context, const Follower& role) {
 
 bool grants(const Context& context, const RaftMemory& memory, const VoteRequest& request, bool up_to_date) {
   const bool pre_vote = request.pre_vote && up_to_date;
+  const bool resigned_refuses = context.rules.quorum.resigned_leader_refuses_votes;
   return std::visit(overloaded{
                         [&](const Unattached& role) {
                           return undecided_grants(context, request, role.voted, role.leader, up_to_date);
@@ -40,7 +41,7 @@ bool grants(const Context& context, const RaftMemory& memory, const VoteRequest&
                         [&](const Candidate&) { return pre_vote; },
                         [](const Leader&) { return false; },
                         [&](const Follower& role) { return pre_vote && may_grant_pre_vote(context, role); },
-                        [&](const Resigned&) { return pre_vote; },
+                        [&](const Resigned&) { return resigned_refuses ? pre_vote : up_to_date; },
                     },
                     memory.state);
 }

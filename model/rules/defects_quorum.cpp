@@ -17,6 +17,8 @@ constexpr std::array kQuorumDefects{
     Defect{"votes-despite-leader", Modes::kraft,
            "A member that knows the epoch's leader, but does not follow that leader, grants its vote.",
            [](Rules& rules) { rules.quorum.known_leader_prevents_vote = false; }},
+    Defect{"resigned-leader-votes", Modes::kraft, "A former leader grants its vote in the epoch that it led.",
+           [](Rules& rules) { rules.quorum.resigned_leader_refuses_votes = false; }},
     Defect{"vote-not-written", Modes::kraft, "A member's vote is not written to disk before it is given.",
            [](Rules& rules) { rules.quorum.votes_are_durable = false; }},
     Defect{"election-state-not-written", Modes::kraft, "A member writes neither its epoch nor its vote to disk.",

@@ -28,7 +28,8 @@ struct QuorumRules {
   bool observers_return_to_leader = true;  // after a fetch time-out (KAFKA-19354)
   bool (*is_up_to_date)(const OffsetAndEpoch& candidate, const OffsetAndEpoch& own);
   bool votes_once_per_epoch = true;
-  bool known_leader_prevents_vote = true;  // in that leader's epoch
+  bool known_leader_prevents_vote = true;     // in that leader's epoch
+  bool resigned_leader_refuses_votes = true;  // in the epoch that it led
   bool votes_are_durable = true;
   bool election_state_is_durable = true;  // false: the quorum-state file is not written
   // A follower may grant pre-votes until it has fetched from its leader (KAFKA-17641); false: it never does.
