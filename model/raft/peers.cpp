@@ -263,7 +263,8 @@ void on_peer_timer(const Context& context, Raft raft, TimerKey key) {
 
 std::optional<bool> take_common_fields(const Context& context, Raft raft, const CommonFields& common) {
   const RaftMemory& memory = raft.memory;
-  if (common.epoch < memory.epoch || common.error == ErrorCode::unknown_leader_epoch) return true;
+  if (common.epoch < memory.epoch && context.rules.quorum.drops_answers_of_older_epochs) return true;
+  if (common.error == ErrorCode::unknown_leader_epoch) return true;
   if (common.epoch > memory.epoch || common.error == ErrorCode::fenced_leader_epoch ||
       common.error == ErrorCode::not_leader_or_follower) {
     learn(context, raft, common.leader, common.epoch);

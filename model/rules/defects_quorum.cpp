@@ -66,6 +66,8 @@ constexpr std::array kQuorumDefects{
            [](Rules& rules) { rules.quorum.fetch_timeout_ends_following = false; }},
     Defect{"late-answers-count", Modes::kraft, "A member accepts answers to requests that it sent in an earlier role.",
            [](Rules& rules) { rules.quorum.drops_answers_of_older_roles = false; }},
+    Defect{"older-epoch-answers-count", Modes::kraft, "A member accepts the answer of a member in an older epoch.",
+           [](Rules& rules) { rules.quorum.drops_answers_of_older_epochs = false; }},
     Defect{"pre-votes-always-refused", Modes::kraft, "A follower refuses every pre-vote (before KAFKA-17641).",
            [](Rules& rules) { rules.quorum.fresh_follower_grants_pre_vote = false; }},
     Defect{"pre-votes-always-granted", Modes::kraft,

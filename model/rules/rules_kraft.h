@@ -39,6 +39,7 @@ struct QuorumRules {
   bool restarted_leader_resigns = true;      // KAFKA-10527
   bool unattached_voter_fetches = true;      // KAFKA-17030: to learn who leads
   bool drops_answers_of_older_roles = true;  // RequestManager.resetAll
+  bool drops_answers_of_older_epochs = true;
   std::int32_t (*majority)(std::int32_t voters);
 
   // --- leaders ---
