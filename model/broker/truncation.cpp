@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "model/broker/broker.h"
+#include "model/rules/rules.h"
 
 namespace model {
 
@@ -9,7 +10,9 @@ void truncate_replica(const Context& context, Broker& broker, PartitionId p, Off
   Partition& partition = broker.partition(p);
   Log& log = broker.log(p);
   const Offset before = log.end();
+  const auto epochs = log.epochs;
   truncate(log, to);
+  if (!context.rules.recovery.truncation_trims_epoch_cache) log.epochs = epochs;
   Offset& recovery_point = broker.disk.partitions[index(p)].recovery_point;
   recovery_point = std::min(recovery_point, log.end());
   context.tell(Truncated{p, before, log.end(), partition.leader_epoch});
@@ -27,7 +30,7 @@ bool truncate_by_epoch_end(const Context& context, Broker& broker, PartitionId p
   Log& log = broker.log(p);
   const auto cut = [&](Offset to) {
     truncate_replica(context, broker, p, std::min(to, log.end()));
-    partition.fetch_offset = log.end();
+    if (context.rules.recovery.truncation_moves_fetch_offset) partition.fetch_offset = log.end();
     partition.last_fetched_epoch = log.latest_epoch();
   };
   if (leader.end == kUnknownOffset) {

@@ -8,7 +8,9 @@ struct RecoveryRules {
   // --- after a failover or a lost message ---
   bool metadata_cache_takes_every_epoch = true;  // KAFKA-9212: also if the leader stays the same
   bool truncation_drops_empty_epochs = true;     // KAFKA-10706: also if there is no record to remove
-  bool repeated_isr_change_succeeds = true;      // KAFKA-14144: if the ISR is the requested one already
+  bool truncation_trims_epoch_cache = true;      // UnifiedLog.truncateTo
+  bool truncation_moves_fetch_offset = true;  // AbstractFetcherThread.updateFetchOffsetAndMaybeMarkTruncationComplete
+  bool repeated_isr_change_succeeds = true;   // KAFKA-14144: if the ISR is the requested one already
   bool retried_isr_change_keeps_members = true;  // KAFKA-15353
   bool newer_broker_epoch_is_accepted = true;    // KAFKA-9839: the controller may see a registration first
   bool failover_announces_brokers_first = true;  // KAFKA-4443: before any LeaderAndIsr

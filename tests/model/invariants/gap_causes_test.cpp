@@ -48,21 +48,25 @@ TEST_CASE("nor is what it loses while its last fetch is on the way") {
   ToldByHand told;
   told.commit_ten();
   told.store(kB1, 0, {kB1});
+  told.broker(kB2).disk.connections = 7;
   told.lose_log(kB2, 5);
-  told.broker(kB2).memory.phase = BrokerPhase::down;
+  Remote& remote = told.broker(kB1).memory.partitions.front().remotes.emplace_back(
+      Remote{.replica = kB2, .last_fetch{}, .last_caught_up{}});
+  SUBCASE("the last process has sent the fetch") { remote.connection = 7; }
+  SUBCASE("but a fetch of the next process shows the leader what is missing") { remote.connection = 8; }
   told.propose(kB1, {kB1}, {kB1, kB2});
   told.register_again(kB2);
   told.store(kB1, 0, {kB1, kB2});
-  CHECK(misses_what_it_lost(told.view(), kT0, kB2));
+  CHECK(misses_what_it_lost(told.view(), kT0, kB2) == (remote.connection == 7));
 }
 
 TEST_CASE("a leader cannot know of a machine's loss until the replica has fetched") {
   ToldByHand told;
   told.commit_ten();
   told.lose_log(kB2, 4);
-  CHECK(reported_end(told.view(), kT0, kB2) == 10);
+  CHECK(reported_end(told.view(), kT0, kB1, kB2) == 10);
   told.append_to({kB2}, 0, kAll, 4, 1);
-  CHECK(reported_end(told.view(), kT0, kB2) == 5);
+  CHECK(reported_end(told.view(), kT0, kB1, kB2) == 5);
   CHECK(misses_what_it_lost(told.view(), kT0, kB2));
 }
 

@@ -23,7 +23,7 @@ struct Written : ToldByHand {
     elect(kB1, 0, {kB1, kB2, kB3});
     for (const NodeId id : {kB2, kB3}) {
       broker(id).memory.partitions.front().hosted = true;
-      broker(id).memory.partitions.front().leader_epoch = 0;
+      broker(id).memory.partitions.front().leader_epoch = replica(id).highest_epoch = 0;
     }
     tell(kAll, ProducerStarted{});
   }
@@ -158,6 +158,8 @@ TEST_CASE("a replica outside the ISR that had caught up and went may hold the hi
   leader.remotes.push_back(Remote{kB3, 0, 0, {}, Instant{0}, -1});
   CHECK_FALSE(told.holds("writes-committed"));
   told.broker(kB3).memory.phase = BrokerPhase::down;
+  CHECK_FALSE(told.holds("writes-committed"));  // the leader only believes that b2 has the records
+  told.log(kB2) = told.log(kB1);
   CHECK(told.holds("writes-committed"));
   // The leader had occasion to see that it lags.
   told.at_s(101);
@@ -169,7 +171,7 @@ TEST_CASE("a member of the ISR that has come back follows nobody until a control
   Written told;
   told.append_as_leader(0, 10);
   told.at_s(100);
-  told.broker(kB3).memory.partitions.front().leader_epoch = kNoEpoch;
+  told.broker(kB3).memory.partitions.front().leader_epoch = told.replica(kB3).highest_epoch = kNoEpoch;
   CHECK_FALSE(told.holds("writes-committed"));
   std::get<ZooKeeper>(told.nodes.front()).memory.running = false;
   CHECK(told.holds("writes-committed"));
