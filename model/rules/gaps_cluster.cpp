@@ -169,7 +169,7 @@ Gap restarted_loser_gap() {
           .evidence = "QuorumState.initialize and KafkaRaftClient.maybeHandleCommonResponse of Kafka 4.4.0",
           .scope = GapScope::node,
           .damages = {Property::voter_state},
-          .nearby_defect = "quorum-minority-elects"};
+          .nearby_defect = "votes-twice"};
 }
 
 Gap shared_buffer_gap() {
@@ -194,7 +194,7 @@ Gap unused_leader_gap() {
       .evidence = "NetworkClient renews its metadata only after a failure, or after metadata.max.age.ms",
       .scope = GapScope::node,
       .damages = {Property::write_path},
-      .nearby_defect = "leader-refuses-writes"};
+      .nearby_defect = "high-watermark-one-short"};
 }
 
 Gap no_rebootstrap_gap() {
