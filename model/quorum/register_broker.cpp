@@ -73,7 +73,10 @@ void on_assign_directories(const ControllerContext& c, const ConnectionId& via,
     PartitionChangeRecord change = build_change(c, p, target).value_or(PartitionChangeRecord{});
     change.partition = p;
     change.directory = ReplicaKey{request.broker, request.directory};
-    if (partition.leader == kNoNode && !change.leader && is_candidate(partition, request.broker))
+    // Before KAFKA-19522 the broker may lead already, as the last known leader. This change then deposes it.
+    const bool has_other_leader = partition.leader != kNoNode && partition.leader != request.broker;
+    if (!has_other_leader && change.leader.value_or(partition.leader) == kNoNode &&
+        is_candidate(partition, request.broker))
       enters_gap(c.context, gap_of(GapId::new_disk, p));
     // add_logs_offline builds its change from the state before this one.
     const bool goes_offline = sender->directory != request.directory && partition.isr.contains(request.broker);
