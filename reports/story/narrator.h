@@ -331,7 +331,7 @@ class Narrator {
   bool was_controller(model::NodeId node) const;
   model::NodeId leader_in(model::PartitionId partition, model::LeaderEpoch epoch) const;  // kNoNode: none is known
   std::string_view refused_request(const model::RequestFenced& f) const;
-  std::string predecessor_of(model::NodeId node) const;
+  std::string predecessor_of(model::NodeId node, std::int32_t epoch) const;
   void broker_registers(model::NodeId broker, model::BrokerEpoch broker_epoch);
   void tell_causes(const model::PartitionState& before, const model::PartitionState& after);
   void becomes_candidate(MemberStory& member, const MemberStory& before, const model::QuorumRoleChanged& f);

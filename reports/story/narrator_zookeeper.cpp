@@ -83,18 +83,20 @@ void Narrator::operator()(const model::BrokerUnregistered& f) {
 }
 
 // A vacated controller's name is still known by its epoch.
-std::string Narrator::predecessor_of(NodeId node) const {
-  const auto last = controllers_.find(epoch_);
-  if (last == controllers_.end()) return "";
-  return last->second == node ? fmt::format(" (again, was epoch {})", epoch_)
-                              : fmt::format(" (was {}, epoch {})", name(last->second), epoch_);
+std::string Narrator::predecessor_of(NodeId node, std::int32_t epoch) const {
+  // A single voter has committed its epoch before it reports its role.
+  const auto later = controllers_.lower_bound(std::min(epoch, epoch_ + 1));
+  if (later == controllers_.begin()) return "";
+  const auto& [last_epoch, last] = *std::prev(later);
+  return last == node ? fmt::format(" (again, was epoch {})", last_epoch)
+                      : fmt::format(" (was {}, epoch {})", name(last), last_epoch);
 }
 
 void Narrator::operator()(const model::ControllerElected& f) {
   const auto* raised = take_next<model::ControllerEpochChanged>(
       model::seconds(1),
       [&](const auto&, const model::ControllerEpochChanged& next) { return next.broker == f.broker; });
-  const std::string was = predecessor_of(f.broker);
+  const std::string was = predecessor_of(f.broker, epoch_ + 1);
   controller_ = f.broker;
   elected_at_ = now_->at;
   if (raised == nullptr) {

@@ -33,6 +33,18 @@ def why_of(text):
     return run(*command[1:])
 
 
+def test_new_registration():
+    """A leader that leaves the ISR by registering again is not said to have a new disk"""
+    text = run("run", os.path.join(ROOT, "tests/random/gaps/unclean-after-refused-admission.json")).out
+    has(text, "b1 has restarted")
+    same("new disk" in text, False)
+
+
+def test_single_voter():
+    """The only voter names the epoch in which it led before its restart"""
+    has(run("run", os.path.join(ROOT, "tests/random/open/reset-after-unclean-election.json")).out, "(again, was epoch 1)")
+
+
 def test_new_disk():
     """A follower that leaves the ISR for its new disk is not said to lag"""
     text = run("run", os.path.join(ROOT, "tests/random/gaps/two-new-disks.json")).out
