@@ -259,13 +259,10 @@ std::string saved_scenario(const std::string& text, const RunArguments& argument
 
 std::vector<scenarios::Problem> add_own_invariants(const RunArguments& arguments, sim::Plan& plan) {
   if (arguments.invariants.empty()) return {};
-  scenarios::Result<sim::Plan> more = scenarios::with_invariants(plan, arguments.invariants, arguments.invariants_text);
+  scenarios::Result<sim::Plan> more =
+      scenarios::with_invariants(plan, arguments.invariants, arguments.invariants_text,
+                                 arguments.skips_unfit ? scenarios::Unfit::skipped : scenarios::Unfit::kept);
   if (more.value) plan = std::move(*more.value);
-  if (arguments.spans_modes) {
-    std::erase_if(plan.expectations, [&](const sim::Expectation& row) {
-      return row.line == 0 && scenarios::needs_other_mode(row, plan.config);
-    });
-  }
   return more.errors;
 }
 

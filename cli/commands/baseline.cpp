@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <utility>
 
 #include "cli/collect/tool_process.h"
+#include "cli/commands/commands.h"
 #include "cli/output.h"
 #include "scenarios/write/writer.h"
 
@@ -54,6 +56,14 @@ bool Baseline::has(const sim::Hit& hit, const scenarios::Value& origin) {
   const ToolRun run = run_tool({program_, "test", path_, "--seeds", seeds, "--format", "json"}, kBaselineTimeout);
   std::error_code error;
   std::filesystem::remove(path_, error);
+  const bool has_verdict =
+      run.end == ToolEnd::exited && (run.code == kGood || (run.code >= kRefuted && run.code <= kVacuous));
+  if (!has_verdict && !std::exchange(has_warned_, true)) {
+    print_error(
+        fmt::format("fencepost: --baseline: {} could not run a scenario ({}), so the hit counts as new and may "
+                    "still be older than your change\n",
+                    program_, run.end == ToolEnd::exited ? fmt::format("exit code {}", run.code) : "it did not exit"));
+  }
   return std::ranges::all_of(hit.reached.broken,
                              [&](const std::string& name) { return reports_breach(run.out, name); });
 }

@@ -17,12 +17,14 @@ class Baseline {
   // Whether the program is a Fencepost. If not, the reason has been printed.
   bool works() const;
   // Whether the program breaks the same invariant with the same faults. A planted defect stands for the change under
-  // test, so the program runs without it. Any failure of the program counts as no. Several threads may call this.
+  // test, so the program runs without it. A failure of the program counts as no, and the first one is
+  // printed. Several threads may call this.
   bool has(const sim::Hit& hit, const scenarios::Value& origin);
 
  private:
   std::string program_, path_;
   std::mutex turn_;
+  bool has_warned_ = false;
 };
 
 }  // namespace cli

@@ -253,16 +253,17 @@ void add_test_options(Options& options, TestArguments& test) {
 Wrong read_test(const Texts& texts, TestArguments& test) {
   RunArguments& run = test.run;
   if (test.is_gate) run.jobs = 0;
-  run.spans_modes = test.is_gate;
+  run.skips_unfit = test.is_gate;
   if (auto wrong = read_runs(texts, run)) return wrong;
   if (!test.is_gate && run.files.empty() && !run.describes_scenario())
     return "DIR|FILE is required, or else --protocol, --from or --fault";
   if (!test.is_gate && !test.baseline.empty()) return "--baseline needs --protocol";
   const bool changes_clusters = run.describes_scenario() || !run.mode.empty() || !run.version.empty() ||
                                 !run.settings.empty() || !run.without.empty();
-  if (test.is_gate &&
-      (changes_clusters || run.seeds || !run.never.empty() || !run.expect.empty() || run.seed > UINT32_MAX))
-    return "--protocol chooses its own clusters; it takes --defect, --invariants and a --seed of at most 32 bits";
+  if (test.is_gate && (run.seeds || run.seed > UINT32_MAX))
+    return "--protocol takes one --seed of at most 32 bits; run it once for each seed";
+  if (test.is_gate && (changes_clusters || !run.never.empty() || !run.expect.empty()))
+    return "--protocol chooses its own clusters and checks; it takes --defect, --invariants, --baseline and --seed";
   if (auto wrong = test.is_gate ? Wrong() : choose_scenario(run)) return wrong;
   return read_format(texts, report_formats(), test.run.format);
 }

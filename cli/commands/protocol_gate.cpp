@@ -4,16 +4,19 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <filesystem>
 #include <map>
 #include <utility>
 
 #include "cli/commands/campaign.h"
+#include "cli/commands/known_runs.h"
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "reports/search/coverage.h"
 #include "reports/text/words.h"
+#include "scenarios/plan/own_invariants.h"
 #include "scenarios/write/shrink.h"
 #include "scenarios/write/writer.h"
 
@@ -36,6 +39,12 @@ constexpr auto kGateElections = std::to_array<GateElection>({{"election-of-contr
                                                              {"election-of-quorum-leader", ""},
                                                              {"election-of-quorum-leader", "3.9"}});
 
+// Reports for CI show the alarm beside the passed search.
+void add_known_alarm(reports::TestedScenario& search, const std::string& message) {
+  search.problems.push_back(
+      {.is_warning = true, .code = "known-alarm", .message = message, .hint = "", .text = message});
+}
+
 reports::TestedScenario passed_search(const std::string& name, const sim::SearchRecord& record, std::uint64_t seed) {
   reports::TestedScenario scenario;
   scenario.file = scenario.name = name;
@@ -43,13 +52,17 @@ reports::TestedScenario passed_search(const std::string& name, const sim::Search
   scenario.by_verdict[static_cast<std::size_t>(sim::Verdict::passed)] = record.runs;
   scenario.events = static_cast<std::uint64_t>(record.events);
   for (const auto& [invariant, runs] : record.coverage.invariants) {
+    const bool is_own = model::find_invariant(invariant) == nullptr;
+    if (is_own && runs.exercised == 0) continue;
     reports::Check& check = scenario.checks.emplace_back();
-    check.kind = reports::Check::Kind::invariant;
+    check.kind = is_own ? reports::Check::Kind::expectation : reports::Check::Kind::invariant;
     check.text = invariant;
     check.seed = seed;
     check.standing = runs.exercised > 0 ? reports::Standing::held : reports::Standing::skipped;
-    check.is_suspended = runs.suspended > 0 || record.known.contains(invariant);
+    check.is_suspended = runs.suspended > 0;
   }
+  for (const auto& [cause, runs] : record.known)
+    add_known_alarm(scenario, fmt::format("the baseline also breaks {} in {}", cause, reports::counted(runs, "run")));
   return scenario;
 }
 
@@ -118,12 +131,13 @@ struct GateStages {
     return !found.files.empty() && scenarios_pass(stage, found.files);
   }
 
-  bool search_passes(const std::string& stage, FindArguments find) {
+  bool search_passes(const std::string& stage, FindArguments find,
+                     const std::function<bool(const sim::Hit&)>& is_ignored = {}) {
     find.search.baseline = baseline;
     int exit = kGood;
-    const auto campaign =
-        find.has_file() ? campaign_of_file(find, exit) : campaign_of_random_clusters(find.search, exit);
+    auto campaign = find.has_file() ? campaign_of_file(find, exit) : campaign_of_random_clusters(find.search, exit);
     if (!campaign) return false;
+    campaign->is_ignored = is_ignored;
     sim::SearchRecord record = empty_record(find.search, *campaign);
     if (!continue_search(find.search, *campaign, kGateFolder, "", record)) return false;
     result.text += reports::text_of_known_hits(record);
@@ -140,7 +154,8 @@ struct GateStages {
     fail(fmt::format("{}: schedule {}, shrunk", stage, found.run), tested.value().front());
     if (record.has_random_clusters && baseline.empty())
       result.text +=
-          "This failure may be older than your change. --baseline PROGRAM skips the failures of an earlier build.\n";
+          "This failure may be older than your change. With --baseline PROGRAM, the searches skip the failures of an "
+          "earlier build.\n";
     return false;
   }
 
@@ -157,10 +172,53 @@ struct GateStages {
   bool random_runs_pass() {
     FindArguments find;
     find.search.run = run;
-    find.search.run.seed = run.seed.value_or(kGateSeed);
+    const std::uint64_t seed = run.seed.value_or(kGateSeed);
+    find.search.run.seed = seed;
     find.search.failures = kRandomFailures;
     find.search.runs = kGateRuns;
-    return search_passes("random clusters", find);
+    std::array<std::atomic<bool>, kKnownRuns.size()> has_occurred{};
+    const auto is_known = [&](const sim::Hit& hit) {
+      const auto* known = std::ranges::find_if(kKnownRuns, [&](const KnownRun& one) {
+        return one.seed == seed && one.run == hit.run && one.cause == hit.reached.cause;
+      });
+      if (known != kKnownRuns.end()) has_occurred.at(static_cast<std::size_t>(known - kKnownRuns.begin())) = true;
+      return known != kKnownRuns.end();
+    };
+    if (!search_passes("random clusters", find, is_known)) return false;
+    for (std::size_t i = 0; i < kKnownRuns.size(); ++i) {
+      if (!has_occurred.at(i)) continue;
+      const KnownRun& known = kKnownRuns.at(i);
+      result.text += fmt::format("KNOWN  Run {} breaks {} in the unchanged model too (the open alarm {}).\n", known.run,
+                                 known.cause, known.scenario);
+      add_known_alarm(result.scenarios.back(), fmt::format("the known run {} breaks {}", known.run, known.cause));
+    }
+    if (!result.scenarios.back().problems.empty()) {
+      result.text += fmt::format("to save the known alarms: {} find --all --runs {} --seed {}\n",
+                                 shell_word(run.program), kGateRuns, seed);
+    }
+    return true;
+  }
+
+  // A rule that checks nothing must not pass.
+  void demand_own_invariants() {
+    for (const std::string& name : scenarios::names_of_invariants(run.invariants_text)) {
+      const auto is_exercise = [&](const reports::Check& check) {
+        return check.standing == reports::Standing::held && (check.text == name || check.text.starts_with(name + ": "));
+      };
+      const auto exercises = [&](const reports::TestedScenario& one) {
+        return model::has_any(one.checks, is_exercise);
+      };
+      if (model::has_any(result.scenarios, exercises)) continue;
+      reports::TestedScenario& idle = result.scenarios.emplace_back();
+      idle.file = run.invariants;
+      idle.name = name;
+      idle.verdict = sim::Verdict::vacuous;
+      idle.checks.push_back({.kind = reports::Check::Kind::expectation,
+                             .text = name,
+                             .standing = reports::Standing::idle,
+                             .found = "no run exercised it"});
+      result.text += "VACUOUS  No run exercised your invariant " + name + ". Check its fact, nodes and topics.\n";
+    }
   }
 };
 
@@ -201,6 +259,7 @@ std::optional<GateResult> run_gate(RunArguments run, const std::string& baseline
   std::error_code error;
   std::filesystem::remove(kGateFolder, error);  // only if it is empty
   if (!goes_on && !stages.has_failed) return std::nullopt;
+  if (goes_on) stages.demand_own_invariants();
   if (goes_on) stages.result.text += unexercised_in(stages.result.scenarios);
   stages.result.text += reports::text_of_totals(stages.result.scenarios) + "\n";
   return std::move(stages.result);

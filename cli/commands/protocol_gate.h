@@ -17,7 +17,7 @@ using TestFiles = std::function<std::optional<std::vector<reports::TestedScenari
                                                                                     const std::vector<std::string>&)>;
 
 struct GateResult {
-  std::vector<reports::TestedScenario> scenarios;  // a search counts as one; only the last can have failed
+  std::vector<reports::TestedScenario> scenarios;  // a search counts as one; only the last ones can have failed
   std::string text;                                // a line for each stage, the failure, and the totals
 };
 

@@ -353,7 +353,10 @@ std::string figures_of(const TestedScenario& scenario) {
   const std::size_t exposed = count(scenario, Check::Kind::invariant, true);
   parts.push_back(counted(static_cast<std::int64_t>(exposed), "invariant") + " exercised");
   if (const auto suspended = std::ranges::count(scenario.checks, true, &Check::is_suspended); suspended > 0)
-    parts.back() += fmt::format(", {} not checked", suspended);
+    parts.back() += fmt::format(", {} of them suspended by a gap", suspended);
+  for (const FileProblem& problem : scenario.problems) {
+    if (problem.code == "known-alarm") parts.push_back(problem.message);
+  }
   if (scenario.most_to_bugs > 0) parts.push_back(bug_loss_text(scenario.most_to_bugs, scenario.most_to_bugs));
   if (scenario.most_by_design > 0) {
     parts.push_back(counted(scenario.most_by_design, "acknowledged record") + " lost by design");

@@ -90,7 +90,7 @@ void read_qualifiers(const Value& entry, const Names& names, sim::Expectation& r
     return problems.error("missing-key", *restart, R"("restart_at" needs a fact)",
                           R"(write "restart_at": {"fact": "metadata_log_lost"})");
   row.restart = read_pattern(*restart, *fact, {}, names, problems);
-  if (row.restart) row.text += ", anew at " + text_of(*row.restart);
+  if (row.restart) row.text += ", restarting at " + text_of(*row.restart);
 }
 
 bool read_lasting_state(const Value& entry, const Member& state, const Names& names, sim::Expectation& row,
@@ -126,6 +126,19 @@ bool read_rule_of_facts(const Value& entry, const Member& fact, const Member* re
 const Member* relation_in(const Value& entry) {
   const auto found = std::ranges::find_first_of(entry.members, kRelations, {}, &Member::key);
   return found == entry.members.end() ? nullptr : &*found;
+}
+
+const Value* list_of_invariants(const Value& root) { return root.is_array() ? &root : root.find("expect"); }
+
+// Any other mistake is left for the caller to report.
+bool is_unfit(const Value& entry, const Source& source, const Names& names) {
+  constexpr auto kCodes =
+      std::to_array<std::string_view>({"unknown-node", "unknown-partition", "unknown-topic", "unknown-rack"});
+  Problems problems(source);
+  const std::optional<sim::Expectation> row = read_own_invariant(entry, names, problems);
+  if (!problems.has_errors()) return row && needs_other_mode(*row, names.config());
+  return std::ranges::all_of(problems.finish(0).errors,
+                             [&](const Problem& error) { return std::ranges::count(kCodes, error.code) > 0; });
 }
 
 }  // namespace
@@ -168,12 +181,12 @@ std::optional<sim::Expectation> read_own_invariant(const Value& entry, const Nam
   return row;
 }
 
-Result<sim::Plan> with_invariants(sim::Plan plan, std::string_view file_name, std::string_view text) {
+Result<sim::Plan> with_invariants(sim::Plan plan, std::string_view file_name, std::string_view text, Unfit unfit) {
   const Source source(file_name, text);
   Problems problems(source);
   const std::optional<Value> root = parse_json(problems);
   if (!root) return problems.finish(std::move(plan));
-  const Value* list = root->is_array() ? &*root : root->find("expect");
+  const Value* list = list_of_invariants(*root);
   if (list == nullptr || list->items.empty() || list->items.size() + plan.expectations.size() > kExpectationsMax) {
     problems.error("wrong-file", root->at, root->at.offset + 1, "this file is not a list of 1 to 1,000 invariants",
                    R"(write [{"name": "no-loss", "never": "record_lost"}])");
@@ -182,6 +195,7 @@ Result<sim::Plan> with_invariants(sim::Plan plan, std::string_view file_name, st
   const Names names(plan.config);
   std::vector<sim::Expectation> rows;
   for (const Value& entry : list->items) {
+    if (unfit == Unfit::skipped && is_unfit(entry, source, names)) continue;
     std::optional<sim::Expectation> row = read_own_invariant(entry, names, problems);
     if (!row) continue;
     std::erase_if(plan.expectations, [&](const sim::Expectation& known) { return known.name == row->name; });
@@ -191,6 +205,19 @@ Result<sim::Plan> with_invariants(sim::Plan plan, std::string_view file_name, st
   plan.expectations.insert(plan.expectations.end(), rows.begin(), rows.end());
   mark_vacuous_expectations(plan);
   return problems.finish(std::move(plan));
+}
+
+std::vector<std::string> names_of_invariants(std::string_view text) {
+  const Source source("", text);
+  Problems ignored(source);
+  const Value root = parse_json(ignored).value_or(Value{});
+  std::vector<std::string> names;
+  const Value* list = list_of_invariants(root);
+  if (list == nullptr) return names;
+  for (const Value& entry : list->items) {
+    if (const Value* name = entry.find("name")) names.push_back(name->text);
+  }
+  return names;
 }
 
 }  // namespace scenarios

@@ -113,6 +113,7 @@ void count_run(Block& block, const Plan& plan, const Future& future) {
 }
 
 void add_hit(Block& block, const SearchOptions& options, Hit hit) {
+  if (options.is_ignored && options.is_ignored(hit)) return;
   if (options.is_known && options.is_known(hit)) {
     ++block.known[hit.reached.cause];
     return;

@@ -30,6 +30,7 @@ struct SearchOptions {
   int jobs = 1;
   // If it returns true, the hit is only counted. Several threads call it. It may be empty.
   std::function<bool(const Hit&)> is_known{};
+  std::function<bool(const Hit&)> is_ignored{};  // the same, but the hit is not counted either
 };
 
 struct Hit {

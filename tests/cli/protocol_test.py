@@ -132,6 +132,10 @@ def test_baseline():
     ended = PLACE.run(*search, "./missing")
     same(ended.returncode, 64)
     has(ended.err, "./missing does not run")
+    flawed.write_text('#!/bin/sh\n[ "$1" = test ] && exit 65\necho fencepost 0.1.0\n')
+    ended = PLACE.run("find", "--defect", defect, "--baseline", str(flawed), "--out", "unread")
+    same(ended.returncode, 10)
+    has(ended.err, "could not run a scenario (exit code 65)")
 
 
 if __name__ == "__main__":
