@@ -1,13 +1,11 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Moment, RunData } from '../data.ts';
 import { isStop } from './cursor.ts';
+import { readingTime, type Step, stepOfPlay } from './pace.ts';
 
 export const SPEEDS = [0.5, 1, 2, 4, 8];
 
-// In milliseconds at normal speed. A stop stays long enough for its sentence to be read.
-const BETWEEN_STOPS = 450;
-const AT_A_STOP = 900;
-const PER_LETTER = 22;
+// In milliseconds at normal speed.
 const BEFORE_A_TOUR = 4000;
 
 export interface Player {
@@ -35,21 +33,24 @@ interface PlayerOptions {
   onMoment: (moment: number) => void;
 }
 
+function stepOfTour(data: RunData, moment: number, end: number, tour: Tour): Step {
+  const { line, says = '' } = data.moments[moment];
+  const to = data.moments.findIndex((one, at) => at > moment && (at === end || isStop(one) || one.kind === 'watch'));
+  return { to, wait: moment === tour.from ? BEFORE_A_TOUR : readingTime(line < 0 ? says : data.story[line].sentence) };
+}
+
 /** Plays a run moment by moment, up to the moment `last`. The player goes on when an edit replaces the run. */
 export function usePlayer({ data, moment, last, skips, isHeld, tour, onMoment }: PlayerOptions): Player {
   const [mode, setMode] = useState<'off' | 'on' | 'tour'>('off');
   const [speed, setSpeed] = useState(1);
   const isTour = mode === 'tour' && tour !== undefined;
   const end = isTour ? Math.min(last, tour.to) : last;
-  const isShown = (one: Moment) => (isTour ? isStop(one) || one.kind === 'watch' : !skips.includes(one.kind));
-  const advance = () => onMoment(data.moments.findIndex((one, at) => at > moment && (at === end || isShown(one))));
+  const nextStep = () => (isTour ? stepOfTour(data, moment, end, tour) : stepOfPlay(data, moment, end, skips));
+  const advance = () => onMoment(nextStep().to);
   useLayoutEffect(() => {
     if (moment >= end) setMode('off');
     if (mode === 'off' || isHeld || moment >= end) return undefined;
-    const { line, says = '' } = data.moments[moment];
-    const reading = AT_A_STOP + PER_LETTER * (line < 0 ? says : data.story[line].sentence).length;
-    const wait = isTour && moment === tour.from ? BEFORE_A_TOUR : isTour || line >= 0 ? reading : BETWEEN_STOPS;
-    const timer = setTimeout(advance, wait / speed);
+    const timer = setTimeout(advance, nextStep().wait / speed);
     return () => clearTimeout(timer);
   }, [mode, speed, moment, end, isHeld, data]);
   useLayoutEffect(() => setMode(tour && tour.to > moment ? 'tour' : 'off'), [tour]);
