@@ -70,6 +70,23 @@ void write_planned_faults(reports::JsonWriter& json, const sim::Plan& plan, cons
   json.end_array();
 }
 
+// The page writes these lists into the scenario before it resizes the cluster, so that no replica moves.
+void write_assignments(reports::JsonWriter& json, const model::ClusterConfig& config) {
+  json.key("assignments");
+  json.begin_object();
+  for (const model::TopicConfig& topic : config.topics) {
+    json.key(topic.name);
+    json.begin_array();
+    for (const model::Replicas& replicas : topic.assignment) {
+      json.begin_array();
+      for (const model::NodeId broker : replicas) json.value(config.kafka_id(broker));
+      json.end_array();
+    }
+    json.end_array();
+  }
+  json.end_object();
+}
+
 }  // namespace
 
 ProblemList answer_run(const scenarios::Value& request, Session& session, reports::JsonWriter& json) {
@@ -105,6 +122,7 @@ ProblemList answer_run(const scenarios::Value& request, Session& session, report
     json.member("replicas", topic.assignment.front().size());
     json.end_object();
   }
+  write_assignments(json, plan.config);
   write_problems(json, "warnings", loaded.warnings);
   session.last = std::make_unique<KeptRun>(
       KeptRun{std::string(source.text()), std::move(plan), std::move(watched.run), std::move(watched.focus)});

@@ -9,6 +9,7 @@ with_nodes = files(
   'scene/partition_sentences.cpp',
   'scene/partition_waits.cpp',
   'scene/quorum_board.cpp',
+  'scene/record_names.cpp',
   'scene/scene.cpp',
   'scene/servers.cpp',
   'scene/sight.cpp',

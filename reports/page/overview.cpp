@@ -60,6 +60,19 @@ void write_phases(JsonWriter& json, const sim::Plan& plan, const sim::Episode* e
   json.end_array();
 }
 
+// A slow producer notices a fault only with its next record, so the first phase is shorter than the timeout behind it.
+std::string origin_sentence(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode* episode) {
+  if (episode == nullptr || !sim::is_client_wait(episode->kind)) return "";
+  const sim::AppliedFault* cause = nullptr;
+  for (const std::int32_t fault : episode->faults) {
+    const sim::AppliedFault& applied = outcome.faults[static_cast<std::size_t>(fault)].applied;
+    if (applied.at <= episode->from) cause = &applied;
+  }
+  if (cause == nullptr || episode->from - cause->at < sim::kNoticed) return "";
+  return fmt::format("The {} began to wait {} after {}, and these times count from then.",
+                     traffic_of(plan.config, *episode), rounded(episode->from - cause->at), cause_text(plan, *cause));
+}
+
 void write_impact_panel(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
   const sim::Impact& impact = outcome.impact;
   const std::optional<sim::Episode> wait = worst_wait(impact);
@@ -73,6 +86,7 @@ void write_impact_panel(JsonWriter& json, const sim::Plan& plan, const sim::Outc
   if (!impact.episodes.empty())
     json.list("harmed", std::vector{impact.episodes.front().from.us,
                                     std::ranges::max(impact.episodes, {}, &sim::Episode::until).until.us});
+  json.member("origin", origin_sentence(plan, outcome, worst));
   write_phases(json, plan, worst);
   std::vector<std::string> notes = impact_lines(plan, outcome, false);
   std::erase_if(notes, [](const std::string& line) { return line.starts_with(' ') || line.starts_with("No "); });

@@ -244,6 +244,8 @@ void write_scene(JsonWriter& json, const scene::Scene& scene, const PageFocus& f
     if (!moment.line) json.member("says", moment.says);
     if (!moment.remark.empty()) json.member("remark", moment.remark);
     if (!moment.label.empty()) json.member("label", moment.label);
+    if (moment.weight != scene::Weight::routine)
+      json.member("weight", moment.weight == scene::Weight::news ? "news" : "minor");
     if (moment.is_watch) json.member("kind", "watch");
     if (!moment.line && moment.fact) json.member("kind", moment.is_aside ? "aside" : "move");
     json.end_object();

@@ -128,7 +128,7 @@ Statement ClusterBoard::of_clients(sim::Time now, const ClusterView& view) const
     const std::string waiting = counted(gauges.waiting, "record") + (gauges.waiting == 1 ? " waits" : " wait");
     if (now - last_success_ + sim::kNoticed < oldest)
       return {waiting, " for up to " + rounded(oldest) + because(writes), "bad"};
-    return {fmt::format("No write has succeeded for {}.", rounded(std::min(oldest, now - last_success_))),
+    return {fmt::format("No write has succeeded for {}.", rounded(now - std::max(writes->from, last_success_))),
             " " + waiting + because(writes), "bad"};
   }
   const sim::Episode* reads =

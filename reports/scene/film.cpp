@@ -94,6 +94,8 @@ class PartWriter {
     text("delay", client.delay);
     text("obstacle", client.obstacle);
     text("distance", client.distance);
+    if (!client.flow.empty()) node("broker", client.broker);
+    text("flow", client.flow);
     json_.end_object();
   }
   void write(const MessageView& message) {
@@ -187,6 +189,12 @@ class PartWriter {
     text("tone", statement.tone);
     json_.end_object();
   }
+  void write(const Countdown& countdown) {
+    json_.begin_object();
+    json_.member("due", countdown.due.us);
+    text("expiry", countdown.expiry);
+    json_.end_object();
+  }
   void write(const ClusterView& cluster) {
     json_.begin_object();
     json_.key("gauges");
@@ -198,6 +206,7 @@ class PartWriter {
     json_.list("totals", std::vector{cluster.acknowledged, cluster.failed, cluster.lost});
     refer("headline", cluster.headline);
     refer("partitions", cluster.partitions);
+    maybe("countdown", cluster.countdown);
     list("racksDown", cluster.racks_down);
     list("lines", cluster.lines);
     refer("reasons", cluster.reasons);

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "reports/text/words.h"
 
@@ -73,7 +72,7 @@ class LogPainter {
 
   void paint(const DrawnLog& log, RowView& row) const {
     const Records& records = log.copy->records();
-    row.spans = cells_of(records, log.name_at, [&](Stretch column) { return look_of(log, column); });
+    row.spans = cells_of(log, records, [&](Stretch column) { return look_of(log, column); });
     name_epochs(records, log.start, row);
     if (log.high_watermark >= 0) {
       row.high_watermark = {column(log.high_watermark), "high watermark " + number(log.high_watermark)};
@@ -81,7 +80,7 @@ class LogPainter {
     row.note = note_of(log, row.node);
     bool has_ghost_in_line = false;
     for (auto ghost = log.copy->ghosts().rbegin(); ghost != log.copy->ghosts().rend(); ++ghost) {
-      GhostView view = view_of(*ghost);
+      GhostView view = view_of(log, *ghost);
       if (has_ghost_in_line || ghost->records.from() < records.end() || (row.note && row.note->tone == "bad")) {
         row.ghosts.push_back(std::move(view));
         continue;
@@ -100,8 +99,7 @@ class LogPainter {
   const Records* leading() const { return leader_ < logs_.size() ? &logs_[leader_].copy->records() : nullptr; }
 
   template <typename Look>
-  std::vector<Span> cells_of(const Records& records, const std::function<std::string(Offset)>& name_at,
-                             const Look& look) const {
+  std::vector<Span> cells_of(const DrawnLog& log, const Records& records, const Look& look) const {
     std::vector<Span> spans;
     for (std::size_t i = column(records.from()); i + 1 < edges_.size() && edges_[i] < records.end(); ++i) {
       const Stretch offsets{edges_[i], edges_[i + 1]};
@@ -109,10 +107,10 @@ class LogPainter {
       if (batch == nullptr) continue;
       std::string label;
       if (offsets.to - offsets.from == 1 && batch->producer != model::kNoNode) {
-        label = record_name(config_, batch->producer,
+        label = log.name_of(batch->producer,
                             first_index(*batch) + static_cast<std::int32_t>(offsets.from - batch->base_offset));
-      } else if (offsets.to - offsets.from == 1 && name_at) {
-        label = name_at(offsets.from);
+      } else if (offsets.to - offsets.from == 1 && log.name_at && &records == &log.copy->records()) {
+        label = log.name_at(offsets.from);
       }
       add_cell(spans, i, std::max(batch->epoch, 0), look(offsets), std::move(label));
     }
@@ -134,11 +132,11 @@ class LogPainter {
     }
   }
 
-  GhostView view_of(const Ghost& ghost) const {
+  GhostView view_of(const DrawnLog& log, const Ghost& ghost) const {
     const Records& records = ghost.records;
     const std::int64_t count = records.end() - records.from();
     GhostView view{
-        cells_of(records, {}, [&](Stretch column) { return records.lost.overlaps(column) ? "lost" : "cut"; }),
+        cells_of(log, records, [&](Stretch column) { return records.lost.overlaps(column) ? "lost" : "cut"; }),
         {column(records.from())}};
     if (records.lost.count() > 0) {
       view.note.text = count_of(records.lost.count(), "acknowledged") + " lost";
@@ -250,33 +248,6 @@ std::vector<Offset> fold_columns(std::vector<Offset> needed, const std::vector<O
 std::size_t column_at(const std::vector<Offset>& edges, Offset offset) {
   const auto after = std::upper_bound(edges.begin(), edges.end(), offset);
   return after == edges.begin() ? 0 : static_cast<std::size_t>(after - edges.begin() - 1);
-}
-
-std::string record_name(const model::ClusterConfig& config, model::NodeId producer, std::int32_t value) {
-  struct Alphabet {
-    std::string_view letters;
-    std::size_t bytes;  // of each letter
-  };
-  constexpr std::array<Alphabet, 3> kAlphabets{
-      {{"ABCDEFGHIJKLMNOPQRSTUVWXYZ", 1}, {"abcdefghijklmnopqrstuvwxyz", 1}, {"αβγδεζηθλμξπρστφχψω", 2}}};
-  const model::ProducerConfig& own = config.producer(producer);
-  const auto rank = static_cast<std::size_t>(std::count_if(
-      config.producers.data(), &own, [&](const model::ProducerConfig& other) { return other.topic == own.topic; }));
-  if (rank >= kAlphabets.size()) return fmt::format("{}.{}", rank + 1, value + 1);
-  const Alphabet& alphabet = kAlphabets[rank];
-  const std::size_t letters = alphabet.letters.size() / alphabet.bytes;
-  const auto number = static_cast<std::size_t>(value);
-  std::string name(alphabet.letters.substr(number % letters * alphabet.bytes, alphabet.bytes));
-  return number < letters ? name : name + std::to_string(number / letters + 1);
-}
-
-std::string records_name(const model::ClusterConfig& config, const model::Batch& batch) {
-  constexpr std::int32_t kNamedMax = 12;
-  if (batch.producer == model::kNoNode || batch.count > kNamedMax) return counted(batch.count, "record");
-  const std::string first = record_name(config, batch.producer, first_index(batch));
-  if (batch.count == 1) return "record " + first;
-  return fmt::format("records {} {} {}", first, batch.count == 2 ? "and" : "to",
-                     record_name(config, batch.producer, end_index(batch) - 1));
 }
 
 void draw_logs(const model::ClusterConfig& config, const std::vector<DrawnLog>& logs, const RecordFates& fates,

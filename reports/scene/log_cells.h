@@ -18,12 +18,6 @@ namespace reports::scene {
 std::vector<model::Offset> fold_columns(std::vector<model::Offset> needed, const std::vector<model::Offset>& wanted);
 std::size_t column_at(const std::vector<model::Offset>& edges, model::Offset offset);
 
-// "C" for the third record of a topic's first producer, "c" for that of the second, and "4.3" for that of the
-// fourth. An alphabet repeats as "A2", "B2". Each partition counts its own records.
-std::string record_name(const model::ClusterConfig& config, model::NodeId producer, std::int32_t value);
-// "record C", "records C to F" or "40 records"
-std::string records_name(const model::ClusterConfig& config, const model::Batch& batch);
-
 struct DrawnLog {
   const LogCopy* copy = nullptr;
   model::Offset start = 0;  // a snapshot has replaced the records before it
@@ -32,6 +26,8 @@ struct DrawnLog {
   bool is_leader = false;   // its log is the one that counts
   bool should_catch_up = true;
   std::vector<model::Offset> readers = {};
+  // Names a producer's record by its index. Only a log without such records may leave it empty.
+  std::function<std::string(model::NodeId, std::int32_t)> name_of = {};
   // Names a record that has no producer. It may be empty.
   std::function<std::string(model::Offset)> name_at = {};
 };

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "model/text.h"
-#include "reports/scene/log_cells.h"
 #include "reports/text/words.h"
 
 namespace reports::scene {
@@ -28,6 +27,7 @@ std::string epoch_end_words(model::LeaderEpoch epoch, model::Offset end) {
 // An empty text leaves the message out.
 struct BodyWords {
   const model::ClusterConfig& config;
+  const RecordNames& records;
   std::optional<model::PartitionId> partition;
 
   // The part of a message that is about the partition, or null.
@@ -54,14 +54,14 @@ struct BodyWords {
     if (item->preferred_read_replica != model::kNoNode) {
       words = "read from " + config.name_of(item->preferred_read_replica);
     }
-    if (item->records.size() == 1) words = records_name(config, item->records.front());
+    if (item->records.size() == 1) words = records.of(item->partition, item->records.front());
     if (item->records.size() > 1)
       words = counted(item->records.back().end() - item->records.front().base_offset, "record");
     return "Fetch response: " + words;
   }
   std::string operator()(const model::ProduceRequest& m) const {
     const auto* item = item_in(m.partitions);
-    return item == nullptr ? "" : "Produce " + records_name(config, item->batch);
+    return item == nullptr ? "" : "Produce " + records.of(item->partition, item->batch);
   }
   std::string operator()(const model::ProduceResponse& m) const {
     const auto* item = item_in(m.partitions);
@@ -154,8 +154,9 @@ struct BodyWords {
 std::string token_of(const BodyWords& words, const model::Body& body) {
   using namespace model;
   const auto name = [&](const Batch& batch) {
-    return batch.count == 1 && batch.producer != kNoNode ? record_name(words.config, batch.producer, first_index(batch))
-                                                         : "records";
+    return batch.count == 1 && batch.producer != kNoNode
+               ? words.records.of(*words.partition, batch.producer, first_index(batch))
+               : "records";
   };
   // The message has words, so it has an item about the partition.
   if (const auto* write = std::get_if<ProduceRequest>(&body)) return name(words.item_in(write->partitions)->batch);
@@ -190,12 +191,13 @@ std::string_view vote_words(model::VoteRefusal reason) {
 
 }  // namespace
 
-std::optional<MessageView> message_of(const model::ClusterConfig& config, const sim::EventView& event,
-                                      std::optional<model::PartitionId> partition) {
+std::optional<MessageView> message_of(const model::ClusterConfig& config, const RecordNames& records,
+                                      const sim::EventView& event, std::optional<model::PartitionId> partition) {
   if (event.body == nullptr) return std::nullopt;
-  std::string text = std::visit(BodyWords{config, partition}, *event.body);
+  const BodyWords words{config, records, partition};
+  std::string text = std::visit(words, *event.body);
   if (text.empty()) return std::nullopt;
-  return MessageView{event.peer, event.node, std::move(text), false, false, token_of({config, partition}, *event.body)};
+  return MessageView{event.peer, event.node, std::move(text), false, false, token_of(words, *event.body)};
 }
 
 std::optional<MessageView> answer_of(model::NodeId teller, const model::Fact& fact, model::NodeId sender) {

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "reports/scene/record_names.h"
 #include "reports/scene/views.h"
 #include "sim/kernel/observer.h"
 
@@ -11,8 +12,8 @@ namespace reports::scene {
 
 // The message of an event, as far as it concerns `partition`, or the quorum if that is empty. Returns nothing for an
 // event that is no message, and for a message that would only distract there.
-std::optional<MessageView> message_of(const model::ClusterConfig& config, const sim::EventView& event,
-                                      std::optional<model::PartitionId> partition);
+std::optional<MessageView> message_of(const model::ClusterConfig& config, const RecordNames& records,
+                                      const sim::EventView& event, std::optional<model::PartitionId> partition);
 
 // The answer that a node sends when it tells this fact: a vote, or the refusal of a request. `sender` has sent
 // the message that led to the fact, or is kNoNode.

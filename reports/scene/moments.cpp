@@ -4,12 +4,14 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 #include <utility>
 
 #include "model/data/sizes.h"
 #include "model/invariants/invariant.h"
 #include "reports/scene/move_words.h"
+#include "reports/scene/record_names.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/plain_faults.h"
 
@@ -197,6 +199,58 @@ bool is_visible_move(const model::ClusterConfig& config, const model::Fact& fact
   return !move_words(fact).verb.empty();
 }
 
+// Whether the fact appends, commits or reads one of the acknowledged records.
+bool moves_any_of(const model::Fact& fact, const model::RecordsAcknowledged& done) {
+  const auto overlaps = [&](model::PartitionId partition, model::Offset from, model::Offset to) {
+    return partition == done.partition && done.base_offset >= 0 && from < done.base_offset + done.count &&
+           done.base_offset < to;
+  };
+  if (const auto* appended = std::get_if<model::RecordsAppended>(&fact))
+    return overlaps(appended->partition, appended->base_offset, appended->base_offset + appended->count);
+  if (const auto* read = std::get_if<model::RecordsConsumed>(&fact))
+    return overlaps(read->partition, read->base_offset, read->base_offset + read->count);
+  const auto* moved = std::get_if<model::HighWatermarkMoved>(&fact);
+  return moved != nullptr && moved->as_leader && overlaps(moved->partition, moved->from, moved->to);
+}
+
+// Adds the moves that may belong to a record of "also_at". Facts name only the first record of a batch, so each
+// partition has a candidate, and the scene finds the right one. A record without an acknowledged offset can only be
+// among the first moves after its time.
+void add_moves_of_record(const sim::Outcome& outcome, model::NodeId producer, std::int32_t value, sim::Time due,
+                         std::set<std::size_t>& moves) {
+  const auto& facts = outcome.facts;
+  const auto first =
+      static_cast<std::size_t>(std::ranges::lower_bound(facts, due, {}, &sim::RecordedFact::at) - facts.begin());
+  std::map<model::PartitionId, std::size_t> candidates;
+  for (std::size_t i = first; i < facts.size(); ++i) {
+    const auto* done = std::get_if<model::RecordsAcknowledged>(&facts[i].fact);
+    if (done != nullptr && facts[i].node == producer && done->first_value <= value) candidates[done->partition] = i;
+  }
+  std::int64_t unproven = kMovesSavedMax;
+  for (std::size_t i = first; i < facts.size(); ++i) {
+    const model::PartitionId* partition = model::partition_of(facts[i].fact);
+    if (partition == nullptr || move_words(facts[i].fact).verb.empty()) continue;
+    const auto done = candidates.find(*partition);
+    const bool is_candidate =
+        done != candidates.end() &&
+        (done->second == i ||
+         moves_any_of(facts[i].fact, std::get<model::RecordsAcknowledged>(facts[done->second].fact)));
+    if (unproven-- > 0 || is_candidate) moves.insert(i);
+  }
+}
+
+// Returns indexes into Outcome::facts.
+std::set<std::size_t> moves_of_extra_records(const sim::Plan& plan, const sim::Outcome& outcome) {
+  std::set<std::size_t> moves;
+  for (const sim::Start& start : plan.starts) {
+    if (!plan.config.is_producer(start.node)) continue;
+    const model::ProducerConfig& producer = plan.config.producer(start.node);
+    for (const std::int32_t value : values_of_extra_records(producer))
+      add_moves_of_record(outcome, start.node, value, start.at + producer.due_after(value), moves);
+  }
+  return moves;
+}
+
 // The allowance of moves grows evenly with time, and a move uses one up. That thins a run without looking ahead.
 void add_moves(const sim::Plan& plan, const sim::CausalRun& run, const Boards& boards, std::size_t first_board,
                std::vector<Moment>& moments) {
@@ -213,6 +267,7 @@ void add_moves(const sim::Plan& plan, const sim::CausalRun& run, const Boards& b
   // A run without faults has hardly any story, so Next goes from move to move.
   const bool is_quiet =
       is_small(plan.config) && (run.outcome.faults.empty() || run.outcome.faults.back().applied.at.us < 0);
+  const std::set<std::size_t> followed = moves_of_extra_records(plan, run.outcome);
   std::size_t next_stop = 0, taken = 0, board = first_board;
   for (std::size_t i = 0; i < run.outcome.facts.size(); ++i) {
     const sim::RecordedFact& told = run.outcome.facts[i];
@@ -223,7 +278,8 @@ void add_moves(const sim::Plan& plan, const sim::CausalRun& run, const Boards& b
       taken = std::max(taken, moments[next_stop].shown_steps);
     }
     const std::optional<std::size_t> own = boards.of(told.fact);
-    const bool is_aside = own && own != board && own != boards.last() && is_small(plan.config);
+    const bool is_aside =
+        own && own != board && own != boards.last() && (is_small(plan.config) || followed.contains(i));
     if (steps <= taken || (own != board && !is_aside)) continue;
     const bool is_observer =
         own == boards.last() && !plan.config.is_controller(told.node) && !plan.config.voters.contains(told.node);
@@ -231,9 +287,9 @@ void add_moves(const sim::Plan& plan, const sim::CausalRun& run, const Boards& b
     auto& [spent_until, is_in_burst] = is_aside ? of_others : of_story;
     spent_until = std::max(spent_until, told.at.us - kMovesSavedMax * price);
     is_in_burst = told.at.us - spent_until >= (is_in_burst ? 1 : kMovesOfBurst) * price;
-    if (!is_in_burst) continue;
-    spent_until += price;
-    if (!is_aside) of_others.spent_until += price;
+    if (!is_in_burst && !followed.contains(i)) continue;
+    if (is_in_burst) spent_until += price;
+    if (is_in_burst && !is_aside) of_others.spent_until += price;
     taken = steps;
     moments.push_back(
         {.at = told.at, .steps = steps, .shown_steps = steps, .fact = i, .board = *own, .is_aside = is_aside});

@@ -50,6 +50,13 @@ enum class Drama : std::uint8_t {
   repaired,    // a follower has just truncated a whole epoch, in whose place the leader has an earlier one
 };
 
+// How much attention a moment between lines deserves while the run plays.
+enum class Weight : std::uint8_t {
+  minor,    // no record travels: a high watermark moves, or a write is acknowledged
+  routine,  // a record travels, or only time passes
+  news,     // its sentence should be read
+};
+
 // A step is an event or a fault, as CausalRun::order counts them.
 struct Moment {
   sim::Time at;
@@ -69,12 +76,13 @@ struct Moment {
   std::string says = {};    // only between lines
   std::string remark = {};  // only at a line: a further sentence, about what only the logs reveal
   Drama drama = Drama::none;
+  Weight weight = Weight::routine;
 };
 
 // Returns the moments in the order of time: one for each line, one before each fault, the start, the end, each of
 // `times`, up to 120 whole seconds, about 300 at which a record or a vote moves, and up to 120 at which a write with
-// acks=0 is refused. Watches and long work have moments too. Apart from those, the choice depends only on the run
-// before the moment and on the run's length, so a later fault leaves it alone.
+// acks=0 is refused. Watches, long work and the records of "also_at" have moments too. Apart from those, the choice
+// depends only on the run before the moment and on the run's length, so a later fault leaves it alone.
 std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
                                    const Boards& boards, const std::vector<sim::Time>& times);
 

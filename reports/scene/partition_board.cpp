@@ -51,7 +51,8 @@ std::optional<Ring> lag_ring(const Sight& sight, model::PartitionId partition, N
       due < sight.now ? "over the lag limit" : "lag limit in",
       fmt::format("{} has not caught up with {}, but is still in the ISR.", sight.name(follower), sight.name(leader)),
       fmt::format("{} removes {} from the ISR only after {} without catching up (replica.lag.time.max.ms).",
-                  sight.name(leader), sight.name(follower), short_seconds(settings.replica_lag_time_max))};
+                  sight.name(leader), sight.name(follower), short_seconds(settings.replica_lag_time_max)),
+      fmt::format("{} reaches the lag limit of the ISR", sight.name(follower))};
 }
 
 void add_waiting_fetch(const Sight& sight, model::PartitionId partition, NodeId follower, BoardView& board) {
@@ -83,7 +84,7 @@ void add_waiting_writes(const Sight& sight, model::PartitionId partition, const 
     }
     if (sent.count == 0) continue;
     if (!is_consecutive) sent.producer = model::kNoNode;
-    board.messages.push_back({producer.id, link.broker, "Produce " + records_name(sight.plan.config, sent), true});
+    board.messages.push_back({producer.id, link.broker, "Produce " + sight.records.of(partition, sent), true});
   }
 }
 
@@ -238,7 +239,7 @@ void PartitionBoard::add_producers(const Sight& sight, NodeId leader, BoardView&
     const auto& producer = std::get<model::Producer>(sight.node(id));
     const Tally& tally = tallies_[id];
     const model::Acks acks = config_.producer(id).acks;
-    ClientView client{.node = id, .is_stopped = !sight.is_awake(id)};
+    ClientView client{.node = id, .is_stopped = !sight.is_awake(id), .broker = leader_known_to(sight, id)};
     client.setting = acks == model::Acks::all ? "acks=all" : fmt::format("acks={}", static_cast<int>(acks));
     client.status = amount(tally.done) + (acks == model::Acks::none ? " sent" : " acknowledged");
 
@@ -247,7 +248,7 @@ void PartitionBoard::add_producers(const Sight& sight, NodeId leader, BoardView&
     if (tally.failed > 0) alarms.push_back(amount(tally.failed) + " failed");
     client.alarm = joined(alarms, ", ");
     if (!client.is_stopped) add_waiting_writes(sight, partition_, producer, board);
-    board.rows[row_of(board, {leader_known_to(sight, id), leader})].clients.push_back(std::move(client));
+    board.rows[row_of(board, {client.broker, leader})].clients.push_back(std::move(client));
   }
 }
 
@@ -264,8 +265,12 @@ std::vector<Offset> PartitionBoard::add_readers(const Sight& sight, NodeId leade
     if (is_member && (memory.partitions.empty() || known.state == model::PositionState::unassigned ||
                       positions.size() >= kClientsOfKindMax))
       continue;
-    if (row_of(board, {known.preferred, known.fetches_from, known.leader, leader}) != row) continue;
+    const bool prefers = known.preferred != model::kNoNode;
+    const NodeId broker = prefers ? known.preferred : known.leader;
+    if (row_of(board, {broker, known.fetches_from, leader}) != row) continue;
     ClientView client{.node = id, .reads = true, .setting = "reader", .is_stopped = !sight.is_awake(id)};
+    client.broker = broker;
+    client.prefers_broker = prefers;
     if (is_member) client.setting = "generation " + std::to_string(memory.member.generation);
     client.status = known.position >= 0 ? "at offset " + amount(known.position) : "no position yet";
 
@@ -348,6 +353,9 @@ BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>
   if (stored.leader != model::kNoNode) log_of(stored.leader);
   BoardView board;
   std::vector<DrawnLog> logs;
+  const auto name_of = [&](NodeId producer, std::int32_t index) {
+    return sight.records.of(partition_, producer, index);
+  };
   for (Replica& replica : replicas_) {
     replica.log.follow(broker_in(sight.world, replica.node).log(partition_));
     replica.log.review(fates_);
@@ -367,7 +375,8 @@ BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>
                     .high_watermark = memory == nullptr ? model::kUnknownOffset : memory->high_watermark,
                     .is_on_disk = memory == nullptr,
                     .is_leader = stored.leader == replica.node,
-                    .should_catch_up = is_assigned});
+                    .should_catch_up = is_assigned,
+                    .name_of = name_of});
     board.rows.push_back(std::move(row));
   }
   for (std::size_t i = 0; i < logs.size(); ++i) logs[i].readers = add_readers(sight, stored.leader, board, i);

@@ -22,6 +22,8 @@ class PartitionBoard {
   BoardView view(const Sight& sight, const std::vector<ServerView>& servers, const model::PartitionState* told);
   // A sentence about a fact that moves a record or changes a role.
   std::string says(const Sight& sight, model::NodeId node, const model::Fact& fact);
+  // Whether the fact moves a record of "also_at".
+  bool moves_extra_record(const Sight& sight, model::NodeId node, const model::Fact& fact);
   // A sentence about the epoch that a follower has just truncated. It is empty unless the leader's log lacks that epoch
   // and has records of an earlier epoch in its place, which is the case that KIP-279 repairs.
   std::string repair_words(const Sight& sight, model::NodeId follower, const model::Truncated& truncated);
@@ -36,6 +38,7 @@ class PartitionBoard {
   };
 
   LogCopy& log_of(model::NodeId broker);
+  std::string records_at(const Sight& sight, model::NodeId broker, model::Offset from, model::Offset count);
   void on_client_fact(model::NodeId node, const model::Fact& fact);
   std::string membership(const Sight& sight, model::NodeId broker, const model::PartitionState& stored) const;
   void add_role(const Sight& sight, const ServerView& server, const model::PartitionState& stored, RowView& row) const;

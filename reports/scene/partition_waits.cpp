@@ -7,7 +7,6 @@
 
 #include "model/client/accumulator.h"
 #include "model/data/sizes.h"
-#include "reports/scene/log_cells.h"
 #include "reports/text/words.h"
 
 namespace reports::scene {
@@ -43,13 +42,25 @@ struct WaitPainter {
                             for (std::int32_t i = 0; i < std::min(batch.count, kNamedMax); ++i)
                               oldest.insert(first_index(batch) + i);
                           });
-    constexpr std::int32_t kShortNames = 200;
-    if (!oldest.empty() && *oldest.begin() > kShortNames) oldest.clear();
-    for (auto index = oldest.begin(); index != oldest.end() && std::ssize(client.queue) < kNamedMax; ++index)
-      client.queue.push_back(record_name(sight.plan.config, client.node, *index));
+    constexpr std::size_t kNameBytesMax = 2;
+    for (auto index = oldest.begin(); index != oldest.end() && std::ssize(client.queue) < kNamedMax; ++index) {
+      std::string name = sight.records.of(partition, client.node, *index);
+      if (name.size() > kNameBytesMax) break;
+      client.queue.push_back(std::move(name));
+    }
     if (sight.now - since < sim::kLate) return;
     client.delay = rounded(sight.now - since);
     client.obstacle = obstacle_of(client.node, broker);
+  }
+
+  // A broker takes writes only while it believes that it leads. A follower serves only the readers that were sent to
+  // it.
+  std::string_view flow_of(const ClientView& client) const {
+    if (client.is_stopped || client.broker == model::kNoNode) return "";
+    if (!sight.can_talk(client.node, client.broker)) return "broken";
+    const model::Partition* replica = replica_in(sight.world, client.broker, partition);
+    const bool serves = replica != nullptr && (replica->role == model::Role::leader || client.prefers_broker);
+    return serves && client.delay.empty() ? "flows" : "waits";
   }
 
   void add_held_fetch(NodeId follower) const {
@@ -119,6 +130,7 @@ void add_waits(const Sight& sight, model::PartitionId partition, const model::Pa
     for (ClientView& client : row.clients) {
       client.distance = sight.distance(client.node, row.node);
       if (!client.reads) painter.add_queue(row.node, client);
+      client.flow = painter.flow_of(client);
     }
     if (stored.leader == model::kNoNode || stored.leader == row.node) continue;
     if (const std::string way = sight.distance(row.node, stored.leader); !way.empty())

@@ -109,6 +109,7 @@ class MemberPainter {
     if (!due || !is_voter()) return;
     row_.ring = {*due, span, is_urgent, label,
                  is_urgent ? fmt::format(fmt::runtime(says), sight_.name(row_.node)) : ""};
+    if (is_urgent) row_.ring->expiry = fmt::format("the election timer of {} runs out", sight_.name(row_.node));
   }
 
   void add_election_ring() {

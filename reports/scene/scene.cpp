@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "reports/scene/log_cells.h"
 #include "reports/scene/message_words.h"
 #include "reports/scene/move_words.h"
 #include "reports/story/step_words.h"
@@ -81,18 +80,26 @@ Scene::Scene(const sim::Plan& plan, const sim::CausalRun& run, const std::vector
 
 void Scene::record(sim::World& world, const sim::Figures& figures) {
   world_ = &world;
+  records_.emplace(plan_.config, world);
   cluster_.watch(figures);
   for (std::size_t i = 0; i < moments_.size(); ++i) {
-    while (steps_ < moments_[i].shown_steps && world.step()) {
-    }
+    while (steps_ < moments_[i].shown_steps && world.step()) name_new_records();
     take_picture(i);
   }
   world.run();
+  records_.reset();
   world_ = nullptr;
+}
+
+void Scene::name_new_records() {
+  if (writer_) records_->take_new_records(*writer_);
+  writer_.reset();
 }
 
 void Scene::on_event(const sim::EventView& event) {
   ++steps_;
+  name_new_records();
+  if (plan_.config.is_producer(event.node)) writer_ = event.node;
   if (const auto* request = std::get_if<model::ProduceRequest>(event.body)) {
     for (const model::ProduceData& item : request->partitions) {
       if (const auto board = boards_.of(item.partition)) partitions_[*board].on_produce(event.node, item.batch);
@@ -100,8 +107,9 @@ void Scene::on_event(const sim::EventView& event) {
     if (const auto refused = refused_writes_.find(event.number); refused != refused_writes_.end()) {
       // The broker may have appended the other batches of the request.
       const bool has_one_batch = request->partitions.size() == 1;
-      refused->second = {event.peer, event.node,
-                         has_one_batch ? records_name(plan_.config, request->partitions[0].batch) : "a batch"};
+      refused->second = {
+          event.peer, event.node,
+          has_one_batch ? records_->of(request->partitions[0].partition, request->partitions[0].batch) : "a batch"};
     }
   }
   for (; next_cause_ < moments_.size() && moments_[next_cause_].steps <= steps_; ++next_cause_) {
@@ -109,7 +117,7 @@ void Scene::on_event(const sim::EventView& event) {
     if (moment.steps < steps_ || (!moment.fact && !moment.is_watch)) continue;
     const auto partition =
         moment.board == boards_.last() ? std::nullopt : std::optional(boards_.partitions()[moment.board]);
-    causes_[next_cause_] = message_of(plan_.config, event, partition);
+    causes_[next_cause_] = message_of(plan_.config, *records_, event, partition);
   }
 }
 
@@ -280,8 +288,10 @@ ClusterView Scene::take_cluster(const Sight& sight, std::size_t index, const Boa
   ClusterView cluster = cluster_.view(sight, servers_);
   add_explaining_lines(moment, cluster);
   std::vector<std::string>& reasons = cluster.reasons;
-  if (const Ring* urgent = most_urgent(servers_, subject))
+  if (const Ring* urgent = most_urgent(servers_, subject)) {
     reasons.push_back(urgent->rule.empty() ? urgent->says : urgent->rule);
+    if (urgent->due > sight.now) cluster.countdown = {urgent->due, urgent->expiry};
+  }
   if (cluster.is_healthy || subject.alarm == "no leader")
     reasons.insert(reasons.end(), subject.reasons.begin(), subject.reasons.end());
   if (moment.is_watch)
@@ -305,9 +315,28 @@ void Scene::explain_repair(const Sight& sight, Moment& moment) {
   if (!moment.remark.empty()) moment.drama = Drama::repaired;
 }
 
+// A record that was written by hand gets a stop for each of its moves, so that Next follows the record.
+void Scene::weigh(const Sight& sight, Moment& moment) {
+  using namespace model;
+  if (!moment.fact) {
+    if (moment.is_watch || moment.refused_write != 0 || !moment.label.empty()) moment.weight = Weight::news;
+    return;
+  }
+  const sim::RecordedFact told = whole_fact(run_, *moment.fact);
+  const auto is_one_of = [&](FactSet facts) { return contains(facts, told.fact.index()); };
+  if (moment.board != boards_.last() && partitions_[moment.board].moves_extra_record(sight, told.node, told.fact)) {
+    moment.weight = Weight::news;
+    moment.label = fmt::format("{} {}", sight.name(told.node), move_words(told.fact).verb);
+  } else if (!moment.is_aside && is_one_of(facts_of<VoteAnswered, BecameLeader>())) {
+    moment.weight = Weight::news;
+  } else if (!is_one_of(facts_of<RecordsAppended, RecordsConsumed, MetadataAppended>())) {
+    moment.weight = Weight::minor;
+  }
+}
+
 void Scene::take_picture(std::size_t index) {
   Moment& moment = moments_[index];
-  const Sight sight{plan_, *world_, impairments_, std::max(moment.at, world_->now())};
+  const Sight sight{plan_, *world_, impairments_, *records_, std::max(moment.at, world_->now())};
   take_findings(moment);
   std::vector<ServerView> servers = server_views(sight, past_);
   show_fencing_told_by(moment, servers);
@@ -343,7 +372,10 @@ void Scene::take_picture(std::size_t index) {
   const ClusterView cluster = take_cluster(sight, index, subject);
 
   moment.drama = drama_of(servers_, subject);
-  if (!moment.line) moment.says = says(sight, moment, subject, cluster);
+  if (!moment.line) {
+    moment.says = says(sight, moment, subject, cluster);
+    weigh(sight, moment);
+  }
   explain_repair(sight, moment);
 }
 

@@ -42,6 +42,8 @@ class Scene final : public sim::Observer {
     std::string records = {};  // "record C"
   };
 
+  void name_new_records();
+  void weigh(const Sight& sight, Moment& moment);
   void take_findings(const Moment& moment);
   const model::PartitionState* state_told_by(const Moment& moment) const;
   void show_fencing_told_by(const Moment& moment, std::vector<ServerView>& servers) const;
@@ -61,6 +63,8 @@ class Scene final : public sim::Observer {
   std::vector<std::size_t> findings_;                     // the facts of the first run that its judge added
   std::map<std::uint64_t, RefusedWrite> refused_writes_;  // by Moment::refused_write
   const sim::World* world_ = nullptr;
+  std::optional<RecordNames> records_;   // while there is a world
+  std::optional<model::NodeId> writer_;  // a producer whose step may have sent records that have no name yet
   std::size_t steps_ = 0, next_cause_ = 0, next_finding_ = 0;
   sim::Impairments impairments_;
   std::optional<std::vector<LinkView>> links_;  // empty after a change of a link

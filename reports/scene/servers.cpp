@@ -61,6 +61,9 @@ void add_session_ring(const Sight& sight, NodeId broker, NodeId registry, Ring r
         short_seconds(config.is_kraft() ? config.quorum.broker_session_timeout
                                         : config.broker(broker).zookeeper_session_timeout),
         config.is_kraft() ? "broker.session.timeout.ms" : "zookeeper.session.timeout.ms");
+    // A KRaft controller fences the broker only at its next check.
+    ring.expiry = config.is_kraft() ? fmt::format("the session of {} at the controller runs out", sight.name(broker))
+                                    : fmt::format("ZooKeeper gives up on {}", sight.name(broker));
   }
   if (ring.is_urgent || sight.plan.config.brokers.size() <= kBrokersWithoutTilesMax) view.ring = std::move(ring);
 }

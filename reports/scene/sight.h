@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "model/node.h"
+#include "reports/scene/record_names.h"
 #include "reports/scene/views.h"
 #include "sim/kernel/world.h"
 #include "sim/run/run.h"
@@ -20,6 +21,7 @@ struct Sight {
   const sim::Plan& plan;
   const sim::World& world;
   const sim::Impairments& impairments;
+  const RecordNames& records;
   sim::Time now;
 
   std::string name(model::NodeId node) const;  // "b1", "ZooKeeper"

@@ -18,11 +18,12 @@ namespace reports::scene {
 // A timer that runs down. The page adds the remaining time to the label of an urgent timer that is not overdue.
 struct Ring {
   sim::Time due;
-  model::Duration span;    // of a full ring
-  bool is_urgent = false;  // nothing resets the timer now
-  std::string_view label;  // "expires in"
-  std::string says = {};   // the sentence of a moment at which only an urgent timer runs
-  std::string rule = {};   // a sentence that says why the cluster waits for this timer
+  model::Duration span;     // of a full ring
+  bool is_urgent = false;   // nothing resets the timer now
+  std::string_view label;   // "expires in"
+  std::string says = {};    // the sentence of a moment at which only an urgent timer runs
+  std::string rule = {};    // a sentence that says why the cluster waits for this timer
+  std::string expiry = {};  // a clause that says what happens when an urgent timer runs out
   bool operator==(const Ring&) const = default;
 };
 
@@ -82,6 +83,10 @@ struct ClientView {
   std::vector<std::string> queue = {};    // the names of the oldest of them
   std::string delay = {}, obstacle = {};  // if they are late: "2.6 s", "leader b2 does not answer"
   std::string distance = {};              // to a broker in another rack: "75 ms"
+  // The broker to which the client sends its requests for this partition, even if that broker no longer leads.
+  model::NodeId broker = model::kNoNode;
+  bool prefers_broker = false;  // the leader has sent this reader to that replica
+  std::string_view flow = {};   // "flows", "waits" or "broken"; empty if the client is stopped or knows no broker
 };
 
 struct RowView {
@@ -161,12 +166,19 @@ struct Statement {
   std::string_view tone = {};          // "bad", "warn", "good" or empty
 };
 
+// The urgent timer that runs out first.
+struct Countdown {
+  sim::Time due;
+  std::string expiry;  // as in Ring
+};
+
 // The whole cluster at one moment.
 struct ClusterView {
   sim::Sample gauges = {};
   std::int64_t acknowledged = 0, failed = 0, lost = 0;  // records so far
   Statement headline = {}, partitions = {};
   bool is_healthy = false;
+  std::optional<Countdown> countdown = {};
   std::vector<std::string> racks_down = {};
   // "Why?" tells these lines of the story, and then the reasons.
   std::vector<std::int64_t> lines = {};

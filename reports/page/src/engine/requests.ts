@@ -3,7 +3,7 @@ import type { Comparison } from '../charts/overview.ts';
 import type { RunData } from '../data.ts';
 
 /** The format of requests and answers that this script understands. It equals kDataFormat in playground/engine.h. */
-export const DATA_FORMAT = 2;
+export const DATA_FORMAT = 3;
 
 /** A mistake in a text. Lines and columns count from 1, and columns count code points. Line 0 means no place. */
 export interface Problem {
@@ -58,6 +58,8 @@ export interface RunAnswer {
   first_write?: number;
   /** The first topic. */
   topic?: { name: string; partitions: number; replicas: number };
+  /** By topic and partition: the ids of the brokers on which the replicas begin. */
+  assignments: Record<string, number[][]>;
   warnings: Problem[];
 }
 
