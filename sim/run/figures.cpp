@@ -30,6 +30,12 @@ model::Duration sample_step(Time until, bool for_metrics) {
   }
 }
 
+void keep_peaks(const Sample& later, Sample& sample) {
+  for (const SampleColumn& column : kSampleColumns) {
+    if (column.name.starts_with("peak_")) sample.*column.member = std::max(sample.*column.member, later.*column.member);
+  }
+}
+
 }  // namespace
 
 Figures::Figures(const Plan& plan, const model::History& history, const std::vector<model::Node>& nodes,
@@ -167,6 +173,13 @@ void Figures::on_impairments(std::span<const ImpairmentChange> changes) {
 }
 
 void Figures::conclude(Time end, Outcome& outcome) {
+  // A run can end between two samples. The last sample then keeps the peaks of that remainder too.
+  if (!series_.samples.empty()) {
+    Sample remainder{.peak_follower_lag = highest_.follower_lag};
+    ledger_.measure(end, remainder);
+    outages_.take_peaks(remainder);
+    keep_peaks(remainder, series_.samples.back());
+  }
   outcome.has_figures = true;
   outcome.impact.ending = outages_.ending();
   outcome.impact.has_lost_metadata = has_lost_metadata_;

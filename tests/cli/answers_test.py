@@ -152,6 +152,12 @@ def test_peaks():
     has(said(line), "up to 3 of 3")
 
 
+def test_last_peaks():
+    """The series keeps an outage that begins after its last sample"""
+    series = result("run --mode kraft --rate 1 --until 1815s --fault 'crash b1 at 1801s'")["impact"]["series"]
+    same((max(series["under_replicated"]), max(series["peak_under_replicated"])), (0, 3))
+
+
 def test_limits():
     """Only a run that touches a limit of the model names it, as describe fidelity does"""
     far = "--until 3s --fault 'delay b3 by 80ms at 0s'"

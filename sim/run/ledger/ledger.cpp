@@ -132,7 +132,9 @@ void Ledger::measure(Time at, Sample& sample) const {
     }
   }
   sample.oldest_wait_us = (at - oldest).us;
-  sample.peak_wait_us = std::max(sample.peak_wait_us, sample.oldest_wait_us);
+  sample.peak_wait_us = std::max({sample.peak_wait_us, sample_.peak_wait_us, sample.oldest_wait_us});
+  sample.peak_waiting = std::max(sample.peak_waiting, sample_.peak_waiting);
+  sample.peak_lag = std::max(sample.peak_lag, sample_.peak_lag);
 }
 
 Sample Ledger::take_sample() {
