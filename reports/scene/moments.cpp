@@ -268,6 +268,7 @@ void add_moves(const sim::Plan& plan, const sim::CausalRun& run, const Boards& b
   const bool is_quiet =
       is_small(plan.config) && (run.outcome.faults.empty() || run.outcome.faults.back().applied.at.us < 0);
   const std::set<std::size_t> followed = moves_of_extra_records(plan, run.outcome);
+  std::set<std::pair<std::size_t, std::optional<std::size_t>>> shown;  // the steps and boards of followed moves
   std::size_t next_stop = 0, taken = 0, board = first_board;
   for (std::size_t i = 0; i < run.outcome.facts.size(); ++i) {
     const sim::RecordedFact& told = run.outcome.facts[i];
@@ -280,7 +281,9 @@ void add_moves(const sim::Plan& plan, const sim::CausalRun& run, const Boards& b
     const std::optional<std::size_t> own = boards.of(told.fact);
     const bool is_aside =
         own && own != board && own != boards.last() && (is_small(plan.config) || followed.contains(i));
-    if (steps <= taken || (own != board && !is_aside)) continue;
+    // One request can carry the batches of several partitions, and any of them may have the followed record.
+    const bool shares_step = steps == taken && followed.contains(i) && !shown.contains({steps, own});
+    if ((steps <= taken && !shares_step) || (own != board && !is_aside)) continue;
     const bool is_observer =
         own == boards.last() && !plan.config.is_controller(told.node) && !plan.config.voters.contains(told.node);
     if (is_observer) continue;
@@ -291,6 +294,7 @@ void add_moves(const sim::Plan& plan, const sim::CausalRun& run, const Boards& b
     if (is_in_burst) spent_until += price;
     if (is_in_burst && !is_aside) of_others.spent_until += price;
     taken = steps;
+    if (followed.contains(i)) shown.emplace(steps, own);
     moments.push_back(
         {.at = told.at, .steps = steps, .shown_steps = steps, .fact = i, .board = *own, .is_aside = is_aside});
     if (is_quiet)

@@ -261,7 +261,7 @@ TEST_CASE("a commit counts only the replicas that have the record") {
       return moment.contains("says") && moment["says"].text().starts_with(words);
     });
   };
-  CHECK(is_said("b3 commits record b, which 2 of 3 replicas have"));
+  CHECK(is_said("b3 commits record M, which 2 of 3 replicas have"));
 }
 
 TEST_CASE("the key moment is neither the trigger of a fault, nor a planned handover, nor an unexpected side effect") {
