@@ -35,6 +35,8 @@ export interface Moment {
   label?: string;
   /** A record or a vote moves, on the story's board or aside from it, or a watch fires. */
   kind?: 'move' | 'aside' | 'watch';
+  /** Between lines, Play passes over a minor moment and waits at news. The other moments are routine. */
+  weight?: 'minor' | 'news';
 }
 
 export interface AppliedFault {

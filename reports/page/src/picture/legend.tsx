@@ -3,7 +3,7 @@ import './legend.css';
 
 /** The looks of a cell, as reports/scene/log_cells.cpp chooses them. */
 const CELLS = [
-  ['committed', 'A committed record. The letter names the record, and the colour is its leader epoch.'],
+  ['committed', 'A committed record. Records are named in the order of writing, and the colour is its leader epoch.'],
   ['open', 'A record above the high watermark. No consumer can read it yet.'],
   ['missing', 'A record that the leader has and this replica still lacks.'],
   ['disk', 'A record on the disk of a broker that is down.'],

@@ -12,7 +12,8 @@ const NOTE_PLACE_MAX = 45;
 function CellText({ label, records }: { label: string; records: number }): JSX.Element {
   if (records > 1) return <span class="count">{shortCount(records)}<small>records</small></span>;
   const [, letter, round] = /^(.)(\d*)$/u.exec(label) ?? [];
-  return letter ? <span>{letter}<sub>{round.length < 4 && round}</sub></span> : <span class="word">{label}</span>;
+  if (!letter) return <span class="word">{label}</span>;
+  return <span>{letter}{round.length < 4 ? <sub>{round}</sub> : <small class="round">{round}</small>}</span>;
 }
 
 function Cells({ spans, columns, hasLetters }: { spans: Span[]; columns: Columns; hasLetters: boolean }): JSX.Element {
@@ -93,7 +94,7 @@ export function Log({ row, columns, hasLetters }: { row: Row; columns: Columns; 
   const sight = useSight();
   const { places } = columns;
   const clients = row.clients ?? [];
-  const writer = clients.find((client) => !client.reads && !client.stopped);
+  const writer = clients.find((client) => !client.reads && client.broker === row.node);
   const isWaiting = writer?.delay ?? sight.messages.some(({ from, waits }) => waits && from === writer?.node);
   const trouble = writer && troubleOf(sight, writer.node, row.node);
   return (
@@ -103,7 +104,7 @@ export function Log({ row, columns, hasLetters }: { row: Row; columns: Columns; 
         <Cells spans={row.spans} {...{ columns, hasLetters }} />
         {row.spans.length === 0 && <span class="empty">empty log</span>}
         {writer && row.spans.length > 0 && (
-          <i class={classes('inflow', trouble, (isWaiting || row.look === 'down') && 'silent')}
+          <i class={classes('inflow', trouble, (isWaiting || writer.flow !== 'flows') && 'silent')}
             style={{ left: `${places[endOf(row.spans)]}%` }}>
             <i class="tip leftward" />
           </i>

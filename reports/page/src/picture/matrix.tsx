@@ -4,6 +4,7 @@ import './matrix.css';
 import { exactCount, shortCount } from './columns.ts';
 import { Bolt, Pick } from './pick.tsx';
 import { Office } from './replica_grid.tsx';
+import { type Route, Routes } from './routes.tsx';
 import { type Board, boardAt, clusterAt, REPLICA_STATES, replicasAt, type Row } from './scene.ts';
 import { classes, nameOf, nodesOfKind, nodeTarget, serverOf, useSight } from './sight.ts';
 import { ProgressBar, Queue } from './waits.tsx';
@@ -28,11 +29,9 @@ function Records({ row, board, most }: { row: Row; board: Board; most: number })
   );
 }
 
-function Clients({ boards, reads }: { boards: Board[]; reads: boolean }): JSX.Element | null {
+function Clients({ routes, reads }: { routes: Route[]; reads: boolean }): JSX.Element | null {
   const sight = useSight();
-  const entries = boards.flatMap(({ rows }, board) =>
-    rows.flatMap(({ clients = [] }) => clients.map((client) => ({ board, client }))))
-    .filter(({ client }) => Boolean(client.reads) === reads);
+  const entries = routes.filter(({ client }) => Boolean(client.reads) === reads);
   const nodes = [...new Set(entries.map(({ client }) => client.node))].sort((a, b) => a - b);
   return nodes.length === 0 ? null : (
     <div class={classes('client-column', reads && 'readers')}>
@@ -44,6 +43,11 @@ function Clients({ boards, reads }: { boards: Board[]; reads: boolean }): JSX.El
           {entries.map(({ board, client }) => client.node === node && (
             <p key={board} data-place={`${node} ${board}`}>
               <span>{sight.data.scene.partitions[board]}: {client.status}</span>
+              {client.broker !== undefined && (
+                <span class={classes('route', client.flow)}>
+                  ({client.flow === 'broken' ? 'cannot reach' : 'uses'} {nameOf(sight, client.broker)})
+                </span>
+              )}
               <Queue client={client} />
               {client.obstacle && <small>{client.obstacle}</small>}
               {client.alarm && <b data-tone="bad">{client.alarm}</b>}
@@ -71,7 +75,7 @@ function BrokerLine(props: MatrixProps & { node: number; boards: Board[] }): JSX
   const words = [state, hasFollowers && badge, ...marks].filter(Boolean).join(', ');
   const name = nameOf(sight, node);
   return (
-    <div class="broker-line">
+    <div class="broker-line" data-broker={node}>
       <Pick class={classes('broker-card', look)} target={nodeTarget(sight, node)} label={`${name}, ${words}`}>
         <b>{name}</b><span>{words}</span><ProgressBar progress={progress} /><Bolt />
       </Pick>
@@ -98,17 +102,20 @@ export function Matrix(props: MatrixProps): JSX.Element {
   const boards = scene.partitions.map((_, board) => boardAt(scene, board, moment));
   const { totals: [done, failed, lost], gauges: { waiting = 0 } } = clusterAt(scene, moment);
   const brokers = nodesOfKind(sight, 'broker');
+  const routes = boards.flatMap(({ rows }, board) =>
+    rows.flatMap(({ clients = [] }) => clients.map((client) => ({ board, client }))));
   return (
     <>
       <div class={classes('matrix', Math.max(brokers.length, boards.length) > 3 && 'dense')}>
-        <Clients boards={boards} reads={false} />
+        <Clients routes={routes} reads={false} />
         <div class="broker-lines" style={{ '--partitions': boards.length }}>
           <div class="broker-line head">
             <b>Brokers</b>{scene.partitions.map((name) => <b key={name}><span>Partition </span>{name}</b>)}
           </div>
           {brokers.map((node) => <BrokerLine key={node} {...props} {...{ node, boards }} />)}
         </div>
-        <Clients boards={boards} reads />
+        <Clients routes={routes} reads />
+        <Routes routes={routes} />
       </div>
       <div class="whole-foot">
         <p class="summary">

@@ -18,7 +18,7 @@ function ClientPill({ client, broker }: { client: Client; broker: number }): JSX
   const rack = racks[client.node];
   const place = rack && rack !== racks[broker] && `in ${rack}`;
   const setting = client.reads ? [place || (name !== client.setting && client.setting)] : [client.setting, place];
-  const isCut = troubleOf(sight, client.node, broker) === 'cut';
+  const isCut = client.flow === 'broken' || troubleOf(sight, client.node, broker) === 'cut';
   return (
     <div class="client">
       {client.distance && <span class="distance">{client.distance} from {nameOf(sight, broker)}</span>}

@@ -62,6 +62,8 @@ export interface Client {
   queue?: string[];
   delay?: string;
   obstacle?: string;
+  broker?: number;
+  flow?: 'flows' | 'waits' | 'broken';
   distance?: string;
 }
 
@@ -109,6 +111,7 @@ export interface WholeCluster {
   totals: [acknowledged: number, failed: number, lost: number];
   headline: Statement;
   partitions: Statement;
+  countdown?: { due: number; expiry: string };
   racksDown?: string[];
   lines?: number[];
   reasons: string[];
