@@ -34,6 +34,8 @@ function bytesText(bytes: number): string {
 }
 
 const writes = (run: Overview) => run.hasProducers;
+// A short reassignment can begin and end between two samples.
+const reassigns = ({ series }: Overview) => series.bytes_to_move.some(Boolean) || series.bytes_moved.some(Boolean);
 
 export const CHARTS: Chart[] = [
   { title: 'Writes', floor: 5, applies: writes, curves: [
@@ -55,7 +57,7 @@ export const CHARTS: Chart[] = [
     { column: 'lag', peaks: 'peak_lag', label: 'of all consumers', name: 'records-lag', tone: 'green' },
     { column: 'follower_lag', peaks: 'peak_follower_lag', label: 'of the last follower', name: 'MaxLag', tone: 'amber' },
   ] },
-  { title: 'Reassignment', applies: (run) => run.series.bytes_to_move.some(Boolean), curves: [
+  { title: 'Reassignment', applies: reassigns, curves: [
     { column: 'bytes_to_move', label: 'left', name: 'left', tone: 'purple', text: bytesText },
     { column: 'bytes_moved', label: 'copied per second', name: 'ReassignmentBytesInPerSec', tone: 'blue',
       text: bytesText, isRate: true, hasOwnScale: true },

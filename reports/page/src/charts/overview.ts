@@ -37,6 +37,8 @@ export interface Overview {
   episode?: [from: number, until: number];
   harmed?: [from: number, until: number];
   phases: Phase[];
+  /** A sentence that says where the phases begin, if that is later than their fault. It may be empty. */
+  origin: string;
   notes: string[];
   recovery: string;
   /** The limits of the model that the run touches, and a warning if its totals do not add up. */
