@@ -61,7 +61,9 @@ export function restarting(shown: Shown, edits: Edit[], what: string): Change {
 }
 
 export function resizing(shown: Shown, size: Size, by: number): Change {
-  const notice = noticeOf(shown, RESTARTED, `The run now has ${by > 0 ? 'more' : 'fewer'} ${size.toLowerCase()}.`);
+  const title = `The run now has ${by > 0 ? 'more' : 'fewer'} ${size.toLowerCase()}.`;
+  const note = size === 'Brokers' && by > 0 ? 'Kafka moves no replica to a new broker.' : '';
+  const notice = noticeOf(shown, RESTARTED, title, note);
   const edits = editsToResize(shown, size, by);
   return { text: edits.length > 0 ? withEdits(shown.text, edits) : shown.text, t: timeOf(shown), notice };
 }

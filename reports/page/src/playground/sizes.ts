@@ -1,6 +1,7 @@
 // The edits behind the plus and minus buttons. Partitions, replicas and new clients belong to the first topic.
 import type { Edit, Json } from '../engine/requests.ts';
 import type { Shown } from './experiment.ts';
+import { type Assignment, type Broker, placed } from './placement.ts';
 import { valueAt } from './scenario_text.ts';
 
 export const SIZES = ['Producers', 'Brokers', 'Partitions', 'Replicas', 'Consumers'] as const;
@@ -51,14 +52,22 @@ function forgetting(text: string, names: Json[]): Edit[] {
   }).reverse();
 }
 
-/** The loader deals the replicas anew. */
-function dealing({ text, answer: { topic } }: Shown, change: { partitions?: number; replicas?: number }): Edit[] {
-  if (!topic) return [];
-  const { name, ...shape } = { ...topic, ...change };
-  const path = ['cluster', 'topics', name];
+function brokersOf({ answer: { run } }: Shown): Broker[] {
+  return run.nodes.flatMap(({ kind, name }, node) =>
+    (kind === 'broker' ? [{ id: Number(name.slice(1)), rack: run.scene.racks[node] }] : []));
+}
+
+const sizesOf = (assignment: Assignment) => assignment.map(({ length }) => length);
+
+/** Lists the brokers of each partition, because the loader would spread a mere count differently in another size. */
+function placing({ text, answer }: Shown, topic: string, sizes: number[], brokers: Broker[]): Edit[] {
+  const before = answer.assignments[topic];
+  const partitions = placed(before, sizes, brokers);
+  const path = ['cluster', 'topics', topic];
   const written = valueAt(text, path);
-  if (typeof written !== 'object' || Array.isArray(written)) return [{ path, value: shape }];
-  return Object.entries({ ...shape, isr: undefined }).map(([key, value]) => ({ path: [...path, key], value }));
+  if (typeof written !== 'object' || Array.isArray(written)) return [{ path, value: { partitions } }];
+  const outdated = JSON.stringify(partitions) === JSON.stringify(before) ? ['replicas'] : ['replicas', 'isr'];
+  return [{ path: [...path, 'partitions'], value: partitions }, ...outdated.map((key) => ({ path: [...path, key] }))];
 }
 
 function withClients({ text, answer: { run, topic } }: Shown, kind: 'producer' | 'consumer', by: number): Edit[] {
@@ -72,15 +81,15 @@ function withClients({ text, answer: { run, topic } }: Shown, kind: 'producer' |
   return [{ path: ['clients', -1], value: { [kind]: `${stem}${number}`, topic: topic?.name ?? '', ...own } }];
 }
 
-/** A new broker joins the smallest rack. */
+/** A new broker joins the smallest rack, and gets no replica. The replicas of a removed broker go to other brokers. */
 function withBrokers(shown: Shown, count: number, by: number): Edit[] {
-  const { text, answer: { topic, run } } = shown;
-  const brokers = run.nodes.flatMap(({ kind, name }, node) => (kind === 'broker' ? [{ name, node }] : []));
-  const ids = brokers.map(({ name }) => Number(name.slice(1)));
+  const { text, answer: { topic, assignments } } = shown;
+  const brokers = brokersOf(shown);
+  const ids = brokers.map(({ id }) => id);
   const last = Math.max(...ids);
   const gone: Json[] = by < 0 ? [last, `b${last}`] : [];
   const racks = Object.entries(valueAt(text, ['cluster', 'racks']) ?? {})
-    .filter(([name]) => brokers.some(({ node }) => run.scene.racks[node] === name))
+    .filter(([name]) => brokers.some(({ rack }) => rack === name))
     .map(([name, members]) => ({ name, members: members as Json[] }))
     .sort((a, b) => a.members.length - b.members.length);
   const rackEdits = racks.map(({ name, members }, i) => {
@@ -88,9 +97,13 @@ function withBrokers(shown: Shown, count: number, by: number): Edit[] {
     return { path: ['cluster', 'racks', name], value: value.length > 0 ? value : undefined };
   });
   const list = by > 0 ? [...ids, last + 1] : ids.filter((id) => id !== last);
+  const staying = brokers.filter(({ id }) => list.includes(id));
+  const topicEdits = Object.entries(assignments)
+    .filter(([name]) => name === topic?.name || valueAt(text, ['cluster', 'topics', name]) !== undefined)
+    .flatMap(([name, assignment]) => placing(shown, name, sizesOf(assignment), staying));
   return [
     { path: ['cluster', 'brokers'], value: list.every((id, i) => id === i + 1) ? count : list }, ...rackEdits,
-    ...dealing(shown, { replicas: Math.min(topic?.replicas ?? 1, count) }), ...forgetting(text, gone),
+    ...topicEdits, ...forgetting(text, gone),
   ];
 }
 
@@ -98,10 +111,14 @@ export function editsToResize(shown: Shown, size: Size, by: number): Edit[] {
   const [now, isPossible] = sizeOf(shown, size, by);
   if (!isPossible) return [];
   if (size === 'Brokers') return withBrokers(shown, now + by, by);
-  if (size === 'Replicas') return dealing(shown, { replicas: now + by });
-  if (size !== 'Partitions') return withClients(shown, size === 'Producers' ? 'producer' : 'consumer', by);
+  if (size === 'Producers' || size === 'Consumers') {
+    return withClients(shown, size === 'Producers' ? 'producer' : 'consumer', by);
+  }
+  const topic = shown.answer.topic?.name ?? '';
+  const sizes = sizesOf(shown.answer.assignments[topic]);
+  if (size === 'Replicas') return placing(shown, topic, sizes.map(() => now + by), brokersOf(shown));
   const keys = clientsOf(shown.text, 'producer').filter(({ client }) => !('keys' in client || 'partition' in client))
     .map(({ index }) => ({ path: ['clients', index, 'keys'], value: KEYS }));
-  const gone = forgetting(shown.text, by < 0 ? [`${shown.answer.topic?.name}-${now - 1}`] : []);
-  return [...dealing(shown, { partitions: now + by }), ...keys, ...gone];
+  const gone = forgetting(shown.text, by < 0 ? [`${topic}-${now - 1}`] : []);
+  return [...placing(shown, topic, [...sizes, sizes[0]].slice(0, now + by), brokersOf(shown)), ...keys, ...gone];
 }

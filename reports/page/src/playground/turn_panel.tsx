@@ -4,6 +4,7 @@ import { Panel } from '../stage/panel.tsx';
 import { runOf } from '../stage/stage.tsx';
 import { addingFault, typing } from './changes.ts';
 import type { Experiment, Shown } from './experiment.ts';
+import { isOutage, OutagePanel, RepairButton } from './outage_panel.tsx';
 import { withoutExpectations } from './scenario_text.ts';
 
 interface TurnPanelProps {
@@ -15,7 +16,7 @@ interface TurnPanelProps {
   onCompare: () => void;
 }
 
-/** What the curtain says in the playground: an invitation, a word about the last change, or the outcome. */
+/** What the curtain says in the playground: an invitation, the last change, a running outage, or the outcome. */
 export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted, onCompare }: TurnPanelProps): JSX.Element {
   const data = shown.answer.run;
   const curtain = (lifted || !isRevealed) && (
@@ -48,6 +49,8 @@ export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted, onC
   );
   const compare = <button class="btn go" onClick={onCompare}>Compare…</button>;
   if (isRevealed) return <OutcomePanel data={data} moment={shown.cursor.moment} actions={<>{compare}{curtain}</>} />;
+  if (isOutage(shown)) return <OutagePanel {...{ experiment, shown, curtain }} />;
+  const repair = <RepairButton {...{ experiment, shown }} />;
   const title = 'Break something. Choose a broker, a link or a rack.';
-  return <Panel tag="Your turn" title={title} actions={<>{crash}{curtain}</>} />;
+  return <Panel tag="Your turn" title={title} actions={<>{crash}{repair}{curtain}</>} />;
 }

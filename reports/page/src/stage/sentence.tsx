@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import type { Moment, RunData, StoryLine } from '../data.ts';
 import { clusterAt } from '../picture/scene.ts';
+import { isRoutine, isSkipped } from './pace.ts';
 import { clockText } from './words.ts';
 
 export function sentenceOf(line: StoryLine): string {
@@ -11,6 +12,8 @@ export interface Headline {
   text: string;
   stress: string;
   ink?: string;
+  /** Replaces the headline of a routine moment while Play runs. */
+  steady?: Headline;
 }
 
 /** The Cluster view speaks of the whole cluster, unless something happens that it shows. */
@@ -21,18 +24,22 @@ export function headlineAt(data: RunData, moment: number, isOfCluster: boolean, 
     return { text: sentenceOf(told) + (remark ? ` ${remark}` : ''), stress: told.stress, ink: told.ink };
   }
   const { stress = '', rest = '', tone: ink } = clusterAt(data.scene, moment).headline;
-  if (!isOfCluster || (kind && !skips.includes(kind))) return { text: says, stress, ink };
-  return { text: (moment === data.moments.length - 1 ? 'The run ends. ' : '') + stress + rest, stress, ink };
+  const ofCluster = { text: (moment === data.moments.length - 1 ? 'The run ends. ' : '') + stress + rest, stress, ink };
+  if (isOfCluster && (!kind || isSkipped(data.moments[moment], skips))) return ofCluster;
+  return { text: says, stress, ink, steady: isRoutine(data.moments[moment]) ? ofCluster : undefined };
 }
 
 interface SentenceProps extends Headline {
   t: number;
   /** A screen reader does not read out the moments that pass while the run plays. */
   playing: boolean;
+  /** Play runs through every moment. A tour visits only moments whose own sentence matters. */
+  isFlowing?: boolean;
 }
 
 /** Says in large type what happens now. A longer sentence gets smaller type, so that the picture stays in place. */
-export function Sentence({ t, text, stress, ink, playing }: SentenceProps): JSX.Element {
+export function Sentence({ t, playing, isFlowing, steady, ...own }: SentenceProps): JSX.Element {
+  const { text, stress, ink } = isFlowing && steady ? steady : own;
   const at = stress ? text.indexOf(stress) : -1;
   const size = text.length > 190 ? 'longest' : text.length > 78 ? 'long' : 'short';
   return (
