@@ -54,6 +54,7 @@ export function OutcomePanel({ data, moment, actions }: OutcomeProps): JSX.Eleme
       {finding?.fix && <p><b>Fix:</b> {finding.fix}</p>}
       {title ? <p>{impact}</p> : <h2 class="long">{impact}</h2>}
       {overview.caveats.map((caveat) => <p key={caveat}>{caveat}</p>)}
+      {overview.origin && <p class="impact-note">{overview.origin}</p>}
       <Phases overview={overview} now={data.moments[moment].t} />
       {[overview.recovery, ...overview.notes].map((note) => <p key={note} class="impact-note">{note}</p>)}
     </Panel>

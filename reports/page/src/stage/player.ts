@@ -10,6 +10,8 @@ const BEFORE_A_TOUR = 4000;
 
 export interface Player {
   playing: boolean;
+  /** The player runs because of Play, not because of a tour. */
+  isFlowing: boolean;
   speed: number;
   setPlaying: (playing: boolean) => void;
   setSpeed: (speed: number) => void;
@@ -59,5 +61,5 @@ export function usePlayer({ data, moment, last, skips, isHeld, tour, onMoment }:
     if (wanted && moment < last) advance();
     setMode(wanted && moment < last ? 'on' : 'off');
   };
-  return { playing: mode !== 'off', speed, setPlaying, setSpeed };
+  return { playing: mode !== 'off', isFlowing: mode === 'on', speed, setPlaying, setSpeed };
 }

@@ -83,7 +83,7 @@ function Picture({ data, cursor: { moment }, onPick, picked, views, player, ...s
   const shared = { data, moment, onPick, picked, pinned, onPin };
   return (
     <main class="view">
-      <Sentence {...headline} t={data.moments[moment].t} playing={player.playing} />
+      <Sentence {...headline} t={data.moments[moment].t} playing={player.playing} isFlowing={player.isFlowing} />
       {slots.toolbar}
       <div class="view-picture" ref={box} tabIndex={0} role="group" aria-label="The cluster">
         {layout ? <WholeCluster {...shared} layout={layout} /> : <Cluster {...shared} />}
