@@ -2,7 +2,7 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  diceOf, drawnScenario, expectClearPicture, expectImpact, expectSample, RACK_OUTAGE, runJson,
+  diceOf, drawnScenario, expectClearPicture, expectImpact, expectPeaks, expectSample, RACK_OUTAGE, recordNames, runJson,
 } from './drawn.ts';
 import { expect, expectAccessible, fencepost, picturePath, scratchPath, test, writeReport } from './fixture.ts';
 import { labelFaults } from './label_faults.ts';
@@ -16,6 +16,8 @@ for (let seed = 1; seed <= 50; seed++) {
     const [json, dice] = [runJson(...words), diceOf(seed)];
     const { series } = json.impact;
     expect(data.fingerprint).toBe(json.fingerprint);
+    const names = recordNames(data).flatMap((log) => [...new Set(log)]);
+    expect(names, 'no two partitions share a name').toEqual([...new Set(names)]);
     await page.goto(url);
     await press(page, 'c');
     // The page opens before the first fault, and a new topic is no fault.
@@ -27,6 +29,7 @@ for (let seed = 1; seed <= 50; seed++) {
     await expectClearPicture(page);
     await button(page, 'Lift the curtain').click();
     await expectImpact(page, json);
+    await expectPeaks(page, data, data.moments.length - 1);
     for (let steps = dice(4); steps >= 0; steps--) await press(page, dice(2) ? 'j' : 'k');
     await expectClearPicture(page);
     await expectSample(page, json, worst); // the keys can lead into the boot, which has no replicas
@@ -35,6 +38,56 @@ for (let seed = 1; seed <= 50; seed++) {
     await expectClearPicture(page);
   });
 }
+
+test('records are named in the order of writing, across partitions and producers', () => {
+  const cluster = { brokers: 3, topics: { t: { partitions: 3, replicas: 2 } } };
+  const producerOf = (partition: number) =>
+    ({ producer: `p${partition}`, partition, start: `${partition + 1}s`, rate: '0.25/s', count: 2 });
+  const { data } = writeReport({ cluster, clients: [2, 0, 1].map(producerOf), until: '10s' });
+  expect(recordNames(data)).toEqual([['A', 'D'], ['B', 'E'], ['C', 'F']]);
+  expect(data.moments.map(({ says }) => says)).toContain('t-1: p1 gets the acknowledgement of record E.');
+});
+
+test('a sentence names no range that includes the records of another producer', () => {
+  const clients = ['1s', '1.5s'].map((start, i) =>
+    ({ producer: `p${i}`, start, rate: '1/s', count: 3, props: { 'linger.ms': 2500 } }));
+  const { data } = writeReport({ cluster: { brokers: 1, topics: { t: [[1]] } }, clients, until: '10s' });
+  expect(data.moments.map(({ says }) => says)).toContain('b1 appends records A, C and E to its log.');
+});
+
+test('a record of "also_at" has a stop for each move, even in a busy run with an outage', () => {
+  const { data } = writeReport({
+    cluster: { mode: 'kraft', brokers: 3, topics: { t: { partitions: 8, replicas: 3 } } },
+    clients: [{ producer: 'p1', acks: 'all', rate: '50/s', keys: 100, also_at: ['12.005s'] }, { consumer: 'r' }],
+    faults: [{ at: '10s', crash: 'b1' }], until: '25s',
+  });
+  const moves = data.moments.filter(({ kind, label }) => kind && label);
+  expect(moves.map(({ label = '' }) => label.split(' ').at(-1)).sort())
+    .toEqual(['appends', 'commits', 'copies', 'done', 'reads']);
+  expect(new Set(moves.map(({ says = '' }) => /t-\d/.exec(says)?.[0])).size).toBe(1);
+});
+
+test('the charts keep an outage after the last sample, and between a sample and the curtain', async ({ page }) => {
+  const { url, data } = writeReport({ cluster: { mode: 'kraft', brokers: 3, topics: { t: [[2, 3, 1]] } },
+    faults: [{ at: '1801s', crash: 'b2' }], until: '1815s' });
+  const elected = data.moments.findIndex(({ t }) => t > 1_813_000_000) - 1;
+  for (const moment of [elected, data.moments.length - 1]) {
+    await page.goto('about:blank');
+    await page.goto(`${url}#m${moment}`);
+    await press(page, 'c');
+    await expect(page.locator('.charts')).toContainText('offline: peak 1');
+  }
+});
+
+test('an outage has the length that the impact counts, and the impact says where it begins', async ({ page }) => {
+  const { url, data } = writeReport({
+    cluster: { mode: 'kraft', brokers: 1, topics: { t: [[1]] } },
+    clients: [{ producer: 'p1', start: '1s', rate: '0.25/s' }], faults: [{ at: '6s', crash: 'b1' }], until: '209s',
+  });
+  await page.goto(`${url}#m${data.moments.length - 1}`);
+  await expect(sentence(page)).toContainText('No write has succeeded for 200.0 s');
+  await expect(curtain(page)).toContainText(/stopped for 200\.0 s.*began to wait 3\.0 s after the crash of b1/);
+});
 
 test('a rack outage shows every replica, and its charts and cells can be clicked', async ({ page }) => {
   await page.goto(writeReport(RACK_OUTAGE).url);

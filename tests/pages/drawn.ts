@@ -2,6 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
+import type { RunData } from '../../reports/page/src/data.ts';
+import { boardAt, clusterAt } from '../../reports/page/src/picture/scene.ts';
 import { expect, fencepost, ROOT } from './fixture.ts';
 import { isSubjectVisible, labelFaults } from './label_faults.ts';
 
@@ -65,6 +67,27 @@ export async function expectImpact(page: Page, { impact: { episodes } }: RunJson
   const named = of(`${who.toLowerCase()}_${how === 'stopped' ? how : 'slow'}`);
   if (who) expect(named.map((one) => tenths(one.until_us - one.from_us))).toContain(Number(length));
   expect(Number(length)).toBeGreaterThanOrEqual(Math.max(longest('writes_stopped'), longest('reads_stopped') - 2));
+}
+
+/** For each partition, the names in its longest log at the end of the run. */
+export function recordNames({ scene, moments }: RunData): string[][] {
+  return scene.partitions.map((_, board) => boardAt(scene, board, moments.length - 1).rows
+    .map(({ spans }) => spans.flatMap(([, , , names]) => names).filter(Boolean))
+    .reduce((a, b) => (b.length > a.length ? b : a), []));
+}
+
+const CURVES = {
+  waiting: 'waiting', leaderless: 'offline', under_replicated: 'UnderReplicatedPartitions', follower_lag: 'MaxLag',
+};
+
+/** No moment up to `horizon` shows a higher value than the peak that its chart prints. */
+export async function expectPeaks(page: Page, { scene, moments }: RunData, horizon: number): Promise<void> {
+  const notes = (await page.locator('.plot > p').allInnerTexts()).join('\n').replaceAll(',', '');
+  const seen = moments.flatMap(({ t }, at) => (t >= 0 && at <= horizon ? [clusterAt(scene, at).gauges] : []));
+  for (const [column, name] of Object.entries(CURVES)) {
+    const highest = Math.max(0, ...seen.map((gauges) => gauges[column as keyof typeof CURVES] ?? 0));
+    expect(Number(new RegExp(`${name}: peak (\\d+)`).exec(notes)?.[1] ?? 0), name).toBeGreaterThanOrEqual(highest);
+  }
 }
 
 /** Ends in the size of a laptop. */

@@ -1,6 +1,7 @@
 // Building and breaking a cluster by clicks.
 import { readFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
+import { placed } from '../../reports/page/src/playground/placement.ts';
 import { diceOf, expectClearPicture, expectImpact, expectSample, runJson } from './drawn.ts';
 import { expect, expectAccessible, picturePath, scratchPath, test, writePlayground } from './fixture.ts';
 import { button, clock, curtain, press, sentence } from './stage.ts';
@@ -25,6 +26,97 @@ async function saved(page: Page): Promise<string> {
   await download.saveAs(path);
   return path;
 }
+
+/** For each arrow, its look and the broker at whose height it touches the brokers. Producers come first. */
+function arrows(page: Page): Promise<string[]> {
+  return page.locator('.routes g').evaluateAll((all) => all.map((arrow) => {
+    const shaft = arrow.querySelector<SVGPathElement>('.shaft')!;
+    const end = shaft.getPointAtLength(arrow.matches('.reads') ? 0 : shaft.getTotalLength());
+    const { y } = new DOMPoint(end.x, end.y).matrixTransform(shaft.getScreenCTM()!);
+    const card = [...document.querySelectorAll('.broker-card')].find((one) => {
+      const { top, bottom } = one.getBoundingClientRect();
+      return top <= y && y <= bottom;
+    });
+    return [(arrow as SVGElement).dataset.route, `${arrow.classList[0]} ${card?.querySelector('b')?.textContent}`];
+  }).sort().map(([, words]) => words ?? ''));
+}
+
+test('arrows end at the brokers in use, and an outage offers its countdown, Skip and Restart', async ({ page }) => {
+  await button(page, 'More partitions').click({ clickCount: 2 });
+  await expect(page.locator('.copy')).toHaveCount(9);
+  const ofBothClients = (...words: string[]) => [...words, ...words];
+  await expect.poll(() => arrows(page)).toEqual(ofBothClients('flows b2', 'flows b1', 'flows b3'));
+  await crash(page, 'b2');
+  await settled(page);
+  await page.getByRole('slider', { name: 'Time' }).fill('12000000');
+  await expect.poll(() => arrows(page)).toEqual(ofBothClients('broken b2', 'flows b1', 'flows b3'));
+  const [, left] = /In ([\d.]+) s, ZooKeeper gives up on b2/.exec(await curtain(page).innerText()) ?? [];
+  await expectClearPicture(page);
+  await button(page, `Skip ${left} s`).click();
+  await expect(sentence(page)).toContainText('The ZooKeeper session of b2 expires');
+  expect(parseFloat(await clock(page).innerText())).toBeCloseTo(12 + Number(left), 1);
+  await page.getByRole('slider', { name: 'Time' }).fill('25000000');
+  await expect.poll(() => arrows(page)).toEqual(ofBothClients('flows b3', 'flows b1', 'flows b3'));
+  await button(page, 'Restart b2').click();
+  await settled(page);
+  await press(page, 'End');
+  await expect(page.locator('[data-node="b2"]')).toHaveAccessibleName(/running/);
+});
+
+test('Next follows a written record after a failover, and a new broker leaves the past alone', async ({ page }) => {
+  await crash(page, 'b2');
+  await settled(page);
+  await page.getByRole('slider', { name: 'Time' }).fill('22000000');
+  await button(page, 'Write a record').click();
+  await expect(curtain(page)).toContainText('Record written');
+  // Eleven records were due at 1 s, 3 s and so on, so the twelfth is L.
+  const told: string[] = [];
+  for (let stop = 0; stop < 5; stop++) {
+    await press(page, 'j');
+    told.push(await sentence(page).innerText());
+  }
+  expect(told.map((text) => /(\w+)(?: the acknowledgement of)? record L\b/.exec(text)?.[1]).sort())
+    .toEqual(['appends', 'commits', 'copies', 'gets', 'reads']);
+  await button(page, 'More brokers').click();
+  await expect(curtain(page)).toContainText('more brokers');
+  await expect(page.locator('.replica [data-node="b3"]')).toHaveAccessibleName(/leads, epoch 1/);
+});
+
+test('a change of size moves only the replicas that it must', () => {
+  const dice = diceOf(1);
+  const brokersUpTo = (count: number) => Array.from({ length: count }, (_, i) => ({ id: i + 1, rack: `r${i % 3}` }));
+  for (let round = 0; round < 100; round++) {
+    const count = 2 + dice(5);
+    const sizes = Array<number>(1 + dice(8)).fill(1 + dice(count));
+    const before = placed([], sizes, brokersUpTo(count));
+    const led = brokersUpTo(count).map(({ id }) => before.filter(([leader]) => leader === id).length);
+    expect(Math.max(...led) - Math.min(...led)).toBeLessThanOrEqual(1);
+    expect(placed(before, sizes, brokersUpTo(count + 1))).toEqual(before);
+    placed(before, sizes, brokersUpTo(count - 1)).forEach((replicas, i) => {
+      const kept = before[i].filter((id) => id !== count);
+      expect([replicas.slice(0, kept.length), new Set(replicas).size]).toEqual([kept, Math.min(sizes[i], count - 1)]);
+    });
+  }
+});
+
+test('Play moves routine traffic under a steady headline, and waits at a fault', async ({ page }) => {
+  await page.getByRole('slider', { name: 'Time' }).fill('14000000');
+  await crash(page, 'b2');
+  await settled(page);
+  await page.getByRole('slider', { name: 'Time' }).fill('10000000');
+  await page.clock.install();
+  await page.clock.pauseAt(Date.now() + 3_600_000);
+  await button(page, 'Play').click();
+  const seen: string[] = [];
+  for (let ticks = 0; ticks < 24 && !seen.at(-1)?.includes('ZooKeeper'); ticks++) {
+    seen.push((await sentence(page).innerText()).replace(/\d+ records/, 'N records'));
+    await page.clock.runFor(300);
+  }
+  const [steady, news] = new Set(seen);
+  expect(steady).toBe('All servers run. N records have been acknowledged.');
+  expect(news).toContain('crashes');
+  expect(seen.filter((text) => text === news).length).toBeGreaterThan(3);
+});
 
 test('crashes keep the order of their clicks, and a dead cluster ends with its impact', async ({ page }) => {
   for (const name of ['b2', 'b3', 'b1']) await crash(page, name);
