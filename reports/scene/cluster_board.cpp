@@ -134,6 +134,8 @@ Statement ClusterBoard::of_clients(sim::Time now, const ClusterView& view) const
   const sim::Episode* reads =
       episode_at(now, {EpisodeKind::reads_stopped, EpisodeKind::lag_growing, EpisodeKind::reads_slow});
   if (reads == nullptr || now - reads->from < sim::kLate) return {};
+  // The story says that reads resume together with the writes if they follow this closely.
+  if (reads->ended && reads->until - now < sim::kNoticed) return {};
   if (gauges.lag == 0) return {"Consumers wait for records", because(reads), "bad"};
   return {fmt::format("Consumers are {} behind", counted(gauges.lag, "record")), because(reads), "bad"};
 }
