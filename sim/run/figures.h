@@ -28,7 +28,7 @@ class Figures {
   }
   std::optional<Time> next_sample() const;
   void take_sample(const World& world);
-  // Sets the values of a sample that are true at a time. No event may lie between the world's time and `at`.
+  // Sets the values that are true at `at`, and the ledger's peaks. No event may lie between the world's time and `at`.
   void measure(Time at, Sample& sample) const;
   const OutageTallier& outages() const { return outages_; }
   const Ledger& ledger() const { return ledger_; }

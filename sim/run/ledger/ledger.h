@@ -39,7 +39,7 @@ class Ledger {
 
   // Returns what the clients did since the previous sample. Needs the evidence.
   Sample take_sample();
-  // Sets the clients' values that are true at a time.
+  // Sets the clients' values that are true at a time, and raises their peaks to those since the previous sample.
   void measure(Time at, Sample& sample) const;
   const ProducerFigures& so_far(std::size_t producer) const { return writers_[producer].figures; }
 
