@@ -13,7 +13,7 @@ function CellText({ label, records }: { label: string; records: number }): JSX.E
   if (records > 1) return <span class="count">{shortCount(records)}<small>records</small></span>;
   const [, letter, round] = /^(.)(\d*)$/u.exec(label) ?? [];
   if (!letter) return <span class="word">{label}</span>;
-  return <span>{letter}{round.length < 4 ? <sub>{round}</sub> : <small class="round">{round}</small>}</span>;
+  return <span>{letter}<sub class={classes(round.length > 3 && 'round')}>{round}</sub></span>;
 }
 
 function Cells({ spans, columns, hasLetters }: { spans: Span[]; columns: Columns; hasLetters: boolean }): JSX.Element {
