@@ -145,7 +145,7 @@ reports_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
-  dependencies: [sim_dep, utfcpp_dep],
+  dependencies: [sim_dep, utf8proc_dep, utfcpp_dep],
 )
 reports_dep = declare_dependency(
   link_with: reports_lib,

@@ -1,14 +1,40 @@
 #include "reports/text/wrap.h"
 
+#ifndef __wasi__
+#include <utf8proc.h>
+#endif
+
 #include <algorithm>
+#include <array>
 
 #include "reports/text/escape.h"
 
 namespace reports {
+namespace {
+
+#ifdef __wasi__
+// The playground's module writes to no terminal, so it does without utf8proc's tables.
+std::size_t width_of_character(std::string_view /*character*/) { return 1; }
+#else
+std::size_t width_of_character(std::string_view character) {
+  if (character.size() == 1) return 1;
+  std::array<utf8proc_uint8_t, 4> bytes{};
+  std::ranges::copy(character, bytes.begin());
+  utf8proc_int32_t code = 0;
+  utf8proc_iterate(bytes.data(), std::ssize(character), &code);
+  // macOS stores a syllable in a file name as its letters. The vowel and the final consonant join the first letter.
+  const int kind = utf8proc_get_property(code)->boundclass;
+  if (kind == UTF8PROC_BOUNDCLASS_V || kind == UTF8PROC_BOUNDCLASS_T) return 0;
+  return static_cast<std::size_t>(utf8proc_charwidth(code));
+}
+#endif
+
+}  // namespace
 
 std::size_t width_of(std::string_view text) {
-  return static_cast<std::size_t>(
-      std::count_if(text.begin(), text.end(), [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }));
+  std::size_t width = 0;
+  for_each_character(text, [&](std::string_view character) { width += width_of_character(character); });
+  return width;
 }
 
 void append_wrapped(std::string& out, std::string_view text, std::size_t indent, std::size_t columns) {

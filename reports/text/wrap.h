@@ -7,7 +7,7 @@
 
 namespace reports {
 
-// Columns that a text takes on a terminal: code points, since no report writes wide characters.
+// Columns that a text takes on a terminal. A Korean syllable takes two, and a combining mark none.
 std::size_t width_of(std::string_view text);
 std::string padded(std::string_view text, std::size_t width);  // with spaces behind it
 

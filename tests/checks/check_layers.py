@@ -62,7 +62,7 @@ ROOMS = {
 
     "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
             "scenarios/cluster", "scenarios/write", "reports/text", "reports/test",
-            "reports/describe", "reports/audit", "reports/run"],
+            "reports/describe", "reports/audit", "reports/run", "playground/file"],
     "cli/arguments": ["model", "sim/run", "sim/search", "scenarios/json", "scenarios/plan", "reports/text", "cli"],
     "cli/collect": ["model", "scenarios/json", "scenarios/plan", "scenarios/cluster", "reports/audit", "cli", "cli/arguments"],
     "cli/rehearse": ["model", "sim/kernel", "sim/replay", "sim/rehearse", "scenarios/json", "scenarios", "scenarios/recording",
@@ -79,6 +79,7 @@ LIBRARIES = {
     "nlohmann": ["scenarios", "tests"],
     "CLI": ["cli/arguments/parser.cpp"],
     "doctest": ["tests"],
+    "utf8proc.h": ["reports/text/wrap.cpp"],
     "yaml.h": ["scenarios/yaml/yaml_documents.cpp"],
 }
 # A protocol step can reach no clock, no dice, no file, no thread.
