@@ -29,12 +29,8 @@ struct ComparedRow {
 };
 
 ComparedRow measured_row(std::string_view label, bool is_time, std::int64_t a, std::int64_t b) {
-  const auto text = [&](std::int64_t value) {
-    if (!is_time) return grouped(static_cast<std::uint64_t>(value));
-    return value == 0 ? "0 s" : value < 1'000'000 ? short_seconds({value}) : rounded(model::Duration{value});
-  };
   return {std::string(label),
-          {text(a), text(b)},
+          {amount_in_words(is_time, a), amount_in_words(is_time, b)},
           !is_noticeable(is_time, a, b) ? ""
           : b < a                       ? "falls"
                                         : "rises",
@@ -129,7 +125,27 @@ std::string comparison_headline(const std::string& label, const std::vector<Comp
                      opposite == rows.end() ? "" : ", but " + change_in_words(*opposite));
 }
 
+// The modes have different default timeouts, which can decide the comparison by themselves.
+std::string timeout_caveat(const BothPlans& sides) {
+  const auto timeout_of = [](const model::ClusterConfig& config) {
+    return config.is_kraft() ? config.quorum.broker_session_timeout : config.brokers.front().zookeeper_session_timeout;
+  };
+  const model::ClusterConfig &a = sides[0].plan.config, &b = sides[1].plan.config;
+  if (a.is_kraft() == b.is_kraft() || timeout_of(a) == timeout_of(b)) return "";
+  return fmt::format(" The session timeout also changes, from {} to {}.", short_seconds(timeout_of(a)),
+                     short_seconds(timeout_of(b)));
+}
+
 }  // namespace
+
+std::int64_t amount_of_harm(const sim::Outcome& outcome, std::size_t harm) {
+  return sim::harms_of(outcome.impact)[harm];
+}
+
+std::string amount_in_words(bool is_time, std::int64_t amount) {
+  if (!is_time) return grouped(static_cast<std::uint64_t>(amount));
+  return amount == 0 ? "0 s" : amount < 1'000'000 ? short_seconds({amount}) : rounded(model::Duration{amount});
+}
 
 ComparisonData comparison_data(const BothPlans& sides, bool may_rerun) {
   const auto run = [](const sim::Plan& plan) { return run_compared(plan, plan.seed, plan.seed); };
@@ -145,7 +161,7 @@ ComparisonData comparison_data(const BothPlans& sides, bool may_rerun) {
     rows.back().values = {model::bytes_text(behind[0]), model::bytes_text(behind[1])};
     rows.back().key = "bytes_behind";
   }
-  ComparisonData data{comparison_headline(sides[1].label, rows, conclusion), ""};
+  ComparisonData data{comparison_headline(sides[1].label, rows, conclusion) + timeout_caveat(sides), ""};
   JsonWriter json(data.json);
   json.begin_object();
   json.member("title", sides[0].plan.title.empty() ? sides[0].plan.file : sides[0].plan.title);

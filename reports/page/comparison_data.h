@@ -2,9 +2,12 @@
 #pragma once
 
 #include <array>
+#include <cstddef>
+#include <cstdint>
 #include <string>
 
 #include "sim/kernel/plan.h"
+#include "sim/run/run.h"
 
 namespace reports {
 
@@ -20,5 +23,10 @@ struct ComparisonData {
 
 // Runs both plans with their own seeds. Reruns prove the causes, and try further seeds.
 ComparisonData comparison_data(const std::array<ComparedPlan, 2>& sides, bool may_rerun = false);
+
+// Returns a row of sim::kHarmMeasures in microseconds or as a count. The run has kept its figures.
+std::int64_t amount_of_harm(const sim::Outcome& outcome, std::size_t harm);
+// Words an amount as the table of a comparison does.
+std::string amount_in_words(bool is_time, std::int64_t amount);
 
 }  // namespace reports
