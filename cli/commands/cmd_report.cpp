@@ -17,6 +17,7 @@ namespace {
 struct ReportArguments {
   RunArguments run;  // has one file
   std::string out;   // the page; empty: named after the scenario, in the working directory; "-": standard output
+  bool has_curtain = false;
 };
 
 int report_command(const ReportArguments& arguments) {
@@ -30,7 +31,7 @@ int report_command(const ReportArguments& arguments) {
   const std::string out = arguments.out.empty() ? name + ".html" : arguments.out;
   if (!may_write("report", out, arguments.run.files)) return kUsage;
   const std::string repeat = repeat_command(arguments.run, "run", one.path, one.plan.seed);
-  const reports::Page page = reports::page_of(one.plan, repeat);
+  const reports::Page page = reports::page_of(one.plan, repeat, arguments.has_curtain);
   if (out == "-") return print(page.html) ? kGood : kInternal;
   if (!write_file(out, page.html)) return kUsage;
   const bool has_passed = page.outcome.verdict == sim::Verdict::passed;
@@ -44,9 +45,9 @@ int report_command(const ReportArguments& arguments) {
 
 constexpr const char* kReportHelp = R"(
 Runs a scenario and writes the run as one HTML page that needs no network. The page draws the log
-and the role of each replica, and tells the story one sentence at a time. A curtain hides the ending
-until you lift it, unless the run fails. The "Lanes" button shows every event on a timeline, with
-the state before and after each event. On the page, the arrow keys step, and ? lists the other keys.
+and the role of each replica, and tells the story one sentence at a time. It opens on the key moment
+and the impact. The "Lanes" button shows every event on a timeline, with the state before and after
+each event. On the page, the arrow keys step, and ? lists the other keys.
 
 The exit code is 0 once the page is written, even if the scenario fails.
 
@@ -57,6 +58,7 @@ Examples:
 void add_report_options(Options& options, ReportArguments& report) {
   add_one_run(options, report.run);
   options.add({"--out,-o", &report.out, "FILE", "the page (default NAME.html); - is standard output", FileKind::any});
+  options.add({"--curtain", &report.has_curtain, "", "open before the first fault, and hide the ending"});
 }
 
 Wrong read_report(const Texts& texts, ReportArguments& report) { return read_scenario_options(texts, report.run); }

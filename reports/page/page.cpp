@@ -45,7 +45,7 @@ std::string html_of(const PageParts& parts) {
       asset.script_hash, parts.runs_engine ? " 'wasm-unsafe-eval'; worker-src blob:" : "", asset.style_hash,
       xml_text(parts.title));
   html += asset.style;
-  html += "</style>\n</head>\n<body>\n<div id=\"page\">\n";
+  html += fmt::format("</style>\n</head>\n<body>\n<div id=\"page\"{}>\n", parts.has_curtain ? " data-curtain" : "");
   html += parts.fallback;
   html += fmt::format("</div>\n<script type=\"application/json\" id=\"{}\">", parts.data_id);
   append_without_markup(html, parts.data);
@@ -55,14 +55,15 @@ std::string html_of(const PageParts& parts) {
   return html;
 }
 
-Page page_of(const sim::Plan& plan, const std::string& repeat) {
+Page page_of(const sim::Plan& plan, const std::string& repeat, bool has_curtain) {
   WatchedRun watched = watched_run(plan, {.repeat = repeat, .with_causes = true, .times = {}});
   sim::Outcome& outcome = watched.run.outcome;
   std::string html = html_of(
       {.title = fmt::format("{} · seed {} · Fencepost", plan.title.empty() ? plan.file : plan.title, outcome.seed),
        .fallback = story(plan, outcome, watched.lines),
        .data_id = "run",
-       .data = std::move(watched.data)});
+       .data = std::move(watched.data),
+       .has_curtain = has_curtain});
   return {std::move(html), std::move(outcome)};
 }
 

@@ -16,8 +16,8 @@ struct Page {
 };
 
 // Runs the plan twice, once to judge it and once to look at every event. Bytes depend on the plan and on `repeat`,
-// the command that the page shows to repeat the run.
-Page page_of(const sim::Plan& plan, const std::string& repeat);
+// the command that the page shows to repeat the run. The page opens on the result, unless it `has_curtain`.
+Page page_of(const sim::Plan& plan, const std::string& repeat, bool has_curtain = false);
 
 // What differs between a report and the playground, which have the same script and the same style.
 struct PageParts {
@@ -26,6 +26,7 @@ struct PageParts {
   std::string_view data_id;  // the id of the element that holds `data`
   std::string data;          // JSON
   bool runs_engine = false;  // the content policy then also allows WebAssembly, and workers from blobs
+  bool has_curtain = false;  // a report hides its ending until the reader asks for it
 };
 std::string html_of(const PageParts& parts);
 

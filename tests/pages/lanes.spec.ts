@@ -4,11 +4,10 @@ import type { Page } from '@playwright/test';
 import { expect, expectNoSidewaysScroll, picturePath, type Report, ROOT, test, writeReport } from './fixture.ts';
 import { button, press } from './stage.ts';
 
-/** Opens the lanes with the curtain lifted. Without an address, the cursor is at the first fault or at the failure. */
+/** Without an address, the cursor is at the first fault of the scenario or at the failure. */
 async function openLanes(page: Page, { url, data }: Report, address = ''): Promise<void> {
-  await page.goto(url + address);
-  if (data.verdict !== 'FAIL') await button(page, 'Lift the curtain').click();
-  if (data.verdict !== 'FAIL' && !address) await button(page, 'Next').click();
+  const fault = data.faults.findIndex(({ kind }) => kind !== 'create_topic');
+  await page.goto(url + (address || (data.verdict === 'FAIL' || fault < 0 ? '' : `#f${fault + 1}`)));
   if (await page.locator('.lanes-view').count() === 0) await button(page, 'Lanes').click();
   await button(page, 'Lanes').blur();
 }

@@ -50,7 +50,7 @@ test('a paused leader loses records', async ({ page }) => {
 });
 
 test('a rack is down', async ({ page }) => {
-  await page.goto(writeReport(RACK_OUTAGE).url);
+  await page.goto(writeReport(RACK_OUTAGE, '--curtain').url);
   await page.getByRole('slider', { name: 'Time' }).fill('14000000');
   await button(page, 'Lift the curtain').click();
   await page.mouse.move(0, 0);

@@ -12,8 +12,8 @@ const documentText = (page: Page) => page.evaluate(() => {
   return copy.outerHTML;
 });
 
-test('a report opens just before the first fault, and Next and Back go by stops', async ({ page }) => {
-  const { url, data } = writeReport('zombie-leader');
+test('with a curtain a report opens before the first fault, and Next and Back go by stops', async ({ page }) => {
+  const { url, data } = writeReport('zombie-leader', '--curtain');
   const stops = data.moments.flatMap(({ line }, at) => (line >= 0 && at >= momentOf(data, 'pause b2') ? [at] : []));
   await page.goto(url);
   await expect(clock(page)).toHaveText(/^(9\.\d+|10\.000) s$/);
@@ -76,7 +76,7 @@ test('Play goes by moments at the chosen speed, and Next does not wait for it', 
 });
 
 test('the curtain leaves nothing about the future in the document, and one click lifts it', async ({ page }) => {
-  const { url, data } = writeReport('zombie-leader');
+  const { url, data } = writeReport('zombie-leader', '--curtain');
   const now = momentOf(data, 'pause b2');
   const later = data.moments.slice(now + 1).flatMap(({ line }) => data.story[line] ?? []);
   const secrets = [
@@ -114,7 +114,7 @@ test('two runs with the same past have the same lanes under the curtain', async 
       cluster: { mode: 'zookeeper', brokers: 3, topics: { t: { partitions: [[2, 3, 1]] } } },
       clients: [{ producer: 'p1', topic: 't', acks: 1, rate: '5/s', start: '1s' }],
       faults: [{ at: '10s', crash: 'b2' }, ...later],
-    });
+    }, '--curtain');
     await page.goto(`${url}#f2`);
     await press(page, 'l 0');
     await expect.poll(() => page.locator('.picture canvas').first().getAttribute('aria-label')).toContain('to 60.000');
@@ -124,9 +124,10 @@ test('two runs with the same past have the same lanes under the curtain', async 
   expect(pictures[0].equals(pictures[1])).toBe(true);
 });
 
-test('#key and a failed run open with the curtain lifted', async ({ page }) => {
+test('a report opens on its result, and a failed run on its failure', async ({ page }) => {
   const { url, data } = writeReport('zombie-leader');
-  await page.goto(`${url}#key`);
+  await page.goto(url);
+  await expect(curtain(page)).toContainText('PASS WITH LOSS');
   await expect(sentence(page)).toHaveText(sentenceAt(data, data.key));
   await expect(page.getByRole('heading', { level: 1 })).toHaveText(data.title);
   await page.goto(writeReport('leader-crash', '--defect', 'controller-epoch-skips').url);
@@ -165,7 +166,7 @@ for (const size of WIDTHS) {
     test.use({ viewport: size, hasTouch: size.width < 700 });
 
     test('Back, Play and Next never move', async ({ page }) => {
-      await page.goto(writeReport('zombie-leader').url);
+      await page.goto(writeReport('zombie-leader', '--curtain').url);
       const places = () => page.locator('.transport-buttons button')
         .evaluateAll((all) => all.map((one) => JSON.stringify(one.getBoundingClientRect())));
       const first = await places();

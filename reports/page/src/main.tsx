@@ -14,7 +14,8 @@ function application(): VNode {
   if (embedded) return <Routes engine={new Engine(embedded.module)} embedded={embedded} />;
   const comparison = document.getElementById('comparison')?.textContent;
   if (comparison) return <ComparisonPage comparison={JSON.parse(comparison) as Comparison} />;
-  return <Report data={JSON.parse(document.getElementById('run')?.textContent ?? '') as RunData} />;
+  const data = JSON.parse(document.getElementById('run')?.textContent ?? '') as RunData;
+  return <Report data={data} hasCurtain={document.querySelector('#page[data-curtain]') !== null} />;
 }
 
 const place = document.getElementById('page');

@@ -10,18 +10,18 @@ import { isRevealed, runOf, Stage } from '../stage/stage.tsx';
 import { modeText, verdictOf } from '../stage/words.ts';
 import { addressOfCursor, cursorOfAddress } from './address.ts';
 
-/** A reader who opens a failed run wants the failure, and not a riddle. */
-function firstCursor(data: RunData): Cursor {
+/** Without a curtain, the page opens where the run failed, or else on its key moment. */
+function firstCursor(data: RunData, hasCurtain: boolean): Cursor {
   const run = runOf(data);
   const isBroken = data.verdict === 'FAIL' && run.marks.length > 0;
-  const usual = data.finding ? cursorAt(data, data.key) : openingCursor(data);
-  return cursorOfAddress(run, location.hash) ?? (isBroken ? cursorAtRow(data, run.opening()) : usual);
+  const result = isBroken ? cursorAtRow(data, run.opening()) : cursorAt(data, data.key);
+  return cursorOfAddress(run, location.hash) ?? (hasCurtain ? openingCursor(data) : result);
 }
 
-export function Report({ data }: { data: RunData }): JSX.Element {
+export function Report({ data, hasCurtain }: { data: RunData; hasCurtain: boolean }): JSX.Element {
   const run = runOf(data);
-  const [cursor, setCursor] = useState(() => firstCursor(data));
-  const [lifted, setLifted] = useState(data.verdict === 'FAIL' || 'finding' in data || location.hash === '#key');
+  const [cursor, setCursor] = useState(() => firstCursor(data, hasCurtain));
+  const [lifted, setLifted] = useState(!hasCurtain || location.hash === '#key');
   // Most events have no moment of their own, so the address of such an event opens the lanes.
   const needsLanes = (to: Cursor) => /^#e/.test(location.hash) && cursorAt(data, to.moment).row !== to.row;
   const [lanes, setLanes] = useState(() => needsLanes(cursor));
