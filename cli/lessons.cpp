@@ -11,6 +11,7 @@
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/lab/answer_key.h"
 #include "scenarios/loader.h"
 
 namespace cli {
@@ -40,8 +41,13 @@ bool load_lesson_of(LoadedSheet& loaded, std::vector<std::string> own, Problems&
   }
   auto lesson = scenarios::load_lesson_file(loaded.lesson_path);
   take(loaded.problems, lesson);
-  if (lesson.ok()) loaded.lesson = std::move(*lesson.value);
-  return lesson.ok();
+  if (!lesson.value) return false;
+  loaded.lesson = std::move(*lesson.value);
+  // A teacher may have changed the lesson since the sheet was written.
+  if (!model::is_among(lesson_files(), loaded.lesson_path)) {
+    for (const int part : {1, 2}) scenarios::corrected_key(loaded.lesson, part);
+  }
+  return true;
 }
 
 constexpr std::size_t kSheetsMax = 200;
@@ -92,7 +98,9 @@ std::string scenario_text(const LoadedSheet& loaded, const scenarios::JudgedRun&
   // The story is that of part 1.
   for (Member& member : scenario.members) {
     const bool is_moved = member.key == "story" && run.question->part() == 2 && !loaded.lesson.switch_ask.empty();
-    if (is_moved) member.value.text += " In this run one thing is changed. " + loaded.lesson.switch_ask;
+    if (is_moved)
+      member.value.text +=
+          (loaded.lesson.language == "en" ? " In this run one thing is changed. " : " ") + loaded.lesson.switch_ask;
   }
   Member note;
   note.key = "note";

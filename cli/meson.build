@@ -60,6 +60,7 @@ cli_sources = with_nodes + with_rules + files(
   'folder_extras.cpp',
   'given_files.cpp',
   'huge_pages.cpp',
+  'lesson_checks.cpp',
   'lessons.cpp',
   'main.cpp',
   'meter.cpp',

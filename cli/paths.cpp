@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <filesystem>
 
+#include "cli/lesson_checks.h"
 #include "cli/targets.h"
 #include "model/base/lower_case.h"
 
@@ -37,7 +38,7 @@ std::string_view reason_of(Place place) {
 // Windows writes names in capitals and hides an extension that it adds: "sheet.json" is saved as "sheet.json.txt".
 Place place_of(const fs::path& path) {
   const std::string name = model::lower_case(path.filename().string());
-  if (name.ends_with(".schema.json")) return Place::passed_over;
+  if (name.ends_with(".schema.json") || !lesson_of_translation(path.string()).empty()) return Place::passed_over;
   if (name.ends_with(kExtension)) return Place::taken;
   constexpr auto kTexts = std::to_array<std::string_view>({".txt", ".json5", ".jsonc"});
   const bool is_text =

@@ -1,5 +1,6 @@
 #include "cli/scenario_file.h"
 
+#include "cli/lesson_checks.h"
 #include "cli/load.h"
 #include "cli/paths.h"
 #include "cli/standard_input.h"
@@ -34,6 +35,19 @@ ScenarioFile load_file(const std::string& path, const RunArguments& arguments) {
   ScenarioFile file{path, path.empty() ? shown_name(path) : name_of(path), std::move(loaded.value), {}};
   for (const scenarios::Problem& problem : loaded.errors) file.problems.push_back(problem_of(problem));
   for (const scenarios::Problem& problem : loaded.warnings) file.problems.push_back(problem_of(problem));
+  return file;
+}
+
+ScenarioFile load_file_and_lesson(const std::string& path) {
+  const std::string lesson = lesson_of_translation(path);
+  ScenarioFile file = load_file(lesson.empty() ? path : lesson);
+  if (!file.plan) return file;
+  auto translations = load_translations(file.path);
+  const auto key_errors = answer_key_errors(file.plan->file, text_of_file(file.path));
+  if (!key_errors.empty() || !translations.ok()) file.plan.reset();
+  for (const auto& problems : {key_errors, translations.errors, translations.warnings}) {
+    for (const scenarios::Problem& problem : problems) file.problems.push_back(problem_of(problem));
+  }
   return file;
 }
 

@@ -20,6 +20,10 @@ struct ScenarioFile {
 };
 ScenarioFile load_file(const std::string& path, const RunArguments& arguments = {});
 
+// Like load_file(), but also runs a lesson and checks its translations. The path of a translation stands for its
+// lesson.
+ScenarioFile load_file_and_lesson(const std::string& path);
+
 // As far as a scenario may be long; empty if it cannot be read.
 std::string text_of_file(const std::string& path);
 

@@ -24,6 +24,7 @@ constexpr auto kRequests = std::to_array<Request>({
     {"compare", answer_compare},
     {"judge", answer_judge},
     {"lesson", answer_lesson},
+    {"measure", answer_measure},
     {"run", answer_run},
     {"sheet", answer_sheet},
     {"why", answer_why},

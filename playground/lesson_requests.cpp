@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -9,11 +10,16 @@
 #include "playground/scenario_limits.h"
 #include "reports/lesson/evidence_words.h"
 #include "reports/lesson/glossary.h"
+#include "reports/page/comparison_data.h"
 #include "reports/page/page_focus.h"
 #include "reports/text/words.h"
+#include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/lab/answer.h"
-#include "scenarios/lab/rounds.h"
+#include "scenarios/lab/answer_key.h"
+#include "scenarios/lab/played_steps.h"
+#include "scenarios/lab/translation.h"
+#include "sim/kernel/harm_measures.h"
 
 namespace playground {
 namespace {
@@ -37,8 +43,14 @@ scenarios::Result<Lesson> requested_lesson(const Value& request) {
   if (!lesson.value) return lesson;
   problems = check_plan_size(lesson.value->plan);
   if (problems.empty()) problems = check_plan_size(lesson.value->switched);
+  const std::string_view translation = text_member(request, "translation");
+  if (problems.empty()) problems = check_text_size(translation);
   if (!problems.empty()) return {{}, std::move(problems), {}};
-  return lesson;
+  if (translation.empty()) return lesson;
+  const scenarios::Source source("translation", translation);
+  scenarios::Problems of_translation(source);
+  scenarios::translate(*lesson.value, of_translation);
+  return of_translation.finish(std::move(*lesson.value));
 }
 
 // The problems of answers that cannot be read, or that design too large a run. They have no place in any text.
@@ -76,7 +88,8 @@ std::string scenario_file_text(const Lesson& lesson, Value scenario, int part) {
     defects.items.push_back(scenarios::tree_of_json(scenarios::json_string(lesson.defect)));
   }
   if (part == 2 && scenario.find("story") != nullptr) {
-    scenarios::member_in(scenario, "story").text += " In this run one thing is changed. " + lesson.switch_ask;
+    scenarios::member_in(scenario, "story").text +=
+        (lesson.language == "en" ? " In this run one thing is changed. " : " ") + lesson.switch_ask;
   }
   return scenarios::json_text_of(scenario) + "\n";
 }
@@ -94,12 +107,46 @@ std::string answer_in_words(const Value& answer) {
   return answer.items.front().is_object() ? reports::joined(parts, "; ") : reports::listed(parts);
 }
 
+// The same in the language of the lesson.
+std::string label_of_answer(const Lesson& lesson, const Question& question, const Value& answer) {
+  const Value taken = taken_as(question, answer);
+  const auto choice = std::ranges::find(question.choices, taken.text, &scenarios::Choice::word);
+  if (choice != question.choices.end()) return choice->label;
+  if (lesson.language == "en" || kind_of_answer(question) != AnswerKind::some_of || taken.items.empty()) {
+    return answer_in_words(taken);
+  }
+  std::vector<std::string> members;
+  members.reserve(taken.items.size());
+  for (const Value& item : taken.items) members.push_back(item.text);
+  return reports::joined(members, ", ");
+}
+
 void write_run_point(JsonWriter& json, std::string_view key, const JudgedRun& run, scenarios::RunPoint point) {
   json.key(key);
   json.begin_object();
   json.member("t", point.at.us);
   json.member("row", point.steps == 0 ? -1 : reports::PageFocus(run.plan, run.run).row_of(point.steps - 1));
   json.end_object();
+}
+
+void write_direction(JsonWriter& json, const scenarios::Direction& direction) {
+  json.member("headline", direction.headline);
+  json.list("subjects", direction.subjects);
+  json.list("layers", direction.layers);
+}
+
+void write_played_steps(JsonWriter& json, const Judgement& key, const std::vector<scenarios::PlayedStep>& steps) {
+  json.key("steps");
+  json.begin_array();
+  for (const auto& [step, point] : steps) {
+    json.begin_object();
+    write_direction(json, step->direction);
+    write_run_point(json, "point", key.runs.front(), point);
+    json.member("is_proof", step->kind == scenarios::ShownStep::Kind::proof);
+    json.member("is_watch", step->kind == scenarios::ShownStep::Kind::watch);
+    json.end_object();
+  }
+  json.end_array();
 }
 
 // The designs that the lesson knows, in alphabetical order, so that their order does not show the right one.
@@ -143,7 +190,12 @@ void write_lesson_question(JsonWriter& json, const Lesson& lesson, const Questio
   json.member("ask", question.ask);
   json.member("picture", question.picture);
   json.member("kind", name_of_answer_kind(kind_of_answer(question)));
-  json.list("options", options_of(question, (question.part() == 1 ? lesson.plan : lesson.switched).config));
+  write_direction(json, question.show.direction);
+  std::vector<std::string> options =
+      options_of(question, (question.part() == 1 ? lesson.plan : lesson.switched).config);
+  json.list("options", options);
+  for (std::size_t i = 0; i < question.choices.size(); ++i) options[i] = question.choices[i].label;
+  json.list("labels", options);
   if (kind_of_answer(question) == AnswerKind::design) {
     json.member("budget", question.budget);
     write_known_designs(json, question);
@@ -151,10 +203,25 @@ void write_lesson_question(JsonWriter& json, const Lesson& lesson, const Questio
   json.end_object();
 }
 
-void write_lesson_part(JsonWriter& json, const Lesson& lesson, int part) {
-  const Judgement key = scenarios::judged_key(lesson, part);
+// `validate` reports the steps that cannot be played, and the page goes on without them.
+std::vector<scenarios::PlayedStep> playable_steps(const Lesson& lesson, int part, const Judgement& key,
+                                                  const Question* question) {
+  const scenarios::Source nowhere("", "");
+  scenarios::Problems ignored(nowhere);
+  const std::vector<scenarios::Round> rounds = scenarios::rounds_of(key);
+  if (rounds.empty()) return {};
+  return question == nullptr ? steps_of_opening(lesson.opening(part), key.runs.front(), rounds, ignored)
+                             : steps_of_answer(*question, key.runs.front(), rounds, ignored);
+}
+
+void write_lesson_part(JsonWriter& json, Lesson& lesson, int part) {
+  const Judgement key = scenarios::corrected_key(lesson, part);
   std::vector<std::int64_t> times;
   json.begin_object();
+  write_direction(json, lesson.opening(part).direction);
+  const std::vector<scenarios::PlayedStep> opening = playable_steps(lesson, part, key, nullptr);
+  write_played_steps(json, key, opening);
+  for (const scenarios::PlayedStep& step : opening) times.push_back(step.point.at.us);
   json.member("text", scenario_file_text(lesson, scenarios::scenario_of_part(lesson, part), part));
   json.key("rounds");
   json.begin_array();
@@ -168,6 +235,9 @@ void write_lesson_part(JsonWriter& json, const Lesson& lesson, int part) {
     json.end_object();
     times.push_back(round.curtain.at.us);
     for (const scenarios::RunPoint& proof : round.proofs) times.push_back(proof.at.us);
+    for (const Question* question : round.questions) {
+      for (const auto& step : playable_steps(lesson, part, key, question)) times.push_back(step.point.at.us);
+    }
   }
   // The run does not show how to design another run, so these questions come last and have no curtain.
   for (const Question& question : lesson.questions) {
@@ -184,15 +254,22 @@ void write_lesson_part(JsonWriter& json, const Lesson& lesson, int part) {
   json.end_object();
 }
 
-void write_glossary(JsonWriter& json) {
+void write_term(JsonWriter& json, std::string_view name, std::string_view meaning,
+                const std::vector<std::string_view>& words) {
+  json.begin_object();
+  json.member("name", name);
+  json.member("meaning", meaning);
+  json.list("words", words);
+  json.end_object();
+}
+
+// The lesson's own terms come first, so that they replace the usual ones.
+void write_glossary(JsonWriter& json, const Lesson& lesson) {
   json.key("terms");
   json.begin_array();
+  for (const auto& [name, meaning] : lesson.terms) write_term(json, name, meaning, {name});
   for (const reports::Term& term : reports::glossary()) {
-    json.begin_object();
-    json.member("name", term.name);
-    json.member("meaning", term.meaning);
-    json.list("words", reports::words_of_term(term));
-    json.end_object();
+    if (lesson.language == "en") write_term(json, term.name, term.meaning, reports::words_of_term(term));
   }
   json.end_array();
 }
@@ -216,6 +293,41 @@ const JudgedAnswer& judged_answer_to(const Judgement& judgement, std::string_vie
   return *std::ranges::find_if(judgement.answers, [&](const JudgedAnswer& one) { return one.question->id == id; });
 }
 
+// The run's answer in words. It is empty if the run confirms none of the possible answers.
+std::string truth_of(const Lesson& lesson, const JudgedAnswer& key) {
+  return key.mark == Mark::wrong ? "" : label_of_answer(lesson, *key.question, key.answer);
+}
+
+struct MeasuredValue {
+  std::string text;  // empty: the run has no value
+  std::optional<std::int64_t> amount;
+};
+
+MeasuredValue measured_in(Lesson& lesson, int part) {
+  using enum scenarios::Measure::Kind;
+  const scenarios::Measure& measure = lesson.measure;
+  const std::size_t side = part == 1 ? 0 : 1;
+  if (measure.kind == answers) {
+    const Judgement key = scenarios::corrected_key(lesson, part);
+    return {truth_of(lesson, judged_answer_to(key, measure.questions.at(side))), {}};
+  }
+  JudgedRun run;
+  run.plan = part == 1 ? lesson.plan : lesson.switched;
+  const sim::Expectation& row = measure.rows.at(side);
+  if (measure.kind == number) run.plan.expectations = {row};
+  run.run = sim::run_with_causes(run.plan);
+  std::optional<std::int64_t> amount;
+  if (measure.kind == harm) {
+    amount = reports::amount_of_harm(run.run.outcome, measure.harm);
+  } else if (measure.kind == number) {
+    amount = scenarios::whole_number<std::int64_t>(evidence_of(run, 0).found);
+  } else if (const auto fact = first_fact_of(run, row)) {
+    amount = run.run.outcome.facts[*fact].at.us - std::max<std::int64_t>(0, row.from.us);
+  }
+  const bool is_time = measure.kind == harm ? sim::kHarmMeasures.at(measure.harm).is_time() : measure.kind != number;
+  return {amount ? reports::amount_in_words(is_time, *amount) : "", amount};
+}
+
 std::vector<Member> answers_in(const Value& request, std::string_view key) {
   const Value* answers = request.find(key);
   return answers == nullptr ? std::vector<Member>() : answers->members;
@@ -224,12 +336,15 @@ std::vector<Member> answers_in(const Value& request, std::string_view key) {
 }  // namespace
 
 ProblemList answer_lesson(const Value& request, Session& /*session*/, JsonWriter& json) {
-  const auto loaded = requested_lesson(request);
+  auto loaded = requested_lesson(request);
   if (!loaded.value) return loaded.errors;
-  const Lesson& lesson = *loaded.value;
+  Lesson& lesson = *loaded.value;
   json.member("number", lesson.number());
   json.member("title", lesson.plan.title);
   json.member("story", lesson.plan.story);
+  json.member("language", lesson.language);
+  json.member("notice", lesson.notice);
+  json.member("has_measure", lesson.measure.kind != scenarios::Measure::Kind::none);
   json.member("usually", lesson.usually);
   json.member("precisely", lesson.precisely);
   json.member("switch_label", lesson.switch_label);
@@ -238,14 +353,14 @@ ProblemList answer_lesson(const Value& request, Session& /*session*/, JsonWriter
   json.begin_array();
   for (const int part : {1, 2}) write_lesson_part(json, lesson, part);
   json.end_array();
-  write_glossary(json);
+  write_glossary(json, lesson);
   return {};
 }
 
 ProblemList answer_judge(const Value& request, Session& /*session*/, JsonWriter& json) {
-  const auto loaded = requested_lesson(request);
+  auto loaded = requested_lesson(request);
   if (!loaded.value) return loaded.errors;
-  const Lesson& lesson = *loaded.value;
+  Lesson& lesson = *loaded.value;
   const std::string id(text_member(request, "question"));
   const Value* answer = request.find("answer");
   if (answer == nullptr || answer->is(Value::Kind::null)) {
@@ -253,15 +368,16 @@ ProblemList answer_judge(const Value& request, Session& /*session*/, JsonWriter&
   }
   const std::vector<Member> answers{{id, {}, 0, *answer}};
   if (ProblemList problems = check_page_answers(lesson, answers); !problems.empty()) return problems;
+  const Question& question = *std::ranges::find(lesson.questions, id, &Question::id);
+  const Judgement key = scenarios::corrected_key(lesson, question.part());
   const Judgement judgement = judge_checked_answers(lesson, answers, scenarios::PartOrder::any);
   const JudgedAnswer& judged = judged_answer_to(judgement, id);
-  const Question& question = *judged.question;
   if (judged.mark == Mark::too_wide) {
     return {problem_without_place("bad-value", "several answers fit this range", "give one number")};
   }
   const bool is_design = kind_of_answer(question) == AnswerKind::design;
   json.member("right", judged.mark == Mark::right);
-  json.member("said", answer_in_words(taken_as(question, *answer)));
+  json.member("said", label_of_answer(lesson, question, *answer));
   // The reason of the right answer would give a design away, and the learner may try again.
   const bool withholds = is_design && judged.mark == Mark::wrong;
   json.member("because", judged.known != nullptr ? judged.known->because : withholds ? "" : question.because);
@@ -270,11 +386,33 @@ ProblemList answer_judge(const Value& request, Session& /*session*/, JsonWriter&
     write_shown(json, judgement.runs.front(), judged);
     return {};
   }
-  json.member("truth", answer_in_words(taken_as(question, question.answer)));
+  json.member("truth", truth_of(lesson, judged_answer_to(key, id)));
   json.member("reason", question.because);
   // Every answer leads to the proof of the right one. The rounds rely on that.
-  const Judgement key = scenarios::judged_key(lesson, question.part());
   write_shown(json, key.runs.front(), judged_answer_to(key, id));
+  write_played_steps(json, key, playable_steps(lesson, question.part(), key, &question));
+  return {};
+}
+
+ProblemList answer_measure(const Value& request, Session& /*session*/, JsonWriter& json) {
+  auto loaded = requested_lesson(request);
+  if (!loaded.value) return loaded.errors;
+  Lesson& lesson = *loaded.value;
+  if (lesson.measure.kind == scenarios::Measure::Kind::none) {
+    return {problem_without_place("missing-key", "the lesson has no measure")};
+  }
+  json.member("label", lesson.measure.label);
+  json.key("runs");
+  json.begin_array();
+  for (const int part : {1, 2}) {
+    const MeasuredValue value = measured_in(lesson, part);
+    json.begin_object();
+    json.member("name", part == 1 ? lesson.measure.first_run : lesson.switch_label);
+    json.member("value", value.text);
+    if (value.amount) json.member("amount", *value.amount);
+    json.end_object();
+  }
+  json.end_array();
   return {};
 }
 

@@ -3,9 +3,11 @@
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/known_words.h"
+#include "cli/lesson_checks.h"
 #include "cli/lessons.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/scenario_file.h"
 #include "reports/lesson/lesson_page.h"
 #include "scenarios/lab/answer.h"
 
@@ -66,6 +68,11 @@ int start_lesson(const LabArguments& arguments) {
   if (path.empty()) return refuse(wrong);
   const auto lesson = load(path);
   if (!lesson) return kBadScenario;
+  if (!model::is_among(lesson_files(), path)) {
+    const std::vector<scenarios::Problem> errors = answer_key_errors(path, text_of_file(path));
+    print_problems(errors);
+    if (!errors.empty()) return kBadScenario;
+  }
   const std::string out = arguments.out.empty() ? "lab-" + lesson->name + ".json" : arguments.out;
   const reports::LessonPage page = page_of(*lesson, path, out, arguments.run.program);
   if (arguments.page) return print(reports::text_of_page(page)) ? kGood : kInternal;

@@ -6,6 +6,7 @@
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
+#include "cli/lesson_checks.h"
 #include "cli/lessons.h"
 #include "cli/load.h"
 #include "cli/output.h"
@@ -51,6 +52,21 @@ bool embed_all(const std::vector<std::string>& paths, std::vector<playground::Em
   return true;
 }
 
+// The project's tests check the answers of its own lessons, so only a teacher's lesson is run.
+bool embed_lesson(const std::string& path, bool is_own, std::vector<playground::EmbeddedScenario>& lessons) {
+  std::optional<playground::EmbeddedScenario> lesson = load_to_embed(path, is_own);
+  if (!lesson) return false;
+  auto translations = load_translations(path);
+  const auto key_errors = is_own ? answer_key_errors(path, lesson->text) : std::vector<scenarios::Problem>();
+  for (const auto& problems : {key_errors, translations.errors, translations.warnings}) print_problems(problems);
+  if (!key_errors.empty() || !translations.value) return false;
+  lesson->is_own = is_own;
+  lesson->translations = std::move(*translations.value);
+  std::erase_if(lessons, [&](const playground::EmbeddedScenario& one) { return one.name == lesson->name; });
+  lessons.push_back(std::move(*lesson));
+  return true;
+}
+
 int playground_command(const PlaygroundArguments& arguments) {
   const std::string out = arguments.out.empty() ? "playground.html" : arguments.out;
   const std::string library = library_folder();
@@ -74,13 +90,10 @@ int playground_command(const PlaygroundArguments& arguments) {
   }
   if (!may_write("playground", out, inputs)) return kUsage;
   if (!embed_all(find_scenarios({library}).files, contents.library)) return kBadScenario;
-  if (!embed_all(lessons, contents.lessons)) return kBadScenario;
-  for (const std::string& path : arguments.lessons) {
-    std::optional<playground::EmbeddedScenario> own = load_to_embed(path, true);
-    if (!own) return kBadScenario;
-    own->is_own = true;
-    std::erase_if(contents.lessons, [&](const playground::EmbeddedScenario& one) { return one.name == own->name; });
-    contents.lessons.push_back(std::move(*own));
+  for (const bool is_own : {false, true}) {
+    for (const std::string& path : is_own ? arguments.lessons : lessons) {
+      if (!embed_lesson(path, is_own, contents.lessons)) return kBadScenario;
+    }
   }
   const std::string html = playground::playground_html(contents);
   if (out == "-") return print(html) ? kGood : kInternal;
@@ -95,7 +108,8 @@ settings and share a scenario as a link. The file works from a disk or from any 
 it needs no network.
 
 With a scenario, the page opens on that scenario instead of the list of topics. Lesson files and
-folders add your own lessons. A file replaces the lesson of the same name, as a translation does.
+folders add your own lessons. A file replaces the lesson of the same name. A lesson whose answers
+the run contradicts is refused.
 
 Examples:
   fencepost playground

@@ -21,7 +21,7 @@ int validate_command(const ValidateArguments& arguments) {
   std::vector<reports::ValidatedFile> files;
   int exit = kGood;
   for (const std::string& path : found.files) {
-    ScenarioFile file = load_file(path);
+    ScenarioFile file = load_file_and_lesson(path);
     if (!file.plan) exit = kBadScenario;
     files.push_back({path, std::move(file.problems)});
   }
@@ -33,6 +33,8 @@ constexpr const char* kValidateHelp = R"(
 Checks scenarios without running them. It shows every mistake in every file with its line, and
 suggests the closest valid name. It exits with 65 if there is an error. Warnings do not change the
 exit code.
+
+Only a lesson is run, to check its answers and steps. Its translations are checked too.
 
 Examples:
   fencepost validate mine.json

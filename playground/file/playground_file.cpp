@@ -17,6 +17,18 @@ void write_embedded(reports::JsonWriter& json, const EmbeddedScenario& scenario)
   json.member("title", scenario.title);
   json.member("text", scenario.text);
   if (scenario.is_own) json.member("own", true);
+  if (!scenario.translations.empty()) {
+    json.key("translations");
+    json.begin_array();
+    for (const EmbeddedTranslation& translation : scenario.translations) {
+      json.begin_object();
+      json.member("language", translation.language);
+      json.member("title", translation.title);
+      json.member("text", translation.text);
+      json.end_object();
+    }
+    json.end_array();
+  }
   json.end_object();
 }
 

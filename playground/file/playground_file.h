@@ -7,11 +7,16 @@
 
 namespace playground {
 
+struct EmbeddedTranslation {
+  std::string language, title, text;
+};
+
 struct EmbeddedScenario {
   std::string name;  // the file name without its extension
   std::string title;
   std::string text;
   bool is_own = false;  // a lesson that the command line named
+  std::vector<EmbeddedTranslation> translations{};
 };
 
 struct FileContents {

@@ -9,6 +9,8 @@
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/lab/answer.h"
+#include "scenarios/lab/lesson_members.h"
+#include "scenarios/lab/translation.h"
 #include "scenarios/plan/expectations.h"
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/plan_reader.h"
@@ -17,13 +19,13 @@
 namespace scenarios {
 namespace {
 
-constexpr auto kLessonKeys =
-    std::to_array<std::string_view>({"course", "goal", "minutes", "note", "questions", "switch", "teacher"});
+constexpr auto kLessonKeys = std::to_array<std::string_view>(
+    {"course", "goal", "language", "measure", "minutes", "note", "questions", "show", "switch", "teacher", "terms"});
 constexpr auto kSwitchKeys =
-    std::to_array<std::string_view>({"ask", "change", "defect", "detail", "label", "note", "questions"});
+    std::to_array<std::string_view>({"ask", "change", "defect", "detail", "label", "note", "questions", "show"});
 constexpr auto kCourseKeys = std::to_array<std::string_view>({"note", "precisely", "usually"});
 constexpr auto kQuestionKeys = std::to_array<std::string_view>(
-    {"answer", "ask", "because", "budget", "change", "choices", "curtain", "id", "note", "picture", "predict"});
+    {"answer", "ask", "because", "budget", "change", "choices", "curtain", "id", "note", "picture", "predict", "show"});
 constexpr auto kWrongKeys = std::to_array<std::string_view>({"answer", "because", "note"});
 constexpr std::int64_t kMinutesMax = 240, kBudgetMax = 100;
 constexpr DurationRange kCurtainRange{{}, model::seconds(86'400)};
@@ -31,43 +33,6 @@ constexpr DurationRange kCurtainRange{{}, model::seconds(86'400)};
 // Takes over the errors. The warnings have been reported for the scenario itself.
 void take_errors(Problems& from, Problems& to) {
   for (Problem& problem : from.finish(0).errors) to.add(std::move(problem));
-}
-
-const Value* find_needed(const Value& object, std::string_view key, std::string_view what, Problems& problems) {
-  const Value* value = object.find(key);
-  if (value == nullptr) {
-    problems.error("missing-key", object.at, object.at.offset + 1,
-                   std::string(what) + " has no \"" + std::string(key) + "\"");
-  }
-  return value;
-}
-
-std::string read_needed_text(const Value& object, std::string_view key, std::string_view what, Problems& problems) {
-  const Value* value = find_needed(object, key, what, problems);
-  if (value == nullptr) return {};
-  return read_text(*value, "\"" + std::string(key) + "\"", problems).value_or("");
-}
-
-std::string read_optional_text(const Value& object, std::string_view key, Problems& problems) {
-  const Value* value = object.find(key);
-  return value == nullptr ? "" : read_text(*value, "\"" + std::string(key) + "\"", problems).value_or("");
-}
-
-bool is_object_or_error(const Value& value, std::string_view what, Problems& problems) {
-  if (value.is_object()) return true;
-  problems.error("wrong-type", value, std::string(what) + " is an object, not " + describe(value));
-  return false;
-}
-
-bool is_list_or_error(const Value& value, std::string_view what, std::size_t most, Problems& problems) {
-  if (value.is_array() && value.items.size() > most) {
-    problems.error("too-many", value.items[most],
-                   std::string(what) + " has at most " + std::to_string(most) + " entries");
-    return false;
-  }
-  if (value.is_array() && !value.items.empty()) return true;
-  problems.error("wrong-type", value, std::string(what) + " is a list of one or more, not " + describe(value));
-  return false;
 }
 
 void read_id(const Value& object, char part, const std::vector<Question>& before, Question& question,
@@ -326,10 +291,12 @@ Lesson read_lesson(const Value& root, std::string_view name, Problems& problems)
   lesson.goal = read_needed_text(value, "goal", "the lesson", problems);
   lesson.teacher = read_needed_text(value, "teacher", "the lesson", problems);
   read_course(value, lesson, problems);
+  read_language_and_terms(value, lesson, problems);
   read_questions(value, "the lesson", '1', lesson.questions, problems);
   read_switch(value, lesson, problems);
   if (!problems.has_errors()) build_plans(lesson, problems);
   if (!problems.has_errors()) check_answers(lesson, problems);
+  if (!problems.has_errors()) read_staging(value, lesson, problems);
   return lesson;
 }
 

@@ -3,14 +3,17 @@
 // scenario with one switch moved.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/result.h"
+#include "scenarios/lab/staging.h"
 #include "sim/kernel/plan.h"
 
 namespace scenarios {
@@ -27,6 +30,7 @@ int lesson_number(std::string_view name);
 struct Choice {
   std::string word;
   Value rows;
+  std::string label = word;  // what the page shows; a translation changes it
 };
 struct WrongAnswer {
   Value answer;
@@ -44,6 +48,7 @@ struct Question {
   std::vector<WrongAnswer> wrong;
   std::optional<sim::Time> curtain;   // how far the page shows the run before it asks; empty: rounds.h decides
   std::string picture = "partition";  // what the page draws: "partition", "cluster" or "leaders"
+  Show show;
   int part() const { return id.starts_with('2') ? 2 : 1; }
 };
 struct Lesson {
@@ -59,12 +64,18 @@ struct Lesson {
   std::vector<Question> questions;  // of part 1, then of part 2
   Value scenario;                   // the whole file but "lesson" and "expect"
   sim::Plan plan, switched;         // of part 1 and 2, without expectations
+  std::array<Show, 2> openings;     // what the page shows before the first question of part 1 and 2
+  Measure measure;
+  std::string language = "en";
+  std::string notice;                                      // what a translation says about itself
+  std::vector<std::pair<std::string, std::string>> terms;  // the lesson's own glossary: names and meanings
+  const Show& opening(int part) const { return openings[part == 1 ? 0 : 1]; }
   int number() const { return lesson_number(name); }
   bool is_topic() const { return !usually.empty(); }
 };
 
-// Checks the member "lesson" of a scenario, and whether its parts could be run. It does not run them: a test shows that
-// the right answers are right.
+// Checks the member "lesson" of a scenario, and whether its parts could be run. It does not run them, which
+// answer_key.h does.
 void check_lesson(const Value& root, std::string_view name, Problems& problems);
 
 // A lesson's file. A scenario without "lesson" is an error.

@@ -11,14 +11,6 @@ namespace {
 
 using EvidenceKind = sim::Refutation::Kind;
 
-RunPoint point_at(const sim::CausalRun& run, sim::Time at) {
-  const auto events = std::ranges::count_if(run.events, [&](const auto& event) { return event.at <= at; });
-  const auto faults = std::ranges::count_if(run.outcome.faults, [&](const auto& one) { return one.applied.at <= at; });
-  return {at, static_cast<std::size_t>(events + faults)};
-}
-
-RunPoint point_after(const sim::CausalRun& run, sim::Cause step) { return {run.at(step), run.order(step) + 1}; }
-
 // The point right after the last fault before `end`, or the start of the scenario if there is no such fault.
 RunPoint last_fault_before(const sim::CausalRun& run, RunPoint end) {
   RunPoint last = point_at(run, sim::Time{0});
@@ -95,6 +87,23 @@ std::vector<Round> grouped_into_rounds(const std::vector<QuestionPoints>& questi
 
 }  // namespace
 
+RunPoint point_at(const sim::CausalRun& run, sim::Time at) {
+  const auto events = std::ranges::count_if(run.events, [&](const auto& event) { return event.at <= at; });
+  const auto faults = std::ranges::count_if(run.outcome.faults, [&](const auto& one) { return one.applied.at <= at; });
+  return {at, static_cast<std::size_t>(events + faults)};
+}
+
+RunPoint point_after(const sim::CausalRun& run, sim::Cause step) { return {run.at(step), run.order(step) + 1}; }
+
+std::optional<std::size_t> first_fact_of(const JudgedRun& run, const sim::Expectation& row, std::size_t first) {
+  for (std::size_t i = first; i < run.run.outcome.facts.size(); ++i) {
+    const sim::RecordedFact& one = run.run.outcome.facts[i];
+    if (one.fact.index() != row.pattern.fact || one.at < row.from || one.at > row.to) continue;
+    if (sim::agreeing_fields(row.pattern, run.plan.config, one.node, one.fact) == row.pattern.fields.size()) return i;
+  }
+  return std::nullopt;
+}
+
 sim::Refutation evidence_of(const JudgedRun& run, std::size_t expectation) {
   const sim::Expectation& row = run.plan.expectations[expectation];
   const sim::ExpectationResult& result = run.run.outcome.expectations[expectation];
@@ -106,11 +115,8 @@ sim::Refutation evidence_of(const JudgedRun& run, std::size_t expectation) {
     const sim::Cause step = state.targets.back();
     return {EvidenceKind::state_since, step, run.run.at(step), {}, {}, std::move(value)};
   }
-  for (std::size_t i = 0; i < run.run.outcome.facts.size(); ++i) {
-    const sim::RecordedFact& one = run.run.outcome.facts[i];
-    if (one.fact.index() != row.pattern.fact || one.at < row.from || one.at > row.to) continue;
-    if (sim::agreeing_fields(row.pattern, run.plan.config, one.node, one.fact) < row.pattern.fields.size()) continue;
-    return {EvidenceKind::told, run.run.told_by[i], one.at, {}, i, {}};
+  if (const auto fact = first_fact_of(run, row)) {
+    return {EvidenceKind::told, run.run.told_by[*fact], run.run.outcome.facts[*fact].at, {}, fact, {}};
   }
   return {EvidenceKind::never_told, {}, run.plan.until, {}, {}, {}};
 }

@@ -7,6 +7,7 @@
 
 #include <compare>
 #include <cstddef>
+#include <optional>
 #include <vector>
 
 #include "scenarios/lab/judged_sheet.h"
@@ -19,6 +20,12 @@ struct RunPoint {
   std::size_t steps = 0;  // how many events and faults have happened
   auto operator<=>(const RunPoint&) const = default;
 };
+
+RunPoint point_at(const sim::CausalRun& run, sim::Time at);  // after every step of that instant
+RunPoint point_after(const sim::CausalRun& run, sim::Cause step);
+
+// Returns the index of the first fact from `first` on that meets the expectation's pattern and window.
+std::optional<std::size_t> first_fact_of(const JudgedRun& run, const sim::Expectation& row, std::size_t first = 0);
 
 // What decides an expectation. For an expectation that is met, the kind is `told` if its fact came, `never_told` if its
 // forbidden fact never came, and `state_since` or `always_so` for a state.

@@ -55,6 +55,9 @@ UNSEEN = {
         "lesson-change-bad-fault", "lesson-id-twice", "lesson-over-budget", "lesson-switch-unknown-defect",
         "lesson-switch-unknown-setting", "lesson-too-many-holes", "lesson-unknown-state",
         "lesson-without-hole", "lesson-wrong-unknown-broker"],
+    "a lesson's directions refer to its nodes, its questions and the table of harms": [
+        "lesson-measure-answers-of-one-part", "lesson-measure-unknown-harm", "lesson-measure-without-hole",
+        "lesson-show-unknown-subject", "lesson-show-without-proof"],
 }
 
 

@@ -53,6 +53,7 @@ std::string problem_code(const Value& reply) { return at(at(reply, "problems").i
 
 TEST_CASE("every lesson offers its right answers among the options, and gives no reason away") {
   for (const auto& entry : std::filesystem::directory_iterator("scenarios/lessons")) {
+    if (entry.path().extension() != ".json") continue;
     const std::string name = entry.path().stem().string();
     CAPTURE(name);
     const auto loaded = scenarios::load_lesson(name, file_text(name));

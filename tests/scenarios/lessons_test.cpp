@@ -29,7 +29,7 @@ std::string text_of_file(const std::string& path) {
 std::vector<std::string> lesson_files() {
   std::vector<std::string> files;
   for (const auto& entry : std::filesystem::directory_iterator("scenarios/lessons")) {
-    files.push_back(entry.path().generic_string());
+    if (entry.path().extension() == ".json") files.push_back(entry.path().generic_string());
   }
   std::ranges::sort(files, {}, [](const std::string& file) { return lesson_number(file.substr(file.rfind('/') + 1)); });
   return files;
