@@ -5,7 +5,7 @@ called += ['audit_assumptions', 'audit_findings', 'cluster_kinds', 'collect', 'h
 called += ['exhaustive', 'outcome', 'random_clusters', 'rehearse', 'rehearse_script', 'scenario_format']
 called += ['audit_commands', 'audit_folders', 'compose_rules', 'rehearse_scaling', 'disks', 'commits', 'librdkafka']
 called += ['docs_links', 'impact', 'incidents', 'own_invariants', 'protocol', 'workloads']
-called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'what_if', 'groups', 'gate']
+called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'what_if', 'groups', 'gate', 'teachers']
 foreach area : called
   test(
     area,
