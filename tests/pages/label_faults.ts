@@ -14,6 +14,7 @@ function findLabelFaults(selector: string): string[] {
   for (let node = walker.nextNode(); node; node = walker.nextNode()) {
     const [element, text] = [node.parentElement!, node.textContent!.trim()];
     if (text === '' || element.closest('select, .unseen')) continue;
+    if (getComputedStyle(element).visibility === 'hidden') continue;
     const range = document.createRange();
     range.selectNodeContents(node);
     // A line's box is higher than its letters.
@@ -30,7 +31,7 @@ function findLabelFaults(selector: string): string[] {
     if (textOverflow === 'ellipsis') return box.scrollWidth > box.clientWidth;
     return webkitLineClamp !== 'none' && box.scrollHeight - box.clientHeight > parseFloat(lineHeight) / 2;
   };
-  const isSeen = (element: Element) => element.checkVisibility({ opacityProperty: true });
+  const isSeen = (element: Element) => element.checkVisibility({ opacityProperty: true, visibilityProperty: true });
   const shapes = [...root.querySelectorAll(SHAPES)].filter(isSeen)
     .map((shape) => ({ shape, rect: shape.getBoundingClientRect() }));
 
@@ -63,12 +64,14 @@ function findLabelFaults(selector: string): string[] {
   return [...new Set(faults)];
 }
 
+const PARTS = ['.top', '.cluster, .whole, .both-runs', '.charts, .time-bar'];
+
 /** Lists the labels of the header, the picture and the time bar that overlap, leave their box, or are cut off. */
-export async function labelFaults(page: Page): Promise<string[]> {
+export async function labelFaults(page: Page, parts = PARTS): Promise<string[]> {
   // The picture fits itself to a new window or moment within a frame.
   await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
   const faults: string[] = [];
-  for (const part of ['.top', '.cluster, .whole, .both-runs', '.charts, .time-bar']) {
+  for (const part of parts) {
     faults.push(...await page.evaluate(findLabelFaults, part));
   }
   return faults;

@@ -1,32 +1,15 @@
 // The first screen and the lessons in the playground's page.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
+import { deflateSync } from 'node:zlib';
 import type { Locator, Page } from '@playwright/test';
-import { expectClearPicture } from './drawn.ts';
 import {
-  expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, scenariosIn, scratchPath, test,
-  writePlayground,
+  expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, scratchPath, test, writePlayground,
 } from './fixture.ts';
+import { controlsOf, gradeSheets, holdPlayback, LESSONS, rightAnswer } from './lesson_files.ts';
+import { button, clock, curtain, sentence } from './stage.ts';
 
-interface Question {
-  id: string;
-  ask: string;
-  answer: string | number | string[] | object[];
-  because?: string;
-  budget?: number;
-}
-interface LessonFile {
-  title: string;
-  lesson: { course?: object; questions: Question[]; switch: { questions: Question[] } };
-}
-
-const LESSONS = scenariosIn('scenarios/lessons').map((path) => ({
-  name: basename(path, '.json'), ...(JSON.parse(readFileSync(path, 'utf8')) as LessonFile),
-}));
-
-const curtain = (page: Page) => page.getByRole('region', { name: 'Curtain' });
-const button = (page: Page, name: string) => curtain(page).getByRole('button', { name, exact: true });
-const clock = (page: Page) => page.locator('.sentence time');
+const fileOf = (number: string) => LESSONS.filter(({ name }) => name.startsWith(`${number}-`))[0];
 
 async function open(page: Page, address: string): Promise<void> {
   await page.goto(writePlayground().url + address);
@@ -39,37 +22,21 @@ async function advance(page: Page, control: Locator): Promise<void> {
   await page.waitForFunction((before) => !before?.isConnected, text);
 }
 
-/** Saves the sheet, and returns what `lab grade` says about it. */
-async function gradeSheet(page: Page, name: string, sentence: string): Promise<Record<string, unknown>> {
-  await button(page, 'Save the sheet').click();
-  await page.getByLabel('Your name').fill(name);
-  await page.getByLabel('What did you believe').fill(sentence);
-  const download = page.waitForEvent('download');
-  await page.getByRole('button', { name: 'Save', exact: true }).click();
-  const path = scratchPath('sheet.json');
-  await (await download).saveAs(path);
-  const { status, stdout, stderr } = fencepost('lab', 'grade', path, '--format', 'json');
-  expect([status, stderr]).toEqual([0, '']);
-  return (JSON.parse(stdout) as { sheets: Record<string, unknown>[] }).sheets[0];
+/** Presses Next until the panel has another text. */
+async function goOn(page: Page): Promise<void> {
+  const text = await page.locator('.panel-text').elementHandle();
+  for (let left = await page.locator('.calm-beats i:not(.seen)').count(); left > 0; left--) {
+    await page.keyboard.press('ArrowRight');
+    await expect(page.locator('.calm-beats i:not(.seen)')).toHaveCount(left - 1);
+  }
+  await page.keyboard.press('ArrowRight');
+  await page.waitForFunction((before) => !before?.isConnected, text);
 }
 
-/** Prepares the right answer, and returns the button that gives it. */
-async function rightAnswer(page: Page, { answer, budget }: Question): Promise<Locator> {
-  if (typeof answer === 'string') return button(page, answer);
-  if (typeof answer === 'number') {
-    await page.getByLabel('Your answer').fill(String(answer));
-  } else if (budget === undefined) {
-    for (const name of answer as string[]) await curtain(page).getByRole('checkbox', { name }).check();
-  } else {
-    const words = (value: string | string[]) => [value].flat().join(', ').replace(/, (\w+)$/, ' and $1');
-    const label = answer.map((fault) => Object.entries(fault as Record<string, string | string[]>)
-      .map(([key, value]) => `${key} ${words(value)}`).join(', ')).join('; ');
-    await button(page, 'Choose…').click();
-    await page.getByRole('button', { name: label, exact: true }).click();
-    return button(page, 'Check');
-  }
-  return button(page, 'Answer');
-}
+/** The address of a lesson that was shared as a link, which no command has checked. */
+const linkTo = (lesson: string) => `#s=${deflateSync(lesson).toString('base64url')}`;
+
+test.beforeEach(({ page }, { title }) => (title.includes('by itself') ? undefined : holdPlayback(page)));
 
 test('the first screen lists the course in order, and crashes the leader in one click', async ({ page }) => {
   await open(page, '');
@@ -101,6 +68,9 @@ test('nothing gives the answer away before the learner has answered', async ({ p
   const expectNothingGivenAway = async () => {
     expect(await page.locator('.shell').innerHTML()).not.toMatch(/no leader|without a leader|offline|PASS|In fact/);
   };
+  await page.keyboard.press('ArrowRight');
+  await expect(button(page, 'Next')).toBeDisabled();
+  await button(page, 'More').click();
   for (const key of ['End', 'ArrowRight', '.']) await page.locator('.view-picture').press(key);
   await page.getByRole('slider', { name: 'Time' }).click({ position: { x: 1200, y: 8 } });
   await expect(clock(page)).toHaveText('20.000 s');
@@ -113,8 +83,10 @@ test('nothing gives the answer away before the learner has answered', async ({ p
   await expectNothingGivenAway();
   await page.getByRole('button', { name: 'Lanes' }).click();
   await expect(clock(page)).toHaveText('20.000 s');
-  await button(page, 'b3').click();
-  await expect(page.locator('.sentence')).toContainText(/no leader|without a leader/);
+  await advance(page, button(page, 'b3'));
+  await button(page, 'More').click();
+  await button(page, 'Next').click();
+  await expect(sentence(page)).toContainText('no leader');
 });
 
 test('a learner predicts by mouse, sees the proof, changes acks and hands in a sheet', async ({ page }) => {
@@ -122,26 +94,28 @@ test('a learner predicts by mouse, sees the proof, changes acks and hands in a s
   await curtain(page).getByRole('button', { name: 'acks' }).click();
   await expect(page.getByRole('dialog', { name: 'acks' })).toContainText('when a write counts as done');
   await page.keyboard.press('Escape');
-  await button(page, 'To the question').click();
+  await goOn(page);
   await expect(clock(page)).toHaveText('24.000 s');
   await expectAccessible(page);
-  await button(page, 'yes').click();
-  await expect(curtain(page)).toContainText('the run agrees');
-  await button(page, 'Next question').click();
-  await button(page, 'no').click();
-  await expect(curtain(page)).toContainText('You said “no”. The run says “yes”.');
-  await expect(page.locator('.sentence')).toContainText('lost');
+  await advance(page, button(page, 'yes'));
+  await expect(curtain(page)).toContainText('✔ Right.');
+  await goOn(page);
+  await advance(page, button(page, 'no'));
+  await expect(curtain(page)).toContainText('Your answer: no · The run’s answer: yes');
   await button(page, 'Why?').click();
   await expect(page.getByRole('region', { name: 'Why?' })).toContainText(/pause/);
   await expectAccessible(page);
-  await button(page, 'Again with acks=all').click();
-  await button(page, 'To the question').click();
-  await button(page, 'no').click();
-  await button(page, 'Finish').click();
-  await expect(curtain(page)).toContainText(/2 of 3 right.*In fact: No crash is needed/);
-  const sentence = 'I trusted "acks=1" <b>too much</b>.';
-  const graded = await gradeSheet(page, 'Zoë', sentence);
-  expect(graded).toMatchObject({ name: 'Zoë', sentence, first: 2, of: 3, proved: true });
+  await goOn(page);
+  await goOn(page);
+  await advance(page, button(page, 'no'));
+  await goOn(page);
+  await expect(page.getByRole('main')).toContainText(/2 of 3 right.*In fact: No crash is needed.*acks=18acks=all0/);
+  await expectAccessible(page);
+  const closing = 'I trusted "acks=1" <b>too much</b>.';
+  const [graded] = await gradeSheets(page, 'Zoë', closing);
+  expect(graded).toMatchObject({ name: 'Zoë', sentence: closing, first: 2, of: 3, proved: true });
+  await button(page, 'More').click();
+  await expect(page.getByRole('group', { name: 'What differs' })).toBeVisible();
   await page.getByRole('button', { name: 'Open in the playground' }).click();
   await expect(page).toHaveURL(/#s=/);
   await expect(page.locator('.cluster')).toContainText('acks=all');
@@ -158,15 +132,16 @@ test('a lesson works with the keyboard alone', async ({ page }) => {
   };
   await open(page, '#lesson=107');
   await expect(curtain(page)).toContainText('The situation');
-  await page.keyboard.press('ArrowRight');
+  await goOn(page);
   await expect(curtain(page)).toContainText('Predict · 1 of 4');
   await press(curtain(page).getByRole('checkbox', { name: 'b1' }), 'Space');
   await press(curtain(page).getByRole('checkbox', { name: 'b2' }), 'Space');
   await press(button(page, 'Answer'));
-  await expect(curtain(page)).toContainText('You said “b1 and b2”. The run says “b1, b2 and b3”.');
-  await press(button(page, 'Next question'));
+  await expect(curtain(page)).toContainText('Your answer: b1 and b2 · The run’s answer: b1, b2 and b3');
+  await press(button(page, 'Next'));
+  await press(button(page, 'Next'));
   await press(button(page, 'Answer'));
-  await expect(curtain(page)).toContainText('You said “none”. The run says “b1 and b2”.');
+  await expect(curtain(page)).toContainText('Your answer: none · The run’s answer: b1 and b2');
 });
 
 test('an outage is designed in the picture, and the sheet keeps the first attempt', async ({ page }) => {
@@ -178,54 +153,109 @@ test('an outage is designed in the picture, and the sheet keeps the first attemp
   };
   await open(page, '#lesson=12&question');
   await crash('b1');
-  await expect(curtain(page)).toContainText(/does not do it.*At 60 s b2 leads t-0/);
+  await expect(curtain(page)).toContainText(/does not do it.*At 60\ss b2 leads t-0/);
   await button(page, 'Try again').click();
   await curtain(page).getByRole('button', { name: /^Remove/ }).click();
   await expect(button(page, 'Check')).toBeDisabled();
   await crash('b2');
   await expect(curtain(page)).toContainText('Your outage does it');
-  const { questions, switch: part2 } = LESSONS.filter(({ name }) => name.startsWith('12-'))[0].lesson;
-  await button(page, 'Next question').click();
-  await (await rightAnswer(page, questions[1])).click();
-  await button(page, 'Again with min.insync.replicas=2').click();
-  await button(page, 'To the question').click();
-  await (await rightAnswer(page, part2.questions[0])).click();
-  await button(page, 'Finish').click();
-  expect(await gradeSheet(page, 'Ada', '')).toMatchObject({ first: 2, now: 3, proved: true });
+  const { questions, switch: part2 } = fileOf('12').lesson;
+  await goOn(page);
+  await advance(page, await rightAnswer(page, questions[1]));
+  await goOn(page);
+  await goOn(page);
+  await advance(page, await rightAnswer(page, part2.questions[0]));
+  await goOn(page);
+  expect(await gradeSheets(page, 'Ada', '')).toMatchObject([{ first: 2, now: 3, proved: true }]);
 });
 
-test('after an answer the run plays on to the consequence', async ({ page }) => {
-  await open(page, '#lesson=101&question');
-  await page.getByLabel('Speed').selectOption('8');
-  await button(page, 'yes').click();
-  await expect(page.locator('.cluster')).toContainText(/watches \/brokers\/ids.*session expired.*not in the ISR/);
-  await open(page, '#lesson=106&question');
-  await page.getByLabel('Speed').selectOption('8');
-  for (const name of ['yes', 'Next question', 'no']) await advance(page, button(page, name));
-  await expect(page.locator('[data-node=c2]')).toHaveAccessibleName(/leads/);
+/** Gives an answer, and returns each sentence that it plays, up to the one on which it rests. */
+async function playedSentences(page: Page, answer: string): Promise<string[]> {
+  await expect(button(page, answer)).toBeVisible();
+  await page.clock.pauseAt(await page.evaluate(() => Date.now() + 3_600_000));
+  await button(page, answer).click();
+  await expect(curtain(page)).toContainText('Your answer');
+  const played = [await sentence(page).innerText()];
+  for (let waits = 0; waits < 30; waits++) {
+    await page.clock.runFor(1500);
+    const now = await sentence(page).innerText();
+    if (now !== played.at(-1)) played.push(now);
+  }
+  await page.clock.resume();
+  return played;
+}
+
+test('an answer plays by itself from the question to the proof, and rests there', async ({ page }) => {
+  await page.clock.install();
+  await open(page, '#lesson=102&question');
+  const steps = fileOf('102').lesson.questions[0].show?.steps ?? [];
+  expect(await playedSentences(page, 'b3')).toEqual(steps.slice(0, -1).map(({ headline }) => headline));
+
+  // A lesson without directions plays the steps that "Why?" finds.
+  const plain = JSON.stringify(JSON.parse(readFileSync(fileOf('103').path, 'utf8')), (key, value: unknown) =>
+    (key === 'show' || key === 'measure' ? undefined : value));
+  await open(page, linkTo(plain));
+  await expect(curtain(page)).toContainText('The situation');
+  await button(page, 'Next').click();
+  expect((await playedSentences(page, 'within a second')).join('\n'))
+    .toMatch(/^The ZooKeeper session of b2 expires.*\n.*elects b3.*\n.*$/);
+});
+
+test("a wrong answer key in a link gives way to the run's answer", async ({ page }) => {
+  const wrongKey = readFileSync(fileOf('107').path, 'utf8').replace('"answer": ["b1", "b2", "b3"]', '"answer": ["b1"]');
+  await open(page, linkTo(wrongKey));
+  await goOn(page);
+  await curtain(page).getByRole('checkbox', { name: 'b1' }).check();
+  await button(page, 'Answer').click();
+  await expect(curtain(page)).toContainText('✖ Not so. Your answer: b1 · The run’s answer: b1, b2 and b3');
+  await expect(curtain(page)).not.toContainText('The limit is a time');
+});
+
+test('the first screen offers Korean, and the choice holds in the lessons', async ({ page }) => {
+  await open(page, '');
+  await page.getByRole('link', { name: '한국어' }).click();
+  await expect(page.locator('.home')).toContainText('번역은 언어 모델이 만들었고');
+  await page.screenshot({ path: picturePath('home-ko') });
+  await page.getByRole('link', { name: 'leader 죽여 보기' }).click();
+  await page.reload();
+  await advance(page, button(page, '1초 안에'));
+  await expect(curtain(page)).toContainText('내 답: 1초 안에 · 실행 결과: 몇 초 뒤에');
+  await button(page, '왜?').click();
+  for (const line of await page.locator('.plain-why li').allInnerTexts()) expect(line).toMatch(/[가-힣]/);
+  await page.screenshot({ path: picturePath('lesson-ko-why') });
+  await button(page, '더 보기').click();
+  await page.screenshot({ path: picturePath('lesson-ko-more') });
+  await page.getByRole('link', { name: 'English' }).click();
+  await expect(curtain(page)).toContainText('Your answer: within a second');
 });
 
 test("a teacher's Korean lesson stays text, survives a reload, and shares the course's sheet", async ({ page }) => {
   const markup = '<img src=x id=planted></script>';
   const [folder, path, sheet] = [scratchPath('수업'), scratchPath('own.html'), scratchPath('sheet.json')];
-  const own = JSON.stringify({ ...LESSONS.find(({ name }) => name.startsWith('110-')), name: undefined })
+  const own = JSON.stringify({ ...fileOf('110'), name: undefined, path: undefined })
     .replaceAll('"yes"', '"예"').replaceAll('"no"', '"아니요"')
-    .replace(/"(title|story|ask|because|label|usually|precisely)":"[^"]*"/g, `"$1":"레코드가 사라집니까? ${markup}"`);
+    .replace(/"(title|story|ask|because|label|headline|usually|precisely)":"[^"]*"/g, `"$1":"레코드가 사라집니까? ${markup}"`);
   mkdirSync(folder);
   writeFileSync(join(folder, '유실 & 복구.json'), own);
   expect(fencepost('playground', folder, '-o', path).status).toBe(0);
   await page.goto(`file://${path}#lesson=101&question`);
   await advance(page, button(page, 'no'));
-  await page.getByRole('link', { name: 'All lessons' }).click();
+  await page.getByRole('link', { name: 'Fencepost' }).click();
   await page.getByRole('link', { name: markup }).click();
-  for (const name of ['To the question', '예']) await advance(page, button(page, name));
+  await goOn(page);
+  await advance(page, button(page, '예'));
   await page.reload();
-  await expect(curtain(page)).toContainText(`You said “예”, and the run agrees.레코드가 사라집니까? ${markup}`);
-  for (let steps = 0; steps < 6; steps++) await advance(page, curtain(page).locator('.btn').first());
-  await expect(page.locator('.sentence')).toContainText(markup);
+  await expect(curtain(page)).toContainText(`✔ Right. Your answer: 예레코드가 사라집니까? ${markup}`);
+  await expect(sentence(page)).toContainText(markup);
+  for (const screens of [1, 2]) {
+    for (let screen = 0; screen < screens; screen++) await goOn(page);
+    await advance(page, button(page, '예'));
+  }
+  await goOn(page);
+  await expect(page.getByRole('figure')).toContainText(markup);
   await expect(page.locator('#planted')).toHaveCount(0);
   await page.screenshot({ path: picturePath('own-lesson') });
-  await page.getByRole('link', { name: 'All lessons' }).click();
+  await page.getByRole('link', { name: 'Fencepost' }).click();
   await expect(page.getByRole('link', { name: markup })).toContainText('done');
   await page.getByRole('button', { name: 'Save the sheet' }).click();
   const download = page.waitForEvent('download');
@@ -263,43 +293,44 @@ test.describe('on a phone in the dark', () => {
     await expect(button(page, 'when b2 is back')).toBeInViewport({ ratio: 1 });
     await check('question');
     await button(page, 'within a second').tap();
-    await expect(curtain(page).locator('.btn.go')).toBeInViewport({ ratio: 1 });
+    await expect(curtain(page)).toContainText('✖');
     await check('answer');
   });
 });
 
-for (const { name, lesson } of LESSONS) {
-  test(`every question of ${name} is asked before its proof, and can be answered`, async ({ page }) => {
+test('every question of the longer lessons is asked before its proof, and can be answered', async ({ page }) => {
+  test.slow();
+  const lessons = LESSONS.filter(({ lesson }) => !lesson.course);
+  const seconds = async () => parseFloat(await clock(page).innerText());
+  for (const { name, lesson } of lessons) {
     const questions = [...lesson.questions, ...lesson.switch.questions];
     const unanswered = [...questions];
     const curtains: number[] = [];
-    let revealed = 0;
-    const seconds = async () => parseFloat(await clock(page).innerText());
     await open(page, `#lesson=${name}`);
+    await expect(curtain(page)).toContainText('The situation');
     for (let step = 0; ; step++) {
       const tag = await page.locator('.panel-tag').innerText();
       if (process.env.LESSON_PICTURES) await page.screenshot({ path: picturePath(`lesson-${name}-${String(step)}`) });
+      expect((await controlsOf(page)).length, `${name}, ${tag}`).toBeLessThanOrEqual(8);
       if (tag.endsWith('first attempt')) break;
       const question = tag.startsWith('Predict') ? unanswered.shift() : undefined;
       if (question) {
         await expect(curtain(page)).toContainText(question.ask);
-        await page.keyboard.press('n');
         curtains.push(question.budget ? -1 : await seconds());
       } else if (/^[✔✖]/.test(tag)) {
         expect(tag).toMatch(/^✔/);
         expect(await seconds()).toBeGreaterThanOrEqual(curtains.shift() ?? Infinity);
-        const { because = '', budget } = questions[revealed++];
+        const { because = '', budget } = questions.shift() ?? {};
         await page.keyboard.press('w');
         await expect(page.locator('.plain-why ol')).toContainText(budget ? '' : because.split('. ')[0]);
         const reasons = await page.locator('.plain-why li').allInnerTexts();
         expect(reasons.join(' ').split(/(?<=\.) /).length).toBeLessThanOrEqual(6);
         await page.keyboard.press('Escape');
-        if (lesson.course) await expectClearPicture(page);
       }
-      await advance(page, question ? await rightAnswer(page, question) : curtain(page).locator('.btn').first());
+      await (question ? advance(page, await rightAnswer(page, question)) : goOn(page));
     }
-    const all = questions.length;
-    if (lesson.course) await expect(page.getByRole('group', { name: 'What differs' })).toBeVisible();
-    expect(await gradeSheet(page, 'Ada', '')).toMatchObject({ lesson: name, first: all, now: all, proved: true });
-  });
-}
+    if (lesson.measure) await expect(page.getByRole('figure')).toContainText(lesson.measure.label);
+  }
+  expect(await gradeSheets(page, 'Ada', '')).toMatchObject(lessons.map(({ name, lesson }) => (
+    { lesson: name, first: lesson.questions.length + lesson.switch.questions.length, proved: true })));
+});

@@ -145,6 +145,8 @@ export interface EmbeddedScenario {
   text: string;
   /** A lesson that was named on the command line. */
   own?: true;
+  /** The files NAME.LANGUAGE.jsonc beside a lesson. */
+  translations?: { language: string; title: string; text: string }[];
 }
 
 /** The content of `<script type="application/json" id="playground">`. A page of `report` has no such element. */

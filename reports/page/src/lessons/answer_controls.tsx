@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Json } from '../engine/requests.ts';
 import type { Question } from './requests.ts';
-import { TEXTS } from './texts.ts';
+import { answerText, useTexts } from './texts.ts';
 
 interface AnswerProps {
   question: Question;
@@ -11,6 +11,7 @@ interface AnswerProps {
 }
 
 function SomeOf({ question, onAnswer }: AnswerProps): JSX.Element {
+  const texts = useTexts();
   const [chosen, setChosen] = useState<string[]>([]);
   const toggle = (name: string) => {
     setChosen(question.options.filter((one) => chosen.includes(one) !== (one === name)));
@@ -22,12 +23,13 @@ function SomeOf({ question, onAnswer }: AnswerProps): JSX.Element {
           <input type="checkbox" checked={chosen.includes(name)} onChange={() => { toggle(name); }} />{name}
         </label>
       ))}
-      <button class="btn" onClick={() => { onAnswer(chosen); }}>{TEXTS.answer}</button>
+      <button class="btn" onClick={() => { onAnswer(chosen); }}>{texts.answer}</button>
     </>
   );
 }
 
 function Typed({ question, onAnswer }: AnswerProps): JSX.Element {
+  const texts = useTexts();
   const [typed, setTyped] = useState('');
   const isNumber = question.kind === 'number';
   const submit = (event: Event) => {
@@ -35,24 +37,27 @@ function Typed({ question, onAnswer }: AnswerProps): JSX.Element {
     onAnswer(isNumber ? Number(typed) : typed);
   };
   const field = {
-    required: true, 'aria-label': TEXTS.yourAnswer, placeholder: TEXTS.yourAnswer, value: typed,
+    required: true, 'aria-label': texts.yourAnswer, placeholder: texts.yourAnswer, value: typed,
     onInput: (event: { currentTarget: HTMLInputElement }) => { setTyped(event.currentTarget.value); },
   };
   return (
     <form class="lesson-typed" onSubmit={submit}>
       {isNumber ? <input type="number" min={0} {...field} /> : <input {...field} />}
-      <button class="btn">{TEXTS.answer}</button>
+      <button class="btn">{texts.answer}</button>
     </form>
   );
 }
 
 export function AnswerControls({ question, onAnswer }: AnswerProps): JSX.Element {
+  const texts = useTexts();
   if (question.kind === 'some_of') return <SomeOf question={question} onAnswer={onAnswer} />;
   if (question.kind !== 'one_of') return <Typed question={question} onAnswer={onAnswer} />;
   return (
     <>
-      {question.options.map((option) => (
-        <button key={option} class="btn lesson-option" onClick={() => { onAnswer(option); }}>{option}</button>
+      {question.options.map((option, at) => (
+        <button key={option} class="btn lesson-option" onClick={() => { onAnswer(option); }}>
+          {answerText(texts, question.labels[at])}
+        </button>
       ))}
     </>
   );

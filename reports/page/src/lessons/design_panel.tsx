@@ -8,7 +8,7 @@ import { clockText } from '../stage/words.ts';
 import type { Moves, Progress } from './progress.ts';
 import type { Question } from './requests.ts';
 import { ExplainedTitle } from './terms.tsx';
-import { TEXTS } from './texts.ts';
+import { useTexts } from './texts.ts';
 
 interface DesignProps {
   tag: string;
@@ -19,15 +19,16 @@ interface DesignProps {
 }
 
 export function DesignPanel({ tag, question, progress: { design, ran }, moves, problem }: DesignProps): JSX.Element {
+  const texts = useTexts();
   const [isChoosing, setChoosing] = useState(false);
   const actions = (
     <>
       <button class="btn" disabled={design.length === 0} onClick={() => { moves.answer(design); }}>
-        {TEXTS.check}
+        {texts.check}
       </button>
-      <button class="btn second" onClick={() => { setChoosing(true); }}>{TEXTS.choose}</button>
+      <button class="btn second" onClick={() => { setChoosing(true); }}>{texts.choose}</button>
       {isChoosing && (
-        <Popup label={TEXTS.chooseDesign} onClose={() => { setChoosing(false); }}>
+        <Popup label={texts.chooseDesign} onClose={() => { setChoosing(false); }}>
           {question.designs?.map(({ label, json }) => (
             <Item key={label} title={label} onClick={() => {
               setChoosing(false);
@@ -41,11 +42,11 @@ export function DesignPanel({ tag, question, progress: { design, ran }, moves, p
   return (
     <Panel tag={tag} actions={actions}>
       <ExplainedTitle text={question.ask} />
-      {design.length === 0 && <p>{TEXTS.designHint}</p>}
+      {design.length === 0 && <p>{texts.designHint}</p>}
       {design.length > 0 && ran.faults.filter(({ index }) => index >= 0).map(({ index, text, at }) => (
         <p key={index} class="lesson-fault">
-          {at === undefined ? text : TEXTS.faultAt(text, clockText(at))}
-          <button aria-label={TEXTS.remove(text)}
+          {at === undefined ? text : texts.faultAt(text, clockText(at))}
+          <button aria-label={texts.remove(text)}
             onClick={() => { moves.design(design.filter((_, one) => one !== index)); }}>×</button>
         </p>
       ))}

@@ -4,30 +4,35 @@ import { useState } from 'preact/hooks';
 import './home.css';
 import type { Engine } from '../engine/client.ts';
 import type { Embedded } from '../engine/requests.ts';
+import { HOME } from '../playground/unrunnable.tsx';
 import { useDocumentTitle } from '../stage/hooks.ts';
-import { contentsOf, type Entry, lessonAddress } from './contents.ts';
+import { contentsOf, type Entry, lessonAddress, titleOf } from './contents.ts';
+import { textsIn } from './korean.ts';
+import { chosenLanguage, useDocumentLanguage } from './language.ts';
+import { LanguageLinks } from './language_links.tsx';
 import { LiveCluster } from './live_cluster.tsx';
 import { SaveSheet } from './save_sheet.tsx';
 import { save, savedOf } from './saved.ts';
-import { TEXTS } from './texts.ts';
+import { type Texts, TextsContext, useTexts } from './texts.ts';
 
 /** The first screen asks the question of this topic. */
 const OPENING_TOPIC = '103-when-the-leader-dies';
 
-function stateOf(entry: Entry): string {
+function stateOf(texts: Texts, entry: Entry): string {
   const saved = savedOf(entry);
-  return !saved ? TEXTS.minutes(entry.minutes) : saved.isFinished ? TEXTS.done : TEXTS.begun;
+  return !saved ? texts.minutes(entry.minutes) : saved.isFinished ? texts.done : texts.begun;
 }
 
 function Cards({ entries, kind }: { entries: Entry[]; kind: 'topics' | 'longer' }): JSX.Element {
+  const texts = useTexts();
   return (
     <ol class={`home-cards ${kind}`}>
       {entries.map((entry) => (
         <li key={entry.name}>
           <a href={lessonAddress(entry)}>
             <i>{entry.number}</i>
-            <b>{entry.title}</b>
-            <span>{stateOf(entry)}</span>
+            <b>{titleOf(entry)}</b>
+            <span>{stateOf(texts, entry)}</span>
           </a>
         </li>
       ))}
@@ -35,8 +40,14 @@ function Cards({ entries, kind }: { entries: Entry[]; kind: 'topics' | 'longer' 
   );
 }
 
-export function Home({ engine, embedded }: { engine: Engine; embedded: Embedded }): JSX.Element {
-  useDocumentTitle(TEXTS.homeTitle);
+interface HomeProps {
+  engine: Engine;
+  embedded: Embedded;
+}
+
+function Course({ engine, embedded, language }: HomeProps & { language: string }): JSX.Element {
+  const texts = useTexts();
+  useDocumentTitle(texts.homeTitle);
   const contents = contentsOf(embedded);
   const opening = contents.find(({ name }) => name === OPENING_TOPIC) ?? contents.at(0);
   const [own, others] = [contents.filter((one) => one.own), contents.filter((one) => !one.own)];
@@ -48,33 +59,43 @@ export function Home({ engine, embedded }: { engine: Engine; embedded: Embedded 
   return (
     <main class="home">
       <header class="home-opening">
-        <p class="home-brand">{TEXTS.product}</p>
-        <h1>{opening?.title ?? TEXTS.playground}</h1>
-        <p class="home-lead">{TEXTS.lead}</p>
+        <p class="home-brand">{texts.product} <LanguageLinks entries={contents} current={language} address={HOME} /></p>
+        <h1>{opening ? titleOf(opening) : texts.playground}</h1>
+        <p class="home-lead">{texts.lead}</p>
         <div class="home-actions">
-          {opening && <a class="btn go" href={lessonAddress(opening, true)}>{TEXTS.crashLeader}</a>}
-          <a class="btn" href="#new">{TEXTS.breakIt}</a>
+          {opening && <a class="btn go" href={lessonAddress(opening, true)}>{texts.crashLeader}</a>}
+          <a class="btn" href="#new">{texts.breakIt}</a>
         </div>
       </header>
-      {own.length > 0 && <><h2>{TEXTS.own}</h2><Cards kind="topics" entries={own} /></>}
+      {own.length > 0 && <><h2>{texts.own}</h2><Cards kind="topics" entries={own} /></>}
       {opening && <LiveCluster engine={engine} embedded={embedded} scenario={opening.text} />}
-      <h2>{TEXTS.course}</h2>
-      <p class="home-lead">{TEXTS.courseLead}</p>
+      <h2>{texts.course}</h2>
+      <p class="home-lead">{texts.courseLead}</p>
       <Cards kind="topics" entries={others.filter(({ isTopic }) => isTopic)} />
       {contents.some(savedOf) && (
         <div class="popup-actions">
-          <button class="btn go" onClick={() => setTask('save')}>{TEXTS.saveSheet}</button>
-          <button class="btn" onClick={forget}>{task === 'forget' ? TEXTS.forgetForGood : TEXTS.forget}</button>
+          <button class="btn go" onClick={() => setTask('save')}>{texts.saveSheet}</button>
+          <button class="btn" onClick={forget}>{task === 'forget' ? texts.forgetForGood : texts.forget}</button>
         </div>
       )}
       {task === 'save' && <SaveSheet engine={engine} lessons={contents} onClose={() => setTask(undefined)} />}
-      <h2>{TEXTS.longer}</h2>
-      <p class="home-lead">{TEXTS.longerLead}</p>
+      <h2>{texts.longer}</h2>
+      <p class="home-lead">{texts.longerLead}</p>
       <Cards kind="longer" entries={others.filter(({ isTopic }) => !isTopic)} />
       <footer class="home-closing">
-        <div><h2>{TEXTS.playground}</h2><p>{TEXTS.playgroundLead}</p></div>
-        <a class="btn" href="#new">{TEXTS.openPlayground}</a>
+        <div><h2>{texts.playground}</h2><p>{texts.playgroundLead}</p></div>
+        <a class="btn" href="#new">{texts.openPlayground}</a>
       </footer>
     </main>
+  );
+}
+
+export function Home(props: HomeProps): JSX.Element {
+  const chosen = chosenLanguage();
+  const isKnown = props.embedded.lessons.some((one) => one.translations?.some(({ language }) => language === chosen));
+  const language = isKnown ? chosen : 'en';
+  useDocumentLanguage(language);
+  return (
+    <TextsContext.Provider value={textsIn(language)}><Course {...props} language={language} /></TextsContext.Provider>
   );
 }

@@ -12,7 +12,7 @@ import { type FaultMembers, timeAfter, withEdits, withFault } from '../playgroun
 import { cursorAt, cursorAtTime } from '../stage/cursor.ts';
 import { clockText, SECOND } from '../stage/words.ts';
 import { answerOf } from './progress.ts';
-import { TEXTS } from './texts.ts';
+import { useTexts } from './texts.ts';
 
 const MOMENT_MS = 800;
 /** The loop starts when the logs already hold a few records. */
@@ -26,6 +26,7 @@ interface LiveProps {
 }
 
 function Loop({ embedded, text, data }: { embedded: Embedded; text: string; data: RunData }): JSX.Element {
+  const texts = useTexts();
   const first = cursorAtTime(data, LOOP_START).moment;
   const [moment, setMoment] = useState(first);
   const [isPlaying, setPlaying] = useState(!matchMedia('(prefers-reduced-motion: reduce)').matches);
@@ -47,9 +48,9 @@ function Loop({ embedded, text, data }: { embedded: Embedded; text: string; data
       <div class="live-head">
         <time>{clockText(t)}</time>
         <p>{line < 0 ? says : data.story[line].sentence}</p>
-        <span>{TEXTS.liveHint}</span>
+        <span>{texts.liveHint}</span>
         <button class="quiet" onClick={() => { setPlaying(!isPlaying); }}>
-          {isPlaying ? TEXTS.pause : TEXTS.play}
+          {isPlaying ? texts.pause : texts.play}
         </button>
       </div>
       <div class="live-picture" ref={box}>
@@ -65,6 +66,7 @@ function Loop({ embedded, text, data }: { embedded: Embedded; text: string; data
 }
 
 export function LiveCluster({ engine, embedded, scenario }: LiveProps): JSX.Element {
+  const texts = useTexts();
   const [text] = useState(() => withEdits(scenario, [{ path: ['faults'] }, { path: ['$schema'] }]));
   const [data, setData] = useState<RunData | Error>();
   useEffect(() => {
@@ -73,7 +75,7 @@ export function LiveCluster({ engine, embedded, scenario }: LiveProps): JSX.Elem
     });
   }, []);
   return (
-    <section class="live" aria-label={TEXTS.livePicture}>
+    <section class="live" aria-label={texts.livePicture}>
       {data instanceof Error ? <p role="alert">{data.message}</p> : data && <Loop {...{ embedded, text, data }} />}
     </section>
   );

@@ -1,5 +1,6 @@
 // The requests that playground/lesson_requests.h answers.
 import type { Json } from '../engine/requests.ts';
+import type { Direction } from '../picture/layers.ts';
 
 /** A position in a run: a time, and the last row that has happened. */
 export interface RunPoint {
@@ -7,12 +8,21 @@ export interface RunPoint {
   row: number;
 }
 
-export interface Question {
+/** A step that the lesson names. A watch is the first one that fires after `point`. */
+export interface PlayedStep extends Direction {
+  point: RunPoint;
+  is_proof: boolean;
+  is_watch: boolean;
+}
+
+export interface Question extends Direction {
   id: string;
   ask: string;
   /** The answer is one of `options`, a list of them, a number, a list of faults, or any text. */
   kind: 'one_of' | 'some_of' | 'number' | 'design' | 'text';
   options: string[];
+  /** By option: its words in the language of the lesson. */
+  labels: string[];
   picture: 'partition' | 'cluster' | 'leaders';
   /** The largest number of faults in a design. 0 means no limit. */
   budget?: number;
@@ -26,7 +36,9 @@ export interface Round {
   questions: Question[];
 }
 
-export interface Part {
+export interface Part extends Direction {
+  /** They lead to the first question. */
+  steps: PlayedStep[];
   /** The scenario, without the lesson. */
   text: string;
   rounds: Round[];
@@ -45,6 +57,10 @@ export interface Lesson {
   number: number;
   title: string;
   story: string;
+  language: string;
+  /** What a translation says about itself. */
+  notice: string;
+  has_measure: boolean;
   /** A topic of the course has both: the usual explanation, and where that explanation simplifies. */
   usually: string;
   precisely: string;
@@ -56,7 +72,10 @@ export interface Lesson {
 
 export interface Verdict {
   right: boolean;
-  /** The learner's answer and the right answer, in words. A design has no single right answer. */
+  /**
+   * The learner's answer and the run's answer, in words. A design has no single right answer, and `truth` is empty
+   * if the run confirms none of the possible answers.
+   */
   said: string;
   truth?: string;
   because: string;
@@ -65,6 +84,7 @@ export interface Verdict {
   /** What the run shows at `proof`. */
   finding: string;
   proof: RunPoint;
+  steps?: PlayedStep[];
   /** The scenario of a design. `proof` is a position in the run of that scenario. */
   text?: string;
 }
@@ -72,15 +92,23 @@ export interface Verdict {
 /** Answers by the id of their question. */
 export type Answers = Record<string, Json>;
 
-interface LessonFile {
+export interface Measure {
+  label: string;
+  /** A value is empty if the run has none. Only a time or a count has an amount. */
+  runs: { name: string; value: string; amount?: number }[];
+}
+
+export interface LessonFile {
   name: string;
   text: string;
+  translation?: string;
 }
 
 declare module '../engine/requests.ts' {
   interface Requests {
     lesson: { request: LessonFile; answer: Lesson };
     judge: { request: LessonFile & { question: string; answer: Json }; answer: Verdict };
+    measure: { request: LessonFile; answer: Measure };
     sheet: {
       request: LessonFile & { learner: string; sentence: string; first: Answers; last: Answers };
       answer: { file: string; sheet: string };

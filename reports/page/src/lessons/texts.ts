@@ -1,5 +1,8 @@
-// The fixed texts of the first screen and of the lesson view.
-export const TEXTS = {
+// The fixed texts of the first screen and of the lesson view. No text takes a teacher's words into a sentence.
+import { createContext } from 'preact';
+import { useContext } from 'preact/hooks';
+
+export const ENGLISH = {
   product: 'Fencepost',
   homeTitle: 'Fencepost: see how Kafka replication works',
   lead: 'A simulated Kafka cluster runs in this page. Predict what it does, then watch the logs.',
@@ -17,7 +20,6 @@ export const TEXTS = {
   forget: 'Forget my answers',
   forgetForGood: 'Yes, forget them',
   restart: 'Start again',
-  bothRuns: 'Both runs',
   firstRun: 'the first run',
   theChange: 'the change',
   longer: 'Longer lessons',
@@ -37,12 +39,16 @@ export const TEXTS = {
   terms: 'Terms',
   close: 'Close',
   leave: 'Open in the playground',
-  toQuestion: 'To the question',
-  orPlay: 'Or press Play to watch.',
+  more: 'More',
+  back: 'Back',
+  next: 'Next',
+  why: 'Why?',
+  withheld: 'The rest would give the answer away.',
 
   predict: (number: number, count: number) => `Predict · ${String(number)} of ${String(count)}`,
-  liftsCurtain: 'Your answer lifts the curtain.',
-  moreFirst: 'Another question comes first.',
+  yes: 'yes',
+  no: 'no',
+  none: 'none',
   answer: 'Answer',
   yourAnswer: 'Your answer',
   designHint: 'Go to a time, then click a broker in the picture.',
@@ -52,15 +58,14 @@ export const TEXTS = {
   remove: (fault: string) => `Remove: ${fault}`,
   faultAt: (fault: string, time: string) => `${time}: ${fault}`,
 
-  right: (said: string) => `✔ You said “${said}”, and the run agrees.`,
-  wrong: (said: string, truth: string) => `✖ You said “${said}”. The run says “${truth}”.`,
+  right: '✔ Right.',
+  wrong: '✖ Not so.',
+  runAnswer: 'The run’s answer',
+  noAnswerFits: 'none of these',
   designWorks: '✔ Your outage does it.',
   designFails: '✖ Your outage does not do it.',
   tryAgain: 'Try again',
-  nextQuestion: 'Next question',
-  nextAnswer: 'Next answer',
-  again: (label: string) => (label ? `Again with ${label}` : 'Again with one change'),
-  finish: 'Finish',
+  proceed: 'Continue',
 
   score: (right: number, count: number) => `${String(right)} of ${String(count)} right at the first attempt`,
   usually: 'Often said:',
@@ -74,3 +79,13 @@ export const TEXTS = {
   yourSentence: 'What did you believe before, and what do you believe now?',
   save: 'Save',
 };
+
+export type Texts = typeof ENGLISH;
+
+export const TextsContext = createContext<Texts>(ENGLISH);
+export const useTexts = (): Texts => useContext(TextsContext);
+
+/** The engine gives these three answers in English, whatever the language of the lesson. */
+export function answerText(texts: Texts, answer: string): string {
+  return answer === 'yes' || answer === 'no' || answer === 'none' ? texts[answer] : answer;
+}

@@ -1,4 +1,4 @@
-// Leads the eye to what happens at a moment. Neither effect changes the layout or takes a click.
+// Leads the eye to what happens at a moment. Neither effect takes a click.
 import type { RefObject } from 'preact';
 import { useLayoutEffect } from 'preact/hooks';
 import type { RunData } from '../data.ts';
@@ -8,14 +8,37 @@ const FLIGHT_MS = 420;
 
 const nodeIn = (picture: HTMLElement, name: string) => picture.querySelector(`[data-node="${CSS.escape(name)}"]`);
 
-/** Scrolls as many of the nodes that a sentence names into view as fit together. Earlier names come first. */
-export function useSubjectInView(box: RefObject<HTMLElement | null>, sentence: string, view: unknown): void {
+function spanOf(elements: Element[]): number {
+  const places = elements.map((element) => element.getBoundingClientRect());
+  return Math.max(...places.map(({ bottom }) => bottom)) - Math.min(...places.map(({ top }) => top));
+}
+
+/** Marks the rows of the subjects, and folds the other rows away as far as the subjects need their room. */
+function makeRoom(picture: HTMLElement, rows: Element[], subjects: Element[]): void {
+  for (const row of picture.querySelectorAll('.replica')) row.toggleAttribute('data-subject', rows.includes(row));
+  delete picture.dataset.tight;
+  for (const tightness of ['yes', 'very']) {
+    if (rows.length > 0 && spanOf(subjects) > picture.clientHeight) picture.dataset.tight = tightness;
+  }
+}
+
+/**
+ * Scrolls as many subjects into view as fit together. Earlier names come first. Without `given` subjects, they are the
+ * servers that the sentence names.
+ */
+export function useSubjectInView(
+  box: RefObject<HTMLElement | null>, sentence: string, view: unknown, given: string[] = [],
+): void {
   useLayoutEffect(() => {
     const picture = box.current;
     if (!picture) return undefined;
     const show = () => {
-      const named = (sentence.match(/\b[bc]\d+\b/g) ?? []).flatMap((name) => nodeIn(picture, name) ?? []);
+      const names = given.length > 0 ? given : sentence.match(/\b[bc]\d+\b/g) ?? [];
+      const named = names.flatMap((name) => nodeIn(picture, name) ?? []);
       const rows = named.flatMap((node) => node.closest('.replica, .broker-line') ?? []);
+      makeRoom(picture, given.length > 0 ? rows : [], [...named, ...rows]);
+      // Each screen of a lesson starts at the top, so that the ruler is in sight if there is room.
+      if (given.length > 0) picture.scrollTop = 0;
       const summary = picture.querySelector('.summary');
       const visible = picture.getBoundingClientRect();
       let [top, bottom] = [Infinity, -Infinity];
@@ -30,7 +53,7 @@ export function useSubjectInView(box: RefObject<HTMLElement | null>, sentence: s
     const observer = new ResizeObserver(show);
     observer.observe(picture);
     return () => observer.disconnect();
-  }, [sentence, view]);
+  }, [sentence, view, given.join()]);
 }
 
 /** Lets the messages of a moment fly from their senders to their receivers, one after the other. */

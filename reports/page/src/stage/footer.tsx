@@ -30,6 +30,22 @@ interface FooterProps {
   onMoment: (moment: number) => void;
 }
 
+/** A slider over the whole run, along the top edge of a footer. */
+export function Scrubber(props: Pick<FooterProps, 'moment' | 'onMoment'> & { data: RunData }): JSX.Element {
+  const { data, moment, onMoment } = props;
+  const { t } = data.moments[moment];
+  return (
+    <input class="scrubber" type="range" aria-label="Time" aria-valuetext={clockText(t)} step="any"
+      min={data.moments[0].t} max={data.until} value={t}
+      style={{ '--part': `${(100 * (t - data.moments[0].t)) / Math.max(1, data.until - data.moments[0].t)}%` }}
+      onInput={(event) => {
+        onMoment(cursorAtTime(data, event.currentTarget.valueAsNumber).moment);
+        // If the cursor stays where it is, nothing is rendered, and the handle would leave the cursor.
+        event.currentTarget.valueAsNumber = t;
+      }} />
+  );
+}
+
 /** The time bar, its controls and the curtain. */
 export function Footer(props: FooterProps): JSX.Element {
   const { run, stops, moment, last, horizon, isOpen, player, editor, panel, isStoryShown, onStory } = props;
@@ -46,17 +62,9 @@ export function Footer(props: FooterProps): JSX.Element {
     '.': () => go(moment + 1), ',': () => go(moment - 1), Home: () => go(0), End: () => go(last),
     ' ': () => player.setPlaying(!player.playing),
   });
-  const { t } = data.moments[moment];
   return (
     <footer class={props.charts ? 'bottom with-charts' : 'bottom'}>
-      <input class="scrubber" type="range" aria-label="Time" aria-valuetext={clockText(t)} step="any"
-        min={data.moments[0].t} max={data.until} value={t}
-        style={{ '--part': `${(100 * (t - data.moments[0].t)) / Math.max(1, data.until - data.moments[0].t)}%` }}
-        onInput={(event) => {
-          go(cursorAtTime(data, event.currentTarget.valueAsNumber).moment);
-          // If the cursor stays where it is, nothing is rendered, and the handle would leave the cursor.
-          event.currentTarget.valueAsNumber = t;
-        }} />
+      <Scrubber data={data} moment={moment} onMoment={go} />
       {props.charts ?? <TimeBar {...{ run, stops, moment, horizon, editor }} onMoment={go} />}
       <Transport playing={player.playing} canGoBack={moment > 0} canGoOn={moment < last} onStep={step}
         onPlay={player.setPlaying}>

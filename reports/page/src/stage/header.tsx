@@ -24,9 +24,11 @@ export function Header({ home, heading, menus, pinned, tools }: HeaderProps): JS
       <div class="top-menus" onClick={foldAfterButton}>{menus}</div>
       {pinned}
       <div class="top-tools" onClick={foldAfterButton}>{tools}</div>
-      <button class="top-more" aria-label="Menu" aria-expanded={unfolded} onClick={() => setUnfolded(!unfolded)}>
-        ≡
-      </button>
+      {Boolean(menus ?? tools) && (
+        <button class="top-more" aria-label="Menu" aria-expanded={unfolded} onClick={() => setUnfolded(!unfolded)}>
+          ≡
+        </button>
+      )}
     </header>
   );
 }

@@ -4,11 +4,12 @@ import type { RunData } from '../data.ts';
 import type { Run } from '../lanes/run.js';
 import { clusterAt } from '../picture/scene.ts';
 import { Sheet } from './sheet.tsx';
-import { type Explain, useCauses } from './why.tsx';
+import { type Causes, type Explain, useCauses } from './why.tsx';
 import { clockText } from './words.ts';
 
 const SENTENCES_MAX = 6;
 const CLOSING_MAX = 3;
+const WORDS = { why: 'Why?', close: 'Close', withheld: 'The rest would give the answer away.' };
 
 /** Intl.Segmenter would not split here, because a name such as b1 begins a sentence with a small letter. */
 export const sentencesIn = (text: string): string[] => text.split(/(?<=[.!?]) |(?<=。)/).filter(Boolean);
@@ -21,6 +22,17 @@ export interface WhyOfLesson {
   reason?: string;
   /** What the run shows at that moment, if the moment's own sentence is about something else. */
   finding?: string;
+  /** The lesson's own steps. They replace the story and the rules, which exist only in English. */
+  told?: { moment: number; text: string }[];
+  words?: typeof WORDS;
+}
+
+/** The story lines behind a moment, the most important first. `causes` belong to the row of the moment's own line. */
+export function linesBehind(data: RunData, moment: number, causes?: Causes): number[] {
+  const { line } = data.moments[moment];
+  const traced = causes?.lines.filter((one) => one < line) ?? [];
+  const earlier = traced.length > 0 ? traced : clusterAt(data.scene, moment).lines ?? [];
+  return [...new Set([...(line < 0 ? [] : [line]), ...earlier])];
 }
 
 interface PlainWhyProps extends WhyOfLesson {
@@ -33,35 +45,36 @@ interface PlainWhyProps extends WhyOfLesson {
 }
 
 export function PlainWhy(props: PlainWhyProps): JSX.Element {
-  const { run, moment, current, hidesRules, reason = '', finding, explain, onMoment, onClose } = props;
+  const { run, moment, current, hidesRules, reason = '', finding, told, words = WORDS, onMoment, onClose } = props;
   const data: RunData = run.data;
-  const { line } = data.moments[moment];
-  const row = data.story[line]?.row;
-  const causes = useCauses(run, row ?? 0, row === undefined ? undefined : explain);
-  const state = clusterAt(data.scene, moment);
-  const traced = typeof causes === 'string' || row === undefined ? [] : causes.lines.filter((one) => one < line);
-  const candidates = [...new Set([...(line < 0 ? [] : [line]), ...(traced.length > 0 ? traced : state.lines ?? [])])];
+  const row = data.story[data.moments[moment].line]?.row;
+  const causes = useCauses(run, row ?? 0, row === undefined || told ? undefined : props.explain);
+  const { reasons } = clusterAt(data.scene, moment);
+  const candidates = linesBehind(data, moment, typeof causes === 'string' || row === undefined ? undefined : causes);
   const closing = sentencesIn(reason).slice(0, CLOSING_MAX);
   const room = SENTENCES_MAX - closing.length;
-  const rules = hidesRules ? [] : (finding ? [finding] : state.reasons).slice(0, room - Math.min(2, candidates.length));
-  const lines = candidates.slice(0, room - rules.length).sort((a, b) => a - b);
+  const allRules = hidesRules || told ? [] : finding ? [finding] : reasons;
+  const rules = allRules.slice(0, room - Math.min(2, candidates.length));
+  const steps = told ?? candidates.slice(0, room - rules.length).sort((a, b) => a - b).map((line) => ({
+    moment: data.moments.findIndex((stop) => stop.line === line), text: sentencesIn(data.story[line].sentence)[0],
+  }));
   return (
-    <Sheet title="Why?" onClose={onClose}>
+    <Sheet title={words.why} closeLabel={words.close} onClose={onClose}>
       <div class="side-body reading plain-why" tabIndex={0} role="group" aria-label="The reasons">
         {typeof causes === 'string' ? <p>{causes}</p> : (
           <ol class="steps">
-            {lines.map((one) => (
-              <li key={one} aria-current={data.moments[current].line === one ? 'step' : undefined}>
-                <button onClick={() => onMoment(data.moments.findIndex((stop) => stop.line === one))}>
-                  <time>{clockText(data.story[one].t)}</time><span>{sentencesIn(data.story[one].sentence)[0]}</span>
+            {steps.map(({ moment: at, text }) => (
+              <li key={`${at} ${text}`} aria-current={at === current ? 'step' : undefined}>
+                <button onClick={() => onMoment(at)}>
+                  <time>{clockText(data.moments[at].t)}</time><span>{text}</span>
                 </button>
               </li>
             ))}
             {[...rules, ...closing].map((text) => <li key={text} class="reason">{text}</li>)}
           </ol>
         )}
-        {lines.length + state.reasons.length + closing.length === 0 && <p>No fault has happened so far.</p>}
-        {hidesRules && <p>The rest would give the answer away.</p>}
+        {steps.length + reasons.length + closing.length === 0 && <p>No fault has happened so far.</p>}
+        {hidesRules && <p>{words.withheld}</p>}
       </div>
     </Sheet>
   );

@@ -33,13 +33,11 @@ interface SentenceProps extends Headline {
   t: number;
   /** A screen reader does not read out the moments that pass while the run plays. */
   playing: boolean;
-  /** Play runs through every moment. A tour visits only moments whose own sentence matters. */
-  isFlowing?: boolean;
 }
 
 /** Says in large type what happens now. A longer sentence gets smaller type, so that the picture stays in place. */
-export function Sentence({ t, playing, isFlowing, steady, ...own }: SentenceProps): JSX.Element {
-  const { text, stress, ink } = isFlowing && steady ? steady : own;
+export function Sentence({ t, playing, steady, ...own }: SentenceProps): JSX.Element {
+  const { text, stress, ink } = playing && steady ? steady : own;
   const at = stress ? text.indexOf(stress) : -1;
   const size = text.length > 190 ? 'longest' : text.length > 78 ? 'long' : 'short';
   return (

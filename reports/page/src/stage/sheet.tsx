@@ -3,12 +3,13 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 
 interface SheetProps {
   title: string;
+  closeLabel?: string;
   onClose: () => void;
   children: ComponentChildren;
 }
 
 /** A column beside the picture. The sheet takes the focus when it opens, and gives the focus back when it closes. */
-export function Sheet({ title, onClose, children }: SheetProps): JSX.Element {
+export function Sheet({ title, closeLabel = 'Close', onClose, children }: SheetProps): JSX.Element {
   const box = useRef<HTMLElement>(null);
   useLayoutEffect(() => {
     const before = document.activeElement;
@@ -22,7 +23,7 @@ export function Sheet({ title, onClose, children }: SheetProps): JSX.Element {
       onKeyDown={(event) => event.key === 'Escape' && onClose()}>
       <div class="side-head">
         <h2>{title}</h2>
-        <button class="quiet" onClick={onClose}>Close</button>
+        <button class="quiet" onClick={onClose}>{closeLabel}</button>
       </div>
       {children}
     </section>

@@ -9,6 +9,7 @@ import { Lanes } from '../lanes/lanes.tsx';
 import { Run } from '../lanes/run.js';
 import { useFlights, useSubjectInView } from '../picture/attention.ts';
 import { Cluster, type ClusterProps } from '../picture/cluster.tsx';
+import { classOfLayers, type Direction, LAYERS, withLayers } from '../picture/layers.ts';
 import { WholeCluster } from '../picture/whole_cluster.tsx';
 import type { FaultEditor } from './band.tsx';
 import { type Cursor, cursorAt, cursorAtRow, stopsOf } from './cursor.ts';
@@ -17,7 +18,7 @@ import { Header } from './header.tsx';
 import { Help } from './help.tsx';
 import { useIsNarrow, useKeys } from './hooks.ts';
 import { PlainWhy, type WhyOfLesson } from './plain_why.tsx';
-import { type Player, type Tour, usePlayer } from './player.ts';
+import { type Player, usePlayer } from './player.ts';
 import { headlineAt, Sentence } from './sentence.tsx';
 import { StorySheet } from './story_sheet.tsx';
 import { useViews, type ViewProps, type Views } from './views.tsx';
@@ -36,6 +37,7 @@ export interface StageProps extends ViewProps, Pick<ClusterProps, 'onPick' | 'pi
   home?: string;
   heading: ComponentChildren;
   menus?: ComponentChildren;
+  pinned?: ComponentChildren;
   tools?: ComponentChildren;
   /** The content of the curtain, usually a `Panel`. */
   panel?: ComponentChildren;
@@ -48,7 +50,9 @@ export interface StageProps extends ViewProps, Pick<ClusterProps, 'onPick' | 'pi
   toolbar?: ComponentChildren;
   /** Play waits while this is true. */
   isHeld?: boolean;
-  tour?: Tour;
+  direction?: Direction;
+  /** Replaces the footer. The stage then offers no other views. */
+  calmFooter?: ComponentChildren;
   why?: WhyOfLesson;
 }
 
@@ -76,14 +80,15 @@ interface PictureProps extends StageProps {
 function Picture({ data, cursor: { moment }, onPick, picked, views, player, ...slots }: PictureProps): JSX.Element {
   const { layout, pinned, onPin } = views;
   const box = useRef<HTMLDivElement>(null);
-  const text = slots.why?.moment === moment && slots.why.finding;
+  const { headline: text = '', subjects, layers = LAYERS } = slots.direction ?? {};
   const headline = text ? { text, stress: '' } : headlineAt(data, moment, layout !== undefined, views.skips);
-  useSubjectInView(box, headline.text, `${layout} ${moment}`);
-  useFlights(box, data, moment, player.speed);
-  const shared = { data, moment, onPick, picked, pinned, onPin };
+  const drawn = useMemo(() => withLayers(data, layers), [data, layers.join()]);
+  useSubjectInView(box, headline.text, `${layout} ${moment}`, subjects);
+  useFlights(box, drawn, moment, player.speed);
+  const shared = { data: drawn, moment, onPick, picked, pinned, onPin };
   return (
-    <main class="view">
-      <Sentence {...headline} t={data.moments[moment].t} playing={player.playing} isFlowing={player.isFlowing} />
+    <main class={`view ${classOfLayers(layers)}`}>
+      <Sentence {...headline} t={data.moments[moment].t} playing={player.playing} />
       {slots.toolbar}
       <div class="view-picture" ref={box} tabIndex={0} role="group" aria-label="The cluster">
         {layout ? <WholeCluster {...shared} layout={layout} /> : <Cluster {...shared} />}
@@ -95,7 +100,7 @@ function Picture({ data, cursor: { moment }, onPick, picked, views, player, ...s
 }
 
 export function Stage(props: StageProps): JSX.Element {
-  const { data, cursor, onCursor, lifted, onLift, limit, side, tour, explain, editor, isHeld = false } = props;
+  const { data, cursor, onCursor, lifted, onLift, limit, side, screen, explain, editor, isHeld = false } = props;
   const run = runOf(data);
   const stops = useMemo(() => stopsOf(data), [data]);
   const views = useViews(props);
@@ -113,7 +118,7 @@ export function Stage(props: StageProps): JSX.Element {
     const next = cursorAtRow(data, Math.max(0, Math.min(to, lastRow)));
     onCursor({ ...next, moment: Math.min(next.moment, last) });
   };
-  const player = usePlayer({ data, moment, last: lanes ? moment : last, skips, tour, onMoment, isHeld });
+  const player = usePlayer({ data, moment, last: lanes ? moment : last, skips, screen, onMoment, isHeld });
   const visit = (to: number) => {
     player.setPlaying(false);
     onMoment(to);
@@ -127,7 +132,7 @@ export function Stage(props: StageProps): JSX.Element {
   useKeys({ w: askWhy, s: toggleStory, ...(!lanes && { '?': () => setHelp(true) }) });
   useLayoutEffect(() => {
     if (side || sheet !== 'story') close();
-  }, [Boolean(side), tour]);
+  }, [Boolean(side), screen]);
   const isCurrent = (of: RunData) => of.fingerprint === data.fingerprint && of.moments.length === data.moments.length;
   const beside = sheet === 'story' ? (
     <StorySheet {...{ data, stops, moment, horizon, isOpen, onLift }} onMoment={visit} onClose={close} />
@@ -143,7 +148,8 @@ export function Stage(props: StageProps): JSX.Element {
   return (
     <AskWhy.Provider value={askWhy}>
       <div class="shell">
-        <Header home={props.home} heading={props.heading} menus={props.menus} tools={props.tools} pinned={views.tabs} />
+        <Header home={props.home} heading={props.heading} menus={props.menus} tools={props.tools}
+          pinned={<>{!props.calmFooter && views.tabs}{props.pinned}</>} />
         {lanes && data.withoutLanes ? (
           <main class="lanes-frame"><p class="lanes-awaited" role="status">Collecting the events…</p></main>
         ) : lanes ? (
@@ -152,9 +158,11 @@ export function Stage(props: StageProps): JSX.Element {
         ) : (
           <>
             <Picture {...props} {...{ views, player }} side={beside} charts={isNarrow ? charts : undefined} />
-            <Footer {...{ run, stops, moment, last, horizon, player, onMoment, editor }} isOpen={lifted || isOpen}
-              panel={props.panel} isStoryShown={sheet === 'story'} onStory={toggleStory} onHelp={() => setHelp(true)}
-              charts={isNarrow ? undefined : charts} extras={views.chartsButton} />
+            {props.calmFooter ?? (
+              <Footer {...{ run, stops, moment, last, horizon, player, onMoment, editor }} isOpen={lifted || isOpen}
+                panel={props.panel} isStoryShown={sheet === 'story'} onStory={toggleStory} onHelp={() => setHelp(true)}
+                charts={isNarrow ? undefined : charts} extras={views.chartsButton} />
+            )}
           </>
         )}
         {help && <Help onClose={() => setHelp(false)} />}

@@ -9,6 +9,8 @@ export interface ViewProps {
   data: RunData;
   /** The view until the user chooses one. By default, a run with several partitions opens on the whole cluster. */
   picture?: 'partition' | 'cluster' | 'leaders';
+  /** The number of a lesson's screen. Each screen forgets the view that the user chose on the previous one. */
+  screen?: number;
   /** A small cluster opens on its records instead of its charts. */
   prefersRecords?: boolean;
   /** Whether the lanes are shown instead of the picture. Without these two, the stage keeps that state itself. */
@@ -35,7 +37,8 @@ export function useViews(props: ViewProps): Views {
   const [chosen, setChosen] = useState<ViewProps['picture']>();
   const [hasCharts, setCharts] = useState(!prefersRecords);
   const [pinned, setPinned] = useState<string>();
-  useLayoutEffect(() => setChosen(undefined), [picture]);
+  useLayoutEffect(() => setChosen(undefined), [picture, props.screen]);
+  useLayoutEffect(() => setPinned(undefined), [props.screen]);
   const view = chosen ?? picture ?? (scene.allPartitions > 1 ? 'cluster' : 'partition');
   const ofCluster = hasCharts || !scene.isSmall ? 'cells' : view === 'leaders' ? 'leaders' : 'records';
   const layout = view === 'partition' ? undefined : ofCluster;

@@ -24,8 +24,8 @@ export function embeddedCauses(data: RunData, row: number): Causes | undefined {
 export const AskWhy = createContext<() => void>(() => undefined);
 
 /** Opens the causes of the event at the cursor. The button works anywhere inside a `Stage`. */
-export function WhyButton({ quiet = false }: { quiet?: boolean }): JSX.Element {
-  return <button class={quiet ? 'quiet' : 'btn'} onClick={useContext(AskWhy)}>Why?</button>;
+export function WhyButton({ quiet = false, label = 'Why?' }: { quiet?: boolean; label?: string }): JSX.Element {
+  return <button class={quiet ? 'quiet' : 'btn'} onClick={useContext(AskWhy)}>{label}</button>;
 }
 
 const CHAIN_LENGTH = 8;

@@ -1,0 +1,117 @@
+// Every screen of the first course, in both languages and in two sizes. LESSON_PICTURES=1 keeps a screenshot of each.
+import { readFileSync } from 'node:fs';
+import type { Page } from '@playwright/test';
+import { expect, picturePath, test, writePlayground } from './fixture.ts';
+import { labelFaults } from './label_faults.ts';
+import { controlsOf, gradeSheets, holdPlayback, LESSONS, rightAnswer, type Shown } from './lesson_files.ts';
+import { curtain, sentence } from './stage.ts';
+
+const SIZES = [{ width: 1280, height: 720 }, { width: 390, height: 664 }];
+const TOPICS = LESSONS.filter(({ lesson }) => lesson.course);
+const KOREAN_WORDS: Partial<Record<string, string>> = { yes: '예', no: '아니요', none: '없음' };
+/** The words by which the picture would betray a layer. */
+const LAYER_WORDS = {
+  epochs: /epoch \d/, fetches: /Fetch/, isr: /ISR/, sessions: /session|\/brokers/, watches: /watches/,
+  watermarks: /high watermark/,
+};
+
+/** Runs in the page. Lists the subjects that are out of sight, and the texts around the picture that do not fit. */
+function findStagingFaults(subjects: string[]): string[] {
+  const faults: string[] = [];
+  const picture = document.querySelector('.view-picture');
+  for (const name of subjects) {
+    const node = picture?.querySelector(`[data-node="${name}"]`);
+    const inner = (node?.closest('.replica, .broker-line') ?? node)?.getBoundingClientRect();
+    const outer = picture?.getBoundingClientRect();
+    const isSeen = inner && outer && inner.height > 0 && inner.top >= outer.top - 1 && inner.bottom <= outer.bottom + 1;
+    if (!isSeen) faults.push(`${name} is out of sight`);
+  }
+  for (const box of document.querySelectorAll('html, .btn, .panel-text, .sentence, .ending-measure p')) {
+    const isCut = box.scrollWidth > box.clientWidth + 1 || box.scrollHeight > box.clientHeight + 1;
+    if (isCut) faults.push(`"${box.textContent.slice(0, 40)}" overflows ${box.className || box.tagName}`);
+  }
+  const text = document.querySelector('.panel-text');
+  if (text && text.clientWidth < innerWidth / 2) faults.push('the text of the panel is squeezed');
+  return faults;
+}
+
+/** Checks the screen in the present size and then in the other one, which saves half of the resizing. */
+async function expectClearScreen(page: Page, name: string, { subjects = [], layers }: Shown): Promise<void> {
+  const sizes = page.viewportSize()?.width === SIZES[0].width ? SIZES : [...SIZES].reverse();
+  for (const size of sizes) {
+    if (size !== sizes[0]) await page.setViewportSize(size);
+    const faults = await labelFaults(page, layers ? ['.top', '.cluster, .whole'] : ['.top', '.ending']);
+    faults.push(...await page.evaluate(findStagingFaults, subjects));
+    if (size === SIZES[0]) {
+      const controls = await controlsOf(page);
+      if (controls.length > 8) faults.push(`too many controls: ${controls.join(', ')}`);
+      const drawn = layers ? await page.locator('.view-picture').innerText() : '';
+      for (const [layer, words] of Object.entries(LAYER_WORDS)) {
+        if (!layers?.includes(layer) && words.test(drawn)) faults.push(`the layer ${layer} is drawn`);
+      }
+    }
+    if (process.env.LESSON_PICTURES) await page.screenshot({ path: picturePath(`course-${size.width}-${name}`) });
+    expect.soft(faults, `${name} at ${size.width} px`).toEqual([]);
+  }
+}
+
+async function walkTopic(page: Page, { path, name, lesson }: (typeof TOPICS)[number], language: string): Promise<void> {
+  const file = path.replace(/json$/, 'ko.jsonc');
+  const { texts } = JSON.parse(readFileSync(file, 'utf8')) as { texts: Partial<Record<string, string>> };
+  const text = (key: string, english = '') => (language === 'ko' ? texts[key] ?? `no text ${key}` : english);
+  const next = () => page.keyboard.press('ArrowRight');
+  let count = 0;
+  const pictureName = (key: string) => `${language}-${name.slice(0, 3)}-${String(count++).padStart(2, '0')}-${key}`;
+  const visit = async (key: string, shown: Shown) => {
+    await expect(sentence(page)).toHaveText(text(key, shown.headline));
+    await expectClearScreen(page, pictureName(key), shown);
+  };
+  const visitSteps = async (prefix: string, shown: Shown) => {
+    for (const [at, step] of (shown.steps ?? []).entries()) {
+      await visit(`${prefix}steps.${at + 1}`, { ...shown, ...step });
+      await next();
+    }
+  };
+  for (const [prefix, part] of [['', lesson], ['switch.', lesson.switch]] as const) {
+    const opening = { ...lesson.show, steps: [], ...part.show };
+    await visit(`${prefix}headline`, opening);
+    await next();
+    await visitSteps(prefix, opening);
+    // Questions with the same curtain and headline are all asked before the first proof.
+    for (const round of new Set(part.questions.map(({ show }) => show?.headline))) {
+      const questions = part.questions.filter(({ show }) => show?.headline === round);
+      for (const question of questions) {
+        const { id, ask, answer, choices = {}, show } = question;
+        await expect(curtain(page)).toContainText(text(`${id}.ask`, ask));
+        await visit(`${id}.headline`, { ...opening, ...show });
+        const word = typeof answer === 'string' ? answer : '';
+        const korean = KOREAN_WORDS[word] ?? texts[`${id}.choices.${Object.keys(choices).indexOf(word) + 1}`];
+        await (await rightAnswer(page, question, language === 'ko' ? korean : undefined)).click();
+      }
+      for (const { id, because, show } of questions) {
+        await expect(curtain(page)).toContainText(text(`${id}.because`, because));
+        await visitSteps(`${id}.`, { ...opening, ...show });
+      }
+    }
+  }
+  await expect(page.locator('.ending h2')).toContainText(text('precisely', lesson.course?.precisely));
+  await expect(page.getByRole('figure')).toContainText(text('measure.label', lesson.measure?.label));
+  const [first, second] = await page.locator('.ending-measure b').allInnerTexts();
+  expect(first).not.toBe(second);
+  await expectClearScreen(page, pictureName('end'), {});
+}
+
+for (const language of ['en', 'ko']) {
+  test(`every step of the course shows its headline and its subjects (${language})`, async ({ page }) => {
+    test.slow();
+    await holdPlayback(page);
+    await page.emulateMedia({ reducedMotion: 'reduce' });
+    await page.goto(`${writePlayground().url}#lesson=100&lang=${language}`);
+    for (const topic of TOPICS) {
+      if (topic !== TOPICS[0]) await page.locator('.calm-footer a').click();
+      await walkTopic(page, topic, language);
+    }
+    expect(await gradeSheets(page, 'Ada', '')).toMatchObject(TOPICS.map(({ name, lesson }) => (
+      { lesson: name, first: lesson.questions.length + lesson.switch.questions.length, proved: true })));
+  });
+}

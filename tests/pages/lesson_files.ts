@@ -1,0 +1,84 @@
+// The lessons as their files have them, and the ways in which a learner answers.
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import type { Locator, Page } from '@playwright/test';
+import { expect, fencepost, scenariosIn, scratchPath } from './fixture.ts';
+import { curtain } from './stage.ts';
+
+export interface Shown {
+  headline?: string;
+  subjects?: string[];
+  layers?: string[];
+  steps?: Shown[];
+}
+export interface Question {
+  id: string;
+  ask: string;
+  answer: string | number | string[] | object[];
+  because?: string;
+  budget?: number;
+  choices?: object;
+  show?: Shown;
+}
+export interface Part {
+  show?: Shown;
+  questions: Question[];
+}
+interface LessonFile {
+  title: string;
+  lesson: Part & { course?: { precisely: string }; switch: Part; measure?: { label: string } };
+}
+
+export const LESSONS = scenariosIn('scenarios/lessons').map((path) => ({
+  path, name: basename(path, '.json'), ...(JSON.parse(readFileSync(path, 'utf8')) as LessonFile),
+}));
+
+const answerButton = (page: Page, name: string) => curtain(page).getByRole('button', { name, exact: true });
+
+/** Saves the sheet from the last screen of a lesson, and returns what `lab grade` says about each lesson in it. */
+export async function gradeSheets(page: Page, name: string, sentence: string): Promise<Record<string, unknown>[]> {
+  await page.locator('.calm-footer .btn').nth(1).click();
+  await page.locator('.lesson-save input').fill(name);
+  await page.locator('.lesson-save textarea').fill(sentence);
+  const download = page.waitForEvent('download');
+  await page.locator('.lesson-save .go').click();
+  const path = scratchPath('sheet.json');
+  await (await download).saveAs(path);
+  const { status, stdout, stderr } = fencepost('lab', 'grade', path, '--format', 'json');
+  expect([status, stderr]).toEqual([0, '']);
+  return (JSON.parse(stdout) as { sheets: Record<string, unknown>[] }).sheets;
+}
+
+/** Prepares the right answer, and returns the button that gives it. `label` is that button's text, if it differs. */
+export async function rightAnswer(page: Page, { answer, budget }: Question, label?: string): Promise<Locator> {
+  if (typeof answer === 'string') return answerButton(page, label ?? answer);
+  if (typeof answer === 'number') {
+    await curtain(page).getByRole('spinbutton').fill(String(answer));
+  } else if (budget === undefined) {
+    for (const name of answer as string[]) await curtain(page).getByRole('checkbox', { name }).check();
+  } else {
+    const words = (value: string | string[]) => [value].flat().join(', ').replace(/, (\w+)$/, ' and $1');
+    const design = answer.map((fault) => Object.entries(fault as Record<string, string | string[]>)
+      .map(([key, value]) => `${key} ${words(value)}`).join(', ')).join('; ');
+    await answerButton(page, 'Choose…').click();
+    await page.getByRole('button', { name: design, exact: true }).click();
+    return answerButton(page, 'Check');
+  }
+  return curtain(page).locator('button.btn');
+}
+
+/** Keeps an answer from playing on by itself, so that a slow machine misses no step. */
+export async function holdPlayback(page: Page): Promise<void> {
+  await page.addInitScript(() => {
+    const start = window.setTimeout.bind(window);
+    const held = (action: TimerHandler, wait = 0, ...rest: unknown[]) =>
+      (wait < 3000 ? start(action, wait, ...rest) : 0);
+    Object.assign(window, { setTimeout: held });
+  });
+}
+
+/** The controls of the screen, apart from the answers and the picture. */
+export function controlsOf(page: Page): Promise<string[]> {
+  return page.locator(':is(a, button, input, select):not(.view-picture *, .panel-actions *, .lesson-fault *)')
+    .evaluateAll((all) => all.filter((one) => one.checkVisibility()).map((one) => one.textContent));
+}
