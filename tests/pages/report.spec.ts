@@ -29,7 +29,7 @@ test('with a curtain a report opens before the first fault, and Next and Back go
 });
 
 test('the time bar shows the real time between stops, and a fault as a band', async ({ page }) => {
-  const { url, data } = writeReport('zombie-leader');
+  const { url, data } = writeReport('zombie-leader', '--curtain');
   await page.goto(`${url}#m${momentOf(data, 'resume b2')}`);
   const start = page.locator('.rail li', { hasText: '+6.2 s' });
   const band = page.getByRole('group', { name: 'Faults' }).getByRole('button', { name: /^pause b2/ });

@@ -53,12 +53,18 @@ export function findingAtProof(data: RunData, verdict: Verdict): string | undefi
   return isGeneral ? sentencesIn(verdict.finding).at(0) : undefined;
 }
 
+/** The proof's own line of the story, or else the latest line behind the proof. Its causes are the steps to play. */
+export function rowToExplain(data: RunData, verdict: Verdict): number | undefined {
+  const lines = linesBehind(data, momentShowing(data, verdict.proof));
+  return lines.length > 0 ? data.story[Math.max(...lines)].row : undefined;
+}
+
 interface AnswerBeats {
   step: QuestionStep;
   verdict: Verdict;
   /** The round that follows in the same part. */
   next?: Round;
-  /** Those of the proof, if the lesson names no steps and the proof is a line of the story. */
+  /** Those of `rowToExplain`, if the lesson names no steps. */
   causes?: Causes;
 }
 
@@ -68,7 +74,8 @@ export function beatsOfAnswer(data: RunData, { step, verdict, next, causes }: An
   const named = namedBeats(data, verdict.steps ?? [], next?.curtain ? curtainOf(data, next) : Infinity);
   const unnamed = { ...step.question, headline: '' };
   const curtain = curtainOf(data, step.round);
-  const found = linesBehind(data, proof, causes).map((line) => data.moments.findIndex((one) => one.line === line))
+  const lines = new Set([...linesBehind(data, proof, causes), ...causes?.lines ?? []]);
+  const found = [...lines].map((line) => data.moments.findIndex((one) => one.line === line))
     .filter((moment) => curtain < moment && moment < proof).slice(0, PLAYED_CAUSES_MAX).sort((a, b) => a - b);
   const beats = named.length > 0 ? named
     : [...found.map((moment) => beatAt(moment, unnamed)), { ...beatAt(proof, unnamed), isProof: true }];

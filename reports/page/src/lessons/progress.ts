@@ -8,7 +8,7 @@ import { withEdits } from '../playground/scenario_text.ts';
 import { type Cursor, cursorAt, cursorAtTime } from '../stage/cursor.ts';
 import { readingTime } from '../stage/pace.ts';
 import { sentenceOf } from '../stage/sentence.tsx';
-import { type Beat, beatOfQuestion, beatsOfAnswer, beatsOfIntro } from './beats.ts';
+import { type Beat, beatOfQuestion, beatsOfAnswer, beatsOfIntro, rowToExplain } from './beats.ts';
 import { type Entry, fileOf } from './contents.ts';
 import type { Answers, Lesson, Verdict } from './requests.ts';
 import { save, savedOf } from './saved.ts';
@@ -100,8 +100,7 @@ async function beatsOf(engine: Asker, wanted: Wanted, text: string, data: RunDat
   if (!('question' in step)) return beatsOfIntro(data, part);
   const verdict = step.kind === 'reveal' ? verdicts[step.question.id] : undefined;
   if (!verdict) return [beatOfQuestion(data, step)];
-  const { line } = data.moments[momentShowing(data, verdict.proof)];
-  const row = line < 0 || verdict.steps?.length ? undefined : data.story[line].row;
+  const row = verdict.steps?.length ? undefined : rowToExplain(data, verdict);
   const causes = row === undefined ? undefined : answerOf(await engine.ask('why', { text, row }));
   return beatsOfAnswer(data, { step, verdict, causes, next: part.rounds.at(part.rounds.indexOf(step.round) + 1) });
 }
