@@ -11,7 +11,7 @@ const TOPICS = LESSONS.filter(({ lesson }) => lesson.course);
 const KOREAN_WORDS: Partial<Record<string, string>> = { yes: '예', no: '아니요', none: '없음' };
 /** The words by which the picture would betray a layer. */
 const LAYER_WORDS = {
-  epochs: /epoch \d/, fetches: /Fetch/, isr: /ISR/, sessions: /session|\/brokers/, watches: /watches/,
+  epochs: /epoch \d/, fetches: /Fetch/, isr: /ISR|lag limit/, sessions: /session|\/brokers/, watches: /watches/,
   watermarks: /high watermark/,
 };
 

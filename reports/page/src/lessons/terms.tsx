@@ -31,11 +31,11 @@ export function WithGlossary({ terms, children }: { terms: Term[]; children: Com
   );
 }
 
-/** The first use of each term, in the order of the text. A dot between letters joins a setting's name into one word. */
+/** The first use of each term, in the order of the text. A setting's name and a path count as one word. */
 export function usesIn(text: string, terms: Term[]): { term: Term; from: number; to: number }[] {
   const uses = terms.flatMap((term) => {
     const words = term.words.map((word) => word.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')).join('|');
-    const found = new RegExp(`(?<![\\w.])(?:${words})s?(?!\\.?\\w)`, 'i').exec(text);
+    const found = new RegExp(`(?<![\\w./])(?:${words})s?(?!\\.?\\w)`, 'i').exec(text);
     return found ? [{ term, from: found.index, to: found.index + found[0].length }] : [];
   }).sort((a, b) => a.from - b.from);
   return uses.filter((use, at) => uses.slice(0, at).every((before) => before.to <= use.from));

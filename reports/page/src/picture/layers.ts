@@ -26,7 +26,7 @@ type WordedPart = Partial<
 
 /** A label loses the `clause` of a hidden layer. If it still has a `word` of that layer, the whole label goes. */
 const WORDS: Partial<Record<Layer, { word: RegExp; clause?: RegExp }>> = {
-  epochs: { word: /epoch/i, clause: /(,| in| of)? epoch \d+/g },
+  epochs: { word: /epoch/i, clause: /(,| in| of|(?<=\/controller)) epoch \d+/g },
   fetches: { word: /^Fetch/ },
   isr: { word: /ISR/, clause: /, ISR( b\d+)+/g },
   watermarks: { word: /high watermark/, clause: /, high watermark \d+/g },
