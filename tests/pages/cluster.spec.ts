@@ -12,8 +12,8 @@ test.beforeEach(({ page }) => page.emulateMedia({ reducedMotion: 'reduce' }));
 
 for (let seed = 1; seed <= 50; seed++) {
   test(`drawn scenario ${seed} has the numbers of \`run\`, and a clear picture`, async ({ page }) => {
-    const { url, words, data } = writeReport(drawnScenario(seed));
-    const [json, dice] = [runJson(...words), diceOf(seed)];
+    const { url, words, data } = writeReport(drawnScenario(seed), '--curtain');
+    const [json, dice] = [runJson(words[0]), diceOf(seed)];
     const { series } = json.impact;
     expect(data.fingerprint).toBe(json.fingerprint);
     const names = recordNames(data).flatMap((log) => [...new Set(log)]);
@@ -90,7 +90,7 @@ test('an outage has the length that the impact counts, and the impact says where
 });
 
 test('a rack outage shows every replica, and its charts and cells can be clicked', async ({ page }) => {
-  await page.goto(writeReport(RACK_OUTAGE).url);
+  await page.goto(writeReport(RACK_OUTAGE, '--curtain').url);
   await button(page, 'Lift the curtain').click();
   const { width } = (await page.locator('.chart-surface').boundingBox())!;
   await page.locator('.chart-surface').click({ position: { x: (width * 14.5) / 70, y: 60 } });
@@ -112,7 +112,7 @@ test('a rack outage shows every replica, and its charts and cells can be clicked
 test('two runs with the same past have the same Cluster view under the curtain', async ({ page }) => {
   const documents = [];
   for (const later of [[], [{ at: '15s', wipe: 'b1' }, { at: '25s', reassign: 'orders-0', to: [2, 3, 4] }]]) {
-    await page.goto(writeReport({ ...RACK_OUTAGE, faults: [...RACK_OUTAGE.faults, ...later] }).url);
+    await page.goto(writeReport({ ...RACK_OUTAGE, faults: [...RACK_OUTAGE.faults, ...later] }, '--curtain').url);
     await page.getByRole('slider', { name: 'Time' }).fill('14000000');
     await expect(page.locator('.plot').first()).toContainText('peak 81');
     documents.push(await page.locator('#page').innerHTML());
@@ -122,7 +122,7 @@ test('two runs with the same past have the same Cluster view under the curtain',
 
 test('a large cluster folds into counts that add up to its replicas', async ({ page }) => {
   const cluster = { mode: 'kraft', brokers: 100, topics: { t: { partitions: 400, replicas: 3 } } };
-  await page.goto(writeReport({ cluster, faults: [{ at: '1s', crash: 'b97' }], until: '3s' }).url);
+  await page.goto(writeReport({ cluster, faults: [{ at: '1s', crash: 'b97' }], until: '3s' }, '--curtain').url);
   await press(page, 'j');
   const counts = await page.locator('.counts > *').allInnerTexts();
   expect(counts.map(Number)).toEqual([396, 4, 792, 8]);

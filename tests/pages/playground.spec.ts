@@ -401,6 +401,7 @@ test('the longest titles of a scenario and a lesson are whole, and no title move
   await button(page, 'Lift the curtain').click();
   await check('nobody will keep', true);
   await open(page, `#lesson=${lesson.name}`);
+  await button(page, 'More').click();
   await check(lesson.title, true);
   await open(page, linkOf(JSON.stringify({ title: 'endless '.repeat(500), cluster: CLUSTER })));
   await button(page, 'Lift the curtain').click();
