@@ -310,9 +310,13 @@ test('every question of the longer lessons is asked before its proof, and can be
     await expect(curtain(page)).toContainText('The situation');
     for (let step = 0; ; step++) {
       const tag = await page.locator('.panel-tag').innerText();
+      const isEnd = tag.endsWith('first attempt');
+      if (isEnd && !lesson.questions[0].budget) {
+        await expect(page.locator('.ending-measure')).toContainText(lesson.measure?.label ?? 'With the change, ');
+      }
       if (process.env.LESSON_PICTURES) await page.screenshot({ path: picturePath(`lesson-${name}-${String(step)}`) });
       expect((await controlsOf(page)).length, `${name}, ${tag}`).toBeLessThanOrEqual(8);
-      if (tag.endsWith('first attempt')) break;
+      if (isEnd) break;
       const question = tag.startsWith('Predict') ? unanswered.shift() : undefined;
       if (question) {
         await expect(curtain(page)).toContainText(question.ask);
@@ -329,7 +333,6 @@ test('every question of the longer lessons is asked before its proof, and can be
       }
       await (question ? advance(page, await rightAnswer(page, question)) : goOn(page));
     }
-    if (lesson.measure) await expect(page.getByRole('figure')).toContainText(lesson.measure.label);
   }
   expect(await gradeSheets(page, 'Ada', '')).toMatchObject(lessons.map(({ name, lesson }) => (
     { lesson: name, first: lesson.questions.length + lesson.switch.questions.length, proved: true })));

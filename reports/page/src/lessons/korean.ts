@@ -69,7 +69,7 @@ const KOREAN: Texts = {
   score: (right, count) => `${String(count)}문제 중 ${String(right)}문제를 한 번에 맞혔습니다`,
   usually: '흔히 하는 말:',
   precisely: '실제로는:',
-  finished: '모든 질문에 답했습니다. 답안지를 저장하거나 계속하세요.',
+  finished: '모든 질문에 답했습니다.',
   nextTopic: '다음 주제',
   nextLesson: '다음 수업',
   saveSheet: '답안지 저장',

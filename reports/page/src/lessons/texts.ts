@@ -70,7 +70,7 @@ export const ENGLISH = {
   score: (right: number, count: number) => `${String(right)} of ${String(count)} right at the first attempt`,
   usually: 'Often said:',
   precisely: 'In fact:',
-  finished: 'You have answered every question. Save your sheet, or go on.',
+  finished: 'You have answered every question.',
   nextTopic: 'Next topic',
   nextLesson: 'Next lesson',
   saveSheet: 'Save the sheet',
