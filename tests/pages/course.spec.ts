@@ -45,7 +45,7 @@ async function expectClearScreen(page: Page, name: string, { subjects = [], laye
     if (size === SIZES[0]) {
       const controls = await controlsOf(page);
       if (controls.length > 8) faults.push(`too many controls: ${controls.join(', ')}`);
-      const drawn = layers ? await page.locator('.view-picture').innerText() : '';
+      const drawn = await page.evaluate(() => document.querySelector<HTMLElement>('.view-picture')?.innerText ?? '');
       for (const [layer, words] of Object.entries(LAYER_WORDS)) {
         if (!layers?.includes(layer) && words.test(drawn)) faults.push(`the layer ${layer} is drawn`);
       }

@@ -70,11 +70,7 @@ const PARTS = ['.top', '.cluster, .whole, .both-runs', '.charts, .time-bar'];
 export async function labelFaults(page: Page, parts = PARTS): Promise<string[]> {
   // The picture fits itself to a new window or moment within a frame.
   await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
-  const faults: string[] = [];
-  for (const part of parts) {
-    faults.push(...await page.evaluate(findLabelFaults, part));
-  }
-  return faults;
+  return (await Promise.all(parts.map((part) => page.evaluate(findLabelFaults, part)))).flat();
 }
 
 /** Whether the picture shows the first server that the sentence names, or else the counts of the Cluster view. */

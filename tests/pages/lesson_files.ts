@@ -79,6 +79,7 @@ export async function holdPlayback(page: Page): Promise<void> {
 
 /** The controls of the screen, apart from the answers and the picture. */
 export function controlsOf(page: Page): Promise<string[]> {
-  return page.locator(':is(a, button, input, select):not(.view-picture *, .panel-actions *, .lesson-fault *)')
-    .evaluateAll((all) => all.filter((one) => one.checkVisibility()).map((one) => one.textContent));
+  return page.evaluate(() => [...document.querySelectorAll('a, button, input, select')]
+    .filter((one) => one.checkVisibility() && !one.closest('.view-picture, .panel-actions, .lesson-fault'))
+    .map((one) => one.textContent));
 }

@@ -24,19 +24,21 @@ async function advance(page: Page, control: Locator): Promise<void> {
 
 /** Presses Next until the panel has another text. */
 async function goOn(page: Page): Promise<void> {
-  const text = await page.locator('.panel-text').elementHandle();
-  for (let left = await page.locator('.calm-beats i:not(.seen)').count(); left > 0; left--) {
-    await page.keyboard.press('ArrowRight');
-    await expect(page.locator('.calm-beats i:not(.seen)')).toHaveCount(left - 1);
-  }
-  await page.keyboard.press('ArrowRight');
-  await page.waitForFunction((before) => !before?.isConnected, text);
+  await page.locator('.calm-footer .panel-text').evaluate(async (text) => {
+    // The page ignores the key while the engine works, so the loop cannot pass the next screen.
+    while (text.isConnected) {
+      dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));
+      await new Promise((done) => setTimeout(done, 4));
+    }
+  });
 }
 
 /** The address of a lesson that was shared as a link, which no command has checked. */
 const linkTo = (lesson: string) => `#s=${deflateSync(lesson).toString('base64url')}`;
 
-test.beforeEach(({ page }, { title }) => (title.includes('by itself') ? undefined : holdPlayback(page)));
+test.beforeEach(async ({ page }, { title }) => {
+  if (!title.includes('by itself')) await holdPlayback(page);
+});
 
 test('the first screen lists the course in order, and crashes the leader in one click', async ({ page }) => {
   await open(page, '');
@@ -300,6 +302,7 @@ test.describe('on a phone in the dark', () => {
 
 test('every question of the longer lessons is asked before its proof, and can be answered', async ({ page }) => {
   test.slow();
+  await page.emulateMedia({ reducedMotion: 'reduce' });
   const lessons = LESSONS.filter(({ lesson }) => !lesson.course);
   const seconds = async () => parseFloat(await clock(page).innerText());
   for (const { name, lesson } of lessons) {
