@@ -51,6 +51,7 @@ const rowOf = (page: Page, node: string) =>
 for (const folder of ['library', 'lessons']) {
   for (const path of scenariosIn(`scenarios/${folder}`)) {
     const name = basename(path, '.json');
+    if (/^1\d\d-/.test(name)) continue; // course.spec.ts checks every step of these topics
     test(`the picture of ${name} is legible and fits the window`, async ({ page }) => {
       const report = writeReport(path);
       await open(page, report);
