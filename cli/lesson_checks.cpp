@@ -4,6 +4,8 @@
 #include <filesystem>
 #include <iterator>
 
+#include "cli/load.h"
+#include "cli/output.h"
 #include "cli/scenario_file.h"
 #include "scenarios/lab/answer_key.h"
 #include "scenarios/lab/translation.h"
@@ -67,6 +69,12 @@ std::vector<scenarios::Problem> answer_key_errors(const std::string& path, const
   scenarios::Problems problems(source);
   scenarios::check_answer_key(*lesson.value, problems);
   return problems.finish(0).errors;
+}
+
+void warn_of_answer_key(const std::string& path, const std::string& text) {
+  std::vector<scenarios::Problem> problems = answer_key_errors(path, text);
+  for (scenarios::Problem& problem : problems) problem.severity = scenarios::Problem::Severity::warning;
+  print_problems(problems);
 }
 
 }  // namespace cli

@@ -19,5 +19,7 @@ scenarios::Result<std::vector<playground::EmbeddedTranslation>> load_translation
 // Runs the lesson with this text, and returns the errors of scenarios::check_answer_key(). The result is empty for a
 // text that does not load as a lesson.
 std::vector<scenarios::Problem> answer_key_errors(const std::string& path, const std::string& text);
+// Prints these errors as warnings. A stored lesson must still open, and its learners see the run's own answers.
+void warn_of_answer_key(const std::string& path, const std::string& text);
 
 }  // namespace cli

@@ -68,11 +68,7 @@ int start_lesson(const LabArguments& arguments) {
   if (path.empty()) return refuse(wrong);
   const auto lesson = load(path);
   if (!lesson) return kBadScenario;
-  if (!model::is_among(lesson_files(), path)) {
-    const std::vector<scenarios::Problem> errors = answer_key_errors(path, text_of_file(path));
-    print_problems(errors);
-    if (!errors.empty()) return kBadScenario;
-  }
+  if (!model::is_among(lesson_files(), path)) warn_of_answer_key(path, text_of_file(path));
   const std::string out = arguments.out.empty() ? "lab-" + lesson->name + ".json" : arguments.out;
   const reports::LessonPage page = page_of(*lesson, path, out, arguments.run.program);
   if (arguments.page) return print(reports::text_of_page(page)) ? kGood : kInternal;

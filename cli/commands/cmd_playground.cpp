@@ -57,9 +57,10 @@ bool embed_lesson(const std::string& path, bool is_own, std::vector<playground::
   std::optional<playground::EmbeddedScenario> lesson = load_to_embed(path, is_own);
   if (!lesson) return false;
   auto translations = load_translations(path);
-  const auto key_errors = is_own ? answer_key_errors(path, lesson->text) : std::vector<scenarios::Problem>();
-  for (const auto& problems : {key_errors, translations.errors, translations.warnings}) print_problems(problems);
-  if (!key_errors.empty() || !translations.value) return false;
+  if (is_own) warn_of_answer_key(path, lesson->text);
+  print_problems(translations.errors);
+  print_problems(translations.warnings);
+  if (!translations.value) return false;
   lesson->is_own = is_own;
   lesson->translations = std::move(*translations.value);
   std::erase_if(lessons, [&](const playground::EmbeddedScenario& one) { return one.name == lesson->name; });
@@ -108,8 +109,8 @@ settings and share a scenario as a link. The file works from a disk or from any 
 it needs no network.
 
 With a scenario, the page opens on that scenario instead of the list of topics. Lesson files and
-folders add your own lessons. A file replaces the lesson of the same name. A lesson whose answers
-the run contradicts is refused.
+folders add your own lessons. A file replaces the lesson of the same name. If the run contradicts
+an answer, the command warns, and the page shows the run's answer.
 
 Examples:
   fencepost playground

@@ -40,15 +40,15 @@ def test_course() -> None:
 
 
 def test_wrong_key() -> None:
-    """A wrong answer key is reported with the run's answer, and neither a page nor a sheet is written"""
+    """A wrong answer key is reported with the run's answer, also when a page or a sheet is written"""
     lesson = topic(107)
     lesson["lesson"]["questions"][0]["answer"] = ["b1"]
     message = 'error[wrong-key]: the run contradicts this answer to 1a; the run gives ["b1", "b2", "b3"]'
     has(refusal(lesson), message)
-    for command in (["playground"], ["lab", "start"]):
-        result = PLACE.run(*command, "own.json", "-o", "refused")
-        has(result.err, message)
-        same((result.returncode, os.path.exists(PLACE.path("refused"))), (65, False))
+    for command, out in ((["playground"], "warned.html"), (["lab", "start"], "warned.json")):
+        result = PLACE.run(*command, "own.json", "-o", out)
+        has(result.err, message.replace("error", "warning"))
+        same((result.returncode, os.path.exists(PLACE.path(out))), (0, True))
 
 
 def test_other_keys() -> None:
