@@ -150,7 +150,7 @@ test('quick clicks all count, and a written record flies unless motion is reduce
   await button(page, 'More partitions').click({ clickCount: 2 });
   await button(page, 'Write a record').click();
   await expect(page.locator('.copy')).toHaveCount(9);
-  await expect(page.locator('.summary')).toContainText('5 written · 1 waiting');
+  await expect(page.locator('.summary')).toContainText('5 completed · 1 waiting');
   await expectAccessible(page);
   await press(page, 'j');
   await expect(sentence(page)).toContainText('appends record');
@@ -160,7 +160,7 @@ test('quick clicks all count, and a written record flies unless motion is reduce
   await press(page, 'k j');
   await expect(page.locator('.flight')).toHaveAttribute('data-token', /^[A-Z]$/);
   await press(page, 'End');
-  await expect(page.locator('.summary')).toContainText('31 written');
+  await expect(page.locator('.summary')).toContainText('31 completed');
 });
 
 test('a change of mode keeps the session timeout, and two runs stand side by side', async ({ page }) => {

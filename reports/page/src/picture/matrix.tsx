@@ -119,7 +119,7 @@ export function Matrix(props: MatrixProps): JSX.Element {
       </div>
       <div class="whole-foot">
         <p class="summary">
-          {exactCount(done)} written · <b>{exactCount(waiting)} waiting</b> ·{' '}
+          {exactCount(done)} completed · <b>{exactCount(waiting)} waiting</b> ·{' '}
           {failed > 0 && `${exactCount(failed)} given up · `}
           <span data-tone={lost > 0 ? 'bad' : undefined}>{exactCount(lost)} lost</span>
         </p>
