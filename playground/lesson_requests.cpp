@@ -221,6 +221,7 @@ void write_lesson_part(JsonWriter& json, Lesson& lesson, int part) {
   write_direction(json, lesson.opening(part).direction);
   const std::vector<scenarios::PlayedStep> opening = playable_steps(lesson, part, key, nullptr);
   write_played_steps(json, key, opening);
+  times.reserve(opening.size());
   for (const scenarios::PlayedStep& step : opening) times.push_back(step.point.at.us);
   json.member("text", scenario_file_text(lesson, scenarios::scenario_of_part(lesson, part), part));
   json.key("rounds");

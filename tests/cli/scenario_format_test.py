@@ -74,8 +74,11 @@ def test_notices():
 
 def test_loader():
     """Each list of keys in the loader's source belongs to an object of the schema"""
-    files = [*Path(ROOT, "scenarios/plan").rglob("*.cpp"), Path(ROOT, "scenarios/lab/lesson.cpp"),
-             Path(ROOT, "scenarios/lab/staging.cpp")]
+    files = [
+        *Path(ROOT, "scenarios/plan").rglob("*.cpp"),
+        Path(ROOT, "scenarios/lab/lesson.cpp"),
+        Path(ROOT, "scenarios/lab/staging.cpp"),
+    ]
     pattern = r'(k\w*Keys =|kBounds =|kForms =|is_object_of\()[^{;]*\{\s*(".*?)\}'
     count = 0
     for path in files:
