@@ -295,6 +295,14 @@ struct OtherPartitions {
 // The usual delays of a failover, which recordings have confirmed, cover this many partitions.
 inline constexpr std::int32_t kPartitionsOfUsualFailover = 100;
 
+// A consumer group of the real application.
+struct RealGroup {
+  std::string name;
+  PartitionId offsets{};
+  FIELDS(name, offsets);
+  bool operator==(const RealGroup&) const = default;
+};
+
 struct ClusterConfig {
   std::vector<BrokerSettings> brokers;  // of broker 1, 2, ...
   std::vector<TopicConfig> topics;
@@ -323,9 +331,15 @@ struct ClusterConfig {
   std::int32_t fetch_session_partitions = 4;
   // offsets.topic.replication.factor, if it exceeds the number of brokers so that the topic is never created; else 0.
   std::int32_t unmet_offsets_replicas = 0;
+  // In a session (sim/kernel/session.h), the last consumer is the machine of a real application, and the last
+  // producers are that application's writers. The writers' ids follow those of all machines, so a new writer changes
+  // neither another id nor a random number. The ids of real groups follow the consumers' indexes.
+  NodeId application = kNoNode;
+  std::size_t real_producers = 0;
+  std::vector<RealGroup> real_groups{};
   FIELDS(brokers, topics, partitions, producers, zookeeper_tick, startup, record_bytes, racks, topic_configs_change,
          voters, quorum_bootstrap_servers, controllers, quorum, other_partitions, consumers, broker_ids, controller_ids,
-         data_takes_time, fetch_session_partitions, unmet_offsets_replicas);
+         data_takes_time, fetch_session_partitions, unmet_offsets_replicas, application, real_producers, real_groups);
   bool operator==(const ClusterConfig&) const = default;
 
   // How many partitions each cost a ZooKeeper controller time when it takes over. The first controller finds no topics.
@@ -341,27 +355,38 @@ struct ClusterConfig {
   std::size_t node_count() const {
     return 1 + brokers.size() + producers.size() + static_cast<std::size_t>(controllers) + consumers.size();
   }
+  bool has_application() const { return application != kNoNode; }
+  std::size_t machine_count() const { return node_count() - real_producers; }
+  std::size_t modelled_producers() const { return producers.size() - real_producers; }
+  // The application, or one of its writers. A live session has not listed its writers yet.
+  bool is_real(NodeId id) const { return id >= application && id != kNoNode; }
+  NodeId machine_of(NodeId id) const { return is_real(id) ? application : id; }
   bool is_controller(NodeId id) const {  // a process with that role alone
-    return static_cast<std::size_t>(id) > brokers.size() + producers.size() &&
+    return static_cast<std::size_t>(id) > brokers.size() + modelled_producers() &&
            static_cast<std::size_t>(id) < first_consumer();
   }
   NodeId controller(std::int32_t number) const {  // c1, c2, ...
-    return node_id(brokers.size() + producers.size() + static_cast<std::size_t>(number));
+    return node_id(brokers.size() + modelled_producers() + static_cast<std::size_t>(number));
   }
   bool is_broker(NodeId id) const { return id != kZooKeeper && static_cast<std::size_t>(id) <= brokers.size(); }
   const BrokerSettings& broker(NodeId id) const { return brokers[static_cast<std::size_t>(id) - 1]; }
   bool is_producer(NodeId id) const {
-    return static_cast<std::size_t>(id) > brokers.size() &&
-           static_cast<std::size_t>(id) <= brokers.size() + producers.size();
+    return producer_index(id) < (id > application ? producers.size() : modelled_producers());
   }
-  const ProducerConfig& producer(NodeId id) const {
-    return producers[static_cast<std::size_t>(id) - 1 - brokers.size()];
+  std::size_t producer_index(NodeId id) const {
+    const std::size_t place = static_cast<std::size_t>(id) - 1 - brokers.size();
+    if (id > application) [[unlikely]]
+      return place - static_cast<std::size_t>(controllers) - consumers.size();
+    return place;
   }
-  std::size_t first_consumer() const { return node_count() - consumers.size(); }  // its node id; they come last
+  const ProducerConfig& producer(NodeId id) const { return producers[producer_index(id)]; }
+  std::size_t first_consumer() const { return machine_count() - consumers.size(); }  // its node id
   bool is_consumer(NodeId id) const {
-    return static_cast<std::size_t>(id) >= first_consumer() && static_cast<std::size_t>(id) < node_count();
+    return static_cast<std::size_t>(id) >= first_consumer() && static_cast<std::size_t>(id) < machine_count();
   }
-  NodeId producer_id(std::size_t index) const { return node_id(1 + brokers.size() + index); }
+  NodeId producer_id(std::size_t index) const {
+    return node_id(index < modelled_producers() ? 1 + brokers.size() + index : node_count() - producers.size() + index);
+  }
   NodeId consumer_id(std::size_t index) const { return node_id(first_consumer() + index); }
   std::size_t consumer_index(NodeId id) const { return static_cast<std::size_t>(id) - first_consumer(); }
   const ConsumerConfig& consumer(NodeId id) const { return consumers[consumer_index(id)]; }
@@ -382,8 +407,9 @@ struct ClusterConfig {
     return unmet_offsets_replicas == 0 || topics[index(topic)].name != kOffsetsTopic;
   }
   std::string name_of(GroupId group) const {
-    return static_cast<std::size_t>(group) < consumers.size() ? consumers[static_cast<std::size_t>(group)].group_id
-                                                              : "none";
+    const auto at = static_cast<std::size_t>(group);
+    if (at < consumers.size()) return consumers[at].group_id;
+    return at - consumers.size() < real_groups.size() ? real_groups[at - consumers.size()].name : "none";
   }
   // kNoRack for an empty name, kForeignRack if no broker is in that rack.
   RackId rack_id(std::string_view name) const {
@@ -408,7 +434,7 @@ struct ClusterConfig {
   std::int32_t kafka_id(NodeId id) const {
     const bool is_server = is_controller(id);
     const std::vector<std::int32_t>& ids = is_server ? controller_ids : broker_ids;
-    const std::size_t rank = static_cast<std::size_t>(id) - (is_server ? brokers.size() + producers.size() : 0);
+    const std::size_t rank = static_cast<std::size_t>(id) - (is_server ? brokers.size() + modelled_producers() : 0);
     return ids.empty() ? static_cast<std::int32_t>(rank) : ids[rank - 1];
   }
   std::string name_of(NodeId id) const {  // "zookeeper", "b1", "p1", "c1"; "none" for kNoNode

@@ -35,19 +35,15 @@ std::vector<Node> make_cluster(const ClusterConfig& config) {
     if (config.is_kraft()) broker.disk.raft.emplace();
     nodes.emplace_back(std::move(broker));
   }
-  while (nodes.size() < 1 + config.brokers.size() + config.producers.size()) {
-    Producer producer;
-    producer.id = node_id(nodes.size());
-    nodes.emplace_back(std::move(producer));
-  }
-  while (nodes.size() < config.first_consumer()) {
-    ControllerServer server;
-    server.id = node_id(nodes.size());
-    nodes.emplace_back(std::move(server));
-  }
   while (nodes.size() < config.node_count()) {
     const NodeId id = node_id(nodes.size());
-    nodes.emplace_back().emplace<Consumer>().id = id;
+    if (config.is_producer(id)) {
+      nodes.emplace_back().emplace<Producer>().id = id;
+    } else if (config.is_controller(id)) {
+      nodes.emplace_back().emplace<ControllerServer>().id = id;
+    } else {
+      nodes.emplace_back().emplace<Consumer>().id = id;
+    }
   }
   for (const TopicConfig& topic : config.topics) {
     if (topic.held_records > 0) lay_held_records(config, topic, nodes);

@@ -432,6 +432,7 @@ void leave(Reader& reader) {
 }  // namespace
 
 void step(const Context& context, Consumer& consumer, const Input& input) {
+  if (consumer.id == context.config.application) return;  // a real program makes its decisions
   Reader reader{context, context.config.consumer(consumer.id), consumer.id, consumer.memory};
   std::visit(overloaded{
                  [&](const Started&) { start(reader); },

@@ -36,7 +36,7 @@ class Judge {
   void on_time(const Moment& moment) { history_.writes.moment = moment; }
   void on_time(Instant now) { history_.writes.moment.now = now; }  // no fault has come or gone since the last call
   // From now on the producer's clock runs too fast or too slow.
-  void on_other_clock(NodeId producer) { history_.writes.other_clock[index_of_producer(config_, producer)] = true; }
+  void on_other_clock(NodeId producer) { history_.writes.other_clock[config_.producer_index(producer)] = true; }
   void on_validating_consumer(NodeId consumer) { history_.readers.validating.push_back(consumer); }
   void on_start(NodeId node) { observe_start(history_, view_, node); }
   // A node has reported a gap, before the facts of its step.

@@ -391,8 +391,4 @@ std::string elr_text(const model::ElrChanged& f, const model::ClusterConfig& con
 // What an error means, as a clause: "the broker is not the leader".
 std::string error_words(model::ErrorCode error);
 
-inline std::size_t producer_index(const model::ClusterConfig& config, model::NodeId node) {
-  return static_cast<std::size_t>(node) - 1 - config.brokers.size();
-}
-
 }  // namespace reports

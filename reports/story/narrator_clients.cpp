@@ -38,7 +38,7 @@ std::string reset_words(model::ResetReason reason) {
 // --- producers -----------------------------------------------------------------------------------
 
 void Narrator::operator()(const model::RecordsFailed& f) {
-  ProducerStory& producer = producers_[producer_index(config_, now_->node)];
+  ProducerStory& producer = producers_[config_.producer_index(now_->node)];
   const bool continues = producer.failure_line && producer.error == f.error &&
                          (*producer.failure_line >= since_fault_ || now_->at - producer.failure_last <= kDirectEffect);
   if (!continues) {
@@ -82,7 +82,7 @@ void Narrator::operator()(const model::RecordDuplicated& f) {
       fmt::format("*A record from {} is now in the log twice*, at offsets {} and {}.", name(f.producer),
                   grouped(static_cast<std::uint64_t>(f.first_offset)), grouped(static_cast<std::uint64_t>(f.offset)));
   const bool is_idempotent = config_.producer(f.producer).enable_idempotence;
-  count_misplaced(producers_[producer_index(config_, f.producer)].duplicated, f.producer, f.count, "a second time",
+  count_misplaced(producers_[config_.producer_index(f.producer)].duplicated, f.producer, f.count, "a second time",
                   {"a record is duplicated", sentence,
                    is_idempotent ? "" : "Without idempotence, the leader cannot recognise a retry."});
 }
@@ -92,7 +92,7 @@ void Narrator::operator()(const model::RecordReordered& f) {
       fmt::format("*A record from {} is out of order*: at offset {} it follows a record that was sent later.",
                   name(f.producer), grouped(static_cast<std::uint64_t>(f.offset)));
   const bool is_idempotent = config_.producer(f.producer).enable_idempotence;
-  count_misplaced(producers_[producer_index(config_, f.producer)].reordered, f.producer, f.count, "out of order",
+  count_misplaced(producers_[config_.producer_index(f.producer)].reordered, f.producer, f.count, "out of order",
                   {"a record is out of order", sentence,
                    is_idempotent ? "" : "Without idempotence, a later batch can overtake a retry."});
 }

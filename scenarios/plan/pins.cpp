@@ -78,7 +78,7 @@ void read_pinned_start(const Value& row, const Names& names, sim::Plan& plan, st
   model::ClusterConfig& config = plan.config;
   if (config.is_producer(*node)) {
     is_object_of(row, {"node", "at", "interval", "burst", "record_size"}, "the start of a producer", problems);
-    read_producer_pins(row, config.producers[model::index_of_producer(config, *node)], problems);
+    read_producer_pins(row, config.producers[config.producer_index(*node)], problems);
   } else if (config.is_consumer(*node)) {
     is_object_of(row, {"node", "at", "group_join", "first_metadata_max", "group_offsets"}, "the start of a consumer",
                  problems);

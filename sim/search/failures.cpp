@@ -274,7 +274,7 @@ Plan with_schedule(const Plan& plan, const Schedule& schedule, Time until) {
                    [](const Fault& a, const Fault& b) { return a.at < b.at; });
   for (const Start& start : plan.starts) {
     if (!plan.config.is_producer(start.node)) continue;
-    model::ProducerConfig& producer = made.config.producers[model::index_of_producer(plan.config, start.node)];
+    model::ProducerConfig& producer = made.config.producers[plan.config.producer_index(start.node)];
     const auto due_until = [&](Time end) { return ((end - start.at).us / producer.interval.us + 1) * producer.burst; };
     if (producer.count != due_until(plan.until)) continue;
     producer.count =

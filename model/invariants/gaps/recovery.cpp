@@ -210,7 +210,7 @@ bool is_client_healthy(const View& view, NodeId id) {
   const Clock clock(view.history.writes.moment.now);
   const Duration limit = view.config.producer(id).delivery_timeout;
   const auto is_in_time = [&](const ProducerBatch& batch) { return !clock.has_elapsed(batch.created, limit); };
-  return knows_running_broker(view, id) && all_open_batches(view, index_of_producer(view.config, id), is_in_time);
+  return knows_running_broker(view, id) && all_open_batches(view, view.config.producer_index(id), is_in_time);
 }
 
 bool has_request_backlog(const View& view, NodeId producer) {

@@ -12,7 +12,7 @@ void look_at_replicas(PartitionHistory& past, const View& view, PartitionId p) {
 }
 
 std::int32_t& end_of_values(PartitionHistory& past, const ClusterConfig& config, NodeId producer) {
-  return past.committed_values[index_of_producer(config, producer)];
+  return past.committed_values[config.producer_index(producer)];
 }
 
 void note_committed_values(PartitionHistory& past, const ClusterConfig& config, const Batch& batch) {

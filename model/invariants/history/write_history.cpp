@@ -50,7 +50,7 @@ struct WriteFold {
 
   void operator()(const ProducerStarted&) {
     const std::int32_t first = std::get<Producer>(view.nodes[static_cast<std::size_t>(teller)]).numbers.next_value();
-    history.started[index_of_producer(view.config, teller)] =
+    history.started[view.config.producer_index(teller)] =
         Instant{now().us - view.config.producer(teller).due_after(first).us};
   }
   void operator()(const PartitionStateChanged& f) { look_at(f.partition); }
@@ -122,7 +122,7 @@ std::optional<Instant> undisturbed_since(const View& view, PartitionId p, Instan
 
 std::optional<Instant> undisturbed_since(const View& view, NodeId producer, PartitionId p, std::int32_t value) {
   const WriteHistory& history = view.history.writes;
-  const std::size_t i = index_of_producer(view.config, producer);
+  const std::size_t i = view.config.producer_index(producer);
   const ProducerConfig& config = view.config.producers[i];
   const std::optional<Instant>& started = history.started[i];
   if (config.acks != Acks::all || !started || history.other_clock[i]) return std::nullopt;

@@ -58,8 +58,5 @@ Duration answer_time(const ClusterConfig& config, const ProducerConfig& producer
 std::optional<Instant> undisturbed_since(const View& view, PartitionId p, Instant created);
 // The same for a record of a producer. It is also nullopt if acks is not all.
 std::optional<Instant> undisturbed_since(const View& view, NodeId producer, PartitionId p, std::int32_t value);
-inline std::size_t index_of_producer(const ClusterConfig& config, NodeId producer) {
-  return static_cast<std::size_t>(producer) - 1 - config.brokers.size();
-}
 
 }  // namespace model

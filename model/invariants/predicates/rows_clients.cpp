@@ -58,7 +58,7 @@ bool is_refused(const PartitionHistory& past, NodeId producer, std::int32_t firs
 }
 
 std::int32_t committed_end(const View& view, const PartitionHistory& past, NodeId producer) {
-  return past.committed_values[static_cast<std::size_t>(producer) - 1 - view.config.brokers.size()];
+  return past.committed_values[view.config.producer_index(producer)];
 }
 
 bool committed_was_sent(const View& view, const Told& told, Breach& breach) {

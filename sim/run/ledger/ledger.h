@@ -119,7 +119,7 @@ class Ledger {
   std::int64_t bytes_between(model::NodeId a, model::NodeId b, std::int64_t bytes) const;  // 0 within a rack
 
   // writes.cpp
-  Writer& writer(model::NodeId id) { return writers_[model::index_of_producer(config_, id)]; }
+  Writer& writer(model::NodeId id) { return writers_[config_.producer_index(id)]; }
   std::span<Entry> entries_of(model::PartitionId partition, const RecordRange& records);
   void note_sent(model::NodeId producer, model::PartitionId partition);
   void note_outcome(Time at, model::PartitionId partition, const RecordRange& records, Fate fate);
