@@ -46,7 +46,7 @@ void drop_records(FetchData& data) {
     const std::int64_t each = record_bytes(config, data.partition, batch.producer);
     if (batch.is_held())
       batch.count = static_cast<std::int32_t>(std::clamp<Offset>((bytes_max - bytes) / each, 1, batch.count));
-    const std::int64_t size = header_bytes(batch) + batch.count * each;
+    const std::int64_t size = batch.payload.bytes > 0 ? batch.payload.bytes : header_bytes(batch) + batch.count * each;
     if (bytes > 0 && bytes + size > bytes_max) {
       data.records.pop_back();
       break;

@@ -137,7 +137,7 @@ Appended append_as_leader(const Context& context, Broker& broker, const ProduceD
   const PartitionId p = data.partition;
   Appended appended{{p, true, check_write(context, broker, p, acks)}};
   ParkedProduce::Wait& wait = appended.wait;
-  if (wait.error == ErrorCode::none && is_too_large(context.config, broker.id, p, data.batch.producer))
+  if (wait.error == ErrorCode::none && is_too_large(context.config, broker.id, p, data.batch))
     wait.error = ErrorCode::message_too_large;
   if (wait.error != ErrorCode::none) return appended;
   Log& log = broker.log(p);

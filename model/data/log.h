@@ -15,6 +15,15 @@
 
 namespace model {
 
+// What the model knows about a batch of a real producer. Its bytes are stored outside the model.
+struct Payload {
+  static constexpr bool kIsInternal = true;
+  std::int32_t bytes = 0;   // with the header; 0: the configuration gives the size (sizes.h)
+  std::int32_t number = 0;  // in that store; no decision depends on it
+  FIELDS(bytes, number);
+  bool operator==(const Payload&) const = default;
+};
+
 // Records that were appended together. Within a partition, a record is identified by its producer and its index
 // (record_numbers.h). To drop the first records of a batch, raise first_value. That keeps the indexes exact, but
 // first_value is then only a lower bound of the first record's value.
@@ -27,6 +36,7 @@ struct Batch {
   std::int16_t producer_epoch = -1;
   NodeId producer = kNoNode;
   Elsewhere elsewhere{};
+  Payload payload{};
   Offset end() const { return base_offset + count; }
   // The log had these records when the run began. No producer wrote them, and a fetch may take any part of them.
   bool is_held() const { return first_sequence == kHeld; }
@@ -36,7 +46,7 @@ struct Batch {
   bool is_commit() const { return is_of_group() && first_value == kNoGeneration; }
   static constexpr std::int32_t kOfGroup = -3;
   bool has_producer() const { return !is_held() && !is_of_group(); }
-  FIELDS(base_offset, count, epoch, first_value, first_sequence, producer_epoch, producer, elsewhere);
+  FIELDS(base_offset, count, epoch, first_value, first_sequence, producer_epoch, producer, elsewhere, payload);
   bool operator==(const Batch&) const = default;
 };
 

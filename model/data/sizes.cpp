@@ -7,8 +7,9 @@ namespace model {
 std::int64_t bytes_of(const ClusterConfig& config, PartitionId p, std::span<const Batch> batches, Offset from) {
   std::int64_t bytes = 0;
   for (const Batch& batch : batches.subspan(first_batch_in(batches, from))) {
-    bytes += header_bytes(batch) +
-             (batch.end() - std::max(from, batch.base_offset)) * record_bytes(config, p, batch.producer);
+    bytes += batch.payload.bytes > 0 ? batch.payload.bytes
+                                     : header_bytes(batch) + (batch.end() - std::max(from, batch.base_offset)) *
+                                                                 record_bytes(config, p, batch.producer);
   }
   return bytes;
 }

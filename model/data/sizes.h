@@ -1,5 +1,5 @@
 // How large records are. Bytes are numbers: a batch says how many records it has, and the configuration how large each
-// of them is.
+// of them is. Only the batch of a real producer has a size of its own.
 #pragma once
 
 #include <cstdint>
@@ -25,10 +25,10 @@ inline std::int64_t record_bytes(const ClusterConfig& config, PartitionId p, Nod
   return of_topic > 0 ? of_topic : config.record_bytes;
 }
 // Whether the broker refuses every record of that producer (UnifiedLog.analyzeAndValidateRecords). Kafka limits the
-// batch, but the Java client splits a refused batch, so the size of one record decides.
-inline bool is_too_large(const ClusterConfig& config, NodeId broker, PartitionId p, NodeId producer) {
+// batch, but the Java client splits a refused batch, so the size of one modelled record decides.
+inline bool is_too_large(const ClusterConfig& config, NodeId broker, PartitionId p, const Batch& batch) {
   const std::int64_t own = config.topic_of(p).max_message_bytes;
-  return record_bytes(config, p, producer) + kBatchHeaderBytes >
+  return (batch.payload.bytes > 0 ? batch.payload.bytes : record_bytes(config, p, batch.producer) + kBatchHeaderBytes) >
          (own == kInherited ? config.broker(broker).message_max_bytes : own);
 }
 // Counts the records at and beyond `from`, and the headers of their batches.

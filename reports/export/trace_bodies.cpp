@@ -111,6 +111,7 @@ struct BodyWriter {
     name == "session" ? line.session(name, number) : line.member(name, number);
   }
   void field(std::string_view, model::Elsewhere) const {}
+  void field(std::string_view, model::Payload) const {}
   void field(std::string_view name, model::Acks acks) const { line.member(name, static_cast<int>(acks)); }
   void field(std::string_view name, model::FetchKind kind) const { line.member(name, enumerator_of(kind)); }
   void field(std::string_view, model::ZkEventType type) const { line.member("change", enumerator_of(type)); }
