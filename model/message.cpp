@@ -72,7 +72,9 @@ constexpr std::array<BodyRow, kBodyKinds> kBodies{{{"Fetch", false},
                                                    {"Heartbeat", false},
                                                    {"Heartbeat answer", true},
                                                    {"LeaveGroup", false},
-                                                   {"LeaveGroup answer", true}}};
+                                                   {"LeaveGroup answer", true},
+                                                   {"Describe", false},
+                                                   {"Describe answer", true}}};
 
 }  // namespace
 

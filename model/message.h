@@ -15,6 +15,7 @@
 #include "model/data/znode.h"
 #include "model/errors.h"
 #include "model/ids.h"
+#include "model/message_cluster.h"
 #include "model/message_groups.h"
 #include "model/message_kraft.h"
 #include "model/time.h"
@@ -135,7 +136,8 @@ struct UpdateMetadataPartition {
   LeaderEpoch leader_epoch = kNoEpoch;
   PartitionEpoch partition_epoch = 0;
   Replicas isr;
-  FIELDS(partition, leader, leader_epoch, partition_epoch, isr);
+  Replicas replicas{};
+  FIELDS(partition, leader, leader_epoch, partition_epoch, isr, replicas);
 };
 struct UpdateMetadataRequest {
   NodeId controller = kNoNode;
@@ -361,7 +363,7 @@ using Body = OneOf<std::variant<
     FindCoordinatorResponse, JoinGroupRequest, JoinGroupResponse, OffsetCommitRequest, OffsetCommitResponse,
     AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, ApiVersionsRequest, ApiVersionsResponse,
     OffsetFetchRequest, OffsetFetchResponse, SyncGroupRequest, SyncGroupResponse, HeartbeatRequest, HeartbeatResponse,
-    LeaveGroupRequest, LeaveGroupResponse>>;
+    LeaveGroupRequest, LeaveGroupResponse, DescribeRequest, DescribeResponse>>;
 extern template class OneOf<Body::Alternatives>;
 
 std::string_view name_of(const Body& body);              // "Fetch", "LeaderAndIsr": Kafka's API names

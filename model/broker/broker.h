@@ -187,6 +187,8 @@ struct BrokerMemory {
   NodeId cached_controller = kNoNode;
   Brokers cached_live;
   std::vector<CachedLeader> cached;  // by PartitionId
+  // Only a real application asks for replicas and ISRs, so this list is empty without one. KRaft has the image.
+  std::vector<UpdateMetadataPartition> cached_states;
 
   SparseVec<Partition> partitions;  // by PartitionId
   SmallVec<Served, 2> served;
@@ -214,8 +216,8 @@ struct BrokerMemory {
   std::uint32_t member_slots = 0;  // how many members of groups this process has known
   FIELDS(phase, zk, registered_before, registered_session, broker_epoch, controller_epoch, checkpointing,
          counts_unflushed, logs, logs_loaded, has_created_log, has_been_controller, serving, requests_queued,
-         cached_controller, cached_live, cached, partitions, served, fetchers, served_slots, fetcher_slots,
-         leader_quota, follower_quota, alter_partition, shutdown, isr_check_started, isr_check_blocked,
+         cached_controller, cached_live, cached, cached_states, partitions, served, fetchers, served_slots,
+         fetcher_slots, leader_quota, follower_quota, alter_partition, shutdown, isr_check_started, isr_check_blocked,
          isr_checks_missed, isr_check_next, isr_changes, last_isr_change, last_isr_propagation, topic_settings,
          controller, kraft, groups, member_slots);
 };
@@ -353,6 +355,7 @@ NodeId preferred_read_replica(const Context& context, Broker& broker, const Fetc
 
 // --- metadata_service.cpp ------------------------------------------------------------------------
 void serve_metadata(const Context& context, Broker& broker, const ConnectionId& via, const MetadataRequest& request);
+void serve_describe(const Context& context, Broker& broker, const ConnectionId& via, const DescribeRequest& request);
 void serve_find_coordinator(const Context& context, Broker& broker, const ConnectionId& via,
                             const FindCoordinatorRequest& request);
 

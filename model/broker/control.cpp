@@ -264,6 +264,9 @@ void on_update_metadata(const Context& context, Broker& broker, const Connection
         continue;
       if (item.leader_epoch < cached.leader_epoch) enters_gap(context, gap_of(GapId::late_metadata));
       memory.cached[index(item.partition)] = {true, item.leader, item.leader_epoch};
+      if (!context.config.has_application()) continue;
+      memory.cached_states.resize(memory.cached.size());
+      memory.cached_states[index(item.partition)] = item;
     }
   }
   answer(context, broker, via, ControlResponse{error});

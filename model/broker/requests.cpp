@@ -34,6 +34,7 @@ void forget(const Context& context, Broker& broker, Served& served) {
           [&](const OffsetsForLeaderEpochRequest& r) { return serve_epochs(context, broker, via, r), true; },
           [&](const ListOffsetsRequest& r) { return serve_list_offsets(context, broker, via, r), true; },
           [&](const MetadataRequest& r) { return serve_metadata(context, broker, via, r), true; },
+          [&](const DescribeRequest& r) { return serve_describe(context, broker, via, r), true; },
           [&](const FindCoordinatorRequest& r) { return serve_find_coordinator(context, broker, via, r), true; },
           [&](const JoinGroupRequest& r) { return serve_join(context, broker, via, r), true; },
           [&](const SyncGroupRequest& r) { return serve_sync(context, broker, via, r), true; },

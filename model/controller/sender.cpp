@@ -73,7 +73,8 @@ UpdateMetadataRequest metadata_for(const Broker& self, NodeId to) {
       self.id, controller.epoch, live_epoch(controller, to), controller.live, {}, controller.batch.other_partitions};
   for (const PartitionId p : controller.batch.metadata_about) {
     const PartitionInfo& info = controller.partitions[index(p)];
-    request.partitions.push_back({p, info.state.leader, info.state.leader_epoch, info.partition_epoch, info.state.isr});
+    request.partitions.push_back({p, info.state.leader, info.state.leader_epoch, info.partition_epoch, info.state.isr,
+                                  info.assignment.replicas});
   }
   return request;
 }

@@ -166,6 +166,8 @@ struct BodyWriter {
   }
   void item(std::int64_t number) const { line.put_number(number); }
   void item(model::PartitionId partition) const { line.put_json_string(line.config().name_of(partition)); }
+  void item(model::TopicId topic) const { item(line.config().topics[model::index(topic)].name); }
+  void item(const std::string& text) const { line.put_json_string(text); }
   void item(const model::Path& path) const { line.put_json_string(model::text_of(path, line.config())); }
 };
 

@@ -37,7 +37,7 @@ constexpr Work work_of() {
                        std::is_same_v<T, OffsetCommitResponse> || std::is_same_v<T, AssignReplicasToDirsResponse> ||
                        std::is_same_v<T, ApiVersionsResponse> || std::is_same_v<T, OffsetFetchResponse> ||
                        std::is_same_v<T, SyncGroupResponse> || std::is_same_v<T, HeartbeatResponse> ||
-                       std::is_same_v<T, LeaveGroupResponse>) {
+                       std::is_same_v<T, LeaveGroupResponse> || std::is_same_v<T, DescribeResponse>) {
     return Work::none;
   } else {
     return Work::request;
