@@ -43,6 +43,7 @@ std::string_view name_of(ErrorCode error) {
     CASE(election_not_needed);
     CASE(invalid_update_version);
     CASE(illegal_generation);
+    CASE(inconsistent_group_protocol);
     CASE(unknown_member_id);
     CASE(invalid_session_timeout);
     CASE(rebalance_in_progress);

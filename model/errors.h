@@ -25,6 +25,7 @@ enum class ErrorCode : std::int16_t {
   not_enough_replicas_after_append = 20,
   invalid_required_acks = 21,
   illegal_generation = 22,
+  inconsistent_group_protocol = 23,
   unknown_member_id = 25,
   invalid_session_timeout = 26,
   rebalance_in_progress = 27,

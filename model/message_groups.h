@@ -34,7 +34,8 @@ struct JoinGroupRequest {
   Duration session_timeout{};
   Duration rebalance_timeout{};
   std::string subscription{};
-  FIELDS(from, session_timeout, rebalance_timeout, subscription);
+  std::vector<std::string> protocols{};
+  FIELDS(from, session_timeout, rebalance_timeout, subscription, protocols);
 };
 struct JoinGroupResponse {
   ErrorCode error = ErrorCode::none;
@@ -42,7 +43,8 @@ struct JoinGroupResponse {
   Generation generation = kNoGeneration;
   MemberId leader{};
   std::vector<MemberMetadata> members{};  // only the leader gets them
-  FIELDS(error, member, generation, leader, members);
+  std::string protocol{};
+  FIELDS(error, member, generation, leader, members, protocol);
 };
 struct MemberAssignment {
   MemberId member{};

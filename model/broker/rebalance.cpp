@@ -28,6 +28,27 @@ ErrorCode check_member(CoordinatedGroup& group, const GroupSender& from) {
   return find_member(group.members, from.member) == nullptr ? ErrorCode::unknown_member_id : ErrorCode::none;
 }
 
+// The first of a member's protocols that all other members support. Null: there is none.
+const std::string* common_protocol(const CoordinatedGroup& group, const MemberMetadata& member) {
+  for (const std::string& protocol : member.protocols) {
+    const auto lacks_it = [&](const CoordinatedMember& other) {
+      return other.metadata.id != member.id && !is_among(other.metadata.protocols, protocol);
+    };
+    if (!has_any(group.members, lacks_it)) return &protocol;
+  }
+  return nullptr;
+}
+
+// Each member votes for its first common protocol (GroupMetadata.selectProtocol).
+std::string selected_protocol(const CoordinatedGroup& group) {
+  std::vector<std::string> votes;
+  for (const CoordinatedMember& member : group.members) {
+    if (const std::string* vote = common_protocol(group, member.metadata)) votes.push_back(*vote);
+  }
+  const auto support = [&](const std::string& vote) { return std::ranges::count(votes, vote); };
+  return votes.empty() ? "" : *std::ranges::max_element(votes, {}, support);
+}
+
 void renew_session(const Context& context, CoordinatedMember& member) {
   member.last_heard = context.clock.now();
   context.arm({TimerKind::member_session, member.slot}, member.metadata.session_timeout);
@@ -76,6 +97,7 @@ struct Coordination {
   void answer_join(CoordinatedMember& member) const {
     JoinGroupResponse response{ErrorCode::none, member.metadata.id, group.generation,
                                group.members.front().metadata.id};
+    if (!member.metadata.protocols.empty()) response.protocol = selected_protocol(group);
     if (response.leader == response.member && group.state == GroupState::stable) response.leader = {};
     if (response.leader == response.member) {
       for (const CoordinatedMember& each : group.members) response.members.push_back(each.metadata);
@@ -195,8 +217,11 @@ void serve_join(const Context& context, Broker& broker, const ConnectionId& via,
       request.session_timeout > settings.group_max_session_timeout)
     return answer(context, broker, via, JoinGroupResponse{ErrorCode::invalid_session_timeout});
   const Coordination step{context, broker, *group};
-  const MemberMetadata metadata{from.member, from.group_instance_id, request.session_timeout, request.rebalance_timeout,
-                                request.subscription};
+  const MemberMetadata metadata{
+      from.member, from.group_instance_id, request.session_timeout, request.rebalance_timeout, request.subscription,
+      "",          request.protocols};
+  if (!request.protocols.empty() && common_protocol(*group, metadata) == nullptr)
+    return answer(context, broker, via, JoinGroupResponse{ErrorCode::inconsistent_group_protocol});
   if (from.member == MemberId{}) return step.join_without_id(via, metadata);
   if (std::erase_if(group->pending,
                     [&](const CoordinatedMember& member) { return member.metadata.id == from.member; }) > 0)

@@ -30,7 +30,8 @@ struct MemberMetadata {
   std::string group_instance_id{};  // empty: a dynamic member
   Duration session_timeout{}, rebalance_timeout{};
   std::string subscription{}, assignment{};
-  FIELDS(id, group_instance_id, session_timeout, rebalance_timeout, subscription, assignment);
+  std::vector<std::string> protocols{};  // its assignors, the preferred one first; modelled members name none
+  FIELDS(id, group_instance_id, session_timeout, rebalance_timeout, subscription, assignment, protocols);
   bool operator==(const MemberMetadata&) const = default;
 };
 
