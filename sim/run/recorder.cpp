@@ -103,7 +103,8 @@ void Recorder::watch(const World& world) {
   }
   for (std::size_t i = 0; i < plan_.config.consumers.size(); ++i) {
     const model::NodeId consumer = plan_.config.consumer_id(i);
-    if (rules_of(plan_, consumer).consumers_validate_positions) judge_->on_validating_consumer(consumer);
+    if (rules_of(plan_, consumer).consumers_validate_positions && !plan_.config.is_real(consumer))
+      judge_->on_validating_consumer(consumer);
   }
 }
 

@@ -98,12 +98,15 @@ bool is_consumer_current(const View& view, std::size_t consumer, PartitionId p, 
   const ConsumerMemory& memory = std::get<Consumer>(view.nodes[view.config.first_consumer() + consumer]).memory;
   const PartitionConfig& partition = view.config.partitions[index(p)];
   const auto number = static_cast<std::size_t>(partition.number);
-  if (partition.topic != view.config.consumers[consumer].topic || memory.failed || number >= memory.partitions.size())
+  const bool is_real = view.config.is_real(view.config.consumer_id(consumer));
+  if (!is_real &&
+      (partition.topic != view.config.consumers[consumer].topic || memory.failed || number >= memory.partitions.size()))
     return true;
   for (const ConsumerLink& link : memory.links) {
     if (has_any(link.in_flight, [&](const ConsumerRequest& request) { return request.sent.us <= since.us; }))
       return false;
   }
+  if (is_real) return true;
   const ConsumerPartition& reader = memory.partitions[number];
   if (reader.state == PositionState::unassigned) return true;
   if (reader.state == PositionState::awaits_reset) return reader.reset_reason == ResetReason::no_position;

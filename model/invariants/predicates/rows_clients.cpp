@@ -106,11 +106,16 @@ const Batch* earlier_copy(const PartitionHistory& past, const Batch& batch) {
   return nullptr;
 }
 
+// Idempotence needs a correct client too. The ledger counts the duplicates and the order of a real one.
+bool is_modelled_and_idempotent(const ClusterConfig& config, NodeId producer) {
+  return config.producer(producer).enable_idempotence && !config.is_real(producer);
+}
+
 // After the client has given itself a new producer epoch, a record of unknown outcome may come twice.
 bool committed_once(const View& view, const Told& told, Breach& breach) {
   const PartitionHistory& past = history_of(view, *partition_of(told.fact));
   return each_newly_committed(view, told, [&](const Batch& batch) {
-    if (!view.config.producer(batch.producer).enable_idempotence) return true;
+    if (!is_modelled_and_idempotent(view.config, batch.producer)) return true;
     if (first_index(batch) >= committed_end(view, past, batch.producer)) return true;
     const Batch* copy = earlier_copy(past, batch);
     if (copy == nullptr || copy->producer_epoch != batch.producer_epoch) return true;
@@ -124,7 +129,7 @@ bool committed_once(const View& view, const Told& told, Breach& breach) {
 bool committed_in_order(const View& view, const Told& told, Breach& breach) {
   const PartitionHistory& past = history_of(view, *partition_of(told.fact));
   return each_newly_committed(view, told, [&](const Batch& batch) {
-    if (!view.config.producer(batch.producer).enable_idempotence) return true;
+    if (!is_modelled_and_idempotent(view.config, batch.producer)) return true;
     if (first_index(batch) >= committed_end(view, past, batch.producer)) return true;
     if (earlier_copy(past, batch) != nullptr) return true;
     return broken_at(told.teller, *partition_of(told.fact), breach, [&, batch] {

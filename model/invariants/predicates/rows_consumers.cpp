@@ -57,7 +57,8 @@ bool reads_repeat(const View& view, const Told& told, Breach& breach) {
 bool nothing_is_left_out(const View& view, const Told& told, Breach& breach) {
   const auto& consumed = std::get<RecordsConsumed>(told.fact);
   const Offset next = progress_of(view.history.readers, view.config, told.teller, consumed.partition).next;
-  if (consumed.base_offset == next) return true;
+  // The wire does not show why a real consumer moves its position.
+  if (consumed.base_offset == next || view.config.is_real(told.teller)) return true;
   breach = {consumed.broker, true, consumed.partition, {}};
   breach.what = name_of(view, told.teller) + " is given offset " + offset_text(consumed.base_offset) +
                 by_whom(view, consumed) + " and not " + offset_text(next) + ", which comes next";
@@ -125,7 +126,7 @@ bool latest_offset_is_kept(const View& view, const Told& told, Breach& breach) {
 
 bool serves_follower(const View& view, const Told& told) {
   const auto& consumed = std::get<RecordsConsumed>(told.fact);
-  return leader_at(view, consumed.partition, consumed.broker) == nullptr;
+  return leader_at(view, consumed.partition, consumed.broker) == nullptr && !view.config.is_real(told.teller);
 }
 bool is_given_again(const View& view, const Told& told) {
   const auto& consumed = std::get<RecordsConsumed>(told.fact);
@@ -181,7 +182,10 @@ bool consumers_make_progress(const View& view, PartitionId p, Breach& breach) {
 bool has_something_to_read(const View& view) {
   if (!copies_at_once(view)) return false;
   for (std::size_t p = 0; p < view.config.partitions.size(); ++p) {
-    const auto reads_it = [&](const ConsumerConfig& one) { return one.topic == view.config.partitions[p].topic; };
+    const auto reads_it = [&](const ConsumerConfig& one) {
+      const bool is_real = view.config.has_application() && &one == &view.config.consumers.back();
+      return one.topic == view.config.partitions[p].topic && !is_real;
+    };
     if (view.history.partitions[p].committed.end() > 0 && has_any(view.config.consumers, reads_it)) return true;
   }
   return false;
