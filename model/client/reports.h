@@ -89,8 +89,44 @@ struct MetadataReceived {
 };
 struct MetadataExpired {};
 
-using ClientReport = std::variant<WritesBegin, RecordsDue, RecordsSent, BufferFull, GaveUp, ReadsBegin, LinkChanged,
-                                  TimedOut, LeaderKnown, MetadataAsked, MetadataReceived, MetadataExpired>;
+// The wire shows the following about a real application (sim/kernel/session.h). `client` numbers a client.id.
+// A steady writer has sent nothing to the partition since its connection broke or its write was refused.
+struct WritesSilent {
+  PartitionId partition{};
+  Duration lasted{};
+};
+// The next acknowledgements of a writer come from this broker.
+struct AnsweredBy {
+  NodeId broker{};
+};
+struct FetchAsked {
+  std::int32_t client = 0;
+  PartitionId partition{};
+  Offset offset = 0;
+  Duration gathering{};  // as in ReadsBegin
+};
+struct FetchAnswered {
+  std::int32_t client = 0;
+  RecordsConsumed records{};
+};
+// The application has closed a working connection on which it had last fetched the partition.
+struct FetchesEnd {
+  PartitionId partition{};
+};
+struct GroupUsed {
+  std::int32_t client = 0;
+  GroupId group{};
+};
+struct GroupCommitted {
+  GroupId group{};
+  CommittedOffset committed{};
+};
+struct ApplicationEnds {};
+
+using ClientReport =
+    std::variant<WritesBegin, RecordsDue, RecordsSent, BufferFull, GaveUp, ReadsBegin, LinkChanged, TimedOut,
+                 LeaderKnown, MetadataAsked, MetadataReceived, MetadataExpired, WritesSilent, AnsweredBy, FetchAsked,
+                 FetchAnswered, FetchesEnd, GroupUsed, GroupCommitted, ApplicationEnds>;
 
 // The reports of one step.
 struct ClientReports {

@@ -96,7 +96,8 @@ std::uint32_t Connections::new_connection(const model::ConnectionId& id) {
   connections_[slot].used = true;
   if (id.kind == model::ChannelKind::fetch) {
     const std::size_t link = static_cast<std::size_t>(id.client) * nodes_ + static_cast<std::size_t>(id.server);
-    connections_[slot].stall_key = stream_key(seed_, StreamKind::stall, link);
+    connections_[slot].stall_key =
+        stream_key(seed_, StreamKind::stall, link) + static_cast<std::uint64_t>(links_.stall_shift.us);
   }
   return slot;
 }

@@ -61,6 +61,7 @@ class Connections {
   // The machine disappears without a word to its peers. They find out by their own time-outs, or by the reset that
   // answers their next packet after the machine is back.
   void lose_power(std::int64_t now_us, model::NodeId node, std::int32_t row);
+  bool refuses_connections(model::NodeId node) const { return hosts_[static_cast<std::size_t>(node)] == Host::off; }
   bool has_power(model::NodeId node) const { return hosts_[static_cast<std::size_t>(node)] != Host::dark; }
 
   // Whether records from the server are still taking their time on this connection.

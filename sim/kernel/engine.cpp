@@ -35,8 +35,9 @@ Engine::Engine(const Plan& run, Observer* watcher)
       processes(nodes.size()),
       fault_effects(run.faults.size()),
       timers(seed, nodes.size(), queue),
-      connections(run.links, seed, nodes.size(), queue, fault_effects),
-      writeback(seed, run.begins.us, run.config, std::any_of(run.faults.begin(), run.faults.end(), takes_power)) {
+      connections(run.links, seed, run.config.machine_count(), queue, fault_effects),
+      writeback(seed, run.begins.us, run.config,
+                run.config.has_application() || std::any_of(run.faults.begin(), run.faults.end(), takes_power)) {
   for (std::size_t i = 0; i < processes.size(); ++i) {
     processes[i].rules = &rules_of(run, model::node_id(i));
     processes[i].choices = Dice(stream_key(seed, StreamKind::choices, i));
@@ -58,6 +59,7 @@ Engine::Engine(const Plan& run, Observer* watcher)
   choices.pick = &pick;
   renew_context(run.rules);
   schedule_plan(*this);
+  if (run.config.has_application()) application.emplace(*this).schedule(*this);
 }
 
 [[gnu::flatten]] bool Engine::advance(std::int64_t limit_us) {
@@ -85,6 +87,8 @@ Engine::Engine(const Plan& run, Observer* watcher)
         return true;
     }
     take_step(delivery.node, delivery.input);
+    if (delivery.node == plan.config.application) [[unlikely]]
+      application->on_delivery(*this, delivery.input);
     if (delivery.packet != kNoSlot) connections.release(delivery.packet);
     carry_out(delivery.node);
     if (delivery.is_watched) [[unlikely]]
@@ -222,6 +226,11 @@ void Engine::begin(const EventView& view) {
   if (wants_events) show({view.at, events, view.kind, view.node, view.peer, view.via, view.body, view.timer});
 }
 
+void Engine::begin_input() {
+  origins.now = {};
+  begin({{now_us}, 0, EventKind::act, plan.config.application, model::kNoNode, {}, nullptr, {}});
+}
+
 [[gnu::noinline, gnu::cold]] void Engine::show(EventView view) {
   if (wants_causes) view.cause = std::exchange(origins.now, Cause::event(events));
   observer->on_event(view);
@@ -340,7 +349,9 @@ void Engine::tell(model::NodeId node, const model::Fact& fact) {
 void Engine::tell_facts(model::NodeId node) {
   if (!effects.gaps.empty()) tell_gaps(node);
   for (model::Fact& fact : effects.facts) {
-    if (auto* consumed = std::get_if<model::RecordsConsumed>(&fact)) read_first_value(*consumed);
+    // This fact is part of the fingerprint, and a live session does not know the values of real records.
+    auto* consumed = std::get_if<model::RecordsConsumed>(&fact);
+    if (consumed != nullptr && !plan.config.is_real(consumed->producer)) read_first_value(*consumed);
     tell(node, fact);
   }
   if (observer != nullptr) [[likely]]

@@ -9,6 +9,7 @@
 #include "model/data/throttles.h"
 #include "model/metadata/replay_cache.h"
 #include "model/node.h"
+#include "sim/kernel/application.h"
 #include "sim/kernel/committed_metadata.h"
 #include "sim/kernel/connections.h"
 #include "sim/kernel/dice.h"
@@ -71,7 +72,7 @@ struct Process {
 
 // A fault, or the end of one, or a planned start, or an operator's next attempt, that waits for its time.
 struct Control {
-  enum class What : std::uint8_t { start, fault, undo, retry };
+  enum class What : std::uint8_t { start, fault, undo, retry, input };
   What what = What::fault;
   std::size_t row = 0;                // of Plan::starts or Plan::faults
   AppliedFault applied;               // undo, a deferred start: its nodes; retry: its first time
@@ -120,14 +121,15 @@ struct Engine {
   model::Choices choices;
   std::optional<model::Context> context;
 
-  std::vector<Control> controls;         // by the slot of their event
-  std::vector<WaitingAct> acts;          // by the slot of their event
-  model::FactSet trigger_facts = 0;      // bit i: a fault waits for the i-th kind of fact
-  model::FactSet state_facts = 0;        // bit i: a state that a fault waits for may come with such a fact
-  std::vector<std::int32_t> times_left;  // of triggers, by fault row
-  std::vector<char> held_before;         // of states that faults wait for, by fault row
-  std::uint32_t current_fault = 0;       // the number of the fault that is being applied or undone, or 0
-  std::optional<Published> published;    // if the observer wants impairments
+  std::vector<Control> controls;           // by the slot of their event
+  std::vector<WaitingAct> acts;            // by the slot of their event
+  model::FactSet trigger_facts = 0;        // bit i: a fault waits for the i-th kind of fact
+  model::FactSet state_facts = 0;          // bit i: a state that a fault waits for may come with such a fact
+  std::vector<std::int32_t> times_left;    // of triggers, by fault row
+  std::vector<char> held_before;           // of states that faults wait for, by fault row
+  std::uint32_t current_fault = 0;         // the number of the fault that is being applied or undone, or 0
+  std::optional<Published> published;      // if the observer wants impairments
+  std::optional<Application> application;  // in a session
 
   Process& process(model::NodeId node) { return processes[static_cast<std::size_t>(node)]; }
   Time now() const { return {now_us}; }
@@ -150,6 +152,9 @@ struct Engine {
   std::int64_t wipe(model::NodeId node);
   // `row`: the fault that sets it.
   void set_clock_rate(model::NodeId node, std::int32_t per_mille, std::int32_t row);
+  // Begins an event in which the real application acts.
+  void begin_input();
+  void read_first_value(model::RecordsConsumed& consumed) const;
   // A fact of the kernel's own.
   void tell(model::NodeId node, const model::Fact& fact);
 
@@ -174,7 +179,6 @@ struct Engine {
   void show(EventView view);
   void take_step(model::NodeId node, const model::Input& input);
   void wait_for_election_write(model::NodeId node, const model::Input& input);
-  void read_first_value(model::RecordsConsumed& consumed) const;
   void carry_out(model::NodeId node);
   void open_and_close(model::NodeId node);
   void note_unusual(model::NodeId node, const model::Fact& fact);

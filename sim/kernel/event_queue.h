@@ -6,6 +6,7 @@
 // large, a Calendar takes the events of the next second.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -29,9 +30,15 @@ class EventQueue {
   }
   // A start or a fault of the plan. It comes before all other events of its time, however late it is pushed.
   void push_planned(std::int64_t at_us, std::uint32_t slot) {
-    ENSURE(slot <= Event::kSlotMask && planned_ < kPlannedEnd);
+    ENSURE(slot <= Event::kSlotMask && planned_ < kPlannedEnd - 1);
     push(Event{at_us, order_of(planned_++ * kSequenceStep, Wake::control, slot)});
   }
+  // The next input of a real application. It follows the planned events of its time, however late those are pushed.
+  void push_input(std::int64_t at_us, std::uint32_t slot) {
+    push(Event{at_us, order_of((kPlannedEnd - 1) * kSequenceStep, Wake::control, slot)});
+  }
+  // No event comes before this time.
+  std::int64_t first_us() const { return std::min(soon_[soon_count_].at_us, first_later_.at_us); }
   void push(std::int64_t at_us, Wake wake, std::uint32_t slot) { push(Event{at_us, draw_order(wake, slot)}); }
 
   void push(const Event event) {

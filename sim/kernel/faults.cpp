@@ -41,6 +41,7 @@ void fold(Engine& engine, const AppliedFault& applied) {
 // What follows has begun with it.
 void announce(Engine& engine, AppliedFault& announced) {
   fold(engine, announced);
+  if (engine.application && announced.at >= Time{0}) engine.application->on_fault(announced.at);
   announced.number = engine.current_fault = ++engine.faults_told;
   engine.origins.now = Cause::fault(announced.number);
   if (engine.observer == nullptr) return;
@@ -193,7 +194,7 @@ Nodes hit_each(Engine& engine, std::size_t row, const Nodes& who, Nodes& held) {
 // Of a fault with one side, the other one.
 Nodes everybody_but(const Nodes& side, const model::ClusterConfig& config) {
   Nodes others;
-  for (std::size_t i = config.is_kraft() ? 1 : 0; !side.empty() && i < config.node_count(); ++i) {
+  for (std::size_t i = config.is_kraft() ? 1 : 0; !side.empty() && i < config.machine_count(); ++i) {
     const auto node = model::node_id(i);
     if (std::find(side.begin(), side.end(), node) == side.end()) others.push_back(node);
   }
@@ -430,6 +431,8 @@ void schedule_plan(Engine& engine) {
     case Control::What::undo:
       undo(engine, control);
       return finish_fault(engine, control.row);
+    case Control::What::input:
+      return engine.application->carry_out_input(engine);
     case Control::What::retry:
       engine.origins.now = Cause::fault(control.applied.number);
       attempt(engine, control.row, control.applied);

@@ -1,4 +1,5 @@
 sim_kernel_sources = files(
+  'application.cpp',
   'calendar.cpp',
   'committed_metadata.cpp',
   'condition.cpp',
@@ -17,6 +18,7 @@ sim_kernel_sources = files(
   'plan.cpp',
   'prefetch.cpp',
   'publication.cpp',
+  'real_writes.cpp',
   'retransmission.cpp',
   'roles.cpp',
   'timers.cpp',

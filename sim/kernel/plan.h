@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <array>
+#include "model/base/shared.h"
 #include "model/config.h"
 #include "model/facts/facts.h"
 #include "model/ids.h"
@@ -189,6 +190,7 @@ struct LinkSettings {
   // A leader's answers to a follower are sometimes held up, for at most stall_max (delays.h).
   model::Duration exit_max = model::milliseconds(35), stall_max = model::milliseconds(16);
   std::vector<Bandwidth> bandwidths{};  // by NodeId; empty: bytes take no time
+  model::Duration stall_shift{};        // a session moves its boot, and the stalls must move with it
 };
 
 struct Start {
@@ -203,6 +205,8 @@ struct ClientVersion {
   std::string version;
   model::HeldRules rules;
 };
+
+struct Session;
 
 struct Plan {
   // These are defined in plan.cpp, so that they are compiled once.
@@ -244,9 +248,10 @@ struct Plan {
   std::vector<std::string> places;    // by NodeId: the rack where a node stands, empty: anywhere; none at all: no racks
   std::vector<model::NodeId> down{};  // brokers that do not run until a fault starts them, ascending
   std::vector<model::NodeId> ephemeral{};  // servers that start with an empty disk every time, ascending
+  model::Shared<Session> session{};        // if the cluster has a real application
 
   std::string_view place_of(model::NodeId node) const {
-    return places.empty() ? std::string_view() : places[static_cast<std::size_t>(node)];
+    return places.empty() ? std::string_view() : places[static_cast<std::size_t>(config.machine_of(node))];
   }
 };
 

@@ -30,7 +30,7 @@ void publish_difference(Engine& engine, std::vector<Impairment>& before, std::ve
   if (!engine.published) return;
   using Kind = Impairment::Kind;
   std::vector<Impairment> now;
-  for (std::size_t i = engine.plan.config.is_kraft() ? 1 : 0; i < engine.processes.size(); ++i) {
+  for (std::size_t i = engine.plan.config.is_kraft() ? 1 : 0; i < engine.plan.config.machine_count(); ++i) {
     const model::NodeId node = model::node_id(i);
     const Process& process = engine.processes[i];
     const auto add = [&](Kind kind, std::uint32_t fault) { now.push_back({node, model::kNoNode, kind, fault}); };

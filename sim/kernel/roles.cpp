@@ -92,6 +92,9 @@ std::string roles_of(model::NodeId node, const ClusterView& cluster) {
   for (std::size_t i = 0; i < config.partitions.size(); ++i) {
     const auto partition = model::partition_id(i);
     const model::PartitionState* state = state_of(cluster, partition);
+    if (config.has_application() && config.topic_of(partition).name == model::kOffsetsTopic &&
+        std::ranges::count(config.real_groups, partition, &model::RealGroup::offsets) == 0)
+      continue;
     if (state != nullptr && state->leader == node) led.push_back(config.name_of(partition));
   }
   constexpr std::size_t kNamesShown = 6;

@@ -29,11 +29,17 @@ std::uint64_t World::fingerprint() const { return engine_->hasher.value(); }
 const std::vector<model::Node>& World::nodes() const { return engine_->nodes; }
 bool World::is_running(model::NodeId node) const { return engine_->process(node).running; }
 bool World::is_paused(model::NodeId node) const { return engine_->process(node).paused; }
-bool World::has_power(model::NodeId node) const { return engine_->connections.has_power(node); }
-bool World::is_cut(model::NodeId from, model::NodeId to) const { return engine_->connections.cuts().is_cut(from, to); }
+bool World::has_power(model::NodeId node) const {
+  return engine_->connections.has_power(engine_->plan.config.machine_of(node));
+}
+bool World::is_cut(model::NodeId from, model::NodeId to) const {
+  const model::ClusterConfig& config = engine_->plan.config;
+  return engine_->connections.cuts().is_cut(config.machine_of(from), config.machine_of(to));
+}
 const LocalClock& World::clock_of(model::NodeId node) const { return engine_->process(node).clock; }
 BusyTimes World::busy_times(model::NodeId node) const {
-  return engine_->transfers ? engine_->transfers->busy_times(engine_->now_us, node) : BusyTimes{};
+  return engine_->transfers ? engine_->transfers->busy_times(engine_->now_us, engine_->plan.config.machine_of(node))
+                            : BusyTimes{};
 }
 std::optional<Time> World::due(model::NodeId node, model::TimerKey timer) const {
   const std::optional<std::int64_t> at_us = engine_->timers.due_us(node, timer);
@@ -70,6 +76,10 @@ void World::expect_more_faults() {
 }
 
 void World::take_added_fault() { schedule_added_fault(*engine_); }
+
+void World::take_added_inputs() { engine_->application->schedule(*engine_); }
+Time World::next_event_time() const { return {engine_->queue.first_us()}; }
+bool World::refuses_connections(model::NodeId server) const { return engine_->connections.refuses_connections(server); }
 
 World::Snapshot::Snapshot(const World& world)
     : origin_(&world), state_(std::make_unique<const Engine>(*world.engine_)) {}

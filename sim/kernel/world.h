@@ -67,6 +67,12 @@ class World {
   // plan had always had it.
   void take_added_fault();
 
+  // --- a live session (session.h) ---
+  // The plan's session has got more inputs, which come later than now().
+  void take_added_inputs();
+  Time next_event_time() const;  // no event comes earlier
+  bool refuses_connections(model::NodeId server) const;
+
   class Snapshot {
    public:
     explicit Snapshot(const World& world);

@@ -1,0 +1,74 @@
+// A session is a run with a real application. Its plan lists what the application did on its connections, without
+// payloads. That list repeats the cluster exactly, but not the application: with another fault or seed, the application
+// would have done something else. Second 0 is the application's first write or read.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/kernel/plan.h"
+
+namespace sim {
+
+inline constexpr std::string_view kApplicationName = "application";  // of its machine
+inline constexpr std::size_t kWritersMax = 500, kGroupsMax = 1'000;
+// A live session boots this long before second 0, until its first write or read gives the true time.
+inline constexpr model::Duration kLeadInMax = model::seconds(43'200);
+
+struct SessionInput {
+  enum class Kind : std::uint8_t { open, close, end, request };  // `end`: the application has ended
+  Kind kind{};
+  Time at{};
+  std::uint32_t connection = 0;  // counts the opened connections, from 0
+  model::NodeId broker{};        // of `open`
+  std::int32_t client = 0;       // of a request: the number of its client.id
+  model::Body request{};
+  // For each batch of a Produce: the time since its first record's timestamp, or 0 if that is not a time of sending.
+  std::vector<model::Duration> ages{};
+};
+
+// The batches with one client.id, producer id, topic and acks. A finished plan has a producer for each writer.
+struct SessionWriter {
+  std::string client_id{};
+  model::TopicId topic{};
+  model::Acks acks{};
+  bool is_idempotent = false;
+  // Without sequences, only its content identifies a record. That fails if the writer sends equal records, and the
+  // order is unknown if several producers share the client.id.
+  bool is_ambiguous = false;
+  std::int32_t record_bytes = 0;  // on average
+};
+
+struct Session {
+  std::string name{};                    // of the command; empty: there was none
+  model::Duration lead_in = kLeadInMax;  // from the opening of the ports to second 0
+  std::vector<SessionInput> inputs{};    // in the order of their times
+  std::vector<SessionWriter> writers{};
+  std::vector<std::string> refusals{};  // one sentence for each kind of request that was refused
+  // These are known when the session has ended.
+  std::optional<std::uint64_t> fingerprint{};  // of the live run
+  std::optional<std::int32_t> command_exit{};  // empty: there was no command, or it was told to stop
+  model::Duration behind{};                    // the longest delay of the simulation against the wall clock
+  std::string limit{};                         // the limit that has ended the session; empty: none
+};
+
+// Whether the input writes or reads records.
+inline bool is_traffic(const SessionInput& input) {
+  return input.kind == SessionInput::Kind::request && (std::holds_alternative<model::ProduceRequest>(input.request) ||
+                                                       std::holds_alternative<model::FetchRequest>(input.request));
+}
+
+inline bool awaits_answer(const model::Body& request) {
+  const auto* produce = std::get_if<model::ProduceRequest>(&request);
+  return produce == nullptr || produce->acks != model::Acks::none;
+}
+
+// Null for a modelled producer.
+inline const SessionWriter* real_writer(const Plan& plan, model::NodeId producer) {
+  if (!plan.config.is_real(producer)) return nullptr;
+  return &plan.session->writers[static_cast<std::size_t>(producer) - plan.config.machine_count()];
+}
+
+}  // namespace sim
