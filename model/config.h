@@ -361,6 +361,10 @@ struct ClusterConfig {
   // The application, or one of its writers. A live session has not listed its writers yet.
   bool is_real(NodeId id) const { return id >= application && id != kNoNode; }
   NodeId machine_of(NodeId id) const { return is_real(id) ? application : id; }
+  // The index of a direction in a table by sender, then receiver.
+  std::size_t way(NodeId from, NodeId to) const {
+    return static_cast<std::size_t>(machine_of(from)) * machine_count() + static_cast<std::size_t>(machine_of(to));
+  }
   bool is_controller(NodeId id) const {  // a process with that role alone
     return static_cast<std::size_t>(id) > brokers.size() + modelled_producers() &&
            static_cast<std::size_t>(id) < first_consumer();

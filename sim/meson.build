@@ -8,6 +8,7 @@ run_sources = files(
   'run/figures.cpp',
   'run/impact/evidence.cpp',
   'run/impairment_spans.cpp',
+  'run/ledger/fetches.cpp',
   'run/ledger/ledger.cpp',
   'run/ledger/reads.cpp',
   'run/ledger/record_set.cpp',

@@ -31,7 +31,7 @@ using ByLink = std::map<std::pair<model::NodeId, model::NodeId>, std::int64_t>;
 // Estimates the bytes per second between each preferred leader and its followers and clients.
 ByLink steady_loads(const model::ClusterConfig& config) {
   ByLink loads;
-  for (std::size_t i = 0; i < config.producers.size(); ++i) {
+  for (std::size_t i = 0; i < config.modelled_producers(); ++i) {
     const model::ProducerConfig& producer = config.producers[i];
     const std::vector<model::Replicas>& assignment = config.topics[model::index(producer.topic)].assignment;
     const std::set<std::int32_t> used(producer.partitions.begin(), producer.partitions.end());
@@ -63,7 +63,7 @@ bool fills_tcp_window(const sim::Plan& plan, const sim::Outcome& outcome) {
     most = std::max(most, plan.faults[outcome.faults[what.fault - 1].applied.row].by.us);
   }
   const auto one_way = [&](model::NodeId from, model::NodeId to) {
-    const std::size_t way = static_cast<std::size_t>(from) * config.node_count() + static_cast<std::size_t>(to);
+    const std::size_t way = config.way(from, to);
     return (plan.links.by_way.empty() ? plan.links.latency_max : plan.links.by_way[way].max).us + delays[{from, to}];
   };
   ByLink loads = steady_loads(config);

@@ -102,8 +102,7 @@ bool Sight::can_talk(model::NodeId a, model::NodeId b) const {
 
 std::string Sight::distance(model::NodeId a, model::NodeId b) const {
   if (plan.links.by_way.empty() || b == model::kNoNode || plan.place_of(a) == plan.place_of(b)) return "";
-  const sim::Latency& way =
-      plan.links.by_way[static_cast<std::size_t>(a) * plan.config.node_count() + static_cast<std::size_t>(b)];
+  const sim::Latency& way = plan.links.by_way[plan.config.way(a, b)];
   const model::Duration mean = (way.min + way.max) / 2;
   return mean < model::milliseconds(2) ? "" : short_seconds(mean);
 }

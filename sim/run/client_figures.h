@@ -35,6 +35,7 @@ struct ProducerFigures {
   std::int64_t duplicated = 0;                // committed copies of records that were committed before
   std::int64_t reordered = 0;                 // records committed behind a later record of the same partition
   std::int64_t abandoned = 0;                 // of `open`, those that died with a process
+  std::vector<model::NodeId> lost_by{};       // the brokers that had acknowledged the lost records of a real writer
   bool operator==(const ProducerFigures&) const = default;
 };
 

@@ -26,10 +26,10 @@ inline bool is_unreachable_leader(const model::ClusterConfig& config, const Impa
            (consumer.has_group_id() && config.partitions[index(consumer.offsets_partition())].topic == topic);
   };
   std::size_t brokers = 0, clients = 0;
-  for (std::size_t i = 1; i < config.node_count(); ++i) {
+  for (std::size_t i = 1; i < config.machine_count(); ++i) {
     const model::NodeId node = model::node_id(i);
     const bool is_cut = impairments.is_cut_off(leader, node);
-    const bool is_user = (config.is_producer(node) && config.producer(node).topic == topic) ||
+    const bool is_user = config.is_real(node) || (config.is_producer(node) && config.producer(node).topic == topic) ||
                          (config.is_consumer(node) && uses_topic(config.consumer(node)));
     if (is_user && !is_cut) return false;
     if (is_user) ++clients;

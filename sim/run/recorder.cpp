@@ -6,6 +6,7 @@
 #include "model/data/sizes.h"
 #include "model/rules/gaps.h"
 #include "model/rules/rules.h"
+#include "sim/kernel/session.h"
 
 namespace sim {
 namespace {
@@ -84,7 +85,8 @@ Recorder::Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome
       outcome_(outcome),
       story_(story),
       expectations_(plan) {
-  if (std::ranges::count(plan.expectations, Expectation::Form::harm, &Expectation::form) > 0) {
+  if (std::ranges::count(plan.expectations, Expectation::Form::harm, &Expectation::form) > 0 ||
+      plan.config.has_application()) {
     options_.keep_figures = true;
     options_.totals_only = false;
   }
@@ -314,6 +316,9 @@ void Recorder::take_news(Time at) {
   }
   take_gap_news(at);
   for (const model::Misplaced& found : judge_->take_misplaced()) {
+    const SessionWriter* writer =
+        real_writer(plan_, std::visit([](const auto& held) { return held.producer; }, found.fact));
+    if (writer != nullptr && writer->is_ambiguous) continue;
     const model::Fact fact = std::visit([](const auto& held) { return model::Fact(held); }, found.fact);
     outcome_.impact.misplaced.push_back({at, found.leader, fact});
     take(at, found.leader, fact);

@@ -326,7 +326,8 @@ std::optional<Time> time_of_recovery(const Plan& plan, const Evidence& evidence,
 
 bool is_unused(const model::ClusterConfig& config, model::PartitionId partition) {
   return config.topic_of(partition).name == model::kOffsetsTopic &&
-         std::ranges::any_of(config.consumers, &model::ConsumerConfig::subscribes) &&
+         (config.has_application() || std::ranges::any_of(config.consumers, &model::ConsumerConfig::subscribes)) &&
+         std::ranges::count(config.real_groups, partition, &model::RealGroup::offsets) == 0 &&
          std::ranges::count(config.consumers, std::optional(partition), &model::ConsumerConfig::group_offsets) == 0;
 }
 

@@ -45,7 +45,7 @@ bool is_ongoing(const Impact& impact, std::size_t harm) {
   if (harm == harm_index("recovery_us")) return !impact.healthy_from;
   if (harm == harm_index("under_replicated_us")) return impact.ending.lacks_redundancy;
   return std::ranges::any_of(impact.episodes, [&](const Episode& episode) {
-    if (episode.ended || counts_records(episode.kind)) return false;
+    if ((episode.ended && episode.until != impact.application_end) || counts_records(episode.kind)) return false;
     return harm == harm_index("longest_wait_us") ? is_stop(episode.kind)
                                                  : static_cast<std::size_t>(episode.kind) == harm;
   });

@@ -115,7 +115,8 @@ struct Impact {
   std::vector<PartitionOutage> outages;    // by PartitionId, of those that had one
   Ending ending;
   bool has_lost_metadata = false;
-  Outage under_replicated;  // some replica was down or outside its ISR
+  std::optional<Time> application_end;  // a real application has ended, and its waits with it
+  Outage under_replicated;              // some replica was down or outside its ISR
   // Totals of the ledger that do not add up, although no invariant is broken. Each shows a bug of this program.
   std::vector<std::string> imbalances;
 

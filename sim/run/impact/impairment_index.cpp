@@ -21,7 +21,8 @@ Time first_after(const std::vector<Time>& times, Time at) {
 }
 
 ImpairmentIndex::ImpairmentIndex(const model::ClusterConfig& config, const std::vector<ImpairmentSpan>& spans,
-                                 const Evidence& evidence) {
+                                 const Evidence& evidence)
+    : config_(config) {
   for (ImpairmentSpan span : spans) {
     if (span.what.kind == Impairment::Kind::down && config.is_broker(span.what.node)) {
       span.until = first_after(evidence.of(span.what.node).registrations, span.until);
@@ -33,7 +34,7 @@ ImpairmentIndex::ImpairmentIndex(const model::ClusterConfig& config, const std::
 }
 
 void ImpairmentIndex::collect(Place place, Time from, Time until, Spans& found) const {
-  const auto there = spans_.find(place);
+  const auto there = spans_.find({config_.machine_of(place.first), config_.machine_of(place.second)});
   if (there == spans_.end()) return;
   for (const ImpairmentSpan& span : there->second) {
     if (span.from > until) break;

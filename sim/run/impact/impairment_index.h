@@ -32,6 +32,7 @@ class ImpairmentIndex {
   using Place = std::pair<model::NodeId, model::NodeId>;
   void collect(Place place, Time from, Time until, Spans& found) const;
 
+  const model::ClusterConfig& config_;
   std::map<Place, std::vector<ImpairmentSpan>> spans_;
   std::vector<Time> changes_;
 };

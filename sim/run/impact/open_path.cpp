@@ -132,7 +132,7 @@ std::optional<Phase> Diagnosis::while_saturated(const Moment& now) const {
 
 model::Duration Diagnosis::latency(model::NodeId a, model::NodeId b) const {
   if (latencies_.empty() || a == model::kNoNode || b == model::kNoNode) return {};
-  const Latency& way = latencies_[static_cast<std::size_t>(a) * config_.node_count() + static_cast<std::size_t>(b)];
+  const Latency& way = latencies_[config_.way(a, b)];
   return (way.min + way.max) / 2;
 }
 

@@ -70,6 +70,8 @@ void Ledger::on_report(Time at, model::NodeId client, const model::ClientReport&
   } else if (const auto* reads = std::get_if<model::ReadsBegin>(&report)) {
     note_cuts(at);
     begin_reads(at, reader(client), *reads);
+  } else if (config_.is_real(client)) {
+    on_real_report(at, client, report);
   }
 }
 
@@ -78,7 +80,7 @@ void Ledger::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   if (const auto* moved = std::get_if<model::HighWatermarkMoved>(&fact)) {
     if (moved->as_leader) note_commit(at, moved->partition);
   } else if (const auto* consumed = std::get_if<model::RecordsConsumed>(&fact)) {
-    note_read(at, reader(node), *consumed);
+    if (!config_.is_real(node)) note_read(at, reader(node), *consumed);
   } else if (const auto* answer = std::get_if<model::RecordsAcknowledged>(&fact)) {
     note_outcome(at, answer->partition, written_by(node, *answer),
                  writer(node).terms.acks == model::Acks::none ? Fate::unanswered : Fate::acknowledged);
@@ -155,6 +157,7 @@ void Ledger::conclude(Time end, Impact& impact) {
     balance_writes(end, config_.producer_id(i));
     impact.producers.push_back(with_quantiles(writers_[i]));
   }
+  balance_fetches();
   for (Reader& one : readers_) {
     end_hold(end, one);
     for (std::int32_t number = 0; number < std::ssize(one.readings); ++number) {
@@ -163,6 +166,7 @@ void Ledger::conclude(Time end, Impact& impact) {
     }
     impact.consumers.push_back(with_quantiles(one));
   }
+  impact.application_end = application_end_;
   impact.imbalances = imbalances_;
 }
 

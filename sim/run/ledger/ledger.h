@@ -2,12 +2,14 @@
 // stored at the end. The clients' totals, their silences and the waits behind episodes all come from this account.
 //
 // The ledger learns what clients did from their facts and reports (model/client/reports.h). The invariant checker's
-// history says who leads and what is committed. writes.cpp has the producers' side, and reads.cpp the consumers'.
+// history says who leads and what is committed. writes.cpp has the producers' side, reads.cpp the modelled
+// consumers', and fetches.cpp that of a real application.
 #pragma once
 
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -56,6 +58,7 @@ class Ledger {
     std::int32_t first = 0, count = 0;
     Fate fate = Fate::waiting;
     bool continues_outage = false;  // in which the previous entry failed
+    model::NodeId answered_by = model::kNoNode;
   };
   // A partition has let records fail, and has acknowledged none since.
   struct Failures {
@@ -77,6 +80,7 @@ class Ledger {
     std::vector<Stream> streams;  // by partition number
     std::vector<Latencies> latencies;
     bool has_more = false, is_buffer_full = false;
+    model::NodeId answered_by = model::kNoNode;  // last; only a real writer reports it
   };
   struct Reading {  // of one partition by one consumer
     // These are offsets of the committed log. They are unknown until the consumer has had a position.
@@ -106,6 +110,23 @@ class Ledger {
   };
   struct Partition {
     RecordSet lost, removed, stored;  // `removed`: from the committed log; `stored`: at the end
+  };
+
+  // A real application may drop fetched records and fetch them again, so only its commits show what it has passed.
+  struct GroupProgress {
+    model::Offset first = model::kUnknownOffset;          // where the group began; a cut of the log lowers it
+    std::vector<std::pair<Time, model::Offset>> commits;  // ascending in both; a lower commit replaces the higher ones
+  };
+  struct Fetching {  // of one partition by a real application
+    RecordSet fetched;
+    std::map<std::int32_t, RecordSet> by_client;
+    std::map<model::GroupId, GroupProgress> groups;
+    model::Offset first = INT64_MAX, position = 0;  // the lowest offset that it has asked for, and the highest
+    std::int64_t lag = 0;
+    std::optional<Time> since, left;  // no record has waited before `since`; `left`: it no longer wants records
+    std::optional<Time> backlog_since;
+    Time advanced;
+    model::Duration gathering;
   };
 
   // ledger.cpp
@@ -147,6 +168,16 @@ class Ledger {
   void end_reads(Time end, Reader& reader, model::PartitionId partition);
   void balance_reads(Reader& reader, model::PartitionId partition);
 
+  // fetches.cpp
+  void on_real_report(Time at, model::NodeId client, const model::ClientReport& report);
+  void note_fetch(Time at, const model::FetchAsked& asked);
+  void note_fetched(Time at, const model::FetchAnswered& answer);
+  void note_fetch_wait(Time at, model::PartitionId partition, const RecordRange& records);
+  void update_fetch_lag(Time at, model::PartitionId partition);
+  void end_fetches(Time at, model::PartitionId partition);
+  void count_passed(model::PartitionId partition, model::GroupId group);
+  void balance_fetches();
+
   const Plan& plan_;
   const model::ClusterConfig& config_;
   const model::History& history_;
@@ -154,6 +185,9 @@ class Ledger {
   std::vector<Writer> writers_;
   std::vector<Reader> readers_;
   std::vector<Partition> partitions_;
+  std::map<model::PartitionId, Fetching> fetchings_;
+  std::map<std::int32_t, std::set<model::GroupId>> groups_of_client_;
+  std::optional<Time> application_end_;
   std::size_t cuts_seen_ = 0;
   std::int64_t waiting_ = 0, lag_ = 0;  // records, over all clients
   Sample sample_;

@@ -52,6 +52,7 @@ void Ledger::update_lag(Time at, Reader& reader, model::PartitionId partition) {
 }
 
 void Ledger::note_commit(Time at, model::PartitionId partition) {
+  if (fetchings_.contains(partition)) update_fetch_lag(at, partition);
   for (Reader& one : readers_) {
     if (reading_of(one, partition) != nullptr) update_lag(at, one, partition);
   }
@@ -62,6 +63,11 @@ void Ledger::note_cuts(Time at) {
   for (; cuts_seen_ < history_.cuts.size(); ++cuts_seen_) {
     const auto& [partition, end, batches] = history_.cuts[cuts_seen_];
     for (const model::Batch& batch : batches) partitions_[index(partition)].removed.add(records_of(batch, end));
+    if (const auto real = fetchings_.find(partition); real != fetchings_.end()) {
+      real->second.first = std::min(real->second.first, end);
+      real->second.position = std::min(real->second.position, end);
+      for (auto& group : real->second.groups) group.second.first = std::min(group.second.first, end);
+    }
     for (Reader& one : readers_) {
       Reading* reading = reading_of(one, partition);
       if (reading == nullptr) continue;

@@ -46,6 +46,7 @@ void Ledger::note_outcome(Time at, model::PartitionId partition, const RecordRan
   for (Entry& entry : entries) {
     if (std::exchange(entry.fate, fate) == Fate::waiting) count += entry.count;
     entry.sealed = at;
+    entry.answered_by = sender.answered_by;
     if (fate != Fate::failed) sender.latencies.push_back({at - entry.due, entry.count});
   }
   if (count != records.end - records.first)
@@ -92,6 +93,8 @@ void Ledger::note_harm(EpisodeKind kind, Time at, model::PartitionId partition, 
     for (Entry& entry : entries) {
       if (entry.fate == Fate::waiting || entry.fate == Fate::failed)
         note_imbalance(records.producer, partition, "records count as lost that were not acknowledged");
+      if (entry.answered_by != model::kNoNode && !model::is_among(figures.lost_by, entry.answered_by))
+        figures.lost_by.push_back(entry.answered_by);
       entry.fate = Fate::lost;
       entry.sealed = at;
     }

@@ -1,0 +1,158 @@
+// The Ledger's account of what a real application fetches and commits. A fetch names no group, so the client.id
+// connects the two.
+#include <algorithm>
+
+#include "sim/run/ledger/ledger.h"
+
+namespace sim {
+
+void Ledger::on_real_report(Time at, model::NodeId client, const model::ClientReport& report) {
+  note_cuts(at);
+  if (const auto* asked = std::get_if<model::FetchAsked>(&report)) {
+    note_fetch(at, *asked);
+  } else if (const auto* answer = std::get_if<model::FetchAnswered>(&report)) {
+    note_fetched(at, *answer);
+  } else if (const auto* ends = std::get_if<model::FetchesEnd>(&report)) {
+    end_fetches(at, ends->partition);
+  } else if (const auto* used = std::get_if<model::GroupUsed>(&report)) {
+    groups_of_client_[used->client].insert(used->group);
+  } else if (const auto* stored = std::get_if<model::GroupCommitted>(&report)) {
+    const model::Offset offset = stored->committed.offset;
+    auto& [first, commits] = fetchings_[stored->committed.partition].groups[stored->group];
+    if (first < 0) first = offset;
+    while (!commits.empty() && commits.back().second > offset) commits.pop_back();
+    if (commits.empty() || commits.back().second < offset) commits.emplace_back(at, offset);
+  } else if (const auto* source = std::get_if<model::AnsweredBy>(&report)) {
+    writer(client).answered_by = source->broker;
+  } else if (const auto* silent = std::get_if<model::WritesSilent>(&report)) {
+    note_wait({EpisodeKind::writes_slow, client, silent->partition, at - silent->lasted, at, true, 0, silent->lasted},
+              {}, {}, writer(client).figures.silence);
+  } else if (std::holds_alternative<model::ApplicationEnds>(report)) {
+    application_end_ = at;
+    for (std::size_t i = config_.modelled_producers(); i < writers_.size(); ++i)
+      on_producer_down(at, config_.producer_id(i));
+    for (const auto& entry : fetchings_) end_fetches(at, entry.first);
+  }
+}
+
+void Ledger::note_fetch(Time at, const model::FetchAsked& asked) {
+  Fetching& fetching = fetchings_[asked.partition];
+  // Some libraries cancel a fetch by closing its connection, and then ask again at once.
+  if (!fetching.since || at - std::exchange(fetching.left, std::nullopt).value_or(at) >= kLate) fetching.since = at;
+  const model::Offset offset = std::clamp<model::Offset>(asked.offset, 0, past(asked.partition).committed.end());
+  fetching.position = std::max(fetching.position, offset);
+  update_fetch_lag(at, asked.partition);
+  fetching.first = std::min(fetching.first, offset);
+  fetching.gathering = asked.gathering;
+  fetching.by_client.try_emplace(asked.client);
+  for (const model::GroupId group : groups_of_client_[asked.client]) {
+    if (model::Offset& first = fetching.groups[group].first; first < 0) first = offset;
+  }
+}
+
+void Ledger::note_fetch_wait(Time at, model::PartitionId partition, const RecordRange& records) {
+  Fetching& fetching = fetchings_[partition];
+  const std::span<const Entry> entries = entries_of(partition, records);
+  const Time from = std::max(entries.empty() ? fetching.advanced : entries.front().due, fetching.since.value_or(at));
+  note_wait({EpisodeKind::reads_slow, config_.application, partition, from, at, true, 0, at - from}, fetching.advanced,
+            fetching.gathering, reader(config_.application).figures.silence);
+  const Time backlog = fetching.backlog_since.value_or(at);
+  if (evidence_ != nullptr && at - backlog >= kNoticed)
+    evidence_->routes[{config_.application, partition}].backlogs[at] = backlog;
+}
+
+void Ledger::note_fetched(Time at, const model::FetchAnswered& answer) {
+  const model::PartitionId partition = answer.records.partition;
+  Fetching& fetching = fetchings_[partition];
+  Reader& application = reader(config_.application);
+  const RecordRange records = records_of(answer.records);
+  const std::int64_t fresh = answer.records.count - fetching.fetched.count(records);
+  application.figures.delivered += answer.records.count;
+  fetching.by_client[answer.client].add(records);
+  // The application has not waited for records that it had passed.
+  const model::Offset next =
+      std::min(answer.records.base_offset + answer.records.count, past(partition).committed.end());
+  if (fresh > 0 && next > fetching.position) {
+    note_fetch_wait(at, partition, records);
+    fetching.advanced = at;
+    fetching.backlog_since.reset();
+  }
+  fetching.position = std::max(fetching.position, next);
+  update_fetch_lag(at, partition);
+  if (fresh == 0) return;
+  for (const Entry& entry : entries_of(partition, records)) {
+    application.latencies.push_back({at - entry.due, entry.count});
+    sample_.read_latency_us = std::max(sample_.read_latency_us, (at - entry.due).us);
+  }
+  application.figures.read += fresh;
+  sample_.read += fresh;
+  fetching.fetched.add(records);
+}
+
+void Ledger::update_fetch_lag(Time at, model::PartitionId partition) {
+  Fetching& fetching = fetchings_[partition];
+  const std::int64_t lag = fetching.since && !fetching.left
+                               ? std::max<std::int64_t>(past(partition).committed.end() - fetching.position, 0)
+                               : 0;
+  lag_ += lag - std::exchange(fetching.lag, lag);
+  sample_.peak_lag = std::max(sample_.peak_lag, lag_);
+  std::int64_t& most_behind = reader(config_.application).figures.most_behind;
+  most_behind = std::max(most_behind, lag);
+  fetching.backlog_since = lag > 0 ? std::optional(fetching.backlog_since.value_or(at)) : std::nullopt;
+}
+
+void Ledger::end_fetches(Time at, model::PartitionId partition) {
+  Fetching& fetching = fetchings_[partition];
+  if (!fetching.since || fetching.left) return;
+  fetching.left = at;
+  const model::Log& committed = past(partition).committed;
+  if (fetching.position < committed.end()) {
+    const model::Batch& batch = committed.batches[model::first_batch_at(committed, fetching.position)];
+    const RecordRange next = records_of(batch, fetching.position, fetching.position + 1);
+    if (fetching.fetched.count(next) == 0) note_fetch_wait(at, partition, next);
+  }
+  update_fetch_lag(at, partition);
+}
+
+// A consumer may still go back for records that its commit has passed, so only the last commit decides.
+void Ledger::count_passed(model::PartitionId partition, model::GroupId group) {
+  Fetching& fetching = fetchings_[partition];
+  std::optional<RecordSet> own;
+  for (const auto& [client, records] : fetching.by_client) {
+    if (groups_of_client_[client].contains(group)) (own ? *own : own.emplace()).add(records);
+  }
+  // Some frameworks commit through another client than the one that fetches.
+  const RecordSet& fetched = own ? *own : fetching.fetched;
+  const model::Log& committed = past(partition).committed;
+  model::Offset from = std::max<model::Offset>(fetching.groups[group].first, 0);
+  for (const auto& [at, to] : fetching.groups[group].commits) {
+    for (std::size_t i = model::first_batch_at(committed, from);
+         from < to && i < committed.batches.size() && committed.batches[i].base_offset < to; ++i) {
+      const RecordRange records = records_of(committed.batches[i], from, to);
+      const std::int64_t passed = records.end - records.first - fetched.count(records);
+      reader(config_.application).figures.skipped += passed;
+      if (passed == 0 || evidence_ == nullptr) continue;
+      const std::span<const Entry> entries = entries_of(partition, records);
+      const Time due = entries.empty() ? at : entries.front().due;
+      evidence_
+          ->add({EpisodeKind::records_skipped, config_.application, partition, due, std::max(due, at), true, passed})
+          .follows_truncation = past(partition).lowest_cut <= committed.batches[i].base_offset;
+    }
+    from = std::max(from, to);
+  }
+}
+
+void Ledger::balance_fetches() {
+  for (const auto& [partition, fetching] : fetchings_) {
+    ConsumerFigures& figures = reader(config_.application).figures;
+    RecordSet readable = fetching.fetched;
+    for (const model::Batch& batch : past(partition).committed.batches) {
+      if (batch.end() > fetching.first) readable.add(records_of(batch, fetching.first));
+    }
+    figures.committed += readable.count_outside({});
+    figures.read_then_lost += fetching.fetched.count_outside(partitions_[index(partition)].stored);
+    for (const auto& group : fetching.groups) count_passed(partition, group.first);
+  }
+}
+
+}  // namespace sim
