@@ -8,7 +8,6 @@ run_sources = files(
   'run/figures.cpp',
   'run/impact/evidence.cpp',
   'run/impairment_spans.cpp',
-  'run/ledger/fetches.cpp',
   'run/ledger/ledger.cpp',
   'run/ledger/reads.cpp',
   'run/ledger/record_set.cpp',
@@ -39,6 +38,8 @@ impact_sources = files(
   'run/impact/periods.cpp',
   'run/impact/reasons.cpp',
   'why/causes_of_episodes.cpp',
+  'run/ledger/fetches.cpp',
+  'run/session_verdict.cpp',
 )
 # These read the nodes' state. They share a unity group, so that an edit of that state recompiles few others.
 with_nodes = files(

@@ -261,8 +261,8 @@ void Expectations::judge_harm(std::size_t i, const Impact& impact) {
   const std::int64_t value = harms_of(impact)[row.harm];
   std::string& found = results_[i].found = std::to_string(value);
   if (kHarmMeasures[row.harm].is_time()) found = value > 0 && value < 10'000 ? found + " µs" : seconds_text({value});
-  if (is_ongoing(impact, row.harm)) {
-    found += ", and still growing when the run ends";
+  if (!row.why_vacuous.empty() || is_ongoing(impact, row.harm)) {
+    found += row.why_vacuous.empty() ? ", and still growing when the run ends" : " on the wire";
     const bool is_certain = value > row.most || (value >= row.least && row.most == INT64_MAX);
     if (!is_certain) return;
   }
@@ -273,7 +273,9 @@ std::vector<ExpectationResult> Expectations::conclude(const Impact& impact) {
   for (std::size_t i = 0; i < results_.size(); ++i) {
     const Expectation& row = plan_.expectations[i];
     if (!row.why_vacuous.empty()) {
-      results_[i].found = row.why_vacuous;
+      // The wire gives a lower bound of a harm that it cannot count.
+      if (row.form == Expectation::Form::harm && plan_.config.has_application()) judge_harm(i, impact);
+      if (!results_[i].decided) results_[i].found = row.why_vacuous;
       continue;
     }
     if (row.form == Expectation::Form::harm) judge_harm(i, impact);

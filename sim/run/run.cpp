@@ -8,6 +8,7 @@
 #include "model/rules/defect.h"
 #include "sim/run/exit_codes.h"
 #include "sim/run/recorder.h"
+#include "sim/run/session_verdict.h"
 #include "sim/run/story_facts.h"
 #include "sim/run/threads.h"
 
@@ -127,6 +128,7 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   outcome.losses_are_expected =
       !outcome.impact.losses.empty() && std::all_of(outcome.impact.losses.begin(), outcome.impact.losses.end(),
                                                     [&](const RecordedFact& loss) { return expects_loss(plan, loss); });
+  if (plan.config.has_application()) judge_session(plan, outcome);
 }
 
 namespace {

@@ -59,6 +59,7 @@ struct Outcome {
   Impact impact;
   // Each loss is one that an expectation {"fact": "record_lost", ...} names.
   bool losses_are_expected = false;
+  std::int64_t failing_loss = 0;  // lost records of a real application that no expectation allows
   // If facts or figures were asked for, has_figures:
   bool has_figures = false;
   std::vector<RecordedImpairment> impairments;

@@ -157,7 +157,8 @@ void prove_causes(const Plan& plan, Outcome& outcome) {
   for (Episode& episode : outcome.impact.episodes) {
     if (!episode.is_proven) unproven.push_back(&episode);
   }
-  if (unproven.empty()) return;
+  // Without a fault, a real application would have sent other requests.
+  if (unproven.empty() || plan.config.has_application()) return;
   std::ranges::stable_sort(unproven, [](const Episode* a, const Episode* b) { return is_worse(*a, *b); });
   CauseProver prover(plan, outcome);
   for (Episode* episode : unproven) prover.prove(*episode);

@@ -164,7 +164,7 @@ Finding finding_of_step(const Plan& plan, const CausalRun& run, Cause step) {
 
 Needs needs_of(const Plan& plan, const CausalRun& run, const Finding& finding, Time until) {
   Needs needs;
-  if (finding.kind == Finding::Kind::none) return needs;
+  if (finding.kind == Finding::Kind::none || plan.config.has_application()) return needs;
   std::set<std::size_t> before, left_out;
   for (const RecordedFault& fault : run.outcome.faults) {
     const AppliedFault& applied = fault.applied;

@@ -103,7 +103,8 @@ std::optional<WrongStep> wrong_step_of(const Plan& plan, const CausalRun& run, s
   WrongStep wrong;
   wrong.invariant = invariant;
   const std::uint64_t events = run.outcome.events;
-  if (2 * static_cast<std::uint64_t>(std::bit_width(events)) * events <= kSearchedEventsMost) {
+  if (2 * static_cast<std::uint64_t>(std::bit_width(events)) * events <= kSearchedEventsMost &&
+      !plan.config.has_application()) {
     const InvariantResult& violation = run.outcome.invariants[invariant];
     for (const Repair& repair : repairs_of(plan, model::invariants()[invariant].name)) {
       const auto is_too_late = [&](std::uint64_t from) { return survives(plan, run, invariant, repair, from); };
