@@ -115,6 +115,8 @@ scenarios_sources = with_rules + files(
   'plan/rolling_restart.cpp',
   'plan/scenario_edits.cpp',
   'plan/setting_tables.cpp',
+  'plan/session.cpp',
+  'plan/session_inputs.cpp',
   'plan/spoken.cpp',
   'plan/start_state.cpp',
   'plan/state_words.cpp',

@@ -102,7 +102,7 @@ std::vector<PlacedClient> clients_of(const ClusterParts& parts, const model::Clu
   for (std::size_t i = 0; i < config.producers.size() - parts.loads; ++i) {
     clients.push_back({1 + config.brokers.size() + i, parts.producers[i].name, parts.producers[i].rack, nullptr, ""});
   }
-  for (std::size_t i = 0; i < config.consumers.size(); ++i) {
+  for (std::size_t i = 0; i < config.consumers.size() && !config.is_real(config.consumer_id(i)); ++i) {
     const ConsumerParts& consumer = parts.consumers[i];
     const Value* told = consumer.props != nullptr ? consumer.props->find("client.rack") : nullptr;
     clients.push_back(

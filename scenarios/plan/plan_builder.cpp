@@ -16,6 +16,7 @@
 #include "scenarios/plan/release.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/topics.h"
+#include "sim/kernel/session.h"
 
 namespace scenarios {
 namespace {
@@ -419,6 +420,15 @@ void read_consumer(const ConsumerParts& parts, const ClusterParts& cluster, cons
   plan.starts.push_back(start);
 }
 
+void add_application(const ClusterParts& parts, const model::Profile& profile, sim::Plan& plan, Problems& problems) {
+  if (Names(plan.config).node(sim::kApplicationName))
+    problems.error("bad-name", *parts.whole, R"(in a session, "application" is the real application)",
+                   "rename that client");
+  plan.config.consumers.emplace_back(profile.consumer).name = sim::kApplicationName;
+  plan.config.application = model::node_id(plan.config.node_count() - 1);
+  plan.starts.emplace_back().node = plan.config.application;
+}
+
 // How many of them are read; one too many is a mistake.
 template <typename Parts>
 std::size_t count_of(const std::vector<Parts>& parts, std::size_t most, const std::string& what, Problems& problems) {
@@ -451,6 +461,7 @@ void build_cluster(const ClusterParts& parts, sim::Plan& plan, Problems& problem
   plan.config.producers.insert(plan.config.producers.end(), parts.loads, known.producer);
   read_voters(parts, plan.config, problems);
   for (std::size_t i = 0; i < consumers; ++i) read_consumer(parts.consumers[i], parts, known, plan, problems);
+  if (parts.has_application) add_application(parts, known, plan, problems);
   assign_client_partitions(plan.config);
   warn_of_idle_settings(parts, plan.config, problems);
   read_places(parts, plan, problems);

@@ -87,9 +87,10 @@ struct ClusterParts {
   std::vector<TopicParts> topics;
   std::vector<ProducerParts> producers;
   std::vector<ConsumerParts> consumers;
-  std::size_t loads = 0;        // so many idle producers follow the others, for the loads of a recording
-  bool plain_seconds = false;   // recordings write durations as numbers of seconds
-  bool ignores_groups = false;  // the recording was made without the consumers' group.id
+  std::size_t loads = 0;         // so many idle producers follow the others, for the loads of a recording
+  bool plain_seconds = false;    // recordings write durations as numbers of seconds
+  bool has_application = false;  // the machine of a real application follows the consumers
+  bool ignores_groups = false;   // the recording was made without the consumers' group.id
   // A client program's own defaults (VerifiableProducer has 0 for both); empty: the version's.
   std::optional<std::int32_t> producer_retries;
   std::optional<model::Duration> producer_linger;

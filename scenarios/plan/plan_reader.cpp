@@ -13,6 +13,7 @@
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/pins.h"
 #include "scenarios/plan/plan_builder.h"
+#include "scenarios/plan/session.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/start_state.h"
 
@@ -33,6 +34,7 @@ constexpr auto kScenarioKeys = std::to_array<std::string_view>({
     "origins",
     "pins",
     "seed",
+    "session",
     "story",
     "title",
     "until",
@@ -292,8 +294,15 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
     return;
   }
   check_members(root, kScenarioKeys, "a scenario", std::nullopt, problems);
+  const Member* session = root.find_member("session");
+  if (session != nullptr && !options.takes_session) {
+    return problems.error_at_key("saved-session", *session,
+                                 "this is a saved session, which replays only with its own faults, settings and seed",
+                                 R"(use run, why or report without such options, or run "fencepost serve" again)");
+  }
   read_header(root, plan, problems);
   ClusterParts parts;
+  parts.has_application = session != nullptr;
   parts.whole = &root;
   parts.asked_mode = options.mode;
   parts.asked_version = options.version;
@@ -329,8 +338,10 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
   add_boot(plan, together);
   const Value* first = root.find("cluster") == nullptr ? nullptr : root.find("cluster")->find("boots_first");
   if (first != nullptr) read_boots_first(*first, names, plan, problems);
+  if (!pinned.empty() && plan.config.has_application()) pinned.emplace_back().node = plan.config.application;
   if (!pinned.empty()) plan.starts = std::move(pinned);
   sim::note_data(plan);
+  if (session != nullptr) read_session(session->value, plan, problems);
 }
 
 std::string_view last_component(std::string_view path) {

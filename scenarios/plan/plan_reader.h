@@ -25,7 +25,8 @@ struct LoadOptions {
   // The "key=value" of each `--set`. The loader takes only the feature level from them, because the rules and the
   // defaults depend on it. The caller gives all of them to apply_setting() afterwards, which reports their mistakes.
   std::vector<std::string> settings = {};
-  ScenarioEdits edits = {};  // load_scenario() applies them
+  ScenarioEdits edits = {};    // load_scenario() applies them
+  bool takes_session = false;  // the caller runs the plan as it is, so the file may be a saved session
 };
 // `file_name` is for messages; Plan::file gets its last component. With errors among `problems` the plan is of no use.
 // "lesson" is not looked into.

@@ -233,7 +233,7 @@ Value time_value(model::Duration time) {
 }
 
 std::optional<sim::Plan> plan_of_tree(const Value& scenario) {
-  return load_scenario("found.json", json_of(scenario)).value;
+  return load_scenario("found.json", json_of(scenario), {.mode = "", .version = "", .takes_session = true}).value;
 }
 
 Value scenario_of(const sim::Plan& plan, const Value& origin) {

@@ -1,0 +1,191 @@
+#include "scenarios/plan/session.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+#include "model/client/group.h"
+#include "scenarios/json/decode.h"
+#include "scenarios/json/value_tree.h"
+#include "scenarios/plan/names.h"
+#include "scenarios/plan/plan_reader.h"
+#include "scenarios/plan/session_inputs.h"
+#include "scenarios/plan/topics.h"
+
+namespace scenarios {
+namespace {
+
+constexpr std::int64_t kSessionFormat = 1;
+constexpr auto kSessionKeys =
+    std::to_array<std::string_view>({"behind_us", "command_exit", "fingerprint", "format", "groups", "inputs",
+                                     "lead_in_us", "limit", "name", "note", "refusals", "until_us", "writers"});
+
+// A missing member has its default.
+struct SessionMembers {
+  const Value& object;
+  Problems& problems;
+
+  std::optional<std::int64_t> integer(const std::string& key, std::int64_t least, std::int64_t most) const {
+    const Value* value = object.find(key);
+    return value == nullptr ? std::nullopt : read_integer(*value, json_string(key), least, most, problems);
+  }
+  std::string text(const std::string& key) const {
+    const Value* value = object.find(key);
+    return value == nullptr ? "" : read_text(*value, json_string(key), problems).value_or("");
+  }
+  bool flag(const std::string& key) const {
+    const Value* value = object.find(key);
+    return value != nullptr && read_boolean(*value, json_string(key), problems).value_or(false);
+  }
+  std::span<const Value> list(const std::string& key, std::size_t most) const {
+    const Value* value = object.find(key);
+    if (value == nullptr) return {};
+    if (value->is_array() && value->items.size() <= most) return value->items;
+    problems.error("wrong-type", *value,
+                   fmt::format(R"("{}" is a list of at most {}, not {})", key, most, describe(*value)));
+    return {};
+  }
+  std::vector<std::string> texts(const std::string& key, std::size_t most) const {
+    std::vector<std::string> all;
+    for (const Value& item : list(key, most)) all.push_back(read_text(item, "an entry", problems).value_or(""));
+    return all;
+  }
+};
+
+// "my-service", then "my-service.2". A client.id may have any characters, but the name of a node may not.
+std::string writer_name(std::string stem, const model::ClusterConfig& config) {
+  constexpr std::size_t kStemMax = 24;
+  stem.resize(std::min(stem.size(), kStemMax));
+  std::ranges::replace_if(
+      stem,
+      [](char c) {
+        return !is_name(std::string{'a', c});
+      },
+      '_');
+  if (!is_name(stem)) stem = "writer";
+  const Names names(config);
+  std::string name = stem;
+  for (int number = 2; names.node(name); ++number) name = fmt::format("{}.{}", stem, number);
+  return name;
+}
+
+void read_writer(const Value& value, sim::Plan& plan, Problems& problems) {
+  const SessionMembers members{value, problems};
+  model::ClusterConfig& config = plan.config;
+  const sim::SessionWriter& writer = plan.session.own().writers.emplace_back(sim::SessionWriter{
+      members.text("client_id"),
+      Names(config).find_topic(members.text("topic"), value, problems).value_or(model::TopicId{}),
+      static_cast<model::Acks>(members.integer("acks", -1, 1).value_or(-1)), members.flag("idempotent"),
+      members.flag("ambiguous"), static_cast<std::int32_t>(members.integer("record_bytes", 0, INT32_MAX).value_or(0))});
+  config.producers.push_back(
+      {.name = writer_name(plan.session->name.empty() ? writer.client_id : plan.session->name, config),
+       .topic = writer.topic,
+       .acks = writer.acks,
+       .enable_idempotence = writer.is_idempotent,
+       .record_bytes = writer.record_bytes});
+  ++config.real_producers;
+}
+
+// A name need not be UTF-8, and its bytes decide on the coordinator. So the file has that partition too.
+void read_real_group(const Value& value, model::ClusterConfig& config, Problems& problems) {
+  const SessionMembers members{value, problems};
+  const model::TopicConfig& topic = config.topic_of(real_group(config, "").offsets);
+  const std::int64_t number = members.integer("partition", 0, std::ssize(topic.assignment) - 1).value_or(0);
+  config.real_groups.push_back({members.text("name"), model::partition_id(topic.first_partition + number)});
+}
+
+void read_ending(const SessionMembers& members, sim::Session& session) {
+  if (const Value* value = members.object.find("fingerprint")) {
+    const char* end = value->text.data() + value->text.size();
+    if (std::from_chars(value->text.data(), end, session.fingerprint.emplace(), 16).ptr != end)
+      members.problems.error("bad-value", *value, "a fingerprint has 16 hexadecimal digits");
+  }
+  if (const auto exit = members.integer("command_exit", 0, 255))
+    session.command_exit = static_cast<std::int32_t>(*exit);
+  session.behind.us = members.integer("behind_us", 0, INT64_MAX).value_or(0);
+  session.limit = members.text("limit");
+  session.refusals = members.texts("refusals", kItemsMax);
+}
+
+}  // namespace
+
+model::RealGroup real_group(const model::ClusterConfig& config, const std::string& name) {
+  const model::TopicConfig& topic = *std::ranges::find(config.topics, model::kOffsetsTopic, &model::TopicConfig::name);
+  const std::int32_t number = model::partition_for_group(name, static_cast<std::int32_t>(topic.assignment.size()));
+  return {name, model::partition_id(topic.first_partition + number)};
+}
+
+void set_lead_in(sim::Plan& plan, model::Duration lead_in) {
+  sim::Session& session = plan.session.own();
+  const model::Duration earlier = lead_in - std::exchange(session.lead_in, lead_in);
+  plan.links.stall_shift = lead_in;
+  plan.begins = plan.begins - earlier;
+  for (sim::Start& start : plan.starts) {
+    if (start.at < sim::Time{0} || start.node == plan.config.application) start.at = start.at - earlier;
+  }
+  for (sim::Fault& fault : plan.faults) {
+    if (fault.at < sim::Time{0}) fault.at = fault.at - earlier;
+  }
+  for (sim::SessionInput& input : session.inputs) input.at = input.at - earlier;
+}
+
+void read_session(const Value& value, sim::Plan& plan, Problems& problems) {
+  if (!value.is_object()) problems.error("wrong-type", value, R"("session" is an object, not )" + describe(value));
+  const SessionMembers members{value, problems};
+  if (members.integer("format", 1, INT32_MAX) > kSessionFormat)
+    return problems.error("bad-value", value, "a newer Fencepost has saved this session",
+                          "replay it with that version");
+  check_keys(value, kSessionKeys, "a session", problems);
+  if (plan.config.topics.empty()) problems.error("missing-key", value, "a session needs a topic", "add --topic NAME");
+  if (problems.has_errors()) return;
+  plan.session = model::Shared(sim::Session{.name = members.text("name"), .lead_in = {}});
+  plan.config.topic_configs_change = true;  // a typed fault may change one
+  for (sim::Fault& fault : plan.faults) fault.waits_from = std::max(fault.waits_from, sim::Time{0});
+  set_lead_in(plan, {members.integer("lead_in_us", 0, sim::kLeadInMax.us).value_or(sim::kLeadInMax.us)});
+  plan.until.us = members.integer("until_us", 1, 2 * kUntilMax.us).value_or(plan.until.us);
+  read_ending(members, plan.session.own());
+  for (const Value& writer : members.list("writers", sim::kWritersMax)) read_writer(writer, plan, problems);
+  for (const Value& group : members.list("groups", sim::kGroupsMax)) read_real_group(group, plan.config, problems);
+  std::string inputs;
+  for (const std::string& line : members.texts("inputs", kItemsMax)) inputs += line;
+  if (!problems.has_errors() && !read_session_inputs(inputs, plan.config, plan.session.own()))
+    problems.error_at_key(
+        "bad-value", *value.find_member("inputs"),
+        fmt::format("input {} of the session is damaged, or does not fit the cluster", plan.session->inputs.size() + 1),
+        "a saved session cannot be edited; run \"fencepost serve\" again");
+}
+
+Value session_value(const sim::Plan& plan, std::string_view inputs) {
+  constexpr std::size_t kLineBytes = 2'000;
+  const sim::Session& session = *plan.session;
+  const model::ClusterConfig& config = plan.config;
+  Value value = tree_of_json(fmt::format(
+      R"({{"format": {}, "name": {}, "fingerprint": "{:016x}", "lead_in_us": {}, "until_us": {}, "behind_us": {},)"
+      R"( "limit": {}, "refusals": [], "writers": [], "groups": []}})",
+      kSessionFormat, json_string(session.name), session.fingerprint.value_or(0), session.lead_in.us, plan.until.us,
+      session.behind.us, json_string(session.limit)));
+  if (session.command_exit) member_in(value, "command_exit") = tree_of_json(std::to_string(*session.command_exit));
+  const auto add = [&](std::string_view key, const std::string& json) {
+    member_in(value, key).kind = Value::Kind::array;
+    member_in(value, key).items.push_back(tree_of_json(json));
+  };
+  for (const std::string& refusal : session.refusals) add("refusals", json_string(refusal));
+  for (const sim::SessionWriter& writer : session.writers) {
+    add("writers",
+        fmt::format(
+            R"({{"client_id": {}, "topic": {}, "acks": {}, "idempotent": {}, "ambiguous": {}, "record_bytes": {}}})",
+            json_string(writer.client_id), json_string(config.topics[index(writer.topic)].name),
+            static_cast<int>(writer.acks), writer.is_idempotent, writer.is_ambiguous, writer.record_bytes));
+  }
+  for (const model::RealGroup& group : config.real_groups) {
+    add("groups", fmt::format(R"({{"name": {}, "partition": {}}})", json_string(group.name),
+                              config.partitions[index(group.offsets)].number));
+  }
+  for (std::size_t at = 0; at < inputs.size(); at += kLineBytes)
+    add("inputs", json_string(inputs.substr(at, kLineBytes)));
+  return value;
+}
+
+}  // namespace scenarios
