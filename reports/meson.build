@@ -87,6 +87,7 @@ reports_sources = with_nodes + with_rules + files(
   'run/limits.cpp',
   'run/mechanism_words.cpp',
   'run/plan_differences.cpp',
+  'run/session_words.cpp',
   'run/text_run.cpp',
   'run/verdict.cpp',
   'scene/film.cpp',

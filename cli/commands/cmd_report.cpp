@@ -37,7 +37,9 @@ int report_command(const ReportArguments& arguments) {
   const bool has_passed = page.outcome.verdict == sim::Verdict::passed;
   const std::string word(reports::word_of(page.outcome));
   return print(fmt::format("{}  {}  {} events, {} KB; open it in a browser\n", out,
-                           has_passed ? word : "FAIL (" + std::string(sim::name_of(page.outcome.verdict)) + ")",
+                           has_passed || page.outcome.failing_loss > 0
+                               ? word
+                               : "FAIL (" + std::string(sim::name_of(page.outcome.verdict)) + ")",
                            reports::grouped(page.outcome.events), reports::grouped(page.html.size() / 1024)))
              ? kGood
              : kInternal;

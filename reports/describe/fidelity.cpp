@@ -113,6 +113,10 @@ void add_machines(std::vector<TableRow>& rows) {
        "A leader's crash can reorder or lose records with acks=1. Real producers on a machine with two cores saw the "
        "disconnect after 16 to 35 ms. The stalls are an estimate, so the share of seeds with a loss predicts no real "
        "rate."});
+  rows.push_back({"served-connections",
+                  "Under serve, a real client can connect to a broker behind a cut, and its first request then waits. "
+                  "Brokers give real consumers no fetch sessions.",
+                  "Such a client may run into its request timeout instead of its connection timeout."});
   rows.push_back(
       {"other-partitions",
        fmt::format(

@@ -53,7 +53,7 @@ void PageFocus::choose_nodes(const sim::Plan& plan, const sim::CausalRun& run) {
     const model::NodeId node = model::node_id(i);
     if (config.is_producer(node) || config.is_consumer(node)) {
       const model::TopicId topic = config.is_producer(node) ? config.producer(node).topic : config.consumer(node).topic;
-      nodes_[i] = topics_[model::index(topic)] && ++clients <= kClientsMax;
+      nodes_[i] = (topics_[model::index(topic)] || node == config.application) && ++clients <= kClientsMax;
     } else {
       nodes_[i] = !config.is_broker(node) || config.voters.contains(node);
     }

@@ -143,7 +143,7 @@ void PageTrace::on_event(const sim::EventView& event) {
       what = "started";
       break;
     case sim::EventKind::act:
-      what = "operator action";
+      what = plan_.config.is_real(event.node) ? "input of the real program" : "operator action";
       break;
   }
   add_row(event.at, static_cast<std::int64_t>(event.kind), event.node, event.peer, what);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "reports/run/impact_words.h"
+#include "reports/run/session_words.h"
 #include "reports/story/outage_words.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
@@ -54,6 +55,7 @@ std::string silence_text(const sim::Plan& plan, const sim::Outcome& outcome, con
 }
 
 std::string text_of_producer(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t i, bool with_silence) {
+  if (i >= plan.config.modelled_producers()) return real_client_summary(plan, outcome, plan.config.producer_id(i));
   const model::ProducerConfig& producer = plan.config.producers[i];
   const sim::ProducerFigures& figures = outcome.impact.producers[i];
   std::string text = producer.name + ": ";
@@ -140,6 +142,8 @@ bool has_account(const model::ClusterConfig& config, std::size_t consumer) {
 }
 
 std::string text_of_consumer(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t i, bool with_silence) {
+  if (plan.config.is_real(plan.config.consumer_id(i)))
+    return real_client_summary(plan, outcome, plan.config.application);
   const sim::ConsumerFigures& figures = outcome.impact.consumers[i];
   std::string text = fmt::format("{}: {} of {} read", account_name(plan.config, plan.config.consumer_id(i)),
                                  number(figures.read), counted(figures.committed, "record"));
@@ -204,7 +208,7 @@ void write_clients(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
     const sim::ProducerFigures& figures = outcome.impact.producers[i];
     json.begin_object();
     json.member("name", plan.config.producers[i].name);
-    json.member("records", plan.config.producers[i].count);
+    json.member("records", i < plan.config.modelled_producers() ? plan.config.producers[i].count : figures.sent);
     json.member("sent", figures.sent);
     json.member("acknowledged", figures.acknowledged);
     json.member("failed", figures.failed);

@@ -21,7 +21,9 @@ std::string groups_line(const sim::Plan& plan, const sim::Outcome& outcome) {
     if (outage.longest() < kNoticed || plan.config.topic_of(outage.partition).name != "__consumer_offsets") continue;
     partitions.push_back(outage.partition);
   }
-  if (partitions.empty() || std::ranges::any_of(plan.config.consumers, &model::ConsumerConfig::has_group_id)) return "";
+  if (partitions.empty() || plan.config.has_application() ||
+      std::ranges::any_of(plan.config.consumers, &model::ConsumerConfig::has_group_id))
+    return "";
   return fmt::format(
       "consumer groups that keep their offsets in {} stand still while their partition has no leader or refuses "
       "writes, because they can neither commit nor rebalance (give a consumer a group.id to simulate its commits)",

@@ -14,6 +14,7 @@
 #include "reports/story/waits.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
+#include "sim/kernel/session.h"
 #include "sim/run/impact/harms.h"
 #include "sim/run/impact/mechanisms.h"
 
@@ -85,13 +86,16 @@ std::string harm_clause(const model::ClusterConfig& config, const Episode& episo
       if (std::ranges::none_of(episode.clients, has_no_answers)) return records("acknowledged record", "lost");
       return records("record", "lost") + " (counting those sent with acks=0)";
     case EpisodeKind::records_skipped:
+      if (config.is_real(episode.clients.front()))
+        return fmt::format("The application's commits passed {} of {}{}", counted(episode.records, "unread record"),
+                           harmed_partitions(config, episode), by);
       return fmt::format("{} skipped {} of {}{}", readers(), counted(episode.records, "record"),
                          harmed_partitions(config, episode), by);
     case EpisodeKind::records_read_again:
       return fmt::format("{} read {} of {} again{}", readers(), counted(episode.records, "record"),
                          harmed_partitions(config, episode), by);
     case EpisodeKind::records_failed:
-      return records("record", "given up");
+      return (config.is_real(episode.clients.back()) ? "At least " : "") + records("record", "given up");
     case EpisodeKind::records_duplicated:
       return records("record", "duplicated");
     case EpisodeKind::records_reordered:
@@ -286,6 +290,8 @@ std::string clients_sentence(const sim::Plan& plan, const sim::Outcome& outcome)
   const auto has_clients = [](const Episode& one) { return !one.clients.empty(); };
   if (!parts.empty() || plan.config.producers.empty() || std::ranges::any_of(outcome.impact.episodes, has_clients))
     return joined(parts, " ");
+  if (plan.config.has_application())
+    return fmt::format("The wire shows no wait of over {}.", short_seconds(sim::kLate));
   return fmt::format("No client was held up for over {}.", short_seconds(sim::kLate));
 }
 
@@ -311,8 +317,12 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
   }
   std::string last = clients_sentence(plan, outcome);
   if (!impact.producers.empty() &&
-      !has_episode(impact, {EpisodeKind::metadata_lost, EpisodeKind::records_lost, EpisodeKind::records_duplicated}))
-    last += std::string(last.empty() ? "" : " ") + "No acknowledged record was lost, and no record was duplicated.";
+      !has_episode(impact, {EpisodeKind::metadata_lost, EpisodeKind::records_lost, EpisodeKind::records_duplicated})) {
+    const bool is_ambiguous =
+        plan.config.has_application() && std::ranges::any_of(plan.session->writers, &sim::SessionWriter::is_ambiguous);
+    last += fmt::format("{}No acknowledged record was lost{}.", last.empty() ? "" : " ",
+                        is_ambiguous ? "" : ", and no record was duplicated");
+  }
   if (!last.empty()) lines.push_back(last);
   return lines;
 }
@@ -354,7 +364,7 @@ std::vector<std::string> chart_lines(const sim::Plan& plan, const sim::Impact& i
     lines.push_back(
         fmt::format("  {:<18}{}  up to {}{}", label, bars, grouped(static_cast<std::uint64_t>(peak)), unit));
   };
-  if (has_episode(impact, {EpisodeKind::writes_stopped, EpisodeKind::writes_slow}))
+  if (has_episode(impact, {EpisodeKind::writes_stopped, EpisodeKind::writes_slow}) && plan.config.real_producers == 0)
     draw("writes waiting", &sim::Sample::peak_waiting, "");
   if (has_episode(impact, {EpisodeKind::reads_stopped, EpisodeKind::reads_slow, EpisodeKind::lag_growing}))
     draw("consumer lag", &sim::Sample::peak_lag, "");

@@ -7,6 +7,7 @@
 #include "reports/run/impact_json.h"
 #include "reports/run/invariants.h"
 #include "reports/run/limits.h"
+#include "reports/run/session_words.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/outage_words.h"
 #include "reports/text/json_writer.h"
@@ -129,6 +130,7 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   json.member("simulated_us", outcome.simulated.us);
   json.member("verdict", sim::name_of(outcome.verdict));
   json.member("exit", sim::exit_code(outcome.verdict));
+  if (plan.config.has_application()) write_session(json, plan, outcome);
   write_expectations(json, plan, outcome);
   json.list("dropped_expectations", plan.notes.dropped_expectations);
   json.list("notes", plan.notes.sentences);

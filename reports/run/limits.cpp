@@ -8,6 +8,7 @@
 #include <set>
 
 #include "model/data/sizes.h"
+#include "reports/run/session_words.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -123,7 +124,7 @@ std::vector<ModelLimit> limits_of(const sim::Plan& plan, const sim::Outcome& out
 }
 
 std::vector<std::string> caveat_lines(const sim::Plan& plan, const sim::Outcome& outcome) {
-  std::vector<std::string> lines;
+  std::vector<std::string> lines = session_caveats(plan);
   for (const ModelLimit& limit : limits_of(plan, outcome))
     lines.push_back(fmt::format("Model limit ({}): {}", limit.name, limit.text));
   if (!outcome.impact.imbalances.empty())

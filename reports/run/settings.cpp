@@ -11,6 +11,7 @@
 #include "model/client/libraries.h"
 #include "model/data/sizes.h"
 #include "model/rules/rules.h"
+#include "reports/run/session_words.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -249,6 +250,8 @@ std::string destination_text(const model::ClusterConfig& config, const model::Pr
 }
 
 std::string producer_text(const sim::Plan& plan, const model::ProducerConfig& producer) {
+  const model::NodeId id = named(plan, producer.name);
+  if (plan.config.is_real(id)) return real_client_text(plan, id);
   std::string text = fmt::format("{} → {}, acks={}", producer.name, destination_text(plan.config, producer),
                                  value_text("", producer.acks));
   const std::int64_t bytes = std::int64_t{producer.burst} * producer.record_bytes;
@@ -256,7 +259,6 @@ std::string producer_text(const sim::Plan& plan, const model::ProducerConfig& pr
                                       : model::bytes_text(bytes * 1'000'000 / producer.interval.us) + "/s");
   text += ", " + counted(producer.count, "record");
   if (producer.record_bytes > 0) text += " of " + model::bytes_text(producer.record_bytes);
-  const model::NodeId id = named(plan, producer.name);
   const bool is_java = producer.library == model::Library::java;
   text += is_java ? version_text(plan, id) : ", librdkafka";
   model::ProducerConfig defaults =
@@ -269,6 +271,7 @@ std::string producer_text(const sim::Plan& plan, const model::ProducerConfig& pr
 std::string consumer_text(const sim::Plan& plan, const model::ConsumerConfig& consumer) {
   std::string text = fmt::format("{} ← {}", consumer.name, plan.config.topics[model::index(consumer.topic)].name);
   const model::NodeId id = named(plan, consumer.name);
+  if (plan.config.is_real(id)) return real_client_text(plan, id);
   const bool is_java = consumer.library == model::Library::java;
   text += is_java ? version_text(plan, id) : ", librdkafka";
   if (consumer.subscribes) text += ", subscribes";

@@ -10,6 +10,7 @@
 #include "reports/run/closing.h"
 #include "reports/run/gaps.h"
 #include "reports/run/invariants.h"
+#include "reports/run/session_words.h"
 #include "reports/run/settings.h"
 #include "reports/run/verdict.h"
 #include "reports/story/fault_words.h"
@@ -196,7 +197,7 @@ std::string described(const sim::Plan& plan, std::size_t row) {
 }  // namespace
 
 std::vector<std::string> complaints_of(const sim::Plan& plan, const sim::Outcome& outcome, const std::string& path) {
-  std::vector<std::string> texts;
+  std::vector<std::string> texts = session_problems(plan, outcome);
   for (std::size_t i = 0; i < outcome.expectations.size() && i < plan.expectations.size(); ++i) {
     const sim::ExpectationResult& result = outcome.expectations[i];
     const sim::Expectation& wanted = plan.expectations[i];
@@ -248,20 +249,33 @@ void SeedTally::add(const sim::Outcome& outcome) {
   worst_seed = to_bugs.runs > 0 ? to_bugs.worst_seed : by_design.worst_seed;
 }
 
+std::string text_of_timeline(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options,
+                             sim::Time until) {
+  std::vector<Line> timeline = narrate(plan, outcome);
+  // The live part of a timeline lacks the losses, so a later loss would read as if it were the only one.
+  const auto tells_loss = [&](const Line& line) {
+    return !line.facts.empty() && std::holds_alternative<model::RecordLost>(outcome.facts[line.facts.front()].fact);
+  };
+  if (options.shown_until) std::erase_if(timeline, tells_loss);
+  std::erase_if(timeline, [&](const Line& line) { return line.at <= options.shown_until || until < line.at; });
+  return body(options.is_verbose ? timeline : folded_timeline(timeline), options);
+}
+
 std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
   const bool is_verbose = options.is_verbose;
-  const std::vector<Line> timeline = narrate(plan, outcome);
-  std::string text =
-      header(plan, outcome, options) + "\n" + body(is_verbose ? timeline : folded_timeline(timeline), options) + "\n";
+  std::string text = options.shown_until ? "" : header(plan, outcome, options) + "\n";
+  text += text_of_timeline(plan, outcome, options) + "\n";
   for (const std::string& line : closing_lines(plan, outcome, is_verbose, options.columns))
     text += with_broken_lines(one_line(line) + "\n", options.columns);
   if (outcome.has_figures) text += "\n";
   std::vector<std::string> parts = findings_of(outcome);
+  if (outcome.failing_loss > 0) parts.front() = real_loss_text(plan, outcome);
   if (outcome.expectations.empty()) parts.pop_back();
   if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
     parts.push_back(counted(std::ssize(dropped), "expectation") + " dropped");
   parts.push_back(is_verbose ? invariants_text(plan, outcome) : invariants_in_brief(outcome));
-  const std::int64_t named_loss = outcome.verdict == sim::Verdict::passed ? lost_with_reason(outcome) : 0;
+  const std::int64_t named_loss =
+      outcome.verdict == sim::Verdict::passed ? lost_with_reason(outcome) : outcome.failing_loss;
   for (std::string& harm : harms_in_brief(plan, outcome, named_loss)) parts.push_back(std::move(harm));
   // One effect ends the line of the verdict; several have lines of their own.
   std::vector<std::string> did = is_verbose ? effects(plan, outcome) : std::vector<std::string>();

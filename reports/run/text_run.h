@@ -20,7 +20,13 @@ struct TextOptions {
   std::vector<std::string> idle = {};  // planted defects that had no effect in this run
   std::size_t columns = 100;
   bool is_verbose = false;  // -v: every episode and violation, the effects of faults, and unexercised invariants
+  // A live session has shown the cluster, and its timeline up to this time.
+  std::optional<sim::Time> shown_until{};
 };
+
+// The lines of the timeline after TextOptions::shown_until and up to `until`. The run may still be under way.
+std::string text_of_timeline(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options,
+                             sim::Time until = {INT64_MAX});
 
 // A report of one run. Needs Outcome::facts, best with those of each record.
 std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options);

@@ -84,6 +84,7 @@ std::string_view word_of(sim::Verdict verdict, std::int64_t lost, bool is_expect
 }
 
 std::string_view word_of(const sim::Outcome& outcome) {
+  if (outcome.failing_loss > 0) return "LOST";
   return word_of(outcome.verdict, lost_with_reason(outcome), outcome.losses_are_expected);
 }
 
@@ -111,7 +112,9 @@ std::string score_text(const sim::Outcome& outcome) {
 std::vector<std::string> findings_of(const sim::Outcome& outcome) {
   std::vector<std::string> parts;
   const bool is_named = outcome.verdict == sim::Verdict::passed || outcome.verdict == sim::Verdict::vacuous;
-  if (!is_named) parts.emplace_back(sim::name_of(outcome.verdict));
+  if (!is_named)
+    parts.emplace_back(outcome.failing_loss > 0 ? counted(outcome.failing_loss, "record")
+                                                : std::string(sim::name_of(outcome.verdict)));
   if (const std::int64_t lost = lost_with_reason(outcome); outcome.verdict == sim::Verdict::passed && lost > 0) {
     const std::int64_t to_bugs = lost_to_bugs(outcome);
     std::string text = to_bugs > 0 ? bug_loss_text(lost, to_bugs) : counted(lost, "acknowledged record");

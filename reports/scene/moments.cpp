@@ -320,7 +320,9 @@ void add_refused_writes(const sim::Plan& plan, const sim::CausalRun& run, std::v
     if (closed.kind != sim::EventKind::disconnected || closed.at < next || !closed.cause.is_event()) continue;
     const sim::CausalEvent& write = run.event(closed.cause.event());
     if (write.kind != sim::EventKind::message || write.body != produce) continue;
-    if (write.peer != closed.node || plan.config.producer(closed.node).acks != model::Acks::none) continue;
+    if (write.peer != closed.node || plan.config.is_real(closed.node) ||
+        plan.config.producer(closed.node).acks != model::Acks::none)
+      continue;
     const std::size_t steps = closed.order + 1;
     moments.push_back({.at = closed.at, .steps = steps, .shown_steps = steps, .refused_write = closed.cause.event()});
     next = {closed.at.us + plan.until.us / kTicksMax};

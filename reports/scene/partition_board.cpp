@@ -110,7 +110,8 @@ PartitionBoard::PartitionBoard(const model::ClusterConfig& config, model::Partit
     if (config.producers[i].topic == about.topic && writes_here) producers_.push_back(config.producer_id(i));
   }
   for (std::size_t i = 0; i < config.consumers.size(); ++i) {
-    if (config.consumers[i].topic == about.topic &&
+    // The position of a real consumer is unknown.
+    if (config.consumers[i].topic == about.topic && !config.is_real(config.consumer_id(i)) &&
         (readers_.size() < kClientsOfKindMax || config.consumers[i].subscribes))
       readers_.push_back(config.consumer_id(i));
   }

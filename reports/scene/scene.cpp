@@ -92,14 +92,19 @@ void Scene::record(sim::World& world, const sim::Figures& figures) {
 }
 
 void Scene::name_new_records() {
-  if (writer_) records_->take_new_records(*writer_);
+  if (writer_ == plan_.config.application) {
+    for (std::size_t id = plan_.config.machine_count(); id < plan_.config.node_count(); ++id)
+      records_->take_new_records(model::node_id(id));
+  } else if (writer_) {
+    records_->take_new_records(*writer_);
+  }
   writer_.reset();
 }
 
 void Scene::on_event(const sim::EventView& event) {
   ++steps_;
   name_new_records();
-  if (plan_.config.is_producer(event.node)) writer_ = event.node;
+  if (plan_.config.is_producer(event.node) || event.node == plan_.config.application) writer_ = event.node;
   if (const auto* request = std::get_if<model::ProduceRequest>(event.body)) {
     for (const model::ProduceData& item : request->partitions) {
       if (const auto board = boards_.of(item.partition)) partitions_[*board].on_produce(event.node, item.batch);

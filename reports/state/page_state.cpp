@@ -284,15 +284,18 @@ void PageState::producer(const model::Producer& producer) {
     for (const model::ProducerBatch& batch : partition.accumulated) waiting += batch.count;
   }
   for (const model::ProducerLink& link : memory.links) requests += static_cast<std::int64_t>(link.in_flight.size());
-  number("records made", memory.next_value);
-  number("records waiting", waiting);
-  number("requests in flight", requests);
+  if (!config_.is_real(producer.id)) {
+    number("records made", memory.next_value);
+    number("records waiting", waiting);
+    number("requests in flight", requests);
+  }
   const std::array<std::int64_t, 2>& outcome = outcomes_[static_cast<std::size_t>(producer.id)];
   number("records acknowledged", outcome[0]);
   number("records failed", outcome[1]);
 }
 
 void PageState::consumer(const model::Consumer& consumer) {
+  if (config_.is_real(consumer.id)) return;
   static const model::ConsumerPartition kUnknown{};  // before the first metadata
   const model::ConsumerMemory& memory = consumer.memory;
   truth("has failed", memory.failed);

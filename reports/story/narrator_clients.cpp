@@ -231,8 +231,8 @@ void Narrator::operator()(const model::CoordinatorLost& f) {
 
 // A first start has no commit either, which needs no line.
 void Narrator::operator()(const model::CommitLoaded& f) {
-  if (config_.consumer(f.consumer).subscribes || commit_askers_.insert(f.consumer).second ||
-      f.offset != model::kUnknownOffset)
+  if (config_.consumer(f.consumer).subscribes || config_.is_real(f.consumer) ||
+      commit_askers_.insert(f.consumer).second || f.offset != model::kUnknownOffset)
     return;
   say(teller(), fmt::format("has no commit of {}, so auto.offset.reset decides", name(f.consumer)),
       {"there is no commit", fmt::format("The group coordinator *<who> [has|have] no commit* of {}.", name(f.consumer)),

@@ -108,7 +108,7 @@ std::string StepWords::beginning(const sim::CausalEvent& event) const {
     case sim::EventKind::started:
       return "starts";
     case sim::EventKind::act:
-      return "is asked by an operator";
+      return plan_.config.is_real(event.node) ? "acts" : "is asked by an operator";
   }
   return "";
 }

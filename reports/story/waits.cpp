@@ -58,11 +58,13 @@ Line line_of_wait(const model::ClusterConfig& config, const sim::Episode& wait, 
 }  // namespace
 
 std::vector<sim::Episode> joint_episodes(std::vector<sim::Episode> episodes) {
+  std::map<std::ptrdiff_t, std::ptrdiff_t> producers;  // by episode; they stay in front, even with higher ids
   for (sim::Episode& reads : episodes) {
     const auto writes = std::ranges::find_if(episodes, [&](const sim::Episode& one) { return coincide(one, reads); });
     if (writes == episodes.end()) continue;
+    const auto count = producers.try_emplace(writes - episodes.begin(), std::ssize(writes->clients)).first->second;
     writes->clients.insert(writes->clients.end(), reads.clients.begin(), reads.clients.end());
-    std::ranges::sort(writes->clients);
+    std::sort(writes->clients.begin() + count, writes->clients.end());
     reads.clients.clear();
   }
   std::erase_if(episodes, [](const sim::Episode& one) { return sim::is_client_wait(one.kind) && one.clients.empty(); });
@@ -71,9 +73,9 @@ std::vector<sim::Episode> joint_episodes(std::vector<sim::Episode> episodes) {
 
 std::optional<sim::Time> later_end_of_reads(const sim::Impact& impact, const sim::Episode& joint) {
   sim::Time last = joint.until;
+  const auto is_joint = [&](model::NodeId client) { return std::ranges::count(joint.clients, client) > 0; };
   for (const sim::Episode& reads : impact.episodes) {
-    if (coincide(joint, reads) && std::ranges::includes(joint.clients, reads.clients))
-      last = std::max(last, reads.until);
+    if (coincide(joint, reads) && std::ranges::all_of(reads.clients, is_joint)) last = std::max(last, reads.until);
   }
   return last - joint.until >= sim::kNoticed ? std::optional(last) : std::nullopt;
 }
@@ -95,7 +97,8 @@ bool has_resumed(const sim::Outcome& outcome, const sim::Episode& wait) {
   const auto ends_process = [&](const sim::RecordedImpairment& one) {
     return one.change.at == wait.until && one.change.begins && one.change.what.kind == sim::Impairment::Kind::down;
   };
-  return wait.ended && std::ranges::none_of(outcome.impact.episodes, drops_records) &&
+  return wait.ended && wait.until != outcome.impact.application_end &&
+         std::ranges::none_of(outcome.impact.episodes, drops_records) &&
          std::ranges::none_of(outcome.impairments, ends_process);
 }
 

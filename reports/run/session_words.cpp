@@ -1,0 +1,153 @@
+#include "reports/run/session_words.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "reports/text/escape.h"
+#include "reports/text/words.h"
+#include "sim/kernel/session.h"
+#include "sim/run/session_verdict.h"
+
+namespace reports {
+namespace {
+
+std::string acks_word(model::Acks acks) {
+  return acks == model::Acks::all ? "all" : std::to_string(static_cast<int>(acks));
+}
+
+void append_figure(std::string& text, std::int64_t count, std::string_view what) {
+  if (count > 0) text += fmt::format(", {} {}", grouped(static_cast<std::uint64_t>(count)), what);
+}
+
+}  // namespace
+
+std::string real_client_text(const sim::Plan& plan, model::NodeId client) {
+  const model::ClusterConfig& config = plan.config;
+  if (client == config.application) {
+    std::vector<std::string> groups;
+    groups.reserve(config.real_groups.size());
+    for (const model::RealGroup& group : config.real_groups) groups.push_back(one_line(group.name));
+    return fmt::format("{}, a real program{}", config.name_of(client),
+                       groups.empty() ? "" : ", group.id=" + first_few(groups, "groups"));
+  }
+  const sim::SessionWriter& writer = *real_writer(plan, client);
+  return fmt::format("{} → {}, acks={}, {}idempotent, client.id={}", config.name_of(client),
+                     config.topics[index(writer.topic)].name, acks_word(writer.acks),
+                     writer.is_idempotent ? "" : "not ", one_line(writer.client_id));
+}
+
+std::string real_client_summary(const sim::Plan& plan, const sim::Outcome& outcome, model::NodeId client) {
+  const model::ClusterConfig& config = plan.config;
+  std::string text = config.name_of(client);
+  if (client == config.application) {
+    const sim::ConsumerFigures& figures = outcome.impact.consumers[config.consumer_index(client)];
+    if (figures.committed == 0 && figures.skipped == 0) return "";
+    text += fmt::format(": {} of {} fetched", grouped(static_cast<std::uint64_t>(figures.read)),
+                        counted(figures.committed, "record"));
+    append_figure(text, figures.read_then_lost, "of them later lost");
+    append_figure(text, figures.skipped, "passed by the commit of a group that had not fetched them");
+    return text;
+  }
+  const model::ProducerConfig& writer = config.producer(client);
+  const sim::ProducerFigures& figures = outcome.impact.producers[config.producer_index(client)];
+  text += fmt::format(" → {} with acks={}: {} on the wire", config.topics[index(writer.topic)].name,
+                      acks_word(writer.acks), counted(figures.sent, "record"));
+  if (writer.acks != model::Acks::none)
+    text += fmt::format(", {} acknowledged", figures.acknowledged == figures.sent
+                                                 ? "all"
+                                                 : grouped(static_cast<std::uint64_t>(figures.acknowledged)));
+  append_figure(text, figures.lost, "of them lost");
+  if (figures.lost == 0 && figures.acknowledged > 0) text += ", none lost";
+  append_figure(text, figures.duplicated, "duplicated");
+  append_figure(text, figures.reordered, "out of order");
+  return text;
+}
+
+std::vector<std::string> session_caveats(const sim::Plan& plan) {
+  std::vector<std::string> lines, ambiguous;
+  if (!plan.config.has_application()) return lines;
+  for (const std::string& refusal : plan.session->refusals) lines.push_back("Refused: " + one_line(refusal) + ".");
+  lines.emplace_back(
+      "The wire does not show which records a client holds back, reorders or drops before it sends them, or whether "
+      "the application processes what it fetches.");
+  bool has_plain_writer = false;
+  for (std::size_t i = plan.config.modelled_producers(); i < plan.config.producers.size(); ++i) {
+    const sim::SessionWriter& writer = *real_writer(plan, plan.config.producer_id(i));
+    if (writer.is_ambiguous) ambiguous.push_back(plan.config.producers[i].name);
+    has_plain_writer = has_plain_writer || (!writer.is_idempotent && !writer.is_ambiguous);
+  }
+  if (has_plain_writer) lines.back() += " Without idempotence, a retry is recognised by its content.";
+  if (!ambiguous.empty())
+    lines.push_back(
+        fmt::format("Duplicates and order are unknown for {}, which sent equal records or shared a client.id "
+                    "without idempotence.",
+                    first_few(ambiguous, "writers")));
+  return lines;
+}
+
+std::string real_loss_text(const sim::Plan& plan, const sim::Outcome& outcome) {
+  std::vector<std::string> parts;
+  for (std::size_t i = plan.config.modelled_producers(); i < outcome.impact.producers.size(); ++i) {
+    const sim::ProducerFigures& figures = outcome.impact.producers[i];
+    const model::ProducerConfig& writer = plan.config.producers[i];
+    if (figures.lost == 0) continue;
+    std::vector<std::string> brokers;
+    brokers.reserve(figures.lost_by.size());
+    for (const model::NodeId broker : figures.lost_by) brokers.push_back(plan.config.name_of(broker));
+    parts.push_back(fmt::format("{} {} {}, which writes with acks={}", counted(figures.lost, "record"),
+                                brokers.empty() ? "of" : "that " + listed(brokers) + " had acknowledged to",
+                                writer.name, acks_word(writer.acks)));
+  }
+  return joined(parts, "; ");
+}
+
+std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outcome& outcome) {
+  std::vector<std::string> texts;
+  if (!plan.config.has_application()) return texts;
+  const sim::Session& session = *plan.session;
+  if (session.fingerprint != outcome.fingerprint)
+    return {
+        fmt::format("this replay differs from the session, whose fingerprint was {}, so its figures are not valid; "
+                    "the file was edited, or another version of Fencepost saved it",
+                    hex16(session.fingerprint.value_or(0)))};
+  if (const std::int32_t exit = session.command_exit.value_or(0); exit != 0)
+    texts.push_back(fmt::format("{} ended with exit code {}", one_line(session.name), exit));
+  if (!session.limit.empty()) texts.push_back("the session reached its limit of " + one_line(session.limit));
+  if (session.behind >= sim::kBehindMax)
+    texts.push_back(
+        fmt::format("the simulation fell {} behind the clock, so the clients' timeouts did not fit the cluster",
+                    short_seconds(session.behind)));
+  if (std::ranges::none_of(session.inputs, sim::is_traffic)) {
+    texts.emplace_back("the application neither wrote nor read");
+    return texts;
+  }
+  for (const std::size_t fault : sim::faults_without_traffic(plan, outcome)) {
+    const sim::AppliedFault& applied = outcome.faults[fault].applied;
+    texts.push_back(fmt::format(R"(the application neither wrote nor read during "{}" at {} s)",
+                                plan.faults[applied.row].text, seconds_text(applied.at.us)));
+    if (const sim::Time end = outcome.impact.application_end.value_or(plan.until); end <= applied.at)
+      texts.back() += fmt::format(", because it had ended at {} s", seconds_text(end.us));
+  }
+  return texts;
+}
+
+void write_session(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
+  const sim::Session& session = *plan.session;
+  std::vector<std::string> problems = session_problems(plan, outcome), ambiguous;
+  if (outcome.failing_loss > 0) problems.insert(problems.begin(), "the cluster lost " + real_loss_text(plan, outcome));
+  json.key("session");
+  json.begin_object();
+  json.member_or_null("command_exit", session.command_exit.has_value(), session.command_exit.value_or(0));
+  json.member("ended_us", outcome.impact.application_end.value_or(plan.until).us);
+  json.member("behind_us", session.behind.us);
+  json.list("refusals", session.refusals);
+  json.list("problems", problems);
+  for (std::size_t i = plan.config.modelled_producers(); i < plan.config.producers.size(); ++i) {
+    if (real_writer(plan, plan.config.producer_id(i))->is_ambiguous) ambiguous.push_back(plan.config.producers[i].name);
+  }
+  json.list("ambiguous_writers", ambiguous);
+  json.end_object();
+}
+
+}  // namespace reports

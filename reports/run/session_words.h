@@ -1,0 +1,26 @@
+// What a report says about a real application. It says "acknowledged" and "fetched", because the wire does not show
+// what an application has sent or processed. For a plan without a session, the lists are empty.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "reports/text/json_writer.h"
+#include "sim/run/run.h"
+
+namespace reports {
+
+// "my-service → t, acks=1, client.id=sarama"
+std::string real_client_text(const sim::Plan& plan, model::NodeId client);
+// "my-service → t: 300 records on the wire, all acknowledged, 143 of them lost". Empty if the client did nothing.
+std::string real_client_summary(const sim::Plan& plan, const sim::Outcome& outcome, model::NodeId client);
+// The requests that were refused, and what the wire cannot show.
+std::vector<std::string> session_caveats(const sim::Plan& plan);
+// "143 records that b1 had acknowledged to my-service, which writes with acks=1"
+std::string real_loss_text(const sim::Plan& plan, const sim::Outcome& outcome);
+// Why the session fails or is vacuous, apart from losses and from the reasons that any run can have.
+std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outcome& outcome);
+// Writes the member "session".
+void write_session(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome);
+
+}  // namespace reports
