@@ -53,6 +53,7 @@ struct RunArguments {
   std::string trace;  // file; empty: none
   Format format = Format::text;
   Colour colour = Colour::automatic;
+  bool replays = false;  // the command runs a plan as it is, so it can take a saved session
   bool verbose = false;  // wall-clock figures on standard error even where it is no terminal
 
   bool has_cluster_files() const { return !from.empty() || !topics.empty(); }

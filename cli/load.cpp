@@ -210,7 +210,11 @@ scenarios::Result<sim::Plan> load_plan(const std::string& path, const RunArgumen
   if (!text.value) return {{}, std::move(text.errors), {}};
   scenarios::LoadOptions options = load_options(arguments);
   options.without_expectations = without_expectations;
+  options.takes_session = arguments.replays && !arguments.seeds && changes_of(arguments).empty();
   scenarios::Result<sim::Plan> result = scenarios::load_scenario(shown_name(path), *text.value, options);
+  if (result.value && result.value->config.has_application() &&
+      arguments.seed.value_or(result.value->seed) != result.value->seed)
+    return scenarios::load_scenario(shown_name(path), *text.value);  // for its refusal
   if (!path.empty()) return result;
   for (auto* problems : {&result.errors, &result.warnings}) {
     for (scenarios::Problem& problem : *problems) {

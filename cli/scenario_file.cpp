@@ -40,7 +40,9 @@ ScenarioFile load_file(const std::string& path, const RunArguments& arguments) {
 
 ScenarioFile load_file_and_lesson(const std::string& path) {
   const std::string lesson = lesson_of_translation(path);
-  ScenarioFile file = load_file(lesson.empty() ? path : lesson);
+  RunArguments unchanged;
+  unchanged.replays = true;
+  ScenarioFile file = load_file(lesson.empty() ? path : lesson, unchanged);
   if (!file.plan) return file;
   auto translations = load_translations(file.path);
   const auto key_errors = answer_key_errors(file.plan->file, text_of_file(file.path));

@@ -56,6 +56,7 @@ Examples:
   fencepost export leader-crash --format csv > facts.csv)";
 
 void add_export_options(Options& options, ExportArguments& to) {
+  to.run.replays = true;
   add_one_run(options, to.run);
   options
       .add({"--format", &to.format, "FORMAT", "one of the formats that are listed here", FileKind::none,

@@ -58,6 +58,7 @@ Examples:
   fencepost report zombie-controller --seed 7 -o seven.html)";
 
 void add_report_options(Options& options, ReportArguments& report) {
+  report.run.replays = true;
   add_one_run(options, report.run);
   options.add({"--out,-o", &report.out, "FILE", "the page (default NAME.html); - is standard output", FileKind::any});
   options.add({"--curtain", &report.has_curtain, "", "open before the first fault, and hide the ending"});

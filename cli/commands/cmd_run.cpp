@@ -321,6 +321,7 @@ const std::vector<std::string>& run_formats() {
 }
 
 void add_run_options(Options& options, RunArguments& run) {
+  run.replays = true;
   add_runs(options, run, "FILE", "scenarios");
   add_expectations(options, run);
   add_invariants(options, run);

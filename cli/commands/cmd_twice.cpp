@@ -117,6 +117,7 @@ Example:
   fencepost twice zombie-controller --seed 7)";
 
 void add_twice_options(Options& options, RunArguments& run) {
+  run.replays = true;
   add_runs(options, run, "FILE", "scenarios");
   add_format(options);
   add_colour(options);

@@ -225,6 +225,7 @@ Examples:
   fencepost why unclean-by-hand record_lost:1 --format dot)";
 
 void add_why_options(Options& options, WhyArguments& why) {
+  why.run.replays = true;
   add_one_run(options, why.run);
   options.add({"EVENT", &why.event, "", "what to explain: an event number, a fact, an invariant or a state"}).choices =
       event_names();
