@@ -135,6 +135,7 @@ model_sources = with_rules + files(
   'node.cpp',
   'node_values.cpp',
   'quorum/controller_server.cpp',
+  'rules/api_versions.cpp',
   'rules/releases.cpp',
   'text.cpp',
   'zookeeper/tree.cpp',
