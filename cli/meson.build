@@ -1,3 +1,5 @@
+subdir('wire/protocol')
+
 # These read the nodes' state. They share a unity group, so that an edit of that state recompiles few others.
 with_nodes = files(
   'commands/cmd_why.cpp',

@@ -67,6 +67,7 @@ ROOMS = {
     "cli/collect": ["model", "scenarios/json", "scenarios/plan", "scenarios/cluster", "reports/audit", "cli", "cli/arguments"],
     "cli/rehearse": ["model", "sim/kernel", "sim/replay", "sim/rehearse", "scenarios/json", "scenarios", "scenarios/recording",
                      "scenarios/rehearse", "reports/text", "reports/conform", "reports/rehearse", "cli"],
+    "cli/wire/protocol": ["model"],
     "cli/commands": ...,
     "cli/main.cpp": ["cli", "cli/commands"],
     "cli/precompiled": ["sim/run"],
@@ -81,6 +82,13 @@ LIBRARIES = {
     "doctest": ["tests"],
     "utf8proc.h": ["reports/text/wrap.cpp"],
     "yaml.h": ["scenarios/yaml/yaml_documents.cpp"],
+    "asio": ["cli/serve/sockets.cpp"],
+    "asio.hpp": ["cli/serve/sockets.cpp"],
+    "boost": ["cli/wire/protocol/record_batch.cpp"],
+    "lz4frame.h": ["cli/wire/protocol/compression.cpp", "tests/wire"],
+    "snappy-c.h": ["cli/wire/protocol/compression.cpp", "tests/wire"],
+    "zlib.h": ["cli/wire/protocol/compression.cpp", "tests/wire"],
+    "zstd.h": ["cli/wire/protocol/compression.cpp", "tests/wire"],
 }
 # A protocol step can reach no clock, no dice, no file, no thread.
 CLOCKS_AND_DICE = {

@@ -1,0 +1,21 @@
+protocol_sources = files(
+  'apis.cpp',
+  'bytes.cpp',
+  'cluster_layouts.cpp',
+  'codec.cpp',
+  'compression.cpp',
+  'data_layouts.cpp',
+  'group_layouts.cpp',
+  'record_batch.cpp',
+  'stream.cpp',
+)
+
+protocol_lib = static_library(
+  'protocol',
+  protocol_sources,
+  include_directories: root,
+  implicit_include_directories: false,
+  override_options: not_hot,
+  dependencies: [model_dep, boost_crc_dep, compression_deps],
+)
+protocol_dep = declare_dependency(link_with: protocol_lib, dependencies: model_dep)
