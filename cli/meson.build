@@ -1,4 +1,4 @@
-subdir('wire/protocol')
+subdir('wire')
 
 # These read the nodes' state. They share a unity group, so that an edit of that state recompiles few others.
 with_nodes = files(

@@ -68,6 +68,7 @@ ROOMS = {
     "cli/rehearse": ["model", "sim/kernel", "sim/replay", "sim/rehearse", "scenarios/json", "scenarios", "scenarios/recording",
                      "scenarios/rehearse", "reports/text", "reports/conform", "reports/rehearse", "cli"],
     "cli/wire/protocol": ["model"],
+    "cli/wire": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "cli/wire/protocol"],
     "cli/commands": ...,
     "cli/main.cpp": ["cli", "cli/commands"],
     "cli/precompiled": ["sim/run"],

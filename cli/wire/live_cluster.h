@@ -1,0 +1,68 @@
+// A simulated cluster that takes the inputs of a real application as they come, and records them for the replay. It
+// checks no invariant and counts no record: the verdict on a session comes from its replay.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "scenarios/plan/session_inputs.h"
+#include "sim/kernel/world.h"
+#include "sim/run/story_facts.h"
+
+namespace wire {
+
+// What the simulated network has brought to the application's machine.
+struct Delivery {
+  sim::EventKind kind{};  // connected, message or disconnected
+  std::uint32_t connection = 0;
+  model::Body answer{};
+};
+
+class LiveCluster final : private sim::Observer {
+ public:
+  // Boots the cluster of a session that has not begun.
+  explicit LiveCluster(sim::Plan plan);
+
+  const sim::Plan& plan() const { return plan_; }
+  sim::Session& session() { return plan_.session.own(); }
+  const sim::World& world() const { return *world_; }
+  const sim::Outcome& story() const { return story_; }  // the facts, faults and impairments so far
+  const scenarios::SessionInputWriter& inputs() const { return inputs_; }
+  bool has_begun() const { return has_begun_; }
+
+  // These times count from the opening of the ports.
+  model::Duration elapsed() const { return {world_->now().us + plan_.session->lead_in.us}; }
+  model::Duration next_event() const;
+  // Runs up to `until`, but stops at the first instant with deliveries, and returns them.
+  std::vector<Delivery> advance(model::Duration until);
+
+  // Makes the next microsecond second 0, unless the session has begun.
+  void begin();
+  // The input happens in the next microsecond. A write or a read begins the session.
+  void add_input(sim::SessionInput input);
+  // The session must have begun, and the fault must suit World::take_added_fault.
+  void add_fault(const sim::Fault& fault);
+  model::GroupId add_group(model::RealGroup group);
+  // The application has ended. A record that a deposed leader holds is lost only later, so the cluster runs on until
+  // the faults are over and have been noticed, and at least until `least`. That time becomes Plan::until.
+  void finish(sim::Time least);
+
+ private:
+  void boot();
+  bool wants_events() const override { return true; }
+  bool wants_impairments() const override { return true; }
+  void on_event(const sim::EventView& event) override;
+  void on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) override;
+  void on_fault(const sim::AppliedFault& applied) override;
+  void on_impairments(std::span<const sim::ImpairmentChange> changes) override;
+
+  sim::Plan plan_;
+  std::unique_ptr<sim::World> world_;
+  std::unique_ptr<sim::StoryFacts> story_facts_;
+  sim::Outcome story_;
+  scenarios::SessionInputWriter inputs_;
+  std::vector<Delivery> deliveries_;
+  bool has_begun_ = false;
+};
+
+}  // namespace wire

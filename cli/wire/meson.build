@@ -1,0 +1,22 @@
+subdir('protocol')
+
+wire_lib = static_library(
+  'wire',
+  files(
+    'batch_store.cpp',
+    'descriptions.cpp',
+    'edge.cpp',
+    'fetch.cpp',
+    'gateway.cpp',
+    'groups.cpp',
+    'handshake.cpp',
+    'live_cluster.cpp',
+    'produce.cpp',
+    'writers.cpp',
+  ),
+  include_directories: root,
+  implicit_include_directories: false,
+  override_options: not_hot,
+  dependencies: [protocol_dep, scenarios_dep],
+)
+wire_dep = declare_dependency(link_with: wire_lib, dependencies: [protocol_dep, scenarios_dep])
