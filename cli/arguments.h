@@ -54,6 +54,7 @@ struct RunArguments {
   Format format = Format::text;
   Colour colour = Colour::automatic;
   bool replays = false;  // the command runs a plan as it is, so it can take a saved session
+  std::optional<scenarios::ServedEdits> served;
   bool verbose = false;  // wall-clock figures on standard error even where it is no terminal
 
   bool has_cluster_files() const { return !from.empty() || !topics.empty(); }

@@ -212,7 +212,7 @@ scenarios::Result<sim::Plan> load_plan(const std::string& path, const RunArgumen
   options.without_expectations = without_expectations;
   options.takes_session = arguments.replays && !arguments.seeds && changes_of(arguments).empty();
   scenarios::Result<sim::Plan> result = scenarios::load_scenario(shown_name(path), *text.value, options);
-  if (result.value && result.value->config.has_application() &&
+  if (options.takes_session && result.value && result.value->config.has_application() &&
       arguments.seed.value_or(result.value->seed) != result.value->seed)
     return scenarios::load_scenario(shown_name(path), *text.value);  // for its refusal
   if (!path.empty()) return result;
@@ -291,7 +291,8 @@ std::string shell_word(const std::string& word) {
 }
 
 scenarios::LoadOptions load_options(const RunArguments& arguments) {
-  return {arguments.mode, arguments.version, arguments.without, false, arguments.settings, arguments.edits};
+  return {arguments.mode, arguments.version, arguments.without, false, arguments.settings, arguments.edits,
+          false,          arguments.served};
 }
 
 LoadedPlans load_plans(const RunArguments& arguments, Notes notes, bool without_expectations) {

@@ -22,7 +22,7 @@ bool is_other_mode(const Value& cluster, const std::string& asked) {
 sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems& problems) {
   sim::Plan::Notes notes;
   const Value* cluster = root.find("cluster");
-  if (cluster == nullptr || !cluster->is_object()) return notes;
+  if (cluster == nullptr || !cluster->is_object() || root.find("session") != nullptr) return notes;
   const bool changes_mode = is_other_mode(*cluster, options.mode);
   if (options.without_expectations) {
     for (const std::string_view key : {"exposes", "lesson"}) erase_member(root, key);
@@ -31,7 +31,11 @@ sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems
   const Value original = changes_mode ? root : Value{};
   add_typed_faults(options.edits, root, problems);
   if (changes_mode) change_mode(options, root, notes);
-  apply_edits(options.edits, root, problems);
+  if (options.served) {
+    apply_served_edits(*options.served, options.edits, root, problems);
+  } else {
+    apply_edits(options.edits, root, problems);
+  }
   if (changes_mode) notes.dropped_expectations = keep_portable_expectations(original, options, problems.source(), root);
   return notes;
 }

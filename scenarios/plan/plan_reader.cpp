@@ -295,7 +295,7 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
   }
   check_members(root, kScenarioKeys, "a scenario", std::nullopt, problems);
   const Member* session = root.find_member("session");
-  if (session != nullptr && !options.takes_session) {
+  if (session != nullptr && !options.takes_session && !(options.served && session->value.members.empty())) {
     return problems.error_at_key("saved-session", *session,
                                  "this is a saved session, which replays only with its own faults, settings and seed",
                                  R"(use run, why or report without such options, or run "fencepost serve" again)");

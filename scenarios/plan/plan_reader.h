@@ -1,6 +1,7 @@
 // The tree of a scenario as a Plan.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -25,8 +26,9 @@ struct LoadOptions {
   // The "key=value" of each `--set`. The loader takes only the feature level from them, because the rules and the
   // defaults depend on it. The caller gives all of them to apply_setting() afterwards, which reports their mistakes.
   std::vector<std::string> settings = {};
-  ScenarioEdits edits = {};    // load_scenario() applies them
-  bool takes_session = false;  // the caller runs the plan as it is, so the file may be a saved session
+  ScenarioEdits edits = {};                // load_scenario() applies them
+  bool takes_session = false;              // the caller runs the plan as it is, so the file may be a saved session
+  std::optional<ServedEdits> served = {};  // load_scenario() makes the scenario a new session
 };
 // `file_name` is for messages; Plan::file gets its last component. With errors among `problems` the plan is of no use.
 // "lesson" is not looked into.

@@ -131,6 +131,27 @@ void edit_consumers(const std::string& text, Value& root, Problems& problems) {
   }
 }
 
+void declare_topic(const std::string& words, const ScenarioEdits& edits, bool is_default, std::int64_t usual_replicas,
+                   Value& topics, Problems& problems) {
+  std::array<std::string, 3> parts{"", edits.partitions.empty() ? "3" : edits.partitions,
+                                   edits.replicas.empty() ? std::to_string(usual_replicas) : edits.replicas};
+  for (std::size_t i = 0, at = 0; at <= words.size(); ++i) {
+    parts.at(i) = words.substr(at, i + 1 == parts.size() ? std::string::npos : words.find(':', at) - at);
+    at += parts.at(i).size() + 1;
+  }
+  if (!whole_number<std::int64_t>(parts[1]) || !whole_number<std::int64_t>(parts[2]))
+    return problems.error("out-of-range", typed_value(words),
+                          "--topic takes a name and numbers of partitions and replicas, as in orders:6:3");
+  if (topics.find(parts[0]) != nullptr)
+    return problems.error("conflict", typed_value(words), "--topic " + parts[0] + " is declared already");
+  const bool has_spare = is_default && count_or(parts[2], 1) > 2;
+  Value& topic = member_in(topics, parts[0]) =
+      without_place(tree_of_json(has_spare ? R"({"config": {"min.insync.replicas": 2}})" : "{}"));
+  topics.members.back().key_at = topic.at;
+  member_in(topic, "partitions") = typed_value(parts[1]);
+  member_in(topic, "replicas") = typed_value(parts[2]);
+}
+
 }  // namespace
 
 void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems) {
@@ -142,6 +163,31 @@ void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems) {
   if (!edits.rate.empty()) edit_rate(edits.rate, root, problems);
   if (!edits.consumers.empty()) edit_consumers(edits.consumers, root, problems);
   if (!edits.until.empty()) member_in(root, "until") = typed_value(edits.until);
+}
+
+void apply_served_edits(const ServedEdits& served, const ScenarioEdits& edits, Value& root, Problems& problems) {
+  erase_member(root, "lesson");
+  for (const std::string_view key : {"clients", "until", "title"}) {
+    if (served.origin != ServedEdits::Origin::file) erase_member(root, key);
+  }
+  apply_edits(edits, root, problems);
+  // A modelled producer plans its records up to the end.
+  const auto writes = [](const Value& client) { return client.find("producer") != nullptr; };
+  if (root.find("until") == nullptr && std::ranges::none_of(list_in(root, "clients").items, writes))
+    member_in(root, "until") = typed_value(std::to_string(kOpenEndSeconds) + "s");
+  member_in(root, "session") = without_place(tree_of_json("{}"));
+  Value& cluster = member_in(root, "cluster");
+  const Value* brokers = cluster.find("brokers");
+  const std::int64_t replicas =
+      brokers == nullptr ? kDefaultBrokers
+                         : std::clamp<std::int64_t>(brokers->is_array() ? std::ssize(brokers->items) : brokers->integer,
+                                                    1, kDefaultBrokers);
+  const bool is_default = served.origin == ServedEdits::Origin::default_cluster;
+  if (is_default && replicas < kDefaultBrokers)
+    member_in(member_in(cluster, "config"), "offsets.topic.replication.factor") = typed_value(std::to_string(replicas));
+  if (is_default && !served.topics.empty()) erase_member(cluster, "topics");
+  for (const std::string& words : served.topics)
+    declare_topic(words, edits, is_default, replicas, member_in(cluster, "topics"), problems);
 }
 
 void add_typed_faults(const ScenarioEdits& edits, Value& root, Problems& problems) {

@@ -38,6 +38,18 @@ inline constexpr auto kEditOptions = std::to_array<EditOption>({
 void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems);  // except for the faults
 void add_typed_faults(const ScenarioEdits& edits, Value& root, Problems& problems);
 
+// What `serve` changes besides.
+struct ServedEdits {
+  enum class Origin : std::uint8_t { file, real_cluster, default_cluster };
+  Origin origin{};
+  std::vector<std::string> topics{};  // NAME, NAME:PARTITIONS or NAME:PARTITIONS:REPLICAS
+};
+// A session without an end of its own ends after this many seconds.
+inline constexpr std::int64_t kOpenEndSeconds = 43'200;
+// Includes apply_edits(), and gives a session that has not begun. A generated scenario loses its clients and its end,
+// and declared topics replace the topic of the default cluster.
+void apply_served_edits(const ServedEdits& served, const ScenarioEdits& edits, Value& root, Problems& problems);
+
 // Returns an end of the run that leaves half a minute for the recovery from the last typed fault. A group
 // gets a minute, because a member's session lasts 45 s.
 std::int64_t default_seconds(const ScenarioEdits& edits, std::int64_t brokers);
