@@ -1,6 +1,10 @@
 // The environment of this process.
 #pragma once
 
+#include <algorithm>
+#include <string>
+#include <vector>
+
 #ifdef __APPLE__
 #include <crt_externs.h>
 #else
@@ -16,6 +20,13 @@ inline char** environment_variables() {
 #else
   return environ;
 #endif
+}
+
+// Returns the same form for the arguments or the variables of a new process.
+inline std::vector<char*> pointers_to(std::vector<std::string>& texts) {
+  std::vector<char*> pointers(texts.size() + 1, nullptr);
+  std::ranges::transform(texts, pointers.begin(), [](std::string& text) { return text.data(); });
+  return pointers;
 }
 
 }  // namespace cli

@@ -78,6 +78,14 @@ cli_sources = with_nodes + with_rules + files(
   'targets.cpp',
   'templates.cpp',
 )
+# These come last, so that only one unity group reads the headers of Asio and of Kafka's messages.
+cli_sources += files(
+  'commands/cmd_serve.cpp',
+  'serve/child.cpp',
+  'serve/console.cpp',
+  'serve/live_session.cpp',
+  'serve/sockets.cpp',
+)
 
 # A separate library keeps this file out of the unity groups, so that a new commit recompiles nothing else.
 version_source = custom_target(
@@ -109,7 +117,7 @@ fencepost = executable(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
-  dependencies: [playground_dep, scenarios_dep, reports_dep, cli11_dep, libedit_dep],
+  dependencies: [playground_dep, scenarios_dep, reports_dep, wire_dep, asio_dep, cli11_dep, libedit_dep],
   cpp_args: [
     '-DFENCEPOST_VERSION="@0@"'.format(meson.project_version()),
     '-DFENCEPOST_LIBEDIT=@0@'.format(libedit_dep.found().to_int()),

@@ -34,6 +34,7 @@ struct Options {
   std::string program;  // as the user called it, for the commands that the output suggests
   Texts texts = {};
   std::vector<Option> all = {};
+  std::vector<std::string>* command = nullptr;  // if given, it gets the words after "--"
 
   Option& add(Option option) { return all.emplace_back(std::move(option)); }
   Option& named(std::string_view names) { return *std::ranges::find(all, names, &Option::names); }  // it must exist

@@ -137,7 +137,13 @@ std::optional<int> parse(const CommandHelp& help, const Call& call, const Option
   CLI::App* command = app.add_subcommand(help.name, help.summary);
   command->footer(help.text);
   for (const Option& option : options.all) declare(*command, option);
-  if (const std::optional<int> exit = parse_words(app, call, help.name)) return exit;
+  Call own = call;
+  if (const auto dashes = std::ranges::find(own.words, "--"); options.command != nullptr && dashes != own.words.end()) {
+    options.command->assign(dashes + 1, own.words.end());
+    own.words.erase(dashes, own.words.end());
+    if (options.command->empty()) return refuse_usage(help.name, "a command must follow --");
+  }
+  if (const std::optional<int> exit = parse_words(app, own, help.name)) return exit;
   for (const Option& option : options.all) resolve_names(option);
   return std::nullopt;
 }

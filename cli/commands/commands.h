@@ -7,17 +7,17 @@
 
 namespace cli {
 
-extern const Command kRunCommand, kTestCommand, kTwiceCommand, kNewCommand, kListCommand, kValidateCommand,
-    kAuditCommand, kCompareCommand, kFindCommand, kShrinkCommand, kMergeCommand, kWhyCommand, kStepCommand,
-    kDiffCommand, kReportCommand, kPlaygroundCommand, kExportCommand, kConformCommand, kRehearseCommand, kLabCommand,
-    kDescribeCommand, kSchemaCommand, kCompletionCommand;
+extern const Command kRunCommand, kTestCommand, kServeCommand, kTwiceCommand, kNewCommand, kListCommand,
+    kValidateCommand, kAuditCommand, kCompareCommand, kFindCommand, kShrinkCommand, kMergeCommand, kWhyCommand,
+    kStepCommand, kDiffCommand, kReportCommand, kPlaygroundCommand, kExportCommand, kConformCommand, kRehearseCommand,
+    kLabCommand, kDescribeCommand, kSchemaCommand, kCompletionCommand;
 
 // In the order of `fencepost --help`.
 inline constexpr std::array kCommands{
-    &kRunCommand,   &kTestCommand,       &kTwiceCommand,    &kNewCommand,    &kListCommand,      &kValidateCommand,
-    &kAuditCommand, &kCompareCommand,    &kFindCommand,     &kShrinkCommand, &kMergeCommand,     &kWhyCommand,
-    &kStepCommand,  &kDiffCommand,       &kReportCommand,   &kExportCommand, &kConformCommand,   &kRehearseCommand,
-    &kLabCommand,   &kPlaygroundCommand, &kDescribeCommand, &kSchemaCommand, &kCompletionCommand};
+    &kRunCommand,      &kTestCommand,  &kServeCommand,      &kTwiceCommand,    &kNewCommand,    &kListCommand,
+    &kValidateCommand, &kAuditCommand, &kCompareCommand,    &kFindCommand,     &kShrinkCommand, &kMergeCommand,
+    &kWhyCommand,      &kStepCommand,  &kDiffCommand,       &kReportCommand,   &kExportCommand, &kConformCommand,
+    &kRehearseCommand, &kLabCommand,   &kPlaygroundCommand, &kDescribeCommand, &kSchemaCommand, &kCompletionCommand};
 
 // Suggests what to try first. It runs when there are no arguments.
 int welcome_command();

@@ -30,12 +30,6 @@ std::string absolute_path(const std::string& path) {
   return std::filesystem::absolute(path, error).string();
 }
 
-std::vector<char*> pointers_to(std::vector<std::string>& texts) {
-  std::vector<char*> pointers(texts.size() + 1, nullptr);
-  std::ranges::transform(texts, pointers.begin(), [](std::string& text) { return text.data(); });
-  return pointers;
-}
-
 std::vector<std::string> environment_of(const Player& player) {
   constexpr std::string_view kPath = "PYTHONPATH=";
   std::vector<std::string> variables{"PYTHONDONTWRITEBYTECODE=1"};

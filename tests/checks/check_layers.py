@@ -69,6 +69,7 @@ ROOMS = {
                      "scenarios/rehearse", "reports/text", "reports/conform", "reports/rehearse", "cli"],
     "cli/wire/protocol": ["model"],
     "cli/wire": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "cli/wire/protocol"],
+    "cli/serve": ["model", "scenarios/json", "scenarios/plan", "reports/text", "reports/run", "cli", "cli/wire"],
     "cli/commands": ...,
     "cli/main.cpp": ["cli", "cli/commands"],
     "cli/precompiled": ["sim/run"],

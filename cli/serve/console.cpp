@@ -1,0 +1,131 @@
+#include "cli/serve/console.h"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+
+#include "scenarios/json/quantities.h"
+#include "scenarios/json/text_parts.h"
+#include "scenarios/json/value_tree.h"
+#include "scenarios/plan/faults.h"
+#include "scenarios/plan/names.h"
+#include "scenarios/plan/spoken.h"
+
+namespace cli {
+namespace {
+
+constexpr std::size_t kTypedLineMax = 4'096;
+
+ConsoleReply wrong_line(std::string text) { return {ConsoleReply::Kind::wrong, std::move(text)}; }
+
+// Returns why the console cannot watch that state, or "".
+std::string obstacle_to_watching(const scenarios::Result<sim::Condition>& state) {
+  if (!state.value) return scenarios::sentences_of(state.errors);
+  return sim::is_count(state.value->word) ? "records are counted only when the session has ended" : "";
+}
+
+}  // namespace
+
+void Console::read_input() {
+  pollfd input{STDIN_FILENO, POLLIN, 0};
+  if (has_input_ended_ || typed_.find('\n') != std::string::npos || poll(&input, 1, 0) <= 0) return;
+  // A job in the background would be stopped if it read the terminal.
+  if (const pid_t foreground = tcgetpgrp(STDIN_FILENO); foreground >= 0 && foreground != getpgrp()) return;
+  std::array<char, kTypedLineMax> buffer{};
+  const ssize_t size = read(STDIN_FILENO, buffer.data(), buffer.size());
+  has_input_ended_ = size == 0 || (size < 0 && errno != EINTR && errno != EAGAIN);
+  typed_.resize(std::min(typed_.size(), kTypedLineMax + 1));
+  if (size > 0) typed_.append(buffer.data(), static_cast<std::size_t>(size));
+  if (has_input_ended_ && !typed_.empty()) typed_ += '\n';
+}
+
+std::optional<ConsoleReply> Console::proceed() {
+  if (waiting_) {
+    std::optional<ConsoleReply> reply = look(*waiting_);
+    if (reply) waiting_.reset();
+    return reply;
+  }
+  read_input();
+  const std::size_t end = typed_.find('\n');
+  if (end == std::string::npos || has_quit_) return std::nullopt;
+  std::string line = typed_.substr(0, end);
+  typed_.erase(0, end + 1);
+  if (line.size() > kTypedLineMax) return wrong_line(fmt::format("a line has at most {} bytes", kTypedLineMax));
+  if (line.starts_with("\xEF\xBB\xBF")) line.erase(0, 3);
+  std::erase(line, '\r');
+  return carry_out(scenarios::trimmed(line));
+}
+
+std::optional<ConsoleReply> Console::carry_out(std::string_view line) {
+  const std::string_view verb = line.substr(0, line.find_first_of(" \t")),
+                         rest = scenarios::trimmed(line.substr(verb.size()));
+  has_quit_ = line == "quit" || line == "exit";
+  if (has_quit_ || line.empty() || line.starts_with('#')) return ConsoleReply{};
+  if (line == "help") return ConsoleReply{.text = kConsoleHint};
+  if (verb == "wait") return begin_wait(std::string(rest));
+  if (verb != "show") return add_fault(line);
+  const auto state = scenarios::spoken_state(rest, cluster_.plan());
+  if (std::string obstacle = obstacle_to_watching(state); !obstacle.empty()) return wrong_line(obstacle);
+  return ConsoleReply{.text = value_text(state.value.value(), cluster_.world().view())};
+}
+
+ConsoleReply Console::add_fault(std::string_view words) {
+  const sim::Time at = std::max(cluster_.world().now() + model::microseconds(1), sim::Time{0});
+  sim::Plan typed = cluster_.plan();
+  typed.session = {};
+  const scenarios::Result<std::string> json = scenarios::spoken_fault(words, at, typed);
+  if (!json.value) return wrong_line(scenarios::sentences_of(json.errors));
+  const scenarios::Value list = scenarios::tree_of_json("[" + *json.value + "]");
+  const scenarios::Source source("", "");
+  scenarios::Problems checked(source);
+  scenarios::read_faults(list, scenarios::Names(typed), typed, checked);
+  for (const sim::Fault& fault : typed.faults) {
+    if (!can_be_added(fault) || fault.kind == sim::FaultKind::create_topic)
+      return wrong_line("a throttle or a new topic must be known from the start; use --fault or --topic");
+  }
+  if (cluster_.plan().faults.size() + typed.faults.size() > scenarios::kFaultsMax)
+    return wrong_line(fmt::format("a session has at most {} faults", scenarios::kFaultsMax));
+  cluster_.begin();
+  for (const sim::Fault& fault : typed.faults) cluster_.add_fault(fault);
+  faults_.push_back(list.items.front());
+  return {};
+}
+
+std::optional<ConsoleReply> Console::begin_wait(std::string words) {
+  constexpr std::string_view kWithin = " within ";
+  Waiting waiting{words, std::nullopt, false, cluster_.elapsed()};
+  std::string length = "60s";
+  if (words.empty() || scenarios::is_digit(words.front())) {
+    length = words;
+  } else {
+    if (const std::size_t at = words.rfind(kWithin); at != std::string::npos) {
+      length = words.substr(at + kWithin.size());
+      waiting.words = words.erase(at);
+    }
+    waiting.is_negated = words.find("!=") != std::string::npos;
+    if (waiting.is_negated) words.erase(words.find("!="), 1);
+    const auto condition = scenarios::spoken_condition(words, cluster_.plan());
+    if (std::string obstacle = obstacle_to_watching(condition); !obstacle.empty()) return wrong_line(obstacle);
+    waiting.condition = condition.value;
+  }
+  const auto duration = scenarios::duration_of(length, true);
+  if (const auto* mistake = std::get_if<scenarios::Mistake>(&duration)) return wrong_line(sentence_of(*mistake));
+  waiting.until = waiting.until + std::get<model::Duration>(duration);
+  waiting_ = waiting;
+  return std::nullopt;
+}
+
+std::optional<ConsoleReply> Console::look(const Waiting& waiting) const {
+  const bool is_over = cluster_.elapsed() >= waiting.until;
+  if (!waiting.condition) return is_over ? std::optional(ConsoleReply{}) : std::nullopt;
+  const std::string value = value_text(*waiting.condition, cluster_.world().view());
+  if (holds(*waiting.condition, cluster_.world().view()) != waiting.is_negated) return ConsoleReply{.text = value};
+  if (!is_over) return std::nullopt;
+  return ConsoleReply{ConsoleReply::Kind::timeout,
+                      fmt::format("{} did not come true in time; the value is {}", waiting.words, value)};
+}
+
+}  // namespace cli

@@ -1,0 +1,58 @@
+// Carries out the lines that are typed during a session, one after the other:
+//   crash leader(t-0) for 20s    a fault, in the words of --fault but without a time
+//   show isr(t-0)                a state
+//   wait leader(t-0) != b1       until the condition holds; "within 10s" replaces the limit of a minute
+//   wait 5s
+//   quit
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/wire/live_cluster.h"
+#include "scenarios/json/json_value.h"
+
+namespace cli {
+
+inline constexpr const char* kConsoleHint =
+    "type a fault such as 'crash b1 for 20s', or 'show STATE', 'wait STATE = VALUE', 'wait 5s' or 'quit'";
+
+struct ConsoleReply {
+  enum class Kind : std::uint8_t { done, wrong, timeout };
+  Kind kind{};
+  std::string text{};  // the state's value, or the problem
+};
+
+class Console {
+ public:
+  explicit Console(wire::LiveCluster& cluster) : cluster_(cluster) {}
+
+  // Reads standard input without blocking, and works on the next line. Returns a reply when that line is done.
+  std::optional<ConsoleReply> proceed();
+  bool has_quit() const { return has_quit_; }
+  bool is_exhausted() const { return has_input_ended_ && typed_.empty() && !waiting_; }
+  const std::vector<scenarios::Value>& faults() const { return faults_; }  // as entries of a scenario
+
+ private:
+  struct Waiting {
+    std::string words;
+    std::optional<sim::Condition> condition;
+    bool is_negated = false;
+    model::Duration until;
+  };
+
+  void read_input();
+  std::optional<ConsoleReply> carry_out(std::string_view line);
+  ConsoleReply add_fault(std::string_view words);
+  std::optional<ConsoleReply> begin_wait(std::string words);
+  std::optional<ConsoleReply> look(const Waiting& waiting) const;
+
+  wire::LiveCluster& cluster_;
+  std::string typed_;
+  std::optional<Waiting> waiting_;
+  std::vector<scenarios::Value> faults_;
+  bool has_quit_ = false, has_input_ended_ = false;
+};
+
+}  // namespace cli

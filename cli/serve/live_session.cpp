@@ -1,0 +1,208 @@
+#include "cli/serve/live_session.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <chrono>
+#include <csignal>
+
+#include "cli/output.h"
+#include "cli/serve/child.h"
+#include "cli/serve/console.h"
+#include "cli/serve/sockets.h"
+#include "cli/wire/gateway.h"
+#include "reports/run/text_run.h"
+#include "reports/text/escape.h"
+#include "reports/text/words.h"
+#include "scenarios/json/value_tree.h"
+
+namespace cli {
+namespace {
+
+// The loop looks at the command and at its input this often.
+constexpr model::Duration kLookInterval = model::milliseconds(5);
+// A request takes a dozen events. Waking for each of them would cost more than the simulation.
+constexpr model::Duration kShortestSleep = model::microseconds(250);
+// The timeline joins related events into one line, so a line has to wait for its last event.
+constexpr model::Duration kLineDelay = model::milliseconds(300);
+// After the command has ended, its last requests may still be in the sockets.
+constexpr model::Duration kDrainTime = model::milliseconds(500);
+
+class LiveSession {
+ public:
+  LiveSession(wire::LiveCluster& cluster, Sockets& sockets, const LiveOptions& options, const RunArguments& arguments)
+      : cluster_(cluster),
+        sockets_(sockets),
+        options_(options),
+        arguments_(arguments),
+        gateway_(cluster, options.edge),
+        console_(cluster) {
+    text_.colour = is_coloured(arguments.colour);
+    text_.columns = columns();
+    text_.is_verbose = arguments.verbose;
+  }
+
+  LiveResult run() {
+    const SocketEvents events{
+        [&](std::size_t port) { return caught_up().open(model::node_id(port + 1)); },
+        [&](std::uint32_t connection, std::string_view bytes) { caught_up().receive(connection, bytes); },
+        [&](std::uint32_t connection) { caught_up().close(connection); },
+        [&](std::uint32_t connection) { return gateway_.wants_bytes(connection); },
+        [&](int number) { interrupt(number); }};
+    if (!follow_brokers() || !start()) return {kUsage};
+    for (model::Duration next_look; !is_over_;) {
+      sockets_.wait(std::clamp(cluster_.next_event() - clock(), kShortestSleep, kLookInterval), events);
+      caught_up();
+      if (!follow_brokers()) return {kUsage};
+      if (cluster_.elapsed() < next_look) continue;
+      next_look = cluster_.elapsed() + kLookInterval;
+      look_at_application();
+      show_news();
+    }
+    gateway_.close_all();
+    cluster_.session().command_exit = child_.exit_code();
+    return {kGood, console_.faults(), shown_until_};
+  }
+
+ private:
+  model::Duration clock() const {
+    return {std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now() - opened_).count()};
+  }
+
+  void say(const std::string& line) const {
+    arguments_.format == Format::text ? void(print(line + "\n")) : print_error(line + "\n");
+  }
+
+  bool start() {
+    std::vector<std::string> addresses;
+    addresses.reserve(options_.edge.ports.size());
+    for (const std::uint16_t port : options_.edge.ports)
+      addresses.push_back(fmt::format("{}:{}", wire::kLoopback, port));
+    const std::string bootstrap = reports::joined(addresses, ",");
+    if (arguments_.format == Format::jsonl) {
+      print(fmt::format("{{\"bootstrap_servers\":\"{}\"}}\n", bootstrap));
+    } else {
+      say("listening on " + reports::joined(addresses, ", "));
+      if (options_.command.empty()) say(kConsoleHint);
+    }
+    if (options_.command.empty()) return true;
+    const std::string failure = child_.start(options_.command, bootstrap, arguments_.format == Format::text);
+    if (!failure.empty())
+      print_error(
+          fmt::format("fencepost serve: cannot start {}: {}\n", reports::one_line(options_.command.front()), failure));
+    return failure.empty();
+  }
+
+  wire::Gateway& caught_up() {
+    const model::Duration now = clock();
+    if (cluster_.has_begun())
+      cluster_.session().behind = std::max(cluster_.session().behind, now - cluster_.next_event());
+    for (wire::Output& output : gateway_.advance(now))
+      output.closes ? sockets_.close(output.connection) : sockets_.send(output.connection, std::move(output.bytes));
+    return gateway_;
+  }
+
+  // Behind a cut, even a dead broker's machine refuses nothing.
+  bool follow_brokers() {
+    const sim::World& world = cluster_.world();
+    const model::NodeId self = cluster_.plan().config.application;
+    for (std::size_t i = 0; i < options_.edge.ports.size(); ++i) {
+      const model::NodeId broker = model::node_id(i + 1);
+      const std::string failure = sockets_.set_listening(
+          i, !world.refuses_connections(broker) || world.is_cut(self, broker) || world.is_cut(broker, self));
+      if (failure.empty()) continue;
+      print_error(fmt::format("fencepost serve: cannot reopen port {}: {}\n", options_.edge.ports[i], failure));
+      return false;
+    }
+    return true;
+  }
+
+  void stop(int signal) { options_.command.empty() ? void(is_over_ = true) : child_.stop(signal, clock()); }
+
+  void interrupt(int signal) {
+    if (!options_.command.empty()) say("the session is interrupted before the command has ended");
+    stop(signal);
+  }
+
+  void look_at_application() {
+    const std::string& limit = cluster_.session().limit;
+    if ((cluster_.world().now() >= cluster_.plan().until || !limit.empty()) && !child_.is_stopping() && !ended_at_) {
+      say(fmt::format("the session has reached {}{}", limit.empty() ? R"(its "until")" : "its limit of " + limit,
+                      options_.command.empty() ? "" : ", so the command gets SIGTERM"));
+      return stop(SIGTERM);
+    }
+    if (options_.command.empty()) {
+      if (const std::optional<ConsoleReply> reply = console_.proceed()) show_reply(*reply);
+      is_over_ |= console_.has_quit() || (arguments_.format == Format::jsonl && console_.is_exhausted());
+    } else if (ended_at_) {
+      is_over_ = !gateway_.has_connections() || clock() - *ended_at_ > kDrainTime;
+    } else if (child_.has_ended(clock())) {
+      ended_at_ = clock();
+    }
+  }
+
+  void show_reply(const ConsoleReply& reply) const {
+    constexpr std::array kKinds{"done", "wrong", "timeout"};
+    if (arguments_.format == Format::jsonl) {
+      print(fmt::format("{{\"reply\":\"{}\",\"text\":{}}}\n", kKinds.at(static_cast<std::size_t>(reply.kind)),
+                        scenarios::json_string(reply.text)));
+    } else if (reply.kind != ConsoleReply::Kind::done) {
+      print_error("fencepost serve: " + reports::one_line(reply.text) + "\n");
+    } else if (!reply.text.empty()) {
+      say(reply.text);
+    }
+  }
+
+  void show_news() {
+    const std::vector<std::string>& refusals = cluster_.session().refusals;
+    while (refusals_shown_ < refusals.size()) say("REFUSED  " + reports::one_line(refusals[refusals_shown_++]));
+    const sim::Outcome& story = cluster_.story();
+    const sim::Time until = cluster_.world().now() - kLineDelay;
+    const bool has_news = (!story.facts.empty() && story.facts.back().at > shown_until_) ||
+                          (!story.faults.empty() && story.faults.back().applied.at > shown_until_);
+    const model::Duration before = clock();
+    if (arguments_.format != Format::text || !has_news || until <= shown_until_ || before < next_lines_) return;
+    text_.shown_until = std::exchange(shown_until_, until);
+    print(reports::text_of_timeline(cluster_.plan(), story, text_, until));
+    // The timeline is made from its beginning each time, which must stay a small part of a long session.
+    next_lines_ = before + std::max(model::milliseconds(100), (clock() - before) * 20);
+  }
+
+  wire::LiveCluster& cluster_;
+  Sockets& sockets_;
+  const LiveOptions& options_;
+  const RunArguments& arguments_;
+  const std::chrono::steady_clock::time_point opened_ = std::chrono::steady_clock::now();
+  wire::Gateway gateway_;
+  Console console_;
+  Child child_;
+  reports::TextOptions text_;
+  sim::Time shown_until_{-1};
+  model::Duration next_lines_;
+  std::optional<model::Duration> ended_at_;  // of the command
+  std::size_t refusals_shown_ = 0;
+  bool is_over_ = false;
+};
+
+}  // namespace
+
+LiveResult serve_live(wire::LiveCluster& cluster, const LiveOptions& options, const RunArguments& arguments) {
+  Sockets sockets;
+  LiveOptions chosen = options;
+  for (int i = 0; i < std::ssize(cluster.plan().config.brokers); ++i) {
+    auto port = static_cast<std::uint16_t>(options.first_port == 0 ? 0 : options.first_port + i);
+    if (const std::string failure = sockets.add_port(port); !failure.empty()) {
+      print_error(fmt::format("fencepost serve: cannot listen on port {}: {}; choose another --port\n", port, failure));
+      return {kUsage};
+    }
+    chosen.edge.ports.push_back(port);
+  }
+  // A closed standard output must not end the process before it has stopped the command and saved the session.
+  std::signal(SIGPIPE, [](int) {});
+  chosen.edge.opened_ms =
+      std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch())
+          .count();
+  return LiveSession(cluster, sockets, chosen, arguments).run();
+}
+
+}  // namespace cli

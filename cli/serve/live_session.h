@@ -1,0 +1,25 @@
+// The live part of `serve`: one loop that keeps the cluster in step with the wall clock.
+#pragma once
+
+#include "cli/arguments.h"
+#include "cli/wire/edge.h"
+
+namespace cli {
+
+struct LiveOptions {
+  std::vector<std::string> command{};  // empty: faults are typed instead
+  int first_port = 0;                  // 0: the system chooses the ports
+  wire::EdgeSettings edge{};           // the session sets the ports and the time
+};
+
+struct LiveResult {
+  int exit = kGood;  // otherwise the session could not start or go on, which has been printed
+  std::vector<scenarios::Value> typed_faults{};
+  sim::Time shown_until{};  // of the timeline
+};
+
+// Opens the ports, runs the command, and prints the timeline meanwhile. Returns when the command has ended, at the
+// plan's end, at a limit, or after a signal or `quit`. The caller then finishes the cluster.
+LiveResult serve_live(wire::LiveCluster& cluster, const LiveOptions& options, const RunArguments& arguments);
+
+}  // namespace cli
