@@ -12,6 +12,7 @@ interpreter.install_sources(
   'fencepost/pytest_plugin.py',
   'fencepost/result.py',
   'fencepost/scenario_file.py',
+  'fencepost/sessions.py',
   subdir: 'fencepost',
 )
 install_subdir(

@@ -7,6 +7,7 @@
 from fencepost.audits import Audit, audit
 from fencepost.program import FencepostError, ProgramNotFoundError, ScenarioError, ScenarioWarning
 from fencepost.result import Run, Runs, library, run, runs
+from fencepost.sessions import Session, serve
 
 __all__ = [
     "Audit",
@@ -16,8 +17,10 @@ __all__ = [
     "Runs",
     "ScenarioError",
     "ScenarioWarning",
+    "Session",
     "audit",
     "library",
     "run",
     "runs",
+    "serve",
 ]

@@ -1,4 +1,5 @@
-"""Scenarios as tests of pytest: `pytest scenarios/` runs every scenario below that folder, each as one test."""
+"""Scenarios as tests of pytest: `pytest scenarios/` runs every scenario below that folder, each as one test.
+The fixture `fencepost_cluster` gives a test a simulated cluster for real clients."""
 
 from __future__ import annotations
 
@@ -14,6 +15,7 @@ import pytest
 
 from fencepost.program import GOOD, Answer, FencepostError, ScenarioWarning, as_argument, call
 from fencepost.scenario_file import is_scenario
+from fencepost.sessions import Session, serve
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -54,6 +56,22 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "fencepost: a Fencepost scenario")
+    config.addinivalue_line("markers", "fencepost_cluster(scenario, **options): the arguments of fencepost.serve()")
+
+
+@pytest.fixture
+def fencepost_cluster(
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch
+) -> Iterator[Session]:
+    """A running cluster, whose addresses are also in KAFKA_BOOTSTRAP_SERVERS. If the test does not ask for result(),
+    the session has to pass."""
+    marker = request.node.get_closest_marker("fencepost_cluster") or pytest.mark.fencepost_cluster
+    out = tmp_path_factory.mktemp("fencepost") / "session.json"
+    with serve(*marker.args, **{"out": out, **marker.kwargs}) as session:
+        monkeypatch.setenv("KAFKA_BOOTSTRAP_SERVERS", session.bootstrap_servers)
+        yield session
+        if not session.has_given_result and not session.result():
+            pytest.fail(session.result().text(), pytrace=False)
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ScenarioFile | None:

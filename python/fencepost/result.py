@@ -241,6 +241,7 @@ def _warn(answer: Answer) -> None:
 
 def _reasons(run: Run) -> Iterator[str]:
     """Why it did not pass, as far as a line has room. Run.text() has all of it."""
+    yield from run.get("session", {}).get("problems", ())
     for row in run["invariants"]:
         if not row["held"] and row["promised"]:
             yield f"{row['name']}: {row['what']}"

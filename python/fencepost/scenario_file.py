@@ -29,7 +29,8 @@ def is_scenario(path: Path) -> bool:
         return False
     # Most files are told by this alone, which takes no time.
     has_words = '"cluster"' in text and any(f'"{word}"' in text for word in COMPANIONS)
-    return has_words and holds_scenario(text)
+    is_session = '"lead_in_us"' in text  # `serve` leaves one in the working directory
+    return has_words and not is_session and holds_scenario(text)
 
 
 def holds_scenario(text: str) -> bool:

@@ -1,0 +1,138 @@
+"""A simulated cluster to which real Kafka clients can connect, as `fencepost serve` runs it."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import operator
+import os
+import subprocess
+import tempfile
+import threading
+import warnings
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, Any
+
+from fencepost.options import Entry, File, Options, arguments_of
+from fencepost.program import (
+    BAD_SCENARIO,
+    WRONG_USAGE,
+    FencepostError,
+    ScenarioError,
+    ScenarioWarning,
+    as_argument,
+    called,
+    find,
+)
+from fencepost.result import Asked, Run, Scenario
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+
+class Session:
+    """A running cluster. It stops at result(), at the end of a `with` block, or when this process ends."""
+
+    def __init__(self, arguments: list[str], out: File) -> None:
+        self._out = os.path.abspath(out)
+        self._result: Run | None = None
+        self.has_given_result = False
+        self._lock = threading.Lock()
+        self._errors = tempfile.TemporaryFile("a+", encoding="utf-8", errors="replace")  # noqa: SIM115
+        path = find()
+        self._process = subprocess.Popen(
+            [called(path), "serve", *arguments, f"--out={self._out}", "--format=jsonl"],
+            executable=path,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=self._errors,
+            encoding="utf-8",
+        )
+        self.bootstrap_servers: str = self._read()["bootstrap_servers"]
+        if remarks := self._remarks():
+            warnings.warn(ScenarioWarning(remarks), stacklevel=3)
+
+    def fault(self, fault: Entry) -> None:
+        """Injects a fault now, such as "crash leader(t-0) for 20s". Raises ScenarioError if the fault is wrong."""
+        self._ask(json.dumps(dict(fault)) if isinstance(fault, Mapping) else fault)
+
+    def state(self, state: str) -> str:
+        """Returns the present value of a state, such as "b1" for "leader(t-0)"."""
+        return self._ask(f"show {state}")
+
+    def wait_for(self, condition: str, timeout: float = 60) -> str:
+        """Returns the state's value once a condition such as "leader(t-0) != b1" holds. Raises TimeoutError after
+        `timeout` seconds."""
+        return self._ask(f"wait {condition} within {round(timeout * 1000)}ms")
+
+    def result(self) -> Run:
+        """Stops the cluster, and returns the verdict. Close the clients first."""
+        with self._lock:
+            self._write("quit")
+            while self._result is None:
+                self._read()
+            self.has_given_result = True
+            return self._result
+
+    def __enter__(self) -> Session:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.result()
+
+    def _ask(self, line: str) -> str:
+        with self._lock:
+            self._write(" ".join(line.splitlines()))
+            answer = self._read() if self._result is None else {}
+        if "reply" not in answer:
+            raise FencepostError(f"the session has ended: {self._result!r}")
+        if answer["reply"] != "done":
+            raise (TimeoutError if answer["reply"] == "timeout" else ScenarioError)(answer["text"])
+        return str(answer["text"])
+
+    def _write(self, line: str) -> None:
+        # The session may have ended by itself, and its output then has the result.
+        with contextlib.suppress(BrokenPipeError, ValueError):
+            print(line, file=self._process.stdin, flush=True)
+
+    def _read(self) -> dict[str, Any]:
+        if self._process.stdout is None or self._process.stdout.closed:
+            raise FencepostError("the session has ended without a result")
+        members: dict[str, Any] = json.loads(self._process.stdout.readline() or "{}")
+        if members and "verdict" not in members:
+            return members
+        self._process.communicate()
+        with self._errors:
+            remarks = self._remarks()
+        if not members:
+            kind = ScenarioError if self._process.returncode in (WRONG_USAGE, BAD_SCENARIO) else FencepostError
+            raise kind(remarks or f"fencepost exited with {self._process.returncode} and printed nothing")
+        self._result = Run(members, Asked((self._out,), None, (), os.getcwd()))
+        return members
+
+    def _remarks(self) -> str:
+        self._errors.seek(0)
+        return self._errors.read().strip()
+
+
+def serve(
+    scenario: Scenario | None = None,
+    *,
+    topic: str | Iterable[str] = (),
+    port: int | None = None,
+    seed: int | None = None,
+    out: File = "session.json",
+    **options: Unpack[Options],
+) -> Session:
+    """Starts a cluster. `scenario` and the options are those of run(). `topic` declares topics, such as "orders:6".
+
+    Raises ScenarioError if an argument is wrong.
+    """
+    arguments = [*arguments_of(options), *(f"--topic={one}" for one in ([topic] if isinstance(topic, str) else topic))]
+    arguments += [f"--{name}={operator.index(n)}" for name, n in (("port", port), ("seed", seed)) if n is not None]
+    if not isinstance(scenario, Mapping):
+        return Session([*([] if scenario is None else [as_argument(os.fspath(scenario))]), *arguments], out)
+    # Standard input carries the faults, so the scenario needs a file.
+    with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
+        print(json.dumps(dict(scenario), indent=2), file=file, flush=True)
+        return Session([file.name, *arguments], out)
