@@ -96,7 +96,7 @@ constexpr auto kAdvertisedRanges = std::to_array<AdvertisedRange>({
     {ApiKey::join_group, "2.5.0", {0, 7}},
     {ApiKey::join_group, "3.2.0", {0, 9}},
     {ApiKey::join_group, "4.0.0", {2, 9}},
-    {ApiKey::join_group, "4.0.2", {0, 9}},
+    {ApiKey::join_group, "4.0.1", {0, 9}},
     {ApiKey::heartbeat, "0.10.2.0", {0, 0}},
     {ApiKey::heartbeat, "0.11.0.0", {0, 1}},
     {ApiKey::heartbeat, "2.0.0", {0, 2}},

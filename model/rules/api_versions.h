@@ -1,7 +1,7 @@
 // The versions of the client APIs that a broker of each release advertises.
 //
 // The ranges were read from the class ApiKeys in the kafka-clients jars of the first and the last patch of each release
-// line. Versions that a release marks as unstable are left out, because a broker hides them by default.
+// line, and of 4.0.1. Versions that a release marks as unstable are left out, because a broker hides them by default.
 #pragma once
 
 #include <cstdint>
