@@ -87,10 +87,10 @@ LIBRARIES = {
     "asio": ["cli/serve/sockets.cpp"],
     "asio.hpp": ["cli/serve/sockets.cpp"],
     "boost": ["cli/wire/protocol/record_batch.cpp"],
-    "lz4frame.h": ["cli/wire/protocol/compression.cpp", "tests/wire"],
-    "snappy-c.h": ["cli/wire/protocol/compression.cpp", "tests/wire"],
-    "zlib.h": ["cli/wire/protocol/compression.cpp", "tests/wire"],
-    "zstd.h": ["cli/wire/protocol/compression.cpp", "tests/wire"],
+    "lz4frame.h": ["cli/wire/protocol/compression.cpp"],
+    "snappy-c.h": ["cli/wire/protocol/compression.cpp"],
+    "zlib.h": ["cli/wire/protocol/compression.cpp"],
+    "zstd.h": ["cli/wire/protocol/compression.cpp"],
 }
 # A protocol step can reach no clock, no dice, no file, no thread.
 CLOCKS_AND_DICE = {

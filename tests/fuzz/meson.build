@@ -9,6 +9,7 @@ fuzz_sources = files(
   'fuzz_cluster.cpp',
   'fuzz_recording.cpp',
   'fuzz_scenario.cpp',
+  'fuzz_wire.cpp',
 )
 
 foreach source : fuzz_sources
@@ -17,7 +18,7 @@ foreach source : fuzz_sources
     source,
     include_directories: root,
     implicit_include_directories: false,
-    dependencies: [scenarios_dep],
+    dependencies: [protocol_dep, scenarios_dep],
     link_args: ['-fsanitize=fuzzer'],
   )
 endforeach
