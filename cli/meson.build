@@ -70,6 +70,7 @@ cli_sources = with_nodes + with_rules + files(
   'output.cpp',
   'paths.cpp',
   'progress.cpp',
+  'rehearse/application.cpp',
   'rehearse/folders.cpp',
   'rehearse/player.cpp',
   'rehearse/rehearsed_file.cpp',

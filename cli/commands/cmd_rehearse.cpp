@@ -10,6 +10,7 @@
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/paths.h"
+#include "cli/rehearse/application.h"
 #include "cli/rehearse/folders.h"
 #include "cli/rehearse/player.h"
 #include "cli/rehearse/rehearsed_file.h"
@@ -98,6 +99,7 @@ int play_file(const RehearsedFile& file, const std::optional<Player>& player, co
 }
 
 int rehearse_command(const RehearseArguments& arguments) {
+  if (!arguments.client.empty()) return rehearse_application(arguments);
   const Found found = scenarios_to_run(arguments.run);
   for (const std::string& mistake : found.mistakes) print_error("fencepost rehearse: " + mistake + "\n");
   if (!found.mistakes.empty() || !may_write("rehearse", arguments.junit, found.files)) return kUsage;
@@ -145,10 +147,15 @@ A play "agrees" (exit code 0) if at least 5 % of 200 seeds have its outcome, and
 (65), and a play that departed from its script is "not played as written" (12). Within a folder, a
 valid scenario that is refused counts as skipped, unless nothing is left to play.
 
+With --client, your own application uses the cluster, which it finds through KAFKA_BOOTSTRAP_SERVERS
+or {bootstrap}. One scenario is played as written, and the model judges nothing. The output has the
+cluster's story and the application's exit code. A failing application gives exit code 11.
+
 Examples:
   fencepost rehearse skipped-epoch-wide
   fencepost rehearse skipped-epoch-wide --kafka-version 4.4 --repeat 3
   fencepost rehearse skipped-epoch-wide --kafka-version 4.4 --classpath my-fix
+  fencepost rehearse --fault 'crash leader(t-0) at 5s for 20s' --client ./my-service
   fencepost rehearse scenarios/library --kafka-home ~/kafka --junit junit.xml)";
 
 void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
@@ -160,6 +167,7 @@ void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
                "run the Kafka in this folder: a download or your own build", FileKind::any});
   options.add({"--classpath", &rehearse.classpath_text, "PATH",
                "put these folders or jars, joined by ':', before Kafka's jars", FileKind::any});
+  options.add({"--client", &rehearse.client, "COMMAND", "run this shell command against the real cluster"});
   add_version(options, "--model-version", rehearse.model_version, "judge by the rules of this Kafka version");
   options.named("--defect").about = "judge by a model with this bug (fencepost describe defects)";
   options.add({"--repeat", &rehearse.repeat_text, "N", "play each scenario N times (default 1)"});
@@ -207,6 +215,18 @@ Wrong read_classpath(RehearseArguments& rehearse) {
   return std::nullopt;
 }
 
+Wrong read_client(RehearseArguments& rehearse) {
+  RunArguments& run = rehearse.run;
+  if (rehearse.client.empty()) return std::nullopt;
+  if (rehearse.client.size() > 1 || rehearse.client.front().empty()) return "--client takes one command line";
+  if (run.files.size() > 1) return "--client plays one scenario; put the command and its arguments in quotes";
+  if (rehearse.dry_run || rehearse.repeat > 1 || !rehearse.junit.empty() || run.format == Format::junit ||
+      !run.defects.empty())
+    return "--client cannot be combined with --dry-run, --repeat, --defect or a JUnit report";
+  rehearse.as_written = true;
+  return std::nullopt;
+}
+
 Wrong read_rehearse(const Texts& texts, RehearseArguments& rehearse) {
   constexpr int kRepeatsMax = 1'000;
   rehearse.run.jobs = 0;
@@ -216,11 +236,15 @@ Wrong read_rehearse(const Texts& texts, RehearseArguments& rehearse) {
   if (rehearse.out.empty()) return "--out takes a folder";
   if (auto wrong = read_kafka_home(rehearse)) return wrong;
   if (!rehearse.run.without.empty()) return "a real Kafka cannot undo a change; use an older --kafka-version";
-  if (rehearse.run.files.empty() && !rehearse.run.describes_scenario())
-    return "DIR|FILE is required, or else --from or --fault";
-  if (auto wrong = choose_scenario(rehearse.run)) return wrong;
+  if (rehearse.run.files.empty() && !rehearse.run.describes_scenario()) {
+    if (rehearse.client.empty()) return "DIR|FILE is required, or else --from or --fault";
+    rehearse.run.files.emplace_back();  // the default cluster
+  } else if (auto wrong = choose_scenario(rehearse.run)) {
+    return wrong;
+  }
   if (auto wrong = read_classpath(rehearse)) return wrong;
-  return read_format(texts, rehearsal_formats(), rehearse.run.format);
+  if (auto wrong = read_format(texts, rehearsal_formats(), rehearse.run.format)) return wrong;
+  return read_client(rehearse);
 }
 
 }  // namespace

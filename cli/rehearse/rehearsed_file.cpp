@@ -26,12 +26,21 @@
 namespace cli {
 namespace {
 
-std::string play_name(const RehearsedFile& file) {
-  return file.path.empty() || file.path == kStandardInput ? "scenario" : name_of(file.path);
+// Loads the scenario and its text. A real application replaces the clients of a scenario that has no file.
+scenarios::Result<sim::Plan> load_for_play(const std::string& path, const RehearseArguments& arguments,
+                                           std::string& text) {
+  scenarios::Result<sim::Plan> loaded = load_plan(path, arguments.run);
+  if (!loaded.value) return loaded;
+  text = base_text(path, arguments.run).value.value();
+  if (arguments.client.empty() || !path.empty()) return loaded;
+  scenarios::Value scenario = scenarios::tree_of_json(text);
+  for (const char* key : {"clients", "expect"}) erase_member(scenario, key);
+  text = scenarios::json_of(scenario);
+  return scenarios::load_scenario(shown_name(path), text, load_options(arguments.run));
 }
 
 scenarios::Script script_for(const RehearsedFile& file, const sim::Plan& plan, const RehearseArguments& arguments) {
-  const sim::Plan stopped = sim::stopped_at_end(plan);
+  const sim::Plan stopped = arguments.client.empty() ? sim::stopped_at_end(plan) : plan;
   return scenarios::script_of(play_name(file), stopped,
                               scenarios::played_scenario(stopped, file.origin, arguments.run.settings));
 }
@@ -66,10 +75,15 @@ bool is_recording_of(const sim::Plan& plan, const sim::Recording& recording) {
 
 }  // namespace
 
+std::string play_name(const RehearsedFile& file) {
+  return file.path.empty() || file.path == kStandardInput ? "scenario" : name_of(file.path);
+}
+
 std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const RehearseArguments& arguments) {
   RehearsedFile file;
   file.path = path;
-  scenarios::Result<sim::Plan> loaded = load_plan(path, arguments.run);
+  std::string text;
+  scenarios::Result<sim::Plan> loaded = load_for_play(path, arguments, text);
   print_problems(loaded.errors);
   print_problems(loaded.warnings);
   for (const scenarios::Problem& problem : loaded.errors) file.refusals.push_back(scenarios::headline_of(problem));
@@ -82,7 +96,7 @@ std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const 
   only_settings.defects.clear();
   only_defects.settings.clear();
   if (!change_plan(only_settings, file.plan)) return std::nullopt;
-  file.origin = scenarios::edited_scenario(base_text(path, arguments.run).value.value(), load_options(arguments.run));
+  file.origin = scenarios::edited_scenario(text, load_options(arguments.run));
   scenarios::Value played = scenarios::played_scenario(file.plan, file.origin, arguments.run.settings);
   if (auto scaled = arguments.as_written ? std::nullopt : scenarios::scaled_down(file.plan, played)) {
     file.origin = played = std::move(scaled->scenario);

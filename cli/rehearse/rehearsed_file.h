@@ -19,6 +19,7 @@ struct RehearseArguments {
   std::string kafka_home, out = "rehearsals", junit;
   std::string classpath_text, repeat_text;
   std::vector<std::string> classpath;
+  std::vector<std::string> client;  // the command line of the user's application; there is at most one
   int repeat = 1;
   bool as_written = false, dry_run = false;
 };
@@ -35,6 +36,9 @@ struct RehearsedFile {
 
 // Prints the file's problems on standard error. nullopt: --set or --defect is wrong, which is printed as well.
 std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const RehearseArguments& arguments);
+
+// Returns the name that the folders of the file's plays begin with.
+std::string play_name(const RehearsedFile& file);
 
 // The text of script.json with the timing as written.
 std::string script_as_written(const RehearsedFile& file, const RehearseArguments& arguments);

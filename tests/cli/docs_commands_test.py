@@ -7,6 +7,7 @@ Other programs on the same line, such as jq, do not run. Only --runs, --seeds an
 
 import os
 import re
+import shlex
 import subprocess
 import sys
 from pathlib import Path
@@ -132,7 +133,7 @@ def test_rehearsals():
     assert len(commands) > 10, commands
     for command in commands:
         if "--kafka-home" not in command and "--classpath" not in command:
-            result = place.run(*command.split()[1:], "--dry-run", "--out", place.name, cwd=ROOT)
+            result = place.run(*shlex.split(command, comments=True)[1:], "--dry-run", "--out", place.name, cwd=ROOT)
             assert result.returncode == 0 or "needs root" in result.out, f"{command}: {result.out}{result.err}"
 
 

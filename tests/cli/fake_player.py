@@ -51,6 +51,9 @@ def play(folder: Path) -> int:
     if isinstance(order, int):
         return order
     (folder / "logs").mkdir()
+    if "application" in script:
+        (folder / "result.json").write_text(json.dumps(order), encoding="utf-8")
+        return 0
     (folder / "recording.json").write_text(json.dumps({"scenario": script["scenario"], **order}), encoding="utf-8")
     return 0
 

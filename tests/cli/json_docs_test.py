@@ -11,7 +11,7 @@ import sys
 import tap
 from audited import write_nodes, write_topics
 from place import LIBRARY, ROOT, Place, commands_in, source
-from rehearsing import library, rehearse, skipped_epoch
+from rehearsing import library, rehearse, rehearse_client, skipped_epoch
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
@@ -253,6 +253,8 @@ def documents_of(section):
         "twice": lambda: each(["twice", "s/good.json"]),
         "conform": conformed,
         "rehearse": rehearsed,
+        "rehearse --client": lambda: [rehearse_client(PLACE, "--format", "json", command_exit=code, reasons=["late"]).json
+                                      for code in (0, None)],
         "lab list": lambda: each(["lab", "list"]),
         "lab grade": lambda: each(["lab", "grade", "sheets"]),
         "describe": lambda: each(["describe"], *(["describe", topic] for topic in topics

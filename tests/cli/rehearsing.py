@@ -81,6 +81,14 @@ def rehearse(place: Place, *arguments: str, **orders: object) -> Any:
     return result
 
 
+def rehearse_client(place: Place, *arguments: str, **members: object) -> Any:
+    """Calls `rehearse --client`. The members change the result that the fake player leaves."""
+    story = [{"t_us": 5_000_000, "text": "crash b1"}]
+    result = {"kafka_version": "3.9.1", "command_exit": 0, "zero": "first_write", "end_us": 9_000_000}
+    plays = {"scenario": {**result, "reasons": [], "story": story, **members}}
+    return rehearse(place, "--client", './service "{bootstrap}"', *arguments, plays=plays)
+
+
 def calls_in(place: Place) -> list[Any]:
     return [json.loads(line) for line in place.read("calls.jsonl").splitlines()]
 

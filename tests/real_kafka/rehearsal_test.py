@@ -27,6 +27,7 @@ MARK = f"rehearsal-test-{os.getpid()}"  # in the environment of every process th
 PLACE = Place(sys.argv[1], {**os.environ, "XDG_CACHE_HOME": str(Path(sys.argv[2]).resolve()), "MARK": MARK})
 VERSION = sys.argv[3] if len(sys.argv) == 4 else "3.9"
 COMMAND = ["rehearse", "skipped-epoch-wide", "--kafka-version", VERSION]
+SMALL_CLUSTER = {"mode": "kraft", "brokers": 2, "controllers": 1, "topics": {"t": {"partitions": [[2, 1]]}}}
 ATTEMPTS = 3  # a busy machine can make a step late, or let the race go the other way
 
 
@@ -82,6 +83,20 @@ def test_interrupted():
             while leftovers() and time.monotonic() < deadline:
                 time.sleep(0.1)
         same(leftovers(), [])
+
+
+def test_client():
+    """A real application writes compressed records and reads in a group, and its failure fails the rehearsal"""
+    PLACE.write("client.json", json.dumps({"cluster": SMALL_CLUSTER, "faults": [{"at": "1s", "stop": "b2"}]}))
+    write = "sleep 3; printf '%0200d\\n' 7 | kcat -P -b {bootstrap} -t t -z gzip"
+    read = "kcat -b $KAFKA_BOOTSTRAP_SERVERS -X auto.offset.reset=earliest -c 1 -G readers t >read.txt"
+    options = ["--kafka-version", VERSION, "--until", "60s", "--format", "json"]
+    result = PLACE.run("rehearse", "client.json", *options, "--client", f"{write}; {read}; sleep 3; sleep 99 & exit 3")
+    assert result.returncode == 11, result.err + result.out
+    report = json.loads(result.out)
+    same((report["command_exit"], report["zero"], int(PLACE.read("read.txt"))), (3, "first_write", 7))
+    same([event["text"] for event in report["story"]], ["stop b2", "t-0: leader b1, isr b1"])
+    same(leftovers(), [])
 
 
 def main():

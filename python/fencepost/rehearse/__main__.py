@@ -2,6 +2,7 @@
 
 check SCRIPT...  starts nothing, and prints {"refused": [...]} with one list of sentences for each script
 play FOLDER      plays FOLDER/script.json, and writes FOLDER/recording.json and FOLDER/logs
+                 (FOLDER/result.json instead of the recording, if the script has an application)
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ import sys
 from pathlib import Path
 
 from fencepost.rehearse import distribution, isolation, machine
+from fencepost.rehearse.application import play_application, with_offsets_topic
 from fencepost.rehearse.cluster import Cluster
 from fencepost.rehearse.distribution import Kafka
 from fencepost.rehearse.errors import RehearsalError
@@ -71,10 +73,14 @@ def _play_inside(folder: Path, home: Path | None, own_classes: list[Path]) -> in
     release = releases[None].release
     logs = folder / "logs"
     logs.mkdir()
-    progress = Progress((script.until_ms + script.settling_ms) / 1000)
+    progress = Progress(script.end)
     progress.say(f"starting Kafka {release}: {' '.join(script.processes)}")
-    cluster = Cluster(script, releases, logs)
+    cluster = Cluster(with_offsets_topic(script) if script.application else script, releases, logs)
     cluster.boot()
+    if script.application:
+        result = {"kafka_version": release, **play_application(script.application, cluster, progress, logs)}
+        (folder / "result.json").write_text(text_of(result))
+        return 0
     progress.say(f"playing {script.name} for {script.until_ms / 1000:g} s")
     play = Player(cluster, progress).run()
     save_final_logs(script, logs)

@@ -18,6 +18,7 @@ from fencepost.rehearse.script import ZOOKEEPER, Latency, Script, Topic
 from fencepost.rehearse.servers import Servers
 from fencepost.rehearse.settings import BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT
 
+APPLICATION_HOST = "(application)"  # the parentheses keep it apart from the nodes of a scenario
 POLL_INTERVAL = 0.01
 _PATIENCE = 120  # seconds for each stage of the boot
 _SETTLING = 3  # seconds from the creation of the topics to 0, as in the simulator
@@ -31,6 +32,8 @@ class Cluster:
         """`releases` has the jars of the servers under None, and those of clients under their versions."""
         self.script, self._logs = script, logs
         self.hosts = {**{name: name for name in script.processes}, **hosts_of_clients(script)}  # of each node
+        if script.application:
+            self.hosts[APPLICATION_HOST] = APPLICATION_HOST
         self.network = Network(list(dict.fromkeys(self.hosts.values())), script.delays_packets)
         self.set_delays([])
         self.clients = Clients(script, releases, self.network, logs)

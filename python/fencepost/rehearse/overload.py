@@ -42,7 +42,7 @@ def _slow_starts(script: Script, faults: Faults, starts: Sequence[Mapping[str, A
 def _slow_producers(script: Script, faults: Faults, first_acks: Mapping[str, float | None]) -> Iterator[str]:
     created = {topic.name for topic in script.topics if topic.at_boot}
     for producer in script.producers:
-        first_ack = first_acks[producer.name]
+        first_ack = first_acks.get(producer.name)
         if first_ack is None or producer.topic not in created or any(server.down for server in script.servers):
             continue
         due = (max(producer.start_ms, 0) + int(producer.config.get("linger.ms", 0))) / 1000

@@ -49,26 +49,32 @@ class Player:
         self._requests: list[operator_requests.Request] = []
         self._starts_after_stop: dict[str, float] = {}  # when each was due
         self._facts_seen = 0
-        self._last_step = self._script.until_ms / 1000 + _LEAD  # a fault that began a little late still ends
+        self._last_step = self._script.until + _LEAD  # a fault that began a little late still ends
 
     def run(self) -> Play:
         """Returns when the scenario has ended and all processes are killed."""
+        return self.finish(self.play_steps(lambda: False))
+
+    def play_steps(self, ends_early: Callable[[], bool]) -> float:
+        """Returns the time at which the play has ended. The cluster still runs."""
         self._cluster.clients.begin(self._play.zero)
         for step in self._script.steps:
             if step.at_ms is not None:
                 self._plan(step.at_ms / 1000, step.text, partial(self._apply, step))
-        until = (self._script.until_ms + self._script.settling_ms) / 1000
+        until = self._script.end
         while (now := self._now()) < until:
             self._observe()
             while self._agenda and self._agenda[0][0] <= self._now():
                 due, _, text, action = heapq.heappop(self._agenda)
                 self._perform(due, text, action)
+            if ends_early():
+                return max(now, 0)
             self._progress.tick(max(now, 0))
             wake = min(self._now() + POLL_INTERVAL, until, self._agenda[0][0] if self._agenda else until)
             time.sleep(max(wake - self._now(), 0))
             if (stall := self._now() - wake) > LATE:
                 self._play.deviations.append(f"this machine stalled for {stall:.1f} s at {wake:.1f} s")
-        return self._finish(until)
+        return until
 
     def _now(self) -> float:
         return time.time() - self._play.zero
@@ -251,7 +257,8 @@ class Player:
         for row in rows:
             self._note(row, t)
 
-    def _finish(self, until: float) -> Play:
+    def finish(self, until: float) -> Play:
+        """Kills the servers and the scenario's clients."""
         play, observer = self._play, self._cluster.observer
         if self._cluster.clients.have_failed():
             play.deviations.append("the process of the clients failed")

@@ -144,11 +144,23 @@ def _require_leaders(script: Script, stored: list[Fact], believed: list[Fact]) -
                 raise RehearsalError(f"{leader}.log has no known line that says that {leader} leads {partition}")
 
 
-def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict[str, Any]:
+def _facts_of(script: Script, play: Play, logs: Path) -> tuple[list[Fact], list[Fact]]:
+    """Returns the facts of the metadata, and the facts that the nodes have logged."""
     stored = _within_play(_metadata_facts(script, logs), play)
     logged = [f for each in script.servers for f in node_facts(each.name, _lines(logs / f"{each.name}.log"))]
     believed = _within_play(sorted([*logged, *play.stops], key=lambda fact: fact["t"]), play)
-    believed = [fact for fact in believed if not _is_halt_at_start(fact, play)]
+    return stored, [fact for fact in believed if not _is_halt_at_start(fact, play)]
+
+
+def overload_of(script: Script, play: Play, logs: Path) -> list[str]:
+    """Returns the signs of overload that the servers show, for a play without a recording."""
+    stored, believed = _facts_of(script, play, logs)
+    environment = {**_environment(script, play, stored, believed), "first_ack": {}}
+    return signs_of_overload(script, play.faults, environment, stored)
+
+
+def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict[str, Any]:
+    stored, believed = _facts_of(script, play, logs)
     _require_leaders(script, stored, believed)
     state = State(script)
     for fact in stored:

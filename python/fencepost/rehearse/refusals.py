@@ -44,7 +44,7 @@ def _of_release(script: Script, release: str) -> Iterator[str]:
 def _of_cluster(script: Script) -> Iterator[str]:
     configs = [each.config for each in script.servers] + [each.config for each in script.topics]
     configs += [each.config for each in script.producers]
-    if any(
+    if not script.application and any(
         config.get("compression.type", config.get("compression.codec", "none"))
         not in ("none", "producer", "uncompressed")
         for config in configs

@@ -6,6 +6,7 @@ The program has already validated the scenario, so this module does not check th
 from __future__ import annotations
 
 import json
+import math
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -146,6 +147,15 @@ class Latency:
 
 
 @dataclass(frozen=True)
+class Application:
+    """The user's own client program."""
+
+    command: str  # for the shell
+    folder: str  # its working directory
+    has_end: bool  # False: the play ignores `until_ms`, and lasts until the command exits
+
+
+@dataclass(frozen=True)
 class Script:
     name: str
     mode: str
@@ -162,6 +172,17 @@ class Script:
     scenario: dict[str, Any]  # is copied into the recording
     settling_ms: int = 0  # the play goes on for this long after `until_ms`, without steps and without new records
     latencies: list[Latency] = field(default_factory=list)
+    application: Application | None = None
+
+    @property
+    def until(self) -> float:
+        """The latest time of a step, in seconds."""
+        return math.inf if self.application and not self.application.has_end else self.until_ms / 1000
+
+    @property
+    def end(self) -> float:
+        """The latest end of the play, in seconds. The cluster settles only for a recording."""
+        return self.until if self.application else (self.until_ms + self.settling_ms) / 1000
 
     @property
     def delays_packets(self) -> bool:
@@ -235,4 +256,5 @@ def read_script(path: Path) -> Script:
         scenario=text["scenario"],
         settling_ms=text.get("settling_ms", 0),
         latencies=[Latency(**row) for row in text.get("latencies", [])],
+        application=Application(**text["application"]) if "application" in text else None,
     )
