@@ -1,0 +1,88 @@
+#!/usr/bin/env python3
+"""Builds the client programs in a folder: `programs.py CACHE`. `tests/install-packages clients` installs the tools."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+CLIENTS = ("java", "confluent-kafka", "kcat", "kafka-python", "franz-go", "sarama", "kafkajs")
+KAFKA_RELEASE = "4.4.0"
+GO_MINOR = 26  # as in go/go.mod
+
+
+def codecs_of(client: str) -> tuple[str, ...]:
+    return ("none", "gzip") if client == "kafkajs" else ("none", "gzip", "snappy", "lz4", "zstd")
+
+
+def java_command(cache: Path, main: str) -> list[str]:
+    quick_start = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
+    return ["java", *quick_start, "-cp", f"{cache}/java:{cache}/java/{KAFKA_RELEASE}/*", main]
+
+
+def command_of(cache: Path, client: str) -> list[str]:
+    if client == "java":
+        return java_command(cache, "Client")
+    if client == "kafkajs":
+        return ["node", f"{cache}/kafkajs/client.mjs"]
+    if client in ("franz-go", "sarama"):
+        return [f"{cache}/go/client", client]
+    return [f"{cache}/python/bin/python", f"{cache}/python/client.py", client]
+
+
+def _go_compiler(cache: Path) -> str:
+    """Debian 12 has only Go 1.19, which cannot compile the two libraries."""
+    version = subprocess.check_output(["go", "version"], text=True) if shutil.which("go") else ""
+    if (found := re.search(r"go1\.(\d+)", version)) and int(found[1]) >= GO_MINOR:
+        return "go"
+    folder = cache / "go-compiler"
+    if not (folder / "bin/go").exists():
+        if not shutil.which("micromamba"):
+            sys.exit(f"franz-go and sarama need Go 1.{GO_MINOR}; install Go or micromamba")
+        create = ["micromamba", "create", "-y", "-q", "-p", str(folder), "-c", "conda-forge"]
+        subprocess.run([*create, f"go-nocgo>=1.{GO_MINOR}"], stdout=sys.stderr, check=True)
+    return str(folder / "bin/go")
+
+
+def _build_commands(cache: Path, name: str) -> list[list[str]]:
+    if name == "java":
+        options = [f"-Dkafka={KAFKA_RELEASE}", f"-DoutputDirectory={cache}/java/{KAFKA_RELEASE}"]
+        return [
+            ["mvn", "-q", "-B", "-f", f"{HERE.parent}/real_kafka/pom.xml", *options, "dependency:copy-dependencies"],
+            ["javac", "-proc:none", "-cp", f"{KAFKA_RELEASE}/*", "Client.java"],
+        ]
+    if name == "python":
+        return [[sys.executable, "-m", "venv", "."], ["bin/pip", "install", "-q", "-r", "requirements.txt"]]
+    if name == "go":  # without optimisation, the libraries compile faster
+        return [[_go_compiler(cache), "build", "-buildvcs=false", "-gcflags=all=-N -l", "-o", "client"]]
+    return [["npm", "ci", "--ignore-scripts"]]
+
+
+def install(cache: Path) -> None:
+    """Builds each program whose sources have changed. The cache's path must be absolute."""
+    for name in ("java", "python", "go", "kafkajs"):
+        sources = sorted(path for path in (HERE / name).iterdir() if path.is_file())
+        digest = hashlib.sha256(KAFKA_RELEASE.encode() + b"".join(map(Path.read_bytes, sources))).hexdigest()
+        folder = cache / name
+        stamp = folder / "built-from"
+        if stamp.exists() and stamp.read_text() == digest:
+            continue
+        print(f"building {folder}", file=sys.stderr)
+        folder.mkdir(parents=True, exist_ok=True)
+        for source in sources:
+            shutil.copy(source, folder)
+        for command in _build_commands(cache, name):
+            subprocess.run(command, cwd=folder, env={**os.environ, "CGO_ENABLED": "0"}, stdout=sys.stderr, check=True)
+        stamp.write_text(digest)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    install(Path(sys.argv[1]).resolve())
