@@ -1,0 +1,178 @@
+#!/usr/bin/env python3
+"""Runs seven real client libraries against `fencepost serve`: `clients_test.py PROGRAM CACHE [PATTERN...]`.
+
+A pattern selects the cases whose names contain it, such as `crash`, `sarama` or `healthy-*-gzip`. Each case leaves its
+session and its logs in CACHE/sessions/NAME. The test speaks TAP, and its last line is `N passed, N failed`."""
+
+import json
+import shutil
+import signal
+import subprocess
+import sys
+import textwrap
+import traceback
+from concurrent.futures import ThreadPoolExecutor
+from fnmatch import fnmatch
+from functools import partial
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parent.parent / "cli"))
+
+from outcome import read_outcome
+from programs import CLIENTS, HERE, codecs_of, install, java_command
+
+from tap import has, same
+
+if len(sys.argv) < 3:
+    sys.exit(__doc__)
+PROGRAM, CACHE = (Path(text).resolve() for text in sys.argv[1:3])
+SESSIONS_AT_ONCE = 7  # a session mostly sleeps
+SESSION_SECONDS_MAX = 180
+LOGIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="user" password="fake";'
+# Each feature has a word that the refusal must contain, and the settings that make the Java client use the feature.
+REFUSED = {
+    "transactions": ("transaction", ["transactional.id=refused"]),
+    "sasl": ("sasl", ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=PLAIN", f"sasl.jaas.config={LOGIN}"]),
+    "tls": ("tls", ["security.protocol=SSL"]),
+    "group-protocol": ("group.protocol", ["group.protocol=consumer"]),
+}
+
+
+def application(folder, client, seconds, *options):
+    return [sys.executable, HERE / "application.py", CACHE, folder, f"{client}:t", f"--seconds={seconds}", *options]
+
+
+def serve(folder, options, command):
+    """Returns the exit code and the result of a session, after checking that the session replays."""
+    session = folder / "session.json"
+    words = [PROGRAM, "serve", *options, "--out", session, "--format", "json", "--", *command]
+    with (folder / "result.json").open("w") as out, (folder / "errors.txt").open("w") as errors:
+        process = subprocess.Popen(words, cwd=folder, stdin=subprocess.DEVNULL, stdout=out, stderr=errors)
+    try:
+        code = process.wait(SESSION_SECONDS_MAX)
+    except subprocess.TimeoutExpired:
+        process.send_signal(signal.SIGINT)  # lets the program end the command and save the session
+        process.wait(20)
+        raise
+    finally:
+        process.kill()
+    text = (folder / "result.json").read_text()
+    assert text, f"serve printed no result, and exited with code {code}"
+    result = json.loads(text)
+    replay = subprocess.run([PROGRAM, "run", session, "--format", "json"], capture_output=True, text=True, timeout=60)
+    assert replay.stdout, replay.stderr
+    same(json.loads(replay.stdout)["fingerprint"], result["fingerprint"])
+    return code, result
+
+
+def total(rows, member):
+    return sum(row[member] for row in rows)
+
+
+def check_session(result):
+    session = result["session"]
+    same((session["command_exit"], session["refusals"], session["problems"]), (0, [], []))
+    same(result["impact"]["imbalances"], [])
+
+
+def check_no_alarm(code, result, own):
+    check_session(result)
+    same([row["name"] for row in result["invariants"] if not row["held"]], [])
+    same((own.lost, own.unread, own.changed), (0, 0, 0))
+    same((total(result["producers"], "lost"), total(result["consumers"], "skipped")), (0, 0))
+    same(code, 0)
+
+
+def healthy(client, codec, folder):
+    """A healthy cluster delivers every record unchanged, and reports no harm."""
+    code, result = serve(folder, [], application(folder, client, 3, f"--compression={codec}"))
+    own = read_outcome(folder / "t.log")
+    check_no_alarm(code, result, own)
+    has(own.codecs, codec)
+    same((own.acknowledged, total(result["producers"], "acknowledged")), (own.sent, own.sent))
+    same((own.duplicated, total(result["producers"], "duplicated")), (0, 0))
+    same(result["impact"]["episodes"], [])
+
+
+def crash(client, folder):
+    """A leader's crash raises no false alarm. With sarama's default of acks=1, a loss could be real."""
+    fault = "crash leader(t-0) at 6s for 12s"
+    code, result = serve(folder, ["--fault", fault], application(folder, client, 24, "--acks=all"))
+    own = read_outcome(folder / "t.log")
+    check_no_alarm(code, result, own)
+    has((folder / "t.log").read_text(), f" acknowledged {own.sent - 1} ")
+
+
+def loss(options, acks, client, folder):
+    """The count of lost records equals the application's own count, and the loss fails the session."""
+    code, result = serve(folder, options, application(folder, client, 30, f"--acks={acks}"))
+    own = read_outcome(folder / "t.log")
+    check_session(result)
+    assert own.lost > 0, own
+    same(total(result["producers"], "lost"), own.lost)
+    same(code, 11)
+
+
+def describe(folder):
+    """Kafka's own tool describes the default topic."""
+    tool = java_command(CACHE, "org.apache.kafka.tools.TopicCommand")
+    _, result = serve(folder, [], [*tool, "--bootstrap-server", "{bootstrap}", "--describe"])
+    same((result["session"]["command_exit"], result["session"]["refusals"]), (0, []))
+    output = (folder / "errors.txt").read_text()
+    has(output, "PartitionCount: 3", "ReplicationFactor: 3", "min.insync.replicas=2")
+    rows = [line for line in output.splitlines() if "Topic: t\tPartition: " in line]
+    same([sorted(row.split("Isr: ")[1].split()[0].split(",")) for row in rows], [["1", "2", "3"]] * 3)
+
+
+def refused(word, settings, folder):
+    """The output names a feature that the cluster does not support."""
+    options = [f"--java-setting={setting}" for setting in settings]
+    code, result = serve(folder, [], application(folder, "java", 3, "--patience=8", *options))
+    has(" ".join(result["session"]["refusals"]).lower(), word)
+    same(code, 11)
+
+
+def all_cases():
+    """Returns the cases by name, the longest first."""
+    zombie = ["--fault", "cut leader(t-0) from brokers controllers at 5s for 14s"]
+    unclean = [HERE / "unclean-election.json"]
+    kinds = {"zombie": partial(loss, zombie, "1"), "unclean": partial(loss, unclean, "all"), "crash": crash}
+    cases = {f"{kind}-{client}": partial(case, client) for kind, case in kinds.items() for client in CLIENTS}
+    cases |= {f"refused-{name}": partial(refused, *row) for name, row in REFUSED.items()}
+    for codec in codecs_of("java"):  # this order keeps the JVMs from starting together
+        able = [client for client in CLIENTS if codec in codecs_of(client)]
+        cases |= {f"healthy-{client}-{codec}": partial(healthy, client, codec) for client in able}
+    return {**cases, "describe": describe}
+
+
+def failure_of(name, case):
+    folder = CACHE / "sessions" / name
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir(parents=True)
+    try:
+        case(folder)
+    except Exception:
+        ends = "".join(path.read_text()[-600:] for path in [*folder.glob("*.err"), *folder.glob("errors.txt")])
+        return f"{traceback.format_exc()}{ends}\nsee {folder}\n"
+    return ""
+
+
+def main():
+    patterns = [f"*{pattern}*" for pattern in sys.argv[3:] or [""]]
+    cases = {name: case for name, case in all_cases().items() if any(fnmatch(name, each) for each in patterns)}
+    if not cases:
+        sys.exit(f"no case matches; the cases are: {' '.join(all_cases())}")
+    install(CACHE)
+    print(f"1..{len(cases)}", flush=True)
+    failed = 0
+    with ThreadPoolExecutor(SESSIONS_AT_ONCE) as pool:
+        for number, (name, failure) in enumerate(zip(cases, pool.map(failure_of, cases, cases.values())), 1):
+            failed += bool(failure)
+            print(f"{'not ok' if failure else 'ok'} {number} - {name}")
+            print(textwrap.indent(failure, "# "), end="", flush=True)
+    print(f"{len(cases) - failed} passed, {failed} failed")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
