@@ -76,12 +76,23 @@ class Application:
     def await_start(self) -> None:
         self._await(lambda: self._keys["ready"], START_PATIENCE)
 
-    def _read_whole_topic(self) -> None:
+    def _run_kcat(self) -> subprocess.CompletedProcess[str]:
         command = ["kcat", "-C", "-E", "-e", "-b", os.environ["KAFKA_BOOTSTRAP_SERVERS"], "-t", self._topic]
         command += ["-o", "beginning", "-X", "check.crcs=true", "-d", "fetch", "-f", r"stored %k %s %h %p\n"]
         done = subprocess.run(command, capture_output=True, errors="replace", timeout=START_PATIENCE, check=False)
         if done.returncode != 0:
             raise RuntimeError(f"kcat could not read {self._topic}:\n{done.stderr[-2000:]}")
+        return done
+
+    def _read_whole_topic(self) -> None:
+        """With acks=1, a lagging high watermark can hide the newest records, which must not count as lost."""
+        newest = self._keys["acknowledged"].intersection(sorted(self._keys["sent"], key=int)[-RATE:])
+        deadline = time.monotonic() + self._options.patience
+        while True:
+            time.sleep(1)
+            done = self._run_kcat()
+            if newest.issubset(re.findall(r"stored (\d+)", done.stdout)) or time.monotonic() > deadline:
+                break
         for line in done.stdout.splitlines():
             self._note(line)
         # A library may silently stop compressing if it dislikes the broker's API versions.
@@ -100,7 +111,6 @@ class Application:
                     self._note(f"sent {number}")
                     self._process.stdin.write(f"{record_of(str(number))}\n".encode())
             self._await(lambda: keys["sent"] <= keys["acknowledged"] | keys["failed"], patience)
-            time.sleep(1)  # with acks=1, the high watermark follows the acknowledgement
             self._read_whole_topic()
             self._await(lambda: keys["read"].issuperset(self._last_stored.values()), patience)
             self._process.stdin.close()
