@@ -19,6 +19,7 @@ from tap import has, same
 PROGRAM, BUILD = (os.path.abspath(path) for path in sys.argv[1:3])
 PAGES = ["README.md", *sorted(str(page.relative_to(ROOT)) for page in Path(ROOT, "docs").rglob("*.md"))]
 TESTED_ELSEWHERE = {
+    "docs/guide/applications.md": "python/tests/test_sessions.py runs its examples with a real client",
     "docs/guide/ci.md": "ci_docs_test.py runs its jobs and commands as printed",
     "docs/guide/live-cluster.md": "collect_test.py runs its commands with stand-ins for Kafka's tools",
 }

@@ -221,6 +221,13 @@ def rehearsed():
     return [rehearse(PLACE, "played", "s/bad.json", "--kafka-version", "4.4", "--format", "json", plays=plays).json]
 
 
+def served():
+    """The members that a session adds to a run, with a command and without one."""
+    results = [PLACE.run("serve", "--format", "json", *more, commands="quit\n").out for more in ([], ["--", "false"])]
+    of_run = set(tables(PAGE)["run"].members) - {"version"}
+    return [{key: value for key, value in json.loads(result).items() if key not in of_run} for result in results]
+
+
 def documents_of(section):
     library = sorted(glob.glob(os.path.join(LIBRARY, "*.json")))
     late = os.path.join(ROOT, "tests", "random", "readers.json")
@@ -251,6 +258,7 @@ def documents_of(section):
                              ["merge", "good-found"], ["find", "--defect", "controller-epoch-skips"],
                              ["find", "election-of-controller", "--exhaustive"]),
         "twice": lambda: each(["twice", "s/good.json"]),
+        "serve": served,
         "conform": conformed,
         "rehearse": rehearsed,
         "rehearse --client": lambda: [rehearse_client(PLACE, "--format", "json", command_exit=code, reasons=["late"]).json
