@@ -123,8 +123,8 @@ def save(case):
 
 def test_tables_are_complete():
     """This test knows every command and every scenario option, and each option changes the saved scenario"""
-    same(set(commands_in(PLACE.run("--help").out)), {"new", *COMMANDS, *WITHOUT_SCENARIO_OPTIONS})
-    for command in ["new", *COMMANDS]:
+    same(set(commands_in(PLACE.run("--help").out)), {"new", "serve", *COMMANDS, *WITHOUT_SCENARIO_OPTIONS})
+    for command in ["new", "serve", *COMMANDS]:
         listed = PLACE.run(command, "--help").out.split("Scenario options:")[1].split("\n\n")[0]
         same({"no file", *re.findall(r"^  (--[\w-]+)", listed, re.M)}, set(CASES))
     runs = [PLACE.run("run", "-", commands=PLACE.read(name)).out for name in ["base.json", *map(save, CASES)]]
@@ -147,6 +147,21 @@ def test_pairs():
     """Each command answers an option as it answers the saved file"""
     slow = () if "FENCEPOST_DRAWS" in os.environ else ("audit", "rehearse", "playground")
     check_pairs(command for command in COMMANDS if command not in slow)
+
+
+def test_served():
+    """`serve` saves the same scenario with an option as with the saved file"""
+
+    def served(*arguments):
+        done = PLACE.run("serve", *arguments, "--", "true")
+        assert done.returncode < 64, (arguments, done.err)
+        saved = json.loads(PLACE.read("session.json"))
+        del saved["session"]
+        saved["cluster"]["topics"].pop("__consumer_offsets", None)  # is written out only with a setting
+        return run_of(json.dumps(saved))
+
+    for option in VALUES:
+        same((option, served(*CASES[option])), (option, served(save(option))))
 
 
 def test_other_commands():

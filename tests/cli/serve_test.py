@@ -1,0 +1,95 @@
+#!/usr/bin/env python3
+"""`serve` as users call it, with one short session of kcat: `serve_test.py PROGRAM`; speaks TAP."""
+
+import json
+import os
+import socket
+import sys
+
+import tap
+from place import ROOT, Place, source
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+STORED = os.path.join(ROOT, "tests", "wire", "zombie-session.json")
+# The first record starts the clock. Only the zombie gets the next three, and the reader never sees them.
+SCRIPT = """
+write() { kcat -b "$KAFKA_BOOTSTRAP_SERVERS" -P -t orders -K: -H origin=shop -z zstd -X "acks=$1"; }
+echo key:secret-value | write all && sleep 1 && seq 3 | write 1 &&
+  kcat -b "$1" -C -t orders -e -q -f 'read %k %s %h\\n'
+"""
+
+
+def test_session():
+    """kcat writes to a zombie leader and reads, and the saved session replays the loss without the payloads"""
+    tap.need("kcat")
+    fault = "cut leader(orders-0) from brokers controllers at 900ms for 20s"
+    command = ["sh", "-c", SCRIPT, "sh", "{bootstrap}"]
+    done = PLACE.run("serve", "--topic", "orders:1", "--fault", fault, "--format", "json", "--", *command)
+    result = json.loads(done.out)
+    same((done.returncode, result["session"]["command_exit"]), (11, 0))
+    same([line for line in done.err.splitlines() if line.startswith("read")], ["read key secret-value origin=shop"])
+    same([(writer["acknowledged"], writer["lost"]) for writer in result["producers"]], [(1, 0), (3, 3)])
+    same(json.loads(PLACE.run("run", "session.json", "--format", "json").out), result)
+    assert "secret" not in PLACE.read("session.json")
+
+
+def test_stored_session():
+    """A session of format 1 opens in each command that replays"""
+    done = PLACE.run("run", STORED)
+    same(done.returncode, 11)
+    has(done.out, "LOST  3 records that b1 had acknowledged")
+    for command in (["why"], ["report"], ["twice"], ["validate"], ["export", "--format", "csv"]):
+        same((command, PLACE.run(*command, STORED).returncode), (command, 0))
+
+
+def test_changed_session():
+    """Commands and options that would change a session refuse it, and an edited session gives no valid figures"""
+    changing = [["run", "--fault", "crash b2 at 1s"], ["run", "--seed", "7"], ["run", "--set", "min.insync.replicas=1"]]
+    for command in [*changing, *([name] for name in ("find", "shrink", "step", "audit", "compare", "serve"))]:
+        done = PLACE.run(*command, STORED)
+        assert done.returncode in (64, 65), (command, done.returncode)
+        has(done.err, "session")
+    done = PLACE.run("run", PLACE.write("edited.json", source(STORED).replace('"20s"', '"2s"')))
+    same(done.returncode, 12)
+    has(done.out, "this replay differs")
+
+
+def test_verdicts_without_traffic():
+    """A failing command fails the session, and a command without traffic makes it vacuous"""
+    for command, code, words in [("exit 3", 11, "exit code 3"), ("exit 0", 12, "neither wrote nor read")]:
+        done = PLACE.run("serve", "--", "sh", "-c", command)
+        same(done.returncode, code)
+        has(done.out, words)
+
+
+def test_console():
+    """Typed faults strike and are saved, and a wrong line changes nothing"""
+    lines = ["show leader(t-0)", "crsh b1", "stop b1\r", "wait leader(t-0) != b1", "wait leader(t-0) = b1 within 1ms"]
+    done = PLACE.run("serve", "--format", "jsonl", commands="\n".join(lines))
+    _, *replies, result = map(json.loads, done.out.splitlines())
+    same([reply["reply"] for reply in replies], ["done", "wrong", "done", "done", "timeout"])
+    same((replies[0]["text"], replies[3]["text"]), ("b1", "b2"))
+    same(len(json.loads(PLACE.read("session.json"))["faults"]), 1)
+    same(result["fingerprint"], json.loads(PLACE.read("session.json"))["session"]["fingerprint"])
+
+
+def test_mistakes():
+    """A wrong call names its cause, and replaces no file of the user's"""
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        for arguments, words in [
+            (["--port", str(taken.getsockname()[1])], "cannot listen on port"),
+            (["--out", PLACE.write("mine.json", "{}")], "is not a saved session"),
+            (["--set", "linger.ms=5"], "chooses its own"),
+            (["--acks", "1"], "chooses its own"),
+            (["--topic", "orders:many"], "--topic"),
+            (["--", "./missing"], "cannot start ./missing"),
+        ]:
+            done = PLACE.run("serve", *arguments, commands="quit\n")
+            same((arguments, done.returncode), (arguments, 64))
+            has(done.err, words)
+    same(PLACE.read("mine.json"), "{}")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
