@@ -17,6 +17,7 @@ import time
 from pathlib import Path
 
 import rates
+import serving
 import sizes
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -85,6 +86,7 @@ def commands(program: str) -> str:
 
 
 PARTS = {"machine": machine, "sizes": one_run, "rates": rates.table, "searches": searches, "commands": commands}
+PARTS["serving"] = serving.table
 
 
 def with_part(page: str, name: str, text: str) -> str:
