@@ -261,6 +261,8 @@ void Expectations::judge_harm(std::size_t i, const Impact& impact) {
   const std::int64_t value = harms_of(impact)[row.harm];
   std::string& found = results_[i].found = std::to_string(value);
   if (kHarmMeasures[row.harm].is_time()) found = value > 0 && value < 10'000 ? found + " µs" : seconds_text({value});
+  const auto episodes = std::ranges::count(impact.episodes, static_cast<EpisodeKind>(row.harm), &Episode::kind);
+  if (episodes > 1 && kHarmMeasures[row.harm].is_time()) found += " in " + std::to_string(episodes) + " episodes";
   if (!row.why_vacuous.empty() || is_ongoing(impact, row.harm)) {
     found += row.why_vacuous.empty() ? ", and still growing when the run ends" : " on the wire";
     const bool is_certain = value > row.most || (value >= row.least && row.most == INT64_MAX);
