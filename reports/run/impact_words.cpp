@@ -223,8 +223,11 @@ std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome,
   Episode named = episode;
   if (sim::is_stop(episode.kind) && !episode.worst_hit.empty() && episode.others_waited * 5 < episode.length())
     named.partitions = episode.worst_hit;
+  const bool rebalances =
+      plan.config.has_application() && episode.time_in(sim::PhaseKind::rebalance) * 2 > episode.length();
+  const char* without_fault = rebalances ? ", during a rebalance" : " (cause unknown)";
   std::string text = harm_clause(plan.config, named, true) +
-                     (causes.empty() && episode.reasons.empty() ? " (cause unknown)" : causes) + ".";
+                     (causes.empty() && episode.reasons.empty() ? without_fault : causes) + ".";
   if (episode.kind == EpisodeKind::metadata_lost) text += forgotten_sentences(plan, episode);
   if (const auto end = later_end_of_reads(outcome.impact, episode))
     text += fmt::format(" Reads needed {} more.", rounded(*end - episode.until));
@@ -267,6 +270,8 @@ std::string harm_in_brief(const model::ClusterConfig& config, const Episode& epi
   static_assert(kWords.size() == sim::kEpisodeKinds);
   std::string text(kWords.at(static_cast<std::size_t>(episode.kind)));
   if (episode.kind == EpisodeKind::metadata_lost) return text;
+  if (episode.kind == EpisodeKind::records_failed && config.real_producers > 0)
+    return "at least " + counted(episode.records, "record") + text;
   if (sim::counts_records(episode.kind)) return counted(episode.records, "record") + text;
   if (text.starts_with(' ')) text = traffic_of(config, episode) + text;
   text += " for " + rounded(episode.length());
@@ -320,8 +325,9 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
       !has_episode(impact, {EpisodeKind::metadata_lost, EpisodeKind::records_lost, EpisodeKind::records_duplicated})) {
     const bool is_ambiguous =
         plan.config.has_application() && std::ranges::any_of(plan.session->writers, &sim::SessionWriter::is_ambiguous);
-    last += fmt::format("{}No acknowledged record was lost{}.", last.empty() ? "" : " ",
-                        is_ambiguous ? "" : ", and no record was duplicated");
+    last += fmt::format("{}No acknowledged record was lost{}{}.", last.empty() ? "" : " ",
+                        is_ambiguous ? "" : ", and no record was duplicated",
+                        plan.config.has_application() && !is_ambiguous ? " in the log" : "");
   }
   if (!last.empty()) lines.push_back(last);
   return lines;

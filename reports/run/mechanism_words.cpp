@@ -136,6 +136,8 @@ std::string reason_sentence(const model::ClusterConfig& config, const sim::Episo
     case sim::ReasonKind::send_blocked:
       return fmt::format("{} failed after send() had blocked for {}.", failed, setting);
     case sim::ReasonKind::limit_expired:
+      if (!episode.clients.empty() && config.is_real(episode.clients.front()))
+        return fmt::format("{} got {} at the last attempt.", failed, model::name_of(reason.error));
       if (reason.setting.starts_with("queue."))
         return fmt::format("{} found the producer's queue full ({}).", failed, setting);
       if (reason.setting == "message.timeout.ms") return fmt::format("{} timed out at the limit {}.", failed, setting);

@@ -46,6 +46,7 @@ std::string real_client_summary(const sim::Plan& plan, const sim::Outcome& outco
     text += fmt::format(": {} of {} fetched", grouped(static_cast<std::uint64_t>(figures.read)),
                         counted(figures.committed, "record"));
     append_figure(text, figures.read_then_lost, "of them later lost");
+    if (figures.delivered > figures.read) append_figure(text, figures.delivered, "with the repeats");
     append_figure(text, figures.skipped, "passed by the commit of a group that had not fetched them");
     return text;
   }

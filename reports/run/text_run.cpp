@@ -252,11 +252,14 @@ void SeedTally::add(const sim::Outcome& outcome) {
 std::string text_of_timeline(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options,
                              sim::Time until) {
   std::vector<Line> timeline = narrate(plan, outcome);
-  // The live part of a timeline lacks the losses, so a later loss would read as if it were the only one.
-  const auto tells_loss = [&](const Line& line) {
-    return !line.facts.empty() && std::holds_alternative<model::RecordLost>(outcome.facts[line.facts.front()].fact);
+  // The live part of a timeline lacks the harmed records, so later ones would read as if they were all.
+  const auto tells_harm = [&](const Line& line) {
+    if (line.facts.empty()) return false;
+    const model::Fact& fact = outcome.facts[line.facts.front()].fact;
+    return std::holds_alternative<model::RecordLost>(fact) || std::holds_alternative<model::RecordDuplicated>(fact) ||
+           std::holds_alternative<model::RecordReordered>(fact) || std::holds_alternative<model::RecordsFailed>(fact);
   };
-  if (options.shown_until) std::erase_if(timeline, tells_loss);
+  if (options.shown_until) std::erase_if(timeline, tells_harm);
   std::erase_if(timeline, [&](const Line& line) { return line.at <= options.shown_until || until < line.at; });
   return body(options.is_verbose ? timeline : folded_timeline(timeline), options);
 }
