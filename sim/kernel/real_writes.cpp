@@ -128,8 +128,9 @@ void RealWrites::decide(Engine& engine, const model::ProduceData& data, const mo
                                model::RecordsAcknowledged{partition, value, count, offset, {value - first}});
     } else {
       report_for(engine, batch.producer, model::GaveUp{partition, count, result.error});
-      engine.observer->on_fact(engine.now(), batch.producer,
-                               model::RecordsFailed{partition, value, count, result.error, true, {value - first}});
+      engine.observer->on_fact(
+          engine.now(), batch.producer,
+          model::RecordsFailed{partition, value, count, result.error, !is_too_large, {value - first}});
     }
   }
 }

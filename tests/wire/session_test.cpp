@@ -104,6 +104,31 @@ TEST_CASE("a commit passes the records that its own group has not fetched") {
   CHECK(served.harms[harm_index("records_skipped")] == 4);
 }
 
+TEST_CASE("a group waits while it replaces its member, but a new group has not waited") {
+  for (const std::string next : {"old", "new"}) {
+    ServedCluster served;
+    served.commits("old");
+    served.read(1, 0);
+    served.pass(6'000);
+    served.gateway.close(served.links.extract(1).mapped());
+    write_steadily(served, 31, -1);
+    served.commits(next);
+    served.read(1, 0);
+    served.finish();
+    CHECK(served.harms[harm_index("reads_stopped_us")] / 1'000'000 == (next == "old" ? 3 : 0));
+  }
+}
+
+TEST_CASE("the total of a reader includes the records before its first fetch") {
+  ServedCluster served;
+  write_steadily(served, 10, -1);
+  served.read(1, 6);
+  served.read(1, 8);
+  served.finish();
+  const std::string text = reports::text_of_run(served.plan, served.outcome, {});
+  CHECK(text.find("4 of 10 records fetched, 6 with the repeats") != std::string::npos);
+}
+
 TEST_CASE("reads wait only while the application keeps its connection") {
   for (const bool stays : {false, true}) {
     ServedCluster served;

@@ -195,7 +195,17 @@ Phase Diagnosis::of_consumer(const Moment& now) const {
   if (const auto phase = behind_stale_replica(now)) return *phase;
   if (is_within(route_of(config_.members_with(harmed.node).front(), harmed.partition).backlogs, now.at, now.next)) {
     const std::optional<Phase> held = until_coordinator(now);
-    return held ? *held : phase_at(now);
+    const Phase usual = held ? *held : phase_at(now);
+    if (harmed.node != config_.application || usual.kind < PhaseKind::catch_up) return usual;
+    // A fetch names no group, so a rebalance explains the wait only if no other real group could be reading.
+    bool rebalances = false;
+    for (const auto& [id, group] : evidence_.groups) {
+      const model::GroupState* state = value_at(group.states, now.at, now.next);
+      if (state == nullptr || static_cast<std::size_t>(id) < config_.consumers.size()) continue;
+      if (*state == model::GroupState::stable) return usual;
+      rebalances = rebalances || *state != model::GroupState::empty;
+    }
+    return rebalances ? Phase{PhaseKind::rebalance, {}, kNoEnd} : usual;
   }
   for (std::size_t i = 0; i < config_.producers.size(); ++i) {
     const std::vector<std::size_t>& waits = route_of(config_.producer_id(i), harmed.partition).waits;

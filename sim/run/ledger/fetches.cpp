@@ -16,6 +16,8 @@ void Ledger::on_real_report(Time at, model::NodeId client, const model::ClientRe
     end_fetches(at, ends->partition);
   } else if (const auto* used = std::get_if<model::GroupUsed>(&report)) {
     groups_of_client_[used->client].insert(used->group);
+    for (auto& [partition, fetching] : fetchings_)
+      fetching.has_group_returned |= fetching.left && fetching.groups.contains(used->group);
   } else if (const auto* stored = std::get_if<model::GroupCommitted>(&report)) {
     const model::Offset offset = stored->committed.offset;
     auto& [first, commits] = fetchings_[stored->committed.partition].groups[stored->group];
@@ -27,6 +29,9 @@ void Ledger::on_real_report(Time at, model::NodeId client, const model::ClientRe
   } else if (const auto* silent = std::get_if<model::WritesSilent>(&report)) {
     note_wait({EpisodeKind::writes_slow, client, silent->partition, at - silent->lasted, at, true, 0, silent->lasted},
               {}, {}, writer(client).figures.silence);
+    const auto read = fetchings_.find(silent->partition);
+    if (read != fetchings_.end() && at - read->second.advanced >= kLate)
+      read->second.silent_since = std::max(read->second.advanced, at - silent->lasted);
   } else if (std::holds_alternative<model::ApplicationEnds>(report)) {
     application_end_ = at;
     for (std::size_t i = config_.modelled_producers(); i < writers_.size(); ++i)
@@ -37,12 +42,14 @@ void Ledger::on_real_report(Time at, model::NodeId client, const model::ClientRe
 
 void Ledger::note_fetch(Time at, const model::FetchAsked& asked) {
   Fetching& fetching = fetchings_[asked.partition];
+  // A group that replaces a member has waited all the time.
+  if (std::exchange(fetching.has_group_returned, false))
+    fetching.backlog_since = std::exchange(fetching.left, std::nullopt);
   // Some libraries cancel a fetch by closing its connection, and then ask again at once.
   if (!fetching.since || at - std::exchange(fetching.left, std::nullopt).value_or(at) >= kLate) fetching.since = at;
   const model::Offset offset = std::clamp<model::Offset>(asked.offset, 0, past(asked.partition).committed.end());
   fetching.position = std::max(fetching.position, offset);
   update_fetch_lag(at, asked.partition);
-  fetching.first = std::min(fetching.first, offset);
   fetching.gathering = asked.gathering;
   fetching.by_client.try_emplace(asked.client);
   for (const model::GroupId group : groups_of_client_[asked.client]) {
@@ -53,7 +60,9 @@ void Ledger::note_fetch(Time at, const model::FetchAsked& asked) {
 void Ledger::note_fetch_wait(Time at, model::PartitionId partition, const RecordRange& records) {
   Fetching& fetching = fetchings_[partition];
   const std::span<const Entry> entries = entries_of(partition, records);
-  const Time from = std::max(entries.empty() ? fetching.advanced : entries.front().due, fetching.since.value_or(at));
+  const Time due = std::min(entries.empty() ? fetching.advanced : entries.front().due,
+                            std::exchange(fetching.silent_since, std::nullopt).value_or(at));
+  const Time from = std::max(due, fetching.since.value_or(at));
   note_wait({EpisodeKind::reads_slow, config_.application, partition, from, at, true, 0, at - from}, fetching.advanced,
             fetching.gathering, reader(config_.application).figures.silence);
   const Time backlog = fetching.backlog_since.value_or(at);
@@ -146,9 +155,7 @@ void Ledger::balance_fetches() {
   for (const auto& [partition, fetching] : fetchings_) {
     ConsumerFigures& figures = reader(config_.application).figures;
     RecordSet readable = fetching.fetched;
-    for (const model::Batch& batch : past(partition).committed.batches) {
-      if (batch.end() > fetching.first) readable.add(records_of(batch, fetching.first));
-    }
+    for (const model::Batch& batch : past(partition).committed.batches) readable.add(records_of(batch));
     figures.committed += readable.count_outside({});
     figures.read_then_lost += fetching.fetched.count_outside(partitions_[index(partition)].stored);
     for (const auto& group : fetching.groups) count_passed(partition, group.first);

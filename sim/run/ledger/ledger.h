@@ -121,10 +121,12 @@ class Ledger {
     RecordSet fetched;
     std::map<std::int32_t, RecordSet> by_client;
     std::map<model::GroupId, GroupProgress> groups;
-    model::Offset first = INT64_MAX, position = 0;  // the lowest offset that it has asked for, and the highest
+    model::Offset position = 0;  // the highest offset that it has asked for
     std::int64_t lag = 0;
     std::optional<Time> since, left;  // no record has waited before `since`; `left`: it no longer wants records
+    bool has_group_returned = false;  // since `left`
     std::optional<Time> backlog_since;
+    std::optional<Time> silent_since;  // the writer of the next record has waited since then
     Time advanced;
     model::Duration gathering;
   };

@@ -64,7 +64,6 @@ void Ledger::note_cuts(Time at) {
     const auto& [partition, end, batches] = history_.cuts[cuts_seen_];
     for (const model::Batch& batch : batches) partitions_[index(partition)].removed.add(records_of(batch, end));
     if (const auto real = fetchings_.find(partition); real != fetchings_.end()) {
-      real->second.first = std::min(real->second.first, end);
       real->second.position = std::min(real->second.position, end);
       for (auto& group : real->second.groups) group.second.first = std::min(group.second.first, end);
     }
