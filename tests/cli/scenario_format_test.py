@@ -84,6 +84,8 @@ def test_loader():
     for path in files:
         if path.name == "unmodelled_keys.cpp":  # lists Kafka's settings, which schema_test.cpp compares
             continue
+        if path.name == "session.cpp":  # only `serve` writes these keys, so editors do not offer them
+            continue
         for name, text in re.findall(pattern, source(path), re.S):
             keys = set(re.findall(r'"(.*?)"', text)) - {"note"}
             same((name, min((keys - known for known in OBJECTS.values()), key=len)), (name, set()))
