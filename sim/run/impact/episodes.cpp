@@ -263,8 +263,10 @@ class EpisodeFinder {
 
   bool is_warm_up(const Episode& episode) const {
     if (counts_records(episode.kind) || !episode.impairments.empty() || !episode.faults.empty()) return false;
-    // A consumer also waits while a producer connects.
-    return episode.ended && std::ranges::any_of(evidence_.nodes, [&](const NodeEvents& client) {
+    // A consumer also waits while a producer connects. A real writer becomes known only after it has connected.
+    if (plan_.config.has_application() && episode.ended && episode.until <= Time{0} + kWarmUp) return true;
+    const auto machines = std::span(evidence_.nodes).first(plan_.config.machine_count());
+    return episode.ended && std::ranges::any_of(machines, [&](const NodeEvents& client) {
              return std::ranges::any_of(
                  client.starts, [&](Time start) { return start <= episode.from && episode.until <= start + kWarmUp; });
            });
