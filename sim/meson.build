@@ -37,9 +37,9 @@ impact_sources = files(
   'run/impact/open_path.cpp',
   'run/impact/periods.cpp',
   'run/impact/reasons.cpp',
-  'why/causes_of_episodes.cpp',
   'run/ledger/fetches.cpp',
   'run/session_verdict.cpp',
+  'why/causes_of_episodes.cpp',
 )
 # These read the nodes' state. They share a unity group, so that an edit of that state recompiles few others.
 with_nodes = files(
