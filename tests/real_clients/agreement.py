@@ -27,7 +27,7 @@ from programs import HERE, install
 COMPARED = ("java", "confluent-kafka", "sarama")  # each writes to the topic of its name
 SCENARIOS = sorted((HERE / "scenarios").glob("*.json"))
 SIDES = ("real", "serve")
-SECONDS, STALL, ENOUGH = 48, 3, 11
+SECONDS, STALL = 48, 3
 
 
 def harms_in(log: Path) -> dict[str, float] | None:
@@ -85,7 +85,7 @@ def compare(cache: Path) -> int:
             for remark in remarks_on(folder):
                 print(f"  {side}: {remark}")
     print(f"{agreed} of {len(SCENARIOS) * len(COMPARED)} agree in kind")
-    return 0 if agreed >= ENOUGH else 1
+    return 0 if 12 * agreed >= 11 * len(SCENARIOS) * len(COMPARED) else 1
 
 
 def main() -> int:
