@@ -156,13 +156,15 @@ def test_fixes():
     rate, replicas = "leader.replication.throttled.rate=10000000", "leader.replication.throttled.replicas="
     kafka().administer("kafka-configs", "--alter", "--broker", "2", "--add-config", rate)
     kafka().administer("kafka-configs", "--alter", "--topic", "orders", "--add-config", replicas + "[0:1,1:1]")
+    earlier = kafka().administer("kafka-configs", "--describe", "--entity-type", "brokers")
     for script in sorted(Path(PLACE.path("before")).glob("fix-*.txt")):
         ended = subprocess.run(["sh", script], cwd=PLACE.name, capture_output=True, text=True, timeout=300)
         assert ended.returncode == 0, ended.stdout + ended.stderr
     same(fixable(audit("after", config)), set())
     topics = kafka().administer("kafka-topics", "--describe")
     brokers = kafka().administer("kafka-configs", "--describe", "--entity-type", "brokers")
-    same((topics.count("min.insync.replicas=2"), topics.count("throttled"), brokers.count("sensitive=")), (2, 1, 1))
+    same((topics.count("min.insync.replicas=2"), topics.count("throttled")), (2, 1))
+    same(sorted(brokers.splitlines()), sorted(earlier.splitlines()))
     has(topics + brokers, rate, replicas + "0:1,1:1")
 
 
