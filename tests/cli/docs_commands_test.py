@@ -134,7 +134,9 @@ def test_rehearsals():
     assert len(commands) > 10, commands
     for command in commands:
         if "--kafka-home" not in command and "--classpath" not in command:
-            result = place.run(*shlex.split(command, comments=True)[1:], "--dry-run", "--out", place.name, cwd=ROOT)
+            # A client has no dry run, so rehearse_client_test.py covers that option.
+            arguments = shlex.split(re.sub(r"--client '.*?'", "", command))[1:]
+            result = place.run(*arguments, "--dry-run", "--out", place.name, cwd=ROOT)
             assert result.returncode == 0 or "needs root" in result.out, f"{command}: {result.out}{result.err}"
 
 
