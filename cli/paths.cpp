@@ -92,7 +92,11 @@ class Finder {
       if (entry->is_symlink(error)) left_out_.push_back(normal(path) + " (a link to a folder)");
     } else {
       const Place place = place_of(path);
-      if (place == Place::taken) add(path.string());
+      if (place == Place::taken && holds_session(path.string())) {
+        left_out_.push_back(normal(path) + " (a saved session)");
+      } else if (place == Place::taken) {
+        add(path.string());
+      }
       if (place == Place::no_content || place == Place::a_copy) {
         left_out_.push_back(normal(path) + std::string(reason_of(place)));
       }

@@ -10,7 +10,8 @@ namespace cli {
 // The files of all `paths`, sorted, each once: a file as it is given (it need not exist), a folder with every scenario,
 // recording and answer sheet below it. These are the files whose names end with .json in any case, but for
 // *.schema.json, and texts (.txt, .json5, .jsonc or without an extension) that hold one. Hidden files and folders are
-// skipped. Paths are normal ("a/./b.json" is "a/b.json"), with slashes.
+// skipped, and so are the sessions that `serve` has left there. Paths are normal ("a/./b.json" is "a/b.json"), with
+// slashes.
 struct Found {
   std::vector<std::string> files;
   // A sentence for each folder that cannot be read or has no scenarios: a test without scenarios must not pass.

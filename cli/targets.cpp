@@ -53,6 +53,17 @@ bool holds_own_kind(const std::string& path) {
   return text->find("cluster") != std::string::npos || text->find("lesson") != std::string::npos;
 }
 
+bool holds_session(const std::string& path) {
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(path, error)) return false;
+  const auto text = scenarios::read_file(path, scenarios::kTextBytesMax).value;
+  // Most files of a folder need not be parsed.
+  if (!text || text->find(R"("session")") == std::string::npos) return false;
+  const auto root = tree_of(path, *text);
+  const scenarios::Value* session = root ? root->find("session") : nullptr;
+  return session != nullptr && session->find("lead_in_us") != nullptr;
+}
+
 std::string obstacle_to(const std::string& path) {
   namespace fs = std::filesystem;
   std::error_code error;

@@ -15,6 +15,9 @@ scenarios::FileKind kind_of_file(const std::string& path);
 // Is it a scenario, a recording or an answer sheet, or the draft of one? The name of the file does not matter.
 bool holds_own_kind(const std::string& path);
 
+// Returns whether `serve` has saved a session in the file. A file that cannot be read or parsed holds no session.
+bool holds_session(const std::string& path);
+
 // Why no file can be written there, as far as that shows beforehand: a folder that is missing, or may not be written
 // to. Empty: the file can be written.
 std::string obstacle_to(const std::string& path);

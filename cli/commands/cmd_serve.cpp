@@ -13,7 +13,6 @@
 #include "reports/run/json_run.h"
 #include "reports/run/text_run.h"
 #include "reports/text/escape.h"
-#include "scenarios/json/text_file.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/session.h"
 #include "scenarios/plan/settings.h"
@@ -39,9 +38,7 @@ Wrong obstacle_to_saving(const std::string& path) {
   if (const std::string obstacle = obstacle_to(path); !obstacle.empty())
     return fmt::format("cannot write {}: {}", reports::one_line(path), obstacle);
   std::error_code error;
-  if (std::filesystem::file_size(path, error) == 0 || error) return std::nullopt;
-  const std::string text = scenarios::read_file(path, scenarios::kTextBytesMax).value.value_or("");
-  if (text.find(R"("lead_in_us")") != std::string::npos) return std::nullopt;
+  if (std::filesystem::file_size(path, error) == 0 || error || holds_session(path)) return std::nullopt;
   return reports::one_line(path) + " exists and is not a saved session; choose another file with --out";
 }
 

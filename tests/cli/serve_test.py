@@ -43,6 +43,17 @@ def test_stored_session():
         same((command, PLACE.run(*command, STORED).returncode), (command, 0))
 
 
+def test_session_among_scenarios():
+    """Commands that take a folder name a session in it and leave it out"""
+    place = Place(sys.argv[1])
+    place.write("session.json", source(STORED))
+    place.write("crash.json", source("scenarios/library/leader-crash.json"))
+    for command in ("test", "list", "validate"):
+        done = place.run(command, ".")
+        same((command, done.returncode), (command, 0))
+        has(done.err, "left out: session.json (a saved session)")
+
+
 def test_changed_session():
     """Commands and options that would change a session refuse it, and an edited session gives no valid figures"""
     changing = [["run", "--fault", "crash b2 at 1s"], ["run", "--seed", "7"], ["run", "--set", "min.insync.replicas=1"]]
@@ -80,6 +91,7 @@ def test_mistakes():
         for arguments, words in [
             (["--port", str(taken.getsockname()[1])], "cannot listen on port"),
             (["--out", PLACE.write("mine.json", "{}")], "is not a saved session"),
+            (["--out", PLACE.write("audio.json", '{"session": 1, "lead_in_us": 5}')], "is not a saved session"),
             (["--set", "linger.ms=5"], "chooses its own"),
             (["--acks", "1"], "chooses its own"),
             (["--topic", "orders:many"], "--topic"),
