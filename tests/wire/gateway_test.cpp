@@ -71,6 +71,51 @@ TEST_CASE("an offset is found by its timestamp") {
   }
 }
 
+TEST_CASE("a timestamp finds no record above the high watermark") {
+  ServedCluster served(R"("faults": [{"at": "1s", "pause": "b2", "for": "2s"}])");
+  served.read(1, 0);
+  served.pass(1'100);
+  served.write(1, batch_with({"a"}, 100), 1);
+  const ListOffsetsRequest request{.topics = {{"t", {{0, -1, 100}}}}};
+  CHECK(served.ask<ListOffsetsResponse>(1, request, 7).topics.at(0).partitions.at(0).offset == -1);
+  served.pass(3'000);
+  CHECK(served.ask<ListOffsetsResponse>(1, request, 7).topics.at(0).partitions.at(0).offset == 0);
+}
+
+TEST_CASE("a new leader tells where the previous leader epoch ends") {
+  ServedCluster served(R"("faults": [{"at": "1s", "crash": "b1"}])");
+  served.write(1, batch_with({"a", "b"}));
+  served.pass(15'000);
+  CHECK(served.write(2, batch_with({"c"})).base_offset == 2);
+  const auto end_of_first_epoch = [&](std::int32_t current_leader_epoch) {
+    const OffsetForLeaderEpochRequest request{-1, {{"t", {{0, current_leader_epoch, 0}}}}};
+    return served.ask<OffsetForLeaderEpochResponse>(2, request, 3).topics.at(0).partitions.at(0);
+  };
+  CHECK(end_of_first_epoch(1).end_offset == 2);
+  CHECK(end_of_first_epoch(0).error_code == ErrorCode::fenced_leader_epoch);
+}
+
+TEST_CASE("acks=2 is refused, and a refused write with acks=0 closes its connection") {
+  ServedCluster served;
+  CHECK(served.write(1, batch_with({"a"}), 2).error_code == ErrorCode::invalid_required_acks);
+  for (const std::int32_t partition : {0, 1}) {
+    served.send(0, ProduceRequest{{}, 0, 100, {{"t", {}, {{partition, batch_with({"a"})}}}}}, 8);
+    served.pass(10);
+    CHECK((served.frames[0].empty() && served.closed.contains(0) == (partition == 1)));
+  }
+}
+
+TEST_CASE("a heartbeat tells a member that its group rebalances") {
+  ServedCluster served;
+  const auto joined = served.ask<JoinGroupResponse>(3, joining({{"range", "one"}}), 3);
+  served.ask<SyncGroupResponse>(3, SyncGroupRequest{"g", joined.generation_id, joined.member_id}, 3);
+  const HeartbeatRequest heartbeat{"g", joined.generation_id, joined.member_id};
+  CHECK(served.ask<HeartbeatResponse>(3, heartbeat, 3).error_code == ErrorCode::none);
+  served.send(served.connect(3), joining({{"range", "two"}}), 3);
+  served.pass(10);
+  CHECK(served.ask<HeartbeatResponse>(3, heartbeat, 3).error_code == ErrorCode::rebalance_in_progress);
+}
+
 TEST_CASE("a group chooses the assignor that its members share, and refuses a member without it") {
   ServedCluster served;
   const std::uint32_t first = served.connect(3);

@@ -60,6 +60,21 @@ TEST_CASE("a regrouped retry is recognised by its content") {
   CHECK((figures.sent == 5 && figures.acknowledged == 4 && figures.failed == 1 && figures.duplicated == 1));
 }
 
+TEST_CASE("a retry on a new connection is a duplicate without idempotence, or with a new producer epoch") {
+  for (const int sequence : {-1, 0}) {
+    ServedCluster served(kPause);
+    served.read(1, 0);
+    served.pass(1'100);
+    served.patience_ms = 100;
+    CHECK(served.write(1, batch_with({"a"}, 0, sequence)).error_code == ErrorCode::network_exception);
+    served.pass(5'000);
+    CHECK(served.write(1, batch_with({"a"}, 0, sequence, 1)).base_offset == 1);
+    served.finish();
+    const sim::ProducerFigures& figures = served.outcome.impact.producers.at(0);
+    CHECK((figures.sent == 1 && figures.duplicated == 1));
+  }
+}
+
 TEST_CASE("equal records are not called duplicates, and an idempotent retry is written once") {
   for (const bool is_idempotent : {false, true}) {
     ServedCluster served(std::string(kPause) + R"(, "expect": [{"harm": "records_duplicated", "at_most": 0}])");

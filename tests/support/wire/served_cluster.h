@@ -30,14 +30,15 @@ inline std::string served_scenario(const std::string& members) {
 }
 
 // A batch with a `sequence` is that of an idempotent producer.
-inline wire::Bytes batch_with(const std::vector<std::string>& values, std::int64_t timestamp = 0, int sequence = -1) {
+inline wire::Bytes batch_with(const std::vector<std::string>& values, std::int64_t timestamp = 0, int sequence = -1,
+                              int producer_epoch = 0) {
   std::vector<wire::KeyAndValue> records;
   records.reserve(values.size());
   for (const std::string& value : values) records.push_back({"key", value});
   wire::Bytes batch = wire::build_batch(records, timestamp);
   if (sequence < 0) return batch;
   wire::overwrite_integer(batch, 43, 7, 8);
-  wire::overwrite_integer(batch, 51, 0, 2);
+  wire::overwrite_integer(batch, 51, producer_epoch, 2);
   wire::overwrite_integer(batch, 53, sequence, 4);
   wire::seal_batch(batch);
   return batch;
