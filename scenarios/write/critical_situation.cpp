@@ -32,9 +32,14 @@ Value trigger_for(const sim::RecordedFact& cue, const model::ClusterConfig& conf
   return when;
 }
 
-bool still_tests(Value scenario, const Shrunk& finding, const sim::Goal& goal) {
+bool still_tests(Value scenario, const Shrunk& finding, const sim::Outcome& original, const sim::Goal& goal) {
   const std::optional<sim::Plan> plan = plan_of_tree(scenario);
-  const auto reached = plan ? sim::reached_by(goal, *plan, sim::run(*plan, {})) : std::nullopt;
+  if (!plan) return false;
+  const sim::Outcome outcome = sim::run(*plan, {});
+  // A trigger fires at the first matching fact, which can be earlier than the time that the finding's story names.
+  const auto time_of = [](const auto& fault) { return fault.applied.at; };
+  if (!std::ranges::equal(outcome.faults, original.faults, {}, time_of, time_of)) return false;
+  const auto reached = sim::reached_by(goal, *plan, outcome);
   if (!reached || reached->cause != finding.reached.cause) return false;
   erase_member(scenario, "defects");
   const std::optional<sim::Plan> sound = plan_of_tree(scenario);
@@ -63,7 +68,7 @@ Value with_critical_situation(const Shrunk& finding, const sim::Goal& goal) {
     member_in(entry, "when") = trigger_for(*cue, plan.config);
     member_in(entry, "since") = time_value({});
     member_in(entry, "after") = time_value(fault.at - cue->at);
-    if (still_tests(changed, finding, goal)) best = std::move(changed);
+    if (still_tests(changed, finding, outcome, goal)) best = std::move(changed);
   }
   const model::Invariant* row = model::find_invariant(finding.reached.cause);
   if (row != nullptr && plan.defects.size() == 1 && plan.expectations.empty() && sim::ends_with_breach(plan, outcome))
@@ -71,7 +76,7 @@ Value with_critical_situation(const Shrunk& finding, const sim::Goal& goal) {
   if (row == nullptr || outcome.invariants[static_cast<std::size_t>(model::id_of(*row))].exposures == 0) return best;
   Value changed = best;
   member_in(changed, "exposes") = tree_of_json("[" + json_string(row->name) + "]");
-  return still_tests(changed, finding, goal) ? changed : best;
+  return still_tests(changed, finding, outcome, goal) ? changed : best;
 }
 
 }  // namespace scenarios

@@ -73,6 +73,14 @@ void write_moment(const sim::Fault& fault, Value& entry) {
   if (fault.times != 1) member_in(entry, "times") = integer_value(fault.times);
 }
 
+std::string moment_words(const sim::Fault& fault) {
+  if (!fault.when && !fault.when_state) return "at " + scenarios::text_of(model::Duration{fault.at.us});
+  std::string words = "when " + fault.when_text;
+  if (fault.waits_from.us > 0) words += " from " + scenarios::text_of(model::Duration{fault.waits_from.us}) + " on";
+  if (fault.after.us != 0) words += ", " + scenarios::text_of(fault.after) + " later";
+  return fault.times == 1 ? words : words + fmt::format(", up to {} times", fault.times);
+}
+
 Value fault_value(const sim::Fault& fault, const model::ClusterConfig& config) {
   Value entry = tree_of_json("{}");
   const auto put = [&](std::string_view key, Value value) { member_in(entry, key) = std::move(value); };
@@ -304,9 +312,7 @@ std::vector<std::string> fault_lines(const sim::Plan& plan) {
   std::vector<std::string> lines;
   for (const sim::Fault& fault : plan.faults) {
     if (fault.is_old_topic) continue;
-    const bool waits = fault.when || fault.when_state;
-    lines.push_back((waits ? "when " + fault.when_text : "at " + scenarios::text_of(model::Duration{fault.at.us})) +
-                    ": " + fault.text);
+    lines.push_back(moment_words(fault) + ": " + fault.text);
   }
   return lines;
 }
