@@ -166,5 +166,17 @@ def test_notices():
         has(failure, f"`{command}` ends with 6")
 
 
+def test_failover_table():
+    """The table of failover.md has the times that `compare` prints"""
+    place = Place(PROGRAM)
+    rows = re.findall(r"^\| ([\d,]+) \| (.*) \|$", source("docs/evidence/failover.md"), re.M)
+    same(len(rows), 3)
+    for count, cells in rows:
+        scenario = source("scenarios/library/many-partitions.json").replace("100000", count.replace(",", ""))
+        text = place.run("compare", place.write("many.json", scenario)).out
+        pairs = [re.findall(rf"without a {role} +(\S+) s +(\S+) s", text)[0] for role in ("controller", "leader")]
+        same(" | ".join(f"{float(time):.1f} s" for pair in pairs for time in pair), cells)
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))
