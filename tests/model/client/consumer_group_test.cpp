@@ -94,6 +94,13 @@ TEST_CASE("the consumer of a recording commits what it has read before it reads 
   CHECK(reader.take<FindCoordinatorRequest>(kB1));
 }
 
+TEST_CASE("a consumer validates the leader epoch of a commit before it reads on from that commit") {
+  DrivenConsumer reader = with_coordinator(false);
+  reader.taken<OffsetFetchRequest>(kB2);
+  reader.reply(kB2, OffsetFetchResponse{ErrorCode::none, {{kP0, 0, 10}}});
+  CHECK(reader.taken<OffsetsForLeaderEpochRequest>(kB1).partitions[0].epoch == 0);
+}
+
 TEST_CASE("a member commits before it joins again, and takes no more records") {
   DrivenConsumer reader = member_of_b2();
   answer_heartbeat(reader, ErrorCode::rebalance_in_progress);
