@@ -29,9 +29,10 @@ std::string normal(const fs::path& path) {
 }
 
 // Why a file of a folder is not among the scenarios.
-enum class Place : std::uint8_t { taken, no_content, a_copy, passed_over };
+enum class Place : std::uint8_t { taken, no_content, a_copy, a_session, passed_over };
 
 std::string_view reason_of(Place place) {
+  if (place == Place::a_session) return " (a saved session)";
   return place == Place::a_copy ? " (does not end with .json)" : " (holds no scenario or answer sheet)";
 }
 
@@ -39,12 +40,12 @@ std::string_view reason_of(Place place) {
 Place place_of(const fs::path& path) {
   const std::string name = model::lower_case(path.filename().string());
   if (name.ends_with(".schema.json") || !lesson_of_translation(path.string()).empty()) return Place::passed_over;
-  if (name.ends_with(kExtension)) return Place::taken;
   constexpr auto kTexts = std::to_array<std::string_view>({".txt", ".json5", ".jsonc"});
   const bool is_text =
       std::any_of(kTexts.begin(), kTexts.end(), [&](std::string_view extension) { return name.ends_with(extension); });
   const bool has_extension = name.find('.') != std::string::npos;
-  if ((is_text || !has_extension) && holds_own_kind(path.string())) return Place::taken;
+  if (name.ends_with(kExtension) || ((is_text || !has_extension) && holds_own_kind(path.string())))
+    return holds_session(path.string()) ? Place::a_session : Place::taken;
   if (is_text) return Place::no_content;
   return name.find(kExtension) == std::string::npos ? Place::passed_over : Place::a_copy;  // leader.json.bak
 }
@@ -92,12 +93,9 @@ class Finder {
       if (entry->is_symlink(error)) left_out_.push_back(normal(path) + " (a link to a folder)");
     } else {
       const Place place = place_of(path);
-      if (place == Place::taken && holds_session(path.string())) {
-        left_out_.push_back(normal(path) + " (a saved session)");
-      } else if (place == Place::taken) {
+      if (place == Place::taken) {
         add(path.string());
-      }
-      if (place == Place::no_content || place == Place::a_copy) {
+      } else if (place != Place::passed_over) {
         left_out_.push_back(normal(path) + std::string(reason_of(place)));
       }
     }
