@@ -8,9 +8,9 @@
 #include "cli/output.h"
 #include "cli/standard_input.h"
 #include "cli/templates.h"
-#include "scenarios/cluster/saved_origins.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/loader.h"
+#include "tools/cluster_files/saved_origins.h"
 
 namespace cli {
 namespace {

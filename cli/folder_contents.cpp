@@ -8,14 +8,14 @@
 #include <fnmatch.h>
 #include "cli/standard_input.h"
 #include "model/base/lower_case.h"
-#include "reports/audit/audit_report.h"
-#include "scenarios/cluster/deployments/compose_variables.h"
-#include "scenarios/cluster/deployments/deployment.h"
-#include "scenarios/cluster/readers/cluster_input.h"
-#include "scenarios/cluster/readers/environment_file.h"
-#include "scenarios/cluster/readers/file_roles.h"
-#include "scenarios/cluster/readers/topic_description.h"
 #include "scenarios/json/text_parts.h"
+#include "tools/audit/report/audit_report.h"
+#include "tools/cluster_files/deployments/compose_variables.h"
+#include "tools/cluster_files/deployments/deployment.h"
+#include "tools/cluster_files/readers/cluster_input.h"
+#include "tools/cluster_files/readers/environment_file.h"
+#include "tools/cluster_files/readers/file_roles.h"
+#include "tools/cluster_files/readers/topic_description.h"
 
 namespace cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "scenarios/cluster/from_cluster.h"
+#include "tools/cluster_files/from_cluster.h"
 
 namespace cli {
 

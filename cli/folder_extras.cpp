@@ -7,10 +7,10 @@
 
 #include "model/base/lower_case.h"
 #include "model/base/small_vec.h"
-#include "scenarios/cluster/deployments/deployment.h"
-#include "scenarios/cluster/readers/cluster_input.h"
-#include "scenarios/cluster/readers/file_kinds.h"
 #include "scenarios/json/text_parts.h"
+#include "tools/cluster_files/deployments/deployment.h"
+#include "tools/cluster_files/readers/cluster_input.h"
+#include "tools/cluster_files/readers/file_kinds.h"
 
 namespace cli {
 namespace {

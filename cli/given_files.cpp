@@ -14,11 +14,11 @@
 #include "model/base/lower_case.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
-#include "scenarios/cluster/deployments/deployment.h"
-#include "scenarios/cluster/folder_clusters.h"
-#include "scenarios/cluster/readers/cluster_input.h"
-#include "scenarios/cluster/readers/environment_file.h"
-#include "scenarios/cluster/readers/file_roles.h"
+#include "tools/cluster_files/deployments/deployment.h"
+#include "tools/cluster_files/folder_clusters.h"
+#include "tools/cluster_files/readers/cluster_input.h"
+#include "tools/cluster_files/readers/environment_file.h"
+#include "tools/cluster_files/readers/file_roles.h"
 
 namespace cli {
 namespace {

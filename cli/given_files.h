@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cli/arguments.h"
-#include "scenarios/cluster/from_cluster.h"
+#include "tools/cluster_files/from_cluster.h"
 
 namespace cli {
 

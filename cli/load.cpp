@@ -15,7 +15,6 @@
 #include "model/rules/rules.h"
 #include "reports/run/settings.h"
 #include "reports/text/escape.h"
-#include "scenarios/cluster/what_if.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/loader.h"
@@ -25,6 +24,7 @@
 #include "scenarios/plan/vacuous_expectations.h"
 #include "scenarios/write/random_cluster.h"
 #include "scenarios/write/writer.h"
+#include "tools/cluster_files/what_if.h"
 
 namespace cli {
 namespace {

@@ -1,5 +1,3 @@
-subdir('wire')
-
 # These read the nodes' state. They share a unity group, so that an edit of that state recompiles few others.
 with_nodes = files(
   'commands/cmd_why.cpp',
@@ -118,7 +116,7 @@ fencepost = executable(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
-  dependencies: [playground_dep, scenarios_dep, reports_dep, wire_dep, asio_dep, cli11_dep, libedit_dep],
+  dependencies: [playground_dep, tools_dep, asio_dep, cli11_dep, libedit_dep],
   cpp_args: [
     '-DFENCEPOST_VERSION="@0@"'.format(meson.project_version()),
     '-DFENCEPOST_LIBEDIT=@0@'.format(libedit_dep.found().to_int()),

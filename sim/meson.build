@@ -56,17 +56,6 @@ with_nodes = files(
 )
 # These files prepare runs and read their results, so they need less optimisation.
 sim_sources = with_nodes + files(
-  'audit/loss_causes.cpp',
-  'audit/loss_sizes.cpp',
-  'audit/risks.cpp',
-  'audit/worst.cpp',
-  'rehearse/recorded_episodes.cpp',
-  'rehearse/rehearsal.cpp',
-  'rehearse/robustness.cpp',
-  'rehearse/shortening.cpp',
-  'rehearse/shown_facts.cpp',
-  'rehearse/shown_states.cpp',
-  'rehearse/timing.cpp',
   'replay/client_judge.cpp',
   'replay/conform.cpp',
   'replay/judge.cpp',

@@ -15,10 +15,10 @@
 #include "cli/collect/tool_process.h"
 #include "cli/load.h"
 #include "cli/output.h"
-#include "scenarios/cluster/merging/topic_merge.h"
-#include "scenarios/cluster/readers/cluster_input.h"
-#include "scenarios/cluster/readers/topic_description.h"
 #include "scenarios/json/text_parts.h"
+#include "tools/cluster_files/merging/topic_merge.h"
+#include "tools/cluster_files/readers/cluster_input.h"
+#include "tools/cluster_files/readers/topic_description.h"
 
 namespace cli {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "cli/arguments/options.h"
 #include "model/time.h"
-#include "reports/audit/audit_report.h"
+#include "tools/audit/report/audit_report.h"
 
 namespace cli {
 

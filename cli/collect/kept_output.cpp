@@ -6,9 +6,9 @@
 #include <optional>
 #include <span>
 
-#include "scenarios/cluster/readers/node_file.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/key_tables.h"
+#include "tools/cluster_files/readers/node_file.h"
 
 namespace cli {
 namespace {

@@ -17,11 +17,11 @@
 #include "cli/output.h"
 #include "cli/standard_input.h"
 #include "reports/text/escape.h"
-#include "scenarios/audit/cases.h"
-#include "scenarios/cluster/saved_origins.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/topics.h"
-#include "scenarios/yaml/yaml_documents.h"
+#include "tools/audit/findings/cases.h"
+#include "tools/cluster_files/saved_origins.h"
+#include "tools/cluster_files/yaml/yaml_documents.h"
 
 namespace cli {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "cli/arguments.h"
 #include "cli/collect/collect.h"
-#include "scenarios/audit/audit.h"
+#include "tools/audit/findings/audit.h"
 
 namespace cli {
 

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "scenarios/audit/audit.h"
-#include "scenarios/cluster/from_cluster.h"
+#include "tools/audit/findings/audit.h"
+#include "tools/cluster_files/from_cluster.h"
 
 namespace cli {
 

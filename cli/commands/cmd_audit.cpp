@@ -10,11 +10,11 @@
 #include "cli/output.h"
 #include "cli/progress.h"
 #include "cli/standard_input.h"
-#include "reports/audit/audit_report.h"
-#include "reports/audit/finding_words.h"
-#include "reports/audit/fix_commands.h"
 #include "scenarios/json/text_file.h"
 #include "scenarios/json/value_tree.h"
+#include "tools/audit/report/audit_report.h"
+#include "tools/audit/report/finding_words.h"
+#include "tools/audit/report/fix_commands.h"
 
 namespace cli {
 namespace {

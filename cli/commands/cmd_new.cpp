@@ -12,14 +12,14 @@
 #include "cli/paths.h"
 #include "cli/standard_input.h"
 #include "cli/templates.h"
-#include "scenarios/audit/audit.h"
-#include "scenarios/cluster/from_cluster.h"
-#include "scenarios/cluster/saved_origins.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/write/writer.h"
+#include "tools/audit/findings/audit.h"
+#include "tools/cluster_files/from_cluster.h"
+#include "tools/cluster_files/saved_origins.h"
 
 namespace cli {
 namespace {

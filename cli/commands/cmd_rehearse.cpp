@@ -15,8 +15,8 @@
 #include "cli/rehearse/player.h"
 #include "cli/rehearse/rehearsed_file.h"
 #include "cli/targets.h"
-#include "reports/rehearse/play.h"
 #include "scenarios/plan/release.h"
+#include "tools/rehearse/report/play.h"
 
 namespace cli {
 namespace {

@@ -14,14 +14,14 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/loader.h"
 #include "scenarios/recording/recordings.h"
-#include "scenarios/rehearse/played_scenario.h"
-#include "scenarios/rehearse/refusals.h"
-#include "scenarios/rehearse/scaling.h"
-#include "scenarios/rehearse/script.h"
-#include "sim/rehearse/rehearsal.h"
-#include "sim/rehearse/robustness.h"
-#include "sim/rehearse/timing.h"
 #include "sim/replay/replay.h"
+#include "tools/rehearse/compare/rehearsal.h"
+#include "tools/rehearse/compare/robustness.h"
+#include "tools/rehearse/compare/timing.h"
+#include "tools/rehearse/script/played_scenario.h"
+#include "tools/rehearse/script/refusals.h"
+#include "tools/rehearse/script/scaling.h"
+#include "tools/rehearse/script/script.h"
 
 namespace cli {
 namespace {

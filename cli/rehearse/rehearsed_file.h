@@ -7,9 +7,9 @@
 
 #include "cli/arguments.h"
 #include "cli/rehearse/player.h"
-#include "reports/rehearse/play.h"
 #include "scenarios/json/json_value.h"
 #include "sim/kernel/plan.h"
+#include "tools/rehearse/report/play.h"
 
 namespace cli {
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/wire/live_cluster.h"
 #include "scenarios/json/json_value.h"
+#include "tools/wire/live_cluster.h"
 
 namespace cli {
 

@@ -10,11 +10,11 @@
 #include "cli/serve/child.h"
 #include "cli/serve/console.h"
 #include "cli/serve/sockets.h"
-#include "cli/wire/gateway.h"
 #include "reports/run/text_run.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "scenarios/json/value_tree.h"
+#include "tools/wire/gateway.h"
 
 namespace cli {
 namespace {

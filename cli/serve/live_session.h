@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/arguments.h"
-#include "cli/wire/edge.h"
+#include "tools/wire/edge.h"
 
 namespace cli {
 

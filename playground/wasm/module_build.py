@@ -17,10 +17,8 @@ COMPILER = ["clang++-22", "--target=wasm32-wasi", "-Wno-deprecated"]
 # The module gets every source file under LAYERS, except for the parts that only the command line uses.
 LAYERS = ("model", "sim", "scenarios", "reports", "playground")
 LEFT_OUT = (
-    "sim/audit/", "sim/rehearse/", "sim/replay/", "sim/search/",
-    "scenarios/audit/", "scenarios/cluster/", "scenarios/recording/", "scenarios/write/", "scenarios/yaml/",
-    "scenarios/rehearse/", "scenarios/schema.",
-    "reports/audit/", "reports/conform/", "reports/rehearse/", "reports/search/", "reports/test/",
+    "sim/replay/", "sim/search/", "scenarios/recording/", "scenarios/write/", "scenarios/schema.",
+    "reports/conform/", "reports/search/", "reports/test/",
     "reports/page/node_modules/", "reports/page/page.cpp", "playground/file/",
 )  # fmt: skip
 HEADER_LIBRARIES = ("fmt", "nlohmann", "utf8cpp")

@@ -29,6 +29,8 @@ LEFTOVERS = re.compile(r"\b(" + "|".join(a + b for a, b in [("TO", "DO"), ("FIX"
                        r")\b")
 MACHINE_PATHS = re.compile(r"(?<![\w.])/(" + "|".join(["wo" + "rk", "ho" + "me", "ro" + "ot", "tm" + "p"]) + r")/")
 
+SIMULATING = ("model/", "sim/", "tools/audit/search/", "tools/rehearse/compare/")
+
 # The one file in which copies share memory, without anybody seeing it.
 SHARED_VALUE = "model/base/shared.h"
 
@@ -161,7 +163,7 @@ def code_of(root, path, text):
     for first_line, last_line in functions(text):
         if last_line - first_line + 1 > MAX_FUNCTION_LINES:
             yield first_line, f"a function of {last_line - first_line + 1} lines; at most {MAX_FUNCTION_LINES}"
-    if path.startswith(("model/", "sim/")) and path != SHARED_VALUE:
+    if path.startswith(SIMULATING) and path != SHARED_VALUE:
         for pattern, why in UNSTABLE:
             for match in pattern.finditer(bare):
                 yield number_of(bare, match.start()), f"{match.group(0).strip()} {why}"
@@ -171,7 +173,7 @@ def code_of(root, path, text):
     if path.startswith(("model/", "sim/kernel/")):
         for match in FLOATS.finditer(bare):
             yield number_of(bare, match.start()), f"{match.group(0)}: decisions are made of integers"
-    if path.startswith(("model/", "sim/")) and not path.startswith("model/rules"):
+    if path.startswith(SIMULATING) and not path.startswith("model/rules"):
         quoted = strip(text, keep_strings=True)
         for pattern in [VERSION_LITERAL, VERSION_LOOKUP]:
             for match in pattern.finditer(quoted):

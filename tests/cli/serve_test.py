@@ -11,7 +11,7 @@ from place import ROOT, Place, source
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
-STORED = os.path.join(ROOT, "tests", "wire", "zombie-session.json")
+STORED = os.path.join(ROOT, "tests", "tools", "wire", "zombie-session.json")
 # The first record starts the clock. Only the zombie gets the next three, and the reader never sees them.
 SCRIPT = """
 write() { kcat -b "$KAFKA_BOOTSTRAP_SERVERS" -P -t orders -K: -H origin=shop -z zstd -X "acks=$1"; }

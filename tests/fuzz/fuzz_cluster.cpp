@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "tests/support/scenarios/cluster_parts.h"
+#include "tests/support/tools/cluster_files/cluster_parts.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string wrong = unsoundness_of_cluster({reinterpret_cast<const char*>(data), size});

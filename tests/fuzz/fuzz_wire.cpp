@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "model/base/ensure.h"
-#include "tests/support/wire/properties.h"
+#include "tests/support/tools/wire/properties.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);

@@ -18,7 +18,7 @@ foreach source : fuzz_sources
     source,
     include_directories: root,
     implicit_include_directories: false,
-    dependencies: [protocol_dep, scenarios_dep],
+    dependencies: tools_dep,
     link_args: ['-fsanitize=fuzzer'],
   )
 endforeach

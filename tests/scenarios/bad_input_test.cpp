@@ -16,9 +16,9 @@
 #include "scenarios/recording/recordings.h"
 #include "sim/run/run.h"
 #include "tests/support/read_all.h"
-#include "tests/support/scenarios/cluster_parts.h"
 #include "tests/support/scenarios/damage.h"
 #include "tests/support/scenarios/soundness.h"
+#include "tests/support/tools/cluster_files/cluster_parts.h"
 
 namespace bad_input_test {
 

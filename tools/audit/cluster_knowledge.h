@@ -1,0 +1,83 @@
+// What an audit must know about a cluster's files besides the scenario that was made from them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tools/audit/search/finding.h"
+
+namespace scenarios {
+
+struct TopicOrigins {
+  sim::Origin settings{};
+  sim::Origin state{};  // its replicas and ISRs
+  // Before Kafka 3.0, kafka-topics.sh --zookeeper did not show what a topic inherits from the brokers.
+  bool may_inherit_unseen = false;
+  bool operator==(const TopicOrigins&) const = default;
+};
+
+// Every value is assumed until a reader says otherwise.
+struct ValueOrigins {
+  sim::Origin placement{};                    // which brokers exist, and their racks
+  sim::Origin default_min_insync_replicas{};  // the one value that all brokers apply to topics without their own
+  sim::Origin quorum{};                       // the number of controllers
+  std::map<std::string, TopicOrigins> topics{};
+
+  TopicOrigins of(const std::string& topic) const { return topics.contains(topic) ? topics.at(topic) : TopicOrigins{}; }
+};
+
+// A dynamic setting that kafka-reassign-partitions.sh --verify deletes (ReassignPartitionsCommand.clearAllThrottles).
+struct StandingThrottle {
+  std::string topic;  // empty: the setting is the broker's
+  std::int32_t broker = 0;
+  std::string key, value;
+};
+
+inline bool is_throttle(const StandingThrottle& setting) {
+  const std::string end = setting.topic.empty() ? ".replication.throttled.rate" : ".replication.throttled.replicas";
+  const bool has_key = setting.key == "leader" + end || setting.key == "follower" + end ||
+                       setting.key == "replica.alter.log.dirs.io.max.bytes.per.second";
+  return has_key && !setting.value.empty() && setting.value.find_first_not_of("0123456789:,*") == std::string::npos;
+}
+
+// Replaces a range of bytes by `before`, the new value and `after`. Insertions at one place share their `heading`.
+struct ValueEdit {
+  std::size_t begin = 0, end = 0;
+  std::string before{}, after{}, heading{};
+  auto operator<=>(const ValueEdit&) const = default;
+};
+
+// These stand beside Kafka's keys in SettingSource.
+inline constexpr const char* kReplicasKey = "replicas";
+inline constexpr const char* kStorageKey = "storage";
+inline constexpr const char* kIsrKey = "Isr";
+
+// Where the files set a value that can cause a finding, or where they could set it.
+struct SettingSource {
+  std::string topic;  // empty: the setting is a server's or a producer's
+  std::string key, value;
+  sim::SourceLine place;
+  std::optional<ValueEdit> edit{};  // nullopt: nobody edits this file, or its form is unusual
+};
+
+struct ClusterKnowledge {
+  ValueOrigins origins{};
+  // Input that can affect replication and that the scenario does not reflect. One sentence each, with what settles it.
+  std::vector<std::string> not_understood{};
+  std::set<std::int32_t> unknown_racks{};   // Kafka's ids of the brokers that have a rack which the files do not show
+  std::vector<sim::Reassignment> moving{};  // the final replicas of running reassignments
+  // Partitions without a leader, such as "orders-1", although the members of their ISRs seem to run. A scenario cannot
+  // start in that state.
+  std::set<std::string> offline{};
+  std::string offline_assumption{};  // what the scenario assumes instead
+  bool has_made_up_topic = false, has_made_up_brokers = false;
+  std::vector<StandingThrottle> throttles{};
+  std::int32_t default_replicas = 0;  // default.replication.factor; 0: no file has the settings of a broker
+  std::vector<SettingSource> sources{};
+};
+
+}  // namespace scenarios

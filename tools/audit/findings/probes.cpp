@@ -1,0 +1,258 @@
+#include "tools/audit/findings/probes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "scenarios/write/cuts.h"
+#include "scenarios/write/writer.h"
+#include "sim/search/failures.h"
+
+namespace scenarios {
+namespace {
+
+constexpr std::size_t kProbeBrokers = 5;
+
+// By NodeId. Equal for brokers with the same settings, bandwidth and role, in racks with equally many controllers.
+std::vector<std::string> broker_shapes(const sim::Plan& cluster) {
+  const model::ClusterConfig& config = cluster.config;
+  const model::Replicas deciders = config.is_kraft() ? config.voters : model::Replicas{model::kZooKeeper};
+  std::vector<std::string> shapes(1);
+  for (std::size_t id = 1; id <= config.brokers.size(); ++id) {
+    const model::NodeId node = model::node_id(id);
+    const std::string_view rack = cluster.place_of(node);
+    const auto near = std::count_if(deciders.begin(), deciders.end(), [&](model::NodeId other) {
+      return !rack.empty() && cluster.place_of(other) == rack;
+    });
+    const sim::Bandwidth bandwidth = cluster.links.bandwidths.empty() ? sim::Bandwidth{} : cluster.links.bandwidths[id];
+    shapes.push_back(fmt::format("{:x} {} {} {} {} {} {} {} {}", model::hash_of(config.broker(node)), bandwidth.network,
+                                 bandwidth.disk, deciders.contains(node), near, rack.empty(),
+                                 cluster.links.by_way.empty() ? "" : rack, model::is_among(cluster.down, node),
+                                 model::is_among(cluster.ephemeral, node)));
+  }
+  return shapes;
+}
+
+std::size_t in_same_rack(const sim::Plan& cluster, const model::Replicas& replicas, model::NodeId replica) {
+  const std::string_view rack = cluster.place_of(replica);
+  if (rack.empty()) return 1;
+  return static_cast<std::size_t>(std::count_if(replicas.begin(), replicas.end(),
+                                                [&](model::NodeId other) { return cluster.place_of(other) == rack; }));
+}
+
+std::string replicas_shape(const sim::Plan& cluster, const model::Replicas& replicas,
+                           const std::vector<std::string>& brokers) {
+  std::string shape;
+  for (const model::NodeId replica : replicas) {
+    const auto* first = std::find_if(replicas.begin(), replicas.end(), [&](model::NodeId other) {
+      return cluster.place_of(other) == cluster.place_of(replica);
+    });
+    shape += fmt::format("/{} {}", first - replicas.begin(), brokers[static_cast<std::size_t>(replica)]);
+  }
+  return shape;
+}
+
+std::string flush_members(const model::TopicConfig& topic) {
+  return (topic.flush_messages == model::kInherited ? ""
+                                                    : fmt::format(R"(, "flush.messages": {})", topic.flush_messages)) +
+         (topic.flush_ms == model::kInherited ? "" : fmt::format(R"(, "flush.ms": {})", topic.flush_ms));
+}
+
+// Empty: every replica is in the ISR.
+model::Replicas first_isr_of(const model::TopicConfig& topic, std::size_t number) {
+  return number < topic.first_isr.size() ? topic.first_isr[number] : model::Replicas{};
+}
+
+std::string isr_shape(const model::Replicas& replicas, const model::Replicas& isr) {
+  std::string shape;
+  for (const model::NodeId member : isr)
+    shape += fmt::format(" i{}", std::find(replicas.begin(), replicas.end(), member) - replicas.begin());
+  return shape;
+}
+
+// The plan may have moved controllers since the scenario was written.
+void write_racks(Value& cluster, const sim::Plan& plan) {
+  if (cluster.find("racks") == nullptr || plan.config.controllers == 0) return;
+  for (std::int32_t number = 1; number <= plan.config.controllers; ++number) {
+    const model::NodeId node = plan.config.controller(number);
+    const std::string name = plan.config.name_of(node);
+    for (Member& rack : member_in(cluster, "racks").members)
+      std::erase_if(rack.value.items, [&](const Value& item) { return item.text == name; });
+    if (plan.place_of(node).empty()) continue;
+    Value& rack = member_in(member_in(cluster, "racks"), plan.place_of(node));
+    rack.kind = Value::Kind::array;
+    rack.items.push_back(string_value(name));
+  }
+}
+
+std::vector<model::NodeId> probe_brokers(const sim::Plan& cluster, const model::Replicas& replicas,
+                                         const model::Replicas& others) {
+  const model::ClusterConfig& config = cluster.config;
+  std::set<model::NodeId> kept(replicas.begin(), replicas.end());
+  kept.insert(others.begin(), others.end());
+  std::set<std::string_view> racks;
+  for (std::size_t id = 1; id <= config.brokers.size(); ++id) {
+    const model::NodeId node = model::node_id(id);
+    // A latency names its racks, so somebody has to stand in each.
+    const bool opens_rack = racks.insert(cluster.place_of(node)).second && !cluster.links.by_way.empty();
+    const bool has_room = kept.size() < std::max(kProbeBrokers, replicas.size() + 1);
+    if (opens_rack || config.voters.contains(node) || (has_room && !model::is_among(cluster.down, node)))
+      kept.insert(node);
+  }
+  return {kept.begin(), kept.end()};
+}
+
+// Without the clients of the scenario, nobody may stand in a rack that a latency names.
+void drop_unused_latencies(Value& cluster, const sim::Plan& plan) {
+  if (cluster.find("latency") == nullptr) return;
+  std::set<std::string_view> racks;
+  for (std::size_t id = 0; id < plan.config.first_consumer(); ++id) {
+    if (!plan.config.is_producer(model::node_id(id))) racks.insert(plan.place_of(model::node_id(id)));
+  }
+  std::vector<Value>& rows = member_in(cluster, "latency").items;
+  std::erase_if(rows, [&](const Value& row) {
+    const std::vector<Value>& ends = row.find("between")->items;
+    return !racks.contains(ends[0].text) || !racks.contains(ends[1].text);
+  });
+  if (rows.empty()) erase_member(cluster, "latency");
+}
+
+}  // namespace
+
+AuditedCluster audited_cluster(sim::Plan plan, Value scenario, bool keeps_producer) {
+  Value clients = tree_of_json(R"([{"producer": "p1", "acks": "all", "rate": "1/s"},
+                                   {"producer": "p2", "acks": 1, "rate": "1/s"}])");
+  if (keeps_producer && plan.config.producers.front().library == model::Library::librdkafka) {
+    for (Value& client : clients.items) member_in(client, "library") = string_value("librdkafka");
+  }
+  for (const char* key : {"config", "props"}) {
+    const Value* settings = keeps_producer ? scenario.find("clients")->items.front().find(key) : nullptr;
+    for (std::size_t i = 0; settings != nullptr && i < clients.items.size(); ++i) {
+      Value& own = member_in(clients.items[i], "config") = *settings;
+      std::erase_if(own.members, [](const Member& setting) { return setting.key.ends_with("acks"); });
+      // Failures come within seconds, and only records that have been sent can be lost.
+      if (plan.config.producers.front().linger > model::milliseconds(500))
+        member_in(own, "linger.ms") = integer_value(500);
+      // Kafka's idempotent producer needs acks=all.
+      if (i > 0) erase_member(own, "enable.idempotence");
+    }
+  }
+  std::erase_if(scenario.members, [](const Member& part) { return part.key != "cluster" && part.key != "defects"; });
+  member_in(scenario, "clients") = std::move(clients);
+  member_in(scenario, "seed") = integer_value(static_cast<std::int64_t>(plan.seed));
+  Value& cluster = member_in(scenario, "cluster");
+  std::erase_if(cluster.members, [](const Member& part) { return part.key.starts_with("boot"); });
+  drop_unused_latencies(cluster, plan);
+  for (Member& topic : member_in(cluster, "topics").members) {
+    for (const char* key : {"partitions", "replicas", "isr", "config", "note"}) erase_member(topic.value, key);
+  }
+  return {std::move(plan), std::move(scenario)};
+}
+
+void move_broker(model::NodeId broker, const std::string& rack, AuditedCluster& cluster) {
+  sim::Plan& plan = cluster.plan;
+  plan.places.resize(plan.config.node_count());
+  plan.config.racks.resize(plan.config.brokers.size());
+  plan.places[static_cast<std::size_t>(broker)] = plan.config.racks[static_cast<std::size_t>(broker) - 1] = rack;
+  const std::string name = plan.config.name_of(broker);
+  Value& racks = member_in(member_in(cluster.scenario, "cluster"), "racks");
+  const auto is_it = [&](const Value& item) {
+    return item.is_string() ? item.text == name : json_of(item) == name.substr(1);
+  };
+  for (Member& other : racks.members) std::erase_if(other.value.items, is_it);
+  std::erase_if(racks.members, [](const Member& other) { return other.value.items.empty(); });
+  Value& members = member_in(racks, rack);
+  members.kind = Value::Kind::array;
+  members.items.push_back(string_value(name));
+}
+
+std::map<model::PartitionId, model::Replicas> targets_of(const std::vector<sim::Reassignment>& moves,
+                                                         const model::ClusterConfig& config) {
+  std::map<std::int32_t, model::NodeId> brokers;
+  for (std::size_t id = 1; id <= config.brokers.size(); ++id)
+    brokers[config.kafka_id(model::node_id(id))] = model::node_id(id);
+  std::map<std::string_view, const model::TopicConfig*> topics;
+  for (const model::TopicConfig& topic : config.topics) topics[topic.name] = &topic;
+  std::map<model::PartitionId, model::Replicas> targets;
+  for (const sim::Reassignment& move : moves) {
+    const model::TopicConfig* topic = topics[move.topic];
+    if (topic == nullptr || move.partition >= std::ssize(topic->assignment)) continue;
+    for (const std::int32_t id : move.replicas)
+      targets[model::partition_id(topic->first_partition + move.partition)].push_back(brokers.at(id));
+  }
+  return targets;
+}
+
+std::string shape_of(const AuditedCluster& cluster) {
+  std::string shape;
+  for (const Member& part : cluster.scenario.find("cluster")->members) {
+    if (part.key != "topics" && part.key != "racks") shape += part.key + json_of(part.value);
+  }
+  std::map<std::string_view, int> voters;
+  for (const model::NodeId voter : cluster.plan.config.voters) ++voters[cluster.plan.place_of(voter)];
+  std::multiset<int> counts;
+  for (const auto& [rack, count] : voters) counts.insert(rack.empty() ? -count : count);
+  for (const int count : counts) shape += fmt::format(" {}", count);
+  return fmt::format("{:x} ", model::hash_of(shape));
+}
+
+std::vector<PartitionClass> classes_of(const sim::Plan& cluster) {
+  const std::vector<std::string> brokers = broker_shapes(cluster);
+  std::vector<PartitionClass> classes;
+  std::map<std::string, std::size_t> kinds;
+  std::map<std::pair<std::size_t, std::string>, std::size_t> places;
+  for (const model::TopicConfig& topic : cluster.config.topics) {
+    const std::string settings =
+        fmt::format("{} {} {} {} ", topic.min_insync_replicas, topic.unclean_leader_election_enable, topic.record_bytes,
+                    topic.held_records) +
+        flush_members(topic);
+    std::size_t fewest = model::kReplicasMax, outside = model::kReplicasMax;
+    for (const model::Replicas& replicas : topic.assignment) {
+      fewest = std::min(fewest, replicas.size());
+      for (const model::NodeId replica : replicas)
+        outside = std::min(outside, replicas.size() - in_same_rack(cluster, replicas, replica));
+    }
+    const std::size_t kind =
+        kinds.try_emplace(fmt::format("{}{} {}", settings, fewest, outside), kinds.size()).first->second;
+    std::int32_t p = topic.first_partition;
+    for (const model::Replicas& replicas : topic.assignment) {
+      const model::Replicas isr = first_isr_of(topic, static_cast<std::size_t>(p - topic.first_partition));
+      const std::string shape = settings + replicas_shape(cluster, replicas, brokers) + isr_shape(replicas, isr);
+      const auto [at, is_new] = places.try_emplace({kind, shape}, classes.size());
+      if (is_new) classes.push_back({shape, kind, {}});
+      classes[at->second].partitions.push_back(model::partition_id(p++));
+    }
+  }
+  return classes;
+}
+
+std::optional<Probe> probe_of(const AuditedCluster& cluster, model::PartitionId partition,
+                              const model::Replicas& other_brokers) {
+  const model::ClusterConfig& config = cluster.plan.config;
+  const model::TopicConfig& topic = config.topic_of(partition);
+  const model::Replicas& replicas = sim::first_replicas(config, partition);
+  Value made = cluster.scenario;
+  for (Value& client : member_in(made, "clients").items) member_in(client, "topic") = string_value(topic.name);
+  Value& small = member_in(made, "cluster");
+  write_racks(small, cluster.plan);
+  Value& topics = member_in(small, "topics");
+  std::erase_if(topics.members, [&](const Member& other) { return other.key != topic.name; });
+  Value& only = member_in(topics, topic.name);
+  member_in(only, "partitions") = partitions_value({replicas}, config);
+  const model::Replicas isr = first_isr_of(topic, static_cast<std::size_t>(config.partitions[index(partition)].number));
+  if (!isr.empty()) member_in(member_in(only, "isr"), "0") = partitions_value({isr}, config).items.front();
+  member_in(only, "config") =
+      tree_of_json(fmt::format(R"({{"min.insync.replicas": {}, "unclean.leader.election.enable": {}{}}})",
+                               topic.min_insync_replicas, topic.unclean_leader_election_enable, flush_members(topic)));
+  Value fewer = made;
+  keep_brokers(fewer, config, probe_brokers(cluster.plan, replicas, other_brokers));
+  if (std::optional<sim::Plan> plan = plan_of_tree(fewer)) return Probe{std::move(fewer), std::move(*plan)};
+  // A broker that may become a voter later is named among the controllers.
+  std::optional<sim::Plan> plan = plan_of_tree(made);
+  if (!plan) return std::nullopt;
+  return Probe{std::move(made), std::move(*plan)};
+}
+
+}  // namespace scenarios

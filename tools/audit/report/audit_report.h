@@ -1,0 +1,41 @@
+// What `audit` prints.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <string>
+
+#include "tools/audit/search/audit.h"
+
+namespace reports {
+
+// How the commands of a fix reach the cluster.
+struct KafkaConnection {
+  std::string bootstrap_server = "HOST:9092";
+  std::string command_config{};
+  std::string tool_folder{};  // with its slash; empty: the tools are on the PATH
+  std::string tool_suffix = ".sh";
+};
+
+struct AuditContext {
+  std::string program;  // as the user called it
+  std::string folder;   // of the scenarios and the other files, with its slash
+  KafkaConnection connection;
+  std::function<std::string(const std::string&)> shell_word;
+  std::int32_t tolerate = 0;    // the option
+  std::string patch_command{};  // applies kPatchFile; empty: the audit has no patch
+};
+
+inline constexpr std::size_t kAuditLinesMax = 40;
+inline constexpr const char* kWholeAuditFile = "findings.txt";  // in the folder; it has the whole text
+inline constexpr const char* kPatchFile = "fix.patch";
+
+// Fits kAuditLinesMax lines by shortening the findings that need the most failures. The assumptions and one finding
+// stay whole.
+std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns);
+// Every finding in full, the table, and what was not tried.
+std::string whole_text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns);
+std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& context);
+std::string json_of_audit(const sim::Audit& audit, const AuditContext& context);
+
+}  // namespace reports

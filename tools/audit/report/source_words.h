@@ -1,0 +1,17 @@
+// The words about the user's own files: the lines that cause a finding, the patch, and the brokers' defaults.
+#pragma once
+
+#include <string>
+
+#include "tools/audit/search/audit.h"
+
+namespace reports {
+
+// "b1.properties:4 min.insync.replicas (and 2 more lines)". Empty: no line causes the finding.
+std::string sources_text(const sim::AuditFinding& finding);
+// Says what the patch removes and what it cannot do. Empty: there is no patch.
+std::string patch_sentences(const sim::Audit& audit);
+// "The next topic with the brokers' defaults can lose records after one failure"
+std::string advice_title(const sim::AuditFinding& finding);
+
+}  // namespace reports

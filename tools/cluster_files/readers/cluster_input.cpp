@@ -1,0 +1,101 @@
+#include "tools/cluster_files/readers/cluster_input.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "tools/cluster_files/readers/text_lines.h"
+
+namespace scenarios {
+namespace {
+
+void hide_secrets(ShownLines shown, Problem& problem) {
+  std::string& line = problem.source_line;
+  const bool is_partition = has_text(line, "Replicas:") && !has_text(line, "=");
+  if (shown == ShownLines::none || (shown == ShownLines::partitions && !is_partition)) line.clear();
+  // The length of a hidden value would reveal something about it, too.
+  const std::size_t stars = line.find("****");
+  if (stars != std::string::npos) line.resize(stars + 3);
+}
+
+// A reader fixes the first few problems of a kind and tries again, so more of them would only hide the other kinds.
+std::vector<Problem> few_of(std::vector<Problem> problems) {
+  constexpr std::size_t kOfOneCodeMax = 6, kInAllMax = 12;
+  std::vector<Problem> kept;
+  std::optional<Problem> rest;
+  std::set<std::string> seen;
+  std::map<std::string, std::size_t> counts;
+  for (Problem& problem : problems) {
+    const bool is_error = problem.severity == Problem::Severity::error;
+    const bool is_per_place = is_error || problem.code == "placeholder" || problem.code == "foreign-line";
+    if (!seen.insert(is_per_place ? headline_of(problem) : problem.message).second) continue;
+    const std::size_t count = ++counts[problem.code];
+    if (count == 1 || (count <= kOfOneCodeMax && kept.size() < kInAllMax)) {
+      kept.push_back(std::move(problem));
+    } else if (!rest) {
+      problem.code = is_error ? "too-many-errors" : "too-many-warnings";
+      problem.message = std::string("more ") + (is_error ? "errors" : "warnings") + " of these kinds are not shown";
+      problem.hint.clear();
+      problem.source_line.clear();
+      rest = std::move(problem);
+    }
+  }
+  if (rest) kept.push_back(std::move(*rest));
+  return kept;
+}
+
+}  // namespace
+
+Reading::Reading(std::string file_name, std::string file_text, ShownLines shown_lines)
+    : name(std::move(file_name)),
+      text(std::move(file_text)),
+      shown(shown_lines),
+      source(name, text),
+      problems(source) {}
+
+void InputPlace::error(std::string_view code, std::string message, std::string hint) const {
+  file->problems.error(code, file->source.position(begin), end, std::move(message), std::move(hint));
+}
+
+void InputPlace::warning(std::string_view code, std::string message, std::string hint) const {
+  file->problems.warning(code, file->source.position(begin), end, std::move(message), std::move(hint));
+}
+
+InputPlace place_in(Reading& file, std::string_view part) {
+  const auto begin = static_cast<std::size_t>(part.data() - file.text.data());
+  return {&file, begin, begin + part.size()};
+}
+
+std::string file_name_of(std::string_view path) {
+  const std::size_t slash = path.rfind('/');
+  std::string name(slash == std::string_view::npos ? path : path.substr(slash + 1));
+  const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20U || c == 0x7F; };
+  std::replace_if(name.begin(), name.end(), is_control, '?');
+  return name;
+}
+
+void ClusterInput::note_throttle(StandingThrottle setting) {
+  if (is_throttle(setting)) knowledge.throttles.push_back(std::move(setting));
+}
+
+bool ClusterInput::has_errors() const {
+  return !errors.empty() ||
+         std::any_of(readings.begin(), readings.end(), [](const Reading& file) { return file.problems.has_errors(); });
+}
+
+void take_problems(ClusterInput& input, std::vector<Problem>& errors, std::vector<Problem>& warnings) {
+  errors = std::move(input.errors);
+  warnings = std::move(input.warnings);
+  for (Reading& file : input.readings) {
+    Result<int> found = file.problems.finish(0);
+    for (auto [from, to] : {std::pair(&found.errors, &errors), std::pair(&found.warnings, &warnings)}) {
+      for (Problem& problem : *from) {
+        hide_secrets(file.shown, problem);
+        to->push_back(std::move(problem));
+      }
+    }
+  }
+  errors = few_of(std::move(errors));
+  warnings = few_of(std::move(warnings));
+}
+
+}  // namespace scenarios

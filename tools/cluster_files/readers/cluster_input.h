@@ -1,0 +1,144 @@
+// What the files of a cluster state, before the statements are merged into one cluster.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "scenarios/json/source.h"
+#include "tools/cluster_files/from_cluster.h"
+#include "tools/cluster_files/readers/properties.h"
+#include "tools/cluster_files/readers/topic_description.h"
+
+namespace scenarios {
+
+// Which lines of a file a message may repeat. Any other line could hold a secret.
+enum class ShownLines : std::uint8_t { none, partitions, all };
+
+// One file and its problems. A Reading keeps views into itself, so it cannot move.
+struct Reading {
+  Reading(std::string file_name, std::string file_text, ShownLines shown_lines);
+  Reading(const Reading&) = delete;
+  Reading& operator=(const Reading&) = delete;
+
+  std::string name, text;
+  ShownLines shown;
+  Source source;
+  Problems problems;
+};
+
+struct InputPlace {
+  Reading* file = nullptr;
+  std::size_t begin = 0, end = 0;
+
+  void error(std::string_view code, std::string message, std::string hint = {}) const;
+  void warning(std::string_view code, std::string message, std::string hint = {}) const;
+};
+// `part` is a view into the text of `file`.
+InputPlace place_in(Reading& file, std::string_view part);
+// Returns the last component of a path, with control characters replaced.
+std::string file_name_of(std::string_view path);
+
+// Where a setting was found. A later origin outranks an earlier one.
+enum class SettingOrigin : std::uint8_t { file, log, cluster_default, in_force };
+
+struct StatedSetting {
+  Property property;
+  Reading* file = nullptr;
+  SettingOrigin origin = SettingOrigin::file;
+  bool is_default = false;  // nobody is known to have chosen the value, so the value causes no warning
+  bool is_unset = false;    // Kafka reports null
+
+  InputPlace key_place() const { return {file, property.key_begin, property.key_end}; }
+  InputPlace value_place() const { return {file, property.value_begin, property.value_end}; }
+};
+
+// What one file states about one broker or controller.
+struct ProcessPart {
+  InputPlace place;
+  SettingOrigin origin = SettingOrigin::file;
+  std::vector<StatedSetting> settings{};  // each key once
+  std::optional<std::int32_t> id{};       // if the file names the process outside of its settings
+  std::string logged_at{};                // the start of the log line, which sorts by time
+  bool has_open_id = false;               // its id is a placeholder
+  bool has_open_rack = false;             // its rack is a placeholder
+  bool is_partial = false;                // only the dynamic settings are listed
+  bool is_deployed = false, is_ephemeral = false;
+  std::string_view editable_text{};  // the file with all its values, if it holds nothing but these settings
+};
+
+// An earlier source outranks a later one, except that a reassignment replaces the replicas of all others.
+enum class TopicSource : std::uint8_t { description, kcat, current_assignment, log_dirs, deployment, reassignment };
+struct TopicList {
+  TopicSource source = TopicSource::description;
+  Reading* file = nullptr;
+  std::vector<DescribedTopic> topics{};  // partitions may be missing, and may be in any order
+};
+
+// The brokers that were running when a tool was called.
+struct LiveBrokers {
+  Reading* file = nullptr;
+  std::set<std::int32_t> ids{};
+  bool is_complete = true;  // false: the tool may have been asked about only some brokers
+};
+
+// What a file shows about the cluster's Kafka. A version is an index into model::release_lines().
+struct ReleaseClue {
+  // Clues are applied in this order. `required`: Kafka would not start in another mode.
+  enum class Weight : std::uint8_t { required, software, inferred };
+  InputPlace place;
+  std::string says;  // follows the file's name: "shows no eligible leader replicas"
+  Weight weight = Weight::inferred;
+  std::optional<bool> is_kraft{};
+  std::optional<std::int32_t> oldest{}, newest{};
+  std::optional<bool> has_eligible_leader_replicas{};
+  std::string patch_release{};  // "3.6.1", if the file names one
+};
+
+struct ClusterInput {
+  std::deque<Reading> readings;  // in the order of the files
+  std::vector<ProcessPart> processes;
+  std::vector<StatedSetting> cluster_defaults;  // "Default configs for brokers"
+  std::vector<TopicList> topic_lists;
+  std::vector<DescribedTopic> topic_settings;                         // from kafka-configs.sh, without partitions
+  std::map<std::string, std::map<std::int32_t, std::int64_t>> sizes;  // the largest replica, by topic and partition
+  std::vector<LiveBrokers> live;
+  std::optional<LiveBrokers> observers;  // of the quorum
+  std::vector<std::int32_t> voters;      // as the quorum reports them, ascending
+  std::vector<ReleaseClue> clues;
+  std::optional<std::int32_t> metadata_version;  // finalized, as an index into model::release_lines()
+  std::optional<std::int32_t> kraft_version;
+  std::vector<ProcessPart> producers;
+  std::vector<std::string> assumptions;
+  bool assumes_placement = false;          // the files may hide a broker, or the real id or rack of a broker
+  bool assumes_settings = false;           // the files may hide the real value of a broker's setting
+  const Reading* topics_option = nullptr;  // the file of --topics, if it is the output of kafka-topics.sh
+  std::vector<Problem> errors, warnings;   // those that belong to no Reading
+  std::set<std::int32_t> guessed_racks;    // brokers whose broker.rack a reader has made up
+  std::optional<std::int32_t> leader_with_lagging_voter;  // the quorum's leader, if some other voter is far behind
+  ClusterKnowledge knowledge;
+
+  // Adds an assumption that may make the cluster look healthier than it is.
+  void doubt(const std::string& sentence) {
+    assumptions.push_back(sentence);
+    knowledge.not_understood.push_back(sentence);
+  }
+  // Keeps the setting if it is a throttle.
+  void note_throttle(StandingThrottle setting);
+  bool has_errors() const;
+};
+
+// Reads each file according to its kind. If a file does not describe a cluster, that is the only error.
+void read_cluster_input(const ClusterFiles& files, ClusterInput& input);
+
+// Moves the problems of all files into `errors` and `warnings`. Equal messages are reported once, their number is
+// limited, and lines that could hold a secret are removed.
+void take_problems(ClusterInput& input, std::vector<Problem>& errors, std::vector<Problem>& warnings);
+
+}  // namespace scenarios

@@ -1,0 +1,133 @@
+#include "tools/rehearse/compare/rehearsal.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+
+#include "model/data/sizes.h"
+#include "sim/replay/replay.h"
+#include "sim/run/run.h"
+#include "tools/rehearse/compare/recorded_episodes.h"
+
+namespace sim {
+namespace {
+
+std::vector<CheckedExpectation> check_expectations(const Recording& recording, const Plan& written,
+                                                   const Timing& timing) {
+  const Plan played = retimed(written, timing);
+  std::vector<CheckedExpectation> checked;
+  checked.reserve(played.expectations.size());
+  for (const Expectation& expectation : played.expectations) {
+    const bool is_state = expectation.form == Expectation::Form::state;
+    checked.push_back(is_state ? check_state(expectation, recording) : check_fact(expectation, recording));
+  }
+  const auto is_moved = [](const Timing::Moment& moment) { return moment.written != moment.played; };
+  if (checked.empty() || std::ranges::none_of(timing.moments, is_moved)) return checked;
+  const Outcome before = run(written, {}), after = run(played, {});
+  for (std::size_t i = 0; i < checked.size(); ++i) {
+    if (!before.expectations[i].met || after.expectations[i].met) continue;
+    checked[i] = {Shown::not_comparable, "the model meets it only with the timing as written"};
+  }
+  return checked;
+}
+
+// A silence is a stall if the judge cannot take it for the flow's usual gap.
+bool is_stall(const Flow& flow, SilentWindow silence) {
+  return silence.to - silence.from > flow.usual_gap + kSpanTolerance;
+}
+
+std::vector<Episode> episodes_of_run(Plan plan, const Simulated& simulated) {
+  plan.seed = simulated.seed;
+  plan.boot_draw = simulated.boot_draw;
+  plan.expectations.clear();
+  return run(plan, {.keep_figures = true}).impact.episodes;
+}
+
+}  // namespace
+
+SettledPlan settled(const Plan& plan, std::optional<model::NodeId> controller_at_0) {
+  SettledPlan played{stopped_at_end(plan), {}};
+  played.plan.until = plan.until + model::milliseconds(kSettling);
+  played.setup = setup_of(played.plan);
+  played.setup.settling = kSettling;
+  played.setup.controller_at_0 = controller_at_0;
+  return played;
+}
+
+bool has_harm(const ObservedOutcome& outcome, RehearsedHarm harm, const model::ClusterConfig& config) {
+  const RecordTotals totals = totals_of(outcome);
+  if (harm == RehearsedHarm::loss) return totals.lost > 0;
+  if (harm == RehearsedHarm::duplication) return totals.duplicated > 0;
+  if (harm == RehearsedHarm::reordering) return totals.reordered > 0;
+  if (harm != RehearsedHarm::stall) {
+    return std::ranges::any_of(outcome.clients, [&](const ClientOutcome& client) {
+      return client.checked &&
+             (harm == RehearsedHarm::skipping ? client.checked->skipped : client.checked->repeated) > 0;
+    });
+  }
+  for (const ClientOutcome& client : outcome.clients) {
+    if (!config.is_producer(client.client)) {
+      // A consumer is also silent when there is nothing to read, so records must have waited too.
+      const auto stalls = [](const Flow& flow) {
+        return std::ranges::any_of(flow.silences, [&](SilentWindow one) { return is_stall(flow, one); });
+      };
+      if (client.slowest > kSpanTolerance && std::ranges::any_of(client.flows, stalls)) return true;
+      continue;
+    }
+    if (client.slowest > kSpanTolerance + config.producer(client.client).linger.us / 1'000) return true;
+    for (const Flow& flow : client.flows) {
+      if (std::ranges::any_of(flow.silences, [&](SilentWindow one) { return is_stall(flow, one); })) return true;
+    }
+  }
+  return false;
+}
+
+Forecast forecast_of(const Plan& plan) {
+  const SettledPlan played = settled(plan, controller_at_zero(plan));
+  const RecordingSetup& setup = played.setup;
+  const OutcomeJudge judge(setup, LossSizes::ignored);
+  std::vector<ObservedOutcome> outcomes;
+  Forecast forecast;
+  for (std::uint64_t seed = plan.seed; std::ssize(outcomes) < kForecastSeeds; ++seed) {
+    const Simulated simulated = replay(setup, played.plan, seed, false);
+    const ObservedOutcome& outcome = outcomes.emplace_back(outcome_of(setup, simulated.observed));
+    const auto alike = std::ranges::find_if(
+        forecast.likely, [&](const Forecast::Likely& known) { return judge.compare(known.outcome, outcome).agrees(); });
+    if (alike == forecast.likely.end()) {
+      forecast.likely.push_back({outcome, seed, 1, episodes_of_run(played.plan, simulated)});
+    } else {
+      ++alike->seeds;
+    }
+  }
+  forecast.outcome = outcomes.front();
+  for (const model::ProducerConfig& producer : setup.config.producers) {
+    forecast.bytes += producer.count * model::record_bytes(setup.config, producer) *
+                      std::ssize(setup.config.topics[model::index(producer.topic)].assignment.front());
+  }
+  std::ranges::stable_sort(forecast.likely, std::ranges::greater{}, &Forecast::Likely::seeds);
+  for (const RehearsedHarm harm : {RehearsedHarm::loss, RehearsedHarm::skipping, RehearsedHarm::duplication,
+                                   RehearsedHarm::rereading, RehearsedHarm::reordering, RehearsedHarm::stall}) {
+    forecast.seeds_harmed =
+        std::ranges::count_if(outcomes, [&](const ObservedOutcome& one) { return has_harm(one, harm, plan.config); });
+    if (forecast.seeds_harmed == 0) continue;
+    forecast.harm = harm;
+    break;
+  }
+  return forecast;
+}
+
+Review review_of(const Recording& recording, const Plan& written, const Timing& timing, const Forecast& forecast,
+                 int jobs) {
+  ConformOptions options;
+  options.jobs = jobs;
+  Review review{recording.setup.version, outcome_of(recording.setup, recording.observed), conform(recording, options),
+                std::nullopt, check_expectations(recording, written, timing)};
+  const OutcomeComparison comparison =
+      OutcomeJudge(recording.setup, LossSizes::ignored).compare(review.outcome, forecast.outcome);
+  if (!comparison.agrees()) review.unpredicted = comparison.differences.front();
+  review.has_predicted_harm = forecast.harm && has_harm(review.outcome, *forecast.harm, recording.setup.config);
+  review.episodes = recorded_episodes(recording, review.outcome);
+  return review;
+}
+
+}  // namespace sim

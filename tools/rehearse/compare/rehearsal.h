@@ -1,0 +1,62 @@
+// The model's part of a rehearsal: what it predicts before the play, and how it judges the recording afterwards.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/kernel/plan.h"
+#include "sim/replay/conform.h"
+#include "sim/replay/outcome.h"
+#include "sim/replay/outcome_judge.h"
+#include "sim/replay/recording.h"
+#include "tools/rehearse/compare/shown.h"
+#include "tools/rehearse/compare/timing.h"
+
+namespace sim {
+
+inline constexpr std::int64_t kForecastSeeds = 20;
+
+// The worst comes first.
+enum class RehearsedHarm : std::uint8_t { loss, skipping, duplication, rereading, reordering, stall };
+bool has_harm(const ObservedOutcome& outcome, RehearsedHarm harm, const model::ClusterConfig& config);
+
+// A plan as a rehearsal plays it: after the plan's end, the cluster settles for kSettling.
+struct SettledPlan {
+  Plan plan;
+  RecordingSetup setup;
+};
+SettledPlan settled(const Plan& plan, std::optional<model::NodeId> controller_at_0);
+
+// Counts of seeds refer to kForecastSeeds seeds, starting with the plan's own.
+struct Forecast {
+  struct Likely {
+    ObservedOutcome outcome;  // of the first such seed; the others can differ in the size of a loss
+    std::uint64_t seed = 0;
+    std::int64_t seeds = 0;
+    std::vector<Episode> episodes{};
+  };
+  ObservedOutcome outcome;            // with the plan's own seed
+  std::vector<Likely> likely;         // each different outcome, the most frequent first
+  std::optional<RehearsedHarm> harm;  // the worst harm that any seed has
+  std::int64_t seeds_harmed = 0;
+  std::int64_t bytes = 0;  // that all replicas together store if every record is written
+};
+Forecast forecast_of(const Plan& plan);
+
+struct Review {
+  std::string version;  // of the rules that judged the recording
+  ObservedOutcome outcome;
+  // The verdict. It compares the recording with the replay of the faults as they were really played.
+  Conformance conformance;
+  std::optional<OutcomeDifference> unpredicted;  // the first difference from the forecast
+  std::vector<CheckedExpectation> expectations;  // by Plan::expectations
+  bool has_predicted_harm = false;
+  std::vector<Episode> episodes{};
+};
+// The recording is of `written` with that timing, and has observations.
+Review review_of(const Recording& recording, const Plan& written, const Timing& timing, const Forecast& forecast,
+                 int jobs);
+
+}  // namespace sim

@@ -1,0 +1,103 @@
+#include "tools/rehearse/script/refusals.h"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <utility>
+
+#include "scenarios/plan/settings.h"
+#include "sim/kernel/observer.h"
+#include "sim/kernel/world.h"
+#include "tools/rehearse/compare/timing.h"
+
+namespace scenarios {
+namespace {
+
+struct UnplayableKey {
+  std::string_view key, what;
+};
+constexpr auto kUnplayableInCluster = std::to_array<UnplayableKey>({
+    {"disk", "limit the speed of a disk"},
+    {"network", "limit the bandwidth of a network"},
+    {"without", "undo a change of Kafka"},
+});
+
+class RefusalList {
+ public:
+  void add(std::string_view key, std::string_view what) {
+    std::string sentence = "\"" + std::string(key) + "\": a rehearsal cannot " + std::string(what);
+    if (std::ranges::find(sentences_, sentence) == sentences_.end()) sentences_.push_back(std::move(sentence));
+  }
+  std::vector<std::string> take() { return std::move(sentences_); }
+
+ private:
+  std::vector<std::string> sentences_;
+};
+
+constexpr std::string_view kThrottles = "set replication throttles",
+                           kPins = "pin the times that a process takes to start";
+
+void refuse_in_cluster(const sim::Plan& plan, const Value& cluster, RefusalList& refusals) {
+  for (const UnplayableKey& row : kUnplayableInCluster) {
+    const Value* value = cluster.find(row.key);
+    if (value != nullptr && !(value->is_array() && value->items.empty())) refusals.add(row.key, row.what);
+  }
+  if (model::has_any(plan.config.producers, [](const auto& producer) { return !producer.extra_records.empty(); }))
+    refusals.add("also_at", "send single records at given times");
+  if (plan.config.startup.log_recovery.us > 0)
+    refusals.add("log_recovery", "make the recovery of a log take a given time");
+  if (plan.config.other_partitions.count > 0) refusals.add("other_partitions", "add partitions that are only a count");
+  if (const Value* boot = cluster.find("boot"); boot != nullptr && boot->text == "together") {
+    refusals.add("boot", "play the boot itself, because it begins with a cluster that is up");
+  }
+  const Value* config = cluster.find("config");
+  if (plan.config.is_kraft() && config != nullptr && config->find(kMetadataVersion) != nullptr) {
+    refusals.add(kMetadataVersion, "format a cluster with an older feature level");
+  }
+  for (const model::TopicConfig& topic : plan.config.topics) {
+    if (const Value* written = cluster.find("topics")->find(topic.name);
+        written != nullptr && written->find("isr") != nullptr) {
+      refusals.add("isr", "start with replicas that are out of sync");
+    }
+    if (topic.held_records > 0) refusals.add("holds", "start with records in a topic");
+    if (!topic.leader_replication_throttled_replicas.empty()) refusals.add(kThrottledLeaders, kThrottles);
+    if (!topic.follower_replication_throttled_replicas.empty()) refusals.add(kThrottledFollowers, kThrottles);
+  }
+}
+
+// Notes the faults whose trigger fires during the boot.
+struct EarlyTriggers final : sim::Observer {
+  std::vector<std::size_t> rows;
+  void on_fault(const sim::AppliedFault& applied) override { rows.push_back(applied.row); }
+};
+
+void refuse_in_faults(const sim::Plan& plan, RefusalList& refusals) {
+  for (const sim::Fault& fault : plan.faults) {
+    if (fault.pin_connect || fault.pin_register || fault.pin_isr_check) refusals.add("pins", kPins);
+    if (fault.kind == sim::FaultKind::reassign && fault.throttle) refusals.add("throttle", kThrottles);
+    if (fault.throttled_leaders) refusals.add(kThrottledLeaders, kThrottles);
+    if (fault.throttled_followers) refusals.add(kThrottledFollowers, kThrottles);
+  }
+  if (std::ranges::none_of(plan.faults, sim::has_trigger)) return;
+  EarlyTriggers early;
+  sim::World(plan, &early).run_until(sim::Time{-1});
+  for (const std::size_t row : early.rows) {
+    const sim::Fault& fault = plan.faults[row];
+    if (sim::has_trigger(fault))
+      refusals.add("when", "play a fault whose trigger fires during the boot (" + fault.text + ")");
+  }
+}
+
+}  // namespace
+
+std::vector<std::string> refusals_of(const sim::Plan& plan, const Value& scenario) {
+  RefusalList refusals;
+  if (!plan.defects.empty())
+    refusals.add("defects", "plant a defect in a real Kafka; --defect plants one in the model only");
+  if (scenario.find("pins") != nullptr) refusals.add("pins", kPins);
+  refuse_in_cluster(plan, *scenario.find("cluster"), refusals);
+  refuse_in_faults(plan, refusals);
+  return refusals.take();
+}
+
+}  // namespace scenarios

@@ -1,0 +1,123 @@
+// Translates Kafka's requests into the model's messages, and the model's answers back. The edge validates, stores bytes
+// and refuses what the model lacks. Every other decision is that of the asked broker.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/wire/batch_store.h"
+#include "tools/wire/live_cluster.h"
+#include "tools/wire/protocol/codec.h"
+#include "tools/wire/writers.h"
+
+namespace wire {
+
+inline constexpr std::string_view kLoopback = "127.0.0.1";
+// The output and the saved session keep this much of a name that a client has chosen.
+inline constexpr std::size_t kNameBytesMax = 250;
+
+struct EdgeSettings {
+  std::vector<std::uint16_t> ports{};  // of broker 1, 2, ...
+  std::int64_t opened_ms = 0;          // when the ports opened, in milliseconds since 1970
+  std::int64_t stored_bytes_max = 2'000'000'000;
+};
+
+struct Caller {
+  RequestHeader header{};
+  model::NodeId broker{};
+  std::uint32_t connection = 0;
+  std::uint64_t request = 0;  // counts the requests of all connections
+};
+
+// What remains to be done for one request. `requests` go to the broker, and `then` gets their answers. An exchange
+// without `then` is over, and the client gets `frame`. One with `then` but without requests asks for ApiVersions.
+struct Exchange {
+  using Answers = std::vector<model::Body>;
+  std::vector<model::Body> requests{};
+  std::function<Exchange(const Answers&)> then{};
+  std::vector<model::Duration> ages{};  // as in sim::SessionInput
+  Bytes frame{};
+  bool closes = false;  // the connection, after the frame
+};
+
+// Numbers stand for the strings of consumer groups in the model, so that a saved session has none of their bytes.
+struct GroupStrings {
+  std::map<std::string, model::GroupId> groups;
+  std::map<model::GroupId, std::string> protocol_types;
+  std::map<Bytes, std::string> tokens;
+  std::map<std::string, const Bytes*> texts;                              // by token
+  std::map<std::pair<std::string, std::string>, std::string> subscribed;  // by subscription and protocol: the metadata
+  std::map<std::tuple<model::GroupId, model::PartitionId, model::Offset>, std::string> commit_metadata;
+};
+
+struct Edge {
+  Edge(LiveCluster& live, EdgeSettings chosen);  // the cluster outlives it
+
+  LiveCluster& cluster;
+  const model::ClusterConfig& config;
+  EdgeSettings settings;
+  std::vector<OfferedApi> offered;
+  std::map<std::string, model::TopicId> topics;
+  Writers writers;
+  BatchStore batches;
+  GroupStrings strings;
+  std::int64_t stored_bytes = 0, producer_ids = 0;
+
+  // Lists the sentence once in the session's output. Returns it as an error message for the client.
+  std::string refuse(const std::string& sentence);
+  // The session ends as soon as possible.
+  void reach_limit(const std::string& limit);
+  void count_stored(std::size_t bytes);
+
+  // A request has either the name or the id. An undeclared name is refused.
+  std::optional<model::TopicId> find_topic(const std::string& name, const Uuid& id = {});
+  std::optional<model::PartitionId> find_partition(const std::string& name, const Uuid& id, std::int32_t number);
+  std::int32_t node_id(model::NodeId broker) const { return broker == model::kNoNode ? -1 : config.kafka_id(broker); }
+  NodeEndpoint endpoint(model::NodeId broker) const;
+  // KIP-951. The codec leaves the hint out of older versions.
+  LeaderIdAndEpoch hint(model::NodeId leader, model::LeaderEpoch epoch, std::vector<NodeEndpoint>& endpoints) const;
+};
+
+Uuid uuid_of(model::TopicId topic);
+std::string undeclared_topic(const std::string& name);  // the sentence of its refusal
+inline model::Duration timeout_of(std::int32_t ms) { return model::milliseconds(std::max(ms, 0)); }
+inline constexpr const char* kNoTransactions = "transactions are not simulated; remove transactional.id";
+
+// Ends an exchange.
+Exchange reply(const Caller& caller, Response response);
+// A broker that is paused or cut off must not answer, so even a refusal takes a round trip through the model.
+Exchange after_round_trip(Exchange last);
+
+// produce.cpp
+Exchange translate(Edge& edge, const Caller& caller, ProduceRequest& request);  // takes the records
+Exchange translate(Edge& edge, const Caller& caller, const InitProducerIdRequest& request);
+// fetch.cpp
+Exchange translate(Edge& edge, const Caller& caller, const FetchRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const ListOffsetsRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const OffsetForLeaderEpochRequest& request);
+// groups.cpp
+Exchange translate(Edge& edge, const Caller& caller, const FindCoordinatorRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const JoinGroupRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const SyncGroupRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const HeartbeatRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const LeaveGroupRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const OffsetCommitRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const OffsetFetchRequest& request);
+// descriptions.cpp
+Exchange translate(Edge& edge, const Caller& caller, const MetadataRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const DescribeConfigsRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const ListPartitionReassignmentsRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const CreateTopicsRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const ListGroupsRequest& request);
+// handshake.cpp
+Exchange translate(Edge& edge, const Caller& caller, const ApiVersionsRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const SaslHandshakeRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const DecodeFailure& failure);
+// `start` has the first bytes of a frame whose size is negative or above the limit.
+Exchange refuse_frame(Edge& edge, std::string_view start);
+inline constexpr std::int64_t kFrameBytesMax = 104'857'600;  // Kafka's socket.request.max.bytes
+
+}  // namespace wire

@@ -1,0 +1,141 @@
+#include "tools/wire/gateway.h"
+
+#include <fmt/format.h>
+
+#include "tools/wire/protocol/bytes.h"
+
+namespace wire {
+
+bool Gateway::is_at_limit() {
+  if (edge_.cluster.inputs().is_nearly_full())
+    edge_.reach_limit(fmt::format("{} requests, which fill its file", requests_));
+  return !edge_.cluster.session().limit.empty();
+}
+
+std::optional<std::uint32_t> Gateway::open(model::NodeId broker) {
+  if (is_at_limit()) return std::nullopt;
+  if (connections_.size() == kConnectionsMax) {
+    edge_.refuse(fmt::format("more than {} connections at once", kConnectionsMax));
+    return std::nullopt;
+  }
+  connections_[opened_] = {broker, edge_.cluster.elapsed()};
+  edge_.cluster.add_input({sim::SessionInput::Kind::open, {}, opened_, broker});
+  return opened_++;
+}
+
+void Gateway::receive(std::uint32_t connection, std::string_view bytes) {
+  const auto known = connections_.find(connection);
+  if (known == connections_.end() || known->second.is_refused) return;
+  known->second.received += bytes;
+  make_progress(connection);
+}
+
+// A real connect() succeeds at once. If the simulated one is still under way, its requests get a moment to leave.
+void Gateway::close(std::uint32_t connection) {
+  const auto known = connections_.find(connection);
+  if (known == connections_.end()) return;
+  known->second.has_ended = true;
+  if (!known->second.is_established && edge_.cluster.elapsed() - known->second.opened > model::seconds(1))
+    return drop(connection, true);
+  make_progress(connection);
+}
+
+bool Gateway::wants_bytes(std::uint32_t connection) const {
+  constexpr std::size_t kEarlyBytesMax = 1U << 20U;
+  const auto known = connections_.find(connection);
+  if (known == connections_.end()) return false;
+  return known->second.is_established ? known->second.requests.size() < kOpenRequestsMax
+                                      : known->second.received.size() < kEarlyBytesMax;
+}
+
+void Gateway::close_all() {
+  while (!connections_.empty()) drop(connections_.begin()->first, true);
+}
+
+std::vector<Output> Gateway::advance(model::Duration until) {
+  while (edge_.cluster.elapsed() < until) {
+    for (Delivery& delivery : edge_.cluster.advance(until)) take(delivery);
+  }
+  return std::exchange(outputs_, {});
+}
+
+void Gateway::take(Delivery& delivery) {
+  const auto known = connections_.find(delivery.connection);
+  if (known == connections_.end()) return;
+  if (delivery.kind == sim::EventKind::disconnected) return drop(delivery.connection, false);
+  Connection& connection = known->second;
+  connection.is_established = true;
+  if (delivery.kind == sim::EventKind::message) {
+    ENSURE(!connection.awaiting.empty());
+    OpenRequest& open = *connection.awaiting.front();
+    connection.awaiting.pop_front();
+    open.answers.push_back(std::move(delivery.answer));
+    if (open.answers.size() < open.exchange.requests.size()) return;
+    open.exchange = open.exchange.then(std::exchange(open.answers, {}));
+    send(delivery.connection, connection, open);
+  }
+  make_progress(delivery.connection);
+}
+
+void Gateway::send(std::uint32_t number, Connection& connection, OpenRequest& open) {
+  Exchange& exchange = open.exchange;
+  if (exchange.then && exchange.requests.empty()) exchange.requests.emplace_back(model::ApiVersionsRequest{});
+  for (model::Body& request : exchange.requests) {
+    if (exchange.then) connection.awaiting.push_back(&open);
+    edge_.cluster.add_input(
+        {sim::SessionInput::Kind::request, {}, number, {}, open.client, std::move(request), exchange.ages});
+  }
+  connection.is_refused |= exchange.closes;
+}
+
+void Gateway::take_frame(std::uint32_t number, Connection& connection, std::string_view frame) {
+  DecodedRequest decoded = decode(frame, edge_.offered);
+  Caller caller{std::move(decoded.header), connection.broker, number, ++requests_};
+  caller.header.client_id.resize(std::min(caller.header.client_id.size(), kNameBytesMax));
+  OpenRequest& open = connection.requests.emplace_back();
+  if (decoded.failure) {
+    open.exchange = translate(edge_, caller, *decoded.failure);
+  } else {
+    open.client =
+        clients_.try_emplace(caller.header.client_id, static_cast<std::int32_t>(clients_.size())).first->second;
+    open.exchange = std::visit([&](auto& request) { return translate(edge_, caller, request); }, decoded.request);
+  }
+  send(number, connection, open);
+}
+
+void Gateway::take_frames(std::uint32_t number, Connection& connection) {
+  std::string_view rest = connection.received;
+  while (rest.size() >= 4 && !connection.is_refused && !is_at_limit()) {
+    ByteReader reader(rest);
+    const std::int64_t size = reader.integer(4);
+    if (size < 0 || size > kFrameBytesMax) {
+      send(number, connection, connection.requests.emplace_back(OpenRequest{0, refuse_frame(edge_, rest)}));
+      break;
+    }
+    if (size > std::ssize(reader.rest())) break;
+    take_frame(number, connection, reader.take(size));
+    rest = reader.rest();
+  }
+  connection.received.erase(0, connection.received.size() - rest.size());
+}
+
+void Gateway::make_progress(std::uint32_t number) {
+  Connection& connection = connections_.at(number);
+  if (!connection.is_established) return;
+  take_frames(number, connection);
+  for (; !connection.requests.empty() && !connection.requests.front().exchange.then; connection.requests.pop_front()) {
+    Exchange& done = connection.requests.front().exchange;
+    if (!done.frame.empty()) outputs_.push_back({number, std::move(done.frame)});
+    if (done.closes) return drop(number, true);
+  }
+  if (connection.has_ended) drop(number, true);
+}
+
+void Gateway::drop(std::uint32_t number, bool tells_broker) {
+  if (tells_broker) edge_.cluster.add_input({sim::SessionInput::Kind::close, {}, number});
+  edge_.writers.on_closed(number);
+  connections_.erase(number);
+  outputs_.push_back({number, {}, true});
+}
+
+}  // namespace wire

@@ -1,0 +1,123 @@
+// Translates the requests of producers.
+#include <fmt/format.h>
+
+#include "tools/wire/edge.h"
+
+namespace wire {
+namespace {
+
+constexpr ErrorCode kInvalidTopic{17};
+
+// An application may stamp its records with the times of older events, which say nothing about a wait.
+model::Duration age_of(Edge& edge, const model::ProduceData& data, std::int64_t timestamp) {
+  const std::int64_t now_ms = edge.settings.opened_ms + edge.cluster.elapsed().us / 1'000;
+  const bool is_plausible = edge.settings.opened_ms <= timestamp && timestamp <= now_ms &&
+                            edge.writers.advances_timestamp(data.batch.producer, data.partition, timestamp);
+  return model::milliseconds(is_plausible ? now_ms - timestamp : 0);
+}
+
+struct Writing {
+  model::ProduceRequest request{};
+  std::vector<model::Duration> ages{};
+};
+
+std::optional<BatchFailure> add_batch(Edge& edge, const Caller& caller, model::PartitionId partition, Bytes bytes,
+                                      Writing& writing) {
+  if (edge.config.topic_of(partition).name == model::kOffsetsTopic)
+    return BatchFailure{kInvalidTopic, edge.refuse("only a group coordinator writes to __consumer_offsets")};
+  const auto checked = validate_batch(bytes);
+  if (const auto* failure = std::get_if<BatchFailure>(&checked))
+    return BatchFailure{failure->error_code, edge.refuse("an invalid batch of records: " + failure->reason)};
+  const auto& batch = std::get<ValidBatch>(checked);
+  if (batch.is_transactional || batch.is_control) return BatchFailure{kInvalidRecord, edge.refuse(kNoTransactions)};
+  std::vector<model::Batch> parts = edge.writers.identify(
+      caller.header.client_id, writing.request.acks,
+      {caller.connection, caller.request, caller.broker, partition, edge.cluster.elapsed()}, batch, bytes.size());
+  if (parts.empty()) {
+    edge.reach_limit(fmt::format("{} writers; each producer counts once for each topic", sim::kWritersMax));
+    return BatchFailure{ErrorCode::unknown_server_error, "Fencepost: too many writers"};
+  }
+  // A compressed record can be smaller than the memory that identifies it.
+  edge.count_stored(std::max(bytes.size(), batch.records.size() * sizeof(RecordSummary)));
+  edge.batches.add(std::move(bytes), batch, parts);
+  std::size_t position = 0;
+  for (const model::Batch& part : parts) {
+    writing.request.partitions.push_back({partition, part});
+    writing.ages.push_back(age_of(edge, writing.request.partitions.back(), batch.records[position].timestamp));
+    position += static_cast<std::size_t>(part.count);
+  }
+  return std::nullopt;
+}
+
+// `ends` has one entry for each partition of the response: the end of its parts among the results.
+void fill_results(Edge& edge, const Caller& caller, const model::ProduceResponse& answer,
+                  const std::vector<std::size_t>& ends, ProduceResponse& response) {
+  std::set<model::PartitionId> failed;
+  std::size_t part = 0;
+  auto end = ends.begin();
+  for (ProduceResponse::Topic& topic : response.responses) {
+    for (ProduceResponse::Partition& row : topic.partition_responses) {
+      for (const std::size_t first = part, last = *end++; part < last; ++part) {
+        const model::ProduceResult& result = answer.partitions[part];
+        if (result.error != ErrorCode::none) failed.insert(result.partition);
+        if (part > first && result.error == ErrorCode::none) continue;
+        row.error_code = result.error;
+        row.base_offset = result.base_offset;
+        row.log_start_offset = 0;  // the model has no retention
+        row.current_leader = edge.hint(result.leader, result.leader_epoch, response.node_endpoints);
+      }
+    }
+  }
+  edge.writers.on_answer(caller.request, failed);
+}
+
+}  // namespace
+
+Exchange translate(Edge& edge, const Caller& caller, ProduceRequest& request) {
+  Writing writing{{static_cast<model::Acks>(request.acks), timeout_of(request.timeout_ms), {}}};
+  ProduceResponse response;
+  std::vector<std::size_t> ends;
+  bool has_failure = false;
+  for (ProduceRequest::Topic& topic : request.topic_data) {
+    response.responses.push_back({topic.name, topic.topic_id});
+    for (ProduceRequest::Partition& data : topic.partition_data) {
+      ProduceResponse::Partition row{data.index, ErrorCode::none, model::kUnknownOffset};
+      const auto partition = edge.find_partition(topic.name, topic.topic_id, data.index);
+      if (request.acks < -1 || request.acks > 1) {
+        row.error_code = ErrorCode::invalid_required_acks;
+      } else if (!partition) {
+        row.error_code = ErrorCode::unknown_topic_or_partition;
+      } else if (const auto failure = add_batch(edge, caller, *partition, std::move(data.records), writing)) {
+        row.error_code = failure->error_code;
+        row.error_message = failure->reason;
+      }
+      has_failure |= row.error_code != ErrorCode::none;
+      response.responses.back().partition_responses.push_back(std::move(row));
+      ends.push_back(writing.request.partitions.size());
+    }
+  }
+  Exchange exchange{.ages = std::move(writing.ages), .closes = request.acks == 0 && has_failure};
+  if (!writing.request.partitions.empty()) exchange.requests.emplace_back(std::move(writing.request));
+  if (request.acks == 0) return exchange;
+  exchange.then = [&edge, caller, ends, response](const Exchange::Answers& answers) mutable {
+    if (const auto* answer = std::get_if<model::ProduceResponse>(&answers.front()))
+      fill_results(edge, caller, *answer, ends, response);
+    return reply(caller, std::move(response));
+  };
+  return exchange;
+}
+
+// Without transactions, a producer id only has to be new.
+Exchange translate(Edge& edge, const Caller& caller, const InitProducerIdRequest& request) {
+  if (request.transactional_id) {
+    edge.refuse(kNoTransactions);
+    return after_round_trip(reply(caller, InitProducerIdResponse{.error_code = ErrorCode::unsupported_version}));
+  }
+  return {{model::InitProducerIdRequest{}}, [&edge, caller](const Exchange::Answers& answers) {
+            return reply(caller,
+                         InitProducerIdResponse{0, std::get<model::InitProducerIdResponse>(answers.front()).error,
+                                                edge.producer_ids++});
+          }};
+}
+
+}  // namespace wire
