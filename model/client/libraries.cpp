@@ -1,5 +1,6 @@
 #include "model/client/libraries.h"
 
+#include "model/base/crc.h"
 #include "model/client/partitioner.h"
 #include "model/data/sizes.h"
 
@@ -46,16 +47,6 @@ ConsumerConfig consumer_defaults() {
 namespace model {
 namespace {
 
-std::uint32_t crc32_of(std::string_view key) {
-  constexpr std::uint32_t kPolynomial = 0xedb88320;  // CRC-32 of IEEE 802.3, reflected
-  std::uint32_t crc = ~0U;
-  for (const char byte : key) {
-    crc ^= static_cast<unsigned char>(byte);
-    for (int bit = 0; bit < 8; ++bit) crc = (crc >> 1U) ^ ((crc & 1U) * kPolynomial);
-  }
-  return ~crc;
-}
-
 // librdkafka takes the magnitude of the signed hash, as Sarama does.
 std::uint32_t fnv1a_of(std::string_view key) {
   std::uint32_t hash = 0x811c9dc5;
@@ -68,7 +59,8 @@ std::uint32_t fnv1a_of(std::string_view key) {
 std::int32_t partition_for_key(KeyHash hash, std::string_view key, std::int32_t partitions) {
   if (hash == KeyHash::murmur2 || hash == KeyHash::murmur2_random) return partition_for_key(key, partitions);
   const bool is_crc = hash == KeyHash::consistent || hash == KeyHash::consistent_random;
-  return static_cast<std::int32_t>((is_crc ? crc32_of(key) : fnv1a_of(key)) % static_cast<std::uint32_t>(partitions));
+  return static_cast<std::int32_t>((is_crc ? crc_of<kCrc32>(key) : fnv1a_of(key)) %
+                                   static_cast<std::uint32_t>(partitions));
 }
 
 }  // namespace model

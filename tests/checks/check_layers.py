@@ -93,7 +93,6 @@ LIBRARIES = {
     "yaml.h": ["tools/cluster_files/yaml/yaml_documents.cpp"],
     "asio": ["cli/serve/sockets.cpp"],
     "asio.hpp": ["cli/serve/sockets.cpp"],
-    "boost": ["tools/wire/protocol/record_batch.cpp"],
     "lz4frame.h": ["tools/wire/protocol/compression.cpp"],
     "snappy-c.h": ["tools/wire/protocol/compression.cpp"],
     "zlib.h": ["tools/wire/protocol/compression.cpp"],

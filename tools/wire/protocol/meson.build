@@ -16,6 +16,6 @@ protocol_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
-  dependencies: [model_dep, boost_crc_dep, compression_deps],
+  dependencies: [model_dep, compression_deps],
 )
 protocol_dep = declare_dependency(link_with: protocol_lib, dependencies: model_dep)

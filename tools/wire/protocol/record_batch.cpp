@@ -1,10 +1,9 @@
 #include "tools/wire/protocol/record_batch.h"
 
-#include <boost/crc.hpp>
-
 #include <algorithm>
 #include <functional>
 
+#include "model/base/crc.h"
 #include "model/base/ensure.h"
 #include "tools/wire/protocol/bytes.h"
 
@@ -45,10 +44,7 @@ void write_field(Bytes& buffer, HeaderField field, std::int64_t value, std::size
 std::int64_t length_of(std::string_view batch) { return std::ssize(batch.substr(kLeaderEpoch.position)); }
 
 std::int32_t checksum_of(std::string_view batch) {
-  boost::crc_optimal<32, 0x1EDC6F41, 0xFFFFFFFF, 0xFFFFFFFF, true, true> crc32c;
-  const std::string_view covered = batch.substr(kAttributes.position);
-  crc32c.process_bytes(covered.data(), covered.size());
-  return static_cast<std::int32_t>(crc32c.checksum());
+  return static_cast<std::int32_t>(model::crc_of<model::kCrc32c>(batch.substr(kAttributes.position)));
 }
 
 Compression compression_of(std::string_view batch) {
