@@ -21,7 +21,6 @@ cli_sources = with_nodes + with_rules + files(
   'collect/collect.cpp',
   'collect/kept_output.cpp',
   'collect/tool_failure.cpp',
-  'collect/tool_process.cpp',
   'commands/audit_patch.cpp',
   'commands/baseline.cpp',
   'commands/campaign.cpp',
@@ -67,6 +66,8 @@ cli_sources = with_nodes + with_rules + files(
   'new_scenario.cpp',
   'output.cpp',
   'paths.cpp',
+  'process/process.cpp',
+  'process/signals.cpp',
   'progress.cpp',
   'rehearse/application.cpp',
   'rehearse/folders.cpp',
@@ -80,7 +81,6 @@ cli_sources = with_nodes + with_rules + files(
 # These come last, so that only one unity group reads the headers of Asio and of Kafka's messages.
 cli_sources += files(
   'commands/cmd_serve.cpp',
-  'serve/child.cpp',
   'serve/console.cpp',
   'serve/live_session.cpp',
   'serve/sockets.cpp',

@@ -12,9 +12,9 @@
 
 #include "cli/collect/kept_output.h"
 #include "cli/collect/tool_failure.h"
-#include "cli/collect/tool_process.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/process/process.h"
 #include "scenarios/json/text_parts.h"
 #include "tools/cluster_files/merging/topic_merge.h"
 #include "tools/cluster_files/readers/cluster_input.h"
@@ -129,7 +129,8 @@ std::variant<std::string, ToolFailure> ask_tool(const KafkaTool& tool, const Col
   const std::vector<std::string> command = tool_command(tool, collect);
   if (command.front().empty()) return ToolFailure{missing_tool(tool, collect.kafka_home), ""};
   print_error("running " + std::string(tool.name) + "\n");
-  const ToolRun run = run_tool(command, collect.timeout);
+  // A broker's host often exports JMX_PORT. Kafka's scripts would make the tool listen on the broker's port.
+  const ProcessResult run = run_tool({.words = command, .variables = {{"JMX_PORT", std::nullopt}}}, collect.timeout);
   if (std::optional<ToolFailure> failure = tool_failure(run, collect.timeout)) return std::move(*failure);
   std::string kept = tool.kept_of(run.out);
   if (kept.size() > scenarios::kDescriptionBytesMax) {

@@ -65,12 +65,12 @@ constexpr std::array kKnownFailures{
     KnownFailure{{"TimeoutException", "Timed out waiting"}, "the request timed out in Kafka's client", kSecurityHint},
 };
 
-bool has_printed(const ToolRun& run, std::string_view sign) {
+bool has_printed(const ProcessResult& run, std::string_view sign) {
   return !sign.empty() && (run.err.find(sign) != std::string::npos || run.out.find(sign) != std::string::npos);
 }
 
 // Some versions of the tools report an error and then exit with 0, perhaps after a part of their output.
-bool reports_error(const ToolRun& run) {
+bool reports_error(const ProcessResult& run) {
   const auto is_error = [](std::string_view line) {
     return line.starts_with("Error while executing") || line.starts_with("Exception in thread \"main\"");
   };
@@ -97,23 +97,18 @@ std::string timeout_cause(model::Duration timeout) {
 
 }  // namespace
 
-std::optional<ToolFailure> tool_failure(const ToolRun& run, model::Duration timeout) {
-  const std::string code = std::to_string(run.code);
-  switch (run.end) {
-    case ToolEnd::not_started:
-      return ToolFailure{std::string("the tool could not be started: ") + std::strerror(run.code),
-                         "Kafka's tools are scripts that need bash"};
-    case ToolEnd::too_much_output:
-      return ToolFailure{"the tool printed more than " + std::to_string(kToolOutputBytesMax >> 20U) + " MiB", ""};
-    case ToolEnd::signalled:
-      return ToolFailure{"signal " + code + " ended the tool", ""};
-    case ToolEnd::exited:
-      if (run.code == 0 && !reports_error(run)) return std::nullopt;
-      break;
-    case ToolEnd::timed_out:
-      break;
+std::optional<ToolFailure> tool_failure(const ProcessResult& run, model::Duration timeout) {
+  if (run.end == ProcessEnd::succeeded && !reports_error(run)) return std::nullopt;
+  if (run.start_error != 0) {
+    return ToolFailure{std::string("the tool could not be started: ") + std::strerror(run.start_error),
+                       "Kafka's tools are scripts that need bash"};
   }
-  const bool is_late = run.end == ToolEnd::timed_out;
+  if (run.out.size() > kCapturedBytesMax)
+    return ToolFailure{"the tool printed more than " + std::to_string(kCapturedBytesMax >> 20U) + " MiB", ""};
+  const bool is_late = run.end == ProcessEnd::stopped_at_limit;
+  if (run.fatal_signal != 0 && !is_late)
+    return ToolFailure{"signal " + std::to_string(run.fatal_signal) + " ended the tool", ""};
+  const std::string code = std::to_string(run.exit_code);
   for (const KnownFailure& known : kKnownFailures) {
     if (std::ranges::none_of(known.signs, [&](std::string_view sign) { return has_printed(run, sign); })) continue;
     return ToolFailure{std::string(known.cause) + (is_late ? " (" + timeout_cause(timeout) + ")" : ""),
@@ -123,9 +118,9 @@ std::optional<ToolFailure> tool_failure(const ToolRun& run, model::Duration time
     return ToolFailure{"the tool " + timeout_cause(timeout),
                        std::string(kSecurityHint) + "; a large cluster may need a longer --tool-timeout"};
   }
-  return ToolFailure{
-      (run.code == 0 ? "the tool reported an error" : "the tool exited with " + code) + kafka_exception_in(run.err),
-      ""};
+  return ToolFailure{(run.exit_code == 0 ? "the tool reported an error" : "the tool exited with " + code) +
+                         kafka_exception_in(run.err),
+                     ""};
 }
 
 }  // namespace cli

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "cli/collect/tool_process.h"
+#include "cli/process/process.h"
 #include "model/time.h"
 
 namespace cli {
@@ -17,6 +17,6 @@ struct ToolFailure {
 };
 
 // nullopt: the tool succeeded. `timeout` is the limit that the tool had.
-std::optional<ToolFailure> tool_failure(const ToolRun& run, model::Duration timeout);
+std::optional<ToolFailure> tool_failure(const ProcessResult& run, model::Duration timeout);
 
 }  // namespace cli

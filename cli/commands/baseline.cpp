@@ -7,9 +7,9 @@
 #include <filesystem>
 #include <utility>
 
-#include "cli/collect/tool_process.h"
 #include "cli/commands/commands.h"
 #include "cli/output.h"
+#include "cli/process/process.h"
 #include "scenarios/write/writer.h"
 
 namespace cli {
@@ -42,7 +42,7 @@ Baseline::Baseline(std::string program, const std::string& folder)
       path_(std::filesystem::absolute(fmt::format("{}baseline-{}.json", folder, getpid()))) {}
 
 bool Baseline::works() const {
-  if (run_tool({program_, "--version"}, kBaselineTimeout).out.starts_with("fencepost ")) return true;
+  if (run_tool({.words = {program_, "--version"}}, kBaselineTimeout).out.starts_with("fencepost ")) return true;
   print_error("fencepost: --baseline: " + program_ + " does not run as fencepost; give the path of an earlier build\n");
   return false;
 }
@@ -53,16 +53,18 @@ bool Baseline::has(const sim::Hit& hit, const scenarios::Value& origin) {
   const std::lock_guard lock(turn_);
   if (!write_file(path_, scenarios::json_of(scenario))) return false;
   const std::string seeds = fmt::format("{}:{}", hit.plan.seed, hit.plan.seed + kBaselineSeeds - 1);
-  const ToolRun run = run_tool({program_, "test", path_, "--seeds", seeds, "--format", "json"}, kBaselineTimeout);
+  const ProcessResult run =
+      run_tool({.words = {program_, "test", path_, "--seeds", seeds, "--format", "json"}}, kBaselineTimeout);
   std::error_code error;
   std::filesystem::remove(path_, error);
+  const bool has_exited = run.end == ProcessEnd::failed && run.start_error == 0 && run.fatal_signal == 0;
   const bool has_verdict =
-      run.end == ToolEnd::exited && (run.code == kGood || (run.code >= kRefuted && run.code <= kVacuous));
+      run.end == ProcessEnd::succeeded || (has_exited && run.exit_code >= kRefuted && run.exit_code <= kVacuous);
   if (!has_verdict && !std::exchange(has_warned_, true)) {
     print_error(
         fmt::format("fencepost: --baseline: {} could not run a scenario ({}), so the hit counts as new and may "
                     "still be older than your change\n",
-                    program_, run.end == ToolEnd::exited ? fmt::format("exit code {}", run.code) : "it did not exit"));
+                    program_, has_exited ? fmt::format("exit code {}", run.exit_code) : "it did not exit"));
   }
   return std::ranges::all_of(hit.reached.broken,
                              [&](const std::string& name) { return reports_breach(run.out, name); });

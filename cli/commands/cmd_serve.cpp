@@ -7,7 +7,6 @@
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/output.h"
-#include "cli/serve/child.h"
 #include "cli/serve/live_session.h"
 #include "cli/targets.h"
 #include "reports/run/json_run.h"
@@ -27,6 +26,15 @@ struct ServeArguments {
   std::vector<std::string> topics;
   std::string port, memory, out = "session.json";
 };
+
+// "./my-service" gives "my-service", and "python3 app.py" gives "app.py".
+std::string command_name(const std::vector<std::string>& words) {
+  const std::size_t script = words.size() > 2 && (words[1] == "-jar" || words[1] == "-u" || words[1] == "run") ? 2 : 1;
+  std::error_code error;
+  const bool runs_script =
+      words.size() > script && !words[0].starts_with('.') && std::filesystem::is_regular_file(words[script], error);
+  return std::filesystem::path(words[runs_script ? script : 0]).filename().string();
+}
 
 scenarios::Result<sim::Plan> load_session(const std::string& name, const std::string& text) {
   return scenarios::load_scenario(name, text, {.mode = "", .version = "", .takes_session = true});

@@ -1,13 +1,15 @@
 #include "cli/serve/live_session.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <array>
 #include <chrono>
 #include <csignal>
+#include <cstring>
 
 #include "cli/output.h"
-#include "cli/serve/child.h"
+#include "cli/process/process.h"
 #include "cli/serve/console.h"
 #include "cli/serve/sockets.h"
 #include "reports/run/text_run.h"
@@ -27,6 +29,23 @@ constexpr model::Duration kShortestSleep = model::microseconds(250);
 constexpr model::Duration kLineDelay = model::milliseconds(300);
 // After the command has ended, its last requests may still be in the sockets.
 constexpr model::Duration kDrainTime = model::milliseconds(500);
+// A command that does not end this long after it was asked to is killed.
+constexpr model::Duration kGracePeriod = model::seconds(10);
+
+ProcessOptions command_options(std::vector<std::string> words, const std::string& bootstrap, Format format) {
+  constexpr std::string_view kPlaceholder = "{bootstrap}";
+  for (std::string& word : words) {
+    for (std::size_t at = word.find(kPlaceholder); at != std::string::npos; at = word.find(kPlaceholder, at))
+      word.replace(at, kPlaceholder.size(), bootstrap);
+  }
+  return {.words = std::move(words),
+          .variables = {{"KAFKA_BOOTSTRAP_SERVERS", bootstrap}},
+          .reads_input = true,
+          .out = format == Format::text ? ProcessOutput::to_output : ProcessOutput::to_error,
+          .err = ProcessOutput::to_error,
+          .has_own_group = isatty(STDIN_FILENO) == 0,
+          .grace = kGracePeriod};
+}
 
 class LiveSession {
  public:
@@ -47,8 +66,7 @@ class LiveSession {
         [&](std::size_t port) { return caught_up().open(model::node_id(port + 1)); },
         [&](std::uint32_t connection, std::string_view bytes) { caught_up().receive(connection, bytes); },
         [&](std::uint32_t connection) { caught_up().close(connection); },
-        [&](std::uint32_t connection) { return gateway_.wants_bytes(connection); },
-        [&](int number) { interrupt(number); }};
+        [&](std::uint32_t connection) { return gateway_.wants_bytes(connection); }};
     if (!follow_brokers() || !start()) return {kUsage};
     for (model::Duration next_look; !is_over_;) {
       sockets_.wait(std::clamp(cluster_.next_event() - clock(), kShortestSleep, kLookInterval), events);
@@ -56,11 +74,12 @@ class LiveSession {
       if (!follow_brokers()) return {kUsage};
       if (cluster_.elapsed() < next_look) continue;
       next_look = cluster_.elapsed() + kLookInterval;
+      look_at_signals();
       look_at_application();
       show_news();
     }
     gateway_.close_all();
-    cluster_.session().command_exit = child_.exit_code();
+    if (command_) note_end_of_command();
     return {kGood, console_.faults(), shown_until_};
   }
 
@@ -86,11 +105,20 @@ class LiveSession {
       if (options_.command.empty()) say(kConsoleHint);
     }
     if (options_.command.empty()) return true;
-    const std::string failure = child_.start(options_.command, bootstrap, arguments_.format == Format::text);
-    if (!failure.empty())
-      print_error(
-          fmt::format("fencepost serve: cannot start {}: {}\n", reports::one_line(options_.command.front()), failure));
-    return failure.empty();
+    command_.emplace(command_options(options_.command, bootstrap, arguments_.format));
+    const int error = command_->result().start_error;
+    if (error != 0)
+      print_error(fmt::format("fencepost serve: cannot start {}: {}\n", reports::one_line(options_.command.front()),
+                              std::strerror(error)));
+    return error == 0;
+  }
+
+  void note_end_of_command() {
+    const int exit_code = command_->result().exit_code;
+    for (const int signal : {SIGHUP, SIGINT, SIGKILL, SIGTERM}) {
+      if (command_->is_stopping() && exit_code == 128 + signal) return;
+    }
+    cluster_.session().command_exit = exit_code;
   }
 
   wire::Gateway& caught_up() {
@@ -117,27 +145,46 @@ class LiveSession {
     return true;
   }
 
-  void stop(int signal) { options_.command.empty() ? void(is_over_ = true) : child_.stop(signal, clock()); }
+  void look_at_signals() {
+    const std::optional<Signal> signal = signals_.take();
+    if (!signal) return;
+    if (!command_) {
+      is_over_ = true;
+    } else if (!command_->has_ended()) {
+      say("the session is interrupted before the command has ended");
+      command_->interrupt(*signal);
+    }
+  }
 
-  void interrupt(int signal) {
-    if (!options_.command.empty()) say("the session is interrupted before the command has ended");
-    stop(signal);
+  // Names the limit that ends the session now, or returns "".
+  std::string reached_limit() const {
+    if (!cluster_.session().limit.empty()) return "its limit of " + cluster_.session().limit;
+    return cluster_.world().now() >= cluster_.plan().until ? R"(its "until")" : "";
   }
 
   void look_at_application() {
-    const std::string& limit = cluster_.session().limit;
-    if ((cluster_.world().now() >= cluster_.plan().until || !limit.empty()) && !child_.is_stopping() && !ended_at_) {
-      say(fmt::format("the session has reached {}{}", limit.empty() ? R"(its "until")" : "its limit of " + limit,
-                      options_.command.empty() ? "" : ", so the command gets SIGTERM"));
-      return stop(SIGTERM);
-    }
-    if (options_.command.empty()) {
-      if (const std::optional<ConsoleReply> reply = console_.proceed()) show_reply(*reply);
+    const std::string limit = reached_limit();
+    if (command_) {
+      look_at_command(limit);
+    } else if (!limit.empty()) {
+      say("the session has reached " + limit);
+      is_over_ = true;
+    } else {
+      const std::optional<ConsoleReply> reply = console_.proceed();
+      if (reply) show_reply(*reply);
       is_over_ |= console_.has_quit() || (arguments_.format == Format::jsonl && console_.is_exhausted());
-    } else if (ended_at_) {
+    }
+  }
+
+  void look_at_command(const std::string& limit) {
+    command_->supervise({});
+    if (ended_at_) {
       is_over_ = !gateway_.has_connections() || clock() - *ended_at_ > kDrainTime;
-    } else if (child_.has_ended(clock())) {
+    } else if (command_->has_ended()) {
       ended_at_ = clock();
+    } else if (!limit.empty() && !command_->is_stopping()) {
+      say("the session has reached " + limit + ", so the command gets SIGTERM");
+      command_->stop_at_limit();
     }
   }
 
@@ -175,7 +222,8 @@ class LiveSession {
   const std::chrono::steady_clock::time_point opened_ = std::chrono::steady_clock::now();
   wire::Gateway gateway_;
   Console console_;
-  Child child_;
+  HeldSignals signals_;
+  std::optional<Process> command_;
   reports::TextOptions text_;
   sim::Time shown_until_{-1};
   model::Duration next_lines_;

@@ -2,11 +2,10 @@
 
 #include <fcntl.h>
 
+#include <asio/executor_work_guard.hpp>
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>
-#include <asio/signal_set.hpp>
 #include <asio/steady_timer.hpp>
-#include <csignal>
 #include <deque>
 #include <map>
 #include <utility>
@@ -36,21 +35,13 @@ struct Sockets::State {
   };
 
   asio::io_context context{1};
+  // A context without work stops, and then runs no later handler.
+  asio::executor_work_guard<asio::io_context::executor_type> work{context.get_executor()};
   asio::basic_waitable_timer<std::chrono::steady_clock, asio::wait_traits<std::chrono::steady_clock>, Executor> timer{
       context};
-  asio::basic_signal_set<Executor> signals{context, SIGINT, SIGTERM, SIGHUP};
-  std::vector<int> arrived;
   std::deque<Port> ports;
   std::map<std::uint32_t, Stream> streams;
   std::string buffer = std::string(std::size_t{256} * 1'024, '\0');
-
-  void await_signal() {
-    signals.async_wait([this](const asio::error_code& error, int number) {
-      if (error) return;
-      arrived.push_back(number);
-      await_signal();
-    });
-  }
 
   static std::string open(Port& port, bool listens) {
     asio::error_code error;
@@ -132,7 +123,7 @@ struct Sockets::State {
   }
 };
 
-Sockets::Sockets() : state_(std::make_unique<State>()) { state_->await_signal(); }
+Sockets::Sockets() : state_(std::make_unique<State>()) {}
 Sockets::~Sockets() = default;
 
 std::string Sockets::add_port(std::uint16_t& port) {
@@ -168,7 +159,6 @@ void Sockets::wait(model::Duration longest, const SocketEvents& events) {
     state.timer.cancel();
   }
   state.context.poll();
-  for (const int number : std::exchange(state.arrived, {})) events.on_signal(number);
   for (std::size_t i = 0; i < state.ports.size(); ++i) state.accept(i, events);
   for (auto stream = state.streams.begin(); stream != state.streams.end();) {
     const auto current = stream++;

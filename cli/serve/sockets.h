@@ -1,4 +1,4 @@
-// The real sockets, signals and waiting of a session. All ports are on 127.0.0.1, and everything runs on the calling
+// The real sockets and waiting of a session. All ports are on 127.0.0.1, and everything runs on the calling
 // thread. Only sockets.cpp includes Asio.
 #pragma once
 
@@ -22,7 +22,6 @@ struct SocketEvents {
   std::function<void(std::uint32_t connection, std::string_view bytes)> on_bytes;
   std::function<void(std::uint32_t connection)> on_close;
   std::function<bool(std::uint32_t connection)> wants_bytes;
-  std::function<void(int number)> on_signal;  // SIGINT, SIGTERM or SIGHUP
 };
 
 class Sockets {

@@ -4,6 +4,7 @@
 import json
 import os
 import socket
+import subprocess
 import sys
 
 import tap
@@ -72,6 +73,15 @@ def test_verdicts_without_traffic():
         done = PLACE.run("serve", "--", "sh", "-c", command)
         same(done.returncode, code)
         has(done.out, words)
+
+
+def test_killed_with_command():
+    """The command dies with a killed Fencepost, even if it ignores SIGTERM"""
+    words = [PLACE.program, "serve", "--", "sh", "-c", "trap '' TERM; echo ready >&2; exec sleep 60"]
+    with subprocess.Popen(words, cwd=PLACE.name, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as served:
+        same(served.stderr.readline(), b"ready\n")
+        served.kill()
+        served.communicate(timeout=30)  # a surviving command would keep the pipe open
 
 
 def test_console():
