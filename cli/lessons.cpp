@@ -95,13 +95,7 @@ std::string scenario_text(const LoadedSheet& loaded, const scenarios::JudgedRun&
   Value scenario = scenarios::scenario_of(loaded.lesson, *run.question, run.answer);
   // The schema is found from where the lesson lies.
   std::erase_if(scenario.members, [](const Member& member) { return member.key == "$schema"; });
-  // The story is that of part 1.
-  for (Member& member : scenario.members) {
-    const bool is_moved = member.key == "story" && run.question->part() == 2 && !loaded.lesson.switch_ask.empty();
-    if (is_moved)
-      member.value.text +=
-          (loaded.lesson.language == "en" ? " In this run one thing is changed. " : " ") + loaded.lesson.switch_ask;
-  }
+  if (run.question->part() == 2) scenarios::add_switch_to_story(loaded.lesson, scenario);
   Member note;
   note.key = "note";
   note.value.kind = Value::Kind::string;

@@ -87,10 +87,7 @@ std::string scenario_file_text(const Lesson& lesson, Value scenario, int part) {
     defects.kind = Value::Kind::array;
     defects.items.push_back(scenarios::tree_of_json(scenarios::json_string(lesson.defect)));
   }
-  if (part == 2 && scenario.find("story") != nullptr) {
-    scenarios::member_in(scenario, "story").text +=
-        (lesson.language == "en" ? " In this run one thing is changed. " : " ") + lesson.switch_ask;
-  }
+  if (part == 2) scenarios::add_switch_to_story(lesson, scenario);
   return scenarios::json_text_of(scenario) + "\n";
 }
 
@@ -205,10 +202,10 @@ void write_lesson_question(JsonWriter& json, const Lesson& lesson, const Questio
 
 // `validate` reports the steps that cannot be played, and the page goes on without them.
 std::vector<scenarios::PlayedStep> playable_steps(const Lesson& lesson, int part, const Judgement& key,
+                                                  const std::vector<scenarios::Round>& rounds,
                                                   const Question* question) {
   const scenarios::Source nowhere("", "");
   scenarios::Problems ignored(nowhere);
-  const std::vector<scenarios::Round> rounds = scenarios::rounds_of(key);
   if (rounds.empty()) return {};
   return question == nullptr ? steps_of_opening(lesson.opening(part), key.runs.front(), rounds, ignored)
                              : steps_of_answer(*question, key.runs.front(), rounds, ignored);
@@ -216,17 +213,18 @@ std::vector<scenarios::PlayedStep> playable_steps(const Lesson& lesson, int part
 
 void write_lesson_part(JsonWriter& json, Lesson& lesson, int part) {
   const Judgement key = scenarios::corrected_key(lesson, part);
+  const std::vector<scenarios::Round> rounds = scenarios::rounds_of(key);
   std::vector<std::int64_t> times;
   json.begin_object();
   write_direction(json, lesson.opening(part).direction);
-  const std::vector<scenarios::PlayedStep> opening = playable_steps(lesson, part, key, nullptr);
+  const std::vector<scenarios::PlayedStep> opening = playable_steps(lesson, part, key, rounds, nullptr);
   write_played_steps(json, key, opening);
   times.reserve(opening.size());
   for (const scenarios::PlayedStep& step : opening) times.push_back(step.point.at.us);
   json.member("text", scenario_file_text(lesson, scenarios::scenario_of_part(lesson, part), part));
   json.key("rounds");
   json.begin_array();
-  for (const scenarios::Round& round : scenarios::rounds_of(key)) {
+  for (const scenarios::Round& round : rounds) {
     json.begin_object();
     write_run_point(json, "curtain", key.runs.front(), round.curtain);
     json.key("questions");
@@ -237,7 +235,7 @@ void write_lesson_part(JsonWriter& json, Lesson& lesson, int part) {
     times.push_back(round.curtain.at.us);
     for (const scenarios::RunPoint& proof : round.proofs) times.push_back(proof.at.us);
     for (const Question* question : round.questions) {
-      for (const auto& step : playable_steps(lesson, part, key, question)) times.push_back(step.point.at.us);
+      for (const auto& step : playable_steps(lesson, part, key, rounds, question)) times.push_back(step.point.at.us);
     }
   }
   // The run does not show how to design another run, so these questions come last and have no curtain.
@@ -391,7 +389,7 @@ ProblemList answer_judge(const Value& request, Session& /*session*/, JsonWriter&
   json.member("reason", question.because);
   // Every answer leads to the proof of the right one. The rounds rely on that.
   write_shown(json, key.runs.front(), judged_answer_to(key, id));
-  write_played_steps(json, key, playable_steps(lesson, question.part(), key, &question));
+  write_played_steps(json, key, playable_steps(lesson, question.part(), key, scenarios::rounds_of(key), &question));
   return {};
 }
 

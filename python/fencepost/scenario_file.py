@@ -29,12 +29,13 @@ def is_scenario(path: Path) -> bool:
         return False
     # Most files are told by this alone, which takes no time.
     has_words = '"cluster"' in text and any(f'"{word}"' in text for word in COMPANIONS)
-    is_session = '"lead_in_us"' in text  # `serve` leaves one in the working directory
-    return has_words and not is_session and holds_scenario(text)
+    return has_words and holds_scenario(text)
 
 
 def holds_scenario(text: str) -> bool:
-    """Whether its outermost object has a cluster, which is an object, and another member of scenarios."""
+    """Whether its outermost object has a cluster, which is an object, and another member of scenarios.
+
+    A session, which `serve` leaves in the working directory, is no scenario."""
     depth = 0
     key = ""  # the one whose value comes next
     found = set()
@@ -47,11 +48,11 @@ def holds_scenario(text: str) -> bool:
         key = token["string"][1:-1] if depth == 1 and token["is_key"] else ""
         if key in COMPANIONS:
             found.add(key)
-        if "cluster" in found and len(found) > 1:
-            return True
+        if key == "session":
+            return False
         if token["bracket"]:
             depth += 1 if opening else -1
-    return False
+    return "cluster" in found and len(found) > 1
 
 
 def _decoded(data: bytes) -> str:

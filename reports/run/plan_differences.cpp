@@ -11,6 +11,7 @@
 #include "reports/run/settings.h"
 #include "reports/story/start_words.h"
 #include "reports/text/words.h"
+#include "sim/kernel/fault_moment.h"
 
 namespace reports {
 namespace {
@@ -269,10 +270,7 @@ std::vector<std::string> input_differences(const sim::Plan& a, const sim::Plan& 
   for (const auto& [plan, sign] : {std::pair(&a, 1), std::pair(&b, -1)}) {
     for (const sim::Fault& fault : plan->faults) {
       if (fault.at.us < 0 && fault.line == 0) continue;
-      std::string when = fault.when_text.empty() ? "at " + short_seconds({fault.at.us}) : "when " + fault.when_text;
-      if (fault.after.us > 0) when += ", after " + short_seconds(fault.after);
-      if (fault.times != 1) when += ", " + counted(fault.times, "time");
-      surplus[fmt::format("\"{}\" {}", fault.text, when)] += sign;
+      surplus[fmt::format("\"{}\" {}", fault.text, sim::moment_words(fault, short_seconds))] += sign;
     }
   }
   std::vector<std::string> clauses = plan_differences(a, b, names);

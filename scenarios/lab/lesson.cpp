@@ -345,6 +345,12 @@ Value scenario_of_part(const Lesson& lesson, int part) {
   return scenario;
 }
 
+void add_switch_to_story(const Lesson& lesson, Value& scenario) {
+  if (scenario.find("story") == nullptr || lesson.switch_ask.empty()) return;
+  member_in(scenario, "story").text +=
+      (lesson.language == "en" ? " In this run one thing is changed. " : " ") + lesson.switch_ask;
+}
+
 Value scenario_of(const Lesson& lesson, const Question& question, const Value& answer) {
   Value scenario = scenario_of_part(lesson, question.part());
   if (question.change.is(Value::Kind::null)) return scenario;

@@ -88,6 +88,8 @@ std::optional<sim::Plan> plan_of(const Lesson& lesson, const Question& question,
                                  Problems& problems);
 // The scenario of part 1 or 2, without the defect that the switch may plant.
 Value scenario_of_part(const Lesson& lesson, int part);
+// A lesson's story is that of part 1. This adds the change of part 2, if the scenario has a story.
+void add_switch_to_story(const Lesson& lesson, Value& scenario);
 // That run's scenario, to be written as a file of its own. The answer has been found good.
 Value scenario_of(const Lesson& lesson, const Question& question, const Value& answer);
 

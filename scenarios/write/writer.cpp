@@ -14,6 +14,7 @@
 #include "scenarios/schema.h"
 #include "scenarios/write/cuts.h"
 #include "scenarios/write/typed_settings.h"
+#include "sim/kernel/fault_moment.h"
 
 namespace scenarios {
 namespace {
@@ -71,14 +72,6 @@ void write_moment(const sim::Fault& fault, Value& entry) {
   if (fault.waits_from.us >= 0) member_in(entry, "since") = time_value({fault.waits_from.us});
   if (fault.after.us != 0) member_in(entry, "after") = time_value(fault.after);
   if (fault.times != 1) member_in(entry, "times") = integer_value(fault.times);
-}
-
-std::string moment_words(const sim::Fault& fault) {
-  if (!fault.when && !fault.when_state) return "at " + scenarios::text_of(model::Duration{fault.at.us});
-  std::string words = "when " + fault.when_text;
-  if (fault.waits_from.us > 0) words += " from " + scenarios::text_of(model::Duration{fault.waits_from.us}) + " on";
-  if (fault.after.us != 0) words += ", " + scenarios::text_of(fault.after) + " later";
-  return fault.times == 1 ? words : words + fmt::format(", up to {} times", fault.times);
 }
 
 Value fault_value(const sim::Fault& fault, const model::ClusterConfig& config) {
@@ -312,7 +305,7 @@ std::vector<std::string> fault_lines(const sim::Plan& plan) {
   std::vector<std::string> lines;
   for (const sim::Fault& fault : plan.faults) {
     if (fault.is_old_topic) continue;
-    lines.push_back(moment_words(fault) + ": " + fault.text);
+    lines.push_back(sim::moment_words(fault, scenarios::text_of) + ": " + fault.text);
   }
   return lines;
 }
