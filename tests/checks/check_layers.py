@@ -148,6 +148,8 @@ def problem(root, path, folder, quoted, header):
         target = room_of(header)
         if target is None:
             return f'"{header}" lies in no known folder'
+        if target.startswith("tools/") and not folder.startswith(("tools/", "cli", "tests")):
+            return f"the core may not include {target}, whatever ROOMS says"
         if target != folder and target not in MAY_INCLUDE[folder]:
             return f"{folder} may not include {target}"
         return None
@@ -158,6 +160,8 @@ def problem(root, path, folder, quoted, header):
         if library == "fmt" and path.endswith(".h") and "/precompiled/" not in path:
             return f"<{header}> in a header makes everybody compile it"
         return None
+    if "/" in header and library not in ("sys", "mach-o", "editline", "utf8", "utf8cpp"):
+        return f"<{header}> belongs to no library that LIBRARIES lists"
     if header in BANNED[longest(path, BANNED)]:
         return f"{folder} may not include <{header}>"
     if path.endswith(".h") and header in BANNED_IN_HEADERS:
@@ -165,9 +169,9 @@ def problem(root, path, folder, quoted, header):
     return None
 
 
-def check(root):
+def check(root, only=None):
     problems, files, includes, arrows = [], 0, 0, set()
-    for path in sources(root):
+    for path in only or sources(root):
         files += 1
         folder = room_of(path)
         if folder is None:
@@ -219,6 +223,12 @@ PLANTED = [
     ("cli/planted.cpp", "#include <CLI/CLI.hpp>"),
     ("cli/planted.cpp", "#include <doctest/doctest.h>"),
     ("sim/planted.cpp", '#include "model/ids.h"'),
+    ("model/planted.cpp", '#include "tools/wire/protocol/bytes.h"'),
+    ("sim/run/planted.cpp", '#include "tools/audit/search/worst.h"'),
+    ("scenarios/planted.cpp", '#include "tools/cluster_files/from_cluster.h"'),
+    ("reports/run/planted.cpp", '#include "tools/rehearse/compare/rehearsal.h"'),
+    ("tools/wire/planted.cpp", '#include "cli/output.h"'),
+    ("tools/wire/planted.cpp", "#include <boost/crc.hpp>"),
 ]
 FINE = [
     ("sim/kernel/planted.cpp", '#include "model/ids.h"'),
@@ -251,7 +261,8 @@ def self_test(root):
             # After what is there, so that the line numbers of known problems stay.
             with open(path, "w", encoding="utf-8") as file:
                 file.write((old or "") + planted[1] + "\n")
-            found = any(p.startswith(planted[0] + ":") for p in set(check(copy)[0]) - before)
+            found = planted[0] in sources(copy) and any(
+                p.startswith(planted[0] + ":") for p in set(check(copy, [planted[0]])[0]) - before)
             if found != expected:
                 failures.append(f"{planted[0]}: {planted[1]}: {'not found' if expected else 'refused'}")
             if old is None:
