@@ -1,0 +1,3 @@
+resource "kafka_topic" "refunds" {
+  replication_factor = 1
+}
