@@ -2,7 +2,7 @@
 """Programs and files made for released commits keep working. `released_outputs_test.py PROGRAM`; speaks TAP.
 
 The programs of those commits wrote the folders of tests/released, which are never edited. Runs may change, so the tests
-compare no events and no fingerprints.
+compare no events and no fingerprints, except that a saved session must replay exactly.
 """
 
 import functools
@@ -21,11 +21,21 @@ from tap import has, same
 PLACE = Place(sys.argv[1])
 shutil.copytree(os.path.join(ROOT, "tests", "released", "b67fbb9"), PLACE.name, dirs_exist_ok=True)
 # The calls of a release also use the inputs of the releases before it.
-LATER = ["a12ec77", "2bd8c9a"]
+LATER = ["a12ec77", "2bd8c9a", "5d0ec69"]
 for release in LATER:
     shutil.copytree(os.path.join(ROOT, "tests", "released", release), PLACE.path(release))
 FOLDERS = [".", *LATER]
 LESSONS = 14
+SESSIONS = ["crash-kraft", "crash-zookeeper", "zombie-kraft", "zombie-zookeeper"]
+# The fake player's result for `rehearse --client`.
+CLIENT_PLAY = {
+    "kafka_version": "3.9.1",
+    "command_exit": 0,
+    "zero": "first_write",
+    "end_us": 9_000_000,
+    "reasons": ["too busy"],
+    "story": [{"t_us": 5_000_000, "text": "crash b1"}],
+}
 TYPES = {bool: "boolean", int: "number", float: "number", str: "string", list: "list", dict: "object"}
 
 
@@ -50,8 +60,9 @@ def stored(name):
 @functools.cache
 def called(*arguments):
     """Makes a call once, however many releases have stored it."""
-    plays = {"skipped-epoch-wide": stored("a12ec77/rehearsal.json")}
-    return PLACE.run(*arguments, env=rehearsing.environment(PLACE, plays=plays))
+    plays = {"skipped-epoch-wide": stored("a12ec77/rehearsal.json"), "scenario": CLIENT_PLAY}
+    typed = "show leader(t-0)\nquit\n" if arguments[0] == "serve" else ""
+    return PLACE.run(*arguments, env=rehearsing.environment(PLACE, plays=plays), commands=typed)
 
 
 def outputs_then_and_now(name, folder="a12ec77"):
@@ -97,7 +108,7 @@ def test_checked_sheets():
 
 
 def test_genuine_runs():
-    """The runs in the checked sheets of a12ec77 and 2bd8c9a still count as genuine, and their answers as right"""
+    """The runs in the checked sheets of a12ec77 and later still count as genuine, and their answers as right"""
     for folder in LATER:
         graded = output_of("lab", "grade", f"{folder}/sheets/checked")["sheets"]
         answers = stored(f"{folder}/answers.json")
@@ -199,6 +210,55 @@ def test_half_finished_campaign():
     search = ["--seed", "3", "--kafka-version", "4.3", "--all", "--runs", "200", "--shard", "1/1"]
     has(PLACE.run("find", *search, "--out", "2bd8c9a/campaign").err, "continuing after 100 runs")
     same([stored(name)["runs"] for name in glob.glob("2bd8c9a/campaign/*.campaign", root_dir=PLACE.name)], [200])
+
+
+def test_translation():
+    """A teacher's translation lacks no text, and the playground gets all of its texts and terms"""
+    result = PLACE.run("validate", "5d0ec69/lessons")
+    same((result.returncode, result.err), (0, ""))
+    has(result.out, " 0 errors, 0 warnings")
+    page = PLACE.run("playground", "5d0ec69/lessons", "-o", "-").out
+    data = json.loads(re.search(r'<script[^>]* id="playground"[^>]*>(.*?)</script>', page, re.S).group(1))
+    [[embedded]] = [lesson["translations"] for lesson in data["lessons"] if lesson["name"] == "our-failover"]
+    translation = stored("5d0ec69/lessons/our-failover.ko.jsonc")
+    same((embedded["language"], embedded["title"]), ("ko", translation["texts"]["title"]))
+    has(embedded["text"], translation["notice"], *translation["texts"].values(), *translation["terms"].values())
+
+
+def test_origins():
+    """The audit of a scenario with origins still knows what was assumed, and which file was not understood"""
+    old, new = outputs_then_and_now("audit-origins.json", "5d0ec69")
+    same(new["tolerates"][0], old["tolerates"][0])
+    has(new["assumptions"], *stored("5d0ec69/origins.json")["origins"]["assumptions"])
+    has(" ".join(new["not_understood"]), "main.tf")
+
+
+def record_counts(run):
+    keys = {
+        "producers": ("name", "sent", "acknowledged", "failed", "open", "in_log", "lost", "duplicated"),
+        "consumers": ("name", "group", "records", "read", "read_again", "skipped", "read_then_lost"),
+    }
+    return [{key: client[key] for key in keys[kind]} for kind in keys for client in run[kind]]
+
+
+def test_sessions():
+    """Each saved session replays with the fingerprint, the record counts and the exit code of the live session"""
+    for name in SESSIONS:
+        live, replay = outputs_then_and_now(f"session-{name}.json", "5d0ec69")
+        same((name, replay["fingerprint"], replay["exit"]), (name, live["fingerprint"], live["exit"]))
+        same((name, record_counts(replay)), (name, record_counts(live)))
+
+
+def test_session_that_differs():
+    """A session whose replay differs still opens, exits with 12 and says why, whether it had passed or failed"""
+    for name in ("crash-kraft", "zombie-zookeeper"):
+        scenario = stored(f"5d0ec69/sessions/{name}.json")
+        scenario["session"]["fingerprint"] = "0123456789abcdef"
+        copy = PLACE.write("differs.json", json.dumps(scenario))
+        result, output = PLACE.run("run", copy), output_of("run", copy)
+        same((name, result.returncode, output["exit"]), (name, 12, 12))
+        for words in (result.out.split(), output["session"]["problems"]):
+            has(" ".join(words), "this replay differs", "0123456789abcdef", "another version of Fencepost")
 
 
 if __name__ == "__main__":
