@@ -47,7 +47,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - run: brew install meson ninja pkgconf fmt nlohmann-json cli11 utf8cpp utf8proc libyaml asio boost lz4 snappy zstd
+      - run: brew install meson ninja pkgconf fmt nlohmann-json cli11 utf8cpp utf8proc libyaml asio lz4 snappy zstd
       - name: Build the program and run the library
         run: /bin/bash ./fencepost test scenarios/library --seeds 1:20
       - uses: actions/download-artifact@v8
