@@ -11,7 +11,7 @@ inputs:
     description: The range of seeds, written as FIRST:LAST. Each scenario runs once per seed.
     default: '1:20'
   arguments:
-    description: Extra arguments for `fencepost test`, such as --never record_lost.
+    description: Extra arguments for `fencepost test`, such as --expect 'writes_stopped <= 15s'.
     default: ''
   junit:
     description: The path of the JUnit report. '' disables the report.
@@ -59,8 +59,12 @@ runs:
         ARGUMENTS: ${{ inputs.arguments }}
         JUNIT: ${{ inputs.junit }}
       run: |
-        fencepost test $SCENARIOS ${SEEDS:+--seeds "$SEEDS"} --jobs 0 --format github \
-          --summary "$GITHUB_STEP_SUMMARY" ${JUNIT:+--junit "$JUNIT"} $ARGUMENTS
+        . "$GITHUB_ACTION_PATH/packaging/words.sh"
+        run_scenarios() {
+          with_words "$ARGUMENTS" fencepost test "$@" ${SEEDS:+--seeds "$SEEDS"} --jobs 0 --format github \
+            --summary "$GITHUB_STEP_SUMMARY" ${JUNIT:+--junit "$JUNIT"}
+        }
+        with_words "$SCENARIOS" run_scenarios
     - name: Audit the cluster
       # Without a status function, GitHub would skip this step after a failed scenario.
       if: ${{ !cancelled() && steps.fetch.outcome == 'success' && inputs.audit != '' }}
@@ -70,18 +74,22 @@ runs:
         TOLERATE: ${{ inputs.tolerate }}
         ACCEPT: ${{ inputs.accept }}
       run: |
-        # The globs of AUDIT name files, and the shell expands them. Those of ACCEPT name topics.
-        set -- $AUDIT --tolerate "$TOLERATE"
-        set -f
-        for topics in $ACCEPT; do set -- "$@" "--accept=$topics"; done
-        indent=
-        case " $AUDIT" in
-          *" --format markdown"* | *" --format=markdown"*) ;;
-          *" --format"*) indent='    ' ;;
-          *) set -- "$@" --format markdown ;;
-        esac
-        code=0
-        fencepost audit "$@" >"$RUNNER_TEMP/audit.txt" || code=$?
-        cat "$RUNNER_TEMP/audit.txt"
-        sed "s/^/$indent/" "$RUNNER_TEMP/audit.txt" >>"$GITHUB_STEP_SUMMARY"
-        exit $code
+        . "$GITHUB_ACTION_PATH/packaging/words.sh"
+        run_audit() {
+          # The globs of AUDIT name files, and are expanded by now. Those of ACCEPT name topics.
+          set -f
+          accepted=$(with_words "$ACCEPT" printf '%s\n')
+          for topics in $accepted; do set -- "$@" "--accept=$topics"; done
+          indent=
+          case " $*" in
+            *" --format markdown"* | *" --format=markdown"*) ;;
+            *" --format"*) indent='    ' ;;
+            *) set -- "$@" --format markdown ;;
+          esac
+          code=0
+          fencepost audit "$@" --tolerate "$TOLERATE" >"$RUNNER_TEMP/audit.txt" || code=$?
+          cat "$RUNNER_TEMP/audit.txt"
+          sed "s/^/$indent/" "$RUNNER_TEMP/audit.txt" >>"$GITHUB_STEP_SUMMARY"
+          return $code
+        }
+        with_words "$AUDIT" run_audit

@@ -9,7 +9,7 @@
 # FENCEPOST_SHA256     The expected SHA-256 of the tarball. By default, it is read from SHA256SUMS next to the tarball.
 # FENCEPOST_SCENARIOS  Scenario files and folders, separated by spaces. The default is scenarios.
 # FENCEPOST_SEEDS      The range of seeds. Each scenario runs once per seed. The default is '1:20'.
-# FENCEPOST_ARGUMENTS  Extra arguments for `fencepost test`, separated by spaces.
+# FENCEPOST_ARGUMENTS  Extra arguments for `fencepost test`, such as --expect 'writes_stopped <= 15s'.
 #
 # If your job defines its own `script`, the program is on its PATH. Write the JUnit report to junit.xml.
 .fencepost:
@@ -100,8 +100,43 @@
       export PATH="$CI_PROJECT_DIR/.fencepost/bin:$PATH"
   script:
     - |
-      fencepost test ${FENCEPOST_SCENARIOS:-scenarios} --seeds "${FENCEPOST_SEEDS:-1:20}" --jobs 0 \
-        --junit junit.xml ${FENCEPOST_ARGUMENTS-}
+      # packaging/words.sh, word for word:
+      # with_words TEXT COMMAND...: runs the command with the words of TEXT as further arguments. TEXT is never evaluated.
+      # White space separates words, and unquoted globs expand. A quote is special only at the start of a word or after the
+      # word's first =, so {"never":"record_lost"} and bob's.json keep their quotes. Returns 64 if a quote is not closed.
+      with_words() (
+        rest=$1
+        shift
+        while rest=${rest#"${rest%%[![:space:]]*}"} && [ -n "$rest" ]; do
+          literal=${rest%%[[:space:]=\"\']*}
+          case $rest in
+            [\"\']*) ;;
+            "$literal"=[\"\']*) literal=$literal= ;;
+            *) literal= ;;
+          esac
+          rest=${rest#"$literal"}
+          while quote=${rest%"${rest#[\"\']}"} && [ -n "$quote" ]; do
+            rest=${rest#?}
+            if [ "${rest#*"$quote"}" = "$rest" ]; then
+              printf 'fencepost: the closing quote is missing: %s\n' "$quote$rest" >&2
+              exit 64
+            fi
+            literal=$literal${rest%%"$quote"*}
+            rest=${rest#*"$quote"}
+          done
+          pattern=${rest%%[[:space:]]*}
+          rest=${rest#"$pattern"}
+          # shellcheck disable=SC2086  # expands the globs
+          set -- "$@" "$literal"$pattern
+        done
+        "$@"
+      )
+      # The end of packaging/words.sh.
+      run_scenarios() {
+        with_words "${FENCEPOST_ARGUMENTS-}" fencepost test "$@" --seeds "${FENCEPOST_SEEDS:-1:20}" --jobs 0 \
+          --junit junit.xml
+      }
+      with_words "${FENCEPOST_SCENARIOS:-scenarios}" run_scenarios
   artifacts:
     when: always
     reports:

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """action.yml, packaging/gitlab/fencepost.yml and packaging/fetch, which both run: `ci_jobs_test.py PROGRAM`; speaks TAP.
-The jobs take a release that is made here. ACCEPT=1 writes packaging/fetch anew into the template of GitLab."""
+The jobs take a release that is made here. ACCEPT=1 copies the shared scripts into the template of GitLab."""
 
 import functools
 import http.server
@@ -52,10 +52,9 @@ def check_report(place, totals):
     same(f"{int(root.get('tests')) - failed} passed, {failed} failed", totals)
 
 
-def test_template_has_fetch():
-    """The template of GitLab holds packaging/fetch word for word, since GitLab includes nothing but YAML"""
-    begin, end = "      # packaging/fetch, word for word:\n", "      # The end of packaging/fetch.\n"
-    script = source("packaging", "fetch").split("\n", 1)[1]
+def check_copy(name):
+    begin, end = f"      # packaging/{name}, word for word:\n", f"      # The end of packaging/{name}.\n"
+    script = source("packaging", name).split("\n", 1)[1]
     wanted = "".join("      " + line if line.strip() else line for line in script.splitlines(keepends=True))
     text = source("packaging", "gitlab", "fencepost.yml")
     before, rest = text.split(begin)
@@ -65,6 +64,55 @@ def test_template_has_fetch():
             file.write(before + begin + wanted + end + after)
         return
     same(found, wanted)
+
+
+def test_template_has_scripts():
+    """The template of GitLab holds the shared scripts word for word, since GitLab includes nothing but YAML"""
+    check_copy("fetch")
+    check_copy("words.sh")
+
+
+def test_splitting():
+    """An input is split at white space outside quotes, and only its unquoted globs expand"""
+    place = Place(PROGRAM)
+    for name in ["a.json", "b c.json", "my files/d.json"]:
+        place.write(name, "")
+    script = source("packaging", "words.sh") + r"""with_words "$1" printf '%s\0' first"""
+    for shell in ["sh", "bash"]:
+        for text, words in [
+                (" \n", []),
+                (" a\tb\n\nc=d\n", ["a", "b", "c=d"]),
+                ("*.json '*.json' none* [a].json", ["a.json", "b c.json", "*.json", "none*", "a.json"]),
+                ("'my files'/*.json", ["my files/d.json"]),
+                ("""'a  <= b' "it's" '' --x='a\nb' 'a'"b" """, ["a  <= b", "it's", "", "--x=a\nb", "ab"]),
+                ("""{"a":"b"} --x={"a":1} bob's a\\b""", ['{"a":"b"}', '--x={"a":1}', "bob's", "a\\b"]),
+                ('"$(echo a)" "`echo a`" $HOME ~ ; >a', ["$(echo a)", "`echo a`", "$HOME", "~", ";", ">a"])]:
+            out = subprocess.check_output([shell, "-euc", script, shell, text], cwd=place.name, text=True, timeout=60)
+            same((shell, out.split("\0")[1:-1]), (shell, words))
+
+
+def test_quoted_inputs():
+    """Both jobs pass quoted words on, and refuse a quote that is not closed"""
+    place = Place(PROGRAM)
+    place.write("my files/green.json", GREEN)
+    job = gitlab_job("j: {extends: .fencepost}", "j")
+    for limit, wanted, words in [("60s'", 0, "1 passed"), ("1ms'", 11, "1 failed"), ("60s", 64, "closing quote")]:
+        inputs = {"scenarios": '"my files"/*.json\n', "seeds": "1:1", "arguments": f"--expect\n'writes_stopped <= {limit}"}
+        variables = {f"FENCEPOST_{name.upper()}": text for name, text in {**inputs, "url": RELEASE.url}.items()}
+        for code, out, err in [GitHub(place.name, "file://" + RELEASE.root).uses(inputs),
+                               run_gitlab_job(job, place.name, environment=variables)]:
+            has(out + err, words)
+            same(code, wanted)
+
+
+def test_quoted_audit():
+    """The audit takes quoted words, and a topic's glob never names a file"""
+    place = Place(PROGRAM)
+    place.write("the cluster.json", '{"cluster": {"brokers": 1, "topics": {"t": {"partitions": [[1]]}}}}')
+    inputs = {"scenarios": "", "audit": "'the cluster.json' --pairs 1 --repair 40s\n--format 'markdown'"}
+    for accept, wanted in [("", 10), ("t*", 0), ("'t*'", 0), ("'t*", 64)]:
+        code, out, _ = GitHub(place.name, "file://" + RELEASE.root).uses({**inputs, "accept": accept})
+        same((accept, code, "## Kafka audit" in out), (accept, wanted, wanted != 64))
 
 
 def test_github():
