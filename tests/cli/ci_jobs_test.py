@@ -168,6 +168,15 @@ def test_release_tag():
         same((tag, GitHub(ROOT, "").step(command, "sh", {"GITHUB_REF_NAME": tag})[0]), (tag, code))
 
 
+def test_notices():
+    """The notices of a release contain the whole text of glibc's licence, and a missing notice is an error"""
+    tap.need("dpkg-query")
+    notices = os.path.join(ROOT, "packaging", "notices")
+    with open("/usr/share/common-licenses/LGPL-2.1", "rb") as file:
+        same(subprocess.check_output([notices, "libc6-dev", "libc6"]).count(file.read()), 1)
+    same(subprocess.run([notices, "not-installed", "libc6"], capture_output=True, check=False).returncode, 1)
+
+
 def test_own_address():
     """A given address and checksum come before the release of the action, which a local copy does not have"""
     place = checkout("green")
