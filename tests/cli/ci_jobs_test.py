@@ -4,7 +4,9 @@ The jobs take a release that is made here. ACCEPT=1 copies the shared scripts in
 
 import functools
 import http.server
+import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -166,6 +168,18 @@ def test_release_tag():
     [command] = [step["run"] for step in steps if step.get("name") == "Compare the tag with the version"]
     for tag, code in [(f"v{VERSION}", 0), (f"v{VERSION}1", 1)]:
         same((tag, GitHub(ROOT, "").step(command, "sh", {"GITHUB_REF_NAME": tag})[0]), (tag, code))
+
+
+def test_scheduled_checks():
+    """The scheduled workflow has a job for each slow check of .ci/run, and keeps a given seed"""
+    step = yaml.safe_load(source(".github", "workflows", "slow-checks.yml"))["jobs"]["plan"]["steps"][-1]
+    checks = set(re.findall(r"^if is_chosen ([\w-]+);", source(".ci", "run"), re.M)) - {"every-commit"}
+    for seed in ["", "7"]:
+        place = Place(PROGRAM)
+        same(GitHub(ROOT, "").step(step["run"], "bash", {"SEED": seed, "GITHUB_OUTPUT": place.path("output")})[0], 0)
+        outputs = dict(line.split("=") for line in place.read("output").splitlines())
+        same(json.loads(outputs["checks"]), sorted(checks))
+        assert outputs["seed"] == seed if seed else int(outputs["seed"]) > 100, outputs
 
 
 def test_notices():
