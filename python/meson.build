@@ -5,6 +5,7 @@ interpreter = import('python').find_installation(pure: true)
 interpreter.install_sources(
   'fencepost/__init__.py',
   'fencepost/__main__.py',
+  'fencepost/_compat.py',
   'fencepost/audits.py',
   'fencepost/options.py',
   'fencepost/program.py',

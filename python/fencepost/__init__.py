@@ -4,10 +4,17 @@
 >>> run.ok, run["producers"][0]["acknowledged"]
 """
 
+from importlib import metadata as _metadata
+
 from fencepost.audits import Audit, audit
 from fencepost.program import FencepostError, ProgramNotFoundError, ScenarioError, ScenarioWarning
 from fencepost.result import Run, Runs, library, run, runs
 from fencepost.sessions import Session, serve
+
+try:
+    __version__ = _metadata.version("fencepost")
+except _metadata.PackageNotFoundError:  # imported from a clone
+    __version__ = "0+unknown"
 
 __all__ = [
     "Audit",

@@ -5,14 +5,12 @@ from __future__ import annotations
 import html
 import json
 from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any, Optional, Union
 
+from fencepost._compat import Unpack
 from fencepost.options import File, Options
 from fencepost.program import ScenarioError, require
 from fencepost.result import Scenario, _asked, _warn
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 HARMS = {
     "records_lost": "acks=all lost",
@@ -76,14 +74,14 @@ class Audit(dict[str, Any]):
 
 
 def audit(
-    scenario: Scenario | None = None,
+    scenario: Optional[Scenario] = None,
     *,
-    repair: str | None = None,
-    pairs: int | None = None,
-    accept: str | Iterable[str] = (),
+    repair: Optional[str] = None,
+    pairs: Optional[int] = None,
+    accept: Union[str, Iterable[str]] = (),
     controller_racks: Iterable[str] = (),
     broker_racks: Iterable[str] = (),
-    out: File | None = None,
+    out: Optional[File] = None,
     jobs: int = 0,
     **changes: Unpack[Options],
 ) -> Audit:

@@ -5,33 +5,33 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Iterable, Mapping
-from typing import Any, TypedDict, Union
+from typing import Any, Optional, TypedDict, Union
 
-File = Union[str, "os.PathLike[str]"]
+File = Union[str, os.PathLike[str]]
 Entry = Union[str, Mapping[str, Any]]  # the words of the command line, or the entry of a scenario file
 
 
 class Options(TypedDict, total=False):
-    properties: File | Iterable[File]
-    topics: File | None
-    ignore: str | Iterable[str]
-    faults: Entry | Iterable[Entry]
-    brokers: int | None
-    partitions: int | None
-    replicas: int | None
-    racks: int | None
-    rate: str | int | None
-    consumers: int | None
-    until: str | None
-    acks: str | int | None
-    settings: Mapping[str, object] | None
-    mode: str | None
-    kafka_version: str | None
-    without: str | Iterable[str]
-    defects: str | Iterable[str]
-    expect: Entry | Iterable[Entry]
-    never: str | Iterable[str]
-    invariants: File | None
+    properties: Union[File, Iterable[File]]
+    topics: Optional[File]
+    ignore: Union[str, Iterable[str]]
+    faults: Union[Entry, Iterable[Entry]]
+    brokers: Optional[int]
+    partitions: Optional[int]
+    replicas: Optional[int]
+    racks: Optional[int]
+    rate: Union[str, int, None]
+    consumers: Optional[int]
+    until: Optional[str]
+    acks: Union[str, int, None]
+    settings: Optional[Mapping[str, object]]
+    mode: Optional[str]
+    kafka_version: Optional[str]
+    without: Union[str, Iterable[str]]
+    defects: Union[str, Iterable[str]]
+    expect: Union[Entry, Iterable[Entry]]
+    never: Union[str, Iterable[str]]
+    invariants: Optional[File]
 
 
 RENAMED = {"properties": "from", "faults": "fault", "settings": "set", "defects": "defect"}

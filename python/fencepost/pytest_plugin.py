@@ -8,17 +8,15 @@ import fnmatch
 import os
 import re
 import textwrap
+from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import Optional
 
 import pytest
 
 from fencepost.program import GOOD, Answer, FencepostError, ScenarioWarning, as_argument, call
 from fencepost.scenario_file import is_scenario
 from fencepost.sessions import Session, serve
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 # Of `fencepost test`, which judges their values: what is changed in each scenario.
 CHANGES = {
@@ -74,7 +72,7 @@ def fencepost_cluster(
             pytest.fail(session.result().text(), pytrace=False)
 
 
-def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ScenarioFile | None:
+def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> Optional[ScenarioFile]:
     patterns = parent.config.getini("fencepost_scenarios")
     is_taken = _matches(file_path, patterns, parent.config.rootpath) if patterns else is_scenario(file_path)
     return ScenarioFile.from_parent(parent, path=file_path) if is_taken else None

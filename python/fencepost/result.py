@@ -11,16 +11,14 @@ import warnings
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Union
+from typing import Any, Optional, Union
 
+from fencepost._compat import Unpack
 from fencepost.options import Options, arguments_of
 from fencepost.program import Answer, FencepostError, ScenarioError, ScenarioWarning, as_argument, require
 
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
 # A name of the library, the path of a file, or what such a file holds.
-Scenario = Union[str, "os.PathLike[str]", Mapping[str, Any]]
+Scenario = Union[str, os.PathLike[str], Mapping[str, Any]]
 
 PAGE_HEIGHT = 720  # pixels of a notebook
 
@@ -30,7 +28,7 @@ class Asked:
     """What a run was made of. The program makes the same run of it again."""
 
     scenario: tuple[str, ...]  # "-" stands for `text`; empty if the options describe the scenario
-    text: str | None
+    text: Optional[str]
     changes: tuple[str, ...]
     folder: str  # in which a relative path holds
 
@@ -123,7 +121,7 @@ class Run(dict[str, Any]):
     def _name(self) -> str:
         return str(self["scenario"]) if self._asked.text is not None else Path(self["file"]).stem
 
-    def _stamp_now(self) -> tuple[int, int] | None:
+    def _stamp_now(self) -> Optional[tuple[int, int]]:
         """Another one once the file was written."""
         try:
             status = os.stat(os.path.join(self._asked.folder, self["file"]))
@@ -177,7 +175,7 @@ class Runs(list[Run]):
         return f"<Runs: {len(self) - len(failed)} passed, {len(failed)} failed{first}>"
 
 
-def run(scenario: Scenario | None = None, *, seed: int | None = None, **options: Unpack[Options]) -> Run:
+def run(scenario: Optional[Scenario] = None, *, seed: Optional[int] = None, **options: Unpack[Options]) -> Run:
     """Runs `scenario`: a name of the library, the path of a file, or a dict that holds what such a file does.
 
     The options are those of the command line, such as brokers=6, faults="crash b1 at 10s", settings={"acks": 1} or
@@ -192,7 +190,11 @@ def run(scenario: Scenario | None = None, *, seed: int | None = None, **options:
 
 
 def runs(
-    scenario: Scenario | None = None, seeds: str | Iterable[int] = (), *, jobs: int = 0, **options: Unpack[Options]
+    scenario: Optional[Scenario] = None,
+    seeds: Union[str, Iterable[int]] = (),
+    *,
+    jobs: int = 0,
+    **options: Unpack[Options],
 ) -> Runs:
     """Like run(), with each of `seeds`: "1:20" is 1 to 20, as is range(1, 21). jobs: how many at the same time; 0 is as
     many as there are cores."""
@@ -213,7 +215,7 @@ def library() -> list[dict[str, Any]]:
     return list(json.loads(require("list", "--format", "json").out)["scenarios"])
 
 
-def _asked(scenario: Scenario | None, options: Mapping[str, Any]) -> Asked:
+def _asked(scenario: Optional[Scenario], options: Mapping[str, Any]) -> Asked:
     changes = arguments_of(options)
     if isinstance(scenario, Mapping):
         # Indented, so that the program can show the line of a mistake.

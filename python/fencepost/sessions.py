@@ -11,8 +11,9 @@ import tempfile
 import threading
 import warnings
 from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any, Optional, Union
 
+from fencepost._compat import Unpack
 from fencepost.options import Entry, File, Options, arguments_of
 from fencepost.program import (
     BAD_SCENARIO,
@@ -26,16 +27,13 @@ from fencepost.program import (
 )
 from fencepost.result import Asked, Run, Scenario
 
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
 
 class Session:
     """A running cluster. It stops at result(), at the end of a `with` block, or when this process ends."""
 
     def __init__(self, arguments: list[str], out: File) -> None:
         self._out = os.path.abspath(out)
-        self._result: Run | None = None
+        self._result: Optional[Run] = None
         self.has_given_result = False
         self._lock = threading.Lock()
         self._errors = tempfile.TemporaryFile("a+", encoding="utf-8", errors="replace")  # noqa: SIM115
@@ -116,11 +114,11 @@ class Session:
 
 
 def serve(
-    scenario: Scenario | None = None,
+    scenario: Optional[Scenario] = None,
     *,
-    topic: str | Iterable[str] = (),
-    port: int | None = None,
-    seed: int | None = None,
+    topic: Union[str, Iterable[str]] = (),
+    port: Optional[int] = None,
+    seed: Optional[int] = None,
     out: File = "session.json",
     **options: Unpack[Options],
 ) -> Session:

@@ -1,0 +1,35 @@
+"""Checks the version and the annotations, which other tools read at run time."""
+
+import inspect
+import typing
+
+import pytest
+
+import fencepost
+from fencepost import program, pytest_plugin
+from fencepost.options import Options
+
+PUBLIC = {name: getattr(fencepost, name) for name in fencepost.__all__} | {
+    name: value
+    for name, value in vars(pytest_plugin).items()
+    if getattr(value, "__module__", None) == pytest_plugin.__name__ and not inspect.isclass(value)
+}
+
+
+def test_the_version_is_the_programs() -> None:
+    assert fencepost.__version__ == program.call("--version").out.split()[1]
+
+
+@pytest.mark.parametrize("name", PUBLIC)
+def test_annotations_resolve(name: str) -> None:
+    public = inspect.unwrap(PUBLIC[name])
+    typing.get_type_hints(public)
+    for member in vars(public).values():
+        function = member.fget if isinstance(member, property) else getattr(member, "__func__", member)
+        if inspect.isfunction(function):
+            assert "return" in typing.get_type_hints(function)
+
+
+def test_the_keyword_arguments_resolve() -> None:
+    assert typing.get_args(typing.get_type_hints(fencepost.run)["options"]) == (Options,)
+    assert typing.get_type_hints(Options)["brokers"] == typing.Optional[int]
