@@ -20,10 +20,22 @@ PLACE = Place(sys.argv[1])
 KILLING = ("crash", "power_loss", "wipe")
 
 
+def deliveries_in(trace):
+    """Counts how often each record was consumed. After a truncation, another record can have the same offset."""
+    with open(PLACE.path(trace), encoding="utf-8") as lines:
+        facts = [json.loads(line) for line in lines if '"fact":"records_consumed"' in line]
+    return collections.Counter(
+        (fact["partition"], fact["base_offset"] + i, fact["first_value"] + i)
+        for fact in facts
+        for i in range(fact["count"])
+    )
+
+
 @functools.cache
 def case_of(seed):
     scenario = drawn.with_faults(PLACE, drawn.default_cluster(seed))
-    return {"scenario": scenario, "result": drawn.run(PLACE, scenario)}
+    result = drawn.run(PLACE, scenario, "--trace", "trace.jsonl")
+    return {"scenario": scenario, "result": result, "deliveries": deliveries_in("trace.jsonl")}
 
 
 def law(tolerated_percent):
@@ -103,8 +115,15 @@ def test_records_add_up(result, **_):
         yield f"{producer['acknowledged']} were acknowledged and {producer['lost']} lost, but {stored} are stored"
     if consumer["records"] > sent + producer["duplicated"] and not producer["lost"]:
         yield f"{consumer['records']} records were there to read, but {sent} were sent"
-    if consumer["read"] > consumer["records"]:
-        yield f"{consumer['read']} of {consumer['records']} records were read"
+
+
+@exact
+def test_reads_match_trace(result, deliveries, **_):
+    """The records that were read, and read again, equal a count from the trace"""
+    (consumer,) = result["consumers"]
+    for name, counted in {"read": len(deliveries), "read_again": sum(deliveries.values()) - len(deliveries)}.items():
+        if consumer[name] != counted:
+            yield f"{name}: the consumer has {consumer[name]} records, and the trace has {counted}"
 
 
 @exact
@@ -121,7 +140,7 @@ def test_totals_agree(result, **_):
 
 
 @exact
-def test_stays_down(scenario, result):
+def test_stays_down(scenario, result, **_):
     """A node stays down until its last fault ends, or until an explicit start"""
     for node, start, end in periods_of(scenario, result, *KILLING):
         starts = [at for who, at, _ in periods_of(scenario, result, "start") if who == node and at > start]
@@ -131,7 +150,7 @@ def test_stays_down(scenario, result):
 
 
 @exact
-def test_stays_paused(scenario, result):
+def test_stays_paused(scenario, result, **_):
     """A paused node does nothing until its last pause ends, it is resumed, or its process ends"""
     for node, start, end in periods_of(scenario, result, "pause"):
         others = periods_of(scenario, result, *KILLING, "stop", "fail_disk", "resume")
@@ -213,7 +232,7 @@ def test_sessions(result, **_):
 
 
 @statistical
-def test_named_setting(scenario, result):
+def test_named_setting(scenario, result, **_):
     """Halving the timeout of the longest phase, by the name that Kafka gives it, changes that phase"""
     timed = [one for one in phases_of(result) if (one["setting"] or "").endswith(".ms") and length(one) > 12 * SECOND]
     for phase in sorted(timed, key=length)[-1:]:
