@@ -1,5 +1,5 @@
-// The fingerprints that the lessons' runs had in release 0.2.0 and in commits a12ec77 and 2bd8c9a. When the model
-// changes, `lab grade` must not call a sheet of those releases invented.
+// The fingerprints that the lessons' runs had in release 0.2.0 and in commits a12ec77, 2bd8c9a and 5d0ec69. When the
+// model changes, `lab grade` must not call a sheet of those releases invented.
 #pragma once
 
 #include <algorithm>
@@ -144,6 +144,11 @@ inline constexpr auto kReleasedLessonRuns = std::to_array<ReleasedLessonRun>({
     {"13-one-vote-in-an-epoch", "2", "8efe787a99eee9a8"},
     {"14-a-controller-whose-time-is-over", "1", "42a8f88c149cc2af"},
     {"14-a-controller-whose-time-is-over", "2", "812ce80e7ffbbef8"},
+    // Commit 5d0ec69, where it differs from 2bd8c9a.
+    {"09-two-logs-that-part", "1", "220d11140ddaf3c2"},
+    {"09-two-logs-that-part", "2", "f529c49d7ebd9aee"},
+    {"10-the-other-quorum", "1", "9754d09b8b227d2a"},
+    {"14-a-controller-whose-time-is-over", "2", "cafb462c339adee2"},
 });
 
 inline bool is_released(const ReleasedLessonRun& run) {
