@@ -315,16 +315,17 @@ MeasuredValue measured_in(Lesson& lesson, int part) {
   const sim::Expectation& row = measure.rows.at(side);
   if (measure.kind == number) run.plan.expectations = {row};
   run.run = sim::run_with_causes(run.plan);
-  std::optional<std::int64_t> amount;
   if (measure.kind == harm) {
-    amount = reports::amount_of_harm(run.run.outcome, measure.harm);
-  } else if (measure.kind == number) {
+    const sim::Measure found = run.run.outcome.impact.harms.at(measure.harm);
+    return {reports::amount_in_words(sim::kHarmMeasures.at(measure.harm).is_time(), found), found.value};
+  }
+  std::optional<std::int64_t> amount;
+  if (measure.kind == number) {
     amount = scenarios::whole_number<std::int64_t>(evidence_of(run, 0).found);
   } else if (const auto fact = first_fact_of(run, row)) {
     amount = run.run.outcome.facts[*fact].at.us - std::max<std::int64_t>(0, row.from.us);
   }
-  const bool is_time = measure.kind == harm ? sim::kHarmMeasures.at(measure.harm).is_time() : measure.kind != number;
-  return {amount ? reports::amount_in_words(is_time, *amount) : "", amount};
+  return {amount ? reports::amount_in_words(measure.kind != number, sim::exactly(*amount)) : "", amount};
 }
 
 std::vector<Member> answers_in(const Value& request, std::string_view key) {

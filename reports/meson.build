@@ -68,6 +68,7 @@ reports_sources = with_nodes + with_rules + files(
   'run/conclusion.cpp',
   'run/gaps.cpp',
   'run/harm_table.cpp',
+  'run/harm_totals.cpp',
   'run/impact_json.cpp',
   'run/impact_words.cpp',
   'run/invariants.cpp',

@@ -182,7 +182,7 @@ bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded) {
       text += reports::text_of_seed(outcome, runs.text_options(loaded, outcome.seed));
       runs.count(outcome);
       tally.add(outcome);
-      spread.add(outcome.seed, sim::harms_of(outcome.impact));
+      spread.add(outcome.seed, outcome.impact.harms);
       if (outcome.verdict != sim::Verdict::passed && !first_failing) first_failing = outcome.seed;
     }
     if (!runs.print_text(text)) return false;

@@ -128,7 +128,9 @@ std::string episode_answer(const LoadedPlan& loaded, const std::string& event) {
       event.empty() && !complaints.empty()) {
     reports::append_wrapped(text, "The run does not pass: " + complaints.front(), 0, columns());
   }
-  if (!worst && event.empty() && outcome.impact.under_replicated.total >= sim::kNoticed &&
+  if (!worst && event.empty() &&
+      (!outcome.impact.healthy_from || !outcome.impact.ending.dead_clients.empty() ||
+       !reports::redundancy_line(outcome.impact).empty()) &&
       default_event(plan, outcome).empty()) {
     text += wrapped_lines({reports::clients_sentence(plan, outcome), reports::redundancy_line(outcome.impact),
                            reports::recovery_line(plan, outcome)}) +

@@ -348,6 +348,7 @@ ReadsBegin terms_of(const Reader& reader) {
     terms.joining = terms.joining + cluster.brokers.front().group_initial_rebalance_delay * (members > 1 ? 2 : 1);
   }
   if (config.fetch_min_bytes > 1) terms.gathering = config.fetch_max_wait;
+  terms.min_bytes = config.fetch_min_bytes;
   return terms;
 }
 

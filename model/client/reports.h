@@ -57,6 +57,7 @@ struct ReadsBegin {
   bool awaits_commits = false;           // after each poll
   Duration joining{};                    // before it may read
   Duration gathering{};                  // that it lets a broker wait for fetch.min.bytes
+  std::int64_t min_bytes = 0;            // that end the gathering
   Limit session{};                       // of a consumer that subscribes
 };
 

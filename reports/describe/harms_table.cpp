@@ -9,7 +9,8 @@ Table harms_table() {
   Table table{"harms",
               "The measures that an expectation can limit, as in --expect 'writes_stopped <= 15s'. A time is the total "
               "of the whole run. A client counts as stopped or slow only if a record waits for at least 1 s. Waits and "
-              "latencies are those of the client that fared worst.",
+              "latencies are those of the client that fared worst, and include the records that failed or still wait. "
+              "A stop counts as slow too.",
               {}};
   for (const sim::HarmMeasure& measure : sim::kHarmMeasures) {
     table.rows.push_back({std::string(measure.name()),

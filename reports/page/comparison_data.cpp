@@ -7,6 +7,7 @@
 #include "model/data/sizes.h"
 #include "reports/page/overview.h"
 #include "reports/run/conclusion.h"
+#include "reports/run/harm_table.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/mechanism_words.h"
 #include "reports/run/settings.h"
@@ -26,16 +27,20 @@ struct ComparedRow {
   bool is_phase = false;
   bool is_slight = false;  // one seed can make such a difference, so it is no headline
   std::string_view key{};  // as in HarmDifference; empty if only the page has this row
+  bool is_open = false;    // the values differ, but the smaller one is not exact
 };
 
+ComparedRow measured_row(std::string_view label, bool is_time, sim::Measure a, sim::Measure b) {
+  ComparedRow row{std::string(label), {amount_in_words(is_time, a), amount_in_words(is_time, b)}};
+  if (is_better(is_time, b, a)) row.change = "falls";
+  if (is_better(is_time, a, b)) row.change = "rises";
+  row.is_slight = is_time && std::abs(a.value - b.value) < model::milliseconds(20).us;
+  row.is_open = row.change.empty() && is_noticeable(is_time, a.value, b.value);
+  return row;
+}
+
 ComparedRow measured_row(std::string_view label, bool is_time, std::int64_t a, std::int64_t b) {
-  return {std::string(label),
-          {amount_in_words(is_time, a), amount_in_words(is_time, b)},
-          !is_noticeable(is_time, a, b) ? ""
-          : b < a                       ? "falls"
-                                        : "rises",
-          false,
-          is_time && std::max(a, b) - std::min(a, b) < model::milliseconds(20).us};
+  return measured_row(label, is_time, sim::exactly(a), sim::exactly(b));
 }
 
 // The phases of the longest episode of that kind in each run.
@@ -63,7 +68,7 @@ void add_phase_rows(const BothPlans& sides, const BothOutcomes& outcomes, std::s
 std::vector<ComparedRow> compared_rows(const BothPlans& sides, const BothOutcomes& outcomes) {
   const model::ClusterConfig &a = sides[0].plan.config, &b = sides[1].plan.config;
   const sim::Impact &in_a = outcomes[0].impact, &in_b = outcomes[1].impact;
-  const std::array harms{sim::harms_of(in_a), sim::harms_of(in_b)};
+  const std::array harms{in_a.harms, in_b.harms};
   std::vector<ComparedRow> rows;
   for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
     if (i == (a.producers.empty() ? 0 : sim::kEpisodeKinds) && a.is_kraft() == b.is_kraft() &&
@@ -71,15 +76,11 @@ std::vector<ComparedRow> compared_rows(const BothPlans& sides, const BothOutcome
       rows.push_back(
           {"controller at the end", {a.name_of(in_a.ending.controller), b.name_of(in_b.ending.controller)}, "changes"});
     const bool is_always_shown = i == static_cast<std::size_t>(sim::EpisodeKind::records_lost) && !a.producers.empty();
-    if (harms[0][i] == 0 && harms[1][i] == 0 && !is_always_shown) continue;
+    if (adds_nothing(harms[0], i) && adds_nothing(harms[1], i) && !is_always_shown) continue;
     rows.push_back(
         measured_row(sim::kHarmMeasures[i].label, sim::kHarmMeasures[i].is_time(), harms[0][i], harms[1][i]));
     rows.back().key = sim::kHarmMeasures[i].key;
-    if (sim::kHarmMeasures[i].key == "recovery_us") {
-      rows.back().is_slight = true;
-      if (!in_a.healthy_from) rows.back().values[0] = "not recovered";
-      if (!in_b.healthy_from) rows.back().values[1] = "not recovered";
-    }
+    if (sim::kHarmMeasures[i].key == "recovery_us") rows.back().is_slight = true;
     add_phase_rows(sides, outcomes, i, rows);
   }
   const auto most_short = [](const sim::Impact& impact) {
@@ -91,8 +92,8 @@ std::vector<ComparedRow> compared_rows(const BothPlans& sides, const BothOutcome
   for (std::size_t i = 0;
        a.consumers.size() > 1 && i < std::min({a.consumers.size(), b.consumers.size(), kConsumersMax}); ++i) {
     if (a.consumers[i].name == b.consumers[i].name && !a.consumers[i].subscribes && !b.consumers[i].subscribes)
-      rows.push_back(measured_row("median latency of " + a.consumers[i].name, true, in_a.consumers[i].median.us,
-                                  in_b.consumers[i].median.us));
+      rows.push_back(measured_row("median latency of " + a.consumers[i].name, true, in_a.consumers[i].median,
+                                  in_b.consumers[i].median));
   }
   return rows;
 }
@@ -117,6 +118,8 @@ std::string comparison_headline(const std::string& label, const std::vector<Comp
     return !row.change.empty() && !row.is_phase && !row.is_slight && (row.key.empty() || is_confirmed);
   };
   const auto first = std::ranges::find_if(rows, is_real);
+  if (first == rows.end() && std::ranges::any_of(rows, &ComparedRow::is_open))
+    return fmt::format("With {}, no harm is proven to be smaller or larger.", label);
   if (first == rows.end()) return fmt::format("With {}, clients notice hardly any difference.", label);
   const auto opposite = std::find_if(first, rows.end(), [&](const ComparedRow& row) {
     return is_real(row) && !first->key.empty() && !row.key.empty() && row.change != first->change;
@@ -138,13 +141,10 @@ std::string timeout_caveat(const BothPlans& sides) {
 
 }  // namespace
 
-std::int64_t amount_of_harm(const sim::Outcome& outcome, std::size_t harm) {
-  return sim::harms_of(outcome.impact)[harm];
-}
-
-std::string amount_in_words(bool is_time, std::int64_t amount) {
-  if (!is_time) return grouped(static_cast<std::uint64_t>(amount));
-  return amount == 0 ? "0 s" : amount < 1'000'000 ? short_seconds({amount}) : rounded(model::Duration{amount});
+std::string amount_in_words(bool is_time, sim::Measure measure) {
+  if (!is_time) return measure_text(measure, grouped(static_cast<std::uint64_t>(measure.value)));
+  const model::Duration time{measure.value};
+  return measure_text(measure, time < model::seconds(1) ? short_seconds(time) : rounded(time));
 }
 
 ComparisonData comparison_data(const BothPlans& sides, bool may_rerun) {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 
+#include "sim/kernel/measure.h"
 #include "sim/kernel/plan.h"
 #include "sim/run/run.h"
 
@@ -24,9 +25,7 @@ struct ComparisonData {
 // Runs both plans with their own seeds. Reruns prove the causes, and try further seeds.
 ComparisonData comparison_data(const std::array<ComparedPlan, 2>& sides, bool may_rerun = false);
 
-// Returns a row of sim::kHarmMeasures in microseconds or as a count. The run has kept its figures.
-std::int64_t amount_of_harm(const sim::Outcome& outcome, std::size_t harm);
 // Words an amount as the table of a comparison does.
-std::string amount_in_words(bool is_time, std::int64_t amount);
+std::string amount_in_words(bool is_time, sim::Measure measure);
 
 }  // namespace reports

@@ -5,13 +5,14 @@
 #include <algorithm>
 #include <map>
 
+#include "reports/run/harm_totals.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/limits.h"
 #include "reports/run/mechanism_words.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/waits.h"
 #include "reports/text/words.h"
-#include "sim/run/impact/harms.h"
+#include "sim/run/impact/impact.h"
 
 namespace reports {
 namespace {
@@ -19,16 +20,18 @@ namespace {
 using sim::EpisodeKind;
 
 std::string wait_headline(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode* episode) {
-  if (episode != nullptr) return capitalized(harm_in_brief(plan.config, *episode)) + ".";
+  if (episode != nullptr)
+    return capitalized(harm_in_brief(plan.config, *episode)) + total_beside(outcome.impact, *episode) + ".";
   const std::string clients = clients_sentence(plan, outcome);
   return clients.empty() ? "There was no outage." : clients;
 }
 
 // It is empty if no record was harmed.
 std::string records_headline(const sim::Impact& impact) {
-  const sim::Harms harms = sim::harms_of(impact);
+  const sim::Harms& harms = impact.harms;
   std::vector<std::string> parts;
-  const auto add = [&](std::int64_t count, std::string_view fate) {
+  const auto add = [&](sim::Measure measure, std::string_view fate) {
+    const std::int64_t count = measure.value;
     if (count > 0) parts.push_back(fmt::format("{} {} {}", counted(count, "record"), count == 1 ? "is" : "are", fate));
   };
   if (impact.has_lost_metadata) parts.emplace_back("Metadata is lost");
@@ -38,9 +41,7 @@ std::string records_headline(const sim::Impact& impact) {
   add(harms[static_cast<std::size_t>(EpisodeKind::records_duplicated)], "duplicated");
   add(harms[static_cast<std::size_t>(EpisodeKind::records_read_again)], "read again");
   add(harms[static_cast<std::size_t>(EpisodeKind::records_reordered)], "out of order");
-  constexpr auto kStuck =
-      std::ranges::find(sim::kHarmMeasures, "records_stuck", &sim::HarmMeasure::key) - sim::kHarmMeasures.begin();
-  add(harms[kStuck], "still waiting");
+  add(harms[sim::harm_index("records_stuck")], "still waiting");
   return parts.empty() ? "" : listed(parts) + ".";
 }
 
@@ -77,11 +78,10 @@ void write_impact_panel(JsonWriter& json, const sim::Plan& plan, const sim::Outc
   const sim::Impact& impact = outcome.impact;
   const std::optional<sim::Episode> wait = worst_wait(impact);
   const sim::Episode* worst = wait ? &*wait : nullptr;
-  const bool has_loss = impact.has_lost_metadata ||
-                        std::ranges::count(impact.episodes, EpisodeKind::records_lost, &sim::Episode::kind) > 0;
+  const bool keeps_all = !impact.has_lost_metadata && impact.harms[sim::harm_index("records_lost")] == sim::exactly(0);
   json.member("headline", wait_headline(plan, outcome, worst));
   json.member("harm", records_headline(impact));
-  json.member("relief", has_loss || plan.config.producers.empty() ? "" : "No record is lost.");
+  json.member("relief", keeps_all ? "No record is lost." : "");
   if (worst != nullptr) json.list("episode", std::vector{worst->from.us, worst->until.us});
   if (!impact.episodes.empty())
     json.list("harmed", std::vector{impact.episodes.front().from.us,

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "reports/run/harm_table.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/session_words.h"
 #include "reports/story/outage_words.h"
@@ -30,13 +31,22 @@ std::string unanswered_text(const sim::ProducerFigures& figures) {
   return text;
 }
 
-std::string answered_text(const sim::ProducerFigures& figures) {
+// "640 µs (median) and at least 49.4 s (p99)"
+template <typename Figures>
+std::string quantiles_text(const Figures& figures) {
+  const auto text = [](sim::Measure measure) { return measure_text(measure, short_seconds({measure.value})); };
+  return fmt::format("{} (median) and {} (p99)", text(figures.median), text(figures.p99));
+}
+
+// `in_flight` records were on their way at the end of a healthy run, which needs no mention.
+std::string answered_text(const sim::ProducerFigures& figures, std::int64_t in_flight) {
   std::string text = counted(figures.sent, "record") + " sent";
   if (figures.sent == 0) return text;
-  text += figures.acknowledged == figures.sent ? ", all acknowledged"
-                                               : fmt::format(", {} acknowledged", number(figures.acknowledged));
+  const bool is_complete = figures.acknowledged + in_flight == figures.sent;
+  text += fmt::format(", {} acknowledged", is_complete ? "all" : number(figures.acknowledged));
+  if (is_complete && in_flight > 0) text = counted(figures.acknowledged, "record") + " acknowledged";
   if (figures.acknowledged > 0) {
-    text += fmt::format(" after {} (median) and {} (p99)", short_seconds(figures.median), short_seconds(figures.p99));
+    text += (is_complete ? " after " : ", latency ") + quantiles_text(figures);
     text += figures.lost == 0 ? ", none lost" : fmt::format(", {} of them lost", number(figures.lost));
   }
   if (figures.failed > 0) text += fmt::format(", {} failed", number(figures.failed));
@@ -59,11 +69,12 @@ std::string text_of_producer(const sim::Plan& plan, const sim::Outcome& outcome,
   const model::ProducerConfig& producer = plan.config.producers[i];
   const sim::ProducerFigures& figures = outcome.impact.producers[i];
   std::string text = producer.name + ": ";
-  text += producer.acks == model::Acks::none ? unanswered_text(figures) : answered_text(figures);
-  // The last records of a healthy run are simply on their way.
-  const bool is_stuck = std::ranges::any_of(outcome.impact.episodes, [&](const sim::Episode& one) {
-    return !one.ended && std::ranges::binary_search(one.clients, plan.config.producer_id(i));
-  });
+  const bool is_stuck = figures.waits.cut_short != sim::Doubt::none ||
+                        std::ranges::any_of(outcome.impact.episodes, [&](const sim::Episode& one) {
+                          return !one.ended && std::ranges::binary_search(one.clients, plan.config.producer_id(i));
+                        });
+  const std::int64_t in_flight = is_stuck ? 0 : figures.open - figures.abandoned;
+  text += producer.acks == model::Acks::none ? unanswered_text(figures) : answered_text(figures, in_flight);
   if (is_stuck && figures.open > figures.abandoned)
     text += fmt::format(", {} {}", number(figures.open - figures.abandoned),
                         producer.acks == model::Acks::none ? "still queued" : "unanswered");
@@ -151,8 +162,8 @@ std::string text_of_consumer(const sim::Plan& plan, const sim::Outcome& outcome,
   if (figures.read_then_lost > 0) text += fmt::format(", {} of them later lost", number(figures.read_then_lost));
   if (figures.skipped > 0) text += fmt::format(", {} skipped", number(figures.skipped));
   if (figures.read > 0) {
-    text += fmt::format(", end to end {} (median) and {} (p99), at most {} behind{}", short_seconds(figures.median),
-                        short_seconds(figures.p99), number(figures.most_behind),
+    if (figures.median.is_measured()) text += ", end to end " + quantiles_text(figures);
+    text += fmt::format(", at most {} behind{}", number(figures.most_behind),
                         plan.config.partitions.size() > 1 ? " in one partition" : "");
   }
   std::vector<std::string> shares;
@@ -169,8 +180,10 @@ std::string text_of_consumer(const sim::Plan& plan, const sim::Outcome& outcome,
 // How long records were on their way, and what of them crossed between racks. `place`: the client's rack; empty: none.
 template <typename Figures>
 void write_way(JsonWriter& json, const Figures& figures, bool has_records, std::string_view place) {
-  json.member_or_null("median_us", has_records, figures.median.us);
-  json.member_or_null("p99_us", has_records, figures.p99.us);
+  json.member_or_null("median_us", has_records || figures.median.is_measured(), figures.median.value);
+  json.member("median_kind", name_of(figures.median.kind()));
+  json.member_or_null("p99_us", has_records || figures.p99.is_measured(), figures.p99.value);
+  json.member("p99_kind", name_of(figures.p99.kind()));
   json.member_or_null("bytes_across_racks", !place.empty(), figures.bytes_across_racks);
 }
 

@@ -9,6 +9,7 @@
 
 #include "reports/run/conclusion.h"
 #include "reports/run/harm_table.h"
+#include "reports/run/harm_totals.h"
 #include "reports/run/impact_json.h"
 #include "reports/run/limits.h"
 #include "reports/run/settings.h"
@@ -30,12 +31,10 @@ struct Row {
 
 std::string figure_text(std::int64_t n) { return grouped(static_cast<std::uint64_t>(n)); }
 
-WorstSeed worst_of(const Comparison& comparison, const ComparedMode& mode, std::size_t harm) {
-  WorstSeed worst{0, comparison.first_seed};
-  for (std::size_t i = 0; i < mode.harms.size(); ++i) {
-    if (mode.harms[i][harm] > worst.value) worst = {mode.harms[i][harm], comparison.first_seed + i};
-  }
-  return worst;
+// Returns the position of the first seed with the largest value.
+std::size_t worst_run(const ComparedMode& mode, std::size_t harm) {
+  const auto worst = std::ranges::max_element(mode.harms, {}, [&](const sim::Harms& run) { return run[harm].value; });
+  return static_cast<std::size_t>(worst - mode.harms.begin());
 }
 
 // A harm that no run suffers has no row. The worst seed gets a row if the median would hide it.
@@ -56,16 +55,19 @@ std::vector<Row> rows_of(const Comparison& comparison) {
     add(has_acks_0 ? "records acknowledged, or sent with acks=0" : "records acknowledged",
         [](const ComparedMode& mode) { return figure_text(mode.tally.acknowledged); });
   for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
-    const bool hides_worst =
-        any([&](const ComparedMode& mode) { return worst_of(comparison, mode, i).value > 2 * mode.tally.harms[i]; });
+    const bool hides_worst = any([&](const ComparedMode& mode) {
+      const sim::Harms& worst = mode.harms[worst_run(mode, i)];
+      return !adds_nothing(worst, i) && worst[i].value > 2 * mode.tally.harms[i].value;
+    });
     const bool is_always_shown = has_records && i == static_cast<std::size_t>(sim::EpisodeKind::records_lost);
-    if (!hides_worst && !is_always_shown && !any([&](const ComparedMode& mode) { return mode.tally.harms[i] > 0; }))
+    if (!hides_worst && !is_always_shown &&
+        !any([&](const ComparedMode& mode) { return !adds_nothing(mode.tally.harms, i); }))
       continue;
     add(sim::kHarmMeasures[i].label, [&](const ComparedMode& mode) { return harm_text(i, mode.tally.harms[i]); });
     if (!hides_worst) continue;
     add("  the worst seed", [&](const ComparedMode& mode) {
-      const WorstSeed worst = worst_of(comparison, mode, i);
-      return fmt::format("{} (seed {})", harm_text(i, worst.value), worst.seed);
+      const std::size_t worst = worst_run(mode, i);
+      return fmt::format("{} (seed {})", harm_text(i, mode.harms[worst][i]), comparison.first_seed + worst);
     });
   }
   if (comparison.is_of_sides) return rows;
@@ -120,6 +122,8 @@ std::string comparison_notes(const Comparison& comparison) {
     const ComparedMode& mode = comparison.modes[i];
     if (mode.first.has_figures && !mode.first.impact.healthy_from)
       endings[ending_line(*mode.plan, mode.first)].push_back(name_of_column(comparison, i));
+    for (const std::string& clause : dead_client_clauses(mode.plan->config, mode.first.impact.ending))
+      caveats.insert(fmt::format("In {}, {}.", name_of_column(comparison, i), clause));
     for (const std::string& line : note_lines(*mode.plan)) caveats.insert("note: " + one_line(line));
     if (const std::string unplaced = unplaced_text(*mode.plan); !unplaced.empty()) caveats.insert("note: " + unplaced);
     for (std::string& line : caveat_lines(*mode.plan, mode.first)) caveats.insert(std::move(line));

@@ -14,7 +14,7 @@
 namespace reports {
 namespace {
 
-std::int64_t harm_with_seed(const ComparedMode& side, std::size_t harm, std::size_t nth) {
+sim::Measure harm_with_seed(const ComparedMode& side, std::size_t harm, std::size_t nth) {
   return nth < side.harms.size() ? side.harms[nth][harm] : side.further_harms[nth - side.harms.size()][harm];
 }
 
@@ -30,12 +30,17 @@ SeedVotes votes_on(const ComparedMode& a, const ComparedMode& b, std::size_t har
   std::int64_t sum_a = 0, sum_b = 0;
   std::vector<std::int64_t> gains(seeds);
   for (std::size_t i = 0; i < seeds; ++i) {
-    const std::int64_t in_a = harm_with_seed(a, harm, i), in_b = harm_with_seed(b, harm, i);
-    sum_a += in_a;
-    sum_b += in_b;
-    if (!is_noticeable(is_time, in_a, in_b)) continue;
-    gains[i] = in_a - in_b;
-    ++(in_b < in_a ? votes.better : votes.worse);
+    const sim::Measure in_a = harm_with_seed(a, harm, i), in_b = harm_with_seed(b, harm, i);
+    sum_a += in_a.value;
+    sum_b += in_b.value;
+    const std::int64_t apart = std::abs(in_a.value - in_b.value) + 1;
+    if (is_better(is_time, in_b, in_a)) {
+      gains[i] = apart;
+      ++votes.better;
+    } else if (is_better(is_time, in_a, in_b)) {
+      gains[i] = -apart;
+      ++votes.worse;
+    }
   }
   const std::int64_t lead = votes.better - votes.worse, cast = votes.better + votes.worse;
   votes.widest = static_cast<std::size_t>(
@@ -45,55 +50,63 @@ SeedVotes votes_on(const ComparedMode& a, const ComparedMode& b, std::size_t har
   return votes;
 }
 
-bool is_unfinished(const ComparedMode& side, std::size_t harm) {
-  return side.harms.size() == 1 && side.first.has_figures && sim::is_ongoing(side.first.impact, harm);
+bool never_matters(const ComparedMode& side, std::size_t harm) {
+  const auto is_spare = [&](const sim::Harms& run) { return adds_nothing(run, harm); };
+  return std::ranges::all_of(side.harms, is_spare) && std::ranges::all_of(side.further_harms, is_spare);
 }
 
 void add_harm_difference(const ComparedMode& a, const ComparedMode& b, std::size_t harm, Conclusion& conclusion) {
   using enum HarmDifference::Kind;
+  if (never_matters(a, harm) && never_matters(b, harm)) return;
   const sim::HarmMeasure& measure = sim::kHarmMeasures[harm];
   const SeedVotes votes = votes_on(a, b, harm, conclusion.seeds);
   const SideNames& names = conclusion.names;
-  std::int64_t before = a.tally.harms[harm], after = b.tally.harms[harm];
-  bool lasts_in_a = is_unfinished(a, harm), lasts_in_b = is_unfinished(b, harm);
-  // A harm that has not ended is a lower bound, which can only be found worse than a smaller value.
-  const bool outlasts = lasts_in_a != lasts_in_b && (lasts_in_a ? before >= after : after >= before);
-  if (!outlasts && (after < before ? lasts_in_b : lasts_in_a)) return;
-  const bool is_shown = outlasts || is_noticeable(measure.is_time(), before, after);
+  sim::Measure before = a.tally.harms[harm], after = b.tally.harms[harm];
+  const bool falls = is_better(measure.is_time(), after, before);
+  const bool is_shown = falls || is_better(measure.is_time(), before, after);
   if (!is_shown && (votes.is_chance || votes.better == votes.worse)) return;
-  HarmDifference::Kind kind = votes.is_chance ? chance : votes.better > votes.worse ? better : worse;
-  if (outlasts) kind = lasts_in_a ? better : worse;
+  const HarmDifference::Kind kind = votes.is_chance ? chance : votes.better > votes.worse ? better : worse;
+  if (kind != chance && !(kind == better ? after : before).is_exact()) return;
   std::string where, count;
-  if (!outlasts && kind != chance && (!is_shown || (kind == better) != (after < before))) {
+  if (kind != chance && (!is_shown || (kind == better) != falls)) {
     before = harm_with_seed(a, harm, votes.widest);
     after = harm_with_seed(b, harm, votes.widest);
-    lasts_in_a = lasts_in_b = false;
     where = fmt::format(", with seed {}", a.first_seed + votes.widest);
   }
   if (kind == chance) {
     count =
         fmt::format(" ({} is better with {} and worse with {})", names.b, counted(votes.better, "seed"), votes.worse);
-  } else if (const std::int64_t agree = std::max(votes.better, votes.worse);
-             !outlasts && std::cmp_less(agree, conclusion.seeds)) {
+  } else if (const std::int64_t agree = std::max(votes.better, votes.worse); std::cmp_less(agree, conclusion.seeds)) {
     count = fmt::format(" ({} of {} seeds)", agree, conclusion.seeds);
   }
-  const auto text = [&](std::int64_t value, bool lasts) {
-    return lasts ? "more than " + harm_text(harm, value) : value == 0 ? "none" : harm_text(harm, value);
-  };
-  conclusion.differences.push_back(
-      {kind, measure.key,
-       fmt::format("{}{}: {} in {}, {} in {}{}", measure.label, where, text(after, lasts_in_b), names.b,
-                   text(before, lasts_in_a), names.a, count)});
+  const auto text = [&](sim::Measure value) { return value == sim::exactly(0) ? "none" : harm_text(harm, value); };
+  conclusion.differences.push_back({kind, measure.key,
+                                    fmt::format("{}{}: {} in {}, {} in {}{}", measure.label, where, text(after),
+                                                names.b, text(before), names.a, count)});
 }
 
 // If neither side recovers within the run, only this figure tells their recoveries apart.
 void add_copy_difference(const ComparedMode& a, const ComparedMode& b, Conclusion& conclusion) {
   const std::int64_t before = bytes_behind(a), after = bytes_behind(b);
   if (!is_noticeable(true, before, after)) return;
+  // A dead broker, or a partition without a leader, copies nothing.
+  const sim::Ending &less = (after < before ? b : a).first.impact.ending,
+                    &more = (after < before ? a : b).first.impact.ending;
+  if (less.down.size() > more.down.size() || less.leaderless.size() > more.leaderless.size()) return;
   conclusion.differences.push_back(
       {after < before ? HarmDifference::Kind::better : HarmDifference::Kind::worse, "bytes_behind",
        fmt::format("data left to copy at the end: {} in {}, {} in {}", model::bytes_text(after), conclusion.names.b,
                    model::bytes_text(before), conclusion.names.a)});
+}
+
+void add_client_difference(const ComparedMode& a, const ComparedMode& b, Conclusion& conclusion) {
+  const std::size_t before = a.first.impact.ending.dead_clients.size(),
+                    after = b.first.impact.ending.dead_clients.size();
+  if (before == after) return;
+  conclusion.differences.push_back({after < before ? HarmDifference::Kind::better : HarmDifference::Kind::worse,
+                                    "dead_clients",
+                                    fmt::format("dead clients at the end: {} in {}, {} in {}", after,
+                                                conclusion.names.b, before, conclusion.names.a)});
 }
 
 void add_broken(const std::string& subject, const ComparedMode& side, const ComparedMode& other, bool is_shared,
@@ -110,6 +123,15 @@ void add_broken(const std::string& subject, const ComparedMode& side, const Comp
 
 }  // namespace
 
+bool is_better(bool is_time, sim::Measure a, sim::Measure b) {
+  if (!a.is_exact() || !b.is_measured()) return false;
+  if (b.doubt == sim::Doubt::never_succeeded) return true;
+  if (b.value < a.value) return false;
+  // A harm that has not ended will exceed an equal one that has.
+  const bool lasts = b.doubt == sim::Doubt::not_recovered || (is_time && b.doubt == sim::Doubt::ongoing && b.value > 0);
+  return lasts || is_noticeable(is_time, a.value, b.value);
+}
+
 Conclusion conclusion_of(const ComparedMode& a, const ComparedMode& b, const SideNames& names) {
   Conclusion conclusion{names, input_differences(*a.plan, *b.plan, names), {},
                         {},    a.harms.size() + a.further_harms.size(),    ""};
@@ -118,6 +140,7 @@ Conclusion conclusion_of(const ComparedMode& a, const ComparedMode& b, const Sid
   add_broken("Both " + names.a + " and " + names.b + " break", b, a, true, conclusion);
   for (std::size_t harm = 0; harm < sim::kHarmMeasures.size(); ++harm) add_harm_difference(a, b, harm, conclusion);
   add_copy_difference(a, b, conclusion);
+  add_client_difference(a, b, conclusion);
   const auto& all = conclusion.differences;
   if (std::ranges::count(all, HarmDifference::Kind::chance, &HarmDifference::kind) < std::ssize(all)) return conclusion;
   const bool is_limited = !limits_of(*a.plan, a.first).empty() || !limits_of(*b.plan, b.first).empty();

@@ -11,18 +11,20 @@
 
 namespace reports {
 
-// Whether two values of a harm differ. Times must differ by both 10 % and 1 ms.
+// Whether two values of a harm differ. Times must differ by both 10 % and 1 ms, and counts by 1 %.
 inline bool is_noticeable(bool is_time, std::int64_t a, std::int64_t b) {
   const std::int64_t more = std::max(a, b), apart = more - std::min(a, b);
-  return is_time ? apart >= 1'000 && apart * 10 >= more : apart > 0;
+  return is_time ? apart >= 1'000 && apart * 10 >= more : apart > 0 && apart * 100 >= more;
 }
+// Whether `a` is proven to be the smaller harm. Only an exact measure can be, so measuring less never wins.
+bool is_better(bool is_time, sim::Measure a, sim::Measure b);
 
 struct HarmDifference {
   // A difference is `chance` if the seeds contradict each other and a sign test (two standard deviations) does not
   // decide, or if it is a time that few seeds show and that vanishes in their sum.
   enum class Kind : std::uint8_t { better, worse, chance };
   Kind kind{};
-  std::string_view key;  // of sim::kHarmMeasures, or "bytes_behind"
+  std::string_view key;  // of sim::kHarmMeasures, "bytes_behind" or "dead_clients"
   std::string text;
 };
 

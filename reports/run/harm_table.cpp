@@ -6,24 +6,45 @@
 
 namespace reports {
 
-std::string harm_text(std::size_t harm, std::int64_t value) {
-  if (!sim::kHarmMeasures[harm].is_time()) return grouped(static_cast<std::uint64_t>(value));
-  return value == 0          ? "0 s"
-         : value < 1'000'000 ? fmt::format("{}.{} ms", value / 1'000, value / 100 % 10)
-                             : seconds_text(value) + " s";
+std::string measure_text(sim::Measure measure, const std::string& amount) {
+  if (measure.is_exact()) return amount;
+  if (!measure.is_measured()) return "not measured";
+  if (measure.doubt == sim::Doubt::not_recovered) return "not recovered";
+  if (measure.doubt == sim::Doubt::never_succeeded) return "never";
+  return measure.value == 0 ? "unknown" : "at least " + amount;
+}
+
+std::string harm_text(std::size_t harm, sim::Measure measure) {
+  const std::int64_t value = measure.value;
+  if (!sim::kHarmMeasures[harm].is_time()) return measure_text(measure, grouped(static_cast<std::uint64_t>(value)));
+  if (value >= 1'000'000) return measure_text(measure, seconds_text(value) + " s");
+  return measure_text(measure, value == 0 ? "0 s" : fmt::format("{}.{} ms", value / 1'000, value / 100 % 10));
+}
+
+bool adds_nothing(const sim::Harms& harms, std::size_t harm) {
+  using sim::harm_index;
+  const sim::Measure measure = harms[harm];
+  if (harm == harm_index("writes_slow_us")) return measure.value == harms[harm_index("writes_stopped_us")].value;
+  if (harm == harm_index("reads_slow_us")) return measure.value == harms[harm_index("reads_stopped_us")].value;
+  return measure.value == 0 && measure.doubt != sim::Doubt::never_succeeded &&
+         measure.doubt != sim::Doubt::not_recovered;
 }
 
 std::string text_of_spread(const sim::HarmSpread& spread) {
   const auto line = [](std::string_view name, const std::string& median, const std::string& worst,
                        const std::string& seed) {
-    return fmt::format("  {:<22}  {:>11}  {:>11}  {:>10}\n", name, median, worst, seed);
+    return fmt::format("  {:<22}  {:>18}  {:>18}  {:>10}\n", name, median, worst, seed);
   };
+  sim::Harms medians, worst;
+  for (std::size_t i = 0; i < worst.size(); ++i) {
+    medians[i] = spread.median(i);
+    worst[i] = spread.worst(i);
+  }
   std::string rows;
-  for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
-    const auto [worst, seed] = spread.worst(i);
-    if (worst > 0)
-      rows +=
-          line(sim::kHarmMeasures[i].name(), harm_text(i, spread.median(i)), harm_text(i, worst), std::to_string(seed));
+  for (std::size_t i = 0; i < worst.size(); ++i) {
+    if (adds_nothing(medians, i) && adds_nothing(worst, i)) continue;
+    rows += line(sim::kHarmMeasures[i].name(), harm_text(i, medians[i]), harm_text(i, worst[i]),
+                 std::to_string(spread.worst_seed(i)));
   }
   return rows.empty() ? "" : line("harm", "median", "worst", "worst seed") + rows;
 }
@@ -34,9 +55,12 @@ void write_spread(JsonWriter& json, const sim::HarmSpread& spread) {
   for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
     json.key(sim::kHarmMeasures[i].key);
     json.begin_object();
-    json.member("median", spread.median(i));
-    json.member("worst", spread.worst(i).value);
-    json.member("worst_seed", spread.worst(i).seed);
+    const sim::Measure median = spread.median(i), worst = spread.worst(i);
+    json.member("median", median.value);
+    json.member("median_kind", name_of(median.kind()));
+    json.member("worst", worst.value);
+    json.member("worst_kind", name_of(worst.kind()));
+    json.member("worst_seed", spread.worst_seed(i));
     json.end_object();
   }
   json.end_object();

@@ -52,7 +52,11 @@ void write_harm_of(JsonWriter& json, const model::ClusterConfig& config, const s
 void write_harms(JsonWriter& json, const sim::Harms& harms) {
   json.key("harms");
   json.begin_object();
-  for (std::size_t i = 0; i < harms.size(); ++i) json.member(sim::kHarmMeasures[i].key, harms[i]);
+  for (std::size_t i = 0; i < harms.size(); ++i) json.member(sim::kHarmMeasures[i].key, harms[i].value);
+  json.end_object();
+  json.key("harm_kinds");
+  json.begin_object();
+  for (std::size_t i = 0; i < harms.size(); ++i) json.member(sim::kHarmMeasures[i].key, name_of(harms[i].kind()));
   json.end_object();
 }
 
@@ -67,7 +71,7 @@ void write_impact(JsonWriter& json, const model::ClusterConfig& config, const si
     json.end_object();
   }
   json.end_array();
-  write_harms(json, sim::harms_of(impact));
+  write_harms(json, impact.harms);
   json.member_or_null("healthy_from_us", impact.healthy_from.has_value(), impact.healthy_from.value_or(sim::Time{}).us);
   json.list("imbalances", impact.imbalances);
   json.key("series");

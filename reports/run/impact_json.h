@@ -2,7 +2,7 @@
 #pragma once
 
 #include "reports/text/json_writer.h"
-#include "sim/run/impact/harms.h"
+#include "sim/run/impact/impact.h"
 
 namespace reports {
 

@@ -8,6 +8,8 @@
 #include <set>
 #include <tuple>
 
+#include "reports/run/harm_table.h"
+#include "reports/run/harm_totals.h"
 #include "reports/run/mechanism_words.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/outage_words.h"
@@ -15,7 +17,7 @@
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "sim/kernel/session.h"
-#include "sim/run/impact/harms.h"
+#include "sim/run/impact/impact.h"
 #include "sim/run/impact/mechanisms.h"
 
 namespace reports {
@@ -256,7 +258,7 @@ std::vector<Episode> worst_harms(const sim::Impact& impact) {
   if (worst != impact.episodes.end() && worst->kind < EpisodeKind::writes_stopped) {
     harms.push_back(*worst);
     if (sim::counts_records(worst->kind))
-      harms.back().records = sim::harms_of(impact).at(static_cast<std::size_t>(worst->kind));
+      harms.back().records = impact.harms.at(static_cast<std::size_t>(worst->kind)).value;
   }
   if (const auto wait = worst_wait(impact)) harms.push_back(*wait);
   return harms;
@@ -278,23 +280,26 @@ std::string harm_in_brief(const model::ClusterConfig& config, const Episode& epi
   return episode.ended ? text : text + (sim::is_stop(episode.kind) ? " and did not resume" : ", until the end");
 }
 
-// A producer that is down, or paused to the end, has no records that could be late.
+// A producer that is down has no records that could be late.
 std::string clients_sentence(const sim::Plan& plan, const sim::Outcome& outcome) {
-  std::map<std::string, std::set<std::string>> producers;
+  const sim::Impact& impact = outcome.impact;
+  std::set<std::string> restarted;
   for (const sim::ImpairmentSpan& span : sim::spans_of(outcome.impairments)) {
-    if (!plan.config.is_producer(span.what.node)) continue;
-    const std::string name = plan.config.name_of(span.what.node);
-    if (span.what.kind == sim::Impairment::Kind::down) producers[" went down"].insert(name);
-    if (span.what.kind == sim::Impairment::Kind::paused && span.until == sim::kNoEnd)
-      producers[" stayed paused to the end"].insert(name);
+    if (plan.config.is_producer(span.what.node) && span.what.kind == sim::Impairment::Kind::down &&
+        span.until != sim::kNoEnd)
+      restarted.insert(plan.config.name_of(span.what.node));
   }
-  std::vector<std::string> parts;
-  parts.reserve(producers.size());
-  for (const auto& [fate, names] : producers)
-    parts.push_back(first_few({names.begin(), names.end()}, "producers") + fate + " and sent nothing meanwhile.");
+  std::vector<std::string> parts = dead_client_clauses(plan.config, impact.ending);
+  if (!restarted.empty())
+    parts.push_back(first_few({restarted.begin(), restarted.end()}, "producers") +
+                    " went down and sent nothing meanwhile");
+  if (!parts.empty()) return joined(parts, ". ") + ".";
   const auto has_clients = [](const Episode& one) { return !one.clients.empty(); };
-  if (!parts.empty() || plan.config.producers.empty() || std::ranges::any_of(outcome.impact.episodes, has_clients))
-    return joined(parts, " ");
+  const sim::Measure wait = impact.harms[sim::harm_index("longest_wait_us")];
+  if (plan.config.producers.empty() || wait.value > 0 || std::ranges::any_of(impact.episodes, has_clients)) return "";
+  if (wait.doubt == sim::Doubt::idle_faults) return "No record was due during a fault.";
+  if (wait.doubt == sim::Doubt::ongoing) return "The run ends before the last fault's effect on the clients is known.";
+  if (!wait.is_exact()) return "";
   if (plan.config.has_application())
     return fmt::format("The wire shows no wait of over {}.", short_seconds(sim::kLate));
   return fmt::format("No client was held up for over {}.", short_seconds(sim::kLate));
@@ -320,12 +325,15 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
     if (!is_news && !lists_all) continue;
     for (std::string& line : phase_lines(plan, worst)) lines.push_back(std::move(line));
   }
+  const std::string totals = totals_sentence(impact);
+  if (!totals.empty()) lines.push_back(totals);
   std::string last = clients_sentence(plan, outcome);
   if (!impact.producers.empty() &&
       !has_episode(impact, {EpisodeKind::metadata_lost, EpisodeKind::records_lost, EpisodeKind::records_duplicated})) {
     const bool is_ambiguous =
         plan.config.has_application() && std::ranges::any_of(plan.session->writers, &sim::SessionWriter::is_ambiguous);
-    last += fmt::format("{}No acknowledged record was lost{}{}.", last.empty() ? "" : " ",
+    last += fmt::format("{}No acknowledged record was lost{}{}{}.", last.empty() ? "" : " ",
+                        impact.harms[sim::harm_index("records_lost")].doubt == sim::Doubt::uncommitted ? " yet" : "",
                         is_ambiguous ? "" : ", and no record was duplicated",
                         plan.config.has_application() && !is_ambiguous ? " in the log" : "");
   }
@@ -388,10 +396,14 @@ std::vector<std::string> chart_lines(const sim::Plan& plan, const sim::Impact& i
 
 std::string redundancy_line(const sim::Impact& impact) {
   std::vector<std::string> parts;
-  if (impact.under_replicated.total >= kNoticed)
-    parts.push_back(fmt::format("Redundancy: a replica was missing for {}.", rounded(impact.under_replicated.total)));
-  if (impact.healthy_from && impact.recovery >= kNoticed)
-    parts.push_back(fmt::format("Recovery took {} after the last fault or repair.", rounded(impact.recovery)));
+  const sim::Measure missing = impact.harms[sim::harm_index("under_replicated_us")],
+                     recovery = impact.harms[sim::harm_index("recovery_us")];
+  if (missing.value >= kNoticed.us)
+    parts.push_back(fmt::format("Redundancy: a replica was missing for {}.",
+                                measure_text(missing, rounded(model::Duration{missing.value}))));
+  if (recovery.is_exact() && recovery.value >= kNoticed.us)
+    parts.push_back(
+        fmt::format("Recovery took {} after the last fault or repair.", rounded(model::Duration{recovery.value})));
   return joined(parts, " ");
 }
 

@@ -22,7 +22,7 @@ std::optional<sim::Episode> worst_wait(const sim::Impact& impact);
 std::vector<sim::Episode> worst_harms(const sim::Impact& impact);
 // "12 records duplicated", "writes stopped for 71.9 s and did not resume"
 std::string harm_in_brief(const model::ClusterConfig& config, const sim::Episode& episode);
-// Names the producers that were down or stayed paused. Otherwise it says that no client was held up, if that is true.
+// Names the dead clients and the producers that were down. Otherwise it says that no client was held up, if proven.
 std::string clients_sentence(const sim::Plan& plan, const sim::Outcome& outcome);
 
 // Returns the worst episodes, or all of them, the worst first. Repetitions of one harm share a sentence.

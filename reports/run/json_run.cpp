@@ -155,7 +155,7 @@ void write_spreads(JsonWriter& json, const std::vector<JsonRun>& runs) {
     const JsonRun& first = *run;
     sim::HarmSpread spread;
     for (; run != runs.end() && run->plan == first.plan; ++run)
-      spread.add(run->outcome->seed, sim::harms_of(run->outcome->impact));
+      spread.add(run->outcome->seed, run->outcome->impact.harms);
     json.begin_object();
     json.member("file", first.path.empty() ? first.plan->file : first.path);
     write_spread(json, spread);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "model/rules/gaps.h"
+#include "reports/run/harm_totals.h"
 #include "reports/run/impact_words.h"
 #include "reports/story/lost_disks.h"
 #include "reports/text/words.h"
@@ -97,9 +98,8 @@ std::string undecided_text(const sim::Plan& plan, const sim::Outcome& outcome, s
   const sim::Expectation& row = plan.expectations[expectation];
   if (!row.why_vacuous.empty()) return "never checked: " + row.why_vacuous;
   if (row.form == sim::Expectation::Form::catches) return outcome.expectations[expectation].found;
-  if (row.form == sim::Expectation::Form::harm)
-    return "never decided: " + outcome.expectations[expectation].found + R"(; raise "until")";
-  return fmt::format("never decided: the run ends at {} s", seconds_text(plan.until.us));
+  if (row.form == sim::Expectation::Form::harm) return "never decided: " + outcome.expectations[expectation].found;
+  return fmt::format("never decided: the run ends at {} s; choose a later --until", seconds_text(plan.until.us));
 }
 
 std::string score_text(const sim::Outcome& outcome) {
@@ -131,8 +131,10 @@ std::vector<std::string> harms_in_brief(const sim::Plan& plan, const sim::Outcom
   std::vector<std::string> parts;
   for (const sim::Episode& harm : worst_harms(outcome.impact)) {
     if (harm.kind != sim::EpisodeKind::records_lost || harm.records != named_loss)
-      parts.push_back(harm_in_brief(plan.config, harm));
+      parts.push_back(harm_in_brief(plan.config, harm) + total_beside(outcome.impact, harm));
   }
+  for (std::string& clause : dead_client_clauses(plan.config, outcome.impact.ending))
+    parts.push_back(std::move(clause));
   return parts;
 }
 

@@ -61,6 +61,7 @@ void write_coverage(JsonWriter& json, const sim::SearchRecord& record) {
   json.begin_object();
   json.member("runs", record.coverage.runs);
   json.member("losing_runs", record.coverage.losing_runs);
+  json.member("undecided_runs", record.coverage.undecided_runs);
   json.key("invariants");
   json.begin_array();
   for (const auto& [name, runs] : record.coverage.invariants) {

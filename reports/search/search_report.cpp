@@ -231,11 +231,18 @@ std::string text_of_search(const sim::SearchRecord& record,
     text += "VACUOUS  None of " + tried_words(record) + " exercised " +
             one_line(joined(sim::asked_invariants(record), " or ")) + "." +
             (row == nullptr ? "" : " It needs a run in which " + std::string(row->precondition) + ".") + "\n";
+  } else if (findings.empty() && sim::is_undecided(record)) {
+    text += "VACUOUS  None of " + tried_words(record) + " " + missed_goal(record) + ".\n";
   } else if (findings.empty()) {
     text += record.schedules > 0 ? exhaustive_ending(record) : random_ending(record);
     if (record.goal.starts_with("breaks")) text += text_of_coverage(record);
   } else {
     text += counted(std::ssize(findings), "finding") + " in " + tried_words(record) + ".\n";
+  }
+  if (findings.empty() && record.coverage.undecided_runs > 0) {
+    text += counted(record.coverage.undecided_runs, "run") +
+            " could not decide the limit. It needs clients that work during the faults, and a late enough --until; "
+            "`fencepost run` names what is missing.\n";
   }
   if (record.unrelated_runs > 0) {
     text += "Not counted: " + counted(record.unrelated_runs, "run") +

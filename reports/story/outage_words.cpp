@@ -239,6 +239,8 @@ void write_outages(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
     moving.push_back(config.name_of(partition.partition));
   }
   json.list("down", down);
+  json.list("dead_clients", outcome.impact.ending.dead_clients,
+            [&](const sim::DeadClient& dead) { return config.name_of(dead.client); });
   json.list("leaderless", partition_names(outcome.impact.ending.leaderless, config));
   json.list("below_min_isr", partition_names(outcome.impact.ending.below_min_isr, config));
   json.list("under_replicated", partition_names(outcome.impact.ending.under_replicated, config));

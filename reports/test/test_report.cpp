@@ -115,7 +115,7 @@ void fold_losses(TestedScenario& scenario, const sim::Outcome& outcome) {
 
 void fold_harms(TestedScenario& scenario, const sim::Plan& plan, const sim::Outcome& outcome) {
   for (std::string& line : caveat_lines(plan, outcome)) scenario.caveats.insert(std::move(line));
-  scenario.spread.add(outcome.seed, sim::harms_of(outcome.impact));
+  scenario.spread.add(outcome.seed, outcome.impact.harms);
   const auto is_milder = [](const std::vector<sim::Episode>& some, const std::vector<sim::Episode>& others) {
     return std::ranges::lexicographical_compare(some, others,
                                                 [](const auto& a, const auto& b) { return sim::is_worse(b, a); });

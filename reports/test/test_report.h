@@ -10,7 +10,7 @@
 
 #include "reports/text/file_problem.h"
 #include "sim/kernel/plan.h"
-#include "sim/run/impact/harms.h"
+#include "sim/run/impact/harm_spread.h"
 #include "sim/run/run.h"
 
 namespace reports {

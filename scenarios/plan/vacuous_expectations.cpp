@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "scenarios/plan/fact_patterns.h"
-#include "sim/kernel/harm_measures.h"
 #include "sim/kernel/session.h"
 
 namespace scenarios {
@@ -72,45 +71,6 @@ std::string why_impossible(const sim::FactPattern& pattern, const model::Cluster
   return "";
 }
 
-// Returns why the wire does not show that harm or fact of a real application, or "".
-std::string why_unseen(std::string_view name, const sim::Plan& plan) {
-  if (!plan.config.has_application()) return "";
-  if (name == "records_failed" || name == "records_stuck")
-    return "the wire does not show the records that stay in a real client; let the command check them";
-  if (name == "records_read_again" || name == "lag_growing" || name == "position_reset")
-    return "the wire does not show which fetched records an application processes; let the command check them";
-  if (name.ends_with("_reordered") && !std::ranges::all_of(plan.session->writers, &sim::SessionWriter::is_idempotent))
-    return "a client without idempotence may reorder records before they reach the wire";
-  if (name.ends_with("_duplicated") && std::ranges::any_of(plan.session->writers, &sim::SessionWriter::is_ambiguous))
-    return "a writer without idempotence sent equal records, or shared its client.id";
-  return "";
-}
-
-template <typename Request>
-bool application_sends(const sim::Plan& plan) {
-  return std::ranges::any_of(plan.session->inputs, [](const sim::SessionInput& input) {
-    return input.kind == sim::SessionInput::Kind::request && std::holds_alternative<Request>(input.request);
-  });
-}
-
-std::string why_unmeasured(const sim::HarmMeasure& measure, const sim::Plan& plan) {
-  const model::ClusterConfig& config = plan.config;
-  if (config.has_application()) {
-    if (measure.sufferer == sim::Sufferer::producer && config.producers.empty()) return "the application wrote nothing";
-    const bool needs_reads = measure.sufferer == sim::Sufferer::consumer && config.consumers.size() == 1;
-    if (needs_reads && !application_sends<model::FetchRequest>(plan)) return "the application read nothing";
-    if (needs_reads && measure.name() == "records_skipped" && !application_sends<model::OffsetCommitRequest>(plan))
-      return "the application committed no offset";
-    return why_unseen(measure.name(), plan);
-  }
-  if (measure.name().starts_with("writes_") && writes_end_before_faults(plan))
-    return R"(every producer finishes before the first fault; raise or remove its "count")";
-  const bool lacks_consumer = measure.sufferer == sim::Sufferer::consumer && config.consumers.empty();
-  if (!lacks_consumer && (measure.sufferer == sim::Sufferer::cluster || !config.producers.empty())) return "";
-  return fmt::format(R"({} needs a {}; add one to "clients")", measure.name(),
-                     lacks_consumer ? "consumer" : "producer");
-}
-
 }  // namespace
 
 bool writes_end_before_faults(const sim::Plan& plan) {
@@ -134,11 +94,10 @@ bool needs_other_mode(const sim::Expectation& expectation, const model::ClusterC
 
 void mark_vacuous_expectations(sim::Plan& plan) {
   for (sim::Expectation& row : plan.expectations) {
-    if (row.form == sim::Expectation::Form::harm) row.why_vacuous = why_unmeasured(sim::kHarmMeasures[row.harm], plan);
     for (const sim::FactPattern* pattern : patterns_in(row)) {
       if (row.why_vacuous.empty()) row.why_vacuous = why_impossible(*pattern, plan.config);
-      if (row.why_vacuous.empty() && row.form == sim::Expectation::Form::never)
-        row.why_vacuous = why_unseen(model::fact_rows()[pattern->fact].name, plan);
+      if (row.why_vacuous.empty() && row.form == sim::Expectation::Form::never && plan.config.has_application())
+        row.why_vacuous = explanation_of(doubt_of_wire(model::fact_rows()[pattern->fact].name, *plan.session));
     }
   }
 }

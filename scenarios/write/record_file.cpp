@@ -68,6 +68,7 @@ void read_coverage(const RecordFields& fields, sim::SearchRecord& record) {
   record.invariant = fields.text("invariant");
   record.coverage.runs = checked.number("runs");
   record.coverage.losing_runs = checked.number("losing_runs");
+  if (checked.has("undecided_runs")) record.coverage.undecided_runs = checked.number("undecided_runs");
   for (const Value& item : checked.get("invariants", Value::Kind::array).items) {
     const RecordFields row{item, fields.problems};
     record.coverage.invariants[row.text("name")] = {row.number("exercised"), row.number("suspended")};

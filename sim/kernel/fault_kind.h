@@ -38,6 +38,12 @@ enum class FaultKind : std::uint8_t {
 };
 inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::hang_disk) + 1;
 
+// False for a repair and for the creation of a topic.
+constexpr bool is_disturbance(FaultKind kind) {
+  return kind != FaultKind::start && kind != FaultKind::resume && kind != FaultKind::heal &&
+         kind != FaultKind::create_topic;
+}
+
 // What the fault's key has as its value in a scenario.
 enum class FaultSubject : std::uint8_t { nodes, sides, partition, topic, flag, rate };
 

@@ -8,7 +8,7 @@
 
 namespace sim {
 
-// Without such a client, the measure is 0 in every run.
+// Without such a client, nothing is measured.
 enum class Sufferer : std::uint8_t { cluster, producer, consumer };
 
 struct HarmMeasure {
@@ -19,7 +19,7 @@ struct HarmMeasure {
   std::string_view name() const { return key.substr(0, key.size() - (is_time() ? 3 : 0)); }  // in expectations
 };
 
-// The first rows are those of EpisodeKind: the records of all such episodes, or the time that they cover.
+// The first rows have the order of EpisodeKind, but do not depend on the kinds that episodes are given.
 inline constexpr auto kHarmMeasures = std::to_array<HarmMeasure>({
     {"metadata_lost_us", "time with lost metadata"},
     {"records_lost", "records lost", Sufferer::producer},

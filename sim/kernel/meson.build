@@ -14,6 +14,7 @@ sim_kernel_sources = files(
   'holds.cpp',
   'impairments.cpp',
   'machines.cpp',
+  'measure.cpp',
   'operator_acts.cpp',
   'plan.cpp',
   'prefetch.cpp',

@@ -3,11 +3,13 @@
 // would have done something else. Second 0 is the application's first write or read.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "sim/kernel/measure.h"
 #include "sim/kernel/plan.h"
 
 namespace sim {
@@ -63,6 +65,18 @@ inline bool is_traffic(const SessionInput& input) {
 inline bool awaits_answer(const model::Body& request) {
   const auto* produce = std::get_if<model::ProduceRequest>(&request);
   return produce == nullptr || produce->acks != model::Acks::none;
+}
+
+// Returns why the wire shows only a part of the harm or the fact with this name, or Doubt::none.
+inline Doubt doubt_of_wire(std::string_view name, const Session& session) {
+  if (name == "records_failed" || name == "records_stuck") return Doubt::inside_client;
+  if (name == "records_read_again" || name == "lag_growing" || name == "position_reset")
+    return Doubt::inside_application;
+  if (name.ends_with("_reordered") && !std::ranges::all_of(session.writers, &SessionWriter::is_idempotent))
+    return Doubt::plain_writer;
+  if (name.ends_with("_duplicated") && std::ranges::any_of(session.writers, &SessionWriter::is_ambiguous))
+    return Doubt::ambiguous_writer;
+  return Doubt::none;
 }
 
 // Null for a modelled producer.

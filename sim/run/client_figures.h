@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "model/time.h"
+#include "sim/kernel/measure.h"
+#include "sim/run/ledger/record_set.h"
 #include "sim/run/outages.h"
 
 namespace sim {
@@ -18,6 +20,17 @@ struct PartitionWrites {
   bool operator==(const PartitionWrites&) const = default;
 };
 
+// What the ledger knows about the waits of one producer, or of one consumer or group.
+struct Waits {
+  // In microseconds: a partition served none of its waiting records for at least kLate.
+  Ranges stalls{};
+  Doubt cut_short = Doubt::none;  // why the end of a stop was not seen
+  std::int64_t waiting = 0;       // records without an outcome at the end, including those in flight
+  bool has_records = false;       // it had something to write or to read
+  bool meets_fault = false;       // one of those records was due during a fault
+  bool operator==(const Waits&) const = default;
+};
+
 // sent = acknowledged + failed + open
 struct ProducerFigures {
   std::int64_t sent = 0;          // records that its application has handed to it, by each of its processes
@@ -27,7 +40,8 @@ struct ProducerFigures {
   std::int64_t in_log = 0;        // in the leaders' logs by the end, each once
   // Of those acknowledged: a later leader lacked them. With acks=0: not in the log two seconds after they were sent.
   std::int64_t lost = 0;
-  model::Duration median, p99;          // from the moment at which a record was due to its acknowledgement
+  // This share of all records was acknowledged within this time after it was due. With acks=0, sending is enough.
+  Measure median, p99;
   std::int64_t bytes_across_racks = 0;  // of acknowledged records whose leader stands in another rack
   Silence silence;           // the longest time in which records waited for a partition that acknowledged none
   std::int64_t blocked = 0;  // were due when the run ended, and send() had not taken them
@@ -36,6 +50,8 @@ struct ProducerFigures {
   std::int64_t reordered = 0;                 // records committed behind a later record of the same partition
   std::int64_t abandoned = 0;                 // of `open`, those that died with a process
   std::vector<model::NodeId> lost_by{};       // the brokers that had acknowledged the lost records of a real writer
+  bool has_uncommitted = false;               // at the end, among the records that were acknowledged long before
+  Waits waits{};
   bool operator==(const ProducerFigures&) const = default;
 };
 
@@ -48,7 +64,7 @@ struct ConsumerFigures {
   std::int64_t committed = 0;
   // From the moment at which a record was due at its producer to the moment at which the consumer had it. Every delay
   // counts, also one before the producer sent the record.
-  model::Duration median, p99;
+  Measure median, p99;
   // How many committed records of one partition it had not been given yet, at most, once it had been given its first.
   std::int64_t most_behind = 0;
   std::int64_t bytes_across_racks = 0;  // served by a broker of another rack than its own
@@ -56,6 +72,7 @@ struct ConsumerFigures {
   std::int64_t skipped = 0;             // committed records that a reset of its position jumped over
   std::int64_t read_then_lost = 0;      // of `read`, those that are no longer stored at the end
   std::int64_t delivered = 0;           // to this consumer itself, counting repetitions
+  Waits waits{};
   bool operator==(const ConsumerFigures&) const = default;
 };
 

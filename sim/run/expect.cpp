@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "model/text.h"
-#include "sim/run/impact/harms.h"
+#include "sim/run/impact/impact.h"
 
 namespace sim {
 namespace {
@@ -34,6 +34,20 @@ std::string fact_text(const model::ClusterConfig& config, Time at, model::NodeId
     text += separator + std::string(field.name) + " " + field.text;
     separator = ", ";
   }
+  return text;
+}
+
+// "12", "at least 23.516 s in total (the longest episode took 8.004 s)", or "" if the value says nothing.
+std::string amount_text(std::size_t harm, const Impact& impact) {
+  const Measure measure = impact.harms[harm];
+  if (!measure.is_exact() && (measure.value == 0 || measure.doubt == Doubt::never_succeeded)) return "";
+  std::string text = measure.is_exact() ? "" : "at least ";
+  if (!kHarmMeasures[harm].is_time()) return text + std::to_string(measure.value);
+  text += measure.value > 0 && measure.value < 10'000 ? std::to_string(measure.value) + " µs"
+                                                      : seconds_text({measure.value});
+  const model::Duration longest = longest_episode(impact.episodes, harm);
+  if (longest.us > 0 && measure.value - longest.us >= kNoticed.us)
+    text += " in total (the longest episode took " + seconds_text({longest.us}) + ")";
   return text;
 }
 
@@ -258,26 +272,22 @@ void Expectations::judge_state(std::size_t i, Time at, bool is_last, const World
 
 void Expectations::judge_harm(std::size_t i, const Impact& impact) {
   const Expectation& row = plan_.expectations[i];
-  const std::int64_t value = harms_of(impact)[row.harm];
-  std::string& found = results_[i].found = std::to_string(value);
-  if (kHarmMeasures[row.harm].is_time()) found = value > 0 && value < 10'000 ? found + " µs" : seconds_text({value});
-  const auto episodes = std::ranges::count(impact.episodes, static_cast<EpisodeKind>(row.harm), &Episode::kind);
-  if (episodes > 1 && kHarmMeasures[row.harm].is_time()) found += " in " + std::to_string(episodes) + " episodes";
-  if (!row.why_vacuous.empty() || is_ongoing(impact, row.harm)) {
-    found += row.why_vacuous.empty() ? ", and still growing when the run ends" : " on the wire";
-    const bool is_certain = value > row.most || (value >= row.least && row.most == INT64_MAX);
-    if (!is_certain) return;
+  const Measure measure = impact.harms[row.harm];
+  const CheckState state = check_limit(measure, row.least, row.most);
+  const std::string amount = amount_text(row.harm, impact);
+  std::string_view doubt = explanation_of(measure.doubt);
+  if (state != CheckState::undecided) {
+    decide(i, state == CheckState::held, plan_.until);
+    doubt = doubt.substr(0, doubt.find(';'));  // a decided check needs no cure
   }
-  decide(i, row.least <= value && value <= row.most, plan_.until);
+  results_[i].found = amount + (amount.empty() || doubt.empty() ? "" : ", and ") + std::string(doubt);
 }
 
 std::vector<ExpectationResult> Expectations::conclude(const Impact& impact) {
   for (std::size_t i = 0; i < results_.size(); ++i) {
     const Expectation& row = plan_.expectations[i];
     if (!row.why_vacuous.empty()) {
-      // The wire gives a lower bound of a harm that it cannot count.
-      if (row.form == Expectation::Form::harm && plan_.config.has_application()) judge_harm(i, impact);
-      if (!results_[i].decided) results_[i].found = row.why_vacuous;
+      results_[i].found = row.why_vacuous;
       continue;
     }
     if (row.form == Expectation::Form::harm) judge_harm(i, impact);

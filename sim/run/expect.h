@@ -29,7 +29,7 @@ class Expectations {
   // window of some expectation is open.
   void run(World& world) { run_until(world, plan_.until); }
   void run_until(World& world, Time end);
-  // The run is over. The impact must have its episodes if the plan expects a harm.
+  // The run is over. The impact must have its harms if the plan expects a harm.
   std::vector<ExpectationResult> conclude(const Impact& impact);
 
  private:

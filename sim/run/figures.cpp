@@ -1,6 +1,7 @@
 #include "sim/run/figures.h"
 #include "model/data/sizes.h"
 #include "model/node.h"
+#include "sim/run/impact/harms.h"
 
 #include <algorithm>
 #include <utility>
@@ -135,6 +136,7 @@ void Figures::on_last_metadata(const World& world) {
 void Figures::on_append(Time at, NodeId broker, const model::RecordsAppended& append) {
   const model::PartitionHistory& partition = outages_.past(append.partition);
   if (evidence_) evidence_->on_append(at, broker, append, partition.stored.isr);
+  if (evidence_) evidence_->redundancy.on_append(at, broker, append, partition.stored);
   if (evidence_ && append.as_leader) measure_copies(append.partition, highest_, false);
   if (append.as_leader || !partition.assignment.adding.contains(broker)) return;
   const model::Log& log = log_of(broker, append.partition);
@@ -172,6 +174,23 @@ void Figures::on_impairments(std::span<const ImpairmentChange> changes) {
   if (changes.front().what.kind != Impairment::Kind::reset) outages_.measure_all(changes.front().at);
 }
 
+std::vector<DeadClient> Figures::dead_clients() const {
+  std::vector<DeadClient> dead;
+  for (std::size_t i = 0; i < plan_.config.machine_count(); ++i) {
+    const NodeId node = model::node_id(i);
+    if (!plan_.config.is_producer(node) && !plan_.config.is_consumer(node)) continue;
+    const NodeEvents& own = evidence_->of(node);
+    if (!own.fatal_errors.empty() && own.starts.back() <= own.fatal_errors.back()) {
+      dead.push_back({node, DeadClient::State::failed});
+    } else if (impairments_.has(node, Impairment::Kind::down)) {
+      dead.push_back({node, DeadClient::State::down});
+    } else if (impairments_.has(node, Impairment::Kind::paused)) {
+      dead.push_back({node, DeadClient::State::paused});
+    }
+  }
+  return dead;
+}
+
 void Figures::conclude(Time end, Outcome& outcome) {
   // A run can end between two samples. The last sample then keeps the peaks of that remainder too.
   if (!series_.samples.empty()) {
@@ -186,8 +205,12 @@ void Figures::conclude(Time end, Outcome& outcome) {
   outages_.conclude(end);
   outcome.impact.controller = outages_.controller();
   outcome.impact.outages = outages_.partitions();
-  outcome.impact.under_replicated = outages_.under_replicated();
-  ledger_.conclude(end, outcome.impact);
+  if (evidence_) outcome.impact.ending.dead_clients = dead_clients();
+  for (const DeadClient& dead : outcome.impact.ending.dead_clients) {
+    if (plan_.config.is_producer(dead.client)) ledger_.on_producer_missing(dead.client);
+  }
+  const std::vector<FaultPeriod> faults = fault_periods(plan_, outcome);
+  ledger_.conclude(end, outcome.impact, faults);
   // A broken protocol may lose or invent records in any way.
   if (std::ranges::any_of(outcome.invariants, &InvariantResult::broken)) outcome.impact.imbalances.clear();
 
@@ -199,6 +222,7 @@ void Figures::conclude(Time end, Outcome& outcome) {
   }
   outcome.impact.series = std::move(series_);
   add_episodes(plan_, *evidence_, forgotten_, outcome);
+  outcome.impact.harms = measure_harms(plan_, *evidence_, faults, outcome);
 }
 
 }  // namespace sim

@@ -42,6 +42,7 @@ class Figures {
 
  private:
   const model::Log& log_of(model::NodeId broker, model::PartitionId partition) const;
+  std::vector<DeadClient> dead_clients() const;  // needs the evidence
   void on_append(Time at, model::NodeId broker, const model::RecordsAppended& append);
   void measure_copies(model::PartitionId id, Sample& sample, bool with_bytes) const;
 

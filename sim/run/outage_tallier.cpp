@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/rules/rules.h"
+#include "sim/run/impact/episodes.h"
 #include "sim/run/reachability.h"
 
 namespace sim {
@@ -95,11 +96,10 @@ bool OutageTallier::is_led(PartitionId id) const {
 }
 
 // As the leader counts it.
-bool OutageTallier::is_below_min_isr(const model::PartitionHistory& partition) const {
+std::int32_t OutageTallier::min_isr_of(const model::PartitionHistory& partition) const {
   const auto replicas = static_cast<std::int32_t>(partition.assignment.replicas.size());
   const std::int32_t wanted = partition.min_insync_replicas;
-  const std::int32_t needed = plan_.rules->min_isr_capped_by_replicas ? std::min(wanted, replicas) : wanted;
-  return static_cast<std::int32_t>(partition.stored.isr.size()) < needed;
+  return plan_.rules->min_isr_capped_by_replicas ? std::min(wanted, replicas) : wanted;
 }
 
 // The former leader, or all brokers that could lead. Empty: the role goes from one live broker to another.
@@ -142,7 +142,7 @@ void OutageTallier::measure(Time at, PartitionId id, NodeId before) {
   const model::PartitionHistory& partition = past(id);
   if (!partition.created) return;
   const model::ReplicaAssignment& assignment = partition.assignment;
-  const bool has_leader = is_led(id), is_below = is_below_min_isr(partition);
+  const bool has_leader = is_led(id), is_below = std::ssize(partition.stored.isr) < min_isr_of(partition);
   // Replicas that a reassignment adds are not missed yet.
   const bool lacks_copy = partition.stored.isr.size() + assignment.adding.size() < assignment.replicas.size();
   const auto count = [&](std::int64_t& now, std::int64_t& peak, bool was, bool is) {
@@ -154,14 +154,10 @@ void OutageTallier::measure(Time at, PartitionId id, NodeId before) {
   count(counts_.below_min_isr, counts_.peak_below_min_isr, timed.below_min_isr.watch.is_running(), is_below);
   count(counts_.under_replicated, counts_.peak_under_replicated, std::exchange(timed.is_under_replicated, lacks_copy),
         lacks_copy);
-  // A dead replica stays in the ISR until its session expires, so a longer timeout must not look like more redundancy.
-  const bool is_weakened =
-      lacks_copy || !std::ranges::all_of(partition.stored.isr, [&](NodeId one) { return impairments_.lives(one); });
-  weakened_ += static_cast<int>(is_weakened) - static_cast<int>(std::exchange(timed.is_weakened, is_weakened));
-  under_replicated_.set(weakened_ > 0, at);
   set(timed.leaderless, !has_leader, at, [&] { return missing_leaders(partition, before); });
   set(timed.below_min_isr, is_below, at, [&] { return missing_replicas(partition); });
   if (evidence_ == nullptr) return;
+  evidence_->redundancy.on_state(at, id, partition.stored, lacks_copy, impairments_);
   evidence_->on_status(id, {at, partition.stored.leader, has_taken_role(id), has_leader, is_below, lacks_copy,
                             partition.min_insync_replicas, partition.stored.isr, assignment.replicas,
                             partition.stored.leader_epoch, model::is_being_reassigned(assignment)});
@@ -246,7 +242,6 @@ Ending OutageTallier::ending() const {
         one.kind == Impairment::Kind::hung_disk || one.kind == Impairment::Kind::failed_disk)
       at_work.insert(static_cast<std::int32_t>(one.fault) - 1);
   }
-  ending.lacks_redundancy = weakened_ > 0;
   ending.at_work.assign(at_work.begin(), at_work.end());
   for (std::size_t i = 0; i < partitions_.size(); ++i) {
     const auto id = model::partition_id(i);
@@ -254,13 +249,16 @@ Ending OutageTallier::ending() const {
     if (partitions_[i].below_min_isr.watch.is_running()) ending.below_min_isr.push_back(id);
     if (partitions_[i].is_under_replicated) ending.under_replicated.push_back(id);
     if (model::is_being_reassigned(past(id).assignment)) ending.moving.push_back(moving(id));
+    const auto keeps_up = [&](NodeId member) { return can_keep_up(impairments_, member, past(id).stored.leader); };
+    if (past(id).created && !is_unused(config_, id) &&
+        std::ranges::count_if(past(id).stored.isr, keeps_up) < min_isr_of(past(id)))
+      ending.lacks_working_isr = true;
   }
   return ending;
 }
 
 void OutageTallier::conclude(Time end) {
   without_controller_.set(false, end);
-  under_replicated_.set(false, end);
   for (Partition& partition : partitions_) {
     for (Timed* kind : {&partition.leaderless, &partition.below_min_isr}) {
       const bool is_out = kind->watch.is_running();

@@ -37,7 +37,6 @@ class OutageTallier {
   // Nobody acts as controller: from the death or pause of the one in office, or the end of its office, until another
   // has taken over. With ZooKeeper that is when a broker first obeys the new one, which reads everything before.
   const Outage& controller() const { return without_controller_.outage(); }
-  const Outage& under_replicated() const { return under_replicated_.outage(); }
   // By PartitionId, those that had an outage. Reason::fault is left open.
   std::vector<PartitionOutage> partitions() const;
 
@@ -57,7 +56,6 @@ class OutageTallier {
   struct Partition {
     Timed leaderless, below_min_isr;
     bool is_under_replicated = false;
-    bool is_weakened = false;  // it is under-replicated, or a member of its ISR is down
   };
 
   void office_ends(model::NodeId holder);
@@ -70,7 +68,7 @@ class OutageTallier {
   void measure_controller(Time at);
   bool is_unreachable(model::NodeId leader, model::TopicId topic) const;
   bool is_led(model::PartitionId id) const;
-  bool is_below_min_isr(const model::PartitionHistory& partition) const;
+  std::int32_t min_isr_of(const model::PartitionHistory& partition) const;
   // `begins`: who was absent, asked only if a time begins.
   template <typename Absent>
   static void set(Timed& kind, bool is_out, Time at, Absent begins);
@@ -90,9 +88,8 @@ class OutageTallier {
   model::NodeId in_office_ = model::kNoNode, last_controller_ = model::kNoNode;
   std::int64_t epoch_ = 0;  // the highest of any controller
   bool has_taken_over_ = false;
-  Stopwatch without_controller_, under_replicated_;
-  std::int64_t weakened_ = 0;  // partitions
-  Sample counts_;              // of partitions, with their peaks
+  Stopwatch without_controller_;
+  Sample counts_;  // of partitions, with their peaks
   std::vector<Partition> partitions_;
 };
 

@@ -10,6 +10,7 @@
 
 #include "model/ids.h"
 #include "model/time.h"
+#include "sim/kernel/measure.h"
 #include "sim/kernel/plan.h"
 
 namespace sim {
@@ -71,6 +72,7 @@ struct Silence {
   model::Duration lasted;
   Time from;
   std::int32_t fault = kNoFault;  // index into Outcome::faults: what it most likely goes back to
+  Measure measure(Time end) const { return lasting_if(lasted.us, from + lasted >= end); }  // in a run with that end
   bool operator==(const Silence&) const = default;
 };
 
@@ -88,6 +90,14 @@ struct BrokerBehind {
   bool operator==(const BrokerBehind&) const = default;
 };
 
+// A client that no longer works when the run ends.
+struct DeadClient {
+  enum class State : std::uint8_t { down, paused, failed };  // `failed`: it has had a fatal error
+  model::NodeId client{};
+  State state{};
+  bool operator==(const DeadClient&) const = default;
+};
+
 // The last instant of a run.
 struct Ending {
   model::NodeId controller = model::kNoNode;  // who acts as controller; kNoNode: nobody
@@ -102,7 +112,8 @@ struct Ending {
   bool lacks_majority = false;         // KRaft mode: at most half of the voters act
   // They have a leader, but their ISR has an absent member that nobody can remove. By PartitionId.
   std::vector<model::PartitionId> frozen{};
-  bool lacks_redundancy = false;  // some replica is down or outside its ISR
+  bool lacks_working_isr = false;          // some ISR has fewer members that can keep up than its minimum
+  std::vector<DeadClient> dead_clients{};  // by NodeId; not with RunOptions::totals_only
   bool operator==(const Ending&) const = default;
 };
 

@@ -73,7 +73,7 @@ Tally tally_of(const Plan& plan, const Outcome& outcome) {
       tally.broken.push_back(plan.expectations[i].name);
   }
   tally.events = outcome.events;
-  tally.harms = harms_of(outcome.impact);
+  tally.harms = outcome.impact.harms;
   return tally;
 }
 
@@ -137,8 +137,11 @@ Tally median_of(const std::vector<Tally>& tallies) {
   for (std::size_t i = 0; i < kMessageGroups; ++i)
     middle.messages[i] = median(tallies, [i](const Tally& tally) { return tally.messages[i]; });
   middle.events = median(tallies, [](const Tally& tally) { return tally.events; });
-  for (std::size_t i = 0; i < middle.harms.size(); ++i)
-    middle.harms[i] = median(tallies, [i](const Tally& tally) { return tally.harms[i]; });
+  for (std::size_t i = 0; i < middle.harms.size(); ++i) {
+    std::vector<Measure> measures;
+    for (const Tally& tally : tallies) measures.push_back(tally.harms[i]);
+    middle.harms[i] = median_of(std::move(measures));
+  }
   return middle;
 }
 

@@ -10,7 +10,7 @@
 
 #include "sim/kernel/observer.h"
 #include "sim/kernel/plan.h"
-#include "sim/run/impact/harms.h"
+#include "sim/run/impact/impact.h"
 #include "sim/run/outages.h"
 #include "sim/run/run.h"
 

@@ -107,7 +107,8 @@ std::optional<Reached> long_stretch(const Goal& goal, const Plan& plan, const Ou
   const Stretch found = longest_stretch(goal, plan, outcome);
   if (found.lasted < goal.least) return std::nullopt;
   const std::int64_t tenths = found.lasted.us / 100'000;
-  const std::string length = std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " s";
+  const std::string length = (found.end >= plan.until ? "at least " : "") + std::to_string(tenths / 10) + "." +
+                             std::to_string(tenths % 10) + " s";
   if (goal.kind == Goal::Kind::offline)
     return Reached{"offline", found.whose + " has no leader for " + length, found.end};
   return Reached{"silent", found.whose + " has no acknowledgement for " + length + " after the last fault", found.end};

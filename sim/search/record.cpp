@@ -39,6 +39,7 @@ int severity_of(const std::vector<std::string>& broken) {
 
 void Coverage::add(const Coverage& more) {
   runs += more.runs;
+  undecided_runs += more.undecided_runs;
   losing_runs += more.losing_runs;
   for (const auto& [name, counted] : more.invariants) {
     invariants[name].exercised += counted.exercised;
@@ -59,6 +60,12 @@ bool is_vacuous(const SearchRecord& record) {
   const std::vector<std::string> asked = asked_invariants(record);
   const auto is_idle = [&](const std::string& name) { return record.coverage.invariants.at(name).exercised == 0; };
   return !asked.empty() && std::ranges::all_of(asked, is_idle) && record.coverage.runs == record.runs &&
+         std::cmp_equal(record.shards_done.size(), record.shards);
+}
+
+bool is_undecided(const SearchRecord& record) {
+  const std::int64_t undecided = record.coverage.undecided_runs;
+  return undecided > 0 && (record.is_exhaustive || undecided == record.runs) &&
          std::cmp_equal(record.shards_done.size(), record.shards);
 }
 
@@ -118,7 +125,7 @@ int exit_code(const SearchRecord& record) {
   const auto& all = record.discoveries;
   if (std::any_of(all.begin(), all.end(), [](const Discovery& found) { return found.is_unsafe; })) return kRefuted;
   if (!all.empty()) return kNotMet;
-  if (is_vacuous(record)) return kVacuous;
+  if (is_vacuous(record) || is_undecided(record)) return kVacuous;
   return record.is_exhaustive && std::cmp_equal(record.shards_done.size(), record.shards) ? kGood : kBudgetOver;
 }
 

@@ -32,6 +32,7 @@ struct Coverage {
   std::int64_t runs = 0;                            // that are counted here; older releases counted none
   std::int64_t losing_runs = 0;                     // that lost records of acks=all
   std::map<std::string, InvariantRuns> invariants;  // by name, of those that apply to the cluster of a run
+  std::int64_t undecided_runs = 0;                  // that could not decide a limit on a harm
 
   void add(const Coverage& more);
 };
@@ -70,6 +71,8 @@ std::vector<Discovery> findings_in(const SearchRecord& record);
 std::vector<std::string> asked_invariants(const SearchRecord& record);
 // Whether there are such invariants, and no run has exercised any of them.
 bool is_vacuous(const SearchRecord& record);
+// Whether no run has decided the limits, or an exhaustive search has left them undecided in some run.
+bool is_undecided(const SearchRecord& record);
 int exit_code(const SearchRecord& record);
 
 }  // namespace sim

@@ -95,11 +95,14 @@ void count_run(Block& block, const Plan& plan, const Future& future) {
       ++counted.exercised;
     if (result.suspended || (result.broken && !result.promised)) ++counted.suspended;
   }
+  bool is_undecided = false;
   for (std::size_t i = 0; i < future.outcome.expectations.size(); ++i) {
     const Expectation& row = plan.expectations.at(i);
     if (row.is_invariant())
       block.coverage.invariants[row.name].exercised += future.outcome.expectations[i].is_exercised ? 1 : 0;
+    if (row.form == Expectation::Form::harm && !future.outcome.expectations[i].decided) is_undecided = true;
   }
+  if (is_undecided) ++block.coverage.undecided_runs;
   ++block.runs;
   block.events += future.outcome.events;
   block.events_shared += future.events_shared;

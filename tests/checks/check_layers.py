@@ -50,7 +50,7 @@ ROOMS = {
     "playground/file": ["reports/text", "reports/page", "playground"],
     "playground/wasm": ["playground"],
 
-    "tools/audit/search": ["model", "sim/run", "sim/search"],
+    "tools/audit/search": ["model", "sim/kernel", "sim/run", "sim/search"],
     "tools/audit": ["tools/audit/search"],
     "tools/audit/findings": ["model", "sim/kernel", "sim/run", "sim/search", "scenarios/json", "scenarios/plan", "scenarios",
                              "scenarios/write", "tools/audit/search", "tools/audit"],

@@ -17,8 +17,11 @@ sim::Tally tally_of(std::int64_t lost, std::int64_t silence_ms) {
   tally.partitions = {{model::milliseconds(6'000), model::milliseconds(6'000)}};
   tally.silences = {model::milliseconds(silence_ms)};
   tally.acknowledged = 1'000;
-  tally.lost = tally.harms[static_cast<std::size_t>(sim::EpisodeKind::records_lost)] = lost;
-  tally.harms[static_cast<std::size_t>(sim::EpisodeKind::writes_stopped)] = silence_ms * 1'000;
+  tally.lost = lost;
+  tally.harms.fill(sim::exactly(0));
+  tally.harms[static_cast<std::size_t>(sim::EpisodeKind::records_lost)] = sim::exactly(lost);
+  tally.harms[static_cast<std::size_t>(sim::EpisodeKind::writes_stopped)] = sim::exactly(silence_ms * 1'000);
+  tally.harms[sim::harm_index("writes_slow_us")] = sim::exactly(silence_ms * 1'000);
   return tally;
 }
 

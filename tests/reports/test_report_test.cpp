@@ -141,7 +141,7 @@ TEST_CASE("the worst of many seeds counts, with the first seed that came to it, 
     CHECK(scenario.checks[1].found == "never happened: the run ends before it");
     CHECK(reports::figures_of(scenario) ==
           "not met · 1 of 4 seeds passed · 0 of 1 expectation · 2 invariants exercised · 157 records given up · writes "
-          "stopped for 19.3 s (seed 1) · 41,648 events");
+          "stopped for 19.3 s (at least 33.6 s in total) (seed 1) · 41,648 events");
     ++permutations;
   } while (std::next_permutation(order.begin(), order.end()));
   CHECK(permutations == 24);

@@ -162,10 +162,11 @@ TEST_CASE("a record's way to its reader begins when it was due, not when it was 
   Teller told(10);
   told.begin(0);
   told.commit(0, 10);
+  told.ledger.on_fact(at_s(6), kP1, RecordsAcknowledged{kT0, 0, 10, 0});
   told.read(0, 10, 7'000);  // due from 0 to 900 ms
   const sim::ConsumerFigures reader = told.reader();
-  CHECK(reader.median == milliseconds(6'500));
-  CHECK(reader.p99 == seconds(7));
+  CHECK(reader.median == sim::exactly(6'500'000));
+  CHECK(reader.p99 == sim::exactly(7'000'000));
   CHECK(reader.silence.lasted == seconds(7));
 }
 

@@ -15,7 +15,7 @@
 #include "scenarios/loader.h"
 #include "sim/kernel/world.h"
 #include "sim/run/fates.h"
-#include "sim/run/impact/harms.h"
+#include "sim/run/impact/harm_spread.h"
 #include "sim/run/outage_tallier.h"
 #include "sim/run/run.h"
 
@@ -142,7 +142,7 @@ TEST_CASE("what was never due is not missing") {
     "cluster": {"topics": {"t": {"partitions": [[1, 2, 3]]}}},
     "clients": [{"producer": "p1", "rate": "20/s", "start": "1s", "count": 600}], "until": "30s"})e");
   CAPTURE(text);
-  CHECK(text.find("\np1: 581 records sent, 580 acknowledged after ") != std::string::npos);
+  CHECK(text.find("\np1: 580 records acknowledged after ") != std::string::npos);
   CHECK(text.find(", none lost, 19 still to come; at most 0.0") != std::string::npos);
   CHECK(text.find("\nThe cluster is healthy throughout.") != std::string::npos);
 }
@@ -241,11 +241,14 @@ TEST_CASE("an election that an operator asks for is one of a partition, not of t
 TEST_CASE("many seeds give the median of a harm, and its worst value with the first seed that has it") {
   sim::HarmSpread spread;
   std::uint64_t seed = 6;
-  for (const std::int64_t value : {7, 0, 7, 2, 0, 5}) spread.add(seed--, {value, value / 7});
-  CHECK(spread.median(0) == 2);
-  CHECK(spread.median(1) == 0);
+  for (const std::int64_t value : {7, 0, 7, 2, 0, 5})
+    spread.add(seed--, {sim::exactly(value), sim::exactly(value / 7)});
+  CHECK(spread.median(0) == sim::exactly(2));
+  CHECK(spread.median(1) == sim::exactly(0));
   CHECK(spread.worst(0).value == 7);
-  CHECK(spread.worst(0).seed == 4);
+  CHECK(spread.worst_seed(0) == 4);
+  spread.add(9, {sim::lasting_if(1, true)});
+  CHECK((spread.median(0).kind() == sim::Measure::Kind::lower_bound && !spread.worst(0).is_exact()));
 }
 
 TEST_CASE("partitions that fared the same are one line with a count, the longest outage first") {

@@ -270,8 +270,9 @@ TEST_CASE("modes stand side by side, with the harms that any of them suffers") {
   slow.partitions = {{milliseconds(6'220), milliseconds(6'220)}};
   slow.silences = {seconds(6)};
   slow.acknowledged = 1'234;
+  slow.harms.fill(sim::exactly(0));
   Tally fast = slow;
-  slow.harms[static_cast<std::size_t>(sim::EpisodeKind::no_controller)] = 8'000'000;
+  slow.harms[static_cast<std::size_t>(sim::EpisodeKind::no_controller)] = sim::exactly(8'000'000);
   fast.controller = {milliseconds(2'345), milliseconds(2'345)};
   const reports::Comparison comparison{
       "x.json", 1, 9, {reports::compared(cluster.plan, {slow}, 1), reports::compared(kraft, {fast}, 1)}};

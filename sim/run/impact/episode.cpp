@@ -70,6 +70,14 @@ model::Duration Episode::time_in(PhaseKind wait) const {
   return sum;
 }
 
+model::Duration longest_episode(const std::vector<Episode>& episodes, std::size_t harm) {
+  model::Duration longest;
+  for (const Episode& episode : episodes) {
+    if (static_cast<std::size_t>(episode.kind) == harm && episode.length() > longest) longest = episode.length();
+  }
+  return longest;
+}
+
 bool is_worse(const Episode& a, const Episode& b) {
   const auto rank = [](const Episode& one) {
     const bool is_slow = is_client_wait(one.kind) && !is_stop(one.kind);

@@ -113,5 +113,7 @@ struct Episode {
 // Harmed records come first, by kind and number. The waits of clients follow, by the time for which a stop lasted or a
 // slow record waited, and then the states of the cluster.
 bool is_worse(const Episode& a, const Episode& b);
+// Returns the longest length of the episodes whose kind has this index in kHarmMeasures, or 0.
+model::Duration longest_episode(const std::vector<Episode>& episodes, std::size_t harm);
 
 }  // namespace sim

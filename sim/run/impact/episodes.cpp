@@ -1,7 +1,6 @@
 #include "sim/run/impact/episodes.h"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <tuple>
 #include <utility>
@@ -20,23 +19,6 @@ void for_each_period(const std::vector<PartitionStatus>& past, Time end, Has has
     visit(first->at, next == past.end() ? end : next->at, next != past.end());
     first = std::find_if(next, past.end(), has);
   }
-}
-
-std::vector<Harmed> cluster_harms(const model::ClusterConfig& config, const Evidence& evidence, Time end) {
-  std::vector<Harmed> all = evidence.vacancies;
-  for (std::size_t i = 0; i < evidence.statuses.size(); ++i) {
-    if (is_unused(config, model::partition_id(i))) continue;
-    for (const EpisodeKind kind : {EpisodeKind::no_leader, EpisodeKind::below_min_isr}) {
-      const auto has = [&](const PartitionStatus& status) {
-        return kind == EpisodeKind::no_leader ? !status.is_led : status.is_below_min_isr;
-      };
-      for_each_period(evidence.statuses[i], end, has, [&](Time from, Time until, bool ended) {
-        all.push_back({kind, model::kNoNode, model::partition_id(i), from, until, ended});
-      });
-    }
-  }
-  std::erase_if(all, [](const Harmed& one) { return one.until - one.from < kNoticed; });
-  return all;
 }
 
 // Appends what the phases of an overlapping period add at the end.
@@ -87,16 +69,6 @@ template <typename Id>
 void sort_unique(std::vector<Id>& ids) {
   std::sort(ids.begin(), ids.end());
   ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
-}
-
-bool keeps_growing(const std::vector<std::int64_t>& lags, std::size_t first) {
-  if (first + 3 > lags.size()) return false;
-  std::array<std::int64_t, 3> peaks{};
-  for (std::size_t i = first; i < lags.size(); ++i) {
-    std::int64_t& peak = peaks[3 * (i - first) / (lags.size() - first)];
-    peak = std::max(peak, lags[i]);
-  }
-  return 10 * peaks[1] > 11 * peaks[0] && 10 * peaks[2] > 11 * peaks[1];
 }
 
 // A healthy partition's records are retried too when their connection times out, so the producer's wait explains them.
@@ -245,31 +217,20 @@ class EpisodeFinder {
 
   void classify(std::span<const Harmed> periods, Episode& episode) const {
     const bool is_read = episode.kind == EpisodeKind::reads_slow;
-    const bool stalls =
-        std::ranges::any_of(periods, [&](const Harmed& one) { return one.stall() * 2 >= episode.length(); });
     const bool is_only_slowed = std::ranges::any_of(episode.phases, [&](const Phase& phase) {
       return PhaseKind::slow_path <= phase.kind && phase.kind <= PhaseKind::disk_limit &&
              (phase.until - phase.from) * 2 >= episode.length();
     });
-    const std::int64_t step = outcome_.impact.series.step.us;
-    if (stalls && !is_only_slowed) {
+    if (is_stall(periods) && !is_only_slowed) {
       episode.kind = is_read ? EpisodeKind::reads_stopped : EpisodeKind::writes_stopped;
-    } else if (is_read && !episode.ended &&
-               keeps_growing(evidence_.of(periods.front().node).lags,
-                             static_cast<std::size_t>(episode.from.us / step))) {
+    } else if (has_growing_lag(periods, evidence_, outcome_.impact.series.step)) {
       episode.kind = EpisodeKind::lag_growing;
     }
   }
 
   bool is_warm_up(const Episode& episode) const {
     if (counts_records(episode.kind) || !episode.impairments.empty() || !episode.faults.empty()) return false;
-    // A consumer also waits while a producer connects. A real writer becomes known only after it has connected.
-    if (plan_.config.has_application() && episode.ended && episode.until <= Time{0} + kWarmUp) return true;
-    const auto machines = std::span(evidence_.nodes).first(plan_.config.machine_count());
-    return episode.ended && std::ranges::any_of(machines, [&](const NodeEvents& client) {
-             return std::ranges::any_of(
-                 client.starts, [&](Time start) { return start <= episode.from && episode.until <= start + kWarmUp; });
-           });
+    return episode.ended && follows_client_start(plan_.config, evidence_, episode.from, episode.until);
   }
 
   const Plan& plan_;
@@ -301,10 +262,27 @@ void blame_silence(const Outcome& outcome, model::NodeId client, Silence& silenc
   }
 }
 
-// Trouble that is over within `ignored` does not count.
+}  // namespace
+
+std::vector<Harmed> cluster_harms(const model::ClusterConfig& config, const Evidence& evidence, Time end) {
+  std::vector<Harmed> all = evidence.vacancies;
+  for (std::size_t i = 0; i < evidence.statuses.size(); ++i) {
+    if (is_unused(config, model::partition_id(i))) continue;
+    for (const EpisodeKind kind : {EpisodeKind::no_leader, EpisodeKind::below_min_isr}) {
+      const auto has = [&](const PartitionStatus& status) {
+        return kind == EpisodeKind::no_leader ? !status.is_led : status.is_below_min_isr;
+      };
+      for_each_period(evidence.statuses[i], end, has, [&](Time from, Time until, bool ended) {
+        all.push_back({kind, model::kNoNode, model::partition_id(i), from, until, ended});
+      });
+    }
+  }
+  return all;
+}
+
 std::optional<Time> time_of_recovery(const Plan& plan, const Evidence& evidence,
                                      const std::vector<ImpairmentSpan>& spans, const Impact& impact,
-                                     model::Duration ignored = {}) {
+                                     model::Duration ignored) {
   Time last;
   const auto note = [&](Time from, Time until, bool ended) {
     if (!ended || from + ignored <= until) last = std::max(last, ended ? until : kNoEnd);
@@ -320,11 +298,15 @@ std::optional<Time> time_of_recovery(const Plan& plan, const Evidence& evidence,
   }
   const auto is_degraded = [](const PartitionStatus& status) { return !status.is_led || status.is_under_replicated; };
   for (const auto& past : evidence.statuses) for_each_period(past, plan.until, is_degraded, note);
-  if (last == kNoEnd || !impact.ending.moving.empty()) return std::nullopt;
+  for (const auto& [from, until] : evidence.redundancy.reduced().all()) note({from}, {until}, true);
+  for (const model::NodeId voter : plan.config.voters) {
+    const NodeEvents& own = evidence.of(voter);
+    if (!own.metadata_losses.empty())
+      note(own.metadata_losses.back(), own.metadata_regained.value_or(plan.until), own.metadata_regained.has_value());
+  }
+  if (last == kNoEnd || evidence.redundancy.is_reduced_at_end() || !impact.ending.moving.empty()) return std::nullopt;
   return last;
 }
-
-}  // namespace
 
 bool is_unused(const model::ClusterConfig& config, model::PartitionId partition) {
   return config.topic_of(partition).name == model::kOffsetsTopic &&
@@ -387,8 +369,9 @@ void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& f
   });
   const EpisodeFinder finder(plan, evidence, outcome, felt);
   std::vector<Episode> episodes = finder.of_clients();
-  for (const Harmed& harmed : cluster_harms(plan.config, evidence, plan.until))
-    episodes.push_back(finder.episode_of({&harmed, 1}));
+  for (const Harmed& harmed : cluster_harms(plan.config, evidence, plan.until)) {
+    if (harmed.until - harmed.from >= kNoticed) episodes.push_back(finder.episode_of({&harmed, 1}));
+  }
   if (evidence.metadata_lost) episodes.push_back(finder.of_metadata(*evidence.metadata_lost, forgotten));
 
   Impact& impact = outcome.impact;
@@ -396,10 +379,6 @@ void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& f
   for (Episode& episode : impact.episodes) finder.complete(episode);
   impact.timeouts = evidence.timeouts;
   impact.healthy_from = time_of_recovery(plan, evidence, spans, impact);
-  if (!outcome.faults.empty() && outcome.faults.back().applied.at >= Time{0})
-    impact.recovery = std::max(
-        time_of_recovery(plan, evidence, spans, impact, kLate).value_or(plan.until) - outcome.faults.back().applied.at,
-        model::Duration{});
   for (PartitionOutage& outage : impact.outages) {
     const EpisodeKind kind =
         outage.kind == OutageKind::leaderless ? EpisodeKind::no_leader : EpisodeKind::below_min_isr;

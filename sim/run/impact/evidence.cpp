@@ -18,7 +18,10 @@ bool is_about_lost_metadata(const model::Fact& fact) {
 }  // namespace
 
 Evidence::Evidence(const model::ClusterConfig& config)
-    : statuses(config.partitions.size()), nodes(config.node_count()), lagging_(statuses.size()) {}
+    : statuses(config.partitions.size()),
+      nodes(config.node_count()),
+      redundancy(statuses.size()),
+      lagging_(statuses.size()) {}
 
 void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   if (const auto* closed = std::get_if<model::ZkSessionClosed>(&fact)) {
@@ -54,6 +57,9 @@ void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
     controllers[at] = node;
   } else if (std::holds_alternative<model::MetadataLogLost>(fact)) {
     of(node).metadata_losses.push_back(at);
+    of(node).metadata_regained.reset();
+  } else if (std::holds_alternative<model::MetadataHighWatermarkMoved>(fact)) {
+    of(node).metadata_regained = of(node).metadata_regained.value_or(at);
   } else if (std::holds_alternative<model::ProducerFailed>(fact) ||
              std::holds_alternative<model::ConsumerFailed>(fact) || std::holds_alternative<model::MemberFailed>(fact)) {
     of(node).fatal_errors.push_back(at);
@@ -208,6 +214,7 @@ void Evidence::on_append(Time at, model::NodeId broker, const model::RecordsAppe
 }
 
 void Evidence::on_end(Time at) {
+  redundancy.on_end(at);
   for (std::size_t i = 0; i < lagging_.size(); ++i) {
     while (!lagging_[i].empty()) on_append(at, lagging_[i].front().follower, {model::partition_id(i)}, {});
   }

@@ -8,6 +8,7 @@
 
 #include "model/client/reports.h"
 #include "sim/run/impact/impact.h"
+#include "sim/run/impact/redundancy.h"
 
 namespace sim {
 
@@ -82,6 +83,7 @@ struct ReplicaEvents {
 // When something happened to a node, ascending.
 struct NodeEvents {
   std::vector<Time> starts, registrations, session_ends, metadata_losses;
+  std::optional<Time> metadata_regained;    // it first had committed metadata again after its last loss
   std::vector<Time> refused_registrations;  // the session of the previous process had not ended
   std::vector<Saturation> saturations;
   model::QuorumRole role{};
@@ -145,6 +147,7 @@ class Evidence {
   std::vector<ClientTimeout> timeouts;
   std::vector<Time> fetch_timeouts;  // a follower of the quorum began an election
   std::optional<Time> metadata_lost;
+  Redundancy redundancy;
 
  private:
   void on_group_fact(Time at, model::NodeId node, const model::Fact& fact);

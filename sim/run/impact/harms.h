@@ -1,37 +1,23 @@
-// The impact of a run as a fixed list of numbers, so that runs can be compared. A larger number is always worse.
+// Measures each row of kHarmMeasures from the ledger's account and the states of the cluster. The kinds and causes of
+// episodes play no part, so a wrong diagnosis cannot decide a limit.
+//
+// Traffic is slow while some record is late. It is stopped while a partition has served none of its waiting records for
+// kLate, and throughout a wait of which such a stall takes half. A stop therefore counts as slow too.
 #pragma once
 
-#include <array>
-#include <cstdint>
 #include <vector>
 
-#include "sim/kernel/harm_measures.h"
-#include "sim/run/impact/impact.h"
+#include "sim/run/ledger/ledger.h"
+#include "sim/run/run.h"
 
 namespace sim {
 
-using Harms = std::array<std::int64_t, kHarmMeasures.size()>;
+// Returns a period for each fault, except for repairs and the boot. A fault counts for at least kLate, and a change of
+// the configuration or the assignment counts until the end.
+std::vector<FaultPeriod> fault_periods(const Plan& plan, const Outcome& outcome);
 
-Harms harms_of(const Impact& impact);
-// Whether the harm still grows when the run ends. Its value is then only a lower bound.
-bool is_ongoing(const Impact& impact, std::size_t harm);
-
-// The harms of one plan with many seeds. The order of the calls of add() does not matter.
-class HarmSpread {
- public:
-  struct Worst {
-    std::int64_t value = 0;
-    std::uint64_t seed = UINT64_MAX;  // the smallest seed with that value
-  };
-  void add(std::uint64_t seed, const Harms& harms);
-  // Of an even number of runs, the median is the lower of the two middle values.
-  std::int64_t median(std::size_t harm) const;
-  const Worst& worst(std::size_t harm) const { return worst_[harm]; }
-
- private:
-  std::size_t runs_ = 0;
-  std::array<std::vector<std::int64_t>, kHarmMeasures.size()> values_;  // without the zeros, which are most of them
-  std::array<Worst, kHarmMeasures.size()> worst_;
-};
+// The outcome has all other figures.
+Harms measure_harms(const Plan& plan, const Evidence& evidence, const std::vector<FaultPeriod>& faults,
+                    const Outcome& outcome);
 
 }  // namespace sim

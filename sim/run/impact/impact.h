@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "sim/kernel/harm_measures.h"
 #include "sim/kernel/observer.h"
 #include "sim/run/client_figures.h"
 #include "sim/run/impact/episode.h"
@@ -103,6 +104,8 @@ struct Series {
   std::vector<LabelledMetric> labelled_metrics;  // likewise
 };
 
+using Harms = std::array<Measure, kHarmMeasures.size()>;
+
 struct Impact {
   // Every run has these.
   std::vector<RecordedFact> losses;     // record_lost facts, by design or not
@@ -116,18 +119,16 @@ struct Impact {
   Ending ending;
   bool has_lost_metadata = false;
   std::optional<Time> application_end;  // a real application has ended, and its waits with it
-  Outage under_replicated;              // some replica was down or outside its ISR
   // Totals of the ledger that do not add up, although no invariant is broken. Each shows a bug of this program.
   std::vector<std::string> imbalances;
 
   // Such a run also has these, and the faults behind outages and silences, unless RunOptions::totals_only is set.
+  Harms harms{};
   std::vector<Episode> episodes;  // in the order of their beginnings
   std::vector<ClientTimeout> timeouts;
   Series series;
   // From this time on there is no episode and no impaired server or link, and every ISR is full. Empty: never.
   std::optional<Time> healthy_from;
-  // From the last time when a fault began or ended until `healthy_from`, or else until the end of the run.
-  model::Duration recovery;
 };
 
 }  // namespace sim

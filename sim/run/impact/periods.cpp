@@ -1,6 +1,7 @@
 #include "sim/run/impact/periods.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <tuple>
 
@@ -9,8 +10,7 @@ namespace {
 
 using PeriodGroup = std::vector<Harmed>;
 
-Time end_of_group(const PeriodGroup& group) { return std::ranges::max(group, {}, &Harmed::until).until; }
-model::Duration length_of_group(const PeriodGroup& group) { return end_of_group(group) - group.front().from; }
+model::Duration length_of_group(std::span<const Harmed> group) { return end_of_group(group) - group.front().from; }
 
 std::vector<PeriodGroup> overlapping(PeriodGroup all) {
   std::ranges::stable_sort(all, {}, [](const Harmed& one) { return std::tuple(one.kind, one.node, one.from); });
@@ -69,7 +69,37 @@ std::vector<Time> boundaries_of(const PeriodGroup& group) {
   return boundaries;
 }
 
+bool keeps_growing(const std::vector<std::int64_t>& lags, std::size_t first) {
+  if (first + 3 > lags.size()) return false;
+  std::array<std::int64_t, 3> peaks{};
+  for (std::size_t i = first; i < lags.size(); ++i) {
+    std::int64_t& peak = peaks[3 * (i - first) / (lags.size() - first)];
+    peak = std::max(peak, lags[i]);
+  }
+  return 10 * peaks[1] > 11 * peaks[0] && 10 * peaks[2] > 11 * peaks[1];
+}
+
 }  // namespace
+
+Time end_of_group(std::span<const Harmed> group) { return std::ranges::max(group, {}, &Harmed::until).until; }
+
+bool is_stall(std::span<const Harmed> group) {
+  return std::ranges::max(group, {}, &Harmed::stall).stall() * 2 >= length_of_group(group);
+}
+
+bool has_growing_lag(std::span<const Harmed> group, const Evidence& evidence, model::Duration step) {
+  const Harmed& first = group.front();
+  return first.kind == EpisodeKind::reads_slow && !std::ranges::all_of(group, &Harmed::ended) &&
+         keeps_growing(evidence.of(first.node).lags, static_cast<std::size_t>(first.from.us / step.us));
+}
+
+bool follows_client_start(const model::ClusterConfig& config, const Evidence& evidence, Time from, Time until) {
+  // A real writer becomes known only after it has connected.
+  if (config.has_application() && until <= Time{0} + kWarmUp) return true;
+  return std::ranges::any_of(std::span(evidence.nodes).first(config.machine_count()), [&](const NodeEvents& client) {
+    return std::ranges::any_of(client.starts, [&](Time start) { return start <= from && until <= start + kWarmUp; });
+  });
+}
 
 std::vector<std::vector<Harmed>> grouped_periods(std::vector<Harmed> all) {
   std::vector<PeriodGroup> groups;

@@ -28,7 +28,7 @@ void Ledger::on_real_report(Time at, model::NodeId client, const model::ClientRe
     writer(client).answered_by = source->broker;
   } else if (const auto* silent = std::get_if<model::WritesSilent>(&report)) {
     note_wait({EpisodeKind::writes_slow, client, silent->partition, at - silent->lasted, at, true, 0, silent->lasted},
-              {}, {}, writer(client).figures.silence);
+              {}, {});
     const auto read = fetchings_.find(silent->partition);
     if (read != fetchings_.end() && at - read->second.advanced >= kLate)
       read->second.silent_since = std::max(read->second.advanced, at - silent->lasted);
@@ -64,7 +64,7 @@ void Ledger::note_fetch_wait(Time at, model::PartitionId partition, const Record
                             std::exchange(fetching.silent_since, std::nullopt).value_or(at));
   const Time from = std::max(due, fetching.since.value_or(at));
   note_wait({EpisodeKind::reads_slow, config_.application, partition, from, at, true, 0, at - from}, fetching.advanced,
-            fetching.gathering, reader(config_.application).figures.silence);
+            {.gathering = fetching.gathering});
   const Time backlog = fetching.backlog_since.value_or(at);
   if (evidence_ != nullptr && at - backlog >= kNoticed)
     evidence_->routes[{config_.application, partition}].backlogs[at] = backlog;
@@ -89,10 +89,7 @@ void Ledger::note_fetched(Time at, const model::FetchAnswered& answer) {
   fetching.position = std::max(fetching.position, next);
   update_fetch_lag(at, partition);
   if (fresh == 0) return;
-  for (const Entry& entry : entries_of(partition, records)) {
-    application.latencies.push_back({at - entry.due, entry.count});
-    sample_.read_latency_us = std::max(sample_.read_latency_us, (at - entry.due).us);
-  }
+  note_latencies(at, application, partition, records, fetching.fetched);
   application.figures.read += fresh;
   sample_.read += fresh;
   fetching.fetched.add(records);

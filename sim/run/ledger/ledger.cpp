@@ -6,33 +6,6 @@
 namespace sim {
 namespace {
 
-// The smallest latency that `per_mille` of the records do not exceed. Selection takes linear time, and reorders the
-// list.
-model::Duration quantile(std::span<Latencies> latencies, std::int64_t per_mille) {
-  const auto records_in = [](std::span<const Latencies> part) {
-    std::int64_t records = 0;
-    for (const Latencies& some : part) records += some.records;
-    return records;
-  };
-  std::int64_t rank = (records_in(latencies) * per_mille + 999) / 1000;
-  while (latencies.size() > 1) {
-    const std::span<Latencies> lower = latencies.first(latencies.size() / 2);
-    std::nth_element(latencies.begin(), latencies.begin() + std::ssize(lower), latencies.end(),
-                     [](const Latencies& a, const Latencies& b) { return a.took < b.took; });
-    const std::int64_t below = records_in(lower);
-    latencies = rank <= below ? lower : latencies.subspan(lower.size());
-    if (rank > below) rank -= below;
-  }
-  return latencies.empty() ? model::Duration{} : latencies.front().took;
-}
-
-template <typename Client>
-auto with_quantiles(Client& client) {
-  client.figures.median = quantile(client.latencies, 500);
-  client.figures.p99 = quantile(client.latencies, 990);
-  return client.figures;
-}
-
 template <typename Records>
 RecordRange written_by(model::NodeId producer, const Records& fact) {
   return {producer, model::first_index(fact), model::end_index(fact)};
@@ -108,13 +81,21 @@ void Ledger::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
   }
 }
 
-void Ledger::note_wait(Harmed wait, Time served, model::Duration patience, Silence& silence) {
+void Ledger::note_wait(Harmed wait, Time served, Patience patience) {
+  const bool is_write = wait.kind == EpisodeKind::writes_slow;
+  Silence& silence = is_write ? writer(wait.node).figures.silence : reader(wait.node).figures.silence;
   wait.from = std::max(wait.from, Time{0});
   wait.stall_from = std::max(wait.from, served);
   wait.stall_until = wait.until;
   if (wait.stall() > silence.lasted) silence = {wait.stall(), wait.stall_from};
   wait.longest_wait = std::min(wait.longest_wait, wait.until - wait.from);
-  if (evidence_ != nullptr && wait.until - wait.from >= kLate + patience) evidence_->add(wait);
+  wait.from = wait.from + patience.gathering;
+  wait.stall_from = std::max(wait.from, served);
+  if (wait.until - wait.from < kLate + patience.linger) return;
+  Waits& waits = is_write ? writer(wait.node).figures.waits : reader(wait.node).figures.waits;
+  waits.has_records = true;
+  if (wait.stall() >= kLate + patience.linger) waits.stalls.add(wait.stall_from.us, wait.until.us);
+  if (evidence_ != nullptr) evidence_->add(wait);
 }
 
 void Ledger::note_imbalance(model::NodeId client, model::PartitionId partition, std::string_view what) {
@@ -150,12 +131,14 @@ void Ledger::on_last_log(model::PartitionId partition, const model::Log& log, bo
   if (!leads) records.stored.remove(records.lost);
 }
 
-void Ledger::conclude(Time end, Impact& impact) {
+void Ledger::conclude(Time end, Impact& impact, std::vector<FaultPeriod> faults) {
+  faults_ = std::move(faults);
   note_cuts(end);
   for (std::size_t i = 0; i < writers_.size(); ++i) {
     end_writes(end, config_.producer_id(i), true);
     balance_writes(end, config_.producer_id(i));
-    impact.producers.push_back(with_quantiles(writers_[i]));
+    measure_writes(end_for(config_.producer_id(i), end), config_.producer_id(i));
+    impact.producers.push_back(writers_[i].figures);
   }
   balance_fetches();
   for (Reader& one : readers_) {
@@ -164,7 +147,8 @@ void Ledger::conclude(Time end, Impact& impact) {
       end_reads(end, one, config_.partition_of(one.terms.topic, number));
       balance_reads(one, config_.partition_of(one.terms.topic, number));
     }
-    impact.consumers.push_back(with_quantiles(one));
+    measure_reads(end_for(one.id, end), one);
+    impact.consumers.push_back(one.figures);
   }
   impact.application_end = application_end_;
   impact.imbalances = imbalances_;

@@ -3,7 +3,7 @@
 //
 // The ledger learns what clients did from their facts and reports (model/client/reports.h). The invariant checker's
 // history says who leads and what is committed. writes.cpp has the producers' side, reads.cpp the modelled
-// consumers', and fetches.cpp that of a real application.
+// consumers', and fetches.cpp that of a real application. open_records.cpp accounts for what has not succeeded.
 #pragma once
 
 #include <deque>
@@ -30,6 +30,11 @@ struct Latencies {
   std::int32_t records = 0;
 };
 
+// A time in which a fault was in force.
+struct FaultPeriod {
+  Time from, until;
+};
+
 class Ledger {
  public:
   // All arguments outlive it, and `evidence` may be null. The history learns each fact before the ledger does.
@@ -38,6 +43,8 @@ class Ledger {
   void on_report(Time at, model::NodeId client, const model::ClientReport& report);
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
   void on_producer_down(Time at, model::NodeId producer);
+  // The run is over, and this producer is down or paused. Its remaining records never became due.
+  void on_producer_missing(model::NodeId producer);
 
   // Returns what the clients did since the previous sample. Needs the evidence.
   Sample take_sample();
@@ -48,7 +55,7 @@ class Ledger {
   // The run is over. This is the log of the partition's leader, or one of its replicas' logs if it has no leader.
   void on_last_log(model::PartitionId partition, const model::Log& log, bool leads);
   // Fills in the producers, the consumers and the imbalances. Silence::fault is left open.
-  void conclude(Time end, Impact& impact);
+  void conclude(Time end, Impact& impact, std::vector<FaultPeriod> faults = {});
 
  private:
   enum class Fate : std::uint8_t { waiting, acknowledged, unanswered, failed, lost, abandoned };
@@ -91,6 +98,8 @@ class Ledger {
     RecordSet removed;                                 // from the committed log, at or behind `first`
     std::int64_t count = 0, lag = 0;                   // records that it has read, and that it has yet to read
     std::map<model::NodeId, std::int32_t> next_index;  // by producer: it waits for no earlier record
+    // By producer and end index: when it stopped waiting for records that it did not get.
+    std::map<std::pair<model::NodeId, std::int32_t>, Time> passed_over;
     std::optional<Time> backlog_since;
     Time advanced;                         // when it last got a record that it did not have
     Time served, left_off;                 // its last read, and its last read before its last reset
@@ -102,6 +111,7 @@ class Ledger {
     model::NodeId account{};  // the first member of its group keeps the readings of all members
     ConsumerFigures figures;
     model::ReadsBegin terms;
+    Time started;
     Time since;                     // no record has waited for it before this time
     std::vector<Reading> readings;  // by partition number; empty until it has started
     std::vector<Latencies> latencies;
@@ -131,13 +141,23 @@ class Ledger {
     model::Duration gathering;
   };
 
+  // The records of one client that have not succeeded, with their ages.
+  struct OpenRecords {
+    std::vector<Latencies> failed, late, in_flight;
+    void add_waiting(Latencies records, bool is_late) { (is_late ? late : in_flight).push_back(records); }
+  };
+  // The part of a wait that a client has asked for.
+  struct Patience {
+    model::Duration linger{}, gathering{};
+  };
+
   // ledger.cpp
   const model::PartitionHistory& past(model::PartitionId id) const { return history_.partitions[index(id)]; }
   std::size_t number_of(model::PartitionId id) const {
     return static_cast<std::size_t>(config_.partitions[index(id)].number);
   }
   // `served`: when the client last made progress in that partition.
-  void note_wait(Harmed wait, Time served, model::Duration patience, Silence& silence);
+  void note_wait(Harmed wait, Time served, Patience patience);
   void note_imbalance(model::NodeId client, model::PartitionId partition, std::string_view what);
   std::int64_t bytes_between(model::NodeId a, model::NodeId b, std::int64_t bytes) const;  // 0 within a rack
 
@@ -163,9 +183,14 @@ class Ledger {
   void update_lag(Time at, Reader& reader, model::PartitionId partition);
   void pass(Time at, Reader& reader, model::PartitionId partition, model::Offset to);
   void note_misread(EpisodeKind kind, Time at, Reader& reader, model::PartitionId partition, std::int64_t records);
+  // How long the partition's present reader lets a broker hold back a record that was due at that time.
+  model::Duration gathering_of(const Reader& group, model::PartitionId partition, model::NodeId producer, Time due);
   void note_read_wait(Reader& reader, model::NodeId producer, Harmed wait);
   // The consumer stops waiting for the producer's records below that index. Returns when the last of these waits began.
   Time pass_over(Time at, Reader& reader, model::PartitionId partition, model::NodeId producer, std::int32_t end);
+  // Adds the latencies of those records that `known` lacks.
+  void note_latencies(Time at, Reader& reader, model::PartitionId partition, const RecordRange& records,
+                      const RecordSet& known);
   void end_hold(Time at, Reader& reader);
   void end_reads(Time end, Reader& reader, model::PartitionId partition);
   void balance_reads(Reader& reader, model::PartitionId partition);
@@ -180,6 +205,21 @@ class Ledger {
   void count_passed(model::PartitionId partition, model::GroupId group);
   void balance_fetches();
 
+  // open_records.cpp
+  Time end_for(model::NodeId client, Time end) const;  // a real application ends before its run
+  bool is_during_fault(model::NodeId producer, Time due) const;
+  // Whether a fault that is in force at `end` came after the last record that succeeded, which was due at `proven`.
+  bool follows_fault(Time proven, Time end) const;
+  bool is_leaderless(model::PartitionId partition, Time at) const;
+  void add_open_writes(Time end, model::NodeId producer, const Stream& stream, OpenRecords& open);
+  void measure_writes(Time end, model::NodeId producer);
+  void add_open_reads(Time end, Reader& group, model::PartitionId partition, model::NodeId producer,
+                      const RecordSet& unwanted, OpenRecords& open);
+  void add_open_fetches(model::PartitionId partition, const Fetching& fetching, OpenRecords& open);
+  void measure_reads(Time end, Reader& group);
+  static Measure quantile_of(std::vector<Latencies>& succeeded, const OpenRecords& open, const Waits& waits,
+                             std::int64_t per_mille);
+
   const Plan& plan_;
   const model::ClusterConfig& config_;
   const model::History& history_;
@@ -190,6 +230,7 @@ class Ledger {
   std::map<model::PartitionId, Fetching> fetchings_;
   std::map<std::int32_t, std::set<model::GroupId>> groups_of_client_;
   std::optional<Time> application_end_;
+  std::vector<FaultPeriod> faults_;  // known at the end
   std::size_t cuts_seen_ = 0;
   std::int64_t waiting_ = 0, lag_ = 0;  // records, over all clients
   Sample sample_;

@@ -17,6 +17,7 @@ void Ledger::begin_reads(Time at, Reader& member, const model::ReadsBegin& terms
   end_hold(at, member);
   if (terms.offsets && !terms.seeks) member.held_since = at;
   if (is_first) reader.since = at + terms.joining;
+  if (is_first) reader.started = at;
   if (is_first) reader.terms = terms;
   member.terms = terms;
   reader.readings.resize(config_.topics[index(terms.topic)].assignment.size());
@@ -107,13 +108,40 @@ void Ledger::pass(Time at, Reader& reader, model::PartitionId partition, model::
   reading.skipped_offsets.add(std::exchange(reading.passed, to), to);
 }
 
+model::Duration Ledger::gathering_of(const Reader& group, model::PartitionId partition, model::NodeId producer,
+                                     Time due) {
+  const model::NodeId owner = group.readings[number_of(partition)].owner;
+  const model::ReadsBegin& terms = owner == model::kNoNode ? group.terms : reader(owner).terms;
+  if (terms.gathering.us == 0 || producer == model::kNoNode || writer(producer).streams.empty()) return terms.gathering;
+  // The reader has asked to wait only until fetch.min.bytes are there.
+  const std::vector<Entry>& entries = writer(producer).streams[number_of(partition)].entries;
+  const auto first = std::ranges::lower_bound(entries, due, {}, &Entry::due);
+  if (first == entries.end()) return terms.gathering;
+  const std::int64_t last =
+      first->first + terms.min_bytes / std::max<std::int64_t>(model::record_bytes(config_, partition, producer), 1);
+  const std::span<const Entry> enough = entries_of(partition, {producer, last, last + 1});
+  return enough.empty() ? terms.gathering : std::min(terms.gathering, enough.front().due - due);
+}
+
+void Ledger::note_latencies(Time at, Reader& reader, model::PartitionId partition, const RecordRange& records,
+                            const RecordSet& known) {
+  for (const Entry& entry : entries_of(partition, records)) {
+    const RecordRange part{records.producer, std::max<std::int64_t>(entry.first, records.first),
+                           std::min<std::int64_t>(entry.first + entry.count, records.end)};
+    const std::int64_t fresh = part.end - part.first - known.count(part);
+    if (fresh == 0) continue;
+    reader.latencies.push_back({at - entry.due, static_cast<std::int32_t>(fresh)});
+    sample_.read_latency_us = std::max(sample_.read_latency_us, (at - entry.due).us);
+  }
+}
+
 void Ledger::note_read_wait(Reader& reader, model::NodeId producer, Harmed wait) {
   wait.kind = EpisodeKind::reads_slow;
   wait.node = reader.id;
   wait.from = std::max(wait.from, reader.since);
   const model::Duration linger = producer == model::kNoNode ? model::Duration{} : writer(producer).terms.linger;
-  note_wait(wait, reader.readings[number_of(wait.partition)].advanced, reader.terms.gathering + linger,
-            reader.figures.silence);
+  note_wait(wait, reader.readings[number_of(wait.partition)].advanced,
+            {linger, gathering_of(reader, wait.partition, producer, wait.from)});
 }
 
 // A consumer also waits for a record that never comes, until the record has failed or is known to be lost.
@@ -134,6 +162,7 @@ Time Ledger::pass_over(Time at, Reader& reader, model::PartitionId partition, mo
   }
   next = std::max(next, end);
   if (!wait) return at;
+  reader.readings[number_of(partition)].passed_over[{producer, end}] = at;
   note_read_wait(reader, producer, *wait);
   return wait->from;
 }
@@ -170,9 +199,8 @@ void Ledger::note_read(Time at, Reader& member, const model::RecordsConsumed& fa
     update_lag(at, reader, partition);
   }
   const std::span<const Entry> entries = entries_of(partition, {records.producer, records.first + again, records.end});
-  for (const Entry& entry : entries) reader.latencies.push_back({at - entry.due, entry.count});
-  if (!entries.empty()) sample_.read_latency_us = std::max(sample_.read_latency_us, (at - entries.front().due).us);
   if (known < fact.count) {
+    note_latencies(at, reader, partition, records, reading.read);
     const Time due = entries.empty() ? reader.since : entries.front().due;
     Time from = due;
     if (!entries.empty()) {

@@ -17,6 +17,10 @@ void Ranges::add(std::int64_t first, std::int64_t end) {
   ranges_.insert(ranges_.erase(from, to), joined);
 }
 
+void Ranges::add(const Ranges& other) {
+  for (const auto& [first, end] : other.ranges_) add(first, end);
+}
+
 void Ranges::remove(std::int64_t first, std::int64_t end) {
   const auto from = std::ranges::upper_bound(ranges_, first, {}, &Range::second);
   const auto to = std::ranges::lower_bound(ranges_, end, {}, &Range::first);
@@ -40,9 +44,7 @@ void RecordSet::add(const model::Log& log) {
 }
 
 void RecordSet::add(const RecordSet& other) {
-  for (const auto& [producer, ranges] : other.by_producer_) {
-    for (const auto& [first, end] : ranges.all()) by_producer_[producer].add(first, end);
-  }
+  for (const auto& [producer, ranges] : other.by_producer_) by_producer_[producer].add(ranges);
 }
 
 void RecordSet::remove(const RecordSet& other) {

@@ -16,9 +16,11 @@ class Ranges {
   using Range = std::pair<std::int64_t, std::int64_t>;
 
   void add(std::int64_t first, std::int64_t end);
+  void add(const Ranges& other);
   void remove(std::int64_t first, std::int64_t end);
   std::int64_t count(std::int64_t first = 0, std::int64_t end = INT64_MAX) const;
   const std::vector<Range>& all() const { return ranges_; }
+  bool operator==(const Ranges&) const = default;
 
  private:
   std::vector<Range> ranges_;  // ascending, with a gap between neighbours

@@ -63,7 +63,7 @@ void Ledger::note_outcome(Time at, model::PartitionId partition, const RecordRan
     if (entries.front().continues_outage) from = std::min(from, before->from);
   }
   note_wait({EpisodeKind::writes_slow, producer, partition, from, at, true, 0, waited}, stream.served,
-            sender.terms.linger, sender.figures.silence);
+            {sender.terms.linger});
   stream.totals.slowest = std::max(stream.totals.slowest, waited);
   sample_.peak_wait_us = std::max(sample_.peak_wait_us, waited.us);
   if (fate == Fate::failed) {
@@ -123,7 +123,9 @@ void Ledger::end_writes(Time at, model::NodeId producer, bool is_end_of_run) {
       if (stream.oldest > 0) stream.entries[stream.oldest - 1].sealed = at;
     }
     note_wait({EpisodeKind::writes_slow, producer, partition, from, at, !is_end_of_run, 0, at - due}, stream.served,
-              sender.terms.linger, sender.figures.silence);
+              {sender.terms.linger});
+    if (!is_end_of_run && at - from >= kLate + sender.terms.linger)
+      sender.figures.waits.cut_short = Doubt::producer_down;
     if (waits) stream.totals.slowest = std::max(stream.totals.slowest, at - due);
     for (; stream.oldest < stream.entries.size(); ++stream.oldest) {
       Entry& entry = stream.entries[stream.oldest];
@@ -146,6 +148,10 @@ void Ledger::on_producer_down(Time at, model::NodeId producer) {
   end_writes(at, producer, false);
   writer(producer).unsent.clear();
   writer(producer).is_buffer_full = false;
+}
+
+void Ledger::on_producer_missing(model::NodeId producer) {
+  if (writer(producer).has_more) writer(producer).figures.waits.cut_short = Doubt::producer_down;
 }
 
 void Ledger::balance_writes(Time end, model::NodeId producer) {

@@ -84,7 +84,8 @@ TEST_CASE("equal records are not called duplicates, and an idempotent retry is w
     }
     CHECK(served.read(1, 0).high_watermark == (is_idempotent ? 3 : 4));
     served.finish();
-    CHECK((served.outcome.impact.producers.at(0).sent == 3 && served.harms[harm_index("records_duplicated")] == 0));
+    CHECK(
+        (served.outcome.impact.producers.at(0).sent == 3 && served.harms[harm_index("records_duplicated")].value == 0));
     CHECK(served.outcome.verdict == (is_idempotent ? Verdict::passed : Verdict::vacuous));
   }
 }
@@ -100,7 +101,7 @@ TEST_CASE("a timestamp or a steady pace shows a wait that no request shows") {
     served.pass(14'000);
     CHECK(served.write(2, batch_with({"late"}, served.now_ms() - one.age_ms)).error_code == ErrorCode::none);
     served.finish();
-    CHECK(served.harms[harm_index("writes_stopped_us")] / 1'000'000 == one.stopped_seconds);
+    CHECK(served.harms[harm_index("writes_stopped_us")].value / 1'000'000 == one.stopped_seconds);
   }
 }
 
@@ -116,7 +117,7 @@ TEST_CASE("a commit passes the records that its own group has not fetched") {
   served.commit("hasty", 9);
   served.commit("hasty", 7);
   served.finish();
-  CHECK(served.harms[harm_index("records_skipped")] == 4);
+  CHECK(served.harms[harm_index("records_skipped")].value == 4);
 }
 
 TEST_CASE("a group waits while it replaces its member, but a new group has not waited") {
@@ -130,7 +131,7 @@ TEST_CASE("a group waits while it replaces its member, but a new group has not w
     served.commits(next);
     served.read(1, 0);
     served.finish();
-    CHECK(served.harms[harm_index("reads_stopped_us")] / 1'000'000 == (next == "old" ? 3 : 0));
+    CHECK(served.harms[harm_index("reads_stopped_us")].value / 1'000'000 == (next == "old" ? 3 : 0));
   }
 }
 
@@ -153,7 +154,7 @@ TEST_CASE("reads wait only while the application keeps its connection") {
     write_steadily(served, 31, -1);
     served.read(1, 0);
     served.finish();
-    CHECK(served.harms[harm_index("reads_stopped_us")] / 1'000'000 == (stays ? 3 : 0));
+    CHECK(served.harms[harm_index("reads_stopped_us")].value / 1'000'000 == (stays ? 3 : 0));
   }
 }
 

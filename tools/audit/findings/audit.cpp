@@ -104,7 +104,7 @@ std::vector<sim::LossSize> acks1_losses_in(const Survey& survey, Surveyor& surve
   std::vector<sim::LossWitness> witnesses;
   for (const Surveyed& one : survey) {
     for (const sim::Attempt& attempt : one.tried->attempts) {
-      const bool loses = attempt.damage[sim::Harm::acks1_records_lost].amount > 0;
+      const bool loses = attempt.damage[sim::Harm::acks1_records_lost].amount.value > 0;
       if (loses && attempt.failures.size() == 1 && attempt.loss_causes.empty())
         witnesses.push_back({&one.tried->probe.plan, &attempt});
     }

@@ -44,7 +44,7 @@ sim::AuditCell evidence_of(const ChosenAttempt& choice, sim::Harm harm, model::D
   constexpr sim::ByHarm<const char*> kFileWords{{"lost", "acks1", "refused", "leaderless"}};
   const sim::Attempt& attempt = *choice.attempt;
   const Probe& probe = choice.of->probe;
-  if (attempt.damage[harm].amount == 0) return {};
+  if (attempt.damage[harm].amount.value == 0) return {};
   sim::AuditCell cell{{}, failure_words(attempt), "", ""};
   if (harm == sim::Harm::writes_refused && attempt.leaves_producer_behind && attempt.damage[harm].until_repair)
     cell.failures += ", and the producer does not find the new leader";
@@ -53,7 +53,7 @@ sim::AuditCell evidence_of(const ChosenAttempt& choice, sim::Harm harm, model::D
     plan = sim::plan_of(probe.plan, attempt, repair, is_whole);
     cell.damage = sim::damage_of(plan, attempt)[harm];
     ++runs;
-    if (cell.damage.amount > 0) break;
+    if (cell.damage.amount.value > 0) break;
     cell.failures += ", with an early repair";
   }
   Value scenario = scenario_of(plan, probe.scenario);

@@ -30,7 +30,7 @@ std::optional<model::Duration> longest_stop(const Survey& survey, sim::FaultKind
   // A stop of less than two seconds does not show between records that are a second apart, so the leader is preferred.
   const auto weight = [](const ChosenAttempt& one) {
     const model::NodeId leader = sim::in_sync_at_start(one.of->probe.plan, {}).front();
-    return std::pair(one.attempt->damage[sim::Harm::writes_refused].amount,
+    return std::pair(one.attempt->damage[sim::Harm::writes_refused].amount.value,
                      sim::hits(one.attempt->failures.front(), leader));
   };
   for (const Surveyed& one : survey) {
@@ -60,9 +60,9 @@ Failovers longest_failovers(const std::vector<sim::Attempt>& attempts, std::uint
   Failovers longest;
   for (const sim::Attempt& attempt : attempts) {
     const sim::Damage& refused = attempt.damage[sim::Harm::writes_refused];
-    if (attempt.failures.size() != 1 || refused.until_repair || refused.is_endless || attempt.seed != seed) continue;
-    longest.leaderless = std::max(longest.leaderless, {attempt.damage[sim::Harm::leaderless].amount});
-    if (!attempt.leaves_producer_behind) longest.refused = std::max(longest.refused, {refused.amount});
+    if (attempt.failures.size() != 1 || refused.until_repair || refused.is_endless() || attempt.seed != seed) continue;
+    longest.leaderless = std::max(longest.leaderless, {attempt.damage[sim::Harm::leaderless].amount.value});
+    if (!attempt.leaves_producer_behind) longest.refused = std::max(longest.refused, {refused.amount.value});
   }
   return longest;
 }

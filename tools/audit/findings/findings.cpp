@@ -200,7 +200,8 @@ void name_topics(const Group& group, const model::ClusterConfig& config, sim::Au
 sim::Harm harm_of(const sim::Risk& risk, const sim::Attempt& attempt) {
   if (risk.cause == sim::RiskCause::acks) return sim::Harm::acks1_records_lost;
   if (risk.effect == sim::Effect::loss) return sim::Harm::records_lost;
-  const bool is_leaderless = risk.effect == sim::Effect::no_leader && attempt.damage[sim::Harm::leaderless].amount > 0;
+  const bool is_leaderless =
+      risk.effect == sim::Effect::no_leader && attempt.damage[sim::Harm::leaderless].amount.value > 0;
   return is_leaderless ? sim::Harm::leaderless : sim::Harm::writes_refused;
 }
 

@@ -84,7 +84,7 @@ std::vector<Classes> rows_in(const sim::Plan& cluster, const Survey& survey) {
     for (const Harm harm : sim::kHarms) {
       for (const std::size_t failures : {1U, 2U}) {
         const sim::Damage& damage = worst_among(classes, harm, failures).attempt->damage[harm];
-        safety.push_back(sim::is_loss(harm) ? damage.amount == 0 : !damage.until_repair);
+        safety.push_back(sim::is_loss(harm) ? damage.amount.value == 0 : !damage.until_repair);
       }
     }
     const sim::TopicKind kind = kind_for(cluster, classes);
@@ -111,7 +111,7 @@ std::vector<sim::TopicKind> table_of(const sim::Plan& cluster, const Survey& sur
       const sim::AuditCell& by_one = kind.columns[0].cells[harm] = evidence_of(one, harm, repair, runs[harm]);
       sim::AuditCell& by_two = kind.columns[1].cells[harm];
       if (two.attempt != one.attempt) by_two = evidence_of(two, harm, repair, runs[harm]);
-      if (by_two.damage.amount <= by_one.damage.amount) by_two = by_one;
+      if (by_two.damage.amount.value <= by_one.damage.amount.value) by_two = by_one;
     });
     for (const std::size_t some : runs.each) surveyor.count(some);
   }

@@ -28,7 +28,7 @@ struct Loss {
 // The scenario expects its loss. If none with so few failures has it with every seed, the worst shows it with its own.
 Loss worst_loss_of(const TriedProbe& one, Harm harm, model::Duration repair) {
   std::vector<sim::Attempt> attempts = one.attempts;
-  std::erase_if(attempts, [&](const sim::Attempt& attempt) { return attempt.damage[harm].amount == 0; });
+  std::erase_if(attempts, [&](const sim::Attempt& attempt) { return attempt.damage[harm].amount.value == 0; });
   std::stable_sort(attempts.begin(), attempts.end(),
                    [&](const sim::Attempt& a, const sim::Attempt& b) { return sim::is_worse(harm, a, b); });
   const std::string expectations =

@@ -25,9 +25,9 @@ void write_audit_column(JsonWriter& json, const char* name, const sim::AuditColu
   std::vector<const char*> until_repair, endless;
   for (const Harm harm : sim::kHarms) {
     const sim::Damage& damage = column.cells[harm].damage;
-    json.member(kHarmMembers[harm], damage.amount);
+    json.member(kHarmMembers[harm], damage.amount.value);
     if (damage.until_repair) until_repair.push_back(kHarmMembers[harm]);
-    if (damage.is_endless) endless.push_back(kHarmMembers[harm]);
+    if (damage.is_endless()) endless.push_back(kHarmMembers[harm]);
   }
   json.list("until_repair", until_repair);
   json.list("endless", endless);
@@ -37,7 +37,7 @@ void write_audit_column(JsonWriter& json, const char* name, const sim::AuditColu
     for (const Harm harm : sim::kHarms) {
       const sim::AuditCell& cell = column.cells[harm];
       json.key(kHarmMembers[harm]);
-      cell.damage.amount == 0 ? json.null() : json.value(is_files ? folder + cell.file : cell.failures);
+      cell.damage.amount.value == 0 ? json.null() : json.value(is_files ? folder + cell.file : cell.failures);
     }
     json.end_object();
   }

@@ -18,13 +18,13 @@ constexpr std::size_t kHarmColumns = 18;
 
 std::string damage_words(Harm harm, const sim::Damage& damage) {
   if (sim::is_loss(harm)) return "YES";
-  if (damage.is_endless) return "to the end of the run";
-  return tenths({damage.amount}) + (damage.until_repair ? ", past the repair" : "");
+  if (damage.is_endless()) return "to the end of the run";
+  return tenths({damage.amount.value}) + (damage.until_repair ? ", past the repair" : "");
 }
 
 std::vector<std::string> cell_lines(const sim::AuditColumn& column, Harm harm, std::size_t width) {
   const sim::AuditCell& cell = column.cells[harm];
-  if (cell.damage.amount == 0) return {"in none of " + counted(column.tried, "schedule")};
+  if (cell.damage.amount.value == 0) return {"in none of " + counted(column.tried, "schedule")};
   std::string text;
   append_wrapped(text, damage_words(harm, cell.damage) + ": " + cell.failures, 0, width);
   std::vector<std::string> lines;

@@ -67,13 +67,13 @@ std::vector<LossSize> loss_sizes(const std::vector<LossWitness>& witnesses, Harm
   for (const LossWitness& witness : witnesses) {
     if (witness.attempt->failures.empty()) continue;
     LossWitness& largest = chosen.try_emplace(severity_of(*witness.attempt), witness, witness).first->second.second;
-    if (witness.attempt->damage[harm].amount > largest.attempt->damage[harm].amount) largest = witness;
+    if (witness.attempt->damage[harm].amount.value > largest.attempt->damage[harm].amount.value) largest = witness;
   }
   std::vector<SizeRun> all;
   std::map<Severity, LossSize> sizes;
   for (const auto& [severity, pair] : chosen) {
     const auto& [likeliest, largest] = pair;
-    const LossSize found{severity, {}, model::seconds(largest.attempt->damage[harm].amount)};
+    const LossSize found{severity, {}, model::seconds(largest.attempt->damage[harm].amount.value)};
     sizes.emplace(severity, found);
     const std::int64_t phases = severity == Severity::power_loss ? kWritebackPhases : 1;
     for (std::int64_t phase = 0; phase < phases; ++phase)

@@ -48,9 +48,9 @@ std::size_t needed_for_writes(const Plan& probe) {
 
 // Of an attempt with at most one failure.
 std::optional<Risk> outage_in(const Plan& probe, const Attempt& attempt, model::Duration repair) {
-  const auto lasts = [&](Harm harm) { return attempt.damage[harm].until_repair || attempt.damage[harm].is_endless; };
+  const auto lasts = [&](Harm harm) { return attempt.damage[harm].until_repair || attempt.damage[harm].is_endless(); };
   // If nothing is acknowledged before the failures begin, no attempt can lose anything, which must not count as safe.
-  const bool is_stalled = attempt.failures.empty() && attempt.damage[Harm::writes_refused].amount > kStallMost.us;
+  const bool is_stalled = attempt.failures.empty() && attempt.damage[Harm::writes_refused].amount.value > kStallMost.us;
   if (!lasts(Harm::writes_refused) && !is_stalled) return std::nullopt;
   const auto failures = static_cast<std::int32_t>(attempt.failures.size());
   // If the repair comes before the cluster has reacted, every failover seems to last until the repair.
@@ -79,7 +79,7 @@ std::vector<Risk> risks_shown_by(const Plan& probe, const Attempt& attempt, mode
   if (attempt.loses_metadata) risks.push_back({failures, Effect::loss, RiskCause::lost_metadata});
   if (attempt.never_recovers) risks.push_back({failures, Effect::no_leader, RiskCause::never_recovers});
   for (const RiskCause cause : attempt.loss_causes) risks.push_back({failures, Effect::loss, cause});
-  if (judges_acks1 && attempt.damage[Harm::acks1_records_lost].amount > 0)
+  if (judges_acks1 && attempt.damage[Harm::acks1_records_lost].amount.value > 0)
     risks.push_back({failures, Effect::loss, RiskCause::acks});
   if (failures < 2) {
     if (const std::optional<Risk> outage = outage_in(probe, attempt, repair)) risks.push_back(*outage);

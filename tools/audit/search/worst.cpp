@@ -74,22 +74,22 @@ std::optional<Time> first_repair(const Plan& plan, const Attempt& attempt) {
 
 ByHarm<Damage> damage_in(const Plan& plan, const Attempt& attempt, const Outcome& outcome) {
   ByHarm<Damage> damage;
-  damage[Harm::records_lost].amount = records_lost(plan, outcome, model::Acks::all);
-  damage[Harm::acks1_records_lost].amount = records_lost(plan, outcome, model::Acks::leader);
+  damage[Harm::records_lost].amount.value = records_lost(plan, outcome, model::Acks::all);
+  damage[Harm::acks1_records_lost].amount.value = records_lost(plan, outcome, model::Acks::leader);
   const std::optional<Time> repair = first_repair(plan, attempt);
   const Silence& silence = outcome.impact.producers.front().silence;
   const Time heard = silence.from + silence.lasted;
   // The time between two records is no refusal.
   if (silence.lasted <= plan.config.producers.front().interval * 2) return damage;
   const bool waits = repair && silence.from < *repair && *repair <= heard;
-  damage[Harm::writes_refused] = {silence.lasted.us, waits, heard >= plan.until};
+  damage[Harm::writes_refused] = {silence.measure(plan.until), waits};
   if (outcome.impact.outages.empty()) return damage;
   const model::Duration leaderless = outcome.impact.outages.front().leaderless.longest;
   // A controller that hears no broker takes all leaders away on paper. They do not learn of it, and take writes.
   if (leaderless > silence.lasted + kAWhile) return damage;
   // A leader that is cut off counts as leader until its session is over.
   const bool is_unled = waits && leaderless >= (*repair - attempt.failures.back().fault.at) / 2;
-  damage[Harm::leaderless] = {leaderless.us, is_unled, !outcome.impact.ending.leaderless.empty()};
+  damage[Harm::leaderless] = {lasting_if(leaderless.us, !outcome.impact.ending.leaderless.empty()), is_unled};
   return damage;
 }
 
@@ -100,7 +100,7 @@ ByHarm<Damage> damage_with_whole_repair(const Plan& probe, const Attempt& attemp
   shorter.until = Time{tried.us * 2};
   if (shorter.until < first_repair(whole, attempt).value_or(Time{})) {
     const ByHarm<Damage> damage = damage_of(shorter, attempt);
-    if (!damage[Harm::writes_refused].is_endless) return damage;
+    if (!damage[Harm::writes_refused].is_endless()) return damage;
   }
   return damage_of(whole, attempt);
 }
@@ -152,15 +152,16 @@ Weakened try_out(const Plan& probe, Attempt& attempt, const WorstOptions& option
   // Without a controller nothing changes before the repair.
   const bool is_settled = (refused.until_repair && weakening.found.lacks_controller) ||
                           (!options.times_all_outages && (is_cut || attempt.failures.size() > 1));
-  if (!options.is_brief && !is_settled && (refused.until_repair ? !is_stuck : refused.is_endless)) {
+  if (!options.is_brief && !is_settled && (refused.until_repair ? !is_stuck : refused.is_endless())) {
     const ByHarm<Damage> whole = damage_with_whole_repair(probe, attempt, options.repair, plan.until);
     for (const Harm harm : kHarms) {
-      if (!is_loss(harm) || whole[harm].amount > 0) attempt.damage[harm] = whole[harm];
+      if (!is_loss(harm) || whole[harm].amount.value > 0) attempt.damage[harm] = whole[harm];
     }
-    if (attempt.loss_causes.empty() && whole[Harm::records_lost].amount > 0)
+    if (attempt.loss_causes.empty() && whole[Harm::records_lost].amount.value > 0)
       attempt.loss_causes = {RiskCause::unexplained};
   }
-  const std::int64_t later = attempt.damage[Harm::writes_refused].amount - attempt.damage[Harm::leaderless].amount;
+  const std::int64_t later =
+      attempt.damage[Harm::writes_refused].amount.value - attempt.damage[Harm::leaderless].amount.value;
   attempt.leaves_producer_behind = attempt.failures.size() == 1 && attempt.failures.front().needs_repair &&
                                    later > kAWhile.us && !is_stuck && !weakening.found.lacks_controller &&
                                    state.leader != first_leader(probe);
@@ -379,8 +380,8 @@ std::optional<Attempt> quorum_check(const Plan& probe) {
 bool is_worse(Harm harm, const Attempt& a, const Attempt& b) {
   const auto weight = [harm](const Attempt& attempt) {
     const Damage& damage = attempt.damage[harm];
-    const std::int64_t size = is_loss(harm) || damage.until_repair ? 0 : damage.amount / 1'000'000;
-    return std::tuple(damage.amount > 0, damage.until_repair, size, SIZE_MAX - attempt.rank, damage.amount);
+    const std::int64_t size = is_loss(harm) || damage.until_repair ? 0 : damage.amount.value / 1'000'000;
+    return std::tuple(damage.amount.value > 0, damage.until_repair, size, SIZE_MAX - attempt.rank, damage.amount.value);
   };
   return weight(a) > weight(b);
 }
@@ -440,7 +441,7 @@ std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options)
     pairs.push_back(*check);
   if (!options.is_brief)
     for_each_on_threads(pairs.size(), options.jobs, [&](std::size_t i) { try_out(probe, pairs[i], options); });
-  const auto loses = [](const Attempt& attempt) { return attempt.damage[Harm::records_lost].amount > 0; };
+  const auto loses = [](const Attempt& attempt) { return attempt.damage[Harm::records_lost].amount.value > 0; };
   for (Attempt& pair : pairs) {
     if (options.is_brief && std::any_of(attempts.begin(), attempts.end(), loses)) break;
     if (options.is_brief) try_out(probe, pair, options);

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/kernel/measure.h"
 #include "sim/search/failures.h"
 #include "tools/audit/search/risk.h"
 
@@ -31,9 +32,9 @@ struct ByHarm {
 };
 
 struct Damage {
-  std::int64_t amount = 0;
-  bool until_repair = false;  // of a time: the cluster did not end it by itself
-  bool is_endless = false;    // of a time: the repair did not end it either
+  Measure amount = exactly(0);
+  bool until_repair = false;                              // of a time: the cluster did not end it by itself
+  bool is_endless() const { return !amount.is_exact(); }  // of a time: the repair did not end it either
 };
 
 // If the controllers return together with a machine that has lost data, the order of their first messages decides who

@@ -8,7 +8,7 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/session.h"
-#include "sim/run/impact/harms.h"
+#include "sim/run/impact/impact.h"
 #include "tools/wire/gateway.h"
 #include "tools/wire/protocol/bytes.h"
 
@@ -134,7 +134,7 @@ struct ServedCluster {
     saved = json_of(tree);
     plan = load_session(saved).value.value();
     outcome = sim::run(plan, {.keep_facts = true, .decides_liveness = true});
-    harms = sim::harms_of(outcome.impact);
+    harms = outcome.impact.harms;
     CHECK(outcome.fingerprint == cluster.world().fingerprint());
     CHECK(outcome.impact.imbalances.empty());
   }

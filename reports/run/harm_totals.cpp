@@ -1,0 +1,61 @@
+#include "reports/run/harm_totals.h"
+
+#include <array>
+#include <utility>
+
+#include "reports/run/harm_table.h"
+#include "reports/story/outage_words.h"
+#include "reports/text/words.h"
+
+namespace reports {
+namespace {
+
+// Returns "" unless the total exceeds the length that the text has shown.
+std::string larger_total(sim::Measure total, model::Duration shown) {
+  const model::Duration time{total.value};
+  return time - shown >= sim::kNoticed ? measure_text(total, rounded(time)) : "";
+}
+
+}  // namespace
+
+std::string totals_sentence(const sim::Impact& impact) {
+  using sim::harm_index;
+  constexpr auto kTotals = std::to_array<std::pair<std::size_t, const char*>>({
+      {harm_index("writes_stopped_us"), "writes stopped for "},
+      {harm_index("reads_stopped_us"), "reads stopped for "},
+      {harm_index("writes_slow_us"), "writes were slow or stopped for "},
+      {harm_index("reads_slow_us"), "reads were slow or stopped for "},
+      {harm_index("no_leader_us"), "a leader was missing for "},
+      {harm_index("below_min_isr_us"), "an ISR was below its minimum for "},
+      {harm_index("no_controller_us"), "there was no controller for "},
+  });
+  std::vector<std::string> parts;
+  for (const auto& [harm, words] : kTotals) {
+    const std::string total = larger_total(impact.harms[harm], longest_episode(impact.episodes, harm));
+    if (!total.empty() && !adds_nothing(impact.harms, harm)) parts.push_back(words + total);
+  }
+  return parts.empty() ? "" : "In total, " + joined(parts, "; ") + ".";
+}
+
+std::string total_beside(const sim::Impact& impact, const sim::Episode& episode) {
+  if (episode.kind < sim::EpisodeKind::writes_stopped) return "";
+  const std::string total = larger_total(impact.harms[static_cast<std::size_t>(episode.kind)], episode.length());
+  return total.empty() ? "" : " (" + total + " in total)";
+}
+
+std::vector<std::string> dead_client_clauses(const model::ClusterConfig& config, const sim::Ending& ending) {
+  using enum sim::DeadClient::State;
+  std::vector<std::string> clauses;
+  for (const auto& [state, words] :
+       {std::pair{failed, " ended with a fatal error"}, std::pair{down, " stayed down to the end"},
+        std::pair{paused, " stayed paused to the end"}}) {
+    std::vector<std::string> names;
+    for (const sim::DeadClient& dead : ending.dead_clients) {
+      if (dead.state == state) names.push_back(config.name_of(dead.client));
+    }
+    if (!names.empty()) clauses.push_back(first_few(names, "clients") + words);
+  }
+  return clauses;
+}
+
+}  // namespace reports

@@ -1,0 +1,65 @@
+// A figure of a run, together with how far the run proves it. Limits, comparisons and reports all read this type.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+namespace sim {
+
+// Why a measure is not exact.
+enum class Doubt : std::uint8_t {
+  none,
+  // The true value may be larger.
+  never_succeeded,  // a quantile falls among records that failed, so it exceeds every limit
+  not_recovered,
+  ongoing,          // the harm lasted until the run or the real application ended
+  records_waiting,  // so did an outage whose records could still add to the measure
+  uncommitted,      // acknowledged records can still be lost
+  producer_down,    // a producer ended or stayed paused before its records had their outcomes
+  other_seeds,      // a summary includes runs that did not measure it exactly
+  // Likewise, but the value 0 says nothing at all.
+  idle_faults,  // no record was due during any fault
+  inside_client,
+  inside_application,
+  plain_writer,
+  ambiguous_writer,
+  // Nothing was measured.
+  no_topic,
+  no_producer,
+  no_consumer,
+  no_writes,
+  no_reads,
+  no_commit,
+  no_figures,
+};
+// Returns the reason and the step that would remove the doubt, as a clause. Empty for Doubt::none.
+std::string_view explanation_of(Doubt doubt);
+constexpr Doubt first_doubt(Doubt a, Doubt b) { return a == Doubt::none ? b : a; }
+
+struct Measure {
+  enum class Kind : std::uint8_t { exact, lower_bound, unmeasured };
+  std::int64_t value = 0;  // microseconds or a count; larger is worse
+  Doubt doubt = Doubt::no_figures;
+
+  Kind kind() const;
+  bool is_exact() const { return doubt == Doubt::none; }
+  bool is_measured() const { return kind() != Kind::unmeasured; }
+  auto operator<=>(const Measure&) const = default;
+};
+std::string_view name_of(Measure::Kind kind);  // as in JSON
+constexpr Measure exactly(std::int64_t value) { return {value, Doubt::none}; }
+constexpr Measure lasting_if(std::int64_t value, bool lasts) { return {value, lasts ? Doubt::ongoing : Doubt::none}; }
+
+enum class CheckState : std::uint8_t { undecided, held, broken };
+
+// Checks least <= measure <= most. A lower bound can break an upper limit, and can meet a lower limit.
+CheckState check_limit(Measure measure, std::int64_t least, std::int64_t most);
+
+// Returns the largest, which is exact only if all are. The list is not empty.
+Measure worst_of(const std::vector<Measure>& measures);
+// Returns the median, or the lower of two. It is exact only if no smaller value could grow. The list is not empty.
+Measure median_of(std::vector<Measure> measures);
+
+}  // namespace sim
