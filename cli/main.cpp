@@ -15,13 +15,6 @@ namespace {
 
 extern "C" void leave_interrupted(int) { _exit(cli::kInterrupted); }
 
-int run(int argc, char** argv) {
-  const int exit = cli::run_command_line(cli::kCommands, cli::welcome_command, argc, argv);
-  // A command ends like that if its output could not be written, which it has said: a disk is full, nobody reads. It is
-  // not for us to mend.
-  return exit == cli::kInternal ? cli::kUsage : exit;
-}
-
 int lack_of_memory() {
   cli::print_error(
       "fencepost: there is too little memory for this; take a shorter \"until\", fewer scenarios, partitions or "
@@ -39,7 +32,7 @@ int main(int argc, char** argv) {
     return cli::print(std::string(cli::version_line()) + "\n") ? cli::kGood : cli::kUsage;
   }
   try {
-    return run(argc, argv);
+    return cli::run_command_line(cli::kCommands, cli::welcome_command, argc, argv);
   } catch (const std::bad_alloc&) {
     return lack_of_memory();
   } catch (const std::exception& error) {

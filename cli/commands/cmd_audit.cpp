@@ -134,7 +134,7 @@ int audit_command(const AuditArguments& arguments) {
                                       patch.command};
   if (!write_audit_files(audit, context)) return kUsage;
   if (!patch.text.empty() && !replace_file(*folder + reports::kPatchFile, patch.text)) return kUsage;
-  if (!print(audit_output(audit, context, run))) return kInternal;
+  if (!print(audit_output(audit, context, run))) return kUsage;
   const sim::Tolerance tolerance = sim::tolerance_of(audit, arguments.tolerate);
   if (arguments.tolerate == 0 || tolerance == sim::Tolerance::yes) return kGood;
   return tolerance == sim::Tolerance::no ? kRefuted : kVacuous;

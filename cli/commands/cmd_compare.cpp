@@ -113,7 +113,7 @@ int print_comparison_page(Sides& sides) {
                                  .data_id = "comparison",
                                  .data = data.json}))
              ? kGood
-             : kInternal;
+             : kUsage;
 }
 
 int compare_command(const CompareArguments& arguments) {
@@ -143,11 +143,11 @@ int compare_command(const CompareArguments& arguments) {
     comparisons.push_back(std::move(comparison));
   }
   progress.clear();
-  if (run.format == Format::json) return print(reports::json_of_comparisons(comparisons)) ? kGood : kInternal;
+  if (run.format == Format::json) return print(reports::json_of_comparisons(comparisons)) ? kGood : kUsage;
   std::string text;
   for (const reports::Comparison& comparison : comparisons)
     text += (text.empty() ? "" : "\n") + reports::text_of_comparison(comparison);
-  return print(text) ? kGood : kInternal;
+  return print(text) ? kGood : kUsage;
 }
 
 constexpr const char* kCompareHelp = R"(

@@ -19,9 +19,9 @@ const std::vector<std::string>& completion_shells() {
 
 int completion_command(const CompletionArguments& arguments) {
   const std::vector<CommandShape> commands = command_shapes(kCommands);
-  if (arguments.shell == "bash") return print(bash_completion(commands)) ? kGood : kInternal;
-  if (arguments.shell == "zsh") return print(zsh_completion(commands)) ? kGood : kInternal;
-  if (arguments.shell == "fish") return print(fish_completion(commands)) ? kGood : kInternal;
+  if (arguments.shell == "bash") return print(bash_completion(commands)) ? kGood : kUsage;
+  if (arguments.shell == "zsh") return print(zsh_completion(commands)) ? kGood : kUsage;
+  if (arguments.shell == "fish") return print(fish_completion(commands)) ? kGood : kUsage;
   const std::vector<std::string_view> known(completion_shells().begin(), completion_shells().end());
   print_error("fencepost completion: \"" + arguments.shell + "\" is not a supported shell; " +
               scenarios::did_you_mean_or_list(arguments.shell, known, "known") + "\n");

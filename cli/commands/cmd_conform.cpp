@@ -140,7 +140,7 @@ int conform_command(const ConformArguments& arguments) {
   const std::string text = arguments.format == Format::json
                                ? reports::json_of_conformance(rows)
                                : reports::text_of_conformance(rows, is_coloured(arguments.colour));
-  if (!print(text)) return kInternal;
+  if (!print(text)) return kUsage;
   if (!arguments.out.empty() && !write_replay(arguments.out, recordings.front().setup, found.front())) return kUsage;
   return is_refuted ? kRefuted : kGood;
 }

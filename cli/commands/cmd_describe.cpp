@@ -43,15 +43,15 @@ int describe_command(const DescribeArguments& arguments) {
   const reports::Upgrade upgrade{scenarios::kafka_version_of(arguments.from),
                                  scenarios::kafka_version_of(arguments.to)};
   if (topic->upgrade_json != nullptr && arguments.format == Format::json) {
-    return print(topic->upgrade_json(upgrade)) ? kGood : kInternal;
+    return print(topic->upgrade_json(upgrade)) ? kGood : kUsage;
   }
   if (topic->upgrade == nullptr && !(arguments.from.empty() && arguments.to.empty())) {
     print_error("fencepost describe: --from and --to are about releases of Kafka: \"fencepost describe history\"\n");
     return kUsage;
   }
   const reports::Table table = topic->upgrade != nullptr ? topic->upgrade(upgrade) : topic->table();
-  if (arguments.format != Format::json) return print(reports::text_of_table(table, columns())) ? kGood : kInternal;
-  return print(topic->json != nullptr ? topic->json() : reports::json_of_table(table)) ? kGood : kInternal;
+  if (arguments.format != Format::json) return print(reports::text_of_table(table, columns())) ? kGood : kUsage;
+  return print(topic->json != nullptr ? topic->json() : reports::json_of_table(table)) ? kGood : kUsage;
 }
 
 constexpr const char* kDescribeHelp = R"(

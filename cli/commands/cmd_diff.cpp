@@ -27,7 +27,7 @@ int diff_command(const DiffArguments& arguments) {
   return print(is_json ? reports::json_of_diff(diff)
                        : reports::text_of_diff(diff, is_coloured(arguments.a.colour), columns()))
              ? kGood
-             : kInternal;
+             : kUsage;
 }
 
 constexpr const char* kDiffHelp = R"(

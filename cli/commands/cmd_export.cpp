@@ -39,7 +39,7 @@ int export_command(const ExportArguments& arguments) {
   const LoadedPlans loaded = load_plans(arguments.run);
   if (loaded.exit != kGood) return loaded.exit;
   const std::string text = exported(loaded.plans.front().plan, arguments.format, arguments.labels);
-  return (arguments.out.empty() ? print(text) : write_file(arguments.out, text)) ? kGood : kInternal;
+  return (arguments.out.empty() ? print(text) : write_file(arguments.out, text)) ? kGood : kUsage;
 }
 
 constexpr const char* kExportHelp = R"(

@@ -33,7 +33,7 @@ int find_command(const FindArguments& find) {
   if (!campaign) return exit;
   const auto folder = made_folder(arguments.out.empty() ? campaign->name + "-found" : arguments.out);
   if (!folder) return kUsage;
-  if (!print_remark(arguments, campaign->opening)) return kInternal;
+  if (!print_remark(arguments, campaign->opening)) return kUsage;
 
   std::optional<sim::SearchRecord> record = empty_record(arguments, *campaign);
   const std::string path =
@@ -52,7 +52,7 @@ int find_command(const FindArguments& find) {
   if (!replace_file(path, reports::json_of_search(*record, *folder))) return kUsage;
   exit = report_search(arguments, *record, *folder);
   if (campaign->own_exit != kGood && record->discoveries.empty()) exit = campaign->own_exit;
-  if (!print_remark(arguments, campaign->closing)) exit = kInternal;
+  if (!print_remark(arguments, campaign->closing)) exit = kUsage;
   if (!arguments.keeps_record) std::filesystem::remove(path, error);
   if (arguments.out.empty()) std::filesystem::remove(*folder, error);  // only if it is empty
   return exit;

@@ -37,7 +37,7 @@ int list_lessons(const LabArguments& arguments) {
                                : reports::text_of_lessons(lessons) + "begin: " + shell_word(arguments.run.program) +
                                      " lab start " + (arguments.lessons.empty() ? "1" : shell_word(files.front())) +
                                      "\n";
-  return print(text) ? kGood : kInternal;
+  return print(text) ? kGood : kUsage;
 }
 
 reports::LessonPage page_of(const scenarios::Lesson& lesson, const std::string& path, const std::string& sheet,
@@ -71,11 +71,11 @@ int start_lesson(const LabArguments& arguments) {
   if (!model::is_among(lesson_files(), path)) warn_of_answer_key(path, text_of_file(path));
   const std::string out = arguments.out.empty() ? "lab-" + lesson->name + ".json" : arguments.out;
   const reports::LessonPage page = page_of(*lesson, path, out, arguments.run.program);
-  if (arguments.page) return print(reports::text_of_page(page)) ? kGood : kInternal;
+  if (arguments.page) return print(reports::text_of_page(page)) ? kGood : kUsage;
   if (!create_file("lab", out, reports::sheet_of_page(page))) return kUsage;
   return print("wrote " + out + ": read it, write your predictions into it, then\n  " + page.commands.front() + "\n")
              ? kGood
-             : kInternal;
+             : kUsage;
 }
 
 int lab_command(const LabArguments& arguments) {

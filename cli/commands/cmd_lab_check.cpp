@@ -117,7 +117,7 @@ int check_sheet(const LabArguments& arguments, const LoadedSheet& loaded) {
   std::vector<RunName> names;
   for (const scenarios::JudgedRun& run : loaded.now->runs) names.push_back(name_run(loaded, run));
   if (!store(loaded, names)) return kUsage;
-  if (!show(arguments, loaded, names)) return kInternal;
+  if (!show(arguments, loaded, names)) return kUsage;
   if (!is_good(loaded)) return kBadScenario;
   return scenarios::count_right(*loaded.now) == loaded.lesson.questions.size() ? kGood : kNotMet;
 }
@@ -127,7 +127,7 @@ int check_sheet(const LabArguments& arguments, const LoadedSheet& loaded) {
 int check_sheets(const LabArguments& arguments) {
   int exit = kGood;
   for (const std::string& path : arguments.which) {
-    if (path != arguments.which.front() && !print("\n")) return kInternal;
+    if (path != arguments.which.front() && !print("\n")) return kUsage;
     for (const LoadedSheet& loaded : load_sheets(path, arguments.lessons, false))
       exit = worse_of(exit, check_sheet(arguments, loaded));
   }

@@ -105,7 +105,7 @@ int grade_sheets(const LabArguments& arguments) {
   }
   const std::string text = arguments.format == Format::json ? reports::json_of_class(sheets, broken)
                                                             : reports::text_of_class(sheets, broken);
-  if (!print(text)) return kInternal;
+  if (!print(text)) return kUsage;
   return are_all_good ? kGood : kBadScenario;
 }
 

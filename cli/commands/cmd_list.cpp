@@ -35,10 +35,10 @@ int list_command(const ListArguments& arguments) {
     rows.push_back({file.name, file.path, file.plan ? &*file.plan : nullptr, file.problems});
     if (first_good == nullptr && file.plan) first_good = &file;
   }
-  if (arguments.format == Format::json) return print(reports::json_of_list(rows)) ? kGood : kInternal;
+  if (arguments.format == Format::json) return print(reports::json_of_list(rows)) ? kGood : kUsage;
   const std::string run =
       first_good == nullptr ? "" : shell_word(arguments.program) + " run " + shell_word(call_of(first_good->path));
-  return print(reports::text_of_list(rows, columns(), is_coloured(arguments.colour), run)) ? kGood : kInternal;
+  return print(reports::text_of_list(rows, columns(), is_coloured(arguments.colour), run)) ? kGood : kUsage;
 }
 
 constexpr const char* kListHelp = R"(

@@ -41,7 +41,7 @@ int show_list() {
         "  " + std::string(row.name) + std::string(width + 2 - row.name.size(), ' ') + std::string(row.about) + "\n";
   }
   text += "--from also copies a scenario of the library: fencepost list\n";
-  return print(text) ? kGood : kInternal;
+  return print(text) ? kGood : kUsage;
 }
 
 int show_stories() {
@@ -52,7 +52,7 @@ int show_stories() {
     text +=
         "  " + std::string(row.name) + std::string(width + 2 - row.name.size(), ' ') + std::string(row.about) + "\n";
   }
-  return print(text) ? kGood : kInternal;
+  return print(text) ? kGood : kUsage;
 }
 
 std::string about_story(const std::string& name) {
@@ -143,7 +143,7 @@ int write_cluster(const NewArguments& arguments, const std::string& stem) {
   if (!loss.empty()) text += next_step(arguments, attack, ": whether acknowledged records can be lost");
   text += put_schema_beside("new", path, scenario);
   for (const std::string& line : cluster->assumptions) text += line + "\n";
-  return print(text) ? kGood : kInternal;
+  return print(text) ? kGood : kUsage;
 }
 
 int new_command(const NewArguments& arguments) {
@@ -163,7 +163,7 @@ int new_command(const NewArguments& arguments) {
   if (!text) return kUsage;
   const std::string path = stem + ".json", scenario = with_schema_from(path, *text);
   if (!create_file("new", path, scenario)) return kUsage;
-  return print(next_step(arguments, path, "") + put_schema_beside("new", path, scenario)) ? kGood : kInternal;
+  return print(next_step(arguments, path, "") + put_schema_beside("new", path, scenario)) ? kGood : kUsage;
 }
 
 constexpr const char* kNewHelp = R"(

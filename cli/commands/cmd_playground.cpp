@@ -97,9 +97,9 @@ int playground_command(const PlaygroundArguments& arguments) {
     }
   }
   const std::string html = playground::playground_html(contents);
-  if (out == "-") return print(html) ? kGood : kInternal;
+  if (out == "-") return print(html) ? kGood : kUsage;
   if (!write_file(out, html)) return kUsage;
-  return print(out + "  " + reports::grouped(html.size() / 1024) + " KB; open it in a browser\n") ? kGood : kInternal;
+  return print(out + "  " + reports::grouped(html.size() / 1024) + " KB; open it in a browser\n") ? kGood : kUsage;
 }
 
 constexpr const char* kPlaygroundHelp = R"(

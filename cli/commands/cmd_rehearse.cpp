@@ -44,12 +44,12 @@ class PlayList {
   // Returns the exit code of the verdicts.
   int finish() const {
     const Format format = arguments_.run.format;
-    if (!arguments_.junit.empty() && !write_file(arguments_.junit, reports::junit_of_plays(plays_))) return kInternal;
+    if (!arguments_.junit.empty() && !write_file(arguments_.junit, reports::junit_of_plays(plays_))) return kUsage;
     const std::string text = format == Format::json    ? reports::json_of_plays(plays_)
                              : format == Format::junit ? reports::junit_of_plays(plays_)
                              : plays_.size() > 1       ? reports::text_of_verdicts(plays_)
                                                        : "";
-    if (!print(text)) return kInternal;
+    if (!print(text)) return kUsage;
     const reports::PlayVerdict worst = reports::worst_verdict(plays_);
     if (worst == reports::PlayVerdict::differs) return kRefuted;
     if (worst == reports::PlayVerdict::refused) return kBadScenario;
@@ -92,7 +92,7 @@ int play_file(const RehearsedFile& file, const std::optional<Player>& player, co
       exit = perform(*player, arguments, play);
     }
     if (exit == kInterrupted || exit == kUsage) return exit;
-    if (!plays.add(std::move(play))) return kInternal;
+    if (!plays.add(std::move(play))) return kUsage;
     if (exit == sim::kMissingTool) return exit;  // a repetition would miss it too
   }
   return kGood;
@@ -117,7 +117,7 @@ int rehearse_command(const RehearseArguments& arguments) {
     if (file.refusals.empty()) continue;
     reports::Play play = refused_play(file);
     play.is_skipped = file.is_valid && std::ranges::count(arguments.run.files, file.path) == 0;
-    if (!plays.add(std::move(play))) return kInternal;
+    if (!plays.add(std::move(play))) return kUsage;
   }
   // A dry run needs no Java. Without the tools it only lacks the player's own refusals.
   if (obstacle != kGood && !(arguments.dry_run && obstacle == sim::kMissingTool)) return obstacle;
@@ -128,7 +128,7 @@ int rehearse_command(const RehearseArguments& arguments) {
     lacks_tool = lacks_tool || exit == sim::kMissingTool;
   }
   const int exit = plays.finish();
-  return lacks_tool && exit != kRefuted && exit != kInternal ? sim::kMissingTool : exit;
+  return lacks_tool && exit != kRefuted && exit != kUsage ? sim::kMissingTool : exit;
 }
 
 constexpr const char* kRehearseHelp = R"(

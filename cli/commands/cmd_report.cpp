@@ -32,7 +32,7 @@ int report_command(const ReportArguments& arguments) {
   if (!may_write("report", out, arguments.run.files)) return kUsage;
   const std::string repeat = repeat_command(arguments.run, "run", one.path, one.plan.seed);
   const reports::Page page = reports::page_of(one.plan, repeat, arguments.has_curtain);
-  if (out == "-") return print(page.html) ? kGood : kInternal;
+  if (out == "-") return print(page.html) ? kGood : kUsage;
   if (!write_file(out, page.html)) return kUsage;
   const bool has_passed = page.outcome.verdict == sim::Verdict::passed;
   const std::string word(reports::word_of(page.outcome));
@@ -42,7 +42,7 @@ int report_command(const ReportArguments& arguments) {
                                : "FAIL (" + std::string(sim::name_of(page.outcome.verdict)) + ")",
                            reports::grouped(page.outcome.events), reports::grouped(page.html.size() / 1024)))
              ? kGood
-             : kInternal;
+             : kUsage;
 }
 
 constexpr const char* kReportHelp = R"(

@@ -68,7 +68,6 @@ struct Runs {
   Progress progress;
   Meter meter;
   int exit = kGood;
-  int failure = kInternal;  // the exit code if the output cannot be written
 
   reports::TextOptions text_options(const LoadedPlan& loaded, std::uint64_t seed) const {
     reports::TextOptions options{colour, loaded.path, repeat_command(arguments, "run", loaded.path, seed)};
@@ -94,7 +93,6 @@ struct Runs {
 std::optional<sim::Outcome> run_one(Runs& runs, const sim::Plan& plan, bool for_story) {
   Trace trace;
   if (!runs.arguments.trace.empty() && !trace.open(runs.arguments.trace, plan)) {
-    runs.failure = kUsage;  // a name that cannot be a file
     return std::nullopt;
   }
   RunProgress progress(runs.progress, plan, trace.observer());
@@ -282,8 +280,8 @@ int run_command(const RunArguments& arguments) {
     for (LoadedPlan& plan : loaded.plans) plan.plan.seed = arguments.seeds->first;
   }
   const std::uint64_t seeds = arguments.seeds ? arguments.seeds->second - arguments.seeds->first + 1 : 1;
-  Runs runs{arguments, is_coloured(arguments.colour), Progress(seeds * loaded.plans.size()), {}, kGood, kInternal};
-  if (!write_all(runs, loaded.plans)) return runs.failure;
+  Runs runs{arguments, is_coloured(arguments.colour), Progress(seeds * loaded.plans.size()), {}, kGood};
+  if (!write_all(runs, loaded.plans)) return kUsage;
   if (shows_wall_clock(arguments.verbose)) runs.meter.report();
   return runs.exit;
 }

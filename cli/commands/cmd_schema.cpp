@@ -8,7 +8,7 @@ namespace {
 
 struct SchemaArguments {};
 
-int schema_command(const SchemaArguments& /*arguments*/) { return print(scenarios::schema_text()) ? kGood : kInternal; }
+int schema_command(const SchemaArguments& /*arguments*/) { return print(scenarios::schema_text()) ? kGood : kUsage; }
 
 constexpr const char* kSchemaHelp = R"(
 Prints the JSON Schema of scenarios. An editor uses it to complete and check the keys of a scenario

@@ -44,7 +44,7 @@ int shrink_command(const SearchArguments& arguments) {
     return kVacuous;
   }
   const std::string scenario = scenarios::file_text(*small);
-  if (arguments.out == "-") return print(scenario) ? kGood : kInternal;
+  if (arguments.out == "-") return print(scenario) ? kGood : kUsage;
   const std::string path = arguments.out.empty() ? searched->name + "-small.json" : arguments.out;
   if (!put_scenario("shrink", path, scenario)) return kUsage;
   std::string text = small->reached.sentence + "\n";
@@ -52,7 +52,7 @@ int shrink_command(const SearchArguments& arguments) {
   text += fmt::format("before  {}\nafter   {}\nwrote {} after {}\nagain: {} run {}\n", size_words(plan),
                       size_words(small->plan), path, reports::counted(small->runs, "run"),
                       shell_word(arguments.run.program), shell_word(path));
-  return print(reports::with_broken_lines(text, columns())) ? kGood : kInternal;
+  return print(reports::with_broken_lines(text, columns())) ? kGood : kUsage;
 }
 
 constexpr const char* kShrinkHelp = R"(

@@ -48,7 +48,7 @@ void complain(const Script& script, const std::string& command) {
 }
 
 int walk(StepSession& session, LineReader& reader, Script script) {
-  if (!print(session.opening())) return kInternal;
+  if (!print(session.opening())) return kUsage;
   while (const auto line = reader.next(session.prompt())) {
     ++script.line;
     for (const std::string& command : commands_in(*line)) {
@@ -57,7 +57,7 @@ int walk(StepSession& session, LineReader& reader, Script script) {
       const std::string prompt = session.prompt();
       const StepAnswer answer = session.take(command);
       const bool is_shown = script.is_terminal || print(prompt + command + "\n");
-      if (!is_shown || !print(answer.text)) return kInternal;
+      if (!is_shown || !print(answer.text)) return kUsage;
       if (answer.kind == Kind::ended) return kGood;
       if (script.is_terminal || answer.kind == Kind::good) continue;
       complain(script, command);
@@ -68,7 +68,7 @@ int walk(StepSession& session, LineReader& reader, Script script) {
     print_error(scenarios::text_of(*reader.problem()) + "\n");
     return kUsage;
   }
-  return !script.is_terminal || print("\n") ? kGood : kInternal;
+  return !script.is_terminal || print("\n") ? kGood : kUsage;
 }
 
 int step_command(const StepArguments& arguments) {

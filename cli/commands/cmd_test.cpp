@@ -204,7 +204,7 @@ int test_command(const TestArguments& arguments) {
   if (!result) return kUsage;
   int exit = kGood;
   for (const reports::TestedScenario& scenario : result->scenarios) exit = worse_of(exit, reports::exit_of(scenario));
-  if (!deliver(arguments, result->scenarios, result->text)) return kInternal;
+  if (!deliver(arguments, result->scenarios, result->text)) return kUsage;
   if (!arguments.is_gate && shows_wall_clock(arguments.run.verbose)) meter.report();
   return exit;
 }

@@ -99,14 +99,14 @@ int twice_command(const RunArguments& arguments) {
         write(json, one, result);
       } else if (!print(fmt::format("{}  seed {}  {}\n", one.path.empty() ? plan.file : one.path, result.seed,
                                     text_of(result)))) {
-        return kInternal;
+        return kUsage;
       }
     }
   }
   if (!is_json) return exit;
   json.end_array();
   json.end_object();
-  return print(out) ? exit : kInternal;
+  return print(out) ? exit : kUsage;
 }
 
 constexpr const char* kTwiceHelp = R"(

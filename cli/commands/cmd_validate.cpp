@@ -26,7 +26,7 @@ int validate_command(const ValidateArguments& arguments) {
     files.push_back({path, std::move(file.problems)});
   }
   const bool is_json = arguments.format == Format::json;
-  return print(is_json ? reports::json_of_validation(files) : reports::text_of_validation(files)) ? exit : kInternal;
+  return print(is_json ? reports::json_of_validation(files) : reports::text_of_validation(files)) ? exit : kUsage;
 }
 
 constexpr const char* kValidateHelp = R"(

@@ -32,7 +32,7 @@ int welcome_command() {
       "  fencepost describe fidelity                    list where the model differs from a real cluster\n"
       "\n"
       "fencepost --help lists the commands; fencepost run --help explains one.\n";
-  return print(text) ? kGood : kInternal;
+  return print(text) ? kGood : kUsage;
 }
 
 }  // namespace cli

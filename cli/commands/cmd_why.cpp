@@ -156,7 +156,7 @@ int why_command(const WhyArguments& arguments) {
   const sim::Plan& plan = loaded.plans.front().plan;
   if (arguments.format == "text" && (arguments.event.empty() || names_episode(arguments.event))) {
     if (const std::string text = episode_answer(loaded.plans.front(), arguments.event); !text.empty())
-      return print(text) ? kGood : kInternal;
+      return print(text) ? kGood : kUsage;
     if (!arguments.event.empty()) return refuse_question("this run has no episode of the kind " + arguments.event);
   }
   sim::CausalRun run = sim::run_with_causes(plan);
@@ -175,7 +175,7 @@ int why_command(const WhyArguments& arguments) {
   if (is_json && episode && (event.empty() || names_episode(event)))
     return print(reports::json_of_why(plan, run, {}, std::string(sim::name_of(episode->kind)), nullptr, episode))
                ? kGood
-               : kInternal;
+               : kUsage;
   if (is_json && names_episode(event)) return refuse_question("this run has no episode of the kind " + event);
   if (event.empty()) {
     return refuse_question("which EVENT? Every invariant held and no record was lost; the facts of this run are: " +
@@ -184,8 +184,8 @@ int why_command(const WhyArguments& arguments) {
   const NamedEvent named = find_event(plan, run, event);
   if (named.question.empty()) return refuse_question(named.wrong);
   const sim::Explanation explanation = sim::explain(plan, run, named.asked);
-  if (arguments.format == "mermaid") return print(reports::mermaid_of_why(plan, run, explanation)) ? kGood : kInternal;
-  if (arguments.format == "dot") return print(reports::dot_of_why(plan, run, explanation)) ? kGood : kInternal;
+  if (arguments.format == "mermaid") return print(reports::mermaid_of_why(plan, run, explanation)) ? kGood : kUsage;
+  if (arguments.format == "dot") return print(reports::dot_of_why(plan, run, explanation)) ? kGood : kUsage;
   const sim::Finding& finding = named.asked.finding;
   const std::optional<sim::WrongStep> wrong =
       finding.kind == sim::Finding::Kind::breach ? sim::wrong_step_of(plan, run, finding.invariant) : std::nullopt;
@@ -201,7 +201,7 @@ int why_command(const WhyArguments& arguments) {
     text += reports::text_of_why(plan, run, explanation, options);
   }
   if (!is_json && !episode) text += wrapped_lines(reports::caveat_lines(plan, run.outcome));
-  return print(text) ? kGood : kInternal;
+  return print(text) ? kGood : kUsage;
 }
 
 constexpr const char* kWhyHelp = R"(

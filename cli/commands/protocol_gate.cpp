@@ -49,6 +49,7 @@ reports::TestedScenario passed_search(const std::string& name, const sim::Search
   reports::TestedScenario scenario;
   scenario.file = scenario.name = name;
   scenario.first_seed = scenario.last_seed = scenario.verdict_seed = seed;
+  scenario.verdict = sim::Verdict::passed;
   scenario.by_verdict[static_cast<std::size_t>(sim::Verdict::passed)] = record.runs;
   scenario.events = static_cast<std::uint64_t>(record.events);
   for (const auto& [invariant, runs] : record.coverage.invariants) {

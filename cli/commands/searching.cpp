@@ -209,7 +209,7 @@ int report_search(const SearchArguments& arguments, const sim::SearchRecord& rec
   const bool is_json = arguments.run.format == Format::json;
   return print(is_json ? reports::json_of_search(record, folder) : reports::text_of_search(record, call, columns()))
              ? sim::exit_code(record)
-             : kInternal;
+             : kUsage;
 }
 
 std::optional<sim::SearchRecord> load_record(const std::string& path) {

@@ -79,7 +79,7 @@ int report_application(const std::string& folder, Format format) {
   member_in(report, "folder").text = folder;
   report.members.insert(report.members.end(), result->members.begin(), result->members.end());
   return print(format == Format::json ? scenarios::json_text_of(report) + "\n" : application_text(report)) ? exit
-                                                                                                           : kInternal;
+                                                                                                           : kUsage;
 }
 
 }  // namespace

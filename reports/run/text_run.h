@@ -35,7 +35,7 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
 std::string text_of_seed(const sim::Outcome& outcome, const TextOptions& options);
 // How many seeds came to which verdict.
 struct SeedTally {
-  std::array<std::int64_t, 4> by_verdict{};
+  std::array<std::int64_t, sim::kVerdicts> by_verdict{};
   struct Losses {
     std::int64_t runs = 0;         // runs that lost acknowledged records
     std::int64_t most = 0;         // records that the worst run lost

@@ -17,6 +17,7 @@
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "sim/run/checks.h"
 #include "sim/run/exit_codes.h"
 
 namespace reports {
@@ -129,20 +130,6 @@ void fold_harms(TestedScenario& scenario, const sim::Plan& plan, const sim::Outc
 
 // A fault of the boot stands in no file, and comes before the faults of --fault.
 bool is_written(const sim::Fault& fault) { return fault.line > 0 || fault.at.us >= 0; }
-
-int severity(sim::Verdict verdict) {
-  switch (verdict) {
-    case sim::Verdict::passed:
-      return 0;
-    case sim::Verdict::vacuous:
-      return 1;
-    case sim::Verdict::not_met:
-      return 2;
-    case sim::Verdict::safety_violated:
-      return 3;
-  }
-  return 0;
-}
 
 bool is_safety(const Check& check) { return model::find_invariant(check.text)->kind == model::InvariantKind::safety; }
 
@@ -306,9 +293,10 @@ void add_outcome(TestedScenario& scenario, const sim::Plan& plan, const sim::Out
   }
   fold_losses(scenario, outcome);
   fold_harms(scenario, plan, outcome);
+  const bool is_first = std::ranges::max(scenario.by_verdict) == 0;
   ++scenario.by_verdict[static_cast<std::size_t>(outcome.verdict)];
   scenario.events += outcome.events;
-  const int difference = severity(outcome.verdict) - severity(scenario.verdict);
+  const int difference = is_first ? 1 : severity_of(outcome.verdict) - severity_of(scenario.verdict);
   if (difference < 0 || (difference == 0 && outcome.seed >= scenario.verdict_seed)) return;
   scenario.verdict = outcome.verdict;
   scenario.verdict_seed = outcome.seed;
@@ -335,7 +323,7 @@ std::string figures_of(const TestedScenario& scenario) {
     return counted(static_cast<std::int64_t>(count_errors(scenario.problems)), "error") + ", not run";
   }
   std::vector<std::string> parts;
-  if (scenario.verdict == sim::Verdict::safety_violated || scenario.verdict == sim::Verdict::not_met) {
+  if (severity_of(scenario.verdict) > severity_of(sim::Verdict::vacuous)) {
     parts.emplace_back(sim::name_of(scenario.verdict));
   }
   if (is_single(scenario)) {

@@ -43,12 +43,12 @@ struct TestedScenario {
   std::vector<FileProblem> problems;
   bool is_bad = false;  // no run was possible: there are errors among the problems
   std::uint64_t first_seed = 0, last_seed = 0;
-  std::vector<Check> checks;                    // expectations and faults in the order of the file, then all invariants
-  std::array<std::int64_t, 4> by_verdict{};     // runs, by sim::Verdict
-  std::uint64_t events = 0;                     // of all runs
-  sim::Verdict verdict = sim::Verdict::passed;  // the worst of all runs...
-  std::uint64_t verdict_seed = 0;               // ...and the first seed that came to it
-  std::string repeat;                           // a command that repeats the run of that seed
+  std::vector<Check> checks;  // expectations and faults in the order of the file, then all invariants
+  std::array<std::int64_t, sim::kVerdicts> by_verdict{};  // runs, by sim::Verdict
+  std::uint64_t events = 0;                               // of all runs
+  sim::Verdict verdict = sim::Verdict::vacuous;           // the worst of all runs...
+  std::uint64_t verdict_seed = 0;                         // ...and the first seed that came to it
+  std::string repeat;                                     // a command that repeats the run of that seed
   // Acknowledged records that were lost although no invariant was broken.
   std::int64_t most_lost = 0;   // in one run...
   std::uint64_t lost_seed = 0;  // ...the first seed that lost that many...

@@ -6,6 +6,7 @@
 
 #include "model/base/ensure.h"
 #include "model/rules/defect.h"
+#include "sim/run/checks.h"
 #include "sim/run/exit_codes.h"
 #include "sim/run/recorder.h"
 #include "sim/run/session_verdict.h"
@@ -14,24 +15,6 @@
 
 namespace sim {
 namespace {
-
-Verdict judge(const Plan& plan, const Outcome& outcome, const std::vector<FaultEffect>& effects) {
-  const auto& results = outcome.expectations;
-  bool is_lively = std::none_of(results.begin(), results.end(), [](const auto& r) { return r.decided && !r.met; });
-  for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
-    const InvariantResult& row = outcome.invariants[i];
-    if (!row.broken || !row.promised || is_expected(plan, i)) continue;
-    if (model::invariants()[i].kind == model::InvariantKind::safety) return Verdict::safety_violated;
-    is_lively = false;
-  }
-  if (!is_lively) return Verdict::not_met;
-  const bool open = std::any_of(results.begin(), results.end(), [](const auto& r) { return !r.decided; });
-  const bool idle = std::any_of(effects.begin(), effects.end(), [](const FaultEffect& e) { return !e.any(); });
-  const bool unexposed = std::any_of(plan.exposes.begin(), plan.exposes.end(), [&](model::InvariantId id) {
-    return outcome.invariants[static_cast<std::size_t>(id)].exposures == 0;
-  });
-  return open || idle || unexposed ? Verdict::vacuous : Verdict::passed;
-}
 
 bool expects_loss(const Plan& plan, const RecordedFact& loss) {
   return std::any_of(plan.expectations.begin(), plan.expectations.end(), [&](const Expectation& row) {
@@ -89,6 +72,8 @@ std::string_view name_of(Verdict verdict) {
       return "not met";
     case Verdict::vacuous:
       return "vacuous";
+    case Verdict::internal_error:
+      return "internal error";
   }
   return "";
 }
@@ -103,6 +88,8 @@ int exit_code(Verdict verdict) {
       return kNotMet;
     case Verdict::vacuous:
       return kVacuous;
+    case Verdict::internal_error:
+      break;
   }
   return kInternal;
 }
@@ -124,11 +111,12 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   recorder.decide_liveness(world);
   outcome.expectations = recorder.expectations().conclude(outcome.impact);
   judge_catches(plan, outcome);
-  outcome.verdict = judge(plan, outcome, effects);
   outcome.losses_are_expected =
       !outcome.impact.losses.empty() && std::all_of(outcome.impact.losses.begin(), outcome.impact.losses.end(),
                                                     [&](const RecordedFact& loss) { return expects_loss(plan, loss); });
-  if (plan.config.has_application()) judge_session(plan, outcome);
+  std::vector<RunCheck> checks = checks_of(plan, outcome, effects);
+  if (plan.config.has_application()) add_session_checks(plan, outcome, checks);
+  outcome.verdict = verdict_of(checks);
 }
 
 namespace {

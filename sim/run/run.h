@@ -42,7 +42,9 @@ struct InvariantResult {  // by model::InvariantId
   std::vector<PastEvent> before;  // the last events at the breach's broker
 };
 
-enum class Verdict : std::uint8_t { passed, safety_violated, not_met, vacuous };
+// `internal_error`: the ledger does not balance, which is a bug of this program.
+enum class Verdict : std::uint8_t { passed, safety_violated, not_met, vacuous, internal_error };
+inline constexpr std::size_t kVerdicts = 5;
 std::string_view name_of(Verdict verdict);
 int exit_code(Verdict verdict);  // of exit_codes.h
 
@@ -66,7 +68,7 @@ struct Outcome {
   // From the end of the last fault to the end of the run; negative: one was still at work. What must come back when the
   // faults are over is judged if that was long enough (Invariant::settles).
   model::Duration quiet{-1};
-  Verdict verdict = Verdict::passed;
+  Verdict verdict = Verdict::vacuous;  // see checks.h
 };
 
 struct RunOptions {

@@ -38,29 +38,26 @@ std::vector<std::size_t> faults_without_traffic(const Plan& plan, const Outcome&
   return idle;
 }
 
-void judge_session(const Plan& plan, Outcome& outcome) {
+void add_session_checks(const Plan& plan, Outcome& outcome, std::vector<RunCheck>& checks) {
   const Session& session = *plan.session;
   for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
     const Expectation& row = plan.expectations[i];
     outcome.losses_are_expected |= row.form == Expectation::Form::harm && row.harm == harm_index("records_lost") &&
-                                   row.most > 0 && outcome.expectations[i].met;
+                                   row.most > 0 && (outcome.expectations[i].met || !outcome.expectations[i].decided);
   }
   if (session.fingerprint != outcome.fingerprint) {
-    outcome.verdict = Verdict::vacuous;
+    checks.clear();  // they are about another run
     return;
   }
-  if (outcome.verdict == Verdict::safety_violated) return;
+  if (severity_of(verdict_of(checks)) >= severity_of(Verdict::safety_violated)) return;
   for (std::size_t i = plan.config.modelled_producers(); i < outcome.impact.producers.size(); ++i)
     outcome.failing_loss += outcome.losses_are_expected ? 0 : outcome.impact.producers[i].lost;
+  if (session.command_exit) checks.push_back(broken_if(*session.command_exit != 0));
+  checks.push_back(undecided_unless(std::ranges::any_of(session.inputs, is_traffic)));
+  checks.push_back(undecided_unless(faults_without_traffic(plan, outcome).empty()));
   // A late or exhausted simulator can make a command or an expectation fail, but it cannot invent a loss.
-  const bool is_distorted = session.behind >= kBehindMax || !session.limit.empty();
-  const bool has_failed = outcome.verdict == Verdict::not_met || session.command_exit.value_or(0) != 0;
-  if (outcome.failing_loss > 0 || (has_failed && !is_distorted)) {
-    outcome.verdict = Verdict::not_met;
-  } else if (is_distorted || std::ranges::none_of(session.inputs, is_traffic) ||
-             !faults_without_traffic(plan, outcome).empty()) {
-    outcome.verdict = Verdict::vacuous;
-  }
+  if (session.behind >= kBehindMax || !session.limit.empty()) checks = {RunCheck{}};
+  checks.push_back(broken_if(outcome.failing_loss > 0));
 }
 
 }  // namespace sim

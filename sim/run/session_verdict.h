@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "sim/run/run.h"
+#include "sim/run/checks.h"
 
 namespace sim {
 
@@ -14,7 +14,8 @@ inline constexpr model::Duration kBehindMax = model::seconds(1);
 // Indexes into Outcome::faults. The application neither wrote nor read while these faults lasted.
 std::vector<std::size_t> faults_without_traffic(const Plan& plan, const Outcome& outcome);
 
-// Sets `verdict`, `losses_are_expected` and `failing_loss` of a finished run whose plan has a session.
-void judge_session(const Plan& plan, Outcome& outcome);
+// Adds the session's checks to those of its finished run, and makes a check undecided if the session has distorted it.
+// Sets Outcome::losses_are_expected and Outcome::failing_loss.
+void add_session_checks(const Plan& plan, Outcome& outcome, std::vector<RunCheck>& checks);
 
 }  // namespace sim

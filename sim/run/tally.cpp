@@ -50,6 +50,7 @@ void MessageCounter::on_event(const EventView& event) {
 // --- runs ----------------------------------------------------------------------------------------
 
 Tally tally_of(const Plan& plan, const Outcome& outcome) {
+  ENSURE(outcome.impact.imbalances.empty());
   Tally tally;
   tally.controller = outcome.impact.controller;
   tally.partitions.resize(plan.config.partitions.size());

@@ -85,6 +85,7 @@ void search_reactively(const Space& space, std::uint64_t number, std::int32_t fa
 }
 
 void count_run(Block& block, const Plan& plan, const Future& future) {
+  ENSURE(future.outcome.impact.imbalances.empty());
   ++block.coverage.runs;
   if (records_lost(plan, future.outcome, model::Acks::all) > 0) ++block.coverage.losing_runs;
   for (std::size_t i = 0; i < future.outcome.invariants.size(); ++i) {

@@ -73,6 +73,7 @@ std::optional<Time> first_repair(const Plan& plan, const Attempt& attempt) {
 }
 
 ByHarm<Damage> damage_in(const Plan& plan, const Attempt& attempt, const Outcome& outcome) {
+  ENSURE(outcome.impact.imbalances.empty());
   ByHarm<Damage> damage;
   damage[Harm::records_lost].amount.value = records_lost(plan, outcome, model::Acks::all);
   damage[Harm::acks1_records_lost].amount.value = records_lost(plan, outcome, model::Acks::leader);

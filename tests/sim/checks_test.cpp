@@ -1,0 +1,39 @@
+#include "sim/run/checks.h"
+
+#include <doctest/doctest.h>
+
+#include "tests/support/sim/cluster_fixture.h"
+
+namespace checks_test {
+
+using sim::CheckState, sim::Doubt, sim::Verdict;
+
+TEST_CASE("a run passes only if it has checks and all of them hold") {
+  const auto verdict = [](const std::vector<sim::RunCheck>& checks) { return sim::verdict_of(checks); };
+  const sim::RunCheck held = sim::broken_if(false), broken = sim::broken_if(true), undecided;
+  CHECK(verdict({held, held}) == Verdict::passed);
+  CHECK(verdict({}) == Verdict::vacuous);
+  CHECK(verdict({held, undecided}) == Verdict::vacuous);
+  CHECK(verdict({held, broken, undecided}) == Verdict::not_met);
+  CHECK(verdict({broken, sim::broken_if(true, Verdict::safety_violated), broken}) == Verdict::safety_violated);
+}
+
+TEST_CASE("an imbalance of the ledger gives exit code 70") {
+  const sim::Plan plan = sim::test::three_brokers();
+  sim::Outcome outcome = sim::run(plan, {.keep_figures = true});
+  CHECK(exit_code(sim::verdict_of(checks_of(plan, outcome, {}))) == 0);
+  outcome.impact.imbalances.emplace_back("planted");
+  CHECK(exit_code(sim::verdict_of(checks_of(plan, outcome, {}))) == 70);
+}
+
+TEST_CASE("a lower bound decides a limit only if every larger value gives the same answer") {
+  const sim::Measure bound{5, Doubt::ongoing};
+  CHECK(check_limit(bound, 0, 4) == CheckState::broken);
+  CHECK(check_limit(bound, 0, 5) == CheckState::undecided);
+  CHECK(check_limit(bound, 5, INT64_MAX) == CheckState::held);
+  CHECK(check_limit(bound, 6, INT64_MAX) == CheckState::undecided);
+  CHECK(sim::check_limit({5, Doubt::never_succeeded}, 0, 9) == CheckState::broken);
+  CHECK(sim::check_limit({}, 0, INT64_MAX) == CheckState::undecided);
+}
+
+}  // namespace checks_test
