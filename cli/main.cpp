@@ -9,6 +9,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/output.h"
+#include "cli/process/signals.h"
 #include "cli/version.h"
 
 namespace {
@@ -26,7 +27,7 @@ int lack_of_memory() {
 }  // namespace
 
 int main(int argc, char** argv) {
-  std::signal(SIGINT, leave_interrupted);
+  if (!cli::is_ignored_signal(SIGINT)) std::signal(SIGINT, leave_interrupted);
   // Scripts ask for the version often; the parser takes longer to set up than to answer.
   if (argc == 2 && std::string_view(argv[1]) == "--version") {
     return cli::print(std::string(cli::version_line()) + "\n") ? cli::kGood : cli::kUsage;

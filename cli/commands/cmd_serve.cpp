@@ -103,12 +103,14 @@ int conclude_session(const ServeArguments& arguments, const std::string& saved, 
                                      .columns = columns(),
                                      .is_verbose = run.verbose,
                                      .shown_until = shown_until};
-  const reports::JsonRun json{&plan, &outcome, arguments.out};
+  const bool is_interrupted = plan.session->command_stop == sim::CommandStop::interrupted;
+  const int exit = is_interrupted ? kInterrupted : sim::exit_code(outcome.verdict);
+  const reports::JsonRun json{&plan, &outcome, arguments.out, exit};
   const bool is_printed = print(run.format == Format::text   ? reports::text_of_run(plan, outcome, options)
                                 : run.format == Format::json ? reports::json_of_run(json)
                                                              : reports::json_line_of_run(json));
   if (plan.session->fingerprint != outcome.fingerprint) return kNondeterminism;
-  return is_saved && is_printed ? sim::exit_code(outcome.verdict) : kUsage;
+  return is_interrupted || (is_saved && is_printed) ? exit : kUsage;
 }
 
 int serve_command(const ServeArguments& arguments) {
@@ -146,7 +148,8 @@ constexpr const char* kServeHelp = R"(
 Runs the simulated cluster in real time, and lets real Kafka clients connect to it on 127.0.0.1.
 The words after -- are a command. It gets the addresses in KAFKA_BOOTSTRAP_SERVERS, and in place of
 {bootstrap} in its arguments. Fault times count from the first write or read. The session ends when
-the command ends, at Ctrl-C, or at --until or the "until" of FILE.
+the command ends, or at --until or the "until" of FILE, when the command must end on SIGTERM. Ctrl-C
+interrupts a command (exit code 130), and is the normal end of a session without a command.
 
 Without a command, type faults while the cluster runs, such as: crash leader(t-0) for 20s
 

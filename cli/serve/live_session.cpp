@@ -114,11 +114,18 @@ class LiveSession {
   }
 
   void note_end_of_command() {
-    const int exit_code = command_->result().exit_code;
-    for (const int signal : {SIGHUP, SIGINT, SIGKILL, SIGTERM}) {
-      if (command_->is_stopping() && exit_code == 128 + signal) return;
+    constexpr int kTerminated = 128 + SIGTERM;  // a shell or a JVM exits with this code after SIGTERM
+    const ProcessResult& result = command_->result();
+    sim::Session& session = cluster_.session();
+    if (result.end == ProcessEnd::interrupted) {
+      session.command_stop = sim::CommandStop::interrupted;
+      return;
     }
-    cluster_.session().command_exit = exit_code;
+    if (result.end == ProcessEnd::stopped_at_limit) {
+      session.command_stop = result.fatal_signal == SIGKILL ? sim::CommandStop::killed : sim::CommandStop::stopped;
+      if (result.exit_code == kTerminated) return;
+    }
+    session.command_exit = result.exit_code;
   }
 
   wire::Gateway& caught_up() {
@@ -159,6 +166,10 @@ class LiveSession {
   // Names the limit that ends the session now, or returns "".
   std::string reached_limit() const {
     if (!cluster_.session().limit.empty()) return "its limit of " + cluster_.session().limit;
+    // Time begins with the first record, which a command with a wrong address never sends.
+    const model::Duration patience = std::max(cluster_.plan().until - sim::Time{0}, sim::kWarmUp);
+    if (command_ && !cluster_.has_begun() && cluster_.elapsed() >= patience)
+      return R"(its "until" without a write or read)";
     return cluster_.world().now() >= cluster_.plan().until ? R"(its "until")" : "";
   }
 

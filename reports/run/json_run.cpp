@@ -129,7 +129,7 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   json.member("events", outcome.events);
   json.member("simulated_us", outcome.simulated.us);
   json.member("verdict", sim::name_of(outcome.verdict));
-  json.member("exit", sim::exit_code(outcome.verdict));
+  json.member("exit", run.exit.value_or(sim::exit_code(outcome.verdict)));
   if (plan.config.has_application()) write_session(json, plan, outcome);
   write_expectations(json, plan, outcome);
   json.list("dropped_expectations", plan.notes.dropped_expectations);

@@ -12,7 +12,8 @@ namespace reports {
 struct JsonRun {
   const sim::Plan* plan = nullptr;
   const sim::Outcome* outcome = nullptr;
-  std::string path = {};  // of the scenario, as given; empty: its name alone
+  std::string path = {};      // of the scenario, as given; empty: its name alone
+  std::optional<int> exit{};  // empty: that of the verdict
 };
 
 // {"version": 1, "scenario", "file", "kafka", "defects", "seed", "fingerprint", "events", "simulated_us", "verdict",

@@ -112,8 +112,14 @@ std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outc
         fmt::format("this replay differs from the session, whose fingerprint was {}, so its figures are not valid; "
                     "the file was edited, or another version of Fencepost saved it",
                     hex16(session.fingerprint.value_or(0)))};
-  if (const std::int32_t exit = session.command_exit.value_or(0); exit != 0)
-    texts.push_back(fmt::format("{} ended with exit code {}", one_line(session.name), exit));
+  if (session.command_stop == sim::CommandStop::interrupted) {
+    texts.push_back(one_line(session.name) +
+                    " was interrupted before it had ended; let it end, or stop it with --until");
+  } else if (session.command_stop == sim::CommandStop::killed) {
+    texts.push_back(one_line(session.name) + " did not end on SIGTERM, and needed SIGKILL");
+  } else if (session.command_exit > 0) {
+    texts.push_back(fmt::format("{} ended with exit code {}", one_line(session.name), *session.command_exit));
+  }
   if (!session.limit.empty()) texts.push_back("the session reached its limit of " + one_line(session.limit));
   if (session.behind >= sim::kBehindMax)
     texts.push_back(
@@ -133,6 +139,12 @@ std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outc
   return texts;
 }
 
+std::string command_stop_text(const sim::Plan& plan) {
+  if (!plan.config.has_application() || plan.session->command_stop == sim::CommandStop::none) return "";
+  if (plan.session->command_stop == sim::CommandStop::interrupted) return "the command was interrupted";
+  return plan.session->limit.empty() ? "the command was stopped at --until" : "the command was stopped at a limit";
+}
+
 void write_session(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
   const sim::Session& session = *plan.session;
   std::vector<std::string> problems = session_problems(plan, outcome), ambiguous;
@@ -140,6 +152,8 @@ void write_session(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
   json.key("session");
   json.begin_object();
   json.member_or_null("command_exit", session.command_exit.has_value(), session.command_exit.value_or(0));
+  json.member_or_null("command_stop", session.command_stop != sim::CommandStop::none,
+                      sim::kCommandStops.at(static_cast<std::size_t>(session.command_stop)));
   json.member("ended_us", outcome.impact.application_end.value_or(plan.until).us);
   json.member("behind_us", session.behind.us);
   json.list("refusals", session.refusals);

@@ -20,6 +20,8 @@ std::vector<std::string> session_caveats(const sim::Plan& plan);
 std::string real_loss_text(const sim::Plan& plan, const sim::Outcome& outcome);
 // Why the session fails or is vacuous, apart from losses and from the reasons that any run can have.
 std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outcome& outcome);
+// Says that the command did not end by itself, for the line of the verdict. May be empty.
+std::string command_stop_text(const sim::Plan& plan);
 // Writes the member "session".
 void write_session(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome);
 

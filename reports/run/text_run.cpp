@@ -274,6 +274,8 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
   std::vector<std::string> parts = findings_of(outcome);
   if (outcome.failing_loss > 0) parts.front() = real_loss_text(plan, outcome);
   if (outcome.expectations.empty()) parts.pop_back();
+  const std::string stop = command_stop_text(plan);
+  if (!stop.empty()) parts.push_back(stop);
   if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
     parts.push_back(counted(std::ssize(dropped), "expectation") + " dropped");
   parts.push_back(is_verbose ? invariants_text(plan, outcome) : invariants_in_brief(outcome));

@@ -17,10 +17,11 @@
 namespace scenarios {
 namespace {
 
-constexpr std::int64_t kSessionFormat = 1;
-constexpr auto kSessionKeys =
-    std::to_array<std::string_view>({"behind_us", "command_exit", "fingerprint", "format", "groups", "inputs",
-                                     "lead_in_us", "limit", "name", "note", "refusals", "until_us", "writers"});
+// Format 2 adds "command_stop". Other sessions are saved as format 1, which older releases can open.
+constexpr std::int64_t kSessionFormat = 2;
+constexpr auto kSessionKeys = std::to_array<std::string_view>(
+    {"behind_us", "command_exit", "command_stop", "fingerprint", "format", "groups", "inputs", "lead_in_us", "limit",
+     "name", "note", "refusals", "until_us", "writers"});
 
 // A missing member has its default.
 struct SessionMembers {
@@ -109,6 +110,21 @@ void read_ending(const SessionMembers& members, sim::Session& session) {
   session.refusals = members.texts("refusals", kItemsMax);
 }
 
+// `asked` is the scenario's own "until".
+sim::CommandStop read_command_stop(const SessionMembers& members, const sim::Session& session, sim::Time asked) {
+  const Value* value = members.object.find("command_stop");
+  if (value != nullptr) {
+    for (std::size_t i = 0; i < sim::kCommandStops.size(); ++i) {
+      if (sim::kCommandStops[i] == value->text) return static_cast<sim::CommandStop>(i);
+    }
+    members.problems.error("bad-value", *value, R"("command_stop" is "stopped", "killed" or "interrupted")");
+  }
+  // Format 1 only omits the exit code of a command that got a signal.
+  if (session.name.empty() || session.command_exit || session.inputs.empty()) return sim::CommandStop::none;
+  const bool is_at_limit = !session.limit.empty() || session.inputs.back().at >= asked;
+  return is_at_limit ? sim::CommandStop::stopped : sim::CommandStop::interrupted;
+}
+
 }  // namespace
 
 model::RealGroup real_group(const model::ClusterConfig& config, const std::string& name) {
@@ -144,6 +160,7 @@ void read_session(const Value& value, sim::Plan& plan, Problems& problems) {
   plan.config.topic_configs_change = true;  // a typed fault may change one
   for (sim::Fault& fault : plan.faults) fault.waits_from = std::max(fault.waits_from, sim::Time{0});
   set_lead_in(plan, {members.integer("lead_in_us", 0, sim::kLeadInMax.us).value_or(sim::kLeadInMax.us)});
+  const sim::Time asked = plan.until;
   plan.until.us = members.integer("until_us", 1, 2 * kUntilMax.us).value_or(plan.until.us);
   read_ending(members, plan.session.own());
   for (const Value& writer : members.list("writers", sim::kWritersMax)) read_writer(writer, plan, problems);
@@ -155,18 +172,23 @@ void read_session(const Value& value, sim::Plan& plan, Problems& problems) {
         "bad-value", *value.find_member("inputs"),
         fmt::format("input {} of the session is damaged, or does not fit the cluster", plan.session->inputs.size() + 1),
         "a saved session cannot be edited; run \"fencepost serve\" again");
+  plan.session.own().command_stop = read_command_stop(members, *plan.session, asked);
 }
 
 Value session_value(const sim::Plan& plan, std::string_view inputs) {
   constexpr std::size_t kLineBytes = 2'000;
   const sim::Session& session = *plan.session;
   const model::ClusterConfig& config = plan.config;
+  const bool is_stopped = session.command_stop != sim::CommandStop::none;
   Value value = tree_of_json(fmt::format(
       R"({{"format": {}, "name": {}, "fingerprint": "{:016x}", "lead_in_us": {}, "until_us": {}, "behind_us": {},)"
       R"( "limit": {}, "refusals": [], "writers": [], "groups": []}})",
-      kSessionFormat, json_string(session.name), session.fingerprint.value_or(0), session.lead_in.us, plan.until.us,
-      session.behind.us, json_string(session.limit)));
+      is_stopped ? kSessionFormat : 1, json_string(session.name), session.fingerprint.value_or(0), session.lead_in.us,
+      plan.until.us, session.behind.us, json_string(session.limit)));
   if (session.command_exit) member_in(value, "command_exit") = tree_of_json(std::to_string(*session.command_exit));
+  if (is_stopped)
+    member_in(value, "command_stop") =
+        tree_of_json(json_string(sim::kCommandStops.at(static_cast<std::size_t>(session.command_stop))));
   const auto add = [&](std::string_view key, const std::string& json) {
     member_in(value, key).kind = Value::Kind::array;
     member_in(value, key).items.push_back(tree_of_json(json));

@@ -43,6 +43,15 @@ struct SessionWriter {
   std::int32_t record_bytes = 0;  // on average
 };
 
+// Why a session ended before its command did.
+enum class CommandStop : std::uint8_t {
+  none,
+  stopped,      // at "until" or at a limit, by SIGTERM
+  killed,       // likewise, but the command needed SIGKILL
+  interrupted,  // by a signal to Fencepost
+};
+inline constexpr auto kCommandStops = std::to_array<std::string_view>({"none", "stopped", "killed", "interrupted"});
+
 struct Session {
   std::string name{};                    // of the command; empty: there was none
   model::Duration lead_in = kLeadInMax;  // from the opening of the ports to second 0
@@ -51,9 +60,10 @@ struct Session {
   std::vector<std::string> refusals{};  // one sentence for each kind of request that was refused
   // These are known when the session has ended.
   std::optional<std::uint64_t> fingerprint{};  // of the live run
-  std::optional<std::int32_t> command_exit{};  // empty: there was no command, or it was told to stop
-  model::Duration behind{};                    // the longest delay of the simulation against the wall clock
-  std::string limit{};                         // the limit that has ended the session; empty: none
+  std::optional<std::int32_t> command_exit{};  // empty: there was no command, or it obeyed a signal
+  CommandStop command_stop{};
+  model::Duration behind{};  // the longest delay of the simulation against the wall clock
+  std::string limit{};       // the limit that has ended the session; empty: none
 };
 
 // Whether the input writes or reads records.

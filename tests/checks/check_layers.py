@@ -79,7 +79,7 @@ ROOMS = {
                      "tools/rehearse/report", "cli", "cli/process"],
     "cli/serve": ["model", "scenarios/json", "scenarios/plan", "reports/text", "reports/run", "tools/wire", "cli", "cli/process"],
     "cli/commands": ...,
-    "cli/main.cpp": ["cli", "cli/commands"],
+    "cli/main.cpp": ["cli", "cli/process", "cli/commands"],
     "cli/precompiled": ["sim/run"],
     "tests": ...,
 }

@@ -3,9 +3,11 @@
 
 import json
 import os
+import signal
 import socket
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 
 import tap
 from place import ROOT, Place, source
@@ -13,6 +15,7 @@ from tap import has, same
 
 PLACE = Place(sys.argv[1])
 STORED = os.path.join(ROOT, "tests", "tools", "wire", "zombie-session.json")
+WRITE = 'echo x | kcat -b "$KAFKA_BOOTSTRAP_SERVERS" -P -t t'
 # The first record starts the clock. Only the zombie gets the next three, and the reader never sees them.
 SCRIPT = """
 write() { kcat -b "$KAFKA_BOOTSTRAP_SERVERS" -P -t orders -K: -H origin=shop -z zstd -X "acks=$1"; }
@@ -82,6 +85,54 @@ def test_killed_with_command():
         same(served.stderr.readline(), b"ready\n")
         served.kill()
         served.communicate(timeout=30)  # a surviving command would keep the pipe open
+
+
+def test_signals():
+    """A signal that ends the command gives 130 even if the command exits with 0, and an ignored signal ends nothing"""
+    tap.need("kcat")
+    script = f"trap 'exit 0' INT TERM HUP; {WRITE}; echo ready >&2; read line"
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        for action, code, replayed in [("-", 130, 12), ("''", 0, 0)]:
+            shell = ["sh", "-c", f'trap {action} {number.value}; exec "$@"', "sh"]
+            words = [*shell, PLACE.program, "serve", "--format", "json", "--", "sh", "-c", script]
+            pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
+            with subprocess.Popen(words, cwd=PLACE.name, text=True, **pipes) as served:
+                assert "ready\n" in served.stderr
+                served.send_signal(number)
+                if code == 0:
+                    print(file=served.stdin, flush=True)
+                same((number, json.load(served.stdout)["exit"], served.wait()), (number, code, code))
+            same(PLACE.run("run", "session.json").returncode, replayed)
+            same(replay_in_format_1(PLACE), replayed)
+
+
+def replay_in_format_1(place):
+    saved = json.loads(place.read("session.json"))
+    saved["session"].pop("command_stop", None)
+    saved["session"]["format"] = 1
+    return place.run("run", place.write("older.json", json.dumps(saved))).returncode
+
+
+def test_until():
+    """--until stops the command and says so, and only a command that worked and obeys SIGTERM passes"""
+    tap.need("kcat")
+
+    def check(case):
+        script, code, words = case
+        place = Place(sys.argv[1])
+        done = place.run("serve", "--until", "1s", "--", "sh", "-c", script)
+        same((script, done.returncode, replay_in_format_1(place)), (script, code, code))
+        has(done.out, words)
+
+    cases = [
+        (f"{WRITE}; exec sleep 600", 0, "PASS  the command was stopped"),
+        (f"{WRITE}; kill $$", 11, "exit code 143"),
+        (f"trap 'exit 3' TERM; {WRITE}; sleep 600", 11, "exit code 3"),
+        (f"trap '' TERM; {WRITE}; exec sleep 600", 11, "needed SIGKILL"),
+        ("exec sleep 600", 12, "neither wrote nor read"),
+    ]
+    with ThreadPoolExecutor(len(cases)) as pool:
+        list(pool.map(check, cases))
 
 
 def test_console():

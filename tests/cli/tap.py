@@ -3,6 +3,7 @@
 import ast
 import os
 import shutil
+import signal
 import sys
 import traceback
 
@@ -21,6 +22,8 @@ def need(tool):
 
 def main(cases):
     """Runs the functions in order; returns 1 if one raised, or if there are none."""
+    # A background job inherits an ignored SIGINT, which the program under test would ignore too.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     print(f"1..{len(cases)}")
     is_good = bool(cases)
     for number, case in enumerate(cases, 1):
