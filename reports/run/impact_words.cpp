@@ -195,9 +195,13 @@ std::string account_name(const model::ClusterConfig& config, model::NodeId clien
 std::string cause_clause(const sim::Plan& plan, const sim::Outcome& outcome, const Episode& episode,
                          std::size_t faults) {
   std::vector<std::string> causes, candidates;
-  // Until a second candidate has come, the first one is all that stands in the way.
+  // Until a second fault has come, the first one is all that stands in the way.
+  const auto is_fault = [&](const sim::RecordedFault& one) {
+    return !one.applied.undo && one.applied.at >= sim::Time{0} && is_disturbance(plan.faults[one.applied.row].kind);
+  };
   const bool has_one_so_far =
-      episode.faults.size() > 1 && std::cmp_greater_equal(episode.faults[1], faults) &&
+      !episode.faults.empty() && faults < outcome.faults.size() &&
+      std::ranges::count_if(std::span(outcome.faults).first(faults), is_fault) == 1 &&
       outcome.faults[static_cast<std::size_t>(episode.faults[0])].applied.at <= episode.from + sim::kLate;
   const auto add = [&](const std::string& cause) {
     std::vector<std::string>& known = episode.is_proven || has_one_so_far ? causes : candidates;

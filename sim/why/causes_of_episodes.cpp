@@ -66,17 +66,23 @@ class CauseProver {
     is_spent_ = false;
     Rows candidates;
     for (const std::int32_t fault : episode.faults) add_row(static_cast<std::size_t>(fault), candidates);
-    Rows needed = needed_of(candidates, episode);
-    // Faults without a measurable effect are tried only if no other fault explains the episode.
-    for (const bool wants_measurable : {true, false}) {
-      if (!needed.empty()) break;
-      for (std::size_t i = 0; i < outcome_.faults.size(); ++i) {
-        if (precedes(i, episode) && is_measurable(plan_, outcome_.faults[i]) == wants_measurable)
-          add_row(i, candidates);
-      }
-      if (!happens_without({candidates.begin(), candidates.end()}, episode)) needed = needed_of(candidates, episode);
+    Rows suspects = candidates;
+    add_earlier(episode, true, suspects);
+    Rows all = suspects;
+    add_earlier(episode, false, all);
+    // The named faults must be enough without any other. The last set has every earlier fault, and needs no rerun.
+    for (const Rows* tried : {&candidates, &suspects, &all}) {
+      if (tried->size() < all.size() && !happens_without(other_rows(*tried), episode)) continue;
+      Rows needed = needed_of(*tried, episode);
+      if (is_spent_) return;
+      // Beside a real cause, a fault without a measurable effect has only tipped a race, so nothing is proven.
+      const auto is_faint = [&](std::size_t row) { return std::ranges::count(suspects, row) == 0; };
+      const bool is_race = std::ranges::any_of(needed, is_faint) && !std::ranges::all_of(needed, is_faint);
+      if (is_race) std::erase_if(needed, is_faint);
+      keep_only(needed, episode);
+      episode.is_proven = !is_race;
+      return;
     }
-    if (!is_spent_) keep_only(needed, episode);
   }
 
  private:
@@ -88,11 +94,28 @@ class CauseProver {
   }
 
   // Without a repair or a topic, the rerun would answer another question.
+  bool is_removable(const AppliedFault& applied) const {
+    return !applied.undo && Time{0} <= applied.at && is_disturbance(plan_.faults[applied.row].kind);
+  }
+
   bool precedes(std::size_t fault, const Episode& episode) const {
     const AppliedFault& applied = outcome_.faults[fault].applied;
-    const FaultKind kind = plan_.faults[applied.row].kind;
-    return !applied.undo && Time{0} <= applied.at && applied.at <= episode.until && kind != FaultKind::start &&
-           kind != FaultKind::resume && kind != FaultKind::heal && kind != FaultKind::create_topic;
+    return is_removable(applied) && applied.at <= episode.until;
+  }
+
+  void add_earlier(const Episode& episode, bool measurable, Rows& rows) const {
+    for (std::size_t i = 0; i < outcome_.faults.size(); ++i) {
+      if (precedes(i, episode) && is_measurable(plan_, outcome_.faults[i]) == measurable) add_row(i, rows);
+    }
+  }
+
+  std::set<std::size_t> other_rows(const Rows& kept) const {
+    std::set<std::size_t> rows;
+    for (const RecordedFault& fault : outcome_.faults) {
+      if (is_removable(fault.applied)) rows.insert(fault.applied.row);
+    }
+    for (const std::size_t row : kept) rows.erase(row);
+    return rows;
   }
 
   bool happens_without(const std::set<std::size_t>& rows, const Episode& episode) {
@@ -115,7 +138,7 @@ class CauseProver {
 
   // If two faults can replace each other, the one that comes first in `rows` stays.
   Rows needed_of(const Rows& rows, const Episode& episode) {
-    std::set<std::size_t> removed;
+    std::set<std::size_t> removed = other_rows(rows);
     Rows needed;
     for (std::size_t i = rows.size(); i-- > 0;) {
       removed.insert(rows[i]);
@@ -139,7 +162,6 @@ class CauseProver {
         episode.faults.push_back(fault);
     }
     std::ranges::sort(episode.faults);
-    episode.is_proven = true;
   }
 
   const Plan& plan_;

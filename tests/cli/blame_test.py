@@ -108,6 +108,25 @@ def test_needed():
     assert not (breach := breach_of(blames_needless_fault)), breach
 
 
+def test_sufficient():
+    """With only its proven faults and the repairs, an episode keeps at least half of its size"""
+
+    def omits_fault(seed, episode):
+        kept = drawn.REPAIRED.keys() | {"create_topic"}
+        others = {drawn.period_of(fault)[0] for fault in scenario_of(seed)["faults"] if not kept & fault.keys()}
+        # Partitions that only share a connection with the worst ones may be spared.
+        return episode["faults_proven"] and share_left(seed, others - episode["faults"], episode | {"partitions": []}) < 0.5
+
+    assert not (breach := breach_of(omits_fault)), breach
+
+
+def test_last_member():
+    """A group that loses one member after the other stops because of both faults"""
+    faults = ["--fault", "stop app1 at 10s", "--fault", "stop app2 at 30s"]
+    text = PLACE.run("run", "--rate", "5/s", "--consumers", "2", *faults).out
+    tap.has(" ".join(text.split()), "to the end, because of the shutdown of app1 and the shutdown of app2.")
+
+
 def test_known():
     """90 % of the episodes have a proven cause"""
     known = [bool(one["faults"]) and one["faults_proven"] for seed in SEEDS for one in episodes_of(seed)]

@@ -217,7 +217,10 @@ Phase Diagnosis::behind_obstacle(const Moment& now, const Spans& obstacles) cons
   if (end == last.until) {
     const bool is_locked_out = last.what.kind == Impairment::Kind::down &&
                                first_after(evidence_.of(absent).refused_registrations, last.from) < end;
-    std::optional<Phase> phase = could_fail_over(now) ? without_controller(now.at, now.causes) : std::nullopt;
+    const bool needs_controller =
+        could_fail_over(now) ||
+        (config_.is_kraft() && last.what.kind == Impairment::Kind::down && index_.awaits_registration(absent, now.at));
+    std::optional<Phase> phase = needs_controller ? without_controller(now.at, now.causes) : std::nullopt;
     if (!phase && is_locked_out) phase = until_expiry(now, absent, end);
     return phase.value_or(until_repair(last.what, absent));
   }

@@ -101,7 +101,7 @@ struct Episode {
   std::vector<model::PartitionId> worst_hit{};
   model::Duration others_waited{};
   std::vector<EpisodeReason> reasons{};
-  // Reruns have confirmed `faults` (sim/why/causes_of_episodes.h), or a single fault stood in the way. Otherwise
+  // Reruns have confirmed `faults` (sim/why/causes_of_episodes.h), or no other fault had happened yet. Otherwise
   // `faults` has only candidates.
   bool is_proven = false;
 

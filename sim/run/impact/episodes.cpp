@@ -149,7 +149,7 @@ class EpisodeFinder {
     episode.reasons = diagnosis_.reasons_of(episode);
     const auto comes_earlier = [&](const RecordedFault& one) {
       return !one.applied.undo && Time{0} <= one.applied.at && one.applied.at <= episode.until &&
-             plan_.faults[one.applied.row].kind != FaultKind::start;
+             is_disturbance(plan_.faults[one.applied.row].kind);
     };
     const std::int64_t earlier = std::ranges::count_if(outcome_.faults, comes_earlier);
     if (episode.faults.size() != 1) {
@@ -160,7 +160,7 @@ class EpisodeFinder {
     const bool is_wait = !counts_records(episode.kind) || episode.kind == EpisodeKind::records_failed;
     const bool is_older =
         is_wait && episode.from + kLate < outcome_.faults[static_cast<std::size_t>(episode.faults.front())].applied.at;
-    episode.is_proven = !is_older && (episode.is_proven || earlier == 1);
+    episode.is_proven = !is_older && earlier <= 1;
   }
 
  private:
@@ -182,7 +182,6 @@ class EpisodeFinder {
     }
     episode.phases = overlaid(std::move(waits));
     const bool has_obstacle = !episode.impairments.empty();
-    episode.is_proven = !episode.phases.empty() && std::ranges::any_of(episode.impairments, blocks);
     for (const Harmed& one : periods) {
       if (!has_obstacle && (counts_records(one.kind) || one.from <= episode.from + kLate || one.until == episode.until))
         episode.impairments.merge(diagnosis_.around(one));
@@ -346,7 +345,6 @@ std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::v
     sort_unique(same->faults);
     same->worst_hit.insert(same->worst_hit.end(), next.worst_hit.begin(), next.worst_hit.end());
     same->others_waited = std::max(same->others_waited, next.others_waited);
-    same->is_proven = same->is_proven && next.is_proven;
     same->records += next.records;
     same->longest_wait = std::max(same->longest_wait, next.longest_wait);
     same->impairments.merge(next.impairments);

@@ -25,6 +25,8 @@ ImpairmentIndex::ImpairmentIndex(const model::ClusterConfig& config, const std::
     : config_(config) {
   for (ImpairmentSpan span : spans) {
     if (span.what.kind == Impairment::Kind::down && config.is_broker(span.what.node)) {
+      if (span.from < span.until) without_process_[span.what.node].try_emplace(span.until, span.from);
+      changes_.push_back(span.until);
       span.until = first_after(evidence.of(span.what.node).registrations, span.until);
     }
     spans_[{span.what.node, span.what.peer}].push_back(span);
@@ -50,6 +52,12 @@ void ImpairmentIndex::of_link(model::NodeId a, model::NodeId b, Time from, Time 
   if (a == model::kNoNode || b == model::kNoNode) return;
   collect({a, b}, from, until, found);
   collect({b, a}, from, until, found);
+}
+
+bool ImpairmentIndex::awaits_registration(model::NodeId broker, Time at) const {
+  const auto periods = without_process_.find(broker);
+  Time unused;
+  return periods == without_process_.end() || !is_within(periods->second, at, unused);
 }
 
 Time ImpairmentIndex::next_change(Time at) const { return first_after(changes_, at); }

@@ -25,6 +25,8 @@ class ImpairmentIndex {
   // These append the spans that overlap [from, until]. A link counts in both directions. kNoNode has no spans.
   void of_node(model::NodeId node, Time from, Time until, Spans& found) const;
   void of_link(model::NodeId a, model::NodeId b, Time from, Time until, Spans& found) const;
+  // Whether the process of a broker that counts as down has started again, and only lacks its registration.
+  bool awaits_registration(model::NodeId broker, Time at) const;
   // Returns the first time after `at` when an impairment begins or ends, or kNoEnd.
   Time next_change(Time at) const;
 
@@ -34,6 +36,7 @@ class ImpairmentIndex {
 
   const model::ClusterConfig& config_;
   std::map<Place, std::vector<ImpairmentSpan>> spans_;
+  std::map<model::NodeId, Periods> without_process_;
   std::vector<Time> changes_;
 };
 

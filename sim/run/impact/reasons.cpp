@@ -151,7 +151,7 @@ std::vector<EpisodeReason> Diagnosis::reasons_of(const Episode& episode) const {
       episode.kind == EpisodeKind::records_failed ? of_failures(episode, middle) : EpisodeReason{};
   bool has_broker = false;
   for (std::size_t i = 1; i <= config_.brokers.size() && !has_broker; ++i)
-    has_broker = !is_down(model::node_id(i), middle);
+    has_broker = !is_down(model::node_id(i), middle) || index_.awaits_registration(model::node_id(i), middle);
   if (!has_broker && (is_stop(episode.kind) || limit.count > 0)) reasons.push_back({ReasonKind::no_broker});
   std::vector<model::PartitionId> partitions = episode.worst_hit.empty() ? episode.partitions : episode.worst_hit;
   // Commits always need the minimum, whereas a topic may have no producer with acks=all.
