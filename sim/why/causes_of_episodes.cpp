@@ -88,9 +88,23 @@ class CauseProver {
  private:
   std::size_t row_of(std::int32_t fault) const { return outcome_.faults[static_cast<std::size_t>(fault)].applied.row; }
 
+  // Faults of one kind and instant may be one fault that the scenario spells as several entries.
+  Rows rows_beside(std::size_t row) const {
+    const auto first =
+        std::ranges::find(outcome_.faults, row, [](const RecordedFault& one) { return one.applied.row; });
+    Rows rows;
+    for (const RecordedFault& other : std::ranges::equal_range(
+             outcome_.faults, first->applied.at, {}, [](const RecordedFault& one) { return one.applied.at; })) {
+      if (!other.applied.undo && plan_.faults[other.applied.row].kind == plan_.faults[row].kind)
+        rows.push_back(other.applied.row);
+    }
+    return rows;
+  }
+
   void add_row(std::size_t fault, Rows& rows) const {
-    if (const std::size_t row = outcome_.faults[fault].applied.row; std::ranges::count(rows, row) == 0)
-      rows.push_back(row);
+    for (const std::size_t row : rows_beside(outcome_.faults[fault].applied.row)) {
+      if (std::ranges::count(rows, row) == 0) rows.push_back(row);
+    }
   }
 
   // Without a repair or a topic, the rerun would answer another question.
@@ -139,13 +153,19 @@ class CauseProver {
   // If two faults can replace each other, the one that comes first in `rows` stays.
   Rows needed_of(const Rows& rows, const Episode& episode) {
     std::set<std::size_t> removed = other_rows(rows);
-    Rows needed;
-    for (std::size_t i = rows.size(); i-- > 0;) {
-      removed.insert(rows[i]);
-      if (happens_without(removed, episode)) continue;
-      removed.erase(rows[i]);
-      needed.push_back(rows[i]);
+    const auto try_without = [&](const Rows& more) {
+      std::set<std::size_t> trial = removed;
+      trial.insert(more.begin(), more.end());
+      if (trial != removed && happens_without(trial, episode)) removed = std::move(trial);
+    };
+    // Whole faults go before their entries, so that the spelling does not decide between faults.
+    for (auto row = rows.rbegin(); row != rows.rend(); ++row) try_without(rows_beside(*row));
+    const auto is_kept = [&](std::size_t row) { return !removed.contains(row); };
+    for (auto row = rows.rbegin(); row != rows.rend(); ++row) {
+      if (std::ranges::count_if(rows_beside(*row), is_kept) > 1) try_without({*row});
     }
+    Rows needed;
+    std::ranges::copy_if(rows, std::back_inserter(needed), is_kept);
     return needed;
   }
 
