@@ -174,18 +174,19 @@ def respelt(scenario):
     return other
 
 
-def without_blame(result):
-    """The reruns that prove a cause remove single entries, so they depend on the spelling."""
-    episodes = [one | {"faults": bool(one["faults"]), "faults_proven": None} for one in result["impact"]["episodes"]]
+def without_numbering(result):
+    """Names each cause by its time and kind, because its index depends on the spelling."""
+    names = [(fault["t_us"], fault["kind"]) for fault in result["faults"]]
+    episodes = [one | {"faults": sorted({names[i] for i in one["faults"]})} for one in result["impact"]["episodes"]]
     return result["impact"] | {"episodes": episodes}
 
 
 def test_spellings():
-    """Two spellings of the same faults have the same impact"""
+    """Two spellings of the same faults have the same impact, with the same causes"""
     seeds = [seed for seed in drawn.seeds(4) if respelt(scenario_of(seed)) != scenario_of(seed)]
     assert seeds
     for seed in seeds:
-        first, second = without_blame(result_of(seed)), without_blame(run(respelt(scenario_of(seed))))
+        first, second = without_numbering(result_of(seed)), without_numbering(run(respelt(scenario_of(seed))))
         for member in first:
             same((seed, first[member]), (seed, second[member]))
 
