@@ -137,6 +137,8 @@ std::string episode_answer(const LoadedPlan& loaded, const std::string& event) {
             wrapped_lines(reports::caveat_lines(plan, outcome));
   }
   if (!worst) return text;
+  if (event.empty() && !outcome.impact.ending.dead_clients.empty())
+    text += wrapped_lines({reports::clients_sentence(plan, outcome)});
   if (sim::counts_records(worst->kind)) outcome = sim::run(plan, {.keep_facts = true, .keep_record_facts = true});
   return reports::text_of_episode(plan, outcome, *worst, columns(), text);
 }

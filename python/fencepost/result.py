@@ -84,6 +84,11 @@ class Run(dict[str, Any]):
         """Every measure that `fencepost describe harms` lists. The keys of times end with _us."""
         return dict(self["impact"]["harms"])
 
+    @property
+    def harm_kinds(self) -> dict[str, str]:
+        """For each of `harms`: "exact", "lower_bound" or "unmeasured". Only an exact value proves an upper limit."""
+        return dict(self["impact"]["harm_kinds"])
+
     def text(self) -> str:
         """The run as `fencepost run` tells it, line by line, with the command that repeats it."""
         return self._again("run", "--color", "never")
