@@ -115,7 +115,8 @@ def test_sufficient():
         kept = drawn.REPAIRED.keys() | {"create_topic"}
         others = {drawn.period_of(fault)[0] for fault in scenario_of(seed)["faults"] if not kept & fault.keys()}
         # Partitions that only share a connection with the worst ones may be spared.
-        return episode["faults_proven"] and share_left(seed, others - episode["faults"], episode | {"partitions": []}) < 0.5
+        anywhere = episode | {"partitions": []}
+        return episode["faults_proven"] and share_left(seed, others - episode["faults"], anywhere) < 0.5
 
     assert not (breach := breach_of(omits_fault)), breach
 

@@ -16,7 +16,7 @@ PLACE = Place(sys.argv[1])
 
 
 def restarting(seed):
-    scenario = drawn.with_faults(PLACE, drawn.cluster(seed), without=drawn.ERASING)
+    scenario = drawn.with_faults(PLACE, drawn.cluster(seed), without=drawn.ERASING, all_end=True)
     draw = random.Random(f"group {seed}")
     scenario["clients"][1]["props"] |= {
         "group.id": f"g{seed}",

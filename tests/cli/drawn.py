@@ -11,6 +11,7 @@ Json = dict[str, Any]
 OUTAGES = ("crash", "power_loss", "stop", "pause", "cut")
 ERASING = ("power_loss", "wipe", "elect")  # these can remove records that a consumer has read
 REPAIRED = {"start": "crash", "resume": "pause", "heal": "cut"}
+NEVER = 10**15  # the end of an outage without "for"
 SHORTHANDS = ("isolate", "restart", "rolling_restart")  # for a cut and for stops
 
 
@@ -52,17 +53,19 @@ def members(seed: int, reader: Json) -> list[Json]:
     draw = random.Random(f"group {seed}")
     is_static, props = draw.random() < 0.25, {**reader["props"], "group.id": "g"}
     props |= draw.choice([{}, {}, {"session.timeout.ms": 10000}, {"enable.auto.commit": False}])
-    return [
-        reader
-        | {"consumer": name, "subscribe": True, "props": props | ({"group.instance.id": name} if is_static else {})}
-        for name in ["r", "r2", "r3"][: draw.choice([1, 2, 2, 3])]
-    ]
+    group = []
+    for name in ["r", "r2", "r3"][: draw.choice([1, 2, 2, 3])]:
+        own = {"group.instance.id": name} if is_static else {}
+        wait = "fetch.wait.max.ms" if reader["library"] == "librdkafka" else "fetch.max.wait.ms"
+        unequal: list[Json] = [{}, {}, {"session.timeout.ms": 20000}, {"fetch.min.bytes": 1000000, wait: 3000}]
+        group.append(reader | {"consumer": name, "subscribe": True, "props": props | own | draw.choice(unequal)})
+    return group
 
 
 def default_cluster(seed: int) -> Json:
     """3 to 6 brokers with Kafka's default timeouts, slow clients of either library, and no fault.
 
-    With an even seed, the consumer is the first of one to three members of a group.
+    With an even seed, the consumer is the first of one to three members of a group, whose settings may differ.
     """
     draw = random.Random(f"default {seed}")
     mode, version = draw.choice([("zookeeper", "2.8"), ("zookeeper", "3.9"), ("kraft", "3.9"), ("kraft", "4.4")])
@@ -144,11 +147,13 @@ def prepare(scenario: Json, kind: str) -> None:
         settings["config"]["kraft.version"] = 1
 
 
-def with_faults(place: Any, scenario: Json, spared: Collection[str] = (), without: Collection[str] = ()) -> Json:
+def with_faults(
+    place: Any, scenario: Json, spared: Collection[str] = (), without: Collection[str] = (), all_end: bool = False
+) -> Json:
     """Adds two to five faults at different times. `spared` names clients, and `without` names kinds of fault.
 
     The seeds take turns through the program's table for one fault. The others are mostly outages, and a fault may
-    come again while it lasts.
+    come again while it lasts. Unless `all_end` is set, one fault in four of ten scenarios never ends.
     """
     seed, table = scenario["seed"], fault_table(place)
     draw, until = random.Random(f"faults {seed}"), 1000 * int(scenario["until"][:-1])
@@ -170,12 +175,16 @@ def with_faults(place: Any, scenario: Json, spared: Collection[str] = (), withou
     halfway = f"{sum(period_of(again)) // 2000}ms"
     if draw.random() < 0.3 and all(fault["at"] != halfway for fault in scenario["faults"]):
         scenario["faults"].append(again | {"at": halfway})
+    if draw.random() < 0.4 and not all_end:
+        del draw.choice([fault for fault in scenario["faults"] if "for" in fault])["for"]
     return scenario
 
 
 def period_of(fault: Json) -> tuple[int, int]:
     """Returns the start and the end of a drawn fault, in microseconds."""
     start = 1000 * int(fault["at"][:-2])
+    if "for" not in fault and fault.keys() & {*OUTAGES, "fail_disk"}:
+        return start, NEVER
     return start, start + 1000 * int(fault.get("for", "0ms")[:-2])
 
 

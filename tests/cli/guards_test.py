@@ -57,7 +57,8 @@ def test_spread():
     for key, spread in runs["scenarios"][0]["harms"].items():
         values = [run["impact"]["harms"][key] for run in runs["runs"]]
         worst = max(values)
-        same(spread, {"median": statistics.median_low(values), "worst": worst, "worst_seed": 3 + values.index(worst)})
+        wanted = {"median": statistics.median_low(values), "worst": worst, "worst_seed": 3 + values.index(worst)}
+        same(spread, wanted | {"median_kind": "exact", "worst_kind": "exact"})
 
 
 def test_search():

@@ -166,7 +166,7 @@ def respelt(scenario):
         (kind,) = fault.keys() & drawn.fault_table(PLACE)
         if kind == "cut" and len(fault["cut"]) == 2:
             other["faults"] += [{**fault, "cut": [fault["cut"][0], [peer]]} for peer in fault["cut"][1]]
-        elif kind in ("crash", "stop", "pause", "power_loss") and are_apart:
+        elif kind in ("crash", "stop", "pause", "power_loss") and are_apart and "for" in fault:
             end, undo = f"{drawn.period_of(fault)[1] // 1000}ms", "resume" if kind == "pause" else "start"
             other["faults"] += [{"at": fault["at"], kind: fault[kind]}, {"at": end, undo: fault[kind]}]
         else:

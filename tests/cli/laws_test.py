@@ -96,6 +96,33 @@ def test_generator():
     assert overlapping >= 10, overlapping
 
 
+def test_generator_is_uneven():
+    """Those seeds also draw outages that never end, and members with unequal settings"""
+    scenarios = [drawn.with_faults(PLACE, drawn.default_cluster(seed)) for seed in range(1, 101)]
+    assert sum(drawn.period_of(fault)[1] == drawn.NEVER for one in scenarios for fault in one["faults"]) >= 10
+    sizes = [{member["props"].get("fetch.min.bytes") for member in one["clients"][1:]} for one in scenarios]
+    assert sum(len(own) > 1 for own in sizes) >= 5
+
+
+@exact
+def test_measures_cover_the_records(result, **_):
+    """A stop covers each silence and counts as slow, and an exact quantile has enough records that succeeded"""
+    harms, kinds = result["impact"]["harms"], result["impact"]["harm_kinds"]
+    (producer,), (consumer,) = result["producers"], result["consumers"]
+    asked = 3 * SECOND  # by the most patient member
+    for side, client, done, due in [("write", producer, "acknowledged", "sent"), ("read", consumer, "read", "records")]:
+        stopped = harms[f"{side}s_stopped_us"]
+        if not client["longest_silence_us"] - asked - 2 * SECOND <= stopped <= harms[f"{side}s_slow_us"]:
+            yield f"{side}s stopped for {stopped} us, with a silence of {client['longest_silence_us']} us"
+        unique = client[due] - producer["duplicated"] * (side == "read")
+        if kinds[f"{side}_p99_us"] == "exact" and client[done] < 0.99 * unique - 41:  # 4 s of records are in flight
+            yield f"the {side}s' p99 is exact, but only {client[done]} of {client[due]} records succeeded"
+    for one in result["impact"]["episodes"]:
+        key = one["kind"] + "_us"
+        if key in harms and (harms[key] < length(one) or (not one["ended"] and kinds[key] == "exact")):
+            yield f"{key} is {harms[key]} and {kinds[key]}, against the episode from {one['from_us']} us"
+
+
 @exact
 def test_no_imbalance(result, **_):
     """The program finds its own totals balanced"""

@@ -64,7 +64,7 @@ def test_keeps_up():
 
 
 def check_counts(seed, totals):
-    scenario = drawn.with_faults(PLACE, drawn.cluster(seed), spared=["p1", "r"], without=drawn.ERASING)
+    scenario = drawn.with_faults(PLACE, drawn.cluster(seed), spared=["p1", "r"], without=drawn.ERASING, all_end=True)
     result, facts = traced(scenario, "records?_(acknowledged|failed|consumed|lost|duplicated|reordered)")
     values, interval = values_by_fact(scenario), 1_000_000 // scenario["clients"][0]["rate"]
     records, latencies, highest, late, seen = collections.defaultdict(list), [], {}, [], set()
