@@ -65,6 +65,7 @@ sim_sources = with_nodes + files(
   'replay/judge.cpp',
   'replay/outcome.cpp',
   'replay/outcome_judge.cpp',
+  'replay/prediction.cpp',
   'replay/replay_plan.cpp',
   'search/aim.cpp',
   'search/cluster_search.cpp',

@@ -10,23 +10,14 @@
 #include "sim/replay/conform.h"
 #include "sim/replay/outcome.h"
 #include "sim/replay/outcome_judge.h"
+#include "sim/replay/prediction.h"
 #include "sim/replay/recording.h"
 #include "tools/rehearse/compare/shown.h"
 #include "tools/rehearse/compare/timing.h"
 
 namespace sim {
 
-inline constexpr std::int64_t kForecastSeeds = 20;
-
-// The worst comes first.
-enum class RehearsedHarm : std::uint8_t { loss, skipping, duplication, rereading, reordering, stall };
-bool has_harm(const ObservedOutcome& outcome, RehearsedHarm harm, const model::ClusterConfig& config);
-
-// A plan as a rehearsal plays it: after the plan's end, the cluster settles for kSettling.
-struct SettledPlan {
-  Plan plan;
-  RecordingSetup setup;
-};
+// Applies stopped_at_end() and then with_settling().
 SettledPlan settled(const Plan& plan, std::optional<model::NodeId> controller_at_0);
 
 // Counts of seeds refer to kForecastSeeds seeds, starting with the plan's own.
