@@ -67,6 +67,7 @@ sim_sources = with_nodes + files(
   'replay/outcome_judge.cpp',
   'replay/prediction.cpp',
   'replay/replay_plan.cpp',
+  'replay/scripted_faults.cpp',
   'search/aim.cpp',
   'search/cluster_search.cpp',
   'search/draw.cpp',

@@ -163,6 +163,7 @@ int perform(const Player& player, const RehearseArguments& arguments, reports::P
     return exit;
   }
   for (const std::string& name : preparation.written.defects) sim::plant(*model::find_defect(name), recording->setup);
+  recording->setup.script = sim::stopped_at_end(sim::retimed(preparation.written, preparation.timing.timing));
   play.kafka_version = recording->kafka_version;
   play.reasons = recording->deviations;
   play.review = sim::review_of(*recording, preparation.written, preparation.timing.timing, preparation.forecast,

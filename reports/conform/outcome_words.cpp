@@ -22,6 +22,7 @@ std::string amount_text(sim::OutcomeDifference::Kind kind, std::int64_t amount) 
   const auto number_of = [&](const std::string& noun) { return amount == 0 ? "no " + noun : counted(amount, noun); };
   switch (kind) {
     case leadership:
+    case trigger:
       break;
     case controllers:
       return number_of("change");
@@ -69,6 +70,7 @@ std::string leadership_text(const sim::Leadership& state, const model::ClusterCo
 std::string difference_text(const sim::OutcomeDifference& difference, const model::ClusterConfig& config,
                             const std::string& run) {
   using Kind = sim::OutcomeDifference::Kind;
+  if (difference.kind == Kind::trigger) return fmt::format("\"{}\" is never triggered in {}", difference.fault, run);
   const std::string partition = difference.partition ? config.name_of(*difference.partition) : "";
   if (difference.kind == Kind::leadership) {
     return fmt::format("{}: the recording has {}, where {} has {}", partition,

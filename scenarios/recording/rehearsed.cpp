@@ -17,7 +17,7 @@
 namespace scenarios {
 namespace {
 
-constexpr auto kRehearsedKeys = std::to_array<std::string_view>({"clients", "cluster"});
+constexpr auto kRehearsedKeys = std::to_array<std::string_view>({"clients", "cluster", "faults", "seed", "until"});
 
 // Members of a row that are fields of the fact with the same name.
 constexpr auto kNodeMembers = std::to_array<std::string_view>({"broker", "isr", "leader", "replicas", "voters"});
@@ -79,6 +79,14 @@ sim::ShownFact shown_fact_of(const Value& row, const RecordingReader& reader) {
   return fact;
 }
 
+// Reports only errors, because the rehearsal has already shown the warnings about its scenario.
+sim::Plan read_rehearsed_plan(const Value& scenario, const std::string& version, RecordingReader& reader) {
+  Problems own(reader.problems().source());
+  sim::Plan plan = read_plan(scenario, "", own, {.mode = "", .version = version});
+  for (Problem& problem : own.finish(true).errors) reader.problems().add(std::move(problem));
+  return plan;
+}
+
 }  // namespace
 
 bool read_rehearsed_set_up(const Value& recording, const std::string& version, sim::RecordingSetup& setup,
@@ -87,6 +95,8 @@ bool read_rehearsed_set_up(const Value& recording, const std::string& version, s
   if (written == nullptr) return false;
   check_keys(*written, kRehearsedKeys, "the scenario of a recording", reader.problems());
   if (reader.problems().has_errors()) return false;
+  Value cluster_and_clients = *written;
+  for (const char* key : {"faults", "seed", "until"}) erase_member(cluster_and_clients, key);
   Value scenario = *written;
   // The rehearsals that did not settle did not play group.id either.
   if (recording.find("settling") == nullptr && scenario.find("clients") != nullptr) {
@@ -94,20 +104,22 @@ bool read_rehearsed_set_up(const Value& recording, const std::string& version, s
       for (Member& part : client.members) erase_member(part.value, "group.id");
     }
   }
+  std::optional<sim::Plan> script;
+  if (scenario.find("faults") != nullptr) script = read_rehearsed_plan(scenario, version, reader);
+  if (reader.problems().has_errors()) return false;
+  erase_member(scenario, "faults");
   // A client may start at the scenario's last instant, which the recorder may have noted a little early.
   Value& until = member_in(scenario, "until");
   until.kind = Value::Kind::string;
   until.text = std::to_string(std::min(setup.end + 1'000, kUntilMax.us / 1'000)) + "ms";
-  // The rehearsal has already shown the warnings about its scenario.
-  Problems own(reader.problems().source());
-  const sim::Plan plan = read_plan(scenario, "", own, {.mode = "", .version = version});
-  for (Problem& problem : own.finish(true).errors) reader.problems().add(std::move(problem));
+  const sim::Plan plan = read_rehearsed_plan(scenario, version, reader);
   if (reader.problems().has_errors()) return false;
   sim::RecordingSetup rehearsed = sim::setup_of(plan);
   rehearsed.name = std::move(setup.name);
   rehearsed.end = setup.end;
   rehearsed.faults.clear();
-  rehearsed.scenario = json_of(*written);
+  rehearsed.scenario = json_of(cluster_and_clients);
+  rehearsed.script = std::move(script);
   setup = std::move(rehearsed);
   return true;
 }

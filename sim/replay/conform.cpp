@@ -18,6 +18,15 @@ struct JudgedSeeds {
   std::vector<OutcomeComparison> outcomes;
 };
 
+// A run that lacks one of the script's faults has not played the scenario, even if it ends like the recording.
+void note_untriggered(const Simulated& simulated, OutcomeComparison& comparison) {
+  if (!simulated.untriggered) return;
+  OutcomeDifference difference;
+  difference.kind = OutcomeDifference::Kind::trigger;
+  difference.fault = *simulated.untriggered;
+  comparison.differences.insert(comparison.differences.begin(), difference);
+}
+
 JudgedSeeds judge_seeds(const Recording& recording, const Plan& plan, const ConformOptions& options) {
   const Reference reference(recording);
   const OutcomeJudge outcome_judge(recording.setup, LossSizes::compared);
@@ -29,6 +38,7 @@ JudgedSeeds judge_seeds(const Recording& recording, const Plan& plan, const Conf
       const Simulated simulated = replay(recording.setup, plan, i + 1, false);
       judged.strict[i] = judge(reference, simulated);
       judged.outcomes[i] = outcome_judge.compare(recorded, outcome_of(recording.setup, simulated.observed));
+      note_untriggered(simulated, judged.outcomes[i]);
     }
   });
   return judged;

@@ -19,6 +19,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "sim/replay/outcome.h"
@@ -32,6 +33,7 @@ inline constexpr Millis kSpanTolerance = 2 * kTolerance;
 struct OutcomeDifference {
   enum class Kind : std::uint8_t {
     leadership,
+    trigger,      // a "when" fault never happened in the run
     controllers,  // the number of changes
     // In milliseconds:
     vacancy,
@@ -59,6 +61,7 @@ struct OutcomeDifference {
   std::int64_t recorded = 0, simulated = 0;
   // Of a client with equals: the size of its group, and how many members on each side have the client's fate.
   std::int64_t group = 1, recorded_alike = 0, simulated_alike = 0;
+  std::string fault;  // trigger: the text of that fault
 };
 
 // The same state of a partition, and when each side reached it.

@@ -90,6 +90,8 @@ struct RecordingSetup {
   std::vector<std::string> places;  // these three are those of Plan
   std::vector<model::NodeId> down, ephemeral;
   std::vector<Latency> latencies;  // LinkSettings::by_way
+  // The scenario that the player was to play, with its triggers. An older recording does not have it.
+  std::optional<Plan> script;
 };
 
 // --- what was observed, in a recording or in a run -----------------------------------------------

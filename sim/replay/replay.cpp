@@ -1,6 +1,7 @@
 #include "sim/replay/replay.h"
 
 #include <algorithm>
+#include <set>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -11,6 +12,7 @@
 #include "sim/kernel/world.h"
 #include "sim/replay/committed_story.h"
 #include "sim/replay/readers.h"
+#include "sim/replay/scripted_faults.h"
 
 namespace sim {
 namespace {
@@ -80,6 +82,15 @@ class ReplayObserver final : public Observer {
     if (is_internal(fact) || is_load(node)) return;
     readers_.note(millis_of(at), node, fact);
     std::visit([&](const auto& told) { note(at, node, told, fact); }, fact);
+  }
+
+  void on_fault(const AppliedFault& fault) override { applied_.insert(fault.row); }
+
+  std::optional<std::string> first_untriggered(const std::vector<Fault>& faults) const {
+    for (std::size_t row = 0; row < faults.size(); ++row) {
+      if (has_trigger(faults[row]) && !applied_.contains(row)) return faults[row].text;
+    }
+    return std::nullopt;
   }
 
   bool wants_impairments() const override { return true; }
@@ -307,6 +318,7 @@ class ReplayObserver final : public Observer {
   ReaderLog readers_;
   std::vector<CommittedFact> commits_;  // KRaft mode: as they were told during the run
   std::vector<bool> hosted_;            // by broker and partition
+  std::set<std::size_t> applied_;       // rows of Plan::faults
 };
 
 }  // namespace
@@ -351,6 +363,7 @@ Simulated replay(const RecordingSetup& setup, const Plan& plan, std::uint64_t se
     world.run();
     Simulated simulated = observer.finish(world.nodes(), drawn.config);
     simulated.seed = seed;
+    simulated.untriggered = observer.first_untriggered(drawn.faults);
     simulated.events = world.events();
     simulated.boot_draw = drawn.boot_draw;
     simulated.boot_as_recorded = is_as_recorded;

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "sim/kernel/plan.h"
@@ -15,8 +16,10 @@ namespace sim {
 
 // The plan of seed 1. A boot's process starts 600 ms before its session opened or its member of the quorum began; one
 // that a fault starts comes up as fast as recorded, or as at its boot where the recording does not say. Faults after
-// the end are left out.
+// the end are left out. A "when" fault of the script keeps its trigger (scripted_faults.h).
 Plan replay_plan(const RecordingSetup& setup);
+// Makes `fault` start a server as fast as the recorded process of `node` that was started at that time.
+void pin_restart(const RecordingSetup& setup, model::NodeId node, Millis started, Fault& fault);
 
 // The set-up of a scenario's rehearsal, without its environment. replay() runs the scenario's own plan with it.
 RecordingSetup setup_of(const Plan& plan);
@@ -44,6 +47,7 @@ struct Simulated {
   bool boot_as_recorded = true;  // false: no draw of the boot ended with the recorded controller
   std::uint64_t events = 0;
   Observed observed;
+  std::optional<std::string> untriggered;    // the text of the first "when" fault that never happened
   std::vector<RecordedFact> metadata_facts;  // if asked for: what ZooKeeper or the quorum committed, in that order...
   std::vector<model::LeaderEpoch> raft_epochs;  // ...in KRaft mode the quorum's epoch in which each was written...
   std::vector<RecordedFact> node_facts;         // ...and what the nodes believed

@@ -12,6 +12,7 @@
 #include "sim/kernel/dice.h"
 #include "sim/kernel/world.h"
 #include "sim/replay/replay.h"
+#include "sim/replay/scripted_faults.h"
 
 namespace sim {
 namespace {
@@ -29,7 +30,7 @@ constexpr Millis kZooKeeperLead = 3'000, kBootRoom = 1'000;
 
 model::Duration duration_of(Millis ms) { return model::milliseconds(std::max<Millis>(ms, 0)); }
 
-struct Pins {
+struct StartPins {
   std::optional<model::Duration> connect, registration, isr_check;
 };
 
@@ -69,8 +70,8 @@ model::Duration restart_pace(const RecordingSetup& setup, const ProcessStart& ro
 }
 
 // Of a process that begins at `at`; `row` is its own row, `boot` that of its broker's first start.
-Pins pins_of(const RecordingSetup& setup, const ProcessStart* row, const ProcessStart* boot, Millis at) {
-  Pins pins;
+StartPins pins_of(const RecordingSetup& setup, const ProcessStart* row, const ProcessStart* boot, Millis at) {
+  StartPins pins;
   const ProcessStart* any = row != nullptr ? row : boot;
   const bool is_controller = any != nullptr && setup.config.is_controller(any->node);
   const bool is_seen = row != nullptr && row->up.has_value();
@@ -116,7 +117,7 @@ void add_servers(const RecordingSetup& setup, Plan& plan) {
     if (row.started || !is_server(setup, row.node)) continue;
     const std::optional<Millis> at = begin_of(row);
     if (!at) continue;
-    const Pins pins = pins_of(setup, &row, &row, *at);
+    const StartPins pins = pins_of(setup, &row, &row, *at);
     plan.starts.push_back({row.node, time_of(*at), pins.connect, pins.registration, pins.isr_check});
   }
 }
@@ -203,13 +204,7 @@ void add_start_fault(const RecordingSetup& setup, const Fault& fault, Plan& plan
     Fault one = fault;
     one.who = {target};
     one.text = "start " + target.text;
-    if (is_server(setup, target.node)) {
-      const Millis at = millis_of(fault.at);
-      const Pins pins = pins_of(setup, row_of_start(setup, target.node, at), boot_of(setup, target.node), at);
-      one.pin_connect = pins.connect;
-      one.pin_register = pins.registration;
-      one.pin_isr_check = pins.isr_check;
-    }
+    if (is_server(setup, target.node)) pin_restart(setup, target.node, millis_of(fault.at), one);
     plan.faults.push_back(std::move(one));
   }
 }
@@ -299,10 +294,11 @@ void add_crash(const Fault& fault, Plan& plan) {
 void add_faults(const RecordingSetup& setup, Plan& plan) {
   const bool is_spread = !setup.is_rehearsal;
   std::vector<bool> is_created(setup.config.topics.size(), false);
-  for (const Fault& fault : setup.faults) {
+  const std::vector<Fault> scripted = scripted_faults(setup);
+  for (const Fault& fault : scripted.empty() ? setup.faults : scripted) {
     if (fault.kind == FaultKind::create_topic) is_created[model::index(fault.topic)] = true;
     if (millis_of(fault.at) > setup.end) continue;
-    if (fault.kind == FaultKind::start) {
+    if (scripted.empty() && fault.kind == FaultKind::start) {
       add_start_fault(setup, fault, plan);
     } else if (is_spread && fault.kind == FaultKind::cut) {
       add_cut(fault, plan);
@@ -370,6 +366,13 @@ bool drop_idle_faults(Plan& plan) {
 
 }  // namespace
 
+void pin_restart(const RecordingSetup& setup, model::NodeId node, Millis started, Fault& fault) {
+  const StartPins pins = pins_of(setup, row_of_start(setup, node, started), boot_of(setup, node), started);
+  fault.pin_connect = pins.connect;
+  fault.pin_register = pins.registration;
+  fault.pin_isr_check = pins.isr_check;
+}
+
 RecordingSetup setup_of(const Plan& plan) {
   RecordingSetup setup;
   setup.version = plan.version;
@@ -406,6 +409,9 @@ void plant(const model::Defect& defect, RecordingSetup& setup) {
   defect.plant(setup.rules);
   for (ClientVersion& client : setup.client_versions) defect.plant(client.rules);
   setup.defects.emplace_back(defect.name);
+  if (!setup.script) return;
+  setup.script->rules = setup.rules;
+  setup.script->clients = setup.client_versions;
 }
 
 Millis producer_begins(const RecordingSetup& setup, std::size_t producer) {

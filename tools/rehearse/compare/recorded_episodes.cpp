@@ -23,8 +23,11 @@ class RecordedEpisodes {
       if (is_absent && event.kind == resumes) own.back().to = event.t;
       if (is_absent && event.kind == starts) own.back().to = next_registration(event);
     }
-    if (std::ranges::any_of(recording.setup.faults, [](const Fault& fault) { return !fault.from.empty(); }))
-      impairments_ = run(replay_plan(recording.setup), {.keep_figures = true, .totals_only = true}).impairments;
+    if (std::ranges::any_of(recording.setup.faults, [](const Fault& fault) { return !fault.from.empty(); })) {
+      RecordingSetup as_played = recording.setup;
+      as_played.script.reset();  // so that each cut has its recorded time
+      impairments_ = run(replay_plan(as_played), {.keep_figures = true, .totals_only = true}).impairments;
+    }
   }
 
   std::vector<Episode> all() {

@@ -39,7 +39,7 @@ Forecast forecast_of(const Plan& plan);
 struct Review {
   std::string version;  // of the rules that judged the recording
   ObservedOutcome outcome;
-  // The verdict. It compares the recording with the replay of the faults as they were really played.
+  // The verdict. It compares the recording with runs of replay_plan().
   Conformance conformance;
   std::optional<OutcomeDifference> unpredicted;  // the first difference from the forecast
   std::vector<CheckedExpectation> expectations;  // by Plan::expectations

@@ -13,8 +13,6 @@ std::int64_t records_within(const model::ProducerConfig& producer, model::Durati
 
 }  // namespace
 
-bool has_trigger(const Fault& fault) { return fault.when || fault.when_state; }
-
 std::size_t Timing::moment_at(Time written) const {
   const auto later = std::ranges::upper_bound(moments, written, {}, &Moment::written);
   return later == moments.begin() ? 0 : static_cast<std::size_t>(later - moments.begin()) - 1;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/kernel/plan.h"
+#include "sim/replay/scripted_faults.h"
 
 namespace sim {
 
@@ -32,7 +33,5 @@ Plan retimed(const Plan& plan, const Timing& timing);
 
 // No record becomes due after the end of the returned plan, and no timed fault ends after it.
 Plan stopped_at_end(Plan plan);
-
-bool has_trigger(const Fault& fault);
 
 }  // namespace sim

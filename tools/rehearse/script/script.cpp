@@ -70,7 +70,7 @@ class ScriptWriter {
     member_in(script, "until_ms") = millis_value(plan_.until);
     member_in(script, "settling_ms") = integer_value(sim::kSettling);
     write_latencies(new_list(script, "latencies"));
-    for (const std::string_view key : {"cluster", "clients"}) {
+    for (const std::string_view key : {"cluster", "clients", "faults", "until", "seed"}) {
       if (const Value* part = scenario_.find(key)) member_in(member_in(script, "scenario"), key) = *part;
     }
     return {json_text_of(script) + "\n", {left_out_.begin(), left_out_.end()}};
