@@ -144,8 +144,9 @@ the logs in a new folder. The scenario's expectations are checked too, but set n
 
 A play "agrees" (exit code 0) if at least 5 % of 200 seeds have its outcome, and "agrees, but rare"
 (0) if fewer do. It "differs" (10) if no seed does. A scenario that cannot be played is "refused"
-(65), and a play that departed from its script is "not played as written" (12). Within a folder, a
-valid scenario that is refused counts as skipped, unless nothing is left to play.
+(65). A play is "not played as written" (12) if it departed from its script, or if its timing
+removed a harm that every seed predicts. Within a folder, a valid scenario that is refused counts as
+skipped, unless nothing is left to play.
 
 With --client, your own application uses the cluster, which it finds through KAFKA_BOOTSTRAP_SERVERS
 or {bootstrap}. One scenario is played as written, and the model judges nothing. The output has the

@@ -170,6 +170,7 @@ int perform(const Player& player, const RehearseArguments& arguments, reports::P
                                arguments.run.jobs);
   if (auto shortfall = reports::load_shortfall(play.review->conformance.outcome, recording->setup.config))
     play.reasons.push_back(*shortfall);
+  if (const auto untested = reports::untested_text(play.review->conformance)) play.reasons.push_back(*untested);
   if (play.reasons.empty()) {
     play.verdict =
         play.review->conformance.outcome.agrees() ? reports::PlayVerdict::agrees : reports::PlayVerdict::differs;

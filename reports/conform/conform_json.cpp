@@ -435,6 +435,7 @@ void write_recording(JsonWriter& json, const ConformedRecording& row) {
   json.member("outcome_rare", found.outcome.is_rare());
   json.member("outcome_share", found.outcome.share);
   write_text_or_null(json, "outcome_difference", first_outcome_difference(found.outcome, config));
+  if (const auto untested = untested_text(found)) json.member("outcome_untested", *untested);
   json.list("outcome_remarks", handful_remarks(found.outcome, config));
   json.list("not_compared", found.outcome.not_compared);
   write_facts(json, "metadata_facts", found.simulated.metadata_facts, found.simulated.raft_epochs, config);

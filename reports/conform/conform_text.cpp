@@ -45,7 +45,9 @@ std::string_view status_word(sim::ConformStatus status) {
   return status == sim::ConformStatus::not_supported ? "not supported" : sim::name_of(status);
 }
 
-std::string outcome_text(const sim::OutcomeAgreement& outcome, const model::ClusterConfig& config) {
+std::string outcome_text(const sim::Conformance& found, const model::ClusterConfig& config) {
+  if (const auto untested = untested_text(found)) return "not played as written: " + *untested;
+  const sim::OutcomeAgreement& outcome = found.outcome;
   if (const auto first = first_outcome_difference(outcome, config)) return "differs with every seed: " + *first;
   return fmt::format("{} {} of the seeds have it", outcome.is_rare() ? "agrees, but rare;" : "agrees;",
                      share_text(outcome.share));
@@ -70,7 +72,7 @@ std::string text_of_row(const ConformedRecording& row, std::size_t width, bool c
     text += "    " + criteria_text(found.judgement) + "\n";
     text += "    first difference: " + *found.first_difference + "\n";
   }
-  text += "    outcome: " + outcome_text(found.outcome, row.recording->setup.config) + "\n";
+  text += "    outcome: " + outcome_text(found, row.recording->setup.config) + "\n";
   for (const std::string& remark : handful_remarks(found.outcome, row.recording->setup.config))
     text += "    remark: " + remark + "\n";
   if (!found.outcome.not_compared.empty())

@@ -99,6 +99,15 @@ std::optional<std::string> first_outcome_difference(const sim::OutcomeAgreement&
                          fmt::format("the closest run (seed {})", agreement.closest_seed));
 }
 
+std::optional<std::string> untested_text(const sim::Conformance& found) {
+  const std::optional<sim::UntestedHarm>& untested = found.outcome.untested;
+  if (!untested) return std::nullopt;
+  return fmt::format(
+      "all {} seeds of the scenario predict the {} that Kafka did not show, but with the real timing of faults and "
+      "starts, {} of {} do; play the scenario again, or leave more time between its faults",
+      sim::kForecastSeeds, name_of(untested->harm), untested->seeds, found.seeds_tried);
+}
+
 std::optional<std::string> load_shortfall(const sim::OutcomeAgreement& agreement, const model::ClusterConfig& config) {
   for (const sim::OutcomeDifference& difference : agreement.closest.differences) {
     if (difference.kind != sim::OutcomeDifference::Kind::load || difference.recorded > difference.simulated) continue;

@@ -24,6 +24,9 @@ std::string difference_text(const sim::OutcomeDifference& difference, const mode
 std::optional<std::string> first_outcome_difference(const sim::OutcomeAgreement& agreement,
                                                     const model::ClusterConfig& config);
 
+// Explains OutcomeAgreement::untested in one sentence. nullopt: that member is not set.
+std::optional<std::string> untested_text(const sim::Conformance& found);
+
 // A producer has achieved much less than in the closest run, although it was not stalled.
 std::optional<std::string> load_shortfall(const sim::OutcomeAgreement& agreement, const model::ClusterConfig& config);
 // One sentence for each producer with a sim::Handful.

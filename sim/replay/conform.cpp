@@ -12,10 +12,11 @@
 namespace sim {
 namespace {
 
-// Both lists are in the order of the seeds.
+// All lists are in the order of the seeds.
 struct JudgedSeeds {
   std::vector<Judgement> strict;
   std::vector<OutcomeComparison> outcomes;
+  std::vector<std::vector<RehearsedHarm>> harms;  // those of missing_harms() that the run has
 };
 
 // A run that lacks one of the script's faults has not played the scenario, even if it ends like the recording.
@@ -27,21 +28,58 @@ void note_untriggered(const Simulated& simulated, OutcomeComparison& comparison)
   comparison.differences.insert(comparison.differences.begin(), difference);
 }
 
-JudgedSeeds judge_seeds(const Recording& recording, const Plan& plan, const ConformOptions& options) {
+// The outcome's rules take a Handful of lost records for chance, but a loss that every seed predicts is not chance.
+void note_missing_loss(const ObservedOutcome& simulated, OutcomeComparison& comparison) {
+  if (!comparison.agrees()) return;
+  for (const ClientOutcome& client : simulated.clients) {
+    OutcomeDifference difference;
+    difference.kind = OutcomeDifference::Kind::lost;
+    difference.t = simulated.end;
+    difference.client = client.client;
+    difference.simulated = totals_of(client).lost;
+    if (difference.simulated > 0) comparison.differences.push_back(difference);
+  }
+}
+
+JudgedSeeds judge_seeds(const Recording& recording, const Plan& plan, const std::vector<RehearsedHarm>& missing,
+                        const ConformOptions& options) {
   const Reference reference(recording);
   const OutcomeJudge outcome_judge(recording.setup, LossSizes::compared);
   const ObservedOutcome recorded = outcome_of(recording.setup, recording.observed);
-  JudgedSeeds judged{std::vector<Judgement>(options.seeds), std::vector<OutcomeComparison>(options.seeds)};
+  JudgedSeeds judged{std::vector<Judgement>(options.seeds), std::vector<OutcomeComparison>(options.seeds),
+                     std::vector<std::vector<RehearsedHarm>>(options.seeds)};
   std::atomic<std::uint64_t> next{0};
   on_threads(static_cast<std::size_t>(std::max(options.jobs, 1)), [&](std::size_t) {
     for (std::uint64_t i = next.fetch_add(1); i < options.seeds; i = next.fetch_add(1)) {
       const Simulated simulated = replay(recording.setup, plan, i + 1, false);
       judged.strict[i] = judge(reference, simulated);
-      judged.outcomes[i] = outcome_judge.compare(recorded, outcome_of(recording.setup, simulated.observed));
+      const ObservedOutcome outcome = outcome_of(recording.setup, simulated.observed);
+      judged.outcomes[i] = outcome_judge.compare(recorded, outcome);
+      for (const RehearsedHarm harm : missing) {
+        if (!has_harm(outcome, harm, recording.setup.config)) continue;
+        judged.harms[i].push_back(harm);
+        if (harm == RehearsedHarm::loss) note_missing_loss(outcome, judged.outcomes[i]);
+      }
       note_untriggered(simulated, judged.outcomes[i]);
     }
   });
   return judged;
+}
+
+// A run can have both the harm and the recorded outcome, as with a stall of 3.1 s against a real wait of 2.9 s. The
+// prediction then holds within the margins of the comparison.
+std::optional<UntestedHarm> first_untested(const std::vector<RehearsedHarm>& missing, const JudgedSeeds& judged) {
+  for (const RehearsedHarm harm : missing) {
+    UntestedHarm untested{harm, 0};
+    bool is_within_margins = false;
+    for (std::size_t i = 0; i < judged.harms.size(); ++i) {
+      if (std::ranges::count(judged.harms[i], harm) == 0) continue;
+      ++untested.seeds;
+      if (judged.outcomes[i].agrees()) is_within_margins = true;
+    }
+    if (!is_within_margins) return untested;
+  }
+  return std::nullopt;
 }
 
 std::int64_t share_of(std::uint64_t part, std::uint64_t all) {
@@ -71,6 +109,8 @@ std::vector<std::string> not_shown_by(const Recording& recording) {
   if (std::ranges::any_of(observed.readers, [](const ReaderResult& reader) { return !reader.checked; }))
     parts.emplace_back("which records consumers read");
   if (!std::ranges::all_of(observed.readers, shows_stays)) parts.emplace_back("where consumers read");
+  if (recording.setup.is_rehearsal && !recording.setup.script)
+    parts.emplace_back("the scenario's triggers and prediction");
   return parts;
 }
 
@@ -230,10 +270,13 @@ Conformance conform(const Recording& recording, const ConformOptions& options) {
     return result;
   }
   ENSURE(options.seeds > 0);
-  const JudgedSeeds judged = judge_seeds(recording, plan, options);
+  const ObservedOutcome recorded = outcome_of(recording.setup, recording.observed);
+  const std::vector<RehearsedHarm> missing = missing_harms(recording.setup, recorded);
+  const JudgedSeeds judged = judge_seeds(recording, plan, missing, options);
   const std::vector<Judgement>& judgements = judged.strict;
   result.outcome = agreement_of(judged.outcomes);
-  result.outcome.handfuls = handfuls_of(recording.setup.config, outcome_of(recording.setup, recording.observed));
+  if (result.outcome.seeds > 0) result.outcome.untested = first_untested(missing, judged);
+  result.outcome.handfuls = handfuls_of(recording.setup.config, recorded);
   result.outcome.not_compared = not_shown_by(recording);
   result.seeds_tried = options.seeds;
   for (const Judgement& judgement : judgements) result.reproducing += judgement.reproduces() ? 1U : 0U;

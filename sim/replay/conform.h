@@ -10,6 +10,7 @@
 #include "sim/replay/client_judge.h"
 #include "sim/replay/judge.h"
 #include "sim/replay/outcome_judge.h"
+#include "sim/replay/prediction.h"
 #include "sim/replay/recording.h"
 #include "sim/replay/replay.h"
 
@@ -27,8 +28,15 @@ std::string_view name_of(ConformStatus status);
 // Per mille of the seeds. If fewer reproduce a recording, the result names the race that makes it rare.
 inline constexpr std::int64_t kCommonShare = 50;
 
-// How many seeds have the outcome of the recording, whatever their timing. The outcome agrees if any seed has it. It is
-// rare if their share is below kCommonShare.
+// A harm that every seed of a rehearsal's script predicts, and that neither the recording nor any run with the recorded
+// outcome has. The timing of the play has removed the harm, so those runs do not confirm the prediction.
+struct UntestedHarm {
+  RehearsedHarm harm{};
+  std::uint64_t seeds = 0;  // of the replay that still have the harm
+};
+
+// How many seeds have the outcome of the recording, whatever their timing. The outcome agrees if any seed has it and no
+// harm is untested. It is rare if their share is below kCommonShare.
 struct OutcomeAgreement {
   std::uint64_t seeds = 0;
   std::int64_t share = 0;  // per mille; at least 1 if there is a seed
@@ -37,7 +45,8 @@ struct OutcomeAgreement {
   OutcomeComparison closest;
   std::vector<Handful> handfuls{};          // of the recording
   std::vector<std::string> not_compared{};  // what the recording does not show
-  bool agrees() const { return seeds > 0; }
+  std::optional<UntestedHarm> untested{};   // set only if `seeds` is not 0
+  bool agrees() const { return seeds > 0 && !untested; }
   bool is_rare() const { return agrees() && share < kCommonShare; }
 };
 

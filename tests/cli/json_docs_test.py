@@ -11,7 +11,7 @@ import sys
 import tap
 from audited import write_nodes, write_topics
 from place import LIBRARY, ROOT, Place, commands_in, source
-from rehearsing import library, rehearse, rehearse_client, skipped_epoch
+from rehearsing import LATE_CUT, LOSSY_FAULTS, library, rehearse, rehearse_client, simulated_play, skipped_epoch
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
@@ -206,7 +206,10 @@ def conformed():
     kraft_crash = os.path.join(RECORDINGS, "k03-leader-crash.json")
     with open(crash, encoding="utf-8") as file:
         PLACE.write("old.json", json.dumps({**json.load(file), "version": "3.10"}))
+    scenario, late = simulated_play(PLACE, LOSSY_FAULTS, LATE_CUT)
+    PLACE.write("late-cut.json", json.dumps({**late, "scenario": scenario}))
     return each(["conform", crash, quorum, "old.json", "--seeds", "3"], ["conform", rare, "--seeds", "40", "--seed", "1"],
+                ["conform", "late-cut.json", "--seeds", "3"],
                 ["conform", kraft_crash, "--seeds", "1", "--defect", "fenced-broker-stays-in-isr"])
 
 

@@ -162,7 +162,7 @@ def test_orders_of_magnitude():
 def test_every_read_counts():
     """One record that a consumer skips, reads twice or never reads is a difference, and so is a much longer wait"""
     recording = stored("rehearsals", "everyday/broker-crash")
-    same(agrees(recording, seeds=1)["not_compared"], [])
+    same(agrees(recording, seeds=1)["not_compared"], ["the scenario's triggers and prediction"])
     for key in ("skipped", "repeated", "vanished", "unread"):
         differs(
             changed(recording, lambda r, key=key: r["readers"]["r1"]["checked"].update({key: 1})),

@@ -8,6 +8,9 @@ from typing import Any
 from place import ROOT, Place, source
 
 FAKE_PLAYER = str(Path(ROOT, "tests", "cli", "fake_player.py"))
+# For simulated_play(): these faults lose the last three records, unless the cut comes as late as in these rows.
+LOSSY_FAULTS = [{"at": "2.3s", "cut": [["b1"], ["b2"]]}, {"at": "4s", "crash": "b1"}]
+LATE_CUT = [{"t": 3.1, "what": "cut", "from": ["b1"], "to": ["b2"]}, {"t": 4, "what": "crash", "who": ["b1"]}]
 
 
 def stored(folder: str, name: str) -> Any:
@@ -60,6 +63,22 @@ def as_rehearsal(older: dict[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]
     }
     kept = ("name", "version", "mode", "faults", "end", "environment", "metadata_facts", "node_facts", "clients")
     return scenario, {**{key: older[key] for key in (*kept, "final_logs")}, "node_ids": ids}
+
+
+def simulated_play(place: Place, faults: list[Any], rows: list[Any]) -> tuple[dict[str, Any], dict[str, Any]]:
+    """Returns a scenario with `faults`, and the recording of a Kafka that got `rows` and behaved like the model.
+
+    b1 leads t-0, and b2 follows. p1 writes ten records with acks=1, from 1 s to 2.8 s.
+    """
+    recording = {**stored("rehearsals", "gap-no-controller"), "faults": rows, "end": 23, "settling": 3}
+    recording["scenario"]["clients"][0].update(acks=1, config={})
+    boot = recording["environment"]
+    boot["starts"] = [row for row in boot["starts"] if row["started"] is None]
+    observed = ("metadata_facts", "node_facts", "clients", "final_logs")
+    place.write("unobserved.json", json.dumps({key: recording[key] for key in recording if key not in observed}))
+    (run,) = json.loads(place.run("conform", "unobserved.json", "--format", "json").out)["recordings"]
+    recording.update({key: run[key] for key in observed})
+    return {**recording.pop("scenario"), "faults": faults, "until": "20s"}, recording
 
 
 def environment(place: Place, **orders: object) -> dict[str, str]:

@@ -40,7 +40,6 @@ struct Play {
 // --- play_words.cpp ---
 
 std::string_view name_of(PlayVerdict verdict);  // as in JSON: "not_played"
-std::string_view name_of(sim::RehearsedHarm harm);
 // Skipped scenarios count only if there is no other scenario.
 PlayVerdict worst_verdict(const std::vector<Play>& plays);
 

@@ -113,12 +113,6 @@ std::string harm_clause(const sim::Forecast& forecast, const sim::Review& review
 
 }  // namespace
 
-std::string_view name_of(sim::RehearsedHarm harm) {
-  constexpr auto kNames =
-      std::to_array<std::string_view>({"loss", "skipping", "duplication", "rereading", "reordering", "stall"});
-  return kNames.at(static_cast<std::size_t>(harm));
-}
-
 std::string_view name_of(PlayVerdict verdict) {
   constexpr auto kNames = std::to_array<std::string_view>({"ready", "agrees", "not_played", "refused", "differs"});
   return kNames.at(static_cast<std::size_t>(verdict));
@@ -146,6 +140,10 @@ std::string conclusion_of(const Play& play) {
     return "the script for Kafka " + play.kafka_version + " is written; nothing was started";
   if (!play.review) return "the play left no recording to judge";
   const sim::Conformance& found = play.review->conformance;
+  if (found.outcome.untested) {
+    return fmt::format("the predicted {} did not occur, but this play does not decide whether the model is wrong",
+                       name_of(found.outcome.untested->harm));
+  }
   const std::string share =
       fmt::format("{} of {} seeds ({})", found.outcome.seeds, found.seeds_tried, share_text(found.outcome.share));
   const std::string judge = judging_model(play, *play.preparation);
