@@ -77,6 +77,7 @@ Windows vacancies_of(const std::vector<ControllerChange>& elections, const std::
   Windows vacancies;
   model::NodeId controller = model::kNoNode;
   std::set<model::NodeId> in_office, paused;
+  bool is_vacated = false;  // /controller has been deleted since the last election
   Millis now = 0;
   const auto advance = [&](Millis t) {
     const Millis from = std::exchange(now, std::clamp(t, now, end));
@@ -90,11 +91,17 @@ Windows vacancies_of(const std::vector<ControllerChange>& elections, const std::
       advance(election->t);
       controller = election->controller;
       in_office.insert(controller);
+      is_vacated = false;
     }
     advance(t);
   };
   for (const ServerEvent& event : events) {
     elect_before(event.t);
+    if (event.node == model::kNoNode) {
+      // A second deletion in a row follows an election of the same millisecond.
+      if (is_vacated) elect_before(event.t + 1);
+      is_vacated = true;
+    }
     const model::NodeId node = event.node == model::kNoNode ? controller : event.node;
     if (event.kind == takes_office) in_office.insert(node);
     if (event.kind == leaves_office || event.kind == ends) in_office.erase(node);
