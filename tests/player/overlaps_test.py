@@ -17,7 +17,7 @@ import drawn  # noqa: E402
 import tap  # noqa: E402
 from fencepost.rehearse import player  # noqa: E402
 from fencepost.rehearse.refusals import refusals_of  # noqa: E402
-from fencepost.rehearse.script import Step, Target  # noqa: E402
+from fencepost.rehearse.script import FactPattern, Step, Target  # noqa: E402
 from place import Place  # noqa: E402
 from tap import has, same  # noqa: E402
 
@@ -57,9 +57,10 @@ def script_of(faults, node="b1"):
     return dataclasses.replace(SCRIPT, steps=steps, until_ms=40_000)
 
 
-def play(faults):
-    cluster = mock.Mock(script=script_of(faults), servers=Machine())
-    cluster.observer.facts = cluster.observer.exits = cluster.clients.inject.return_value = []
+def play(script, facts=()):
+    cluster = mock.Mock(script=script, servers=Machine())
+    cluster.observer.facts = facts
+    cluster.observer.exits = cluster.clients.inject.return_value = []
     cluster.clients.have_failed.return_value = False
     cluster.state.resolve.return_value = ["b1"]
     with mock.patch.object(player, "time", cluster.servers):
@@ -80,11 +81,20 @@ def test_against_simulator():
             (row["t_us"] / 1e6, ("resume" if row["kind"] == "pause" else "start") if row["undo"] else row["kind"])
             for row in result["faults"]
         ]
-        played, changes = [(row["t"], row["what"]) for row in play(faults).faults], []
+        played, changes = [(row["t"], row["what"]) for row in play(script_of(faults)).faults], []
         for events in (played, simulated):
             machine = Machine()
             changes.append([(round(t), what) for t, what in events if machine.change(what, ["b1"])])
         assert changes[0] == changes[1], (json.dumps(rows), changes)
+
+
+def test_triggered_too_late():
+    """A "when" fault that becomes due after the end is not played, which is a deviation"""
+    fact = {"t": Machine().now + 1, "fact": "topic_created"}
+    for after_ms, rows, deviations in [(5_000, 1, []), (50_000, 0, ['"crash b1" became due only after "until"'])]:
+        step = Step("crash", "crash b1", when=FactPattern("topic_created", {}), after_ms=after_ms)
+        played = play(dataclasses.replace(script_of([]), steps=[step]), [fact])
+        same((len(played.faults), played.deviations), (rows, deviations))
 
 
 def test_refusals():
@@ -99,7 +109,7 @@ def test_refusals():
         same(refusals([(kind, 1, 20), ("crash", 2, 10)]), "")
         same(refusals([("crash", 1, None), ("start", 2, None), (kind, 3, 5)]), "")
     same(refusals([("power_loss", 1, 5), ("power_loss", 2, 10)]), "")
-    has(play([("power_loss", 1, 5), ("crash", 2, 10)]).deviations[0], "b1 stayed without power")
+    has(play(script_of([("power_loss", 1, 5), ("crash", 2, 10)])).deviations[0], "b1 stayed without power")
 
 
 if __name__ == "__main__":

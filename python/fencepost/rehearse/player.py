@@ -104,7 +104,11 @@ class Player:
         for fact in facts:
             self._show(fact)
         for trigger in self._triggers:
-            for due in trigger.firings(facts, self._state, self._play.zero, self._now()):
+            is_first = trigger.fired == 0
+            firings = trigger.firings(facts, self._state, self._play.zero, self._now())
+            if is_first and firings and min(firings) > self._last_step:
+                self._play.deviations.append(f'"{trigger.step.text}" became due only after "until"')
+            for due in firings:
                 self._plan(due, trigger.step.text, partial(self._apply, trigger.step))
         for name in [name for name in self._starts_after_stop if not self._servers.is_stopping(name)]:
             self._plan(self._starts_after_stop.pop(name), f"start {name}", partial(self._start, [name]))
