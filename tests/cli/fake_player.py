@@ -10,6 +10,7 @@ import signal
 import sys
 import time
 from pathlib import Path
+from typing import Any
 
 ORDERS = json.loads(os.environ.get("FAKE_PLAYER", "{}"))
 
@@ -20,13 +21,19 @@ def note(event: dict[str, object]) -> None:
             log.write(json.dumps(event) + "\n")
 
 
+def refusals_of(script: dict[str, Any]) -> list[str]:
+    """Refuses each delay, unless the orders have a play for the script."""
+    if script["name"] in ORDERS.get("plays", {}):
+        return []
+    return [f'"delay": {step["text"]}' for step in script["steps"] if step["do"] == "delay"]
+
+
 def check(paths: list[str]) -> int:
     if "check_exit" in ORDERS:
         print("fake player: install Java", file=sys.stderr)
         return int(ORDERS["check_exit"])
     scripts = [json.loads(Path(path).read_text(encoding="utf-8")) for path in paths]
-    refused = [[f'"delay": {step["text"]}' for step in script["steps"] if step["do"] == "delay"] for script in scripts]
-    print(json.dumps({"refused": refused}))
+    print(json.dumps({"refused": [refusals_of(script) for script in scripts]}))
     return 0
 
 

@@ -4,7 +4,7 @@ called += ['new_cluster', 'real_size', 'released', 'released_outputs', 'run_outp
 called += ['audit_assumptions', 'audit_findings', 'cluster_kinds', 'collect', 'harms', 'playground', 'tap', 'wrapper']
 called += ['exhaustive', 'outcome', 'random_clusters', 'rehearse', 'rehearse_client', 'rehearse_script', 'scenario_format']
 called += ['audit_commands', 'audit_folders', 'compose_rules', 'rehearse_scaling', 'disks', 'commits', 'librdkafka']
-called += ['docs_links', 'impact', 'incidents', 'own_invariants', 'protocol', 'serve', 'workloads']
+called += ['docs_links', 'impact', 'incidents', 'own_invariants', 'protocol', 'rehearse_prediction', 'serve', 'workloads']
 called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'what_if', 'groups', 'gate', 'teachers']
 called += ['measures']
 foreach area : called
