@@ -18,6 +18,7 @@
 #include "cli/standard_input.h"
 #include "reports/text/escape.h"
 #include "scenarios/json/text_parts.h"
+#include "scenarios/plan/release.h"
 #include "scenarios/plan/topics.h"
 #include "tools/audit/findings/cases.h"
 #include "tools/cluster_files/saved_origins.h"
@@ -73,9 +74,10 @@ void narrow_releases(const scenarios::Value& scenario, const RunArguments& run, 
   const bool is_edited = text_at(scenario, "cluster version") != cluster.release.version ||
                          text_at(scenario, "cluster mode") != cluster.release.mode;
   const std::optional<bool> has_feature = eligible_leader_replicas_in(run.settings);
+  const std::string version = scenarios::kafka_version_of(run.version);
   for (std::ptrdiff_t i = std::ssize(cluster.plausible) - 1; i >= 0; --i) {
     const auto one = cluster.plausible.begin() + i;
-    const bool has_version = run.version.empty() || (run.version + ".").starts_with(one->version + ".");
+    const bool has_version = version.empty() || (version + ".").starts_with(one->version + ".");
     const bool has_mode = run.mode.empty() || run.mode == one->mode;
     if (!is_edited && has_version && has_mode && has_feature != !one->has_eligible_leader_replicas) continue;
     cluster.plausible.erase(one);

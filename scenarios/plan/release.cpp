@@ -28,11 +28,14 @@ std::string range_of(std::optional<bool> is_kraft) {
 
 struct Number {
   Release release;
-  std::string name;  // "3.6": as it was written, in Kafka's numbers
+  std::string name;  // Kafka's own spelling; a minor release, such as "3.6", gets no patch number
   std::string platform;
 };
 std::optional<Number> number_of(const std::string& text) {
-  if (const auto release = model::release_of(text)) return Number{*release, text, {}};
+  if (const auto release = model::release_of(text)) {
+    const std::string line(model::release_lines()[static_cast<std::size_t>(release->line)].name);
+    return Number{*release, line.starts_with(text) ? line : model::text_of(*release), {}};
+  }
   const auto release = model::release_of_confluent(text);
   if (!release) return std::nullopt;
   return Number{*release, model::text_of(*release), "Confluent Platform " + text};

@@ -14,6 +14,7 @@
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/faults.h"
 #include "scenarios/plan/plan_builder.h"
+#include "scenarios/plan/release.h"
 #include "scenarios/recording/recorded_faults.h"
 #include "scenarios/recording/recording_reader.h"
 #include "scenarios/recording/rehearsed.h"
@@ -231,7 +232,7 @@ std::string refusal_of(const Value& recording, const std::string& asked_version,
     return {};
   }
   const Value* version = reader.need(recording, "version", Value::Kind::string);
-  if (version != nullptr && asked_version.empty() && model::find_profile(version->text) == nullptr) {
+  if (version != nullptr && asked_version.empty() && !is_known_version(version->text)) {
     return "there is no profile of Kafka " + version->text;
   }
   return has_upgrade(recording) ? "mixed versions are not modelled, and this recording upgrades its servers" : "";

@@ -95,5 +95,16 @@ def test_without_the_change():
     same([each for each in codes if each[1] not in FAILED], [])
 
 
+def test_spellings():
+    """Every spelling of a release gives the same run, with the defaults of that release"""
+    for spelling, name in [("0.11", "0.11.0"), ("2.4.01", "2.4.1")]:
+        question = ["--kafka-version", spelling, "--until", "2s", "--set", "acks=1", "--set", "acks=all"]
+        expected = run("run", *question[2:], "--kafka-version", name).out.splitlines()
+        same(run("run", *question).out.splitlines()[:-1], expected[:-1])  # the last line repeats the command
+        same(run("new", f"{name}.json", *question).returncode, 0)
+        same(run("run", f"{name}.json").out.splitlines()[1:-1], expected[1:-1])
+        same(run("find", "--kafka-version", spelling, "--runs", "2").returncode in (64, 65, 70), False)
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))
