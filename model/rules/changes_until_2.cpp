@@ -50,6 +50,12 @@ constexpr auto kUntil2 = std::to_array<Change>({
      .modes = Modes::zookeeper,
      .undo = [](Profile& p) { p.broker.unclean_leader_election_enable = true; }},
     {.since = {"0.11.0.0"},
+     .id = "KIP-115",
+     .what = "__consumer_offsets is not created with fewer brokers than offsets.topic.replication.factor. Before, the "
+             "factor was lowered to the number of live brokers.",
+     .undo = [](Profile&) {},
+     .is_check = true},
+    {.since = {"0.11.0.0"},
      .id = "KIP-134",
      .what = "An empty group waits for more members before its first rebalance.",
      .undo = [](Profile& p) { p.broker.group_initial_rebalance_delay = {}; },

@@ -6,6 +6,7 @@
 
 #include "model/client/group.h"
 #include "model/client/libraries.h"
+#include "model/rules/changes.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
@@ -47,10 +48,17 @@ void warn_of_offsets_settings(const ClusterParts& parts, const model::ClusterCon
   }
 }
 
+bool enforces_offsets_replicas(const sim::Plan& plan) {
+  const model::Change& change = *model::find_change("KIP-115");
+  const std::optional<model::Release> release = model::release_of(plan.version);
+  return release && model::has(*release, change) && std::ranges::count(plan.without, change.id) == 0;
+}
+
 }  // namespace
 
-void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSettings& usual,
-                              model::ClusterConfig& config, Problems& problems) {
+void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSettings& usual, sim::Plan& plan,
+                              Problems& problems) {
+  model::ClusterConfig& config = plan.config;
   if (!has_groups(parts) || parts.topics.empty() ||
       std::ranges::count(parts.topics, model::kOffsetsTopic, &TopicParts::name) > 0)
     return read_topics(parts, usual, config, problems);
@@ -59,8 +67,8 @@ void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSett
       parts.has_application || std::ranges::any_of(parts.consumers, [](const ConsumerParts& one) {
         return one.subscribe != nullptr && one.subscribe->boolean;
       });
-  if (const std::int64_t wanted = offsets_setting(parts, kOffsetsReplicas, 3, INT16_MAX).integer;
-      has_subscriber && wanted > std::ssize(config.brokers))
+  const std::int64_t wanted = offsets_setting(parts, kOffsetsReplicas, 3, INT16_MAX).integer;
+  if (has_subscriber && wanted > std::ssize(config.brokers) && enforces_offsets_replicas(plan))
     config.unmet_offsets_replicas = static_cast<std::int32_t>(wanted);
   const Value partitions = offsets_setting(parts, kOffsetsPartitions, has_subscriber ? 50 : 1, 10'000);
   const Value replicas = offsets_setting(parts, kOffsetsReplicas, 3, most);
@@ -78,10 +86,11 @@ std::optional<Complaint> check_offsets_setting(const model::ClusterConfig& confi
   const std::size_t used = key == kOffsetsReplicas ? topic->assignment.front().size() : topic->assignment.size();
   const std::optional<std::size_t> asked = whole_number<std::size_t>(trimmed(text));
   if (asked == used || (key == kOffsetsReplicas && config.unmet_offsets_replicas > 0)) return Complaint{};
-  return Complaint{true, false, "no-effect", fmt::format("the run uses {}={} instead of this value", key, used),
-                   key == kOffsetsReplicas && asked > config.brokers.size()
-                       ? "with too few brokers, a real Kafka does not create __consumer_offsets, and no group can read"
-                       : "the value must fit the limits of a topic, and a listed __consumer_offsets keeps its size"};
+  return Complaint{
+      true, false, "no-effect", fmt::format("the run uses {}={} instead of this value", key, used),
+      key == kOffsetsReplicas && asked > config.brokers.size()
+          ? "with too few brokers, Kafka 0.11 and later do not create __consumer_offsets, so no group can read"
+          : "the value must fit the limits of a topic, and a listed __consumer_offsets keeps its size"};
 }
 
 void read_subscription(const ConsumerParts& parts, const ClusterParts& cluster, model::ConsumerConfig& consumer,

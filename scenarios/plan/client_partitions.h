@@ -11,8 +11,9 @@ namespace scenarios {
 
 // Reads the topics. If a consumer has a group.id and the scenario lists no __consumer_offsets, that topic is added.
 // With a subscriber it has Kafka's defaults. Otherwise it has one partition, and at most one replica for each broker.
-void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSettings& usual,
-                              model::ClusterConfig& config, Problems& problems);
+// The plan must have its release, because a release without KIP-115 always lowers the factor to the number of brokers.
+void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSettings& usual, sim::Plan& plan,
+                              Problems& problems);
 // Warns if __consumer_offsets does not have the size that the setting asks for. A bad value is no error, because stored
 // scenarios may have one. Returns nullopt if the key does not size that topic, or if the cluster lacks the topic.
 std::optional<Complaint> check_offsets_setting(const model::ClusterConfig& config, std::string_view key,

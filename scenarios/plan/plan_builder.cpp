@@ -454,7 +454,7 @@ void build_cluster(const ClusterParts& parts, sim::Plan& plan, Problems& problem
   const model::BrokerSettings usual = plan.config.brokers.front();
   read_per_broker(parts, plan.version, plan.config, problems);
   read_racks(parts, plan.config, problems);
-  read_topics_with_offsets(parts, usual, plan.config, problems);
+  read_topics_with_offsets(parts, usual, plan, problems);
   const std::size_t producers = count_of(parts.producers, kProducersMax, "producers", problems);
   const std::size_t consumers = count_of(parts.consumers, kConsumersMax, "consumers", problems);
   for (std::size_t i = 0; i < producers; ++i) read_producer(parts.producers[i], parts, known, plan, problems);
