@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -127,6 +128,7 @@ bool set(const RunArguments& arguments, sim::Plan& plan) {
       is_good = is_good && is_warning;
     }
   }
+  separate_static_members(arguments, plan);
   return is_good;
 }
 
@@ -268,6 +270,30 @@ std::vector<scenarios::Problem> add_own_invariants(const RunArguments& arguments
                                  arguments.skips_unfit ? scenarios::Unfit::skipped : scenarios::Unfit::kept);
   if (more.value) plan = std::move(*more.value);
   return more.errors;
+}
+
+void separate_static_members(const RunArguments& arguments, sim::Plan& plan) {
+  const bool sets_id = model::has_any(arguments.settings, [](const std::string& setting) {
+    return setting.find("group.instance.id=") != std::string::npos;
+  });
+  if (!sets_id) return;
+  std::map<std::pair<std::string, std::string>, std::vector<model::ConsumerConfig*>> holders;
+  for (model::ConsumerConfig& consumer : plan.config.consumers) {
+    if (consumer.subscribes && !consumer.group_instance_id.empty())
+      holders[{consumer.group_id, consumer.group_instance_id}].push_back(&consumer);
+  }
+  for (const auto& [key, members] : holders) {
+    if (members.size() < 2) continue;
+    if (arguments.edits.consumers.empty()) {
+      plan.notes.sentences.push_back(fmt::format(
+          "{0} members share group.instance.id={1}, so they fence each other; --consumers {0} gives each its own id",
+          members.size(), key.second));
+      continue;
+    }
+    for (model::ConsumerConfig* member : members) member->group_instance_id += "-" + member->name;
+    plan.notes.sentences.push_back("each member gets its own group.instance.id, such as " +
+                                   members.front()->group_instance_id);
+  }
 }
 
 bool change_plan(const RunArguments& arguments, sim::Plan& plan) {

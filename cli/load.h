@@ -57,6 +57,9 @@ std::string changes_of(const RunArguments& arguments);
 std::string repeat_command(const RunArguments& arguments, std::string_view command, const std::string& path,
                            std::uint64_t seed);
 
+// The part of change_plan() that follows --set. If that option has given the members of a group one group.instance.id,
+// --consumers appends each member's name to the id. The plan gets a note, with or without --consumers.
+void separate_static_members(const RunArguments& arguments, sim::Plan& plan);
 // The part of change_plan() that reads --invariants. Returns the errors without printing them.
 std::vector<scenarios::Problem> add_own_invariants(const RunArguments& arguments, sim::Plan& plan);
 

@@ -102,6 +102,7 @@ std::optional<Searched> searched_quietly(const std::string& text, const RunArgum
       if (is_strict || problem.severity == scenarios::Problem::Severity::error) return std::nullopt;
     }
   }
+  separate_static_members(run, *plan);
   RunArguments defects;
   defects.defects = run.defects;
   defects.shared_defects = run.defects.size();  // a shared defect is not warned about again

@@ -129,5 +129,19 @@ def test_mistakes():
         has(text_of(group() | {"until": "1s"}, "--set", setting), message)
 
 
+def test_own_instance_ids():
+    """With --consumers, each member gets its own group.instance.id, and the output says so"""
+    question = ["--consumers", "3", "--rate", "5", "--until", "10s"]
+    note = "each member gets its own group.instance.id, such as a-app1"
+    for command in ("run --set", "compare --set-b", "new static.json --set"):
+        done = PLACE.run(*command.split(), "group.instance.id=a", *question)
+        has(done.out + done.err, note)
+    has(PLACE.run("compare", "--vary", "consumer.group.instance.id=a,b", *question).out, note)
+    saved = json.loads(PLACE.read("static.json"))
+    same([one["config"]["group.instance.id"] for one in saved["clients"][1:]], ["a-app1", "a-app2", "a-app3"])
+    same(generations(run_traced(PLACE, saved)[1]), [(1, 3)])
+    has(text_of(group(), "--set", "group.instance.id=a"), "2 members share group.instance.id=a")
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))
