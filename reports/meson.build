@@ -1,6 +1,6 @@
 # These read the nodes' state. They share a unity group, so that an edit of that state recompiles few others.
 with_nodes = files(
-  'describe/fidelity.cpp',
+  'fidelity/machine_deviations.cpp',
   'page/page_data.cpp',
   'page/page_trace.cpp',
   'page/watched_run.cpp',
@@ -30,6 +30,7 @@ with_rules = files(
   'describe/gap_row.cpp',
   'describe/history.cpp',
   'describe/tables.cpp',
+  'fidelity/conditions.cpp',
   'run/settings.cpp',
   'story/lost_disks.cpp',
   'story/narrator_partitions.cpp',
@@ -41,6 +42,7 @@ reports_sources = with_nodes + with_rules + files(
   'conform/conform_text.cpp',
   'conform/outcome_words.cpp',
   'describe/faults_table.cpp',
+  'describe/fidelity.cpp',
   'describe/harms_table.cpp',
   'describe/scenario_list.cpp',
   'describe/targets_table.cpp',
@@ -51,6 +53,8 @@ reports_sources = with_nodes + with_rules + files(
   'export/trace_bodies.cpp',
   'export/trace_jsonl.cpp',
   'export/trace_line.cpp',
+  'fidelity/deviations.cpp',
+  'fidelity/load_conditions.cpp',
   'lesson/class_table.cpp',
   'lesson/evidence_words.cpp',
   'lesson/glossary.cpp',

@@ -153,9 +153,10 @@ std::string text_of_table(const Table& table, std::size_t columns) {
       out.append(indent - row.name.size(), ' ');
     }
     append_wrapped(out, row.what, indent, columns);
-    if (!row.why.empty()) {
+    for (const std::string& paragraph : {row.why, row.condition}) {
+      if (paragraph.empty()) continue;
       out.append(indent, ' ');
-      append_wrapped(out, row.why, indent, columns);
+      append_wrapped(out, paragraph, indent, columns);
     }
   }
   return out;
@@ -199,6 +200,7 @@ std::string json_of_table(const Table& table) {
     json.member("name", row.name);
     json.member("what", row.what);
     if (has_reasons) json.member("why", row.why);
+    if (!row.condition.empty()) json.member("condition", row.condition);
     json.end_object();
   }
   json.end_array();

@@ -10,7 +10,8 @@ namespace reports {
 struct TableRow {
   std::string name;
   std::string what;
-  std::string why;  // may be empty
+  std::string why;          // may be empty
+  std::string condition{};  // of a deviation: when a result names it, or why none does
 };
 struct Table {
   std::string topic;  // the key in JSON: "facts"
@@ -28,7 +29,8 @@ Table invariants_table();  // model::invariants()
 
 // Rows under each other: the name, then text wrapped to `columns`, reasons indented below.
 std::string text_of_table(const Table& table, std::size_t columns);
-// {"version": 1, "facts": [{"name", "what", "why"}]}; "why" only where the table has any.
+// {"version": 1, "facts": [{"name", "what", "why"}]}; "why" only where the table has any, and "condition" only
+// where the row has one.
 std::string json_of_table(const Table& table);
 // {"version": 1, "invariants": [{"name", "promise", "kind", "precondition", "broken_by": [defects]}]}
 std::string json_of_invariants();

@@ -13,7 +13,6 @@ namespace reports {
 struct ModelLimit {
   std::string_view name;  // of a row of `describe fidelity`
   std::string_view text;
-  bool (*is_touched)(const sim::Plan&, const sim::Outcome&) = nullptr;
 };
 
 // Returns the limits that the run touches. The outcome has its figures.
