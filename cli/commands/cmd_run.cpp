@@ -6,6 +6,7 @@
 #include <cstring>
 #include <memory>
 #include <optional>
+#include <set>
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
@@ -19,6 +20,7 @@
 #include "reports/run/harm_table.h"
 #include "reports/run/invariants.h"
 #include "reports/run/json_run.h"
+#include "reports/run/limits.h"
 #include "reports/run/text_run.h"
 #include "reports/text/wrap.h"
 #include "reports/why/why.h"
@@ -168,6 +170,7 @@ constexpr std::uint64_t kSeedsAtOnce = 200;
 bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded) {
   const auto [first, last] = *runs.arguments.seeds;
   if (!runs.print_text((loaded.path.empty() ? loaded.plan.file : loaded.path) + "\n")) return false;
+  std::set<std::string> caveats;
   std::optional<std::uint64_t> first_failing;
   reports::SeedTally tally;
   sim::HarmSpread spread;
@@ -177,6 +180,7 @@ bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded) {
     const std::uint64_t to = last - from < kSeedsAtOnce ? last : from + kSeedsAtOnce - 1;
     std::string text;
     for (const sim::Outcome& outcome : sim::run_seeds(loaded.plan, from, to, runs.arguments.jobs, options)) {
+      for (const std::string& line : reports::caveat_lines(loaded.plan, outcome)) caveats.insert(line);
       text += reports::text_of_seed(outcome, runs.text_options(loaded, outcome.seed));
       runs.count(outcome);
       tally.add(outcome);
@@ -187,7 +191,9 @@ bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded) {
     runs.progress.add(to - from + 1);
     if (to == last) break;
   }
-  if (!runs.print_text(reports::text_of_tally(tally))) return false;
+  std::string caveat_text;
+  for (const std::string& line : caveats) reports::append_wrapped(caveat_text, line, 0, columns());
+  if (!runs.print_text(caveat_text + reports::text_of_tally(tally))) return false;
   if (!print(reports::text_of_spread(spread))) return false;
   if (tally.losing > 0 && !print("why: " + runs.why_lost(loaded, tally.worst_seed) + "\n")) return false;
   if (!first_failing) return true;

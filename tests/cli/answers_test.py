@@ -176,6 +176,7 @@ def test_limits():
         assert all(f'"{name}"' in output("describe fidelity --format json") for name in names)
     for command in ("why", "test", "report -o -", "compare --set-b acks=0", "compare --set-b acks=0 --format html"):
         has(said(f"{command} @group-never-forms"), "Model limit (consumers)")
+    same(said("run @group-never-forms --seeds 1:2").count("Model limit (consumers)"), 1)
     lacks(said("compare --until 3s --set-b flush.messages=1"), "changes nothing")
 
 
