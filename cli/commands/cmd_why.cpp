@@ -61,14 +61,31 @@ std::string deciding_violation(const sim::Plan& plan, const sim::Outcome& outcom
   return has_known_gap ? std::string(model::invariants()[*first].name) : "violation";
 }
 
+// Returns the event of a broken invariant of the user's. In KRaft mode, a partition_state without a leader counts as
+// election_failed.
+std::string breaking_event(const sim::Expectation& row, const sim::ExpectationResult& result, const sim::Plan& plan,
+                           const sim::Outcome& outcome) {
+  std::string own = std::string(model::fact_rows()[row.pattern.fact].name) + ":" + std::to_string(result.culprit);
+  if (row.pattern.fact != model::kFactIndex<model::ElectionFailed> || !plan.config.is_kraft()) return own;
+  std::int64_t number = 0;
+  for (const sim::RecordedFact& told : outcome.facts) {
+    const auto* changed = std::get_if<model::PartitionStateChanged>(&told.fact);
+    if (changed == nullptr) continue;
+    ++number;
+    if (told.at == result.at && changed->state.leader == model::kNoNode &&
+        sim::matches(row.pattern, plan.config, told.node, model::ElectionFailed{changed->partition}))
+      return "partition_state:" + std::to_string(number);
+  }
+  return own;
+}
+
 // Returns the fact that broke the user's invariant of that name, or any of them for an empty name; else "".
 std::string culprit_of(const sim::Plan& plan, const sim::Outcome& outcome, const std::string& name) {
   for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
     const sim::Expectation& row = plan.expectations[i];
     if (row.is_invariant() && row.why_vacuous.empty() && !outcome.expectations[i].met &&
         (name.empty() || name == row.name))
-      return std::string(model::fact_rows()[row.pattern.fact].name) + ":" +
-             std::to_string(outcome.expectations[i].culprit);
+      return breaking_event(row, outcome.expectations[i], plan, outcome);
   }
   return "";
 }

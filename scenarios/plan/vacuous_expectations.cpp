@@ -22,7 +22,7 @@ bool is_never_emitted(std::size_t fact, const model::ClusterConfig& config) {
                          model::ControllerVacated, model::ControllerEpochChanged, model::ZnodeCreated,
                          model::ZnodeDeleted, model::ZkConnectionLost, model::ZkSessionExpiredSeen,
                          model::ControllerMoved, model::ControllerRaceLost, model::ControllerSeesBrokers,
-                         model::ControlRequestApplied, model::LeaderUnavailable>(fact);
+                         model::ControlRequestApplied, model::LeaderUnavailable, model::BrokerUnregistered>(fact);
   }
   return is_fact_among<model::LeaderChange, model::BrokerChanged, model::ElrChanged, model::QuorumRoleChanged,
                        model::VoteAnswered, model::MetadataAppended, model::MetadataTruncated,
@@ -34,6 +34,7 @@ bool is_never_emitted(std::size_t fact, const model::ClusterConfig& config) {
 std::string_view advice_on_missing_fact(std::size_t fact) {
   if (is_fact_among<model::ControllerElected, model::ControllerEpochChanged, model::LeaderChange>(fact))
     return "believes_controller marks an election in both modes, including the election of the boot";
+  if (is_fact_among<model::BrokerUnregistered>(fact)) return "broker_changed with fenced=true marks a lost session";
   return "`fencepost describe facts` lists the others";
 }
 

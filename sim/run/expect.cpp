@@ -19,6 +19,13 @@ bool is_about_facts(const Expectation& row) {
          row.form != Expectation::Form::catches && row.why_vacuous.empty();
 }
 
+// A KRaft controller that finds no leader emits no election_failed, but commits a state without a leader. That state
+// counts as the fact. The controller may commit it repeatedly, so a row that counts or relates facts ignores it.
+bool accepts_leaderless_state(const Expectation& row, const model::ClusterConfig& config) {
+  return row.pattern.fact == model::kFactIndex<model::ElectionFailed> && config.is_kraft() && !row.is_relation() &&
+         row.times == 0;
+}
+
 // "14.250 s"; negative during the boot.
 std::string seconds_text(Time at) {
   const std::int64_t ms = at.us / 1000;
@@ -61,6 +68,7 @@ Expectations::Expectations(const Plan& plan)
   for (const Expectation& row : plan.expectations) {
     if (is_about_facts(row)) facts_ |= model::FactSet{1} << row.pattern.fact;
     if (row.form == Expectation::Form::followed_by) facts_ |= model::FactSet{1} << row.sequel.fact;
+    if (accepts_leaderless_state(row, plan.config)) facts_ |= model::facts_of<model::PartitionStateChanged>();
     if (row.restart) facts_ |= model::FactSet{1} << row.restart->fact;
     watches_steps_ |= row.needs_calm || is_lasting_state(row);
     if (is_count(row.condition.word)) facts_ |= facts_about(row.condition.word);
@@ -84,6 +92,10 @@ void Expectations::on_fact(Time at, model::NodeId teller, const model::Fact& fac
       judge_relation(i, at, teller, fact);
     } else if (row.pattern.fact == fact.index()) {
       judge_fact(i, at, teller, fact);
+    } else if (accepts_leaderless_state(row, plan_.config)) {
+      const auto* changed = std::get_if<model::PartitionStateChanged>(&fact);
+      if (changed != nullptr && changed->state.leader == model::kNoNode)
+        judge_fact(i, at, teller, model::ElectionFailed{changed->partition});
     }
   }
 }

@@ -96,9 +96,20 @@ def test_vacuous():
         done = PLACE.run("test", losing(guard))
         same((guard, done.returncode), (guard, 12))
         has(done.out, hint)
-    for fact in ["controller_elected", "quorum_role role=Leader"]:
+    for fact in ["controller_elected", "broker_unregistered", "quorum_role role=Leader"]:
         same(PLACE.run("run", *CRASH, "--never", fact).returncode, 12)
         same(PLACE.run("find", *CRASH, "--expect", fact).returncode, 12)
+
+
+def test_failed_election():
+    """A partition that finds no leader breaks `never election_failed` in both modes"""
+    for mode in ("kraft", "zookeeper"):
+        for replicas, partition, code in [("1", "t-0", 11), ("1", "t-1", 0), ("3", "t-0", 0)]:
+            guard = f"election_failed partition={partition}"
+            done = PLACE.run("run", *CRASH, "--mode", mode, "--replicas", replicas, "--never", guard)
+            same((mode, replicas, partition, done.returncode), (mode, replicas, partition, code))
+    own = PLACE.write("own.json", json.dumps([{"name": "led", "never": "election_failed"}]))
+    has(PLACE.run("why", *CRASH, "--replicas", "1", "--invariants", own).out, "partition t-0, leader none")
 
 
 def test_facts_of_each_mode():
