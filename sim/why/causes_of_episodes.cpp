@@ -73,7 +73,7 @@ class CauseProver {
     // The named faults must be enough without any other. The last set has every earlier fault, and needs no rerun.
     for (const Rows* tried : {&candidates, &suspects, &all}) {
       if (tried->size() < all.size() && !happens_without(other_rows(*tried), episode)) continue;
-      Rows needed = needed_of(*tried, episode);
+      Rows needed = needed_of(*tried, candidates, episode);
       if (is_spent_) return;
       // Beside a real cause, a fault without a measurable effect has only tipped a race, so nothing is proven.
       const auto is_faint = [&](std::size_t row) { return std::ranges::count(suspects, row) == 0; };
@@ -151,12 +151,16 @@ class CauseProver {
   }
 
   // If two faults can replace each other, the one that comes first in `rows` stays.
-  Rows needed_of(const Rows& rows, const Episode& episode) {
+  Rows needed_of(const Rows& rows, const Rows& candidates, const Episode& episode) {
     std::set<std::size_t> removed = other_rows(rows);
     const auto try_without = [&](const Rows& more) {
       std::set<std::size_t> trial = removed;
       trial.insert(more.begin(), more.end());
-      if (trial != removed && happens_without(trial, episode)) removed = std::move(trial);
+      if (trial == removed || !happens_without(trial, episode)) return;
+      // Removing other faults can uncover a similar outage. A fault that stood in the way stays if the whole run needs
+      // it.
+      const bool stood_in_way = std::ranges::count(candidates, more.front()) > 0;
+      if (!stood_in_way || happens_without({more.begin(), more.end()}, episode)) removed = std::move(trial);
     };
     // Whole faults go before their entries, so that the spelling does not decide between faults.
     for (auto row = rows.rbegin(); row != rows.rend(); ++row) try_without(rows_beside(*row));
