@@ -61,6 +61,11 @@ def length(span):
     return span["until_us"] - span["from_us"]
 
 
+def asked_wait(scenario):
+    """A patient member waits 3 s for each fetch, and its first records can need two fetches."""
+    return 6 * SECOND * any("fetch.min.bytes" in member["props"] for member in scenario["clients"][1:])
+
+
 def phases_of(result):
     return [phase for episode in result["impact"]["episodes"] for phase in episode["phases"]]
 
@@ -105,11 +110,11 @@ def test_generator_is_uneven():
 
 
 @exact
-def test_measures_cover_the_records(result, **_):
+def test_measures_cover_the_records(scenario, result, **_):
     """A stop covers each silence and counts as slow, and an exact quantile has enough records that succeeded"""
     harms, kinds = result["impact"]["harms"], result["impact"]["harm_kinds"]
     (producer,), (consumer,) = result["producers"], result["consumers"]
-    asked = 3 * SECOND  # by the most patient member
+    asked = asked_wait(scenario)
     for side, client, done, due in [("write", producer, "acknowledged", "sent"), ("read", consumer, "read", "records")]:
         stopped = harms[f"{side}s_stopped_us"]
         if not client["longest_silence_us"] - asked - 2 * SECOND <= stopped <= harms[f"{side}s_slow_us"]:
@@ -230,12 +235,12 @@ def test_model_passes(result, **_):
 
 
 @statistical
-def test_waits_in_full(result, **_):
+def test_waits_in_full(scenario, result, **_):
     """A reported wait of reads covers the delay that the consumer saw"""
     waits = [one["longest_wait_us"] for one in result["impact"]["episodes"] if one["kind"].startswith(("reads", "lag"))]
     (producer,), (consumer,) = result["producers"], result["consumers"]
     is_read_once = not consumer["read_again"] and not producer["duplicated"]
-    if is_read_once and (consumer["p99_us"] or 0) > max(waits, default=0) + 5 * SECOND:
+    if is_read_once and (consumer["p99_us"] or 0) > max(waits, default=0) + asked_wait(scenario) + 5 * SECOND:
         yield f"reads waited {waits} us, but their 99th percentile is {consumer['p99_us']} us"
 
 

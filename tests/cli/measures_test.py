@@ -149,7 +149,7 @@ def test_patient_member():
     """Only the wait that the partition's own reader has asked for is no stop"""
     for patient, other in [("m1", "m2"), ("m2", "m1")]:
         given = scenario(producer={"keys": 20})
-        given["cluster"]["topics"]["t"]["partitions"] = 2
+        given["cluster"]["topics"]["t"]["partitions"] = 12
         configs = {other: {"group.id": "g"}}
         configs[patient] = {"group.id": "g", "fetch.min.bytes": 1_000_000, "fetch.max.wait.ms": 20_000}
         given["clients"][1:] = [{"consumer": one, "subscribe": True, "config": configs[one]} for one in ("m1", "m2")]

@@ -112,15 +112,20 @@ model::Duration Ledger::gathering_of(const Reader& group, model::PartitionId par
                                      Time due) {
   const model::NodeId owner = group.readings[number_of(partition)].owner;
   const model::ReadsBegin& terms = owner == model::kNoNode ? group.terms : reader(owner).terms;
-  if (terms.gathering.us == 0 || producer == model::kNoNode || writer(producer).streams.empty()) return terms.gathering;
+  if (terms.gathering.us == 0) return {};
+  model::Duration asked = terms.gathering;
   // The reader has asked to wait only until fetch.min.bytes are there.
-  const std::vector<Entry>& entries = writer(producer).streams[number_of(partition)].entries;
-  const auto first = std::ranges::lower_bound(entries, due, {}, &Entry::due);
-  if (first == entries.end()) return terms.gathering;
-  const std::int64_t last =
-      first->first + terms.min_bytes / std::max<std::int64_t>(model::record_bytes(config_, partition, producer), 1);
-  const std::span<const Entry> enough = entries_of(partition, {producer, last, last + 1});
-  return enough.empty() ? terms.gathering : std::min(terms.gathering, enough.front().due - due);
+  if (producer != model::kNoNode && !writer(producer).streams.empty()) {
+    const std::vector<Entry>& entries = writer(producer).streams[number_of(partition)].entries;
+    const auto first = std::ranges::lower_bound(entries, due, {}, &Entry::due);
+    const std::int64_t records =
+        terms.min_bytes / std::max<std::int64_t>(model::record_bytes(config_, partition, producer), 1);
+    const auto enough = std::partition_point(
+        first, entries.end(), [&](const Entry& one) { return one.first + one.count <= first->first + records; });
+    if (enough != entries.end()) asked = std::min(asked, enough->due - due);
+  }
+  // A partition that gets its first position just after a fetch has left waits for that fetch too.
+  return asked + std::clamp(group.since + asked - due, model::Duration{}, asked);
 }
 
 void Ledger::note_latencies(Time at, Reader& reader, model::PartitionId partition, const RecordRange& records,
