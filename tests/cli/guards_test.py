@@ -31,6 +31,7 @@ def losing(*expected):
 def test_every_harm():
     """Each bound of each harm is exact, in `run` and in `test`"""
     asked = ["--acks", "1", "--rate", "10/s", "--fault", "cut b1 from brokers controllers at 5s for 20s"]
+    asked += ["--until", "900s"]  # so that 99 % of the records are read
     harms = result("run", *asked)["impact"]["harms"]
     assert harms["records_lost"] > 0
     wanted = []

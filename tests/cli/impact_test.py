@@ -183,7 +183,7 @@ def without_numbering(result):
 
 def test_spellings():
     """Two spellings of the same faults have the same impact, with the same causes"""
-    seeds = [seed for seed in drawn.seeds(4) if respelt(scenario_of(seed)) != scenario_of(seed)]
+    seeds = [seed for seed in drawn.seeds(8) if respelt(scenario_of(seed)) != scenario_of(seed)]
     assert seeds
     for seed in seeds:
         first, second = without_numbering(result_of(seed)), without_numbering(run(respelt(scenario_of(seed))))
@@ -208,7 +208,11 @@ def test_compare():
         for harm, label in labels.items():
             if f"records {label}, with seed" in conclusion:  # most seeds disagree with the first one
                 continue
-            same((seed, f"records {label}:" in conclusion), (seed, a["producers"][0][harm] != b["producers"][0][harm]))
+            (less, kind), (more, _) = sorted(
+                (one["producers"][0][harm], one["impact"]["harm_kinds"][f"records_{harm}"]) for one in (a, b)
+            )
+            is_proven = kind == "exact" and 100 * (more - less) >= more > 0
+            same((seed, f"records {label}:" in conclusion), (seed, is_proven))
     same(conclusions, {False, True})
 
 

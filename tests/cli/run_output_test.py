@@ -129,9 +129,9 @@ def test_json():
     library = os.path.join(ROOT, "scenarios", "library", "tokyo-reads-locally.json")
     readers = json.loads(run("run", library, "--format", "json").out)["consumers"]
     for reader in readers:
-        same(sorted(reader), ["bytes_across_racks", "group", "longest_silence_us", "median_us", "members", "most_behind",
-                              "name", "p99_us", "read", "read_again", "read_then_lost", "records", "silent_from_us",
-                              "skipped", "why"])
+        same(sorted(reader), ["bytes_across_racks", "group", "longest_silence_us", "median_kind", "median_us", "members",
+                              "most_behind", "name", "p99_kind", "p99_us", "read", "read_again", "read_then_lost",
+                              "records", "silent_from_us", "skipped", "why"])
         if not 0 < reader["median_us"] <= reader["p99_us"] or reader["read"] > reader["records"]:
             raise AssertionError(reader)
 

@@ -22,8 +22,9 @@ def need(tool):
 
 def main(cases):
     """Runs the functions in order; returns 1 if one raised, or if there are none."""
-    # A background job inherits an ignored SIGINT, which the program under test would ignore too.
+    # A background job inherits ignored signals, which the program under test would ignore too.
     signal.signal(signal.SIGINT, signal.default_int_handler)
+    signal.signal(signal.SIGHUP, signal.SIG_DFL)
     print(f"1..{len(cases)}")
     is_good = bool(cases)
     for number, case in enumerate(cases, 1):

@@ -82,9 +82,12 @@ def check_counts(seed, totals):
     producer, consumer = result["producers"][0], result["consumers"][0]
     answered = records["acknowledged"] + records["failed"]
     same((seed, len(set(answered)), len(records["failed"])), (seed, len(answered), producer["failed"]))
-    latencies.sort()
-    quantiles = [latencies[-(-len(latencies) * percent // 100) - 1] for percent in (50, 99)]
-    same((seed, [producer["median_us"], producer["p99_us"]]), (seed, quantiles))
+    ages = [fact["t_us"] - value * interval for fact in facts if "failed" in fact["fact"] for value in values(fact)]
+    ages += [30_000_000 - value * interval for value in set(range(producer["records"])) - set(answered)]
+    for name, percent in [("median", 50), ("p99", 99)]:
+        counted = latencies if producer[f"{name}_kind"] == "exact" else latencies + ages
+        rank = -(-producer["records"] * percent // 100)
+        same((seed, name, [producer[f"{name}_us"]]), (seed, name, sorted(counted)[rank - 1 : rank]))
     # The consumer is a witness only if it has read the final logs to their ends.
     if consumer["read"] != consumer["records"] or result["end"]["below_min_isr"] or result["end"]["leaderless"]:
         return
