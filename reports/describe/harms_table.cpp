@@ -10,7 +10,7 @@ Table harms_table() {
               "The measures that an expectation can limit, as in --expect 'writes_stopped <= 15s'. A time is the total "
               "of the whole run. A client counts as stopped or slow only if a record waits for at least 1 s. Waits and "
               "latencies are those of the client that fared worst, and include the records that failed or still wait. "
-              "A stop counts as slow too.",
+              "A stop counts as slow too. The first join of a group counts in its latencies, but not as a wait.",
               {}};
   for (const sim::HarmMeasure& measure : sim::kHarmMeasures) {
     table.rows.push_back({std::string(measure.name()),

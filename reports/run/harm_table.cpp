@@ -10,7 +10,7 @@ std::string measure_text(sim::Measure measure, const std::string& amount) {
   if (measure.is_exact()) return amount;
   if (!measure.is_measured()) return "not measured";
   if (measure.doubt == sim::Doubt::not_recovered) return "not recovered";
-  if (measure.doubt == sim::Doubt::never_succeeded) return "never";
+  if (measure.doubt == sim::Doubt::never_succeeded) return "infinite";
   return measure.value == 0 ? "unknown" : "at least " + amount;
 }
 

@@ -8,7 +8,7 @@
 
 namespace reports {
 
-// `amount` words the value. Returns it, "at least" with it, "never", "not recovered", "unknown" or "not measured".
+// `amount` words the value. Returns it, "at least" with it, "infinite", "not recovered", "unknown" or "not measured".
 std::string measure_text(sim::Measure measure, const std::string& amount);
 // The same with an amount like "1,200", "0.9 ms" or "7.214 s". `harm` is an index into sim::kHarmMeasures.
 std::string harm_text(std::size_t harm, sim::Measure measure);

@@ -40,7 +40,10 @@ std::string totals_sentence(const sim::Impact& impact) {
 std::string total_beside(const sim::Impact& impact, const sim::Episode& episode) {
   if (episode.kind < sim::EpisodeKind::writes_stopped) return "";
   const std::string total = larger_total(impact.harms[static_cast<std::size_t>(episode.kind)], episode.length());
-  return total.empty() ? "" : " (" + total + " in total)";
+  if (!total.empty()) return " (" + total + " in total)";
+  // A joint episode has the length of its writes.
+  const std::string reads = larger_total(impact.harms[sim::harm_index("reads_stopped_us")], episode.length());
+  return episode.kind != sim::EpisodeKind::writes_stopped || reads.empty() ? "" : " (reads for " + reads + ")";
 }
 
 std::vector<std::string> dead_client_clauses(const model::ClusterConfig& config, const sim::Ending& ending) {

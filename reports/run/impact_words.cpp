@@ -306,7 +306,9 @@ std::string clients_sentence(const sim::Plan& plan, const sim::Outcome& outcome)
   if (!wait.is_exact()) return "";
   if (plan.config.has_application())
     return fmt::format("The wire shows no wait of over {}.", short_seconds(sim::kLate));
-  return fmt::format("No client was held up for over {}.", short_seconds(sim::kLate));
+  const bool has_group = std::ranges::any_of(plan.config.consumers, &model::ConsumerConfig::subscribes);
+  return fmt::format("No client was held up for over {}{}.", short_seconds(sim::kLate),
+                     has_group ? " after the group had formed" : "");
 }
 
 std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool lists_all) {

@@ -17,7 +17,7 @@ inline constexpr auto kExitCodes = std::to_array<ExitCode>({
     {kGood, "good", "every scenario passed, or the command did its work"},
     {kRefuted, "violated", "a safety invariant was broken, or the model does not reproduce a recording"},
     {kNotMet, "not met", "an expectation or a liveness invariant was not met"},
-    {kVacuous, "vacuous", "a fault had no effect, or the run could not decide an expectation or invariant"},
+    {kVacuous, "vacuous", "a fault had no effect, or a required check is undecided"},
     {kNondeterminism, "nondeterminism", "two runs of the same scenario and seed differ"},
     {kBudgetOver, "budget over", "a search found nothing, but did not try every schedule"},
     {kUsage, "usage", "the command line is wrong, or the output cannot be written"},

@@ -226,7 +226,8 @@ def rehearsed():
 
 def served():
     """The members that a session adds to a run, with a command and without one."""
-    results = [PLACE.run("serve", "--format", "json", *more, commands="quit\n").out for more in ([], ["--", "false"])]
+    endings = [[], ["--", "false"], ["--", "sh", "-c", "kill $PPID; exec sleep 60"]]
+    results = [PLACE.run("serve", "--format", "json", *more, commands="quit\n").out for more in endings]
     of_run = set(tables(PAGE)["run"].members) - {"version"}
     return [{key: value for key, value in json.loads(result).items() if key not in of_run} for result in results]
 
