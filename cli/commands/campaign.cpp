@@ -124,6 +124,18 @@ void judge_scenario_itself(sim::Plan plan, Campaign& campaign) {
     campaign.closing += "  " + complaint + "\n";
 }
 
+// A cluster that refuses every write cannot lose a record, so NOT FOUND would look like a proof.
+bool can_lose_records(const sim::Plan& plan, model::Acks acks) {
+  const sim::Outcome outcome = sim::run(plan, {.keep_figures = true, .totals_only = true});
+  for (std::size_t i = 0; i < plan.config.producers.size(); ++i) {
+    if (plan.config.producers[i].acks == acks && outcome.impact.producers[i].acknowledged > 0) return true;
+  }
+  print_error(
+      "fencepost: no run can test --lost, because no such record is acknowledged even without added faults; `fencepost "
+      "run` says why\n");
+  return false;
+}
+
 // Returns false if the search cannot start, after printing the reason.
 bool make_exhaustive(const FindArguments& arguments, const sim::Plan& plan, Campaign& campaign) {
   std::optional<sim::ExhaustiveSpace> all =
@@ -168,6 +180,10 @@ std::optional<Campaign> campaign_of_file(const FindArguments& arguments, int& ex
   const std::optional<sim::Goal> goal = searched ? goal_for(arguments.search.goal, searched->plan) : std::nullopt;
   if (searched) exit = kUsage;
   if (!goal) return std::nullopt;
+  if (goal->kind == sim::Goal::Kind::lost && !can_lose_records(searched->plan, goal->acks)) {
+    exit = kVacuous;
+    return std::nullopt;
+  }
   Campaign campaign;
   campaign.name = searched->name;
   campaign.goal = *goal;

@@ -98,7 +98,9 @@ std::string undecided_text(const sim::Plan& plan, const sim::Outcome& outcome, s
   const sim::Expectation& row = plan.expectations[expectation];
   if (!row.why_vacuous.empty()) return "never checked: " + row.why_vacuous;
   if (row.form == sim::Expectation::Form::catches) return outcome.expectations[expectation].found;
-  if (row.form == sim::Expectation::Form::harm) return "never decided: " + outcome.expectations[expectation].found;
+  if (row.form == sim::Expectation::Form::harm ||
+      (row.form == sim::Expectation::Form::never && !outcome.expectations[expectation].found.empty()))
+    return "never decided: " + outcome.expectations[expectation].found;
   return fmt::format("never decided: the run ends at {} s; choose a later --until", seconds_text(plan.until.us));
 }
 

@@ -40,7 +40,7 @@ std::string_view explanation_of(Doubt doubt) {
     case Doubt::no_consumer:
       return R"(the measure needs a consumer; add one to "clients")";
     case Doubt::no_writes:
-      return "no record was written; let a producer write for longer before the faults and the end";
+      return "no record was acknowledged; let a producer write to a working topic before the faults and the end";
     case Doubt::no_reads:
       return "no consumer had a new record to read; let a consumer read a topic while a producer writes to it";
     case Doubt::no_commit:

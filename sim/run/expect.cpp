@@ -58,6 +58,17 @@ std::string amount_text(std::size_t harm, const Impact& impact) {
   return text;
 }
 
+// A guard against losses needs the same evidence as a limit on them. An invariant of the user's is left out, because a
+// search keeps no figures, and so is a scenario without producers, because one guard may cover a whole folder.
+Doubt doubt_of_guard(const Expectation& row, const Impact& impact) {
+  if (row.form != Expectation::Form::never || row.pattern.fact != model::kFactIndex<model::RecordLost> ||
+      row.is_invariant())
+    return Doubt::none;
+  const Doubt doubt = impact.harms[harm_index("records_lost")].doubt;
+  const bool covers_all = row.pattern.fields.empty() && row.to.us == INT64_MAX;
+  return doubt == Doubt::no_writes || (doubt == Doubt::uncommitted && covers_all) ? doubt : Doubt::none;
+}
+
 }  // namespace
 
 Expectations::Expectations(const Plan& plan)
@@ -312,6 +323,11 @@ std::vector<ExpectationResult> Expectations::conclude(const Impact& impact) {
     // the run.
     const bool seen = row.from <= plan_.until && (row.to <= plan_.until || row.to.us == INT64_MAX);
     if (!seen) continue;
+    const Doubt doubt = doubt_of_guard(row, impact);
+    if (doubt != Doubt::none) {
+      results_[i].found = explanation_of(doubt);
+      continue;
+    }
     const bool met = row.form == Expectation::Form::never || row.is_relation() ||
                      (row.times != 0 && progress_[i].count == row.times);
     decide(i, met, std::min(row.to, plan_.until));

@@ -139,6 +139,17 @@ def test_uncommitted_records():
     same(list(states(scenario(), ["records_lost"], "acks=1", zombie)), ["undecided"])
 
 
+def test_nothing_to_lose():
+    """A guard against losses and a search for losses need acknowledged records that are safe"""
+    refusing = ["--replicas=1", "--set=min.insync.replicas=2", "--kafka-version=3.5"]
+    zombie = ["--acks=1", "--until=15s", "--fault=cut b1 from brokers controllers at 10s"]
+    for words in (["run", *refusing], ["test", *zombie]):
+        done = PLACE.run(*words, "--rate=5/s", "--never=record_lost")
+        same(done.returncode, 12)
+        has(done.out, "never decided")
+    same(PLACE.run("find", *refusing, "--rate=5/s", "--lost", "--runs=5").returncode, 12)
+
+
 def test_silent_disk():
     """A silence is a stop, although a slow disk has caused it"""
     found = states(scenario(), ["writes_stopped"], "slow_disk b1 by 20s at 10s for 20s", limit=15_000)
