@@ -1,5 +1,7 @@
 #include <thread>
 
+#include <filesystem>
+
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/searching.h"
@@ -41,7 +43,13 @@ std::vector<sim::Recording> load_all(const std::vector<std::string>& files, cons
   for (const std::string& path : files) {
     const auto text = scenarios::read_file(path, scenarios::kTextBytesMax);
     if (!text.ok()) {
-      complain(scenarios::text_of(text.errors.front()));
+      scenarios::Problem problem = text.errors.front();
+      std::error_code error;
+      if (std::filesystem::is_directory(path, error)) {
+        problem.message = "this is a folder without a recording (*.json)";
+        problem.hint.clear();
+      }
+      complain(scenarios::text_of(problem));
       is_good = false;
       continue;
     }
