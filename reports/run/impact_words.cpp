@@ -302,7 +302,7 @@ std::string clients_sentence(const sim::Plan& plan, const sim::Outcome& outcome)
   const sim::Measure wait = impact.harms[sim::harm_index("longest_wait_us")];
   if (plan.config.producers.empty() || wait.value > 0 || std::ranges::any_of(impact.episodes, has_clients)) return "";
   if (wait.doubt == sim::Doubt::idle_faults) return "No record was due during a fault.";
-  if (wait.doubt == sim::Doubt::ongoing) return "The run ends before the last fault's effect on the clients is known.";
+  if (wait.doubt == sim::Doubt::ongoing) return "A fault lasts to the end, but has not made a record late yet.";
   if (!wait.is_exact()) return "";
   if (plan.config.has_application())
     return fmt::format("The wire shows no wait of over {}.", short_seconds(sim::kLate));

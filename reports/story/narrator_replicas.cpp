@@ -32,7 +32,7 @@ std::string loss_sentence(model::LossReason reason) {
     case model::LossReason::lost_isr_write:
       return "By a Kafka bug, the old leader missed its own ISR change.";
     case model::LossReason::reassignment:
-      return "By a Kafka bug, a replica that was being removed leads.";
+      return "By a Kafka bug, the ISR kept a replica that was being removed.";
     case model::LossReason::forgotten_isr_change:
       return "By a Kafka bug, the old leader forgot an ISR change.";
     case model::LossReason::raised_min_isr:

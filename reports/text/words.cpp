@@ -100,7 +100,7 @@ std::string loss_text(model::LossReason reason) {
     case model::LossReason::lost_isr_write:
       return "before KIP-497, the leader never learned that its ISR change was stored";
     case model::LossReason::reassignment:
-      return "reassignment, a replica that was being removed leads";
+      return "reassignment, the ISR kept a replica that was being removed";
     case model::LossReason::forgotten_isr_change:
       return "the leader had abandoned an ISR change that was applied anyway";
     case model::LossReason::raised_min_isr:

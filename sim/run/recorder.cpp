@@ -310,6 +310,7 @@ void Recorder::take_news(Time at) {
     if (at_end_ && lost.reason == model::LossReason::power_loss) {
       leader = last_holder(judge_->history().partitions[model::index(lost.partition)]);
     }
+    if (leader == model::kNoNode) leader = world_->assignment(lost.partition).front();
     judge_->on_fact({leader, lost});
     outcome_.impact.losses.push_back({at, leader, lost});
     take(at, leader, lost);

@@ -106,8 +106,7 @@ void find_lost_by_election(History& history, const View& view, PartitionId p, No
 void find_destroyed(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost) {
   const PartitionHistory& past = history.partitions[index(p)];
   const auto has_lost = [&](NodeId replica) { return misses_what_it_lost(view, p, replica); };
-  if (!has_any(past.hosts, has_lost)) return;
-  const bool has_no_copy = std::ranges::all_of(past.stored.isr, has_lost);
+  const bool has_no_copy = has_any(past.hosts, has_lost) && std::ranges::all_of(past.stored.isr, has_lost);
   const std::size_t before = lost.size();
   // The gap opens only if a record is missing, so the reason is filled in afterwards.
   find_missing(history, view, p, {past.hosts.begin(), past.hosts.size()}, has_no_copy, lost);

@@ -17,8 +17,8 @@ void find_lost(History& history, const View& view, PartitionId p, NodeId leader,
 void find_lost_by_election(History& history, const View& view, PartitionId p, NodeId leader,
                            std::vector<RecordLost>& lost);
 
-// The same for a partition without a leader: the acknowledged records that no replica has after a power loss or a lost
-// disk. No later leader can have them.
+// The same for a partition without a leader: the acknowledged records that no replica has any longer.
+// No later leader can have them.
 void find_destroyed(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost);
 
 // Extends the producer's last range if `next` continues it, and otherwise appends `next`.
