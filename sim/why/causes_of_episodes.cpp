@@ -72,7 +72,10 @@ class CauseProver {
     add_earlier(episode, false, all);
     // The named faults must be enough without any other. The last set has every earlier fault, and needs no rerun.
     for (const Rows* tried : {&candidates, &suspects, &all}) {
-      if (tried->size() < all.size() && !happens_without(other_rows(*tried), episode)) continue;
+      if (tried->size() < all.size() && !happens_without(other_rows(*tried), episode)) {
+        if (is_spent_) return;
+        continue;
+      }
       Rows needed = needed_of(*tried, candidates, episode);
       if (is_spent_) return;
       // Beside a real cause, a fault without a measurable effect has only tipped a race, so nothing is proven.
@@ -93,10 +96,10 @@ class CauseProver {
     const auto first =
         std::ranges::find(outcome_.faults, row, [](const RecordedFault& one) { return one.applied.row; });
     Rows rows;
-    for (const RecordedFault& other : std::ranges::equal_range(
-             outcome_.faults, first->applied.at, {}, [](const RecordedFault& one) { return one.applied.at; })) {
-      if (!other.applied.undo && plan_.faults[other.applied.row].kind == plan_.faults[row].kind)
-        rows.push_back(other.applied.row);
+    for (const RecordedFault& other : outcome_.faults) {
+      const AppliedFault& applied = other.applied;
+      if (applied.at == first->applied.at && !applied.undo && plan_.faults[applied.row].kind == plan_.faults[row].kind)
+        rows.push_back(applied.row);
     }
     return rows;
   }
@@ -156,7 +159,7 @@ class CauseProver {
     const auto try_without = [&](const Rows& more) {
       std::set<std::size_t> trial = removed;
       trial.insert(more.begin(), more.end());
-      if (trial == removed || !happens_without(trial, episode)) return;
+      if (is_spent_ || trial == removed || !happens_without(trial, episode)) return;
       // Removing other faults can uncover a similar outage. A fault that stood in the way stays if the whole run needs
       // it.
       const bool stood_in_way = std::ranges::count(candidates, more.front()) > 0;
