@@ -6,7 +6,6 @@ import html
 import json
 import operator
 import os
-import statistics
 import warnings
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
@@ -164,14 +163,23 @@ class Runs(list[Run]):
         return [run.record() for run in self]
 
     @property
-    def harms(self) -> dict[str, dict[str, int]]:
-        """The "median", the "worst" value and the "worst_seed" of each of Run.harms."""
+    def harms(self) -> dict[str, dict[str, Any]]:
+        """The "median", the "worst" value, their kinds and the "worst_seed" of each of Run.harms."""
         spread = {}
         for key in self[0].harms if self else ():
             by_seed = dict(sorted((run.seed, run.harms[key]) for run in self))
             seed = max(by_seed, key=by_seed.__getitem__)
-            median = statistics.median_low(by_seed.values())
-            spread[key] = {"median": median, "worst": by_seed[seed], "worst_seed": seed}
+            values, kinds = zip(*sorted((run.harms[key], run.harm_kinds[key]) for run in self))
+            middle = (len(values) - 1) // 2
+            # An exact median could still move if a smaller value is not exact.
+            may_move = kinds[middle] == "exact" and set(kinds[: middle + 1]) != {"exact"}
+            spread[key] = {
+                "median": values[middle],
+                "median_kind": "lower_bound" if may_move else kinds[middle],
+                "worst": by_seed[seed],
+                "worst_kind": kinds[0] if len(set(kinds)) == 1 else "lower_bound",
+                "worst_seed": seed,
+            }
         return spread
 
     def __repr__(self) -> str:

@@ -26,6 +26,14 @@ def test_a_harm_can_be_expected():
     assert run.fingerprint in run.page()
 
 
+def test_a_spread_is_exact_only_if_its_runs_are():
+    fault = "crash b1 at 10s"
+    printed = json.loads(require("run", f"--fault={fault}", "--until=19s", "--seeds=1:6", "--format=json").out)
+    runs = fencepost.runs(seeds="1:6", faults=fault, until="19s")
+    assert {run.harm_kinds["writes_stopped_us"] for run in runs} == {"exact", "lower_bound"}
+    assert runs.harms == printed["scenarios"][0]["harms"]
+
+
 def test_many_seeds_have_the_spread_that_the_program_prints():
     printed = json.loads(require("run", f"--fault={CRASH}", "--seeds=1:4", "--format=json").out)
     assert fencepost.runs(seeds="1:4", faults=CRASH).harms == printed["scenarios"][0]["harms"]
