@@ -6,8 +6,6 @@
 #include "model/base/ensure.h"
 #include "model/invariants/gaps/recovery.h"
 #include "model/invariants/history/acknowledged.h"
-#include "model/invariants/history/committed.h"
-#include "model/invariants/history/machine_losses.h"
 #include "model/invariants/view.h"
 #include "model/rules/gaps.h"
 
@@ -46,25 +44,6 @@ bool suspends(const View& view, const OpenGap& gap, InvariantId id, const Breach
   if (gap.last_seen) return breach.since && breach.since->us <= gap.until->us;
   const Instant began = breach.since.value_or(view.history.writes.moment.now);
   return invariant.kind == InvariantKind::liveness && gap.until->us + invariant.settles(view.config).us > began.us;
-}
-
-// The leader's log is the partition's log from now on, and consumers are compared with that log.
-void accept_losses(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost) {
-  PartitionHistory& past = history.partitions[index(p)];
-  const NodeId leader = current_leader(view, p);
-  const Offset high_watermark = leader_at(view, p, leader)->high_watermark;
-  find_lost(history, view, p, leader, lost);
-  look_at_replica(past, view, p, leader);
-  cut_committed(history, view, p, replica_of(past, leader).committed_held);
-  commit(past, view, p, leader, high_watermark);
-  write_off(past, view, p, leader);
-  if (history.readers.shown.empty()) return;
-  // A coordinator that has lost generations uses their numbers again.
-  std::erase_if(history.readers.owners, [&](const auto& generation) {
-    return view.config.consumer(generation.second.begin()->second).offsets_partition() == p;
-  });
-  history.readers.shown[index(p)].clear();
-  history.readers.shown_end[index(p)] = std::min(history.readers.shown_end[index(p)], high_watermark);
 }
 
 bool try_to_close(History& history, const View& view, OpenGap& gap, std::vector<RecordLost>& lost) {

@@ -118,6 +118,29 @@ void find_destroyed(History& history, const View& view, PartitionId p, std::vect
   }
 }
 
+void accept_losses(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost) {
+  PartitionHistory& past = history.partitions[index(p)];
+  const NodeId leader = current_leader(view, p);
+  const Offset high_watermark = leader_at(view, p, leader)->high_watermark;
+  find_lost(history, view, p, leader, lost);
+  look_at_replica(past, view, p, leader);
+  cut_committed(history, view, p, replica_of(past, leader).committed_held);
+  commit(past, view, p, leader, high_watermark);
+  write_off(past, view, p, leader);
+  if (history.readers.shown.empty()) return;
+  // A coordinator that has lost generations uses their numbers again.
+  std::erase_if(history.readers.owners, [&](const auto& generation) {
+    return view.config.consumer(generation.second.begin()->second).offsets_partition() == p;
+  });
+  // A deposed leader may have served records that the committed log never had.
+  const Log& log = log_at(view, p, leader);
+  for (const Batch& shown : std::exchange(history.readers.shown[index(p)], {})) {
+    const Offset kept = std::min(log.end(), first_difference({log.batches.begin(), log.batches.size()}, shown));
+    if (kept < shown.end()) past.lowest_cut = std::min(past.lowest_cut, kept);
+  }
+  history.readers.shown_end[index(p)] = std::min(history.readers.shown_end[index(p)], high_watermark);
+}
+
 void add_range(std::vector<AcknowledgedRange>& ranges, const AcknowledgedRange& next) {
   for (auto range = ranges.rbegin(); range != ranges.rend(); ++range) {
     if (range->producer != next.producer) continue;

@@ -79,7 +79,13 @@ ElectionGround ground_of_election(const View& view, NodeId teller, const Partiti
   const NodeId leader = changed.state.leader;
   if (!past.created || past.stored.isr.contains(leader) || is_elected_as_it_joins(view, changed))
     return ElectionGround::in_sync;
-  const bool is_last_known = past.stored.isr.empty() && past.last_known_elr.contains(leader);
+  // The registration of the last member of the ISR can empty the ISR and elect the last known leader in one record.
+  const auto registers_uncleanly = [&](NodeId member) {
+    return view.history.brokers[static_cast<std::size_t>(member)].started_uncleanly &&
+           changes_registration(view, teller, changed.zxid, member);
+  };
+  const bool is_last_known =
+      past.last_known_elr.contains(leader) && std::ranges::all_of(past.stored.isr, registers_uncleanly);
   // Before KAFKA-19522, the record that takes a broker's eligibility can also elect the broker as the last known
   // leader.
   const bool loses_eligibility = is_last_known && has_gap(view.rules, GapId::stopping_leader) &&

@@ -228,6 +228,8 @@ struct Fold {
   }
   void operator()(const BecameLeader& f) { note_leader(history, view, teller, f, lost); }
   void operator()(const BecameFollower& f) {
+    // A queued request can recreate a replica that is no longer assigned.
+    if (!past(f.partition).hosts.contains(teller)) past(f.partition).hosts.push_back(teller);
     ReplicaHistory& follower = replica(f.partition);
     follower.highest_epoch = std::max(follower.highest_epoch, f.leader_epoch);
     follower.reign_high_watermark = kUnknownOffset;

@@ -119,7 +119,7 @@ struct PartitionHistory {
   // Records that some current leader held below its high watermark, so that consumers may have read them. It is cut
   // where a legitimate loss took records away. LogPairs knows it as the log of kCommitted.
   Log committed;
-  Offset lowest_cut = INT64_MAX;  // a gap has taken the committed records from here on
+  Offset lowest_cut = INT64_MAX;  // a gap has taken committed or consumed records from here on
 
   GapNumbers gaps;  // the openings of gaps of this partition and its replicas
 

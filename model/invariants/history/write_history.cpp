@@ -47,6 +47,15 @@ struct WriteFold {
   [[gnu::noinline]] void note_outcome(PartitionId p, std::int32_t first_value) {
     if (!history.has_undisturbed) history.has_undisturbed = undisturbed_since(view, teller, p, first_value).has_value();
   }
+  [[gnu::noinline]] void note_backlog(const RecordsAcknowledged& told) {
+    const std::optional<Instant>& started = history.started[view.config.producer_index(teller)];
+    if (!started) return;
+    const Instant due{started->us + view.config.producer(teller).due_after(told.first_value).us};
+    if (!Clock(now()).has_elapsed(due, kSlowButWorking)) return;
+    WriteBacklog& backlog = history.backlogs[{teller, told.partition}];
+    if (due.us <= backlog.moved.us || undisturbed_since(view, told.partition, due) != due)
+      backlog = {now(), told.first_value};
+  }
 
   void operator()(const ProducerStarted&) {
     const std::int32_t first = std::get<Producer>(view.nodes[static_cast<std::size_t>(teller)]).numbers.next_value();
@@ -68,7 +77,10 @@ struct WriteFold {
     history.last_progress = writes(f.partition).looked_at = now();
     if (f.as_leader) note_leader_append(f.partition);
   }
-  void operator()(const RecordsAcknowledged& f) { note_outcome(f.partition, f.first_value); }
+  void operator()(const RecordsAcknowledged& f) {
+    note_outcome(f.partition, f.first_value);
+    if (history.moment.quiet_since != kNever) note_backlog(f);
+  }
   void operator()(const RecordsFailed& f) { note_outcome(f.partition, f.first_value); }
   template <typename F>
   void operator()(const F&) {}
@@ -128,6 +140,14 @@ std::optional<Instant> undisturbed_since(const View& view, NodeId producer, Part
   if (config.acks != Acks::all || !started || history.other_clock[i]) return std::nullopt;
   const Instant due{started->us + config.due_after(value).us};
   return undisturbed_since(view, p, due);
+}
+
+Duration own_wait(const View& view, NodeId producer, PartitionId p, std::int32_t value, Instant since) {
+  const WriteHistory& history = view.history.writes;
+  const auto backlog = history.backlogs.find({producer, p});
+  if (backlog != history.backlogs.end() && backlog->second.value < value)
+    since.us = std::max(since.us, backlog->second.moved.us);
+  return {history.moment.now.us - since.us};
 }
 
 void observe(WriteHistory& history, const View& view, const Told& told) {

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "model/config.h"
@@ -31,6 +33,12 @@ struct PartitionWrites {
   Instant looked_at;  // when a replica last appended records: then the leader looks at its high watermark
 };
 
+// Late records of one producer in one partition. A fault has queued them, and the queue has not drained since.
+struct WriteBacklog {
+  Instant moved;           // when the last such record was acknowledged
+  std::int32_t value = 0;  // of that record
+};
+
 struct WriteHistory {
   Moment moment;
   Duration settles;  // after a fault
@@ -43,6 +51,7 @@ struct WriteHistory {
   // Whether the producer's clock has run too fast or too slow: then its times are not those of the observer.
   std::vector<bool> other_clock;  // by ClusterConfig::producers
   bool has_undisturbed = false;   // a record of acks=all has had an outcome that no fault delayed
+  std::map<std::pair<NodeId, PartitionId>, WriteBacklog> backlogs;  // by producer and partition
 };
 
 WriteHistory make_write_history(const ClusterConfig& config);
@@ -58,5 +67,8 @@ Duration answer_time(const ClusterConfig& config, const ProducerConfig& producer
 std::optional<Instant> undisturbed_since(const View& view, PartitionId p, Instant created);
 // The same for a record of a producer. It is also nullopt if acks is not all.
 std::optional<Instant> undisturbed_since(const View& view, NodeId producer, PartitionId p, std::int32_t value);
+// How long the cluster has let a record wait that is undisturbed `since` then. A backlog drains only as fast as the
+// load allows, so the time behind the earlier records of a backlog does not count.
+Duration own_wait(const View& view, NodeId producer, PartitionId p, std::int32_t value, Instant since);
 
 }  // namespace model

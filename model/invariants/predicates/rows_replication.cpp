@@ -171,7 +171,7 @@ std::int32_t wanted_in_sync(const View& view, PartitionId p, NodeId id) {
     wanted =
         std::min(wanted, image->topics[index(view.config.partitions[index(p)].topic)].settings.min_insync_replicas);
   }
-  const Partition* leader = leader_at(view, p, id);
+  const Partition* leader = replica_at(view, p, id);  // it may have stepped down in the same step
   if (leader == nullptr) return wanted;
   // It may commit with fewer replicas and hear of those to be added in one step, after which it is judged.
   const Replicas& added = history_of(view, p).assignment.adding;

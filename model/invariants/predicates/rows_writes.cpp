@@ -57,9 +57,9 @@ bool all_unanswered(const View& view, Visit&& visit) {
 
 // The batch has had no answer for longer than one may take, and no fault delayed it.
 bool is_overdue(const View& view, NodeId producer, const ProducerBatch& batch) {
-  const WriteHistory& history = view.history.writes;
   const std::optional<Instant> since = undisturbed_since(view, batch.partition, batch.created);
-  return since && history.moment.now.us - since->us > answer_time(view.config, view.config.producer(producer)).us;
+  return since && own_wait(view, producer, batch.partition, batch.first_value, *since) >
+                      answer_time(view.config, view.config.producer(producer));
 }
 
 bool outcome_is_in_time(const View& view, const Told& told, Breach& breach) {
@@ -69,7 +69,7 @@ bool outcome_is_in_time(const View& view, const Told& told, Breach& breach) {
   const PartitionId p = *partition_of(told.fact);
   const std::optional<Instant> due = undisturbed_since(view, told.teller, p, value);
   if (!due || !copies_at_once(view)) return true;
-  const Duration waited{view.history.writes.moment.now.us - due->us};
+  const Duration waited = own_wait(view, told.teller, p, value, *due);
   if (waited <= kSlowButWorking || waited <= answer_time(view.config, view.config.producer(told.teller))) return true;
   broken_at(told.teller, p, breach, [&, failed, value, waited] {
     return "record " + std::to_string(value) + " of " + name_of(view, told.teller) +
