@@ -224,28 +224,37 @@ bool is_newer(const Context& context, Broker& broker, const ConnectionId& via, c
   return false;
 }
 
+// Kafka locks one partition at a time, first those that the broker will lead. Returns false at a frozen partition. The
+// next attempt continues there, because the earlier partitions have their epochs by then.
+bool take_roles(const Context& context, Broker& broker, const ConnectionId& via, const LeaderAndIsrRequest& request) {
+  SmallVec<const LeaderAndIsrPartition*, 2> to_follow;
+  for (const LeaderAndIsrPartition& item : request.partitions) {
+    if (!is_newer(context, broker, via, item)) continue;
+    if (item.leader != broker.id) {
+      to_follow.push_back(&item);
+      continue;
+    }
+    if (broker.partition(item.partition).frozen) return false;
+    make_leader(context, broker, item);
+  }
+  for (const LeaderAndIsrPartition* item : to_follow) {
+    if (broker.partition(item->partition).frozen && broker.memory.cached_live.contains(item->leader)) return false;
+    follow_live_leader(context, broker, *item);
+  }
+  return true;
+}
+
 }  // namespace
 
 bool on_leader_and_isr(const Context& context, Broker& broker, const ConnectionId& via,
                        const LeaderAndIsrRequest& request) {
-  for (const LeaderAndIsrPartition& item : request.partitions) {
-    if (broker.partition(item.partition).frozen) return false;
-  }
   const ErrorCode error = check_control_request(context, broker, via, request.broker_epoch, request.controller_epoch);
   if (error == ErrorCode::none) {
-    SmallVec<const LeaderAndIsrPartition*, 2> to_follow;
-    for (const LeaderAndIsrPartition& item : request.partitions) {
-      if (!is_newer(context, broker, via, item)) continue;
-      if (item.leader == broker.id) {
-        make_leader(context, broker, item);
-      } else {
-        to_follow.push_back(&item);
-      }
-    }
-    for (const LeaderAndIsrPartition* item : to_follow) follow_live_leader(context, broker, *item);
+    const bool is_done = take_roles(context, broker, via, request);
     start_checkpoints(context, broker);
     drop_idle_fetchers(context, broker);
     run_fetchers(context, broker);
+    if (!is_done) return false;
   }
   answer(context, broker, via, ControlResponse{error});
   return true;
