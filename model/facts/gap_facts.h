@@ -48,7 +48,6 @@ enum class GapId : std::uint8_t {
   forgotten_leader,
   reassignment_unclean,
   reassignment_replaced,
-  frozen_isr,
   still_copying,
   offset_not_available,
   removed_but_admitted,

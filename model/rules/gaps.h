@@ -33,7 +33,7 @@ enum class GapScope : std::uint8_t {
   replica,    // the records that one replica lacks
   records,    // the logs of one partition, and what its clients know about them
   partition,  // the records of one partition, and also its leader, ISR and assignment
-  node,       // one broker, controller or client; for liveness invariants also the broker's partitions
+  node,       // one broker, controller or client; for liveness invariants also the broker's partitions and all clients
   cluster,
 };
 std::string_view name_of(GapScope scope);

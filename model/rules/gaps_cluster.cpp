@@ -246,7 +246,7 @@ Gap no_controller_gap() {
           .name = "gap-no-controller",
           .kind = GapKind::by_design,
           .what = "ZooKeeper is down, or a majority of the voters is down. A voter with a new disk counts as down.",
-          .harm = "No leader, ISR or assignment can change.",
+          .harm = "No leader, ISR or assignment can change, so writes and reads may stop too.",
           .grade = EvidenceGrade::real_cluster,
           .evidence =
               "KafkaController and QuorumController write every change before they act on it; rehearsal "

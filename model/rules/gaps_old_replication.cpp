@@ -23,7 +23,7 @@ Gap high_watermark_truncation_gap() {
           .harm = "Logs diverge. If that follower leads next, committed records are lost.",
           .evidence = "ReplicaManager.makeFollowers, as KIP-101 describes",
           .scope = GapScope::records,
-          .damages = {Property::committed_log, Property::log_agreement, Property::epoch_history},
+          .damages = {Property::committed_log, Property::log_agreement},
           .reason = LossReason::fixed_replication_bug,
           .nearby_defect = "commits-alone",
           .fixed_by = "KIP-101"};
@@ -43,7 +43,7 @@ Gap unknown_epoch_gap() {
           .harm = "The follower keeps diverged records.",
           .evidence = "LeaderEpochFileCache.endOffsetFor, as KIP-279 describes",
           .scope = GapScope::records,
-          .damages = {Property::committed_log, Property::log_agreement, Property::epoch_history},
+          .damages = {Property::committed_log, Property::log_agreement},
           .reason = LossReason::fixed_replication_bug,
           .nearby_defect = "never-truncates",
           .fixed_by = "KIP-279"};
@@ -59,7 +59,7 @@ Gap same_leader_gap() {
           .harm = "The follower appends behind records that the leader lacks.",
           .evidence = "Partition.makeFollower, as KAFKA-7164 describes",
           .scope = GapScope::records,
-          .damages = {Property::committed_log, Property::log_agreement, Property::epoch_history},
+          .damages = {Property::committed_log, Property::log_agreement},
           .reason = LossReason::fixed_replication_bug,
           .nearby_defect = "commits-alone",
           .fixed_by = "KAFKA-7164"};
@@ -88,7 +88,7 @@ Gap unfenced_fetch_gap() {
       .harm = "The leader counts records that the follower lacks, logs diverge, and a deposed leader resets consumers.",
       .evidence = "the Fetch and OffsetsForLeaderEpoch requests without current_leader_epoch, as KIP-320 describes",
       .scope = GapScope::records,
-      .damages = {Property::committed_log, Property::log_agreement, Property::epoch_history},
+      .damages = {Property::committed_log, Property::log_agreement},
       .reason = LossReason::fixed_replication_bug,
       .nearby_defect = "commits-alone",
       .fixed_by = "KIP-320"};
@@ -123,7 +123,7 @@ Gap epoch_not_noted_gap() {
           .harm = "The follower drops committed records, or keeps diverged ones.",
           .evidence = "LeaderEpochFileCache.endOffsetFor in Kafka 2.0.0",
           .scope = GapScope::records,
-          .damages = {Property::committed_log, Property::log_agreement, Property::epoch_history},
+          .damages = {Property::committed_log, Property::log_agreement},
           .reason = LossReason::fixed_replication_bug,
           .nearby_defect = "never-truncates",
           .fixed_by = "KAFKA-7415"};

@@ -216,7 +216,7 @@ Gap reassignment_unclean_gap() {
           .name = "gap-reassignment-unclean",
           .is_present = has_alter_partition,
           .what =
-              "The controller elects the new replica of a reassignment from outside the ISR, and does not check "
+              "The controller elects a target replica of a reassignment from outside the ISR, and does not check "
               "afterwards whether the reassignment is complete.",
           .harm = "The reassignment ends only with the next change of the partition.",
           .evidence = "PartitionChangeBuilder.build completes before it elects; KafkaController since KIP-497",
@@ -240,22 +240,6 @@ Gap reassignment_replaced_gap() {
       .damages = {Property::reassignment},
       .repair = [](Rules& rules) { rules.kraft.reassignment_needs = ReassignmentNeeds::all_targets; },
       .nearby_defect = "never-rejoins-isr"};
-}
-
-Gap frozen_isr_gap() {
-  return {.id = GapId::frozen_isr,
-          .name = "gap-frozen-isr",
-          .kind = GapKind::by_design,
-          .what =
-              "The cluster has no controller. The leader is writing an ISR to ZooKeeper, or a member of the ISR is "
-              "down, or a broker has missed the last decision.",
-          .harm =
-              "The ISR cannot shrink, so the partition commits nothing. Requests for the leader's other partitions can "
-              "wait behind it on the same connection.",
-          .evidence = "Partition.maybeShrinkIsr needs ZooKeeper or the controller",
-          .scope = GapScope::partition,
-          .damages = {Property::high_watermark, Property::write_path, Property::read_path},
-          .nearby_defect = "high-watermark-wants-one-more"};
 }
 
 Gap still_copying_gap() {
@@ -312,24 +296,12 @@ Gap removed_but_admitted_gap() {
 }  // namespace
 
 std::vector<Gap> partition_gaps() {
-  return {given_up_leader_gap(),
-          zombie_reassignment_gap(),
-          elected_off_disk_gap(),
-          new_disk_gap(),
-          cleared_eligible_gap(),
-          stopping_leader_gap(),
-          pending_isr_change_gap(),
-          discarded_isr_change_gap(),
-          unknown_isr_change_gap(),
-          high_watermark_rests_gap(),
-          shrink_commits_nothing_gap(),
-          forgotten_leader_gap(),
-          reassignment_unclean_gap(),
-          reassignment_replaced_gap(),
-          frozen_isr_gap(),
-          still_copying_gap(),
-          offset_not_available_gap(),
-          removed_but_admitted_gap()};
+  return {
+      given_up_leader_gap(),      zombie_reassignment_gap(),   elected_off_disk_gap(),       new_disk_gap(),
+      cleared_eligible_gap(),     stopping_leader_gap(),       pending_isr_change_gap(),     discarded_isr_change_gap(),
+      unknown_isr_change_gap(),   high_watermark_rests_gap(),  shrink_commits_nothing_gap(), forgotten_leader_gap(),
+      reassignment_unclean_gap(), reassignment_replaced_gap(), still_copying_gap(),          offset_not_available_gap(),
+      removed_but_admitted_gap()};
 }
 
 }  // namespace model

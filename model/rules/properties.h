@@ -13,8 +13,7 @@ namespace model {
 enum class Property : std::uint8_t {
   committed_log,
   replica_log,
-  log_agreement,
-  epoch_history,
+  log_agreement,  // a gap that forks a log damages this, and every invariant that a fork can break relies on it
   follower_offsets,
   leaders_isr,
   isr_admission,
@@ -46,7 +45,6 @@ inline constexpr auto kPropertyWords = std::to_array<std::string_view>({
     "the committed log",
     "a replica's log",
     "the agreement of the replicas' logs",
-    "the order of epochs in a log",
     "the leader's view of its followers' logs",
     "the leader's view of the stored ISR",
     "the admission to the ISR",

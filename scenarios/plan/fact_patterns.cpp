@@ -170,7 +170,11 @@ bool fits(FieldKind kind, const Value& value) {
   return false;
 }
 
+// Stored scenarios may name this gap, which is now a part of gap-no-controller. That gap is about no partition.
+constexpr std::string_view kFormerGap = "gap-frozen-isr";
+
 std::optional<std::string> read_gap(const Value& value, Problems& problems) {
+  if (value.text == kFormerGap) return std::string(model::name_of(model::GapId::no_controller));
   if (value.text == "none" || model::find_gap(value.text) != nullptr) return value.text;
   std::vector<std::string_view> words;
   for (const model::Gap& gap : model::gaps()) words.push_back(gap.name);
@@ -338,6 +342,8 @@ std::optional<sim::FactPattern> read_pattern(const Value& object, const Member& 
     is_good = is_good && text.has_value();
   }
   if (!is_good) return std::nullopt;
+  if (const Value* gap = object.find("gap"); gap != nullptr && gap->text == kFormerGap)
+    std::erase_if(pattern.fields, [](const auto& field) { return field.first == "partition"; });
   return pattern;
 }
 

@@ -188,8 +188,7 @@ void open_gaps_of_election(History& history, const View& view, PartitionId p, El
   const PartitionHistory& past = history_of(view, p);
   const ReplicaAssignment& assignment = past.assignment;
   const bool begins_isr = ground != ElectionGround::in_sync && !assignment.removing.contains(past.stored.leader);
-  if (begins_isr && is_being_reassigned(assignment) && without(assignment.adding, past.stored.isr).empty())
-    open_gap(history, view, gap_of(GapId::reassignment_unclean, p));
+  if (begins_isr && is_being_reassigned(assignment)) open_gap(history, view, gap_of(GapId::reassignment_unclean, p));
 }
 
 void open_gaps_of_leader(History& history, const View& view, NodeId broker, const BecameLeader& told) {

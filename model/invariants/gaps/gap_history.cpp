@@ -23,6 +23,7 @@ bool is_in_scope(const View& view, const GapOpened& gap, const Invariant& invari
   const GapScope scope = row_of(gap.gap).scope;
   if (scope == GapScope::replica) return gap.broker == breach.lacking;
   if (scope != GapScope::node || gap.broker == breach.broker) return true;
+  if (invariant.waits_for_clients && view.config.is_broker(gap.broker)) return true;  // any client may ask it
   return invariant.kind == InvariantKind::liveness && breach.has_partition &&
          history_of(view, breach.partition).assignment.replicas.contains(gap.broker);
 }

@@ -43,15 +43,13 @@ void open_gaps_of_truncation(History& history, const View& view, NodeId follower
   const bool drops_committed = drops && cut.to < history_of(view, p).committed.end();
   if (is_at_high_watermark && (drops_committed || keeps_fork))
     open_gap(history, view, gap_of(GapId::epoch_not_noted, p));
-  if ((drops || keeps_fork) && is_in_other_epoch(view, p, replica->leader, follower))
-    open_gap(history, view, gap_of(GapId::unfenced_fetch, p));
+  if (is_in_other_epoch(view, p, replica->leader, follower)) open_gap(history, view, gap_of(GapId::unfenced_fetch, p));
 }
 
 void open_gaps_of_copy(History& history, const View& view, PartitionId p, NodeId follower) {
   const Partition* replica = replica_at(view, p, follower);
   if (replica == nullptr || replica->leader == kNoNode) return;
-  if (is_in_other_epoch(view, p, replica->leader, follower) && has_diverged(view, p, follower))
-    open_gap(history, view, gap_of(GapId::unfenced_fetch, p));
+  if (is_in_other_epoch(view, p, replica->leader, follower)) open_gap(history, view, gap_of(GapId::unfenced_fetch, p));
 }
 
 // The leader relies on what its followers have fetched.
@@ -59,7 +57,9 @@ void open_gaps_of_counting(History& history, const View& view, PartitionId p, No
   const Partition* leader = leader_at(view, p, id);
   if (leader == nullptr || leader->leader_epoch == 0) return;
   for (const Remote& remote : leader->remotes) {
-    if (is_in_other_epoch(view, p, id, remote.replica) && remote.log_end > shared_end(view, p, id, remote.replica))
+    if (!is_in_other_epoch(view, p, id, remote.replica)) continue;
+    const bool has_fetched = remote.connection > 0 && replica_at(view, p, remote.replica) != nullptr;
+    if (has_fetched || remote.log_end > shared_end(view, p, id, remote.replica))
       open_gap(history, view, gap_of(GapId::unfenced_fetch, p));
   }
 }

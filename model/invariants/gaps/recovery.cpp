@@ -223,8 +223,10 @@ bool has_request_backlog(const View& view, NodeId producer) {
 }
 
 bool has_current_metadata(const View& view, NodeId broker) {
-  for (std::size_t p = 0; p < view.history.partitions.size(); ++p) {
-    if (view.history.partitions[p].created && !caches_stored_leader(view, broker, partition_id(p))) return false;
+  const auto& cached = broker_at(view, broker).memory.cached;
+  for (std::size_t p = 0; p < cached.size(); ++p) {
+    const PartitionHistory& past = view.history.partitions[p];
+    if (past.created && cached[p].leader_epoch < past.stored.leader_epoch) return false;
   }
   return knows_live_brokers(view, broker);
 }
@@ -249,11 +251,6 @@ bool knows_live_brokers(const View& view, NodeId broker) {
     if (view.history.brokers[id].is_registered && !known.contains(node_id(id))) return false;
   }
   return true;
-}
-
-bool caches_stored_leader(const View& view, NodeId broker, PartitionId p) {
-  const auto& cached = broker_at(view, broker).memory.cached;
-  return index(p) >= cached.size() || cached[index(p)].leader_epoch >= history_of(view, p).stored.leader_epoch;
 }
 
 bool is_healthy_again(const View& view, OpenGap& gap) {

@@ -21,8 +21,6 @@ bool is_healthy_again(const View& view, OpenGap& gap);
 
 // Whether the client's metadata lists a broker that runs, or the client has no metadata yet.
 bool knows_running_broker(const View& view, NodeId client);
-// Whether the broker tells clients the partition's stored leader epoch.
-bool caches_stored_leader(const View& view, NodeId broker, PartitionId p);
 // ZooKeeper mode: whether the broker's list of live brokers has every registered broker.
 bool knows_live_brokers(const View& view, NodeId broker);
 

@@ -1,9 +1,6 @@
 #include "model/invariants/gaps/standstill_gaps.h"
 
-#include <vector>
-
 #include "model/invariants/gaps/gap_history.h"
-#include "model/invariants/gaps/recovery.h"
 #include "model/invariants/history/copy_history.h"
 #include "model/invariants/liveness.h"
 #include "model/invariants/view.h"
@@ -22,27 +19,6 @@ bool has_epoch_of_dead_candidate(const View& view, NodeId broker) {
     is_known = is_known || disk.election.epoch >= own || disk.directory > 1;
   }
   return is_known;
-}
-
-// The leader waits for ZooKeeper. Or a member of the ISR, or one that the leader has asked for, is down. Or a broker
-// has missed the controller's last decision.
-bool needs_controller(const View& view, PartitionId p) {
-  const PartitionHistory& past = history_of(view, p);
-  const Partition* leader = past.stored.leader == kNoNode ? nullptr : leader_at(view, p, past.stored.leader);
-  if (leader != nullptr && (leader->frozen || leader->partition_epoch != past.stored_epoch)) return true;
-  if (leader != nullptr && broker_at(view, past.stored.leader).memory.kraft &&
-      published_min_insync_replicas(view, p, past.stored.leader) != past.min_insync_replicas)
-    return true;
-  for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
-    if (is_alive(view, node_id(id)) && !caches_stored_leader(view, node_id(id), p)) return true;
-  }
-  return has_any(past.hosts, [&](NodeId host) {
-    const Partition* replica = replica_at(view, p, host);
-    if (replica != nullptr && history_of(view, p, host).highest_epoch != past.stored.leader_epoch) return true;
-    const bool is_asked_for = leader != nullptr && leader->pending == PendingIsr::expand &&
-                              history_of(view, p, past.stored.leader).last_asked_isr.contains(host);
-    return (past.stored.isr.contains(host) || is_asked_for) && (!is_alive(view, host) || replica == nullptr);
-  });
 }
 
 // The whole ISR has records above the high watermark. The high watermark waited for a replica outside the ISR that had
@@ -97,21 +73,6 @@ void open_forgotten_replicas(History& history, const View& view, PartitionId p) 
   }
 }
 
-// A broker answers the requests of a connection in order, so a stuck partition delays the leader's other partitions.
-void open_frozen_isrs(History& history, const View& view) {
-  std::vector<bool> is_stuck(view.config.brokers.size() + 1);  // by NodeId
-  for (std::size_t i = 0; i < history.partitions.size(); ++i) {
-    const NodeId leader = history.partitions[i].stored.leader;
-    if (leader != kNoNode && needs_controller(view, partition_id(i))) is_stuck[static_cast<std::size_t>(leader)] = true;
-  }
-  for (std::size_t i = 0; i < history.partitions.size(); ++i) {
-    const PartitionId p = partition_id(i);
-    const NodeId leader = history.partitions[i].stored.leader;
-    const bool is_frozen = leader == kNoNode ? needs_controller(view, p) : is_stuck[static_cast<std::size_t>(leader)];
-    if (is_frozen) open_standstill(history, view, gap_of(GapId::frozen_isr, p));
-  }
-}
-
 bool has_batch_behind_younger(const View& view, NodeId producer) {
   const Clock clock(view.history.writes.moment.now);
   const ProducerConfig& config = view.config.producer(producer);
@@ -160,9 +121,6 @@ void open_standstills_of_cluster(History& history, const View& view) {
     if (has_epoch_of_dead_candidate(view, node_id(id)))
       open_standstill(history, view, gap_of(GapId::dead_candidate, node_id(id)));
   }
-  const bool has_no_controller = !has_majority || is_blocked || !has_running_broker(view) ||
-                                 find_open_gap(history, gap_of(GapId::vacancy_missed)) != nullptr;
-  if (has_no_controller) open_frozen_isrs(history, view);
 }
 
 void open_standstills_of_partition(History& history, const View& view, PartitionId p) {

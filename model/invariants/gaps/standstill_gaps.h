@@ -4,8 +4,8 @@
 // because it would then hide a cluster that fails to recover after the standstill.
 //
 // A node's wrong belief must not excuse itself. So the cause of a standstill is read from the disks, from the history
-// and from which processes run. A broker's memory only narrows such a cause, for example to the partitions whose
-// leader waits for the missing controller. The gaps of a producer's queues are read from those queues.
+// and from which processes run. A broker's memory only narrows such a cause. The gaps of a producer's queues are read
+// from those queues.
 #pragma once
 
 #include "model/invariants/history/history.h"

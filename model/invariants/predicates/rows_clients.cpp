@@ -174,6 +174,7 @@ const std::array kClientsRows{
         .exposed_by = facts_of<HighWatermarkMoved>(),
         .allows = committed_once,
         .broken_by = "duplicates-appended",
+        .relies_on = {Property::log_agreement},
     },
     Invariant{
         .name = "committed-order",
@@ -183,7 +184,7 @@ const std::array kClientsRows{
         .exposed_by = facts_of<HighWatermarkMoved>(),
         .allows = committed_in_order,
         .broken_by = "sequence-gaps-taken",
-        .relies_on = {Property::producer_order},
+        .relies_on = {Property::log_agreement, Property::producer_order},
     },
 };
 

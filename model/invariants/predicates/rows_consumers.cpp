@@ -244,6 +244,7 @@ const std::array kConsumersRows{
         .occurs = reads_into_new_epoch,
         .allows = truncation_is_noticed,
         .broken_by = "consumer-trusts-same-leader",
+        .relies_on = {Property::log_agreement},
     },
     Invariant{
         .name = "latest-offset-kept",
@@ -267,7 +268,7 @@ const std::array kConsumersRows{
         .was_tested = has_something_to_read,
         .waits_for_clients = true,
         .broken_by = "high-watermark-one-short",
-        .relies_on = {Property::node_view, Property::isr_changes, Property::read_path},
+        .relies_on = {Property::controller, Property::node_view, Property::isr_changes, Property::read_path},
     },
 };
 

@@ -275,7 +275,7 @@ const std::array kReplicationRows{
         .occurs = follows_another_reign,
         .holds = epochs_in_order,
         .broken_by = "stamps-older-epoch",
-        .relies_on = {Property::epoch_history},
+        .relies_on = {Property::log_agreement},
     },
     Invariant{
         .name = "log-matching",

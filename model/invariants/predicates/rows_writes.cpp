@@ -108,7 +108,8 @@ const std::array kWritesRows{
         .settles = commit_time_after_faults,
         .settles_without_fault = commit_time,
         .broken_by = "high-watermark-wants-one-more",
-        .relies_on = {Property::node_view, Property::isr_changes, Property::replication, Property::high_watermark},
+        .relies_on = {Property::controller, Property::node_view, Property::isr_changes, Property::replication,
+                      Property::high_watermark},
     },
     Invariant{
         .name = "writes-answered",
@@ -123,7 +124,8 @@ const std::array kWritesRows{
         .was_tested = has_undisturbed_writes,
         .waits_for_clients = true,
         .broken_by = "leader-refuses-writes",
-        .relies_on = {Property::producer_order, Property::node_view, Property::isr_changes, Property::write_path},
+        .relies_on = {Property::controller, Property::producer_order, Property::node_view, Property::isr_changes,
+                      Property::write_path},
     },
 };
 

@@ -183,7 +183,6 @@ TEST_CASE("a standstill is a gap although no invariant fails, and only while its
   std::get<ZooKeeper>(told.nodes.front()).memory.running = false;
   CHECK(told.holds("writes-committed"));
   CHECK(told.is_open(GapId::no_controller));
-  CHECK_FALSE(told.is_open(GapId::frozen_isr));
   CHECK(told.holds("one-controller"));
   // ZooKeeper is back, and no broker becomes the controller.
   told.at_s(101);
