@@ -445,6 +445,7 @@ void on_epochs_answer(const Context& context, Broker& broker, const ConnectionId
     Partition& partition = broker.partition(entry.partition);
     if (partition.leader_epoch != asked->current_leader_epoch) {  // asked in another epoch: ask again
       const bool stops = !context.rules.late_epoch_answers_are_ignored && entry.error == ErrorCode::fenced_leader_epoch;
+      if (stops) enters_gap(context, gap_of(GapId::late_refusal, entry.partition));
       if (stops) partition.fetch_state = FetchState::failed;
       continue;
     }

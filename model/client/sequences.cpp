@@ -59,6 +59,7 @@ void start_at_beginning(Client& client, PartitionId partition, ProducerBatch* re
   std::sort(outstanding.begin(), outstanding.end(),
             [](const ProducerBatch* a, const ProducerBatch* b) { return order_of(*a) < order_of(*b); });
   ProducerPartition& state = state_of(client, partition);
+  if (state.producer_epoch != client.memory.producer_epoch) state.doubtful_end = 0;
   state.producer_epoch = client.memory.producer_epoch;
   state.next_sequence = 0;
   state.last_acked_sequence = -1;
@@ -164,7 +165,8 @@ void assign_sequence(Client& client, ProducerBatch& batch) {
     start_at_beginning(client, batch.partition);
   }
   if (partition.next_sequence < partition.doubtful_end)
-    enters_gap(client.context, gap_of(GapId::reused_sequence, batch.partition));
+    enters_gap(client.context,
+               gap_of(takes_new_ids(client) ? GapId::reused_sequence : GapId::restarted_sequence, batch.partition));
   batch.first_sequence = partition.next_sequence;
   batch.producer_epoch = client.memory.producer_epoch;
   partition.next_sequence += batch.count;
@@ -178,7 +180,10 @@ void note_appended(Client& client, const ProducerBatch& batch) {
   ProducerPartition& partition = state_of(client, batch.partition);
   partition.last_acked_sequence = std::max(partition.last_acked_sequence, batch.first_sequence + batch.count - 1);
   if (client.context.rules.sequence_recovery != SequenceRecovery::new_epoch || is_present) return;
-  if (first_outstanding(client, batch.partition) == nullptr) start_at_beginning(client, batch.partition);
+  if (first_outstanding(client, batch.partition) != nullptr) return;
+  if (partition.producer_epoch == client.memory.producer_epoch)
+    partition.doubtful_end = std::max(partition.doubtful_end, partition.next_sequence);
+  start_at_beginning(client, batch.partition);
 }
 
 // Sender.canRetry, TransactionManager.canRetry

@@ -84,6 +84,10 @@ enum class GapId : std::uint8_t {
   stale_isr_version,
   shared_buffer,
   unused_leader,
+  unregistered_replica,
+  restarted_sequence,
+  late_refusal,
+  no_bootstrap_voter,
   count,
 };
 // "gap-skipped-epoch", or "none".

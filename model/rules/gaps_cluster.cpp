@@ -35,6 +35,20 @@ Gap leader_not_asked_gap() {
           .nearby_defect = "broker-stops-reading"};
 }
 
+Gap no_bootstrap_voter_gap() {
+  return {.id = GapId::no_bootstrap_voter,
+          .name = "gap-no-bootstrap-voter",
+          .kind = GapKind::by_design,
+          .modes = Modes::kraft,
+          .what = "The quorum has a majority, but controller.quorum.bootstrap.servers names no running voter.",
+          .harm = "Brokers do not find the next leader of the quorum, and stay fenced.",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence = "rehearsal gap-no-bootstrap-voter (Kafka 4.4.0)",
+          .scope = GapScope::cluster,
+          .damages = {Property::node_view},
+          .nearby_defect = "broker-stops-reading"};
+}
+
 Gap late_registration_gap() {
   return {.id = GapId::late_registration,
           .name = "gap-late-registration",
@@ -373,7 +387,8 @@ std::vector<Gap> cluster_gaps() {
           request_backlog_gap(),
           restarted_loser_gap(),
           shared_buffer_gap(),
-          unused_leader_gap()};
+          unused_leader_gap(),
+          no_bootstrap_voter_gap()};
 }
 
 }  // namespace model

@@ -162,6 +162,19 @@ Gap zombie_write_gap() {
           .fixed_by = "KAFKA-6082"};
 }
 
+Gap late_refusal_gap() {
+  return {.id = GapId::late_refusal,
+          .name = "gap-late-refusal",
+          .is_present = [](const Rules& rules) { return !rules.late_epoch_answers_are_ignored; },
+          .what = "A follower takes the refusal of a request from its previous leader epoch for a current one.",
+          .harm = "The follower stops fetching until the next leader epoch.",
+          .evidence = "AbstractFetcherThread in Kafka 2.1.0, KAFKA-7786",
+          .scope = GapScope::partition,
+          .damages = {Property::replication},
+          .nearby_defect = "never-rejoins-isr",
+          .fixed_by = "KAFKA-7786"};
+}
+
 Gap stale_isr_version_gap() {
   return {
       .id = GapId::stale_isr_version,
@@ -182,7 +195,7 @@ std::vector<Gap> old_replication_gaps() {
   return {high_watermark_truncation_gap(), unknown_epoch_gap(),  same_leader_gap(),
           early_isr_entry_gap(),           unfenced_fetch_gap(), diverged_fetch_gap(),
           epoch_not_noted_gap(),           cached_isr_gap(),     zombie_write_gap(),
-          stale_isr_version_gap()};
+          stale_isr_version_gap(),         late_refusal_gap()};
 }
 
 }  // namespace model

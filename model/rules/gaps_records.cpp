@@ -42,6 +42,25 @@ Gap last_known_leader_gap() {
           .nearby_defect = "last-known-leader-before-elr"};
 }
 
+Gap unregistered_replica_gap() {
+  return {.id = GapId::unregistered_replica,
+          .name = "gap-unregistered-replica",
+          .kind = GapKind::by_design,
+          .modes = Modes::kraft,
+          .is_present = has_eligible_replicas,
+          .what =
+              "A restarted broker counts for min.insync.replicas before it has registered, so a replica that stops "
+              "cleanly does not become eligible. The controller later elects the last known leader.",
+          .harm = "The leader's power loss loses records that other replicas still hold.",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence = "Partition.isReplicaIsrEligible; rehearsal gap-unregistered-replica (Kafka 4.4.0)",
+          .scope = GapScope::records,
+          .damages = {Property::committed_log},
+          .reason = LossReason::power_loss,
+          .election_rank = 0,
+          .nearby_defect = "last-known-leader-before-elr"};
+}
+
 Gap power_loss_gap() {
   return {.id = GapId::power_loss,
           .name = "gap-power-loss",
@@ -351,6 +370,22 @@ Gap reused_sequence_gap() {
           .nearby_defect = "acknowledges-at-append"};
 }
 
+Gap restarted_sequence_gap() {
+  return {.id = GapId::restarted_sequence,
+          .name = "gap-restarted-sequence",
+          .is_present = [](const Rules& rules) { return rules.sequence_recovery == SequenceRecovery::new_epoch; },
+          .what =
+              "A late success for an expired batch of an older producer epoch restarts the sequence numbers of the "
+              "present epoch. The producer's version counts, not the broker's.",
+          .harm = "The leader treats a new batch as a duplicate, and acknowledges it without writing it.",
+          .evidence = "TransactionManager.handleCompletedBatch before KAFKA-12152",
+          .scope = GapScope::records,
+          .damages = {Property::producer_order, Property::deduplication},
+          .reason = LossReason::reused_sequence,
+          .repair = [](Rules& rules) { rules.sequence_recovery = SequenceRecovery::new_epoch_by_partition; },
+          .nearby_defect = "acknowledges-at-append"};
+}
+
 Gap old_snapshot_gap() {
   return {.id = GapId::old_snapshot,
           .name = "gap-old-snapshot",
@@ -370,11 +405,12 @@ Gap old_snapshot_gap() {
 }  // namespace
 
 std::vector<Gap> record_gaps() {
-  return {unclean_election_gap(), last_known_leader_gap(), power_loss_gap(),           eligible_but_dead_gap(),
-          reused_epoch_gap(),     lost_records_gap(),      skipped_epoch_gap(),        forgotten_isr_change_gap(),
-          lost_isr_write_gap(),   raised_min_isr_gap(),    admitted_after_loss_gap(),  reassignment_gap(),
-          given_up_replica_gap(), revived_replica_gap(),   removed_but_eligible_gap(), eligible_replicas_gap(),
-          second_batch_gap(),     reused_sequence_gap(),   old_snapshot_gap()};
+  return {unclean_election_gap(),  last_known_leader_gap(), power_loss_gap(),           eligible_but_dead_gap(),
+          reused_epoch_gap(),      lost_records_gap(),      skipped_epoch_gap(),        forgotten_isr_change_gap(),
+          lost_isr_write_gap(),    raised_min_isr_gap(),    admitted_after_loss_gap(),  reassignment_gap(),
+          given_up_replica_gap(),  revived_replica_gap(),   removed_but_eligible_gap(), eligible_replicas_gap(),
+          second_batch_gap(),      reused_sequence_gap(),   old_snapshot_gap(),         unregistered_replica_gap(),
+          restarted_sequence_gap()};
 }
 
 }  // namespace model

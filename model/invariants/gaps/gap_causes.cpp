@@ -96,6 +96,7 @@ constexpr std::array kRemotePreconditions{
     RemotePrecondition{GapId::forgotten_isr_change, was_ahead_of_metadata},
     RemotePrecondition{GapId::eligible_replicas, has_unassigned_eligible},
     RemotePrecondition{GapId::reused_sequence, has_given_up_batch},
+    RemotePrecondition{GapId::restarted_sequence, has_given_up_batch},
     RemotePrecondition{GapId::late_metadata, awaits_no_metadata},
     RemotePrecondition{GapId::old_snapshot, is_needed_beyond_snapshot},
     RemotePrecondition{GapId::stale_isr_version, is_proposal_stored},
@@ -115,7 +116,8 @@ GapId gap_of_election(const View& view, PartitionId p, ElectionGround ground) {
   const PartitionState& stored = history_of(view, p).stored;
   const ReplicaHistory& replica = history_of(view, p, stored.leader);
   if (ground == ElectionGround::unclean) return GapId::unclean_election;
-  if (ground == ElectionGround::last_known_leader) return GapId::last_known_leader;
+  if (ground == ElectionGround::last_known_leader)
+    return history_of(view, p).passed_over.empty() ? GapId::last_known_leader : GapId::unregistered_replica;
   if (!misses_what_it_lost(view, p, stored.leader)) return GapId::none;
   if (ground == ElectionGround::eligible) return replica.registered_since ? GapId::none : GapId::eligible_but_dead;
   if (ground != ElectionGround::in_sync || has_eligible_leader_replicas(view)) return GapId::none;

@@ -145,7 +145,11 @@ bool are_records_healthy(const View& view, OpenGap& gap) {
 
 bool is_partition_healthy(const View& view, OpenGap& gap) {
   const PartitionHistory& past = history_of(view, gap.what.partition);
-  const auto is_missing = [&](NodeId replica) { return is_alive(view, replica) && !past.stored.isr.contains(replica); };
+  const auto is_missing = [&](NodeId replica) {
+    const Partition* hosted = replica_at(view, gap.what.partition, replica);
+    const bool has_stopped = hosted != nullptr && hosted->fetch_state == FetchState::failed;
+    return is_alive(view, replica) && (has_stopped || !past.stored.isr.contains(replica));
+  };
   return are_records_healthy(view, gap) && !is_being_reassigned(past.assignment) &&
          !has_any(past.assignment.replicas, is_missing);
 }

@@ -4,7 +4,7 @@
 //   records     The leader and the controller know the stored state, and no change is under way. Every running replica
 //               is in the leader's epoch, and every log is a prefix of the leader's log. Every replica that may lead
 //               holds what is committed. No client has a request or a position from before that.
-//   partition   The records are healthy, no reassignment is under way, and every running replica is in the ISR.
+//   partition   The records are healthy, no reassignment is under way, and every running replica works in the ISR.
 //   node        A broker is registered and has current metadata, or it is down and the cluster knows that. A controller
 //               follows the quorum's leader. A client knows a running broker, and has no overdue records.
 //   cluster     A controller is active.

@@ -117,7 +117,11 @@ void open_standstills_of_cluster(History& history, const View& view) {
   const bool is_blocked = has_majority && view.config.is_kraft() && !can_elect_quorum_leader(view);
   if (!has_majority) open_standstill(history, view, gap_of(GapId::no_controller));
   if (is_blocked) open_standstill(history, view, gap_of(GapId::removed_leader));
-  for (std::size_t id = 1; has_majority && view.config.is_kraft() && id <= view.config.brokers.size(); ++id) {
+  if (!has_majority || !view.config.is_kraft()) return;
+  const auto votes = [&](NodeId id) { return history.quorum.voters.contains(id) && raft_at(view, id) != nullptr; };
+  if (!has_any(view.config.bootstrap_servers(), votes))
+    open_standstill(history, view, gap_of(GapId::no_bootstrap_voter));
+  for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
     if (has_epoch_of_dead_candidate(view, node_id(id)))
       open_standstill(history, view, gap_of(GapId::dead_candidate, node_id(id)));
   }

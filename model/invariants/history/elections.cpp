@@ -1,6 +1,7 @@
 #include "model/invariants/history/elections.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "model/invariants/view.h"
 #include "model/rules/gaps.h"
@@ -107,6 +108,12 @@ void note_entitled(PartitionHistory& past, const View& view, PartitionId p) {
       std::min({static_cast<std::size_t>(past.min_insync_replicas), past.assignment.replicas.size(),
                 history_of(view, first).assignment.replicas.size()});
   for (const NodeId member : without(past.before.isr, past.entitled)) past.entitled.push_back(member);
+  if (past.stored.isr.size() >= enough) {
+    const auto registered = std::ranges::count_if(past.stored.isr, [&](NodeId member) {
+      return !view.history.brokers[static_cast<std::size_t>(member)].started_uncleanly;
+    });
+    past.passed_over = std::cmp_less(registered, enough) ? without(past.entitled, past.stored.isr) : Replicas{};
+  }
   past.entitled = past.stored.isr.size() >= enough ? Replicas{} : without(past.entitled, past.stored.isr);
 }
 

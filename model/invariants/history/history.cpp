@@ -40,7 +40,8 @@ void note_state(History& history, const View& view, NodeId teller, const Partiti
   if (ground == ElectionGround::unclean && past.unclean_requests > 0) --past.unclean_requests;
   if (state.leader != kNoNode && history.writes.moment.now.us > past.unclean_until.us) past.unclean_requests = 0;
   note_entitled(past, view, told.partition);
-  if (ground == ElectionGround::unclean || ground == ElectionGround::last_known_leader) past.entitled.clear();
+  if (ground == ElectionGround::unclean || ground == ElectionGround::last_known_leader)
+    past.entitled = past.passed_over = {};
   note_isr_stored(history, view, told);
   for (const NodeId member : without(state.isr, past.before.isr)) {
     if (!past.assignment.replicas.contains(member)) continue;
@@ -335,6 +336,7 @@ struct Fold {
     if (!has_gap(view.rules, GapId::restart_keeps_leadership)) note_gone(f.broker);
     for (std::size_t p = 0; history.has_partitions && p < history.partitions.size(); ++p) {
       if (registered.started_uncleanly) history.partitions[p].entitled.remove(f.broker);
+      if (registered.started_uncleanly) history.partitions[p].passed_over.remove(f.broker);
       note_known(history, view, partition_id(p), f.broker, lost);
     }
   }

@@ -97,6 +97,7 @@ struct PartitionHistory {
   // The replicas that KIP-966 should keep eligible. They have left the ISR since it last had min.insync.replicas
   // members, and have not registered after an unclean shutdown.
   Replicas entitled;
+  Replicas passed_over;        // they would be entitled, had a member not counted before its registration
   LeaderEpoch elected_in = 0;  // the epoch in which the stored leader took over from another broker, or from none
   std::vector<NodeId> leader_of_epoch;  // by leader epoch: the first leader that was stored with it
   ReplicaAssignment assignment;         // before the topic is created: the assignment that it will have
