@@ -17,7 +17,8 @@ namespace {
 std::vector<AcknowledgedRange> values_in(const View& view, PartitionId p, std::span<const NodeId> holders) {
   std::vector<AcknowledgedRange> held;
   for (const NodeId holder : holders) {
-    for (const Batch& batch : log_at(view, p, holder).batches) {
+    const Log& log = holder == kCommitted ? history_of(view, p).committed : log_at(view, p, holder);
+    for (const Batch& batch : log.batches) {
       held.push_back({batch.producer, first_index(batch), end_index(batch)});
     }
   }
@@ -106,7 +107,8 @@ void find_lost_by_election(History& history, const View& view, PartitionId p, No
 void find_destroyed(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost) {
   const PartitionHistory& past = history.partitions[index(p)];
   const auto has_lost = [&](NodeId replica) { return misses_what_it_lost(view, p, replica); };
-  const bool has_no_copy = has_any(past.hosts, has_lost) && std::ranges::all_of(past.stored.isr, has_lost);
+  const bool has_no_copy =
+      !past.is_damaged && has_any(past.hosts, has_lost) && std::ranges::all_of(past.stored.isr, has_lost);
   const std::size_t before = lost.size();
   // The gap opens only if a record is missing, so the reason is filled in afterwards.
   find_missing(history, view, p, {past.hosts.begin(), past.hosts.size()}, has_no_copy, lost);
@@ -116,6 +118,20 @@ void find_destroyed(History& history, const View& view, PartitionId p, std::vect
     lost[i].reason = LossReason::power_loss;
     lost[i].gap = GapId::power_loss;
   }
+}
+
+bool has_unwritten_record(const View& view, PartitionId p) {
+  const PartitionHistory& past = history_of(view, p);
+  SmallVec<NodeId, 4> holders = past.hosts;
+  holders.push_back(kCommitted);
+  const std::vector<AcknowledgedRange> held = values_in(view, p, {holders.begin(), holders.size()});
+  return has_any(past.acknowledged, [&](const AcknowledgedRange& range) {
+    const std::int32_t end = std::min(range.end, past.committed_values[view.config.producer_index(range.producer)]);
+    if (view.config.producer(range.producer).acks != Acks::all || end <= range.first) return false;
+    bool present = false;
+    const std::int32_t stretch = end_of_stretch(held, range.producer, range.first, end, present);
+    return !present || stretch < end;
+  });
 }
 
 void accept_losses(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost) {

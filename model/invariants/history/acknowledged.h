@@ -23,6 +23,9 @@ void find_destroyed(History& history, const View& view, PartitionId p, std::vect
 
 // Extends the producer's last range if `next` continues it, and otherwise appends `next`.
 void add_range(std::vector<AcknowledgedRange>& ranges, const AcknowledgedRange& next);
+// Whether no log has a record that was acknowledged with acks=all, although later records of its producer are
+// committed.
+bool has_unwritten_record(const View& view, PartitionId p);
 // A gap that loses records closes. The current leader's log is the partition's log from now on, and consumers are
 // compared with that log.
 void accept_losses(History& history, const View& view, PartitionId p, std::vector<RecordLost>& lost);

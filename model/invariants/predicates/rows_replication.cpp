@@ -109,13 +109,30 @@ bool held_by_all(const View& view, PartitionId p, NodeId leader, const Partition
   return true;
 }
 
+// This needs no leader, so that a deletion is reported before a later gap can open.
+bool isr_keeps_committed(const View& view, PartitionId p, Breach& breach) {
+  const PartitionHistory& past = history_of(view, p);
+  for (const NodeId member : past.stored.isr) {
+    const ReplicaHistory& replica = history_of(view, p, member);
+    if (!replica.deleted || past.committed.end() == 0) [[likely]]
+      continue;
+    breach.lacking = member;
+    return broken_at(member, breach, [&, member] {
+      return "offsets below " + offset_text(past.committed.end()) + " are committed, but " + name_of(view, member) +
+             " of the ISR has deleted its replica";
+    });
+  }
+  return true;
+}
+
 bool isr_is_complete(const View& view, PartitionId p, Breach& breach) {
   const PartitionHistory& past = history_of(view, p);
-  return all_replicas(view, p, [&](NodeId id) {
+  const bool covers_leaders = all_replicas(view, p, [&](NodeId id) {
     const Partition* leader = leader_at(view, p, id);
     if (leader == nullptr) return true;
     return held_by_all(view, p, id, *leader, past.stored.isr, breach);
   });
+  return covers_leaders && isr_keeps_committed(view, p, breach);
 }
 
 bool believed_isr_is_complete(const View& view, PartitionId p, Breach& breach) {
@@ -302,7 +319,8 @@ const std::array kReplicationRows{
     },
     Invariant{
         .name = "isr-complete",
-        .statement = "Every member of the stored ISR holds every record below any acting leader's high watermark.",
+        .statement = "Every member of the stored ISR holds every record below any acting leader's high watermark, and "
+                     "deletes no committed record.",
         .precondition = "an ISR changes",
         .facts = facts_of<PartitionStateChanged, HighWatermarkMoved, BecameLeader, BecameFollower, Truncated, LogLost,
                           ReplicaDeleted>(),
