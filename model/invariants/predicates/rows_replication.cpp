@@ -35,19 +35,30 @@ bool high_watermark_never_falls(const View& view, PartitionId p, Breach& breach)
   });
 }
 
-// Only the last batches can have changed; those before were judged when they were the last.
-bool epochs_in_order(const View& view, PartitionId p, Breach& breach) {
-  return changed_replicas(view, p, [&](NodeId id) {
-    const auto& batches = log_at(view, p, id).batches;
-    if (batches.size() < 2) return true;
-    const Batch& last = batches.back();
-    const Batch& before = batches[batches.size() - 2];
-    if (before.epoch <= last.epoch && before.end() == last.base_offset) return true;
-    return broken_at(id, breach, [&, id] {
-      return name_of(view, id) + "'s log has epoch " + std::to_string(before.epoch) + " before offset " +
-             offset_text(last.base_offset) + " and epoch " + std::to_string(last.epoch) + " from there on";
-    });
+// A follower adds no disorder if it copies a log that has the same. That log was judged when it got those batches.
+[[gnu::noinline, gnu::cold]] bool is_copied_disorder(const View& view, PartitionId p, NodeId id, const Batch& batch) {
+  return has_any(history_of(view, p).hosts, [&](NodeId host) {
+    return host != id &&
+           view.logs.agree_until(p, host, log_at(view, p, host), id, log_at(view, p, id), kNoBound) > batch.base_offset;
   });
+}
+
+bool epochs_in_order(const View& view, const Told& told, Breach& breach) {
+  const auto& appended = std::get<RecordsAppended>(told.fact);
+  const PartitionId p = appended.partition;
+  const Log& log = log_at(view, p, told.teller);
+  for (std::size_t i = std::max<std::size_t>(first_batch_at(log, appended.base_offset), 1);
+       i < log.batches.size() && log.batches[i].base_offset < appended.base_offset + appended.count; ++i) {
+    const Batch &before = log.batches[i - 1], &batch = log.batches[i];
+    if (before.epoch <= batch.epoch && before.end() == batch.base_offset) [[likely]]
+      continue;
+    if (!appended.as_leader && is_copied_disorder(view, p, told.teller, batch)) continue;
+    return broken_at(told.teller, p, breach, [&] {
+      return name_of(view, told.teller) + "'s log has epoch " + std::to_string(before.epoch) + " before offset " +
+             offset_text(batch.base_offset) + " and epoch " + std::to_string(batch.epoch) + " from there on";
+    });
+  }
+  return true;
 }
 
 // --- pairs of replicas ----------------------------------------------------------------------------
@@ -287,10 +298,10 @@ const std::array kReplicationRows{
         .name = "epoch-order",
         .statement = "Along a log, offsets have no gaps and leader epochs never decrease.",
         .precondition = "a broker leads again in a later epoch",
-        .facts = facts_of<RecordsAppended, Truncated>(),
+        .facts = facts_of<RecordsAppended>(),
         .exposed_by = facts_of<BecameLeader>(),
         .occurs = follows_another_reign,
-        .holds = epochs_in_order,
+        .allows = epochs_in_order,
         .broken_by = "stamps-older-epoch",
         .relies_on = {Property::log_agreement},
     },
