@@ -264,14 +264,17 @@ void serve_leave(const Context& context, Broker& broker, const ConnectionId& via
 ErrorCode hear_member(const Context& context, CoordinatedGroup& group, const GroupSender& from) {
   if (const ErrorCode error = check_member(group, from); error != ErrorCode::none) return error;
   if (from.generation != group.generation) return ErrorCode::illegal_generation;
-  renew_session(context, *find_member(group.members, from.member));
+  if (context.rules.recovery.requests_renew_session) renew_session(context, *find_member(group.members, from.member));
   return ErrorCode::none;
 }
 
 void restore_generation(const Context& context, Broker& broker, CoordinatedGroup& group, const GroupRecord& record) {
   const Coordination step{context, broker, group};
   group.generation = record.generation;
-  for (const MemberMetadata& member : record.members) step.add(group.members, member);
+  for (const MemberMetadata& member : record.members) {
+    const std::uint32_t slot = step.add(group.members, member).slot;
+    if (!context.rules.recovery.loaded_members_expire) context.disarm({TimerKind::member_session, slot});
+  }
   step.enter(group.members.empty() ? GroupState::empty : GroupState::stable, true);
 }
 

@@ -76,8 +76,9 @@ std::vector<CommittedOffset> offsets_to_commit(Reader& reader) {
     ConsumerPartition& partition = reader.memory.partitions[i];
     const bool has_none = partition.position == kUnknownOffset ||
                           (reader.library().commits_only_read_offsets && partition.position_epoch == kNoEpoch);
-    partition.committing = has_none ? partition.committed : partition.position;
-    if (!has_none) offsets.push_back({nth_partition(reader, i), partition.position_epoch, partition.position});
+    const Offset ahead = reader.context.rules.recovery.commit_is_the_position ? 0 : 1;
+    partition.committing = has_none ? partition.committed : partition.position + ahead;
+    if (!has_none) offsets.push_back({nth_partition(reader, i), partition.position_epoch, partition.committing});
   }
   return offsets;
 }
@@ -176,6 +177,7 @@ void lose_coordinator(Reader& reader, ErrorCode error) {
   GroupSession& group = reader.memory.group;
   group.coordinator = kNoNode;
   group.waits = true;
+  if (!reader.context.rules.recovery.commits_outlive_coordinator) reader.context.disarm({TimerKind::auto_commit});
   Membership& member = reader.memory.member;
   member.heartbeat_due = reader.config.subscribes;
   if (!reader.config.has_group_id()) hold_recorded_member(reader);

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "model/client/group.h"
+#include "model/rules/rules.h"
 
 namespace model {
 namespace {
@@ -59,7 +60,8 @@ void take_assignment(Reader& reader, const SyncGroupResponse& answer) {
     memory.partitions[i].state = PositionState::awaits_reset;
     reader.context.tell(PartitionAssigned{nth_partition(reader, i), reader.config.group, memory.member.generation});
   }
-  memory.group.needs_offsets = first < end;
+  memory.group.needs_offsets =
+      first < end && (reader.context.rules.recovery.every_assignment_reads_commits || memory.member.generation == 1);
   memory.group.commits = memory.group.commits_without_id = memory.member.heartbeat_due = false;
   reader.context.arm({TimerKind::group_heartbeat}, reader.config.heartbeat_interval);
   renew_own_session(reader);
@@ -107,6 +109,11 @@ void take_member_answer(Reader& reader, const Body& body) {
 
 void take_group_error(Reader& reader, ErrorCode error) {
   if (error == ErrorCode::rebalance_in_progress) return request_rejoin(reader);
+  if (error == ErrorCode::unknown_member_id && reader.memory.member.stage == MemberStage::stable &&
+      !reader.context.rules.recovery.expelled_member_rejoins) {
+    reader.memory.group.commits = false;
+    return;
+  }
   if (error == ErrorCode::unknown_member_id || error == ErrorCode::illegal_generation)
     return lose_membership(reader, error == ErrorCode::illegal_generation);
   if (error != ErrorCode::fenced_instance_id && error != ErrorCode::invalid_session_timeout)
@@ -134,7 +141,8 @@ void request_rejoin(Reader& reader) {
   if (memory.member.stage != MemberStage::stable) return;
   memory.member.stage = MemberStage::revoking;
   ++memory.member.revocations;
-  memory.group.commits |= !std::exchange(memory.group.needs_offsets, false) && reader.config.enable_auto_commit;
+  memory.group.commits |= !std::exchange(memory.group.needs_offsets, false) && reader.config.enable_auto_commit &&
+                          reader.context.rules.recovery.commits_before_revoking;
 }
 
 void close_member(Reader& reader) {

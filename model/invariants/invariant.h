@@ -77,6 +77,8 @@ struct Invariant {
   Duration (*settles_without_fault)(const ClusterConfig&) = nullptr;
   // Liveness: whether the run had anything that the invariant is about. Null: always.
   bool (*was_tested)(const View&) = nullptr;
+  // Liveness: whether the goal is reached already, if `holds` also accepts a cluster that still has time. May be null.
+  bool (*is_reached)(const View&) = nullptr;
   // Liveness: a periodic task brings it about, minutes after everything else has recovered.
   bool is_periodic = false;
   // Liveness: Moment::client_detours adds to the time that it may take.

@@ -280,6 +280,7 @@ void Judge::after_control_request() {
 }
 
 bool Judge::holds_now(const Invariant& row) const {
+  if (row.is_reached != nullptr) return row.is_reached(view_);
   Breach unused;
   bool holds = row.holds_everywhere == nullptr || row.holds_everywhere(view_, unused);
   for (std::size_t p = 0; holds && row.holds != nullptr && p < history_.partitions.size(); ++p)

@@ -56,6 +56,10 @@ Duration longest(const ClusterConfig& config, Duration BrokerSettings::*setting)
 Duration failover_time(const ClusterConfig& config);
 // Until the ISR is complete: followers have to fetch again, and the leader has to check its ISR.
 Duration isr_time(const ClusterConfig& config);
+// Until a consumer reads a committed record: one consumer without faults, every consumer without and after faults.
+Duration read_time(const ClusterConfig& config, const ConsumerConfig& consumer);
+Duration longest_read_time(const ClusterConfig& config);
+Duration read_time_after_faults(const ClusterConfig& config);
 
 // False: no setting says how long a write or a copy may take (ClusterConfig::data_takes_time).
 inline bool copies_at_once(const View& view) { return !view.config.data_takes_time; }

@@ -89,6 +89,23 @@ constexpr std::array kRecoveryDefects{
     Defect{"commit-not-fenced", Modes::both,
            "A coordinator accepts a commit without checking its member and generation.",
            [](Rules& rules) { rules.recovery.commits_are_fenced = false; }},
+    Defect{"commit-one-ahead", Modes::both, "A consumer commits one offset more than it has read.",
+           [](Rules& rules) { rules.recovery.commit_is_the_position = false; }},
+    Defect{"member-ignores-commits", Modes::both,
+           "After a rebalance, a member begins by auto.offset.reset instead of its group's commit.",
+           [](Rules& rules) { rules.recovery.every_assignment_reads_commits = false; }},
+    Defect{"member-revokes-without-commit", Modes::both, "A member gives up its partitions without committing first.",
+           [](Rules& rules) { rules.recovery.commits_before_revoking = false; }},
+    Defect{"member-ignores-expulsion", Modes::both,
+           "A member keeps its partitions although its coordinator no longer knows it.",
+           [](Rules& rules) { rules.recovery.expelled_member_rejoins = false; }},
+    Defect{"member-stops-committing", Modes::both, "A consumer's automatic commits end when it loses its coordinator.",
+           [](Rules& rules) { rules.recovery.commits_outlive_coordinator = false; }},
+    Defect{"loaded-member-never-expires", Modes::both,
+           "A new coordinator starts no sessions for the members that it loads.",
+           [](Rules& rules) { rules.recovery.loaded_members_expire = false; }},
+    Defect{"member-session-not-renewed", Modes::both, "A member's heartbeats and commits do not renew its session.",
+           [](Rules& rules) { rules.recovery.requests_renew_session = false; }},
 };
 
 }  // namespace

@@ -46,6 +46,13 @@ struct RecoveryRules {
   bool initial_delay_always_extends = true;  // false: only before the first generation
   bool sync_waits_for_assignment = true;
   bool commits_are_fenced = true;
+  bool commit_is_the_position = true;          // false: one more, as if the position were the last record's offset
+  bool every_assignment_reads_commits = true;  // false: only that of the first generation
+  bool commits_before_revoking = true;         // ConsumerCoordinator.onJoinPrepare
+  bool expelled_member_rejoins = true;
+  bool commits_outlive_coordinator = true;  // false: automatic commits end when the coordinator is lost
+  bool loaded_members_expire = true;        // GroupCoordinator.onGroupLoaded
+  bool requests_renew_session = true;       // heartbeats and commits
 
   // --- consumers ---
   bool position_epoch_follows_records = true;  // false: it stays that of the first record

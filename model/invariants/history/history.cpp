@@ -190,6 +190,7 @@ History make_history(const ClusterConfig& config) {
     past.committed_values.resize(config.producers.size(), 0);
   }
   history.brokers.resize(config.brokers.size() + 1);
+  history.groups = make_group_history(config);
   history.quorum = make_quorum_history(config);
   history.readers = make_reader_history(config);
   history.writes = make_write_history(config);
@@ -378,6 +379,7 @@ struct Fold {
     open_gaps_of_old_release(history, view, told);
   if (!history.quorum.members.empty()) observe_quorum(history.quorum, view, told);
   if (!history.readers.progress.empty()) {
+    if (!history.groups.members.empty()) observe(history.groups, view, told);
     observe(history.readers, view.config, history.writes.moment.now, told.teller, told.fact);
     // If the log has lost a generation, a later generation gets the same number.
     const auto* begun = std::get_if<GroupStateChanged>(&told.fact);

@@ -14,6 +14,7 @@
 #include "model/ids.h"
 #include "model/invariants/gaps/open_gap.h"
 #include "model/invariants/history/copy_history.h"
+#include "model/invariants/history/group_history.h"
 #include "model/invariants/history/quorum_history.h"
 #include "model/invariants/history/reader_history.h"
 #include "model/invariants/history/write_history.h"
@@ -176,6 +177,7 @@ struct History {
   std::vector<CommittedCut> cuts;
   CopyHistory copies;
   GapHistory gaps;
+  GroupHistory groups;
   QuorumHistory quorum;
   ReaderHistory readers;
   WriteHistory writes;

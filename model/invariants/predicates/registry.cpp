@@ -17,7 +17,8 @@ std::vector<Invariant> all_rows() {
   const std::size_t first = rows.size();
   add({quorum_rows(), kraft_rows()});
   for (std::size_t i = first; i < rows.size(); ++i) rows[i].modes = Modes::kraft;
-  add({consumer_rows(), write_rows(), vote_rows(), durability_rows(), group_rows(), derived_state_rows()});
+  add({consumer_rows(), write_rows(), vote_rows(), durability_rows(), group_rows(), group_progress_rows(),
+       derived_state_rows()});
   ENSURE(rows.size() < kBits);  // Judge keeps sets of them
   return rows;
 }

@@ -24,6 +24,7 @@ std::span<const Invariant> write_rows();        // writes are committed and answ
 std::span<const Invariant> vote_rows();
 std::span<const Invariant> durability_rows();
 std::span<const Invariant> group_rows();
+std::span<const Invariant> group_progress_rows();
 std::span<const Invariant> derived_state_rows();
 std::span<const Invariant> quorum_rows();  // KRaft mode: the metadata quorum and its log
 std::span<const Invariant> kraft_rows();   // KRaft mode: the controller above it, and brokers

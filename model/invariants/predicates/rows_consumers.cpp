@@ -141,25 +141,6 @@ bool epoch_is_young(const View& view, const Told& told) {
   return history_of(view, answered.partition).stored.leader_epoch > 0;
 }
 
-// A fetch waits for fetch.max.wait.ms, and a follower that serves it learns the high watermark one fetch late. After an
-// election the consumer asks for metadata and validates its position, each after a back-off. The rest is for networks
-// and disks that are slow but work.
-Duration read_time(const ClusterConfig& config, const ConsumerConfig& consumer) {
-  return consumer.group_join + consumer.fetch_max_wait * 2 + consumer.retry_backoff_max * 2 +
-         longest(config, &BrokerSettings::replica_fetch_wait_max) + seconds(3);
-}
-Duration longest_read_time(const ClusterConfig& config) {
-  Duration most;
-  for (const ConsumerConfig& consumer : config.consumers) most = std::max(most, read_time(config, consumer));
-  return most;
-}
-// A fetch that a fault has left without an answer ends after the consumer's request.timeout.ms.
-Duration read_time_after_faults(const ClusterConfig& config) {
-  Duration most;
-  for (const ConsumerConfig& consumer : config.consumers) most = std::max(most, consumer.request_timeout);
-  return std::max(isr_time(config), most) + longest_read_time(config);
-}
-
 bool consumers_make_progress(const View& view, PartitionId p, Breach& breach) {
   for (std::size_t i = 0; i < view.config.consumers.size(); ++i) {
     const ConsumerConfig& consumer = view.config.consumers[i];
