@@ -71,7 +71,7 @@ std::optional<RandomClusters> RandomClusters::of(const RunArguments& run, const 
 
 std::string RandomClusters::text_of(std::uint64_t number, std::uint64_t attempt) const {
   return scenarios::random_cluster(sim::mix(sim::mix(run_.seed.value_or(1)) + number * kAttemptsMost + attempt),
-                                   limits_);
+                                   {limits_.modes, limits_.version, scenarios::reserved_feature(number)});
 }
 
 std::optional<Searched> RandomClusters::draw(std::uint64_t number, const RunArguments& run) const {

@@ -33,10 +33,10 @@ void put_json(Value& object, std::string_view key, std::string_view json) {
 
 class ClusterDraw {
  public:
-  ClusterDraw(std::uint64_t seed, const ClusterLimits& limits) : dice_(seed) {
+  ClusterDraw(std::uint64_t seed, const ClusterLimits& limits) : dice_(seed), feature_(limits.feature) {
     const model::Modes modes =
         limits.modes == model::Modes::both && !limits.version.empty() ? modes_of(limits.version) : limits.modes;
-    is_kraft_ = modes == model::Modes::both ? chance(60) : modes == model::Modes::kraft;
+    is_kraft_ = modes == model::Modes::both ? chance(60, RareFeature::spare_voter) : modes == model::Modes::kraft;
     version_ = limits.version.empty() ? random_version() : limits.version;
     release_ = model::release_of(kafka_version_of(version_)).value();
     brokers_ = chance(2) ? one_of({1, 10}) : one_of({2, 3, 3, 3, 3, 4, 4, 4, 5});
@@ -52,9 +52,9 @@ class ClusterDraw {
     add_topics();
     add_odd_start();
     add_clients();
-    if (chance(10)) add_flushes();
+    if (chance(10, RareFeature::flushes)) add_flushes();
     if (scenario_.find("pins") == nullptr) vary_clients();
-    if (chance(12)) add_rare_settings();
+    if (chance(12, RareFeature::rare_settings)) add_rare_settings();
     if (config().find("leader.replication.throttled.rate") != nullptr && scenario_.find("faults") == nullptr &&
         chance(30))
       put_json(scenario_, "faults", R"([{"at": "8s", "throttle": "400kB/s"}])");
@@ -65,6 +65,7 @@ class ClusterDraw {
 
  private:
   bool chance(std::uint64_t percent) { return dice_.below(100) < percent; }
+  bool chance(std::uint64_t percent, RareFeature certain) { return chance(percent) || feature_ == certain; }
   template <typename T>
   T one_of(std::initializer_list<T> values) {
     return *(values.begin() + dice_.below(values.size()));
@@ -76,7 +77,7 @@ class ClusterDraw {
   std::string random_version() {
     std::vector<std::string> versions = known_versions();
     std::erase_if(versions, [&](const std::string& one) { return !model::applies_in(modes_of(one), is_kraft_); });
-    if (chance(55)) return versions[versions.size() - 1 - (chance(70) ? 0 : dice_.below(4))];
+    if (chance(55, RareFeature::spare_voter)) return versions[versions.size() - 1 - (chance(70) ? 0 : dice_.below(4))];
     const std::string& version = versions[dice_.below(versions.size())];
     if (chance(70)) return version;
     model::Release release = model::release_of(version).value();
@@ -126,16 +127,16 @@ class ClusterDraw {
     }
     if (is_kraft_ && has_key(release_, "eligible.leader.replicas.version"))
       put_json(config(), "eligible.leader.replicas.version", chance(80) ? "1" : "0");
-    has_dynamic_voters_ = is_kraft_ && has_key(release_, "kraft.version") && chance(50);
+    has_dynamic_voters_ = is_kraft_ && has_key(release_, "kraft.version") && chance(50, RareFeature::spare_voter);
     if (has_dynamic_voters_) put_json(config(), "kraft.version", "1");
   }
 
   void add_controllers() {
-    if (chance(25)) {
+    if (chance(25) && feature_ != RareFeature::spare_voter) {
       put_json(cluster(), "controllers", brokers_ >= 3 && chance(85) ? R"(["b1", "b2", "b3"])" : R"(["b1"])");
       return;
     }
-    if (has_dynamic_voters_ && chance(50)) {
+    if (has_dynamic_voters_ && chance(50, RareFeature::spare_voter)) {
       put_json(cluster(), "controllers", "4");
       put_json(cluster(), "voters", R"(["c1", "c2", "c3"])");
       put_json(cluster(), "bootstrap_servers", R"(["c1", "c2", "c3", "c4"])");
@@ -205,7 +206,7 @@ class ClusterDraw {
   void add_topics() {
     partitions_ = chance(8) ? 5 : one_of({1, 1, 1, 2});
     Value& topic = add_topic("t", partitions_);
-    if (chance(10)) add_slow_copies(topic);
+    if (chance(10, RareFeature::slow_copies)) add_slow_copies(topic);
     has_second_topic_ = chance(15);
     if (has_second_topic_) add_topic("u", 1);
     if (!chance(20)) return;
@@ -298,7 +299,7 @@ class ClusterDraw {
     if (!reads_nearby_ && !chance(50)) return;
     add_consumer("r1");
     if (chance(30)) add_consumer("r2");
-    if (cluster().find("down") == nullptr && chance(8)) join_group();
+    if (cluster().find("down") == nullptr && feature_ == RareFeature::none && chance(8)) join_group();
   }
 
   Value& topic_config() { return member_in(member_in(member_in(cluster(), "topics"), "t"), "config"); }
@@ -319,8 +320,8 @@ class ClusterDraw {
   }
 
   void vary_clients() {
-    const bool commits = chance(10);
-    const bool subscribes = commits && chance(70);
+    const bool commits = chance(10, RareFeature::commits) || feature_ == RareFeature::group;
+    const bool subscribes = commits && feature_ != RareFeature::commits && chance(70, RareFeature::group);
     for (const std::string name : {"r3", "r4"}) {
       const auto has_consumers = [&](std::ptrdiff_t count) {
         return std::ranges::count_if(clients(), [](const Value& one) { return one.find("consumer") != nullptr; }) >=
@@ -328,9 +329,9 @@ class ClusterDraw {
       };
       if (commits && !has_consumers(subscribes ? 2 : 1)) add_consumer(name);
     }
-    const bool has_librdkafka = chance(commits ? 30 : 10);
+    const bool has_librdkafka = chance(commits ? 30 : 10, RareFeature::librdkafka);
     for (Value& client : clients()) {
-      if (has_librdkafka && chance(75)) use_librdkafka(client);
+      if (has_librdkafka && chance(75, RareFeature::librdkafka)) use_librdkafka(client);
     }
     if (commits) add_group(subscribes);
   }
@@ -392,6 +393,7 @@ class ClusterDraw {
   }
 
   sim::Dice dice_;
+  RareFeature feature_;
   Value scenario_ = tree_of_json("{}");
   bool is_kraft_ = false, has_dynamic_voters_ = false, has_second_topic_ = false, reads_nearby_ = false;
   std::string version_;
@@ -400,6 +402,14 @@ class ClusterDraw {
 };
 
 }  // namespace
+
+RareFeature reserved_feature(std::uint64_t cluster) {
+  using enum RareFeature;
+  constexpr std::uint64_t kEvery = 4;
+  // Groups have the most invariants of their own.
+  constexpr std::array kRotation{group, flushes, spare_voter, librdkafka, group, commits, slow_copies, rare_settings};
+  return cluster % kEvery == kEvery - 1 ? kRotation.at(cluster / kEvery % kRotation.size()) : none;
+}
 
 std::string random_cluster(std::uint64_t seed, const ClusterLimits& limits) { return ClusterDraw(seed, limits).text(); }
 

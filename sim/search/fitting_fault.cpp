@@ -306,19 +306,27 @@ class FaultDraw {
   model::PartitionId partition_;
 };
 
+bool has_commits(const Plan& plan) {
+  return std::ranges::any_of(plan.config.consumers, &model::ConsumerConfig::has_group_id);
+}
+bool has_spare_voter(const Plan& plan) {
+  return plan.config.quorum.kraft_version > 0 && plan.config.bootstrap_servers().size() > plan.config.voters.size();
+}
+
 struct WeightedKind {
   FaultDraw::Drawn (FaultDraw::*draw)() = nullptr;
   std::uint64_t weight = 0;
+  bool (*is_needed)(const Plan&) = nullptr;  // the cluster has a rare feature that only this kind puts to the test
 };
 constexpr auto kWeightedKinds = std::to_array<WeightedKind>({
     {&FaultDraw::crash, 12},
-    {&FaultDraw::power_loss, 8},
+    {&FaultDraw::power_loss, 8, is_about_disks},
     {&FaultDraw::stop, 8},
     {&FaultDraw::wipe, 8},
     {&FaultDraw::outage, 3},
     {&FaultDraw::start, 4},
     {&FaultDraw::pause, 12},
-    {&FaultDraw::slow_disk, 3},
+    {&FaultDraw::slow_disk, 3, is_about_disks},
     {&FaultDraw::isolation, 5},
     {&FaultDraw::cut_from_controllers, 8},
     {&FaultDraw::cut_from_replicas, 5},
@@ -329,8 +337,8 @@ constexpr auto kWeightedKinds = std::to_array<WeightedKind>({
     {&FaultDraw::move_controller, 4},
     {&FaultDraw::elect, 5},
     {&FaultDraw::reassign, 12},
-    {&FaultDraw::change_voter, 5},
-    {&FaultDraw::client_fault, 5},
+    {&FaultDraw::change_voter, 5, has_spare_voter},
+    {&FaultDraw::client_fault, 5, has_commits},
     {&FaultDraw::blind, 4},
 });
 
@@ -348,8 +356,11 @@ FaultFocus draw_focus(const Space& space, Dice& dice) {
   constexpr auto kAlterPercents = std::to_array<std::uint64_t>({0, 0, 0, 10, 70});
   const model::ClusterConfig& config = space.plan.config;
   FaultFocus focus;
-  for (const WeightedKind& kind : kWeightedKinds)
+  for (const WeightedKind& kind : kWeightedKinds) {
+    constexpr std::uint64_t kNeededWeight = 40;
     focus.weights.push_back(kind.weight * kFactors[dice.below(kFactors.size())]);
+    if (kind.is_needed != nullptr && kind.is_needed(space.plan)) focus.weights.back() += kNeededWeight;
+  }
   // The first partition is the one that is sure to get records.
   const std::vector<model::PartitionId> used = used_partitions(config);
   focus.partition = used[dice.below(3) == 0 ? dice.below(used.size()) : 0];
