@@ -87,6 +87,8 @@ struct Invariant {
   // A planted defect that must break it in random runs. Which others do is measured: see sightings.h.
   std::string_view broken_by;
   Properties relies_on{};  // empty: no gap suspends it
+  // An invariant of elections or fencing that has no exception. It relies on nothing, and no baseline excuses it.
+  bool is_absolute = false;
 };
 
 // In a fixed order; InvariantId is the place in it. At most kBits.

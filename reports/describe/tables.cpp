@@ -126,12 +126,14 @@ Table invariants_table() {
   Table table{"invariants",
               "The invariants of every run. Safety is checked at every instant, and liveness once the faults are over. "
               "An invariant is exercised when its precondition occurs, and \"exposes\" in a scenario requires that. "
+              "No gap and no baseline excuses an absolute invariant. "
               "\"fencepost describe defects\" says how the defects that break it were found.",
               {}};
   for (const model::Invariant& row : model::invariants()) {
-    table.rows.push_back({std::string(row.name), std::string(row.statement),
-                          fmt::format("{}; exercised when {}; broken by {}", kind_of(row), row.precondition,
-                                      joined(breakers_of(row), ", "))});
+    table.rows.push_back(
+        {std::string(row.name), std::string(row.statement),
+         fmt::format("{}{}; exercised when {}; broken by {}", kind_of(row), row.is_absolute ? ", absolute" : "",
+                     row.precondition, joined(breakers_of(row), ", "))});
   }
   return table;
 }
@@ -174,6 +176,7 @@ std::string json_of_invariants() {
     json.member("name", row.name);
     json.member("promise", row.statement);
     json.member("kind", kind_of(row));
+    json.member("absolute", row.is_absolute);
     json.member("precondition", row.precondition);
     json.key("broken_by");
     json.begin_array();

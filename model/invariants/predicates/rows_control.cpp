@@ -282,6 +282,7 @@ const std::array kControlRows{
         .occurs = is_after_the_first,
         .allows = controller_epoch_grows,
         .broken_by = "controller-epoch-skips",
+        .is_absolute = true,
     },
     Invariant{
         .name = "one-controller-per-epoch",
@@ -293,6 +294,7 @@ const std::array kControlRows{
         .occurs = is_after_the_first,
         .allows = controller_epoch_has_one_owner,
         .broken_by = "controller-epoch-reused",
+        .is_absolute = true,
     },
     Invariant{
         .name = "zombie-controller-writes-nothing",
@@ -303,6 +305,7 @@ const std::array kControlRows{
         .occurs = has_zombie_controller,
         .allows = zombie_controller_writes_nothing,
         .broken_by = "controller-writes-unguarded",
+        .is_absolute = true,
     },
     Invariant{
         .name = "controller-requests-fenced",
@@ -314,6 +317,7 @@ const std::array kControlRows{
         .occurs = comes_from_a_newer_controller,
         .allows = controller_requests_are_fenced,
         .broken_by = "takes-older-controller-epoch",
+        .is_absolute = true,
     },
     Invariant{
         .name = "older-incarnations-fenced",
@@ -325,6 +329,7 @@ const std::array kControlRows{
         .occurs = has_registered_before,
         .allows = older_incarnations_are_fenced,
         .broken_by = "takes-older-broker-epoch",
+        .is_absolute = true,
     },
     Invariant{
         .name = "ephemerals-end-with-session",
@@ -337,6 +342,7 @@ const std::array kControlRows{
         .occurs = owned_ephemerals,
         .holds_everywhere = ephemerals_have_sessions,
         .broken_by = "ephemerals-outlive-session",
+        .is_absolute = true,
     },
     Invariant{
         .name = "one-leader-per-epoch",
@@ -347,6 +353,7 @@ const std::array kControlRows{
         .occurs = changes_leader_epoch,
         .holds = leader_epoch_has_one_leader,
         .broken_by = "election-keeps-leader-epoch",
+        .is_absolute = true,
     },
     Invariant{
         .name = "stored-epochs-grow",
@@ -358,6 +365,7 @@ const std::array kControlRows{
         .occurs = is_a_change,
         .allows = stored_epochs_grow,
         .broken_by = "leader-epoch-from-controller-epoch",
+        .is_absolute = true,
     },
     Invariant{
         .name = "leader-epochs-fenced",
@@ -368,6 +376,7 @@ const std::array kControlRows{
         .occurs = has_acted_before,
         .allows = leader_epochs_are_fenced,
         .broken_by = "takes-older-leader-epoch",
+        .is_absolute = true,
     },
     Invariant{
         .name = "clean-election",

@@ -214,6 +214,7 @@ const std::array kKraftRows{
         .occurs = is_in_kraft_mode,
         .allows = controller_claims_its_own_epoch,
         .broken_by = "quorum-minority-elects",
+        .is_absolute = true,
     },
     Invariant{
         .name = "metadata-is-the-log",
@@ -224,6 +225,7 @@ const std::array kKraftRows{
         .exposed_by = facts_of<MetadataHighWatermarkMoved>(),
         .allows = images_are_the_logs_word,
         .broken_by = "standby-skips-records",
+        .is_absolute = true,
     },
     Invariant{
         .name = "renouncing-reverts",
@@ -234,6 +236,7 @@ const std::array kKraftRows{
         .occurs = is_in_kraft_mode,
         .allows = renouncing_reverts,
         .broken_by = "keeps-uncommitted-on-renounce",
+        .is_absolute = true,
     },
     Invariant{
         .name = "broker-epochs-grow",
@@ -244,6 +247,7 @@ const std::array kKraftRows{
         .occurs = has_registered_in_the_log,
         .allows = broker_epochs_grow,
         .broken_by = "broker-epoch-reused",
+        .is_absolute = true,
     },
     Invariant{
         .name = "inactive-brokers-lead-nothing",
@@ -267,6 +271,7 @@ const std::array kKraftRows{
         .occurs = is_elr,
         .holds = eligible_replicas_are_consistent,
         .broken_by = "elr-kept",
+        .is_absolute = true,
     },
     Invariant{
         .name = "eligible-replicas-complete",

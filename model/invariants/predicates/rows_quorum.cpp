@@ -283,6 +283,7 @@ const std::array kQuorumRows{
         .occurs = leads_after_the_first,
         .allows = epoch_has_one_quorum_leader,
         .broken_by = "quorum-minority-elects",
+        .is_absolute = true,
     },
     Invariant{
         .name = "one-vote-per-epoch",
@@ -293,6 +294,7 @@ const std::array kQuorumRows{
         .occurs = is_binding,
         .allows = member_votes_once,
         .broken_by = "votes-twice",
+        .is_absolute = true,
     },
     Invariant{
         .name = "vote-on-disk",
@@ -303,6 +305,7 @@ const std::array kQuorumRows{
         .occurs = is_binding,
         .allows = vote_is_on_disk,
         .broken_by = "vote-not-written",
+        .is_absolute = true,
     },
     Invariant{
         .name = "quorum-epoch-grows",
@@ -313,6 +316,7 @@ const std::array kQuorumRows{
         .occurs = leads_after_the_first,
         .allows = quorum_epoch_grows,
         .broken_by = "election-state-not-written",
+        .is_absolute = true,
     },
     Invariant{
         .name = "quorum-leader-complete",
@@ -323,6 +327,7 @@ const std::array kQuorumRows{
         .occurs = leads_after_the_first,
         .allows = quorum_leader_is_complete,
         .broken_by = "votes-for-shorter-log",
+        .is_absolute = true,
     },
     Invariant{
         .name = "metadata-log-matching",
@@ -333,6 +338,7 @@ const std::array kQuorumRows{
         .occurs = is_of_follower,
         .allows = metadata_logs_match,
         .broken_by = "votes-twice",
+        .is_absolute = true,
     },
     Invariant{
         .name = "quorum-leader-only-appends",
@@ -342,6 +348,7 @@ const std::array kQuorumRows{
         .exposed_by = facts_of<MetadataTruncated>(),
         .allows = quorum_leader_only_appends,
         .broken_by = "leader-drops-unconfirmed",
+        .is_absolute = true,
     },
     Invariant{
         .name = "committed-metadata-not-cut",
@@ -351,6 +358,7 @@ const std::array kQuorumRows{
         .exposed_by = facts_of<MetadataTruncated>(),
         .allows = nothing_known_committed_is_cut,
         .broken_by = "votes-for-shorter-log",
+        .is_absolute = true,
     },
     Invariant{
         .name = "metadata-high-watermark-grows",
@@ -360,6 +368,7 @@ const std::array kQuorumRows{
         .exposed_by = facts_of<MetadataHighWatermarkMoved>(),
         .allows = metadata_high_watermark_grows,
         .broken_by = "votes-for-shorter-log",
+        .is_absolute = true,
     },
     Invariant{
         .name = "metadata-high-watermark-supported",
@@ -371,6 +380,7 @@ const std::array kQuorumRows{
         .occurs = is_of_leader,
         .allows = metadata_high_watermark_is_supported,
         .broken_by = "metadata-follower-does-not-flush",
+        .is_absolute = true,
     },
     Invariant{
         .name = "metadata-high-watermark-own-epoch",
@@ -381,6 +391,7 @@ const std::array kQuorumRows{
         .occurs = is_of_leader,
         .allows = metadata_high_watermark_is_of_own_epoch,
         .broken_by = "commits-older-epochs",
+        .is_absolute = true,
     },
     Invariant{
         .name = "committed-metadata-stays",
@@ -390,6 +401,7 @@ const std::array kQuorumRows{
         .exposed_by = facts_of<MetadataHighWatermarkMoved>(),
         .allows = committed_metadata_stays,
         .broken_by = "votes-for-shorter-log",
+        .is_absolute = true,
     },
     Invariant{
         .name = "snapshot-at-log-start",
@@ -399,6 +411,7 @@ const std::array kQuorumRows{
         .exposed_by = facts_of<MetadataSnapshot>(),
         .holds_everywhere = log_start_has_a_snapshot,
         .broken_by = "log-starts-anywhere",
+        .is_absolute = true,
     },
     Invariant{
         .name = "nothing-impossible",

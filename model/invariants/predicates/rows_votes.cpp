@@ -74,6 +74,7 @@ const std::array kVoteRows{
         .occurs = candidate_is_behind,
         .allows = vote_needs_current_log,
         .broken_by = "votes-by-length-alone",
+        .is_absolute = true,
     },
     Invariant{
         .name = "healthy-leader-stays",
@@ -86,6 +87,7 @@ const std::array kVoteRows{
         .occurs = challenges_healthy_leader,
         .allows = healthy_leader_stays,
         .broken_by = "pre-votes-always-granted",
+        .is_absolute = true,
     },
     Invariant{
         .name = "voters-match-disk",
@@ -96,6 +98,7 @@ const std::array kVoteRows{
         .exposed_by = facts_of<MetadataTruncated, MetadataSnapshot>(),
         .allows = voters_match_disk,
         .broken_by = "truncation-keeps-voters",
+        .is_absolute = true,
     },
 };
 
