@@ -23,6 +23,7 @@ cli_sources = with_nodes + with_rules + files(
   'collect/tool_failure.cpp',
   'commands/audit_patch.cpp',
   'commands/baseline.cpp',
+  'commands/gate_search.cpp',
   'commands/campaign.cpp',
   'commands/cmd_audit.cpp',
   'commands/cmd_compare.cpp',

@@ -72,6 +72,7 @@ scenarios_sources = with_rules + files(
   'write/record_file.cpp',
   'write/replay_writer.cpp',
   'write/shrink.cpp',
+  'write/triage.cpp',
   'write/typed_settings.cpp',
   'write/writer.cpp',
 )

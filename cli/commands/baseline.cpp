@@ -10,14 +10,13 @@
 #include "cli/commands/commands.h"
 #include "cli/output.h"
 #include "cli/process/process.h"
+#include "scenarios/write/triage.h"
 #include "scenarios/write/writer.h"
 
 namespace cli {
 namespace {
 
 constexpr model::Duration kBaselineTimeout = model::seconds(600);
-// Two builds may draw different latencies from one seed.
-constexpr std::uint64_t kBaselineSeeds = 5;
 
 // Reads the output of `test --format json`.
 bool reports_breach(const std::string& json, const std::string& invariant) {
@@ -48,11 +47,16 @@ bool Baseline::works() const {
 }
 
 bool Baseline::has(const sim::Hit& hit, const scenarios::Value& origin) {
+  // The hit's own seed is enough if the change has left this run alone.
+  return has_within(1, hit, origin) || has_within(scenarios::kBaselineSeeds, hit, origin);
+}
+
+bool Baseline::has_within(std::uint64_t count, const sim::Hit& hit, const scenarios::Value& origin) {
   scenarios::Value scenario = scenarios::scenario_of(hit.plan, origin);
   erase_member(scenario, "defects");
   const std::lock_guard lock(turn_);
   if (!write_file(path_, scenarios::json_of(scenario))) return false;
-  const std::string seeds = fmt::format("{}:{}", hit.plan.seed, hit.plan.seed + kBaselineSeeds - 1);
+  const std::string seeds = fmt::format("{}:{}", hit.plan.seed, hit.plan.seed + count - 1);
   const ProcessResult run =
       run_tool({.words = {program_, "test", path_, "--seeds", seeds, "--format", "json"}}, kBaselineTimeout);
   std::error_code error;

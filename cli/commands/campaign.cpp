@@ -254,7 +254,6 @@ bool continue_search(const SearchArguments& arguments, const Campaign& campaign,
   bool is_written = true;
   Progress progress(static_cast<std::uint64_t>(std::max<std::int64_t>(record.budget / record.shards - record.runs, 0)));
   sim::SearchOptions options = options_of(arguments, record.budget, record.blocks);
-  options.is_ignored = campaign.is_ignored;
   Baseline baseline(arguments.baseline, folder);
   scenarios::IsKnownFailure is_known;
   if (!arguments.baseline.empty()) {

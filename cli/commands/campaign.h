@@ -29,7 +29,6 @@ struct Campaign {
   sim::SearchRecord record;  // has the budget and the members that depend on the kind
   std::function<void(const sim::SearchOptions&, const sim::TakeBlock&)> run;
   std::function<scenarios::Value(const sim::Hit&)> origin_of;  // the scenario to which the hit adds its faults
-  std::function<bool(const sim::Hit&)> is_ignored;             // may be empty; several threads call it
   std::string opening, closing;                                // text before and after the result
   std::size_t fixed_faults = 0;                                // that shrinking must keep
   int own_exit = kGood;                                        // --exhaustive: of the scenario's own run

@@ -16,6 +16,7 @@
 #include "reports/test/github.h"
 #include "reports/test/junit.h"
 #include "reports/test/test_report.h"
+#include "reports/text/words.h"
 #include "sim/run/run.h"
 #include "sim/run/threads.h"
 
@@ -28,7 +29,7 @@ struct TestArguments {
   std::string summary;  // Markdown is appended to this file; empty: none
   std::string junit;    // a report for GitLab or Jenkins beside the one of `out`; empty: none
   bool is_gate = false;
-  std::string baseline;
+  GateOptions gate;
 };
 
 const std::vector<std::string>& report_formats() {
@@ -39,7 +40,39 @@ const std::vector<std::string>& report_formats() {
 struct Tests {
   std::vector<ScenarioFile> files;
   std::vector<reports::TestedScenario> scenarios;  // by file
+  std::uint64_t events_most = 0;                   // of a scenario, which then has only one seed; 0: no limit
 };
+
+// A run that is cut short has no outcome, so the limit leaves the run by an exception.
+class EventLimit : public sim::Observer {
+ public:
+  struct Exceeded {
+    sim::Time at;
+  };
+
+  explicit EventLimit(std::uint64_t events) : left_(events) {}
+  bool wants_events() const override { return true; }
+  void on_event(const sim::EventView& event) override {
+    if (left_ == 0) throw Exceeded{event.at};
+    --left_;
+  }
+
+ private:
+  std::uint64_t left_;
+};
+
+void add_endless_run(reports::TestedScenario& scenario, std::uint64_t events, sim::Time at) {
+  scenario.verdict = sim::Verdict::not_met;
+  scenario.verdict_seed = scenario.first_seed;
+  scenario.events = events;
+  ++scenario.by_verdict[static_cast<std::size_t>(scenario.verdict)];
+  scenario.checks = {
+      {.kind = reports::Check::Kind::expectation,
+       .text = "at most " + reports::grouped(events) + " events",
+       .standing = reports::Standing::failed,
+       .seed = scenario.first_seed,
+       .found = "more by " + reports::tenths({at.us}) + ", so some node repeats its work without a pause"}};
+}
 
 reports::TestedScenario bad_scenario(const ScenarioFile& file) {
   reports::TestedScenario scenario;
@@ -126,7 +159,15 @@ class Workers {
     sim::Plan plan = *tests_.files[part.scenario].plan;
     for (std::uint64_t seed = part.first;; ++seed) {
       plan.seed = seed;
-      const sim::Outcome outcome = sim::run(plan, {.keep_figures = true, .decides_liveness = true});
+      EventLimit limit(tests_.events_most);
+      sim::Outcome outcome;
+      try {
+        outcome = sim::run(
+            plan,
+            {.keep_figures = true, .observer = tests_.events_most > 0 ? &limit : nullptr, .decides_liveness = true});
+      } catch (const EventLimit::Exceeded& exceeded) {
+        return add_endless_run(tests_.scenarios[part.scenario], tests_.events_most, exceeded.at);
+      }
       const std::lock_guard<std::mutex> lock(mutex_);
       reports::add_outcome(tests_.scenarios[part.scenario], plan, outcome);
       meter_.add(outcome);
@@ -171,8 +212,10 @@ bool deliver(const TestArguments& arguments, const std::vector<reports::TestedSc
 }
 
 std::optional<std::vector<reports::TestedScenario>> test_files(const RunArguments& run,
-                                                               const std::vector<std::string>& files, Meter& meter) {
+                                                               const std::vector<std::string>& files,
+                                                               std::uint64_t events_most, Meter& meter) {
   Tests tests;
+  tests.events_most = events_most;
   if (!load(run, files, tests)) return std::nullopt;
   Workers(tests, meter).run(run.jobs);
   for (reports::TestedScenario& scenario : tests.scenarios) {
@@ -194,11 +237,15 @@ int test_command(const TestArguments& arguments) {
     if (!may_write("test", target, found.files)) return kUsage;
   }
   Meter meter;
-  const TestFiles test = [&](const auto& run, const auto& files) { return test_files(run, files, meter); };
+  const TestFiles test = [&](const auto& run, const auto& files, std::uint64_t events_most) {
+    return test_files(run, files, events_most, meter);
+  };
   std::optional<GateResult> result;
   if (arguments.is_gate) {
-    result = run_gate(arguments.run, arguments.baseline, found.files, test);
-  } else if (const auto tested = test(arguments.run, found.files)) {
+    GateOptions gate = arguments.gate;
+    gate.shows_stages = arguments.run.format == Format::text || !arguments.out.empty();
+    result = run_gate(arguments.run, gate, found.files, test);
+  } else if (const auto tested = test(arguments.run, found.files, 0)) {
     result = {*tested, reports::text_of_test(*tested, is_coloured(arguments.run.colour))};
   }
   if (!result) return kUsage;
@@ -226,7 +273,10 @@ fact that "fencepost describe facts" lists.
 
 --protocol is the regression test of the model. It runs the scenarios that come with the program,
 the given scenarios, every single fault in five elections, and a fixed random search, on all cores.
-It stops at the first failure, and writes a shrunk scenario to protocol-found/.
+It stops at the first failure, and writes a shrunk scenario to protocol-found/. A random hit always
+fails if it breaks an absolute invariant or one of your own. Another hit fails if --baseline lacks
+it. Without a baseline, it fails if no known flaw of Kafka can have caused it, or if more than five
+clusters have a hit. The remaining hits are findings: they are saved, and counted in the last line.
 
 Examples:
   fencepost test --protocol --defect votes-twice
@@ -238,7 +288,9 @@ Examples:
 void add_test_options(Options& options, TestArguments& test) {
   add_runs(options, test.run, "DIR|FILE", "scenarios, or folders with scenarios");
   options.add({"--protocol", &test.is_gate, "", "test the protocol with the library and with searches"});
-  add_baseline(options, test.baseline);
+  add_baseline(options, test.gate.baseline);
+  options.add(
+      {"--no-baseline", &test.gate.has_no_baseline, "", "do not compare --defect with this build without the defect"});
   add_expectations(options, test.run);
   add_invariants(options, test.run);
   add_format(options, report_formats(), "text for people, json for programs, junit or github for CI");
@@ -257,7 +309,9 @@ Wrong read_test(const Texts& texts, TestArguments& test) {
   if (auto wrong = read_runs(texts, run)) return wrong;
   if (!test.is_gate && run.files.empty() && !run.describes_scenario())
     return "DIR|FILE is required, or else --protocol, --from or --fault";
-  if (!test.is_gate && !test.baseline.empty()) return "--baseline needs --protocol";
+  if (!test.is_gate && !test.gate.baseline.empty()) return "--baseline needs --protocol";
+  if (test.gate.has_no_baseline && (!test.is_gate || !test.gate.baseline.empty()))
+    return "--no-baseline needs --protocol, and excludes --baseline";
   const bool changes_clusters = run.describes_scenario() || !run.mode.empty() || !run.version.empty() ||
                                 !run.settings.empty() || !run.without.empty();
   if (test.is_gate && (run.seeds || run.seed > UINT32_MAX))

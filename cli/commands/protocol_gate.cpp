@@ -4,17 +4,15 @@
 
 #include <algorithm>
 #include <array>
-#include <atomic>
 #include <filesystem>
 #include <map>
 #include <utility>
 
-#include "cli/commands/campaign.h"
-#include "cli/commands/known_runs.h"
+#include "cli/commands/baseline.h"
+#include "cli/commands/gate_search.h"
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/paths.h"
-#include "reports/search/coverage.h"
 #include "reports/text/words.h"
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/write/shrink.h"
@@ -24,7 +22,10 @@ namespace cli {
 namespace {
 
 constexpr const char* kFindingsStage = "saved findings";
-constexpr const char* kGateFolder = "protocol-found/";
+// A defect can make a run a thousand times longer. A test keeps the program's own scenarios below a quarter of this.
+constexpr std::uint64_t kStoredEventsMost = 1'000'000;
+// Shrinking takes up to a hundred runs.
+constexpr std::uint64_t kShrunkEventsMost = 100'000;
 // docs/evidence/ says what these find. A commit that changes them says why.
 constexpr std::uint64_t kGateSeed = 1;
 constexpr int kGateRuns = 25'000;
@@ -39,20 +40,19 @@ constexpr auto kGateElections = std::to_array<GateElection>({{"election-of-contr
                                                              {"election-of-quorum-leader", ""},
                                                              {"election-of-quorum-leader", "3.9"}});
 
-// Reports for CI show the alarm beside the passed search.
-void add_known_alarm(reports::TestedScenario& search, const std::string& message) {
-  search.problems.push_back(
-      {.is_warning = true, .code = "known-alarm", .message = message, .hint = "", .text = message});
+// Reports for CI show the warning beside the search.
+void add_warning(reports::TestedScenario& search, const std::string& code, const std::string& message) {
+  search.problems.push_back({.is_warning = true, .code = code, .message = message, .hint = "", .text = message});
 }
 
-reports::TestedScenario passed_search(const std::string& name, const sim::SearchRecord& record, std::uint64_t seed) {
+reports::TestedScenario passed_search(const std::string& name, const GateSearch& search, std::uint64_t seed) {
   reports::TestedScenario scenario;
   scenario.file = scenario.name = name;
   scenario.first_seed = scenario.last_seed = scenario.verdict_seed = seed;
   scenario.verdict = sim::Verdict::passed;
-  scenario.by_verdict[static_cast<std::size_t>(sim::Verdict::passed)] = record.runs;
-  scenario.events = static_cast<std::uint64_t>(record.events);
-  for (const auto& [invariant, runs] : record.coverage.invariants) {
+  scenario.by_verdict[static_cast<std::size_t>(sim::Verdict::passed)] = search.coverage.runs;
+  scenario.events = search.events;
+  for (const auto& [invariant, runs] : search.coverage.invariants) {
     const bool is_own = model::find_invariant(invariant) == nullptr;
     if (is_own && runs.exercised == 0) continue;
     reports::Check& check = scenario.checks.emplace_back();
@@ -62,24 +62,27 @@ reports::TestedScenario passed_search(const std::string& name, const sim::Search
     check.standing = runs.exercised > 0 ? reports::Standing::held : reports::Standing::skipped;
     check.is_suspended = runs.suspended > 0;
   }
-  for (const auto& [cause, runs] : record.known)
-    add_known_alarm(scenario, fmt::format("the baseline also breaks {} in {}", cause, reports::counted(runs, "run")));
   return scenario;
 }
 
 // Each stage returns whether the gate goes on.
 struct GateStages {
   const RunArguments& run;
-  const std::string& baseline;
+  const GateOptions& options;
   const TestFiles& test;
+  std::uint64_t events_most = 0;
   GateResult result{};
   bool has_failed = false;
+
+  void show(const std::string& text) const {
+    if (options.shows_stages) print(text);
+  }
 
   bool fail(const std::string& stage, const reports::TestedScenario& scenario) {
     has_failed = true;
     result.scenarios.push_back(scenario);
     const std::string text = reports::text_of_test({scenario}, is_coloured(run.colour));
-    result.text += "FAIL  " + stage + "\n\n" + text.substr(0, text.rfind(reports::text_of_totals({scenario})));
+    show("FAIL  " + stage + "\n\n" + text.substr(0, text.rfind(reports::text_of_totals({scenario}))));
     return false;
   }
 
@@ -97,7 +100,7 @@ struct GateStages {
     if (!small) return;
     const std::string text = scenarios::file_text(*small);
     const std::string path = kGateFolder + scenarios::file_name_for(small->reached.cause, text);
-    if (put_scenario("test", path, text)) result.text += "shrunk: " + shell_word(run.program) + " why " + path + "\n";
+    if (put_scenario("test", path, text)) show("shrunk: " + shell_word(run.program) + " why " + path + "\n");
   }
 
   bool scenarios_pass(const std::string& stage, const std::vector<std::string>& files) {
@@ -107,22 +110,22 @@ struct GateStages {
     constexpr std::ptrdiff_t kAtOnce = 4;
     for (auto next = files.begin(); next != files.end();) {
       const auto first = std::exchange(next, next + std::min(kAtOnce, files.end() - next));
-      const auto tested = test(own_seeds, {first, next});
+      const auto tested = test(own_seeds, {first, next}, events_most);
       if (!tested) return false;
       for (const reports::TestedScenario& one : *tested) {
         if (reports::is_good(one)) {
           result.scenarios.push_back(one);
         } else if (stage == kFindingsStage && reports::exit_of(one) == kVacuous) {
           // A harmless edit moves the steps that a finding aims at.
-          result.text += "VACUOUS  " + one.name + " is stale; another \"seed\" may renew it\n";
+          show("VACUOUS  " + one.name + " is stale; another \"seed\" may renew it\n");
         } else {
           fail(stage, one);
-          if (!one.is_bad) shrink_failure(one.file);
+          if (!one.is_bad && (events_most == 0 || one.events <= kShrunkEventsMost)) shrink_failure(one.file);
           return false;
         }
       }
     }
-    result.text += fmt::format("PASS  {}: {}\n", stage, reports::counted(std::ssize(files), "scenario"));
+    show(fmt::format("PASS  {}: {}\n", stage, reports::counted(std::ssize(files), "scenario")));
     return true;
   }
 
@@ -132,32 +135,42 @@ struct GateStages {
     return !found.files.empty() && scenarios_pass(stage, found.files);
   }
 
-  bool search_passes(const std::string& stage, FindArguments find,
-                     const std::function<bool(const sim::Hit&)>& is_ignored = {}) {
-    find.search.baseline = baseline;
-    int exit = kGood;
-    auto campaign = find.has_file() ? campaign_of_file(find, exit) : campaign_of_random_clusters(find.search, exit);
-    if (!campaign) return false;
-    campaign->is_ignored = is_ignored;
-    sim::SearchRecord record = empty_record(find.search, *campaign);
-    if (!continue_search(find.search, *campaign, kGateFolder, "", record)) return false;
-    result.text += reports::text_of_known_hits(record);
-    if (record.discoveries.empty()) {
-      result.scenarios.push_back(passed_search(stage, record, find.search.run.seed.value_or(1)));
-      result.text += fmt::format("PASS  {}: {}\n", stage, reports::counted(record.runs, "schedule"));
-      return true;
-    }
+  bool has_baseline() const { return !options.baseline.empty() || (!run.defects.empty() && !options.has_no_baseline); }
+
+  void fail_search(const std::string& stage, const GateFailure& failure) {
     RunArguments plain;  // the file has the defects and the invariants
     plain.program = run.program;
-    const sim::Discovery& found = record.discoveries.front();
-    const auto tested = test(plain, {kGateFolder + found.file});
+    const auto tested = test(plain, {failure.file}, 0);
     ENSURE(tested && !reports::is_good(tested->front()));
-    fail(fmt::format("{}: schedule {}, shrunk", stage, found.run), tested.value().front());
-    if (record.has_random_clusters && baseline.empty())
-      result.text +=
-          "This failure may be older than your change. With --baseline PROGRAM, the searches skip the failures of an "
-          "earlier build.\n";
-    return false;
+    fail(fmt::format("{}: schedule {}, shrunk", stage, failure.run), tested.value().front());
+    show(failure.reason + "\n");
+    if (!failure.needs_baseline) return;
+    const std::string hint = "--baseline PROGRAM shows whether an earlier build has this failure too.";
+    show(hint + "\n");
+    add_warning(result.scenarios.back(), "no-baseline", failure.reason + " " + hint);
+  }
+
+  bool search_passes(const std::string& stage, FindArguments find) {
+    find.search.baseline = options.baseline;
+    const std::optional<GateSearch> search = run_gate_search(find, has_baseline());
+    if (!search) return false;
+    for (const reports::GateFinding& finding : search->findings)
+      show(fmt::format("FINDING  {}\n  {} why {}\n", finding.sentence, shell_word(run.program), finding.file));
+    if (search->failure) {
+      fail_search(stage, *search->failure);
+    } else {
+      result.scenarios.push_back(passed_search(stage, *search, find.search.run.seed.value_or(1)));
+      show(fmt::format("PASS  {}: {}\n", stage, reports::counted(search->coverage.runs, "schedule")));
+      if (!search->findings.empty()) {
+        show(has_baseline() ? "KNOWN  The baseline has each finding too.\n"
+                            : "Without a baseline, only the strict tier fails. --baseline PROGRAM shows whether a "
+                              "finding is new.\n");
+      }
+    }
+    result.scenarios.back().findings = search->findings;
+    for (const reports::GateFinding& finding : search->findings)
+      add_warning(result.scenarios.back(), "known-alarm", finding.file + ": " + finding.sentence);
+    return !search->failure;
   }
 
   bool election_passes(const GateElection& election) {
@@ -173,31 +186,10 @@ struct GateStages {
   bool random_runs_pass() {
     FindArguments find;
     find.search.run = run;
-    const std::uint64_t seed = run.seed.value_or(kGateSeed);
-    find.search.run.seed = seed;
+    find.search.run.seed = run.seed.value_or(kGateSeed);
     find.search.failures = kRandomFailures;
     find.search.runs = kGateRuns;
-    std::array<std::atomic<bool>, kKnownRuns.size()> has_occurred{};
-    const auto is_known = [&](const sim::Hit& hit) {
-      const auto* known = std::ranges::find_if(kKnownRuns, [&](const KnownRun& one) {
-        return one.seed == seed && one.run == hit.run && one.cause == hit.reached.cause;
-      });
-      if (known != kKnownRuns.end()) has_occurred.at(static_cast<std::size_t>(known - kKnownRuns.begin())) = true;
-      return known != kKnownRuns.end();
-    };
-    if (!search_passes("random clusters", find, is_known)) return false;
-    for (std::size_t i = 0; i < kKnownRuns.size(); ++i) {
-      if (!has_occurred.at(i)) continue;
-      const KnownRun& known = kKnownRuns.at(i);
-      result.text += fmt::format("KNOWN  Run {} breaks {} in the unchanged model too (the open alarm {}).\n", known.run,
-                                 known.cause, known.scenario);
-      add_known_alarm(result.scenarios.back(), fmt::format("the known run {} breaks {}", known.run, known.cause));
-    }
-    if (!result.scenarios.back().problems.empty()) {
-      result.text += fmt::format("to save the known alarms: {} find --all --runs {} --seed {}\n",
-                                 shell_word(run.program), kGateRuns, seed);
-    }
-    return true;
+    return search_passes("random clusters", find);
   }
 
   // A rule that checks nothing must not pass.
@@ -218,7 +210,7 @@ struct GateStages {
                              .text = name,
                              .standing = reports::Standing::idle,
                              .found = "no run exercised it"});
-      result.text += "VACUOUS  No run exercised your invariant " + name + ". Check its fact, nodes and topics.\n";
+      show("VACUOUS  No run exercised your invariant " + name + ". Check its fact, nodes and topics.\n");
     }
   }
 };
@@ -241,19 +233,20 @@ std::string unexercised_in(const std::vector<reports::TestedScenario>& scenarios
 
 }  // namespace
 
-std::optional<GateResult> run_gate(RunArguments run, const std::string& baseline,
+std::optional<GateResult> run_gate(RunArguments run, const GateOptions& options,
                                    const std::vector<std::string>& own_files, const TestFiles& test) {
   run.files.clear();
   run.shared_defects = run.defects.size();  // a defect of one mode is no mistake in scenarios of the other
+  if (!options.baseline.empty() && !Baseline(options.baseline, kGateFolder).works()) return std::nullopt;
   if (!made_folder(kGateFolder)) return std::nullopt;
   // The scenarios that come with the program show what Kafka can do wrong, so the user's invariants do not apply there.
   RunArguments built_in = run;
   built_in.invariants.clear();
-  GateStages first{built_in, baseline, test};
+  GateStages first{built_in, options, test, kStoredEventsMost};
   bool goes_on = first.folder_passes("library", built_in_folder("library")) &&
                  first.folder_passes("history", built_in_folder("history")) &&
                  first.folder_passes(kFindingsStage, built_in_folder("findings"));
-  GateStages stages{run, baseline, test, std::move(first.result), first.has_failed};
+  GateStages stages{run, options, test, 0, std::move(first.result), first.has_failed};
   goes_on = goes_on && (own_files.empty() || stages.scenarios_pass("your scenarios", own_files));
   for (const GateElection& election : kGateElections) goes_on = goes_on && stages.election_passes(election);
   goes_on = goes_on && stages.random_runs_pass();

@@ -12,18 +12,25 @@
 
 namespace cli {
 
-// Runs scenario files as `test` does. nullopt: an option is wrong, which has been printed.
-using TestFiles = std::function<std::optional<std::vector<reports::TestedScenario>>(const RunArguments&,
-                                                                                    const std::vector<std::string>&)>;
+// Runs scenario files as `test` does. A run fails when it exceeds `events_most` events; 0 is no limit. nullopt: an
+// option is wrong, which has been printed.
+using TestFiles = std::function<std::optional<std::vector<reports::TestedScenario>>(
+    const RunArguments&, const std::vector<std::string>&, std::uint64_t events_most)>;
+
+struct GateOptions {
+  std::string baseline;          // the path of an earlier build; may be empty
+  bool has_no_baseline = false;  // --defect does not make this build its own baseline
+  bool shows_stages = false;     // the text of each stage is printed when the stage ends
+};
 
 struct GateResult {
   std::vector<reports::TestedScenario> scenarios;  // a search counts as one; only the last ones can have failed
-  std::string text;                                // a line for each stage, the failure, and the totals
+  std::string text;                                // what is left to print
 };
 
-// `own_files` are tested after the saved findings. A shrunk failure is written to protocol-found/. nullopt: the gate
-// could not run, and the reason has been printed.
-std::optional<GateResult> run_gate(RunArguments run, const std::string& baseline,
+// `own_files` are tested after the saved findings. Findings and a shrunk failure are written to protocol-found/.
+// nullopt: the gate could not run, and the reason has been printed.
+std::optional<GateResult> run_gate(RunArguments run, const GateOptions& options,
                                    const std::vector<std::string>& own_files, const TestFiles& test);
 
 }  // namespace cli

@@ -78,6 +78,7 @@ class Properties {
   constexpr Properties(std::initializer_list<Property> some) {
     for (const Property one : some) bits_ |= std::uint64_t{1} << static_cast<unsigned>(one);
   }
+  constexpr bool is_empty() const { return bits_ == 0; }
   constexpr bool overlaps(Properties other) const { return (bits_ & other.bits_) != 0; }
 
  private:

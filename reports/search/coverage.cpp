@@ -35,7 +35,12 @@ std::string text_of_coverage(const sim::SearchRecord& record) {
     named.resize(kSuspendedNamed);
     named.push_back(fmt::format("{} more (-v lists all)", suspended.size() - kSuspendedNamed));
   }
-  if (!named.empty()) text += "Gaps in Kafka's guarantees suspended " + listed(named) + ".\n";
+  std::vector<std::string> gaps;
+  if (const auto goal = coverage.invariants.find(record.invariant); goal != coverage.invariants.end()) {
+    for (const auto& [gap, runs] : goal->second.gaps) gaps.push_back(one_line(gap) + " in " + counted(runs, "run"));
+  }
+  if (!named.empty())
+    text += "Gaps in Kafka's guarantees suspended " + listed(named) + (gaps.empty() ? "" : ": " + listed(gaps)) + ".\n";
   if (coverage.losing_runs > 0)
     text += counted(coverage.losing_runs, "run") + " lost records of acks=all; find FILE --lost shows how.\n";
   return text;
@@ -62,6 +67,7 @@ void write_coverage(JsonWriter& json, const sim::SearchRecord& record) {
   json.member("runs", record.coverage.runs);
   json.member("losing_runs", record.coverage.losing_runs);
   json.member("undecided_runs", record.coverage.undecided_runs);
+  json.member("suspended_runs", record.coverage.suspended_runs);
   json.key("invariants");
   json.begin_array();
   for (const auto& [name, runs] : record.coverage.invariants) {
@@ -69,6 +75,15 @@ void write_coverage(JsonWriter& json, const sim::SearchRecord& record) {
     json.member("name", name);
     json.member("exercised", runs.exercised);
     json.member("suspended", runs.suspended);
+    json.key("gaps");
+    json.begin_array();
+    for (const auto& [gap, count] : runs.gaps) {
+      json.begin_object();
+      json.member("name", gap);
+      json.member("runs", count);
+      json.end_object();
+    }
+    json.end_array();
     json.end_object();
   }
   json.end_array();

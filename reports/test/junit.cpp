@@ -10,20 +10,21 @@
 namespace reports {
 namespace {
 
-// Every scenario is one test, so that these figures are those of the text.
+// Every scenario is one test and every finding a skipped one, so that these figures are those of the text.
 struct Counts {
-  std::size_t tests = 0, failures = 0, errors = 0;
+  std::size_t tests = 0, failures = 0, errors = 0, skipped = 0;
 
   void add(const TestedScenario& scenario) {
-    ++tests;
+    tests += 1 + scenario.findings.size();
+    skipped += scenario.findings.size();
     if (is_good(scenario)) return;
     ++(scenario.is_bad ? errors : failures);
   }
 };
 
 std::string attributes(const Counts& counts) {
-  return fmt::format("tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"0\"", counts.tests, counts.failures,
-                     counts.errors);
+  return fmt::format("tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\"", counts.tests, counts.failures,
+                     counts.errors, counts.skipped);
 }
 
 // Not the name alone: two folders may have a scenario of the same name.
@@ -62,7 +63,7 @@ int severity(const Check& check) {
   return is_safety ? 3 : 2;
 }
 
-// A scenario's only testcase. Report readers tell cases apart by classname and name.
+// A scenario's own testcase. Report readers tell cases apart by classname and name.
 struct Case {
   std::string name = "run";
   std::int32_t line = 1;
@@ -132,6 +133,12 @@ void append_case(std::string& out, const TestedScenario& scenario) {
   out += fmt::format("      <system-out>{}</system-out>\n    </testcase>\n", xml_text(output_of(scenario)));
 }
 
+void append_finding(std::string& out, const GateFinding& finding) {
+  out += fmt::format("    <testcase classname=\"findings\" name=\"{0}\" file=\"{0}\" line=\"1\">\n",
+                     xml_attribute(finding.file));
+  out += fmt::format("      <skipped message=\"{}\"/>\n    </testcase>\n", xml_attribute(finding.sentence));
+}
+
 void append_properties(std::string& out, const TestedScenario& scenario) {
   const auto append = [&](std::string_view name, const std::string& value) {
     out += fmt::format("      <property name=\"{}\" value=\"{}\"/>\n", name, xml_attribute(value));
@@ -162,6 +169,7 @@ std::string junit_of_test(const std::vector<TestedScenario>& scenarios) {
     out += fmt::format("  <testsuite name=\"{}\" {}>\n", xml_attribute(scenario.file), attributes(own));
     append_properties(out, scenario);
     append_case(out, scenario);
+    for (const GateFinding& finding : scenario.findings) append_finding(out, finding);
     out += "  </testsuite>\n";
   }
   return out + "</testsuites>\n";

@@ -392,7 +392,10 @@ std::string sentence_of(const TestedScenario& scenario, const Check& check) {
 
 std::string text_of_totals(const std::vector<TestedScenario>& scenarios) {
   const std::size_t passed = count_passed(scenarios);
-  return fmt::format("{} passed, {} failed", passed, scenarios.size() - passed);
+  std::int64_t findings = 0;
+  for (const TestedScenario& scenario : scenarios) findings += std::ssize(scenario.findings);
+  return fmt::format("{} passed, {} failed{}", passed, scenarios.size() - passed,
+                     findings == 0 ? "" : ", " + counted(findings, "finding"));
 }
 
 std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour) {
@@ -427,6 +430,19 @@ std::string json_of_test(const std::vector<TestedScenario>& scenarios) {
   const std::size_t passed = count_passed(scenarios);
   json.member("passed", passed);
   json.member("failed", scenarios.size() - passed);
+  json.key("findings");
+  json.begin_array();
+  for (const TestedScenario& scenario : scenarios) {
+    for (const GateFinding& finding : scenario.findings) {
+      json.begin_object();
+      json.member("scenario", finding.file);
+      json.member("invariant", finding.invariant);
+      json.member("sentence", finding.sentence);
+      json.member("runs", finding.runs);
+      json.end_object();
+    }
+  }
+  json.end_array();
   json.end_object();
   return out;
 }

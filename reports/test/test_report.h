@@ -36,6 +36,14 @@ struct Check {
   bool is_suspended = false;              // a gap has suspended the invariant with some seed
 };
 
+// A hit of a search of `test --protocol` that does not fail the gate.
+struct GateFinding {
+  std::string file;       // of the saved scenario
+  std::string invariant;  // that broke first
+  std::string sentence;   // what happened
+  std::int64_t runs = 1;  // of its cluster that broke this invariant first
+};
+
 struct TestedScenario {
   std::string file;  // as given or found
   std::string name;  // the file without folders and extension
@@ -66,6 +74,7 @@ struct TestedScenario {
   std::vector<std::string> dropped_expectations;  // by --mode
   sim::HarmSpread spread;
   bool expects_harms = false;  // only then does the text show the spread
+  std::vector<GateFinding> findings;
 };
 
 // Where the entries of the lists "expect", "faults" and "exposes" stand, in the order of the file.
@@ -92,7 +101,7 @@ std::string figures_of(const TestedScenario& scenario);
 std::string loss_text(const TestedScenario& scenario);
 // A check that did not hold, as one sentence without a place: "expected controller_elected ...; found: ...".
 std::string sentence_of(const TestedScenario& scenario, const Check& check);
-// "8 passed, 0 failed"; what is vacuous or bad has failed.
+// "8 passed, 0 failed", and ", 2 findings" if there are any; what is vacuous or bad has failed.
 std::string text_of_totals(const std::vector<TestedScenario>& scenarios);
 
 // One line for each scenario, below it what failed with its place and how to repeat it, then the totals.

@@ -68,10 +68,17 @@ void read_coverage(const RecordFields& fields, sim::SearchRecord& record) {
   record.invariant = fields.text("invariant");
   record.coverage.runs = checked.number("runs");
   record.coverage.losing_runs = checked.number("losing_runs");
+  if (checked.has("suspended_runs")) record.coverage.suspended_runs = checked.number("suspended_runs");
   if (checked.has("undecided_runs")) record.coverage.undecided_runs = checked.number("undecided_runs");
   for (const Value& item : checked.get("invariants", Value::Kind::array).items) {
     const RecordFields row{item, fields.problems};
-    record.coverage.invariants[row.text("name")] = {row.number("exercised"), row.number("suspended")};
+    sim::InvariantRuns& runs = record.coverage.invariants[row.text("name")];
+    runs = {row.number("exercised"), row.number("suspended")};
+    if (!row.has("gaps")) continue;
+    for (const Value& entry : row.get("gaps", Value::Kind::array).items) {
+      const RecordFields gap{entry, fields.problems};
+      runs.gaps[gap.text("name")] = gap.number("runs");
+    }
   }
   for (const Value& item : fields.get("known", Value::Kind::array).items) {
     const RecordFields row{item, fields.problems};

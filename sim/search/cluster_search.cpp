@@ -17,7 +17,8 @@ void search_cluster(const ClusterSeries& cluster_of, const Goal& goal, const Sea
   const std::uint64_t number = runs.first / kClusterRuns;
   const Space space = space_of(cluster_of(number, Defects::planted), goal);
   search_reactively(space, number, options.failures, runs, block, [&](Hit hit, const Schedule& schedule) {
-    if (space.plan.defects.empty() || needs_defects(hit, schedule, cluster_of(number, Defects::left_out), goal)) {
+    if (options.lists_every_hit || space.plan.defects.empty() ||
+        needs_defects(hit, schedule, cluster_of(number, Defects::left_out), goal)) {
       add_hit(block, options, std::move(hit));
     } else {
       ++block.unrelated;

@@ -40,10 +40,12 @@ int severity_of(const std::vector<std::string>& broken) {
 void Coverage::add(const Coverage& more) {
   runs += more.runs;
   undecided_runs += more.undecided_runs;
+  suspended_runs += more.suspended_runs;
   losing_runs += more.losing_runs;
   for (const auto& [name, counted] : more.invariants) {
     invariants[name].exercised += counted.exercised;
     invariants[name].suspended += counted.suspended;
+    for (const auto& [gap, count] : counted.gaps) invariants[name].gaps[gap] += count;
   }
 }
 

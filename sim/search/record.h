@@ -25,6 +25,7 @@ struct Discovery {
 struct InvariantRuns {
   std::int64_t exercised = 0;  // runs in which its precondition occurred
   std::int64_t suspended = 0;  // runs in which it did not hold, because Kafka itself does not keep it there
+  std::map<std::string, std::int64_t> gaps{};  // by name: the runs in which each gap suspended it
 };
 
 // What some runs have put to the test.
@@ -33,6 +34,7 @@ struct Coverage {
   std::int64_t losing_runs = 0;                     // that lost records of acks=all
   std::map<std::string, InvariantRuns> invariants;  // by name, of those that apply to the cluster of a run
   std::int64_t undecided_runs = 0;                  // that could not decide a limit on a harm
+  std::int64_t suspended_runs = 0;                  // in which a gap suspended a safety invariant
 
   void add(const Coverage& more);
 };

@@ -49,6 +49,24 @@ Block search_block(const Space& space, const SearchOptions& options, const Block
   return block;
 }
 
+void count_gaps(Block& block, const Outcome& outcome) {
+  std::map<model::GapId, model::RowSet> suspended;
+  for (const model::OpenGap& gap : outcome.gaps) suspended[gap.what.gap] |= gap.suspended;
+  bool is_unsafe = false;
+  for (const auto& [gap, rows] : suspended) {
+    ++block.gaps[gap].opened;
+    if (rows == 0) continue;
+    ++block.gaps[gap].suspended;
+    for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
+      if (!model::contains(rows, i)) continue;
+      const model::Invariant& row = model::invariants()[i];
+      ++block.coverage.invariants[std::string(row.name)].gaps[std::string(model::name_of(gap))];
+      is_unsafe |= row.kind == model::InvariantKind::safety;
+    }
+  }
+  if (is_unsafe) ++block.coverage.suspended_runs;
+}
+
 }  // namespace
 
 bool is_exhaustive(const Space& space, const SearchOptions& options) {
@@ -108,16 +126,11 @@ void count_run(Block& block, const Plan& plan, const Future& future) {
   block.events += future.outcome.events;
   block.events_shared += future.events_shared;
   block.simulated = block.simulated + future.outcome.simulated;
-  std::map<model::GapId, bool> has_suspended;
-  for (const model::OpenGap& gap : future.outcome.gaps) has_suspended[gap.what.gap] |= gap.suspended != 0;
-  for (const auto& [gap, suspended] : has_suspended) {
-    ++block.gaps[gap].opened;
-    if (suspended) ++block.gaps[gap].suspended;
-  }
+  count_gaps(block, future.outcome);
 }
 
 void add_hit(Block& block, const SearchOptions& options, Hit hit) {
-  if (options.is_ignored && options.is_ignored(hit)) return;
+  if (options.lists_every_hit) return block.hits.push_back(std::move(hit));
   if (options.is_known && options.is_known(hit)) {
     ++block.known[hit.reached.cause];
     return;

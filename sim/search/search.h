@@ -30,7 +30,7 @@ struct SearchOptions {
   int jobs = 1;
   // If it returns true, the hit is only counted. Several threads call it. It may be empty.
   std::function<bool(const Hit&)> is_known{};
-  std::function<bool(const Hit&)> is_ignored{};  // the same, but the hit is not counted either
+  bool lists_every_hit = false;  // Block::hits has every run that reaches the goal, with or without the defects
 };
 
 struct Hit {

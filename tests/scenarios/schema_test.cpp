@@ -151,7 +151,7 @@ Json generated() {
   }
   properties.set("auto.create.topics.enable", {{"enum", {true, false, "true", "false"}}});
   for (const model::Profile& profile : model::profiles()) versions.emplace_back(profile.version);
-  Json::Items gaps{"none"};
+  Json::Items gaps{"none", "gap-frozen-isr"};  // stored scenarios may use that former name
   for (const model::Gap& gap : model::gaps()) gaps.emplace_back(gap.name);
   Json::Items harms;
   for (const sim::HarmMeasure& measure : sim::kHarmMeasures) {
