@@ -157,10 +157,7 @@ Progress enter(const Context& context, Broker& broker, StartBrokers& step) {
     if (controller.partitions[p].has_state) add_metadata(controller, step.brokers, partition_id(p));
   }
   send_batch(context, broker);
-  for (const ReplicaOfPartition& replica : replicas_on(controller, step.brokers)) {
-    if (!controller.partitions[index(replica.partition)].has_state) continue;
-    add_leader_and_isr(controller, {replica.replica}, replica.partition, false);
-  }
+  for (const ReplicaOfPartition& replica : replicas_on(controller, step.brokers)) bring_online(controller, replica);
   send_batch(context, broker);
   then(broker, ResumeReassignments{false, step.brokers});
   elect_where_needed(broker);

@@ -271,7 +271,7 @@ struct CompleteReassignment {
   PartitionId partition{};
   FIELDS(partition);
 };
-struct DeleteReplicas {  // StopReplica with delete
+struct DeleteReplicas {  // StopReplica with delete, to the replicas that are offline
   PartitionId partition{};
   Replicas replicas;
   FIELDS(partition, replicas);
@@ -299,13 +299,22 @@ extern template class OneOf<ControllerStep::Alternatives>;
 
 enum class PartitionPhase : std::uint8_t { unknown, fresh, online, offline };  // NonExistent, New, Online, Offline
 
+// A replica's state in ReplicaStateMachine. The states of a deletion pass within one step, so they have no value here.
+enum class ReplicaPhase : std::uint8_t { online, offline };
+struct ReplicaInPhase {
+  NodeId replica = kNoNode;
+  ReplicaPhase phase = ReplicaPhase::online;
+  FIELDS(replica, phase);
+};
+
 struct PartitionInfo {
   PartitionPhase phase = PartitionPhase::unknown;
   bool has_state = false;  // its state znode has been read or written
   ReplicaAssignment assignment;
   PartitionState state;
   PartitionEpoch partition_epoch = -1;
-  FIELDS(phase, has_state, assignment, state, partition_epoch);
+  std::vector<ReplicaInPhase> replica_phases;  // omits the replicas that are online
+  FIELDS(phase, has_state, assignment, state, partition_epoch, replica_phases);
 };
 
 // The control requests to one broker (RequestSendThread). They are sent in order, one at a time. A request is repeated

@@ -89,7 +89,10 @@ Progress resume(const Context& context, Broker& broker, WriteAssignment& step, s
   if (is_fenced(context, response)) {
     controller_moved(context, broker);
   } else {
-    info_of(broker, step.partition).assignment = step.assignment;
+    ReplicaAssignment& assignment = info_of(broker, step.partition).assignment;
+    for (const NodeId added : without(step.assignment.replicas, assignment.replicas))
+      set_phase(broker.memory.controller, {step.partition, added}, ReplicaPhase::online);
+    assignment = step.assignment;
   }
   return Progress::done;
 }
@@ -154,9 +157,13 @@ Progress enter(const Context& context, Broker& broker, CompleteReassignment& ste
   return Progress::done;
 }
 
+// A replica has not gone offline if the controller found a successor's state. It may still be in the ISR then.
 Progress enter(const Context& context, Broker& broker, DeleteReplicas& step) {
+  Controller& controller = broker.memory.controller;
   for (const NodeId replica : step.replicas) {
-    add_stop_replica(broker.memory.controller, replica, step.partition, true);
+    const bool is_offline = phase_of(controller, {step.partition, replica}) == ReplicaPhase::offline;
+    if (!is_offline && context.rules.removed_replicas_leave_isr_first) continue;
+    add_stop_replica(controller, replica, step.partition, true);
   }
   send_batch(context, broker);
   return Progress::done;

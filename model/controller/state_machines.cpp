@@ -14,6 +14,7 @@
 //   next_round       takes the partitions that were put back; without any, sends the batch, and the step is over
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "model/controller/steps.h"
 #include "model/data/first_isr.h"
@@ -30,6 +31,25 @@ void remember(Controller& controller, PartitionId p, const PartitionState& state
 }
 
 }  // namespace
+
+ReplicaPhase phase_of(const Controller& controller, const ReplicaOfPartition& item) {
+  for (const ReplicaInPhase& entry : controller.partitions[index(item.partition)].replica_phases) {
+    if (entry.replica == item.replica) return entry.phase;
+  }
+  return ReplicaPhase::online;
+}
+
+void set_phase(Controller& controller, const ReplicaOfPartition& item, ReplicaPhase phase) {
+  std::vector<ReplicaInPhase>& phases = controller.partitions[index(item.partition)].replica_phases;
+  std::erase_if(phases, [&](const ReplicaInPhase& entry) { return entry.replica == item.replica; });
+  if (phase != ReplicaPhase::online) phases.push_back({item.replica, phase});
+}
+
+void bring_online(Controller& controller, const ReplicaOfPartition& item) {
+  set_phase(controller, item, ReplicaPhase::online);
+  if (controller.partitions[index(item.partition)].has_state)
+    add_leader_and_isr(controller, {item.replica}, item.partition, false);
+}
 
 // --- NewPartition -> OnlinePartition ---------------------------------------------------------------
 
@@ -210,6 +230,7 @@ Progress resume_round(const Context& context, Broker& broker, Step& step, std::u
 void replica_is_out(Controller& controller, const ReplicaOfPartition& item, const PartitionState& state,
                     PartitionEpoch version) {
   remember(controller, item.partition, state, version);
+  set_phase(controller, item, ReplicaPhase::offline);
   const PartitionInfo& info = controller.partitions[index(item.partition)];
   add_leader_and_isr(controller, without(info.assignment.replicas, {item.replica}), item.partition, false);
 }
@@ -260,9 +281,13 @@ Progress next_round(const Context& context, Broker& broker, TakeReplicasOffline&
 
 Progress enter(const Context& context, Broker& broker, TakeReplicasOffline& step) {
   Controller& controller = broker.memory.controller;
-  std::erase_if(step.todo, [&](const ReplicaOfPartition& item) {
-    return !controller.partitions[index(item.partition)].has_state;
-  });
+  for (const ReplicaOfPartition& item : std::exchange(step.todo, {})) {
+    if (controller.partitions[index(item.partition)].has_state) {
+      step.todo.push_back(item);
+    } else {
+      set_phase(controller, item, ReplicaPhase::offline);
+    }
+  }
   for (const ReplicaOfPartition& item : step.todo) add_stop_replica(controller, item.replica, item.partition, false);
   return next_round(context, broker, step);
 }

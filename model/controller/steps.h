@@ -101,6 +101,12 @@ void remove_sender(const Context& context, Broker& self, NodeId broker);
 void remove_all_senders(const Context& context, Broker& self);
 void enqueue(const Context& context, Broker& self, NodeId to, Body request);
 
+// --- state_machines.cpp ---
+ReplicaPhase phase_of(const Controller& controller, const ReplicaOfPartition& item);
+void set_phase(Controller& controller, const ReplicaOfPartition& item, ReplicaPhase phase);
+// OnlineReplica: adds the replica's LeaderAndIsr to the batch, if the replica needs one.
+void bring_online(Controller& controller, const ReplicaOfPartition& item);
+
 // --- reassignment.cpp ---
 void begin_reassignment(const Context& context, Broker& broker, const ApiPartitionReassignment& event);
 // Reads a partition's state. Sets a watch if the partition is being reassigned and its leader writes the ISR itself.
