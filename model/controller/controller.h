@@ -310,11 +310,13 @@ struct ReplicaInPhase {
 struct PartitionInfo {
   PartitionPhase phase = PartitionPhase::unknown;
   bool has_state = false;  // its state znode has been read or written
+  bool is_completing =
+      false;  // `assignment` is the target of a reassignment, but the topic's znode does not say so yet
   ReplicaAssignment assignment;
   PartitionState state;
   PartitionEpoch partition_epoch = -1;
   std::vector<ReplicaInPhase> replica_phases;  // omits the replicas that are online
-  FIELDS(phase, has_state, assignment, state, partition_epoch, replica_phases);
+  FIELDS(phase, has_state, is_completing, assignment, state, partition_epoch, replica_phases);
 };
 
 // The control requests to one broker (RequestSendThread). They are sent in order, one at a time. A request is repeated

@@ -93,6 +93,7 @@ Progress resume(const Context& context, Broker& broker, WriteAssignment& step, s
     for (const NodeId added : without(step.assignment.replicas, assignment.replicas))
       set_phase(broker.memory.controller, {step.partition, added}, ReplicaPhase::online);
     assignment = step.assignment;
+    info_of(broker, step.partition).is_completing = false;
   }
   return Progress::done;
 }
@@ -104,7 +105,7 @@ Progress enter(const Context& context, Broker& broker, CheckReassignment& step) 
     return Progress::waiting;
   }
   // The partition has reached its target already.
-  if (!step.only_complete) then(broker, CompleteReassignment{step.partition});
+  if (!step.only_complete || info.is_completing) then(broker, CompleteReassignment{step.partition});
   return Progress::done;
 }
 
@@ -139,6 +140,7 @@ Progress enter(const Context& context, Broker& broker, CompleteReassignment& ste
   const Replicas removing = info.assignment.removing;
   const ReplicaAssignment completed{target_of(info.assignment), {}, {}};
   info.assignment = completed;
+  info.is_completing = true;
   then(broker, AnnouncePartition{step.partition});
   then(broker, WriteAssignment{step.partition, completed});
   remove_replicas(context, broker, step.partition, removing);
@@ -181,7 +183,7 @@ Progress enter(const Context& context, Broker& broker, ResumeReassignments& step
   if (step.all && !context.rules.failover_resumes_reassignments) return Progress::done;
   for (std::size_t p = partitions.size(); p-- > 0;) {
     const ReplicaAssignment& assignment = partitions[p].assignment;
-    if (!is_being_reassigned(assignment)) continue;
+    if (!is_being_reassigned(assignment) && !partitions[p].is_completing) continue;
     bool waits = step.all;
     for (const NodeId replica : target_of(assignment)) waits = waits || step.brokers.contains(replica);
     if (waits) then(broker, CheckReassignment{partition_id(p), false, {}});

@@ -138,6 +138,7 @@ void add_sender(Controller& controller, NodeId broker) {
 void remove_sender(const Context& context, Broker& self, NodeId broker) {
   Controller& controller = self.memory.controller;
   Sender* sender = find_sender(controller, broker);
+  if (sender == nullptr) return;  // removed by a BrokerChange that ended early
   close_sender(context, self, *sender);
   controller.senders.erase(sender);
 }

@@ -14,6 +14,7 @@
 //   next_round       takes the partitions that were put back; without any, sends the batch, and the step is over
 #include <algorithm>
 #include <optional>
+#include <type_traits>
 #include <utility>
 
 #include "model/controller/steps.h"
@@ -208,6 +209,11 @@ Progress resume_round(const Context& context, Broker& broker, Step& step, std::u
     const auto decision = [&](const ReplicaOfPartition& item, const PartitionState& read, PartitionEpoch version) {
       return decide(context, broker.memory.controller, step, item, read, version);
     };
+    if constexpr (std::is_same_v<Step, BumpLeaderEpoch>) {
+      // The state machines skip a successor's partition. This step is outside them, and its failure ends the event.
+      Controller& controller = broker.memory.controller;
+      if (round.states.front().controller_epoch > controller.epoch) controller.program.clear();
+    }
     if (begin_writing(context, broker, round, decision)) return Progress::waiting;
     return next_round(context, broker, step);
   }
