@@ -250,8 +250,7 @@ struct WriteAssignment {
 struct CheckReassignment {
   PartitionId partition{};
   bool only_complete = false;  // the new replicas have been started before
-  Replicas unknown;            // new replicas whose brokers do not know of them yet
-  FIELDS(partition, only_complete, unknown);
+  FIELDS(partition, only_complete);
 };
 // Phase A: writes a new leader epoch. A broker ignores a LeaderAndIsr with the epoch that it knows, so without a new
 // one it would not learn the new assignment.
@@ -300,7 +299,7 @@ extern template class OneOf<ControllerStep::Alternatives>;
 enum class PartitionPhase : std::uint8_t { unknown, fresh, online, offline };  // NonExistent, New, Online, Offline
 
 // A replica's state in ReplicaStateMachine. The states of a deletion pass within one step, so they have no value here.
-enum class ReplicaPhase : std::uint8_t { online, offline };
+enum class ReplicaPhase : std::uint8_t { unknown, fresh, online, offline };  // NonExistent, New, Online, Offline
 struct ReplicaInPhase {
   NodeId replica = kNoNode;
   ReplicaPhase phase = ReplicaPhase::online;

@@ -135,7 +135,7 @@ void begin(const Context& context, Broker& broker, ControllerEvent& event) {
                  [&](const UncleanElectionEnabled&) { elect_where_needed(broker); },
                  [&](const ApiPartitionReassignment& e) { begin_reassignment(context, broker, e); },
                  [&](const PartitionReassignmentIsrChange& e) {
-                   if (active) then(broker, CheckReassignment{e.partition, true, {}});
+                   if (active) then(broker, CheckReassignment{e.partition, true});
                  },
              },
              event);

@@ -67,7 +67,7 @@ void begin_reassignment(const Context& context, Broker& broker, const ApiPartiti
   const ReplicaAssignment wanted = reassigned_to(now, event.target);
   const ErrorCode error = check(broker, p, wanted);
   if (error != ErrorCode::none) return context.tell(ReassignmentRefused{p, error});
-  then(broker, CheckReassignment{p, false, without(wanted.adding, now.replicas)});
+  then(broker, CheckReassignment{p, false});
   if (wanted == now) return;
   if (without(now.adding, wanted.replicas).contains(info_of(broker, p).state.leader))
     enters_gap(context, gap_of(GapId::given_up_leader, p));
@@ -91,7 +91,7 @@ Progress resume(const Context& context, Broker& broker, WriteAssignment& step, s
   } else {
     ReplicaAssignment& assignment = info_of(broker, step.partition).assignment;
     for (const NodeId added : without(step.assignment.replicas, assignment.replicas))
-      set_phase(broker.memory.controller, {step.partition, added}, ReplicaPhase::online);
+      set_phase(broker.memory.controller, {step.partition, added}, ReplicaPhase::unknown);
     assignment = step.assignment;
     info_of(broker, step.partition).is_completing = false;
   }
@@ -117,7 +117,7 @@ Progress resume(const Context& context, Broker& broker, CheckReassignment& step,
   if (state != nullptr && context.rules.is_reassignment_complete(target_of(assignment), state->isr)) {
     then(broker, CompleteReassignment{step.partition});
   } else if (!step.only_complete) {
-    if (!step.unknown.empty()) then(broker, StartNewReplicas{step.partition, step.unknown});
+    then(broker, StartNewReplicas{step.partition, assignment.adding});
     BumpLeaderEpoch bump;
     bump.todo.push_back(step.partition);
     then(broker, std::move(bump));
@@ -128,8 +128,11 @@ Progress resume(const Context& context, Broker& broker, CheckReassignment& step,
 // NewReplica of the ReplicaStateMachine: the new replicas get a LeaderAndIsr of their own, after the one of phase A.
 Progress enter(const Context& context, Broker& broker, StartNewReplicas& step) {
   Controller& controller = broker.memory.controller;
-  if (controller.partitions[index(step.partition)].has_state) {
-    add_leader_and_isr(controller, step.replicas, step.partition, true);
+  for (const NodeId replica : step.replicas) {
+    if (phase_of(controller, {step.partition, replica}) != ReplicaPhase::unknown) continue;
+    set_phase(controller, {step.partition, replica}, ReplicaPhase::fresh);
+    if (!info_of(broker, step.partition).has_state) continue;
+    add_leader_and_isr(controller, {replica}, step.partition, true);
     send_batch(context, broker);
   }
   return Progress::done;
@@ -137,6 +140,8 @@ Progress enter(const Context& context, Broker& broker, StartNewReplicas& step) {
 
 Progress enter(const Context& context, Broker& broker, CompleteReassignment& step) {
   PartitionInfo& info = info_of(broker, step.partition);
+  for (const NodeId added : info.assignment.adding) bring_online(broker.memory.controller, {step.partition, added});
+  send_batch(context, broker);
   const Replicas removing = info.assignment.removing;
   const ReplicaAssignment completed{target_of(info.assignment), {}, {}};
   info.assignment = completed;
@@ -186,7 +191,7 @@ Progress enter(const Context& context, Broker& broker, ResumeReassignments& step
     if (!is_being_reassigned(assignment) && !partitions[p].is_completing) continue;
     bool waits = step.all;
     for (const NodeId replica : target_of(assignment)) waits = waits || step.brokers.contains(replica);
-    if (waits) then(broker, CheckReassignment{partition_id(p), false, {}});
+    if (waits) then(broker, CheckReassignment{partition_id(p), false});
   }
   return Progress::done;
 }

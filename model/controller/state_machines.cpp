@@ -47,8 +47,10 @@ void set_phase(Controller& controller, const ReplicaOfPartition& item, ReplicaPh
 }
 
 void bring_online(Controller& controller, const ReplicaOfPartition& item) {
+  const ReplicaPhase before = phase_of(controller, item);
+  if (before == ReplicaPhase::unknown) return;
   set_phase(controller, item, ReplicaPhase::online);
-  if (controller.partitions[index(item.partition)].has_state)
+  if (before != ReplicaPhase::fresh && controller.partitions[index(item.partition)].has_state)
     add_leader_and_isr(controller, {item.replica}, item.partition, false);
 }
 
@@ -288,6 +290,7 @@ Progress next_round(const Context& context, Broker& broker, TakeReplicasOffline&
 Progress enter(const Context& context, Broker& broker, TakeReplicasOffline& step) {
   Controller& controller = broker.memory.controller;
   for (const ReplicaOfPartition& item : std::exchange(step.todo, {})) {
+    if (phase_of(controller, item) == ReplicaPhase::unknown) continue;
     if (controller.partitions[index(item.partition)].has_state) {
       step.todo.push_back(item);
     } else {

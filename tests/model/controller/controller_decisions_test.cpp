@@ -108,7 +108,7 @@ TEST_CASE("a reassignment waits for the brokers of its target and for a state th
   CHECK(alone.controller().program.empty());
   alone.begin(ResumeReassignments{false, {kB1}});
   CHECK(alone.next<CheckReassignment>() != nullptr);
-  alone.answer(CheckReassignment{kT0, false, {}}, ZkCode::no_node);
+  alone.answer(CheckReassignment{kT0, false}, ZkCode::no_node);
   CHECK(alone.next<BumpLeaderEpoch>() != nullptr);
   alone.controller().busy = false;
   alone.put(PartitionReassignmentIsrChange{kT0});
@@ -119,6 +119,7 @@ TEST_CASE("a reassignment waits for the brokers of its target and for a state th
   alone.put(PartitionReassignmentIsrChange{kT0});
   CHECK(alone.asked().empty());
   // A leader that does not know the partition has nobody to start.
+  set_phase(alone.controller(), {kT2, kB1}, ReplicaPhase::unknown);
   alone.begin(StartNewReplicas{kT2, {kB1}});
   CHECK(alone.out.connects.empty());
   CHECK(alone.out.sends.empty());
