@@ -240,6 +240,11 @@ struct ReadTopicConfigs {
 };
 // --- reassignment: phases and their order as in KafkaController.onPartitionReassignment ---
 
+// Asks whether a reassignment was also requested through ZooKeeper (maybeRemoveFromZkReassignment). The model has no
+// such requests, so the step only takes a round trip.
+struct LookForZkReassignment {
+  NO_FIELDS();
+};
 // Writes a partition's assignment to the topic's znode and to memory.
 struct WriteAssignment {
   PartitionId partition{};
@@ -291,7 +296,7 @@ using ControllerStep = OneOf<std::variant<
     ReadPartitionStates, AnnounceBrokers, StartReplicas, StartPartitions, BrokersCameOrWent, StartBrokers, FailBrokers,
     CreatePartitions, TakeReplicasOffline, ElectLeaders, WriteAlterPartitions, FinishControlledShutdown,
     ReplicasBecomeOffline, ReadTopicConfigs, WriteAssignment, CheckReassignment, BumpLeaderEpoch, StartNewReplicas,
-    CompleteReassignment, DeleteReplicas, AnnouncePartition, ResumeReassignments, TakeTime>>;
+    CompleteReassignment, DeleteReplicas, AnnouncePartition, ResumeReassignments, TakeTime, LookForZkReassignment>>;
 extern template class OneOf<ControllerStep::Alternatives>;
 
 // --- its state ---------------------------------------------------------------------------------

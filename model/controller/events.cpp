@@ -133,7 +133,10 @@ void begin(const Context& context, Broker& broker, ControllerEvent& event) {
                  [&](const ReplicaLeaderElection& e) { begin_operator_election(broker, e); },
                  [&](const AutoRebalance&) { begin_rebalance(context, broker); },
                  [&](const UncleanElectionEnabled&) { elect_where_needed(broker); },
-                 [&](const ApiPartitionReassignment& e) { begin_reassignment(context, broker, e); },
+                 [&](const ApiPartitionReassignment& e) {
+                   begin_reassignment(context, broker, e);
+                   if (active) then(broker, LookForZkReassignment{});
+                 },
                  [&](const PartitionReassignmentIsrChange& e) {
                    if (active) then(broker, CheckReassignment{e.partition, true});
                  },

@@ -76,6 +76,12 @@ void begin_reassignment(const Context& context, Broker& broker, const ApiPartiti
   then(broker, WriteAssignment{p, wanted});
 }
 
+// /admin stands for its child reassign_partitions.
+Progress enter(const Context& context, Broker& broker, LookForZkReassignment&) {
+  ask_zookeeper(context, broker, 0, zk_single(zk_read(ZkOpType::exists, Path{} / Word::admin, false)));
+  return Progress::waiting;
+}
+
 Progress enter(const Context& context, Broker& broker, WriteAssignment& step) {
   const Controller& controller = broker.memory.controller;
   const Path path = paths::topic(context.config.partitions[index(step.partition)].topic);
@@ -115,7 +121,11 @@ Progress resume(const Context& context, Broker& broker, CheckReassignment& step,
   const PartitionState* state =
       response.code == ZkCode::ok ? std::get_if<PartitionState>(&response.results.front().data) : nullptr;
   if (state != nullptr && context.rules.is_reassignment_complete(target_of(assignment), state->isr)) {
-    then(broker, CompleteReassignment{step.partition});
+    if (step.only_complete) {
+      then(broker, CheckReassignment{step.partition, false});  // onPartitionReassignment reads the state again
+    } else {
+      then(broker, CompleteReassignment{step.partition});
+    }
   } else if (!step.only_complete) {
     then(broker, StartNewReplicas{step.partition, assignment.adding});
     BumpLeaderEpoch bump;
@@ -147,6 +157,7 @@ Progress enter(const Context& context, Broker& broker, CompleteReassignment& ste
   info.assignment = completed;
   info.is_completing = true;
   then(broker, AnnouncePartition{step.partition});
+  then(broker, LookForZkReassignment{});
   then(broker, WriteAssignment{step.partition, completed});
   remove_replicas(context, broker, step.partition, removing);
   if (!info.has_state) return Progress::done;

@@ -38,6 +38,7 @@ Progress enter(const Context&, Broker&, WriteAlterPartitions&);
 Progress enter(const Context&, Broker&, FinishControlledShutdown&);
 Progress enter(const Context&, Broker&, ReplicasBecomeOffline&);
 Progress enter(const Context&, Broker&, ReadTopicConfigs&);
+Progress enter(const Context&, Broker&, LookForZkReassignment&);
 Progress enter(const Context&, Broker&, WriteAssignment&);
 Progress enter(const Context&, Broker&, CheckReassignment&);
 Progress enter(const Context&, Broker&, BumpLeaderEpoch&);
@@ -68,7 +69,7 @@ Progress resume(const Context&, Broker&, ReadTopicConfigs&, std::uint32_t index,
 Progress resume(const Context&, Broker&, WriteAssignment&, std::uint32_t index, const ZkResponse&);
 Progress resume(const Context&, Broker&, CheckReassignment&, std::uint32_t index, const ZkResponse&);
 Progress resume(const Context&, Broker&, BumpLeaderEpoch&, std::uint32_t index, const ZkResponse&);
-// No other step waits.
+// No other step uses an answer.
 template <typename Step>
 Progress resume(const Context&, Broker&, Step&, std::uint32_t, const ZkResponse&) {
   return Progress::done;

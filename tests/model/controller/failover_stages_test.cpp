@@ -57,7 +57,8 @@ constexpr std::array kStepNames{"read controller",
                                 "delete replicas",
                                 "announce partition",
                                 "resume reassignments",
-                                "read other partitions"};
+                                "read other partitions",
+                                "look for zk reassignment"};
 static_assert(kStepNames.size() == model::ControllerStep::kSize);
 
 std::string phase_of(const model::ControllerStep& step) {
