@@ -111,8 +111,10 @@ void send_batch(const Context& context, Broker& broker) {
   const ControlBatch batch = controller.batch;
   for (const NodeId to : controller.live) {
     LeaderAndIsrRequest request{broker.id, controller.epoch, live_epoch(controller, to), {}, batch.other_partitions};
+    IdIndex<PartitionId> named;
     for (const ControlItem& item : batch.leader_and_isr) {
-      if (item.to == to) request.partitions.push_back(leader_and_isr_of(controller, item));
+      if (item.to == to && named.insert(item.partition))
+        request.partitions.push_back(leader_and_isr_of(controller, item));
     }
     if (!request.partitions.empty()) enqueue(context, broker, to, std::move(request));
   }
