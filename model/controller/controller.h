@@ -340,9 +340,10 @@ struct Sender {
 struct ControlItem {
   NodeId to = kNoNode;
   PartitionId partition{};
-  bool is_new = false;   // LeaderAndIsr
-  bool deletes = false;  // StopReplica
-  FIELDS(to, partition, is_new, deletes);
+  bool is_new = false;                  // LeaderAndIsr
+  bool deletes = false;                 // StopReplica
+  LeaderEpoch leader_epoch = kNoEpoch;  // StopReplica: the epoch when the item was added
+  FIELDS(to, partition, is_new, deletes, leader_epoch);
 };
 struct ControlBatch {
   std::vector<ControlItem> leader_and_isr;

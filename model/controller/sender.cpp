@@ -101,7 +101,7 @@ void add_metadata(Controller& controller, const Brokers& to, PartitionId p) {
 }
 
 void add_stop_replica(Controller& controller, NodeId to, PartitionId p, bool deletes) {
-  controller.batch.stop_replica.push_back({to, p, false, deletes});
+  controller.batch.stop_replica.push_back({to, p, false, deletes, controller.partitions[index(p)].state.leader_epoch});
 }
 
 // A broker gets LeaderAndIsr first, then UpdateMetadata, then StopReplica. So it knows its new role before clients can
@@ -123,9 +123,10 @@ void send_batch(const Context& context, Broker& broker) {
   }
   for (const NodeId to : controller.live) {
     StopReplicaRequest request{broker.id, controller.epoch, live_epoch(controller, to), {}};
+    IdIndex<PartitionId> named;  // a retried write adds its replica again
     for (const ControlItem& item : batch.stop_replica) {
-      const LeaderEpoch epoch = controller.partitions[index(item.partition)].state.leader_epoch;
-      if (item.to == to) request.partitions.push_back({item.partition, epoch, item.deletes});
+      if (item.to == to && named.insert(item.partition))
+        request.partitions.push_back({item.partition, item.leader_epoch, item.deletes});
     }
     if (!request.partitions.empty()) enqueue(context, broker, to, std::move(request));
   }

@@ -281,6 +281,8 @@ Progress next_round(const Context& context, Broker& broker, TakeReplicasOffline&
     if (item.replica == replica) items.push_back(item);
   }
   std::erase_if(step.todo, [&](const ReplicaOfPartition& item) { return item.replica == replica; });
+  for (const ReplicaOfPartition& item : items)
+    add_stop_replica(broker.memory.controller, replica, item.partition, false);
   begin_reading(context, broker, step.round, std::move(items));
   return Progress::waiting;
 }
@@ -297,7 +299,6 @@ Progress enter(const Context& context, Broker& broker, TakeReplicasOffline& step
       set_phase(controller, item, ReplicaPhase::offline);
     }
   }
-  for (const ReplicaOfPartition& item : step.todo) add_stop_replica(controller, item.replica, item.partition, false);
   return next_round(context, broker, step);
 }
 
