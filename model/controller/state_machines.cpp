@@ -248,15 +248,15 @@ void replica_is_out(Controller& controller, const ReplicaOfPartition& item, cons
 std::optional<PartitionState> decide(const Context& context, Controller& controller, const TakeReplicasOffline&,
                                      const ReplicaOfPartition& item, const PartitionState& read,
                                      PartitionEpoch version) {
+  PartitionState state = read;
+  state.controller_epoch = controller.epoch;  // brokers get this epoch even if nothing is written
   if (!read.isr.contains(item.replica)) {
-    replica_is_out(controller, item, read, version);
+    replica_is_out(controller, item, state, version);
     return std::nullopt;
   }
-  PartitionState state = read;
   if (read.leader == item.replica) state.leader = kNoNode;
   if (read.isr.size() > 1 || !context.rules.last_isr_member_stays) state.isr.remove(item.replica);
   state.leader_epoch = context.rules.epoch_after_isr_removal(read.leader_epoch);
-  state.controller_epoch = controller.epoch;
   return state;
 }
 
