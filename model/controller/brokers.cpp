@@ -6,6 +6,15 @@
 #include "model/controller/steps.h"
 
 namespace model {
+namespace {
+
+std::uint32_t count_offline_partitions(const Controller& controller) {
+  const auto is_offline = [](const PartitionInfo& info) { return info.phase == PartitionPhase::offline; };
+  return static_cast<std::uint32_t>(
+      std::count_if(controller.partitions.begin(), controller.partitions.end(), is_offline));
+}
+
+}  // namespace
 
 Brokers online_brokers(const Controller& controller) {
   Brokers online;
@@ -171,16 +180,10 @@ Progress enter(const Context& context, Broker& broker, FailBrokers& step) {
     controller.shutting_down.remove(gone);
   }
   for (PartitionInfo& info : controller.partitions) {
-    // A partition without a leader has lost it together with a removed replica.
-    const bool led = info.state.leader != kNoNode && !step.brokers.contains(info.state.leader);
-    if (info.has_state && !led) info.phase = PartitionPhase::offline;
+    // This includes partitions of other brokers, if they have no leader or their leader is shutting down.
+    if (info.has_state && !is_online(controller, info.state.leader)) info.phase = PartitionPhase::offline;
   }
-  if (replicas_on(controller, step.brokers).empty()) {
-    add_metadata(controller, controller.live);
-    send_batch(context, broker);
-    return Progress::done;
-  }
-  then(broker, ReplicasBecomeOffline{step.brokers});
+  then(broker, ReplicasBecomeOffline{step.brokers, count_offline_partitions(controller)});
   if (context.rules.broker_failure_elects) elect_where_needed(broker);
   return Progress::done;
 }
@@ -188,6 +191,9 @@ Progress enter(const Context& context, Broker& broker, FailBrokers& step) {
 Progress enter(const Context&, Broker& broker, ReplicasBecomeOffline& step) {
   TakeReplicasOffline offline;
   offline.todo = replicas_on(broker.memory.controller, step.brokers);
+  // Without an election or an offline replica, no other request would announce the failure.
+  if (offline.todo.empty() && count_offline_partitions(broker.memory.controller) >= step.offline_partitions)
+    then(broker, AnnounceBrokers{});
   then(broker, std::move(offline));
   return Progress::done;
 }

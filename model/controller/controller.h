@@ -231,7 +231,8 @@ struct FinishControlledShutdown {
 };
 struct ReplicasBecomeOffline {  // onReplicasBecomeOffline, after the leaders were replaced
   Brokers brokers;
-  FIELDS(brokers);
+  std::uint32_t offline_partitions = 0;  // before the elections
+  FIELDS(brokers, offline_partitions);
 };
 // Reads whether topics allow unclean elections, before partitions without a leader get one (ZkPartitionStateMachine).
 struct ReadTopicConfigs {
