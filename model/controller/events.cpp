@@ -192,10 +192,12 @@ bool is_fenced(const Context&, const ZkResponse& response) {
 
 void controller_moved(const Context& context, Broker& broker) {
   Controller& controller = broker.memory.controller;
-  context.tell(ControllerMoved{controller.epoch});
-  controller.program.clear();
+  const std::vector<ControllerStep> dropped = std::exchange(controller.program, {});
   controller.batch = {};
   ++controller.generation;  // answers that still arrive are dropped
+  if (const auto* shutdown = dropped.empty() ? nullptr : std::get_if<FinishControlledShutdown>(&dropped.front()))
+    return answer(context, broker, shutdown->via, ControlledShutdownResponse{ErrorCode::stale_controller_epoch, {}});
+  context.tell(ControllerMoved{controller.epoch});
   then(broker, ReadController{false, true});
 }
 

@@ -83,7 +83,8 @@ ZkRequest guarded(const Context& context, const Controller& controller, ZkOp op)
 const ZkResult& write_result(const ZkResponse& response);
 // ZooKeeper refused the write, since another controller has been elected.
 bool is_fenced(const Context& context, const ZkResponse& response);
-// Ends the present event and reads which broker is controller now.
+// Ends the present event and reads which broker is controller now. A controlled shutdown only returns the error to
+// its sender, so the controller does not resign.
 void controller_moved(const Context& context, Broker& broker);
 void resign(const Context& context, Broker& broker);
 void then(Broker& broker, ControllerStep step);  // runs next, before the steps that the program has already
