@@ -198,6 +198,16 @@ Progress enter(const Context&, Broker& broker, ReplicasBecomeOffline& step) {
   return Progress::done;
 }
 
+Progress enter(const Context& context, Broker& broker, StopFollowers& step) {
+  Controller& controller = broker.memory.controller;
+  for (const ReplicaOfPartition& item : step.replicas) {
+    if (controller.partitions[index(item.partition)].has_state)
+      add_stop_replica(controller, item.replica, item.partition, false);
+  }
+  send_batch(context, broker);
+  return Progress::done;
+}
+
 Progress enter(const Context& context, Broker& broker, FinishControlledShutdown& step) {
   ControlledShutdownResponse response;
   const Controller& controller = broker.memory.controller;

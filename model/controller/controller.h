@@ -224,6 +224,10 @@ struct WriteAlterPartitions {
   bool moved = false;
   FIELDS(via, request, response, written, answers, moved);
 };
+struct StopFollowers {  // controlled shutdown: StopReplica, before the replicas leave their ISRs
+  std::vector<ReplicaOfPartition> replicas;
+  FIELDS(replicas);
+};
 struct FinishControlledShutdown {
   ConnectionId via;
   NodeId broker = kNoNode;
@@ -291,13 +295,14 @@ struct ResumeReassignments {
   Brokers brokers;
   FIELDS(all, brokers);
 };
-using ControllerStep = OneOf<std::variant<
-    ReadController, ReadControllerEpoch, CreateControllerEpoch, RegisterAsController, ConfirmRegistration,
-    ListNotifications, ReadNotifications, DeleteNotifications, ListBrokers, ReadBrokers, ListTopics, ReadTopics,
-    ReadPartitionStates, AnnounceBrokers, StartReplicas, StartPartitions, BrokersCameOrWent, StartBrokers, FailBrokers,
-    CreatePartitions, TakeReplicasOffline, ElectLeaders, WriteAlterPartitions, FinishControlledShutdown,
-    ReplicasBecomeOffline, ReadTopicConfigs, WriteAssignment, CheckReassignment, BumpLeaderEpoch, StartNewReplicas,
-    CompleteReassignment, DeleteReplicas, AnnouncePartition, ResumeReassignments, TakeTime, LookForZkReassignment>>;
+using ControllerStep = OneOf<
+    std::variant<ReadController, ReadControllerEpoch, CreateControllerEpoch, RegisterAsController, ConfirmRegistration,
+                 ListNotifications, ReadNotifications, DeleteNotifications, ListBrokers, ReadBrokers, ListTopics,
+                 ReadTopics, ReadPartitionStates, AnnounceBrokers, StartReplicas, StartPartitions, BrokersCameOrWent,
+                 StartBrokers, FailBrokers, CreatePartitions, TakeReplicasOffline, ElectLeaders, WriteAlterPartitions,
+                 FinishControlledShutdown, ReplicasBecomeOffline, ReadTopicConfigs, WriteAssignment, CheckReassignment,
+                 BumpLeaderEpoch, StartNewReplicas, CompleteReassignment, DeleteReplicas, AnnouncePartition,
+                 ResumeReassignments, TakeTime, LookForZkReassignment, StopFollowers>>;
 extern template class OneOf<ControllerStep::Alternatives>;
 
 // --- its state ---------------------------------------------------------------------------------

@@ -54,7 +54,8 @@ void begin_controlled_shutdown(const Context& context, Broker& broker, const Con
     }
   }
   then(broker, FinishControlledShutdown{event.via, stopping});
-  then(broker, std::move(offline));
+  then(broker, offline);
+  then(broker, StopFollowers{std::move(offline.todo)});
   then(broker, std::move(elect));
 }
 

@@ -35,6 +35,7 @@ Progress enter(const Context&, Broker&, CreatePartitions&);
 Progress enter(const Context&, Broker&, TakeReplicasOffline&);
 Progress enter(const Context&, Broker&, ElectLeaders&);
 Progress enter(const Context&, Broker&, WriteAlterPartitions&);
+Progress enter(const Context&, Broker&, StopFollowers&);
 Progress enter(const Context&, Broker&, FinishControlledShutdown&);
 Progress enter(const Context&, Broker&, ReplicasBecomeOffline&);
 Progress enter(const Context&, Broker&, ReadTopicConfigs&);

@@ -58,7 +58,8 @@ constexpr std::array kStepNames{"read controller",
                                 "announce partition",
                                 "resume reassignments",
                                 "read other partitions",
-                                "look for zk reassignment"};
+                                "look for zk reassignment",
+                                "stop followers"};
 static_assert(kStepNames.size() == model::ControllerStep::kSize);
 
 std::string phase_of(const model::ControllerStep& step) {
