@@ -127,9 +127,9 @@ bool is_of_last_election(const History& history, const OpenGap& gap) {
 
 OpenGap* losing_gap(History& history, PartitionId p, bool are_committed) {
   const auto rank_of = [&](const OpenGap& gap) {
-    constexpr int kLast = std::numeric_limits<int>::max() - 2;
-    if (gap.has_done_its_harm && are_committed) return kLast + 2;
-    if (!row_of(gap.what.gap).fixed_by.empty()) return kLast + 1;
+    constexpr int kLast = std::numeric_limits<int>::max() - 3;
+    if (gap.has_done_its_harm && are_committed) return kLast + 3;
+    if (!row_of(gap.what.gap).fixed_by.empty()) return kLast + (gap.what.gap == GapId::unfenced_fetch ? 2 : 1);
     return is_of_last_election(history, gap) ? row_of(gap.what.gap).election_rank.value_or(kLast) : kLast;
   };
   OpenGap* chosen = nullptr;
@@ -157,10 +157,13 @@ bool defines_committed(const View& view, PartitionId p, NodeId broker) {
 const OpenGap* suspend(History& history, const View& view, InvariantId invariant, const Breach& breach) {
   OpenGap* gap = nullptr;
   // The newest opening counts, because a loss names only the row of its gap. A bug that Kafka has fixed is blamed only
-  // if no other gap applies, and then the oldest one, from which the others may follow.
+  // if no other gap applies, and then the oldest one, from which the others may follow. gap-unfenced-fetch opens in
+  // many elections, so it comes last.
   const auto choose_among = [&](const GapNumbers& numbers) {
     for (std::size_t i = numbers.size(); i-- > 0 && (gap == nullptr || !row_of(gap->what.gap).fixed_by.empty());) {
-      if (suspends(view, history.gaps.all[numbers[i]], invariant, breach)) gap = &history.gaps.all[numbers[i]];
+      OpenGap& older = history.gaps.all[numbers[i]];
+      if ((gap == nullptr || older.what.gap != GapId::unfenced_fetch) && suspends(view, older, invariant, breach))
+        gap = &older;
     }
   };
   if (breach.has_partition) choose_among(history.partitions[index(breach.partition)].gaps);
