@@ -1,4 +1,5 @@
 # Runs the tests on Linux. On macOS, it runs the library and compares the fingerprints with those from Linux.
+# A pull request must also pass the gate, with its base as the baseline.
 name: tests
 
 on:
@@ -38,6 +39,28 @@ jobs:
           name: fingerprints
           path: linux.txt
           if-no-files-found: error
+
+  gate:
+    if: github.event_name == 'pull_request'
+    runs-on: ubuntu-latest
+    container: debian:12
+    timeout-minutes: 45
+    steps:
+      - name: Install git
+        run: |
+          apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+          fetch-depth: 2 # HEAD merges the pull request, and its first parent is the base
+      - run: tests/gate HEAD^1
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: protocol-found
+          path: protocol-found
+          if-no-files-found: ignore
 
   macos:
     needs: linux

@@ -109,6 +109,8 @@ Scenarios scenarios_of(const model::Defect& defect) {
       defect.name == "commit-answered-at-append")
     return {"durability"};
   if (defect.name == "commit-not-fenced" || defect.name == "sync-keeps-old-assignment") return {"groups"};
+  if (defect.name.find("member-") != std::string_view::npos && defect.modes == model::Modes::both) return {"handovers"};
+  if (defect.name == "commit-one-ahead") return {"handovers"};
   if (defect.name == "truncation-keeps-voters") return {"removed-voter"};
   Scenarios names;
   const auto add = [&](const auto& some) { names.insert(names.end(), std::begin(some), std::end(some)); };
