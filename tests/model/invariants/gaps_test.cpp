@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 
+#include "model/rules/changes.h"
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "sim/run/run.h"
@@ -57,6 +58,54 @@ TEST_CASE("each property connects a gap with an invariant, and a standstill neve
       CHECK((property < model::Property::controller ||
              model::find_invariant(name)->kind == model::InvariantKind::liveness));
   }
+}
+
+TEST_CASE("the invariants of elections and fencing are absolute, and nothing excuses them") {
+  const std::set<std::string_view> promised{"controller-epoch-grows",
+                                            "one-controller-per-epoch",
+                                            "zombie-controller-writes-nothing",
+                                            "controller-requests-fenced",
+                                            "older-incarnations-fenced",
+                                            "ephemerals-end-with-session",
+                                            "one-leader-per-epoch",
+                                            "stored-epochs-grow",
+                                            "leader-epochs-fenced",
+                                            "controller-leads-quorum",
+                                            "metadata-is-the-log",
+                                            "renouncing-reverts",
+                                            "broker-epochs-grow",
+                                            "eligible-replicas-consistent",
+                                            "one-quorum-leader-per-epoch",
+                                            "one-vote-per-epoch",
+                                            "vote-on-disk",
+                                            "quorum-epoch-grows",
+                                            "quorum-leader-complete",
+                                            "metadata-log-matching",
+                                            "quorum-leader-only-appends",
+                                            "committed-metadata-not-cut",
+                                            "metadata-high-watermark-grows",
+                                            "metadata-high-watermark-supported",
+                                            "metadata-high-watermark-own-epoch",
+                                            "committed-metadata-stays",
+                                            "snapshot-at-log-start",
+                                            "vote-needs-current-log",
+                                            "healthy-leader-stays",
+                                            "voters-match-disk"};
+  for (const std::string_view name : promised) REQUIRE(model::find_invariant(name) != nullptr);
+  for (const model::Invariant& row : model::invariants()) {
+    CAPTURE(row.name);
+    CHECK(row.is_absolute == promised.contains(row.name));
+    CHECK((!row.is_absolute || row.relies_on.is_empty()));
+  }
+  // Only these changes have brought such a promise, with Kafka 2.1 and 2.2.
+  std::set<std::string> late;
+  for (const model::Change& change : model::changes()) {
+    if (promised.contains(change.guarantees))
+      late.insert(std::string(change.id) + " " + std::string(change.guarantees));
+  }
+  CHECK(late == std::set<std::string>{"KAFKA-6082 zombie-controller-writes-nothing",
+                                      "KIP-380 older-incarnations-fenced",
+                                      "KIP-380-requests older-incarnations-fenced"});
 }
 
 TEST_CASE("the gaps of an election lose records, and their ranks differ") {
