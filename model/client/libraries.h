@@ -44,6 +44,7 @@ struct LibraryRules {
   bool drops_answer_of_old_replica = false;  // rd_kafka_fetch_reply_handle_partition
   bool commits_only_read_offsets = false;    // not a position that came from a reset
   bool zero_interval_stops_commits = false;
+  Duration read_replica_lease{};  // rd_kafka_toppar_fetch_decide; 0: metadata.max.age.ms
 
   // --- members of groups ---
   Duration join_grace = seconds(5);        // that JoinGroup may take beyond max.poll.interval.ms
@@ -82,6 +83,7 @@ inline constexpr std::array kLibraryRules{
         .drops_answer_of_old_replica = true,
         .commits_only_read_offsets = true,
         .zero_interval_stops_commits = true,
+        .read_replica_lease = seconds(300),
         .join_grace = seconds(3),
         .session_limits_requests = true,
         .expires_itself = true,

@@ -152,8 +152,9 @@ void take_fetched(Reader& reader, NodeId from, const FetchPartition& asked, cons
   if (data.preferred_read_replica != kNoNode) {
     partition.preferred = data.preferred_read_replica;
     reader.context.tell(ReadReplicaPreferred{asked.partition, partition.preferred, partition.position});
+    const Duration fixed = reader.library().read_replica_lease;
     reader.context.arm(of_partition(reader, TimerKind::preferred_replica_lease, asked.partition),
-                       reader.config.metadata_max_age);
+                       fixed > Duration{} ? fixed : reader.config.metadata_max_age);
   }
   hand_over(reader, partition, from, data);
 }

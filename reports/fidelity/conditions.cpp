@@ -181,16 +181,4 @@ bool stalls_beyond_poll_interval(const FinishedRun& run) {
   return false;
 }
 
-bool changes_replica_lease(const FinishedRun& run) {
-  constexpr model::Duration kRealLease = model::seconds(300);
-  const auto selectors = std::ranges::count(run.config.brokers, model::ReplicaSelector::rack_aware,
-                                            &model::BrokerSettings::replica_selector_class);
-  if (selectors == 0) return false;
-  return std::ranges::any_of(run.config.consumers, [&](const model::ConsumerConfig& consumer) {
-    return consumer.library == model::Library::librdkafka && !consumer.client_rack.empty() &&
-           consumer.metadata_max_age != kRealLease &&
-           run.plan.until.us > std::min(consumer.metadata_max_age, kRealLease).us;
-  });
-}
-
 }  // namespace reports::fidelity

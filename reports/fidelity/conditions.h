@@ -43,7 +43,6 @@ bool reassigns_in_old_release(const FinishedRun& run);
 bool disturbs_group(const FinishedRun& run);
 bool assigns_by_rack(const FinishedRun& run);
 bool stalls_beyond_poll_interval(const FinishedRun& run);
-bool changes_replica_lease(const FinishedRun& run);
 
 // These depend on sizes and rates (load_conditions.cpp).
 bool forces_flushes(const FinishedRun& run);

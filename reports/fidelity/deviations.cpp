@@ -112,21 +112,12 @@ void add_disks_and_clients(std::vector<Deviation>& rows) {
            "first leader",
            "A new coordinator loads its log at once here. A real group waits until the whole log is read."}});
   rows.push_back(
-      {"read-replica-lease",
-       "A librdkafka consumer that reads from a follower returns to the leader after "
-       "topic.metadata.refresh.interval.ms.",
-       "The real library returns after a fixed five minutes (read in its source).",
-       LimitCondition{
-           changes_replica_lease,
-           "such a consumer has another refresh interval than five minutes, and the run outlasts the shorter time",
-           "The real librdkafka keeps a read replica for five minutes, whatever its metadata refresh interval."}});
-  rows.push_back(
       {"librdkafka",
        "The client has librdkafka 2's keys, defaults, timeouts and retries, and otherwise the rules of the "
        "newest Java client. Its fatal errors, full queue and partitioners were not rehearsed.",
        "It may ask another broker for metadata than the real library does. The partitioner random is not "
        "modelled, and linger.ms is rounded up to whole milliseconds.",
-       NoCondition("The known differences that can decide a result are record-size, read-replica-lease and groups.")});
+       NoCondition("The known differences that can decide a result are record-size and groups.")});
 }
 
 void add_cluster(std::vector<Deviation>& rows) {

@@ -15,7 +15,6 @@ WRITER = {"producer": "p1", "topic": "t", "rate": 2}
 READER = {"consumer": "app", "topic": "t", "config": {"auto.offset.reset": "earliest"}}
 RDKAFKA = {"library": "librdkafka"}
 RACKS = {"a": [1], "b": [2], "c": [3]}
-SELECTOR = "--set replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector"
 GROUP = "--consumers 2 --set offsets.topic.num.partitions=1"
 RESTART = "--fault 'crash b1 at 2s for 1s'"
 FAR = "--fault 'delay b2 by 80ms at 0s'"
@@ -118,16 +117,6 @@ CASES = [
     ("log-recovery", question("--fault '@ b1 at 1s for 3s'", topics=LARGE), "crash", "stop"),
     ("log-recovery", question(RESTART, topics=LARGE, log_recovery="@"), "0s", "2s"),
     ("committed-offsets", question(f"{GROUP} --fault 'stop @ at 5s'", [WRITER, READER], topics=OFFSETS), "b1", "b2"),
-    (
-        "read-replica-lease",
-        question(
-            f"{SELECTOR} --set client.rack=b --set topic.metadata.refresh.interval.ms=@",
-            [READER | RDKAFKA],
-            racks=RACKS,
-        ),
-        "5000",
-        "300000",
-    ),
 ]
 # The write starts the session's clock, and the second client connects to b1 after the fault.
 CONNECT_TWICE = """
