@@ -154,8 +154,9 @@ SmallVec<NodeId, 8> ready_brokers(Client& client) {
   return ready;
 }
 
-// RecordAccumulator.drainBatchesForOneNode. A partition that must wait for its sequences ends the round. With a turn
-// for each broker the next round begins with that partition again, so it holds up those behind it.
+// RecordAccumulator.drainBatchesForOneNode. A partition that must wait for its sequences ends the round, and so does a
+// batch that does not fit. With a turn for each broker the next round begins with that partition again, so it holds up
+// those behind it.
 SmallVec<ProducerBatch, 1> drain(Client& client, NodeId broker) {
   SmallVec<ProducerBatch, 1> drained;
   const std::span<const std::uint32_t> led = led_by(client, broker);
@@ -166,6 +167,8 @@ SmallVec<ProducerBatch, 1> drain(Client& client, NodeId broker) {
   std::int32_t& turn = drain_turn(client, broker);
   const std::size_t start = static_cast<std::size_t>(turn) % led.size(), first_busy = place_in(busy, led[start]);
   std::size_t last = (start == 0 ? led.size() : start) - 1;  // where the round ends
+  std::int64_t bytes = 0;
+  bool keeps_turn = client.context.rules.drain_turns_by_broker;
   for (std::size_t i = first_busy; i < first_busy + busy.size(); ++i) {
     const std::uint32_t number = busy[i < busy.size() ? i : i - busy.size()];
     ProducerPartition& partition = client.memory.partitions[number];
@@ -179,13 +182,16 @@ SmallVec<ProducerBatch, 1> drain(Client& client, NodeId broker) {
       drained.push_back(take_first(client, partition));
       return drained;
     }
-    if (waits_for_sequences(client, first)) {
+    bytes += kBatchHeaderBytes + first.count * record_bytes(client.context.config, client.config);
+    const bool overfills = bytes > client.config.max_request_size && !drained.empty();
+    if (overfills || waits_for_sequences(client, first)) {
+      keeps_turn |= overfills && !client.context.rules.oversized_batch_loses_turn;
       last = place_in(led, number);
       break;
     }
     drained.push_back(take_first(client, partition));
   }
-  turn = static_cast<std::int32_t>(client.context.rules.drain_turns_by_broker ? last : (last + 1) % led.size());
+  turn = static_cast<std::int32_t>(keeps_turn ? last : (last + 1) % led.size());
   return drained;
 }
 

@@ -106,7 +106,8 @@ SmallVec<TimerKey, 1> ready_timers(const Client& client);
 // still have to wait for its sequence. Also counts the batches for the partitioner, and asks for metadata if a batch
 // has no leader.
 SmallVec<NodeId, 8> ready_brokers(Client& client);
-// Takes the first batch of every partition that `broker` leads, as far as they can be sent.
+// Takes the first batch of every partition that `broker` leads, as far as they can be sent and together fit into
+// max.request.size. A request takes its first batch whatever the size.
 SmallVec<ProducerBatch, 1> drain(Client& client, NodeId broker);
 
 // A batch has failed and is sent again after a back-off.

@@ -143,6 +143,7 @@ constexpr auto kUntil2 = std::to_array<Change>({
          [](Profile& p) {
            p.producer.retries = 0;
            p.rules.batches_have_delivery_timeout = false;
+           p.rules.oversized_batch_loses_turn = false;
          },
      .keys = kDeliveryKeys},
     {.since = {"2.1.0"},

@@ -200,6 +200,7 @@ struct Rules {
   bool new_leader_ends_retry_backoff = true;  // KAFKA-15415
   bool refusals_name_new_leader = true;       // KIP-951: a broker that no longer leads says who does
   bool drain_turns_by_broker = true;          // KAFKA-13834; false: one turn for all brokers
+  bool oversized_batch_loses_turn = true;     // with one turn: the next request begins after a batch that did not fit
   bool expired_batches_are_done = true;       // KAFKA-14831: a late answer is no second failure
   // --- consumers ---
   bool consumers_read_from_followers = true;     // KIP-392

@@ -54,7 +54,6 @@ bool crowds_slow_disk(const FinishedRun& run);
 bool tunes_bursts(const FinishedRun& run);
 bool overfills_batch(const FinishedRun& run);
 bool exceeds_follower_limit(const FinishedRun& run);
-bool exceeds_request_size(const FinishedRun& run);
 bool endangers_held_records(const FinishedRun& run);
 bool skips_log_recovery(const FinishedRun& run);
 bool loads_large_offsets_log(const FinishedRun& run);

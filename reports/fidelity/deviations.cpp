@@ -50,12 +50,6 @@ void add_data(std::vector<Deviation>& rows) {
        LimitCondition{
            exceeds_follower_limit, "a record fits the limit of only some replicas in a release before 2.6",
            "A real follower of this release refuses records above its own message.max.bytes, and leaves the ISR."}});
-  rows.push_back({"request-size", "max.request.size limits a record, but not the sum of the batches in a request.",
-                  "The Java producer limits the whole request, and so its throughput (read in Kafka's source).",
-                  LimitCondition{exceeds_request_size,
-                                 "a Java producer writes more to several partitions of a broker in one round trip than "
-                                 "its requests in flight may hold",
-                                 "max.request.size limits no whole request here, so a real producer may be slower."}});
   rows.push_back({"held-records", "No producer has written the records that a partition \"holds\".",
                   "If they are lost, log_lost reports the loss and record_lost does not.",
                   LimitCondition{endangers_held_records,

@@ -255,37 +255,6 @@ bool exceeds_follower_limit(const FinishedRun& run) {
   });
 }
 
-// A broker handles the requests of a connection one after the other, so only the client's own round trips overlap.
-bool exceeds_request_size(const FinishedRun& run) {
-  struct Led {
-    std::int64_t partitions = 0, request_us = 1;
-  };
-  const RoundTrips trips(run);
-  for (std::size_t i = 0; i < run.config.modelled_producers(); ++i) {
-    const model::ProducerConfig& producer = run.config.producers[i];
-    if (producer.library != model::Library::java || producer.acks == model::Acks::none) continue;
-    const std::vector<model::Replicas> written = written_by(run.config, producer);
-    const std::int64_t rate = bytes_per_second(run.config, producer) / std::ssize(written);
-    const std::int64_t batch =
-        std::max(batch_capacity(run.config, producer), model::record_bytes(run.config, producer) * producer.burst);
-    std::map<model::NodeId, Led> leaders;
-    for (const model::Replicas& replicas : written) {
-      const model::NodeId leader = replicas.front();
-      Led& led = leaders[leader];
-      ++led.partitions;
-      led.request_us =
-          std::max(led.request_us, trips.microseconds(run.config.producer_id(i), leader) / producer.max_in_flight);
-      for (const model::NodeId replica : replicas) {
-        if (producer.acks == model::Acks::all)
-          led.request_us = std::max(led.request_us, trips.microseconds(leader, replica));
-      }
-      const bool can_exceed = led.partitions > 1 && led.partitions * batch > producer.max_request_size;
-      if (can_exceed && led.partitions * rate > producer.max_request_size * kUsPerSecond / led.request_us) return true;
-    }
-  }
-  return false;
-}
-
 bool endangers_held_records(const FinishedRun& run) {
   const auto is_wiped = [&](model::NodeId broker) { return run.had(broker, Impaired::empty_disk); };
   return std::ranges::any_of(run.outcome.impact.outages, [&](const sim::PartitionOutage& outage) {

@@ -89,16 +89,6 @@ CASES = [
     ),
     ("follower-size-limit", question(version="@", topics=topic(record_size="5kB"), **UNEQUAL), "2.5", "2.6"),
     ("follower-size-limit", question(version="2.5", topics=topic(record_size="@"), **UNEQUAL), "5kB", "1kB"),
-    (
-        "request-size",
-        question(
-            f"{FAR} --set max.request.size=@",
-            [WRITER | {"rate": 100}],
-            topics=topic(partitions=[[1, 2]] * 4, record_size="1kB"),
-        ),
-        "5000",
-        "50000",
-    ),
     ("held-records", question("--fault 'wipe @ at 1s for 1s'", topics=topic(holds="1MB")), "brokers", "b1"),
     ("zookeeper-server", question("--fault 'crash rack(@) at 1s'", racks=RACKS | {"a": [1, "zookeeper"]}), "a", "b"),
     ("consumers", question("--set group.id=g --fault '@ app at 2s for 1s'", [READER]), "crash", "pause"),

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "model/data/sizes.h"
 #include "tests/support/model/client/driven_producer.h"
 
 namespace producer_batches_test {
@@ -53,6 +54,37 @@ ProduceResult refused_by(NodeId leader, LeaderEpoch epoch, PartitionId partition
 }
 
 }  // namespace
+
+TEST_CASE("a request takes only the batches that together fit into max.request.size") {
+  // Returns the partitions of each request. Four batches wait when the first one has lingered.
+  const auto requests = [](std::string_view version, std::int32_t beyond_two_batches, std::int32_t burst = 1) {
+    Driven driven(two_brokers(4));
+    driven.rules = find_profile(version)->rules;
+    ProducerConfig& producer = driven.settings();
+    producer.partitions = {0, 1, 2, 3};
+    producer.burst = burst;
+    producer.count = 4 * burst;
+    producer.interval = seconds(1);
+    producer.linger = seconds(5);
+    producer.max_request_size =
+        static_cast<std::int32_t>(2 * (kBatchHeaderBytes + driven.config.record_bytes)) + beyond_two_batches;
+    driven.boot();
+    driven.advance(seconds(10));
+    std::string text;
+    while (const auto request = driven.take<ProduceRequest>(kB1)) {
+      if (!text.empty()) text += " ";
+      for (const ProduceData& data : request->partitions) text += std::to_string(index(data.partition));
+    }
+    return text;
+  };
+  CHECK(requests("3.9", 1'000) == "0123");
+  CHECK(requests("3.9", 0) == "01 23");
+  CHECK(requests("3.9", -1) == "0 1 2 3");
+  CHECK(requests("3.9", 0, 50) == "0 1 2 3");  // each batch alone is too large
+  // From 2.1 to 3.2, the batch that did not fit loses its turn.
+  CHECK(requests("2.0", 0) == "01 23");
+  CHECK(requests("2.1", 0) == "01 32");
+}
 
 TEST_CASE("a batch that waits for its next attempt is not taken along by others") {
   Driven driven = to_two_partitions();
