@@ -42,6 +42,7 @@ scenarios_sources = with_rules + files(
   'plan/faults.cpp',
   'plan/harm_expectations.cpp',
   'plan/key_homes.cpp',
+  'plan/librdkafka_checks.cpp',
   'plan/misnamed.cpp',
   'plan/mode_change.cpp',
   'plan/names.cpp',

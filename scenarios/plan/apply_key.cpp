@@ -15,6 +15,7 @@
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/client_spelling.h"
 #include "scenarios/plan/key_tables.h"
+#include "scenarios/plan/librdkafka_checks.h"
 
 namespace scenarios {
 namespace {
@@ -337,9 +338,14 @@ std::optional<Complaint> of_other_protocol(KeyOwner owner, std::string_view key,
 template <typename Client>
 Complaint apply_to_client(std::string_view version, std::string_view written, std::string_view text, Client& client) {
   const std::string_view key = client_key_of(client.library, written);
+  const Setting<Client>* row = find_in(keys_of(&client).modelled, key);
+  if (row == nullptr && client.library == model::Library::librdkafka) {
+    if (std::string advice = advice_on_librdkafka_value(key, text); !advice.empty())
+      return {true, false, "bad-value", "librdkafka does not start with this value of " + std::string(written),
+              std::move(advice)};
+  }
   if (std::optional<Complaint> complaint = of_other_protocol(keys_of<Client>().owner, key, text))
     return *std::move(complaint);
-  const Setting<Client>* row = find_in(keys_of(&client).modelled, key);
   const std::string value =
       row == nullptr ? std::string(text) : client_value_of(client.library, key, row->kind, row->max, text);
   if (client.library == model::Library::librdkafka)  // a message names the alias that the user wrote

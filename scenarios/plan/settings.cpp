@@ -4,6 +4,7 @@
 
 #include "model/rules/rules.h"
 #include "scenarios/plan/apply_key.h"
+#include "scenarios/plan/librdkafka_checks.h"
 
 namespace scenarios {
 namespace {
@@ -50,6 +51,11 @@ void apply_object(const Value& object, Owner&& owner, Problems& problems, std::s
   }
 }
 
+void warn_of_librdkafka_refusal(KeyOwner owner, const Value& object, Problems& problems) {
+  if (const std::string refusal = librdkafka_refusal(owner, object); !refusal.empty())
+    problems.warning("conflict", object, refusal);
+}
+
 }  // namespace
 
 std::optional<model::Acks> acks_of(std::string_view word) {
@@ -77,9 +83,11 @@ void apply_config(const Value& object, model::TopicConfig& topic, Problems& prob
 }
 void apply_config(const Value& object, model::ProducerConfig& producer, Problems& problems, std::string_view version) {
   apply_object(object, producer, problems, version);
+  if (producer.library == model::Library::librdkafka) warn_of_librdkafka_refusal(KeyOwner::producer, object, problems);
 }
 void apply_config(const Value& object, model::ConsumerConfig& consumer, Problems& problems, std::string_view version) {
   apply_object(object, consumer, problems, version);
+  if (consumer.library == model::Library::librdkafka) warn_of_librdkafka_refusal(KeyOwner::consumer, object, problems);
 }
 
 }  // namespace scenarios

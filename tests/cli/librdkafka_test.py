@@ -114,5 +114,24 @@ def test_mistakes():
         has(ended.err, hint)
 
 
+def test_settings_without_effect():
+    """A setting that the model ignores always loads, and a warning says if librdkafka would refuse it"""
+    for kind, config, words in (
+        ("producer", {"log_level": 3}, "has no effect"),
+        ("producer", {"topic.compression.codec": "inherit"}, "has no effect"),
+        ("consumer", {"acks": "all"}, "has no effect"),
+        ("producer", {"log_level": 8}, "from 0 to 7"),
+        ("producer", {"compression.codec": "brotli"}, "one of none, gzip"),
+        ("producer", {"debug": "broker,everything"}, "this value of debug"),
+        ("consumer", {"check.crcs": "yes"}, "true or false"),
+        ("consumer", {"partition.assignment.strategy": "range,cooperative-sticky"}, "only cooperative-sticky"),
+        ("consumer", {"fetch.max.bytes": 1000}, "at least message.max.bytes"),
+        ("producer", {"transactional.id": "x", "enable.idempotence": False}, "because transactional.id is set"),
+    ):
+        ended = PLACE.run("validate", PLACE.write("s.json", json.dumps(with_client(**{kind: "x"}, config=config))))
+        same(ended.returncode, 0)
+        has(" ".join((ended.out + ended.err).split()), words)
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))

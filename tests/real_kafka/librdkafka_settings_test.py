@@ -4,9 +4,11 @@
 The test speaks TAP. It needs no broker, and pip fetches confluent-kafka into the cache of `rehearse`.
 """
 
+import ctypes
 import importlib
 import json
 import random
+import re
 import sys
 from pathlib import Path
 
@@ -16,6 +18,7 @@ tap = importlib.import_module("tap")
 PLACE = importlib.import_module("place").Place(sys.argv[1])
 sys.path.insert(0, str(importlib.import_module("fencepost.rehearse.distribution").confluent_kafka_folder()))
 KAFKA = importlib.import_module("confluent_kafka")
+LIBRARY = ctypes.CDLL(KAFKA.cimpl.__file__)
 
 LIMITS = (0, 1, 5, 10, 1000, 300_000, 900_000, 10**6, 3_600_000, 86_400_000, 10**8, 10**9)
 NUMBERS = sorted({str(limit + step) for limit in LIMITS for step in (-1, 0, 1)} | {"2147483647", "soon"})
@@ -52,13 +55,13 @@ def starts(kind, config):
     return True
 
 
-def is_accepted(kind, config):
+def is_accepted(kind, config, refusal="does not start"):
     """A value that stored scenarios may have is refused with a warning instead of an error."""
     client = {kind: "x", "library": "librdkafka", "config": config}
     scenario = {"cluster": {"topics": {"t": {"partitions": 1}}}, "clients": [client]}
     ended = PLACE.run("validate", PLACE.write("s.json", json.dumps(scenario)))
     text = " ".join((ended.out + ended.err).split())
-    return ended.returncode == 0 and "does not start" not in text and "value is ignored" not in text
+    return ended.returncode == 0 and refusal not in text and "value is ignored" not in text
 
 
 def test_single_values():
@@ -87,6 +90,85 @@ def test_combinations():
     draw = random.Random(1)
     configs = [{key: draw.choice(related[key]) for key in draw.sample(list(related), 3)} for _ in range(300)]
     tap.same([one for one in configs if starts("producer", one) != is_accepted("producer", one)], [])
+
+
+def property_table():
+    """Yields each property that takes a text, with the range that the library documents."""
+    file, libc = PLACE.path("properties.md"), ctypes.CDLL(None)
+    libc.fopen.restype = ctypes.c_void_p
+    stream = ctypes.c_void_p(libc.fopen(str(file).encode(), b"w"))
+    LIBRARY.rd_kafka_conf_properties_show(stream)
+    libc.fclose(stream)
+    for line in Path(file).read_text().splitlines():
+        if "*Type:" in line and "dedicated API" not in line:
+            key, _, values = (cell.strip() for cell in line.split("|")[:3])
+            yield key, values
+
+
+def can_be_set(key, value):
+    """No client is created, so no value is used as an address or a file."""
+    LIBRARY.rd_kafka_conf_new.restype = ctypes.c_void_p
+    config = ctypes.c_void_p(LIBRARY.rd_kafka_conf_new())
+    result = LIBRARY.rd_kafka_conf_set(config, key.encode(), value.encode(), None, ctypes.c_size_t(0))
+    LIBRARY.rd_kafka_conf_destroy(config)
+    return result == 0
+
+
+def samples_of(values):
+    if re.fullmatch(r"-?\d+ \.\. \d+", values):
+        return [str(int(end) + step) for end in values.split(" .. ") for step in (-1, 0, 1)] + ["soon"]
+    return [*values.split(", "), values.split(", ")[0].upper(), "other"] if values else ["range"]
+
+
+def test_property_table():
+    """Each key without effect accepts the values that librdkafka accepts, also with the prefix of a topic"""
+    # These depend on the library's build, on files, and on its list of old brokers.
+    unchecked = {"builtin.features", "ssl.ca.certificate.stores", "plugin.library.paths", "broker.version.fallback"}
+    wrong, table = [], list(property_table())
+    assert len(table) > 150, table
+    for kind in ("producer", "consumer"):
+        skipped = unchecked | set(keys_of(kind))
+        for key, values in (row for row in table if row[0] not in skipped):
+            for name, value in ((name, value) for name in (key, f"topic.{key}") for value in samples_of(values)):
+                if can_be_set(name, value) != is_accepted(kind, {name: value}, refusal="does not start with"):
+                    wrong.append((kind, name, value))
+    tap.same(wrong, [])
+
+
+def test_combinations_without_effect():
+    """Settings that the model ignores conflict where they conflict in librdkafka"""
+    producer = {
+        "transactional.id": ["x"],
+        "transaction.timeout.ms": ["1000", "90000"],
+        "enable.idempotence": ["true", "false"],
+        "enable.gapless.guarantee": ["true", "false"],
+        "queue.buffering.backpressure.threshold": ["1", "2"],
+        "queuing.strategy": ["fifo", "lifo"],
+        "socket.timeout.ms": ["60100", "60101"],
+        "message.timeout.ms": ["0", "60000", "60001"],
+        "linger.ms": ["999", "60000"],
+        "acks": ["all", "1"],
+        "retries": ["0", "1"],
+        "max.in.flight": ["5", "6"],
+    }
+    consumer = {
+        "group.protocol": ["classic", "consumer"],
+        "group.protocol.type": ["consumer"],
+        "session.timeout.ms": ["10000"],
+        "heartbeat.interval.ms": ["1000"],
+        "partition.assignment.strategy": ["roundrobin, range", "cooperative-sticky", "range,cooperative-sticky", "x"],
+        "fetch.max.bytes": ["999999", "1000000"],
+        "message.max.bytes": ["1000", "2000000"],
+        "queued.max.messages.kbytes": ["1", "2000"],
+        "receive.message.max.bytes": ["1000511", "1000512", "52429312"],
+    }
+    draw = random.Random(1)
+    cases = [
+        (kind, {key: draw.choice(related[key]) for key in draw.sample(list(related), 3)})
+        for kind, related in (("producer", producer), ("consumer", consumer))
+        for _ in range(300)
+    ]
+    tap.same([case for case in cases if starts(*case) != is_accepted(*case)], [])
 
 
 if __name__ == "__main__":
