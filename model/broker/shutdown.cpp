@@ -43,7 +43,9 @@ void attempt_failed(const Context& context, Broker& broker) {
   ShutdownProgress& progress = broker.memory.shutdown;
   if (progress.stage != Stage::asking) return;
   context.disarm({TimerKind::shutdown_timeout});
-  if (--progress.attempts_left <= 0) return close_down(context, broker);  // it stops without the controller's consent
+  // After the last attempt, the broker stops without the controller's consent.
+  if (--progress.attempts_left <= 0 && context.rules.recovery.shutdown_skips_last_backoff)
+    return close_down(context, broker);
   progress.stage = Stage::backing_off;
   context.arm({TimerKind::shutdown_retry}, context.config.broker(broker.id).controlled_shutdown_retry_backoff);
 }
@@ -60,6 +62,7 @@ void ask_controller(const Context& context, Broker& broker, NodeId controller) {
 }
 
 void ask(const Context& context, Broker& broker) {
+  if (broker.memory.shutdown.attempts_left <= 0) return close_down(context, broker);
   if (context.rules.recovery.shutdown_uses_cached_controller)
     return ask_controller(context, broker, broker.memory.cached_controller);
   broker.memory.shutdown.stage = Stage::finding_controller;

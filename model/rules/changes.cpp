@@ -65,6 +65,12 @@ constexpr auto kSince3 = std::to_array<Change>({
      .modes = Modes::zookeeper,
      .undo = [](Profile& p) { p.rules.isr_answer_moves_high_watermark = false; },
      .broken_since = "2.7.0"},
+    {.since = {"3.1.0"},
+     .id = "PR-11246",
+     .what = "A broker stops as soon as its last attempt at a controlled shutdown has failed. Before, it first waited "
+             "for controlled.shutdown.retry.backoff.ms once more.",
+     .modes = Modes::zookeeper,
+     .undo = [](Profile& p) { p.rules.recovery.shutdown_skips_last_backoff = false; }},
     {.since = {"3.0.1", "3.1.1", "3.2.0"},
      .id = "KAFKA-13598",
      .what = "Producers are idempotent by default.",

@@ -15,6 +15,7 @@ struct RecoveryRules {
   bool newer_broker_epoch_is_accepted = true;    // KAFKA-9839: the controller may see a registration first
   bool failover_announces_brokers_first = true;  // KAFKA-4443: before any LeaderAndIsr
   bool shutdown_uses_cached_controller = true;   // KAFKA-9189; false: it asks ZooKeeper, without a timeout
+  bool shutdown_skips_last_backoff = true;       // PR-11246; false: it also sleeps after its last failed attempt
 
   // --- after a power loss or a lost disk ---
   bool checkpoint_is_capped_by_log = true;          // a power loss may leave the log shorter than the checkpoint

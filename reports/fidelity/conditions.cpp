@@ -93,17 +93,6 @@ bool times_out_control_request(const FinishedRun& run) {
   });
 }
 
-bool exhausts_shutdown_retries(const FinishedRun& run) {
-  if (!run.is_before("3.1.0")) return false;
-  return std::ranges::any_of(run.spans, [&](const sim::ImpairmentSpan& span) {
-    if (span.what.kind != Impaired::stopping || !run.config.is_broker(span.what.node)) return false;
-    if (span.until == sim::kNoEnd) return false;
-    const model::BrokerSettings& broker = run.config.broker(span.what.node);
-    const std::int32_t backoffs = std::max(broker.controlled_shutdown_max_retries - 1, 1);
-    return run.length_of(span).us / backoffs >= broker.controlled_shutdown_retry_backoff.us;
-  });
-}
-
 bool hangs_broker_disk(const FinishedRun& run) {
   return std::ranges::any_of(run.spans, [&](const sim::ImpairmentSpan& span) {
     return span.what.kind == Impaired::hung_disk && run.config.is_broker(span.what.node);

@@ -36,7 +36,6 @@ bool reconnects_old_broker(const FinishedRun& run);
 bool waits_during_packet_loss(const FinishedRun& run);
 bool connects_through_cut(const FinishedRun& run);
 bool times_out_control_request(const FinishedRun& run);
-bool exhausts_shutdown_retries(const FinishedRun& run);
 bool hangs_broker_disk(const FinishedRun& run);
 bool loses_zookeeper_site(const FinishedRun& run);
 bool reassigns_in_old_release(const FinishedRun& run);

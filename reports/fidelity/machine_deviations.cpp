@@ -101,12 +101,6 @@ void add_disturbances(std::vector<Deviation>& rows) {
        "A power loss destroys the records of the last 30 to 35 s. On a real machine it destroys at most the last 35 "
        "s.",
        NoCondition("The model shows about the worst case of a real machine.")});
-  rows.push_back(
-      {"shutdown-backoff",
-       "ZooKeeper mode: a broker stops at once after its last failed attempt at a controlled shutdown.",
-       "Up to 3.0, a real broker first sleeps for another back-off (read in Kafka's source).",
-       LimitCondition{exhausts_shutdown_retries, "the shutdown of such a broker lasts for all its back-offs",
-                      "A real broker of this release may stop one controlled.shutdown.retry.backoff.ms later."}});
   rows.push_back({"config-changes",
                   "ZooKeeper mode: upon a notification a broker reads the configuration of every topic, not only the "
                   "topic that the notification names; notifications are never deleted.",

@@ -48,12 +48,6 @@ CASES = [
     ("packet-loss", question("--fault 'lose b1 ratio @ at 1s'", until="20s"), "50%", "1%"),
     ("slow-disk", question("--fault 'slow_disk b1 by 50ms at 1s'", [*CROWD, {"@": "ninth"}]), "producer", "consumer"),
     (
-        "shutdown-backoff",
-        question("--fault 'stop b2 b3 at 1s' --fault 'stop b1 at 5s'", until="20s", version="@"),
-        "3.0",
-        "3.1",
-    ),
-    (
         "control-request-timeout",
         question("--set controller.socket.timeout.ms=3000 --fault 'pause b2 at 1s for @'"),
         "4s",
