@@ -423,7 +423,8 @@ void on_fetch_answer(const Context& context, Broker& broker, const ConnectionId&
     const FetchPartition* asked = find_asked(*fetcher, data.partition);
     if (asked == nullptr || !is_fetched_by(context, broker, *fetcher, data.partition)) continue;
     Partition& partition = broker.partition(data.partition);
-    // Like Kafka, we do not check that the epoch is still the one we asked in.
+    // The leader may have truncated its log since it answered in an earlier epoch (KAFKA-18723).
+    if (partition.leader_epoch != asked->current_leader_epoch && context.rules.late_fetch_answers_are_ignored) continue;
     if (partition.fetch_state != FetchState::fetching) continue;
     if (partition.fetch_offset != asked->fetch_offset) continue;
     on_fetched(context, broker, *asked, data);

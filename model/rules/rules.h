@@ -127,6 +127,7 @@ struct Rules {
   bool truncates_for_same_leader = true;       // KAFKA-7164: in every new epoch, even if the leader is the same
   bool new_leader_notes_its_epoch = true;      // KAFKA-7415: when it becomes leader, not with its first record
   bool late_epoch_answers_are_ignored = true;  // KAFKA-7786: answers to OffsetsForLeaderEpoch of an earlier epoch
+  bool late_fetch_answers_are_ignored = true;  // KAFKA-18723: answers to a follower's fetches of an earlier epoch
   // The epoch with which a leader stamps what it appends
   LeaderEpoch (*stamped_epoch)(const Log&, LeaderEpoch own);
 

@@ -17,9 +17,21 @@ TEST_CASE("what a former leader still answers is not appended") {
   CHECK(follower.log().end() == 2);
 }
 
+TEST_CASE("a follower discards the answer to a fetch of an earlier epoch, and fetches again at once") {
+  FollowingBroker follower;
+  follower.fetch_records(2);
+  follower.commit({led_by(kPartition0, kOne)});
+  SUBCASE("records") { follower.fetch_records(3); }
+  SUBCASE("an error") {
+    follower.answer_fetch({data_of(kPartition0, ErrorCode::fenced_leader_epoch), data_of(kPartition1)});
+  }
+  CHECK(follower.asked() == Asked{{kPartition0, 2}, {kPartition1, 0}});
+}
+
 TEST_CASE("an answer from an offset that the follower has gone back from meanwhile is left out") {
   FollowingBroker follower;
   follower.rules.truncation = model::TruncationProtocol::high_watermark;  // before KIP-101
+  follower.rules.late_fetch_answers_are_ignored = false;
   follower.fetch_records(8, 3);
   follower.commit({led_by(kPartition0, kOne)});
   REQUIRE(follower.log().end() == 3);

@@ -123,8 +123,9 @@ TEST_CASE("each leader is asked for its own partitions, on a connection of its o
   }
 }
 
-TEST_CASE("an answer that fences an epoch which is over already only delays the partition") {
+TEST_CASE("before KAFKA-18723, an answer that fences an epoch which is over already only delays the partition") {
   FollowingBroker follower;
+  follower.rules.late_fetch_answers_are_ignored = false;
   model::FetchData data = data_of(kPartition0);
   data.records.push_back(records(0, 3));
   data.high_watermark = 3;
