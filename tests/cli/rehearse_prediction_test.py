@@ -101,12 +101,11 @@ def test_real_trigger():
     same((play["verdict"], play["conform"]["outcome_agrees"]), ("agrees", True))
 
 
-def test_real_refutation():
-    """Kafka 3.9.1 lost nothing under a deposed controller, so that play differs while the model predicts a loss"""
-    play = real_play("cli/rehearsed/deposed-controller.json", "differing/deposed-controller")
+def test_real_deposed_controller():
+    """Kafka 3.9.1 lost nothing under a deposed controller, and the model agrees"""
+    play = real_play("cli/rehearsed/deposed-controller.json", "deposed-controller")
     same(play["recorded"]["lost"], 0)
-    if all(each["lost"] for each in play["likely"]):
-        check_differs(play, "the recording has no lost record")
+    same((play["verdict"], any(each["lost"] for each in play["likely"])), ("agrees", False))
 
 
 if __name__ == "__main__":
