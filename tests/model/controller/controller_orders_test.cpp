@@ -213,6 +213,7 @@ TEST_CASE("a broker that shuts down hands over what it leads, then leaves the IS
         "b2 UpdateMetadata {1,2,3} 0:L2/1{2}\n"
         "b3 LeaderAndIsr 1:L2/1{2}\n"
         "b3 UpdateMetadata {1,2,3} 1:L2/1{2}\n"
+        "b3 StopReplica 0\n"
         "b3 UpdateMetadata {1,2,3} 0:L2/1{2}\n"
         "b3 StopReplica 0\n");
   CHECK(ask(kB3, -1).error == ErrorCode::none);  // again, and without an epoch as older brokers do
