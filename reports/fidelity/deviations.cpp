@@ -200,6 +200,16 @@ void add_missing_features(std::vector<Deviation>& rows) {
                   "replica to be in sync, as since 2.6.",
                   "An older Kafka may give the leadership back one check earlier.",
                   NoCondition("The same election follows at the next check.")});
+  rows.push_back({"zookeeper-controller-reads",
+                  "ZooKeeper mode: the controller waits for fewer round trips than Kafka in a failover, for a new "
+                  "broker, after an ISR change and in an automatic rebalance.",
+                  "If ZooKeeper answers slowly, these steps take longer in Kafka.",
+                  NoCondition("The controller stores the same states, and a round trip usually takes milliseconds.")});
+  rows.push_back({"reelected-controller",
+                  "ZooKeeper mode: a deposed controller drops its unsent requests when ZooKeeper refuses its write. "
+                  "Kafka 3.9.1 can keep them, which blocks its replica state machine until the broker restarts.",
+                  "If such a broker becomes controller again, real replicas may not learn their roles.",
+                  kUnpredictableRace});
   rows.push_back({"log-directories", "One log directory for each broker (no JBOD).",
                   "Offline directories and moves between directories cannot be studied.", kNotExpressible});
   rows.push_back(
