@@ -151,7 +151,8 @@ final class ZkCluster {
     private ControllerEvent stop(JsonNode operation) {
         return new ControlledShutdown(operation.get("broker").asInt(), brokerEpoch(operation), result -> {
             if (result.isFailure()) return got(ZkTexts.error(Errors.forException(result.failed().get())));
-            return got("none " + ZkTexts.list(asJava(result.get()).stream().map(PARTITIONS::indexOf).sorted().toList()));
+            return got("none "
+                    + ZkTexts.list(asJava(result.get()).stream().map(PARTITIONS::indexOf).sorted().toList()));
         });
     }
 
