@@ -272,8 +272,11 @@ void restore_generation(const Context& context, Broker& broker, CoordinatedGroup
   const Coordination step{context, broker, group};
   group.generation = record.generation;
   for (const MemberMetadata& member : record.members) {
-    const std::uint32_t slot = step.add(group.members, member).slot;
-    if (!context.rules.recovery.loaded_members_expire) context.disarm({TimerKind::member_session, slot});
+    if (context.rules.recovery.loaded_members_expire) {
+      step.add(group.members, member);
+    } else {
+      group.members.push_back({member, broker.memory.member_slots++});
+    }
   }
   step.enter(group.members.empty() ? GroupState::empty : GroupState::stable, true);
 }
