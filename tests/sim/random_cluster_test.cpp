@@ -66,6 +66,18 @@ Names drawn_faults() {
 
 }  // namespace
 
+TEST_CASE("each rare feature has its share of the clusters") {
+  const std::map<RareFeature, std::string> signs{{RareFeature::group, "subscribe"}, {RareFeature::commits, "group.id"}, {RareFeature::flushes, "flush."}, {RareFeature::librdkafka, "librdkafka"}, {RareFeature::slow_copies, "holds"}, {RareFeature::spare_voter, "bootstrap_servers"}};
+  std::map<RareFeature, int> counts;
+  for (std::uint64_t number = 0; number < 1'000; ++number) {
+    const RareFeature feature = reserved_feature(number);
+    if (!signs.contains(feature)) continue;
+    const std::string text = random_cluster(number, {model::Modes::both, "", feature});
+    if (text.find(signs.at(feature)) != std::string::npos) ++counts[feature];
+  }
+  for (const auto& sign : signs) CHECK_MESSAGE(counts[sign.first] >= 20, sign.second);
+}
+
 TEST_CASE("random clusters draw every modelled setting") {
   Names modelled;
   const auto add = [&](const std::string& owner, const auto& settings) {

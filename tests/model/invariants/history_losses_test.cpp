@@ -60,6 +60,18 @@ TEST_CASE("an unclean election that the topic allows takes committed records awa
   CHECK(lost.gap == GapId::unclean_election);
 }
 
+TEST_CASE("an unclean election does not explain the loss of a record that was never written") {
+  ToldByHand told(true);
+  told.elect(kB1, 0, {kB1});
+  told.append_to({kB1, kB2}, 0, kAll, 0, 4);
+  told.append_to({kB1, kB2}, 0, kAll, 5, 4);
+  told.move_high_watermark(kB1, 8);
+  told.acknowledge(kAll, 0, 9);
+  told.elect(kB2, 1, {kB2});
+  CHECK(only(told).first_value == 4);
+  CHECK(only(told).gap == GapId::none);
+}
+
 TEST_CASE("what a leader acknowledges after an unclean election has deposed it is lost by the same design") {
   for (const bool unclean : {true, false}) {
     ToldByHand told(unclean);
