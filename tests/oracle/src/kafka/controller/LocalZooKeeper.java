@@ -41,7 +41,9 @@ final class LocalZooKeeper implements AutoCloseable {
 
     /** Leaves only the znodes of a cluster that has never had a broker. */
     void reset() {
-        for (String path : new String[] {"/brokers", "/config", "/controller", "/controller_epoch"}) delete(path);
+        for (String path : new String[] {"/brokers", "/config", "/controller", "/controller_epoch", "/feature"}) {
+            delete(path);
+        }
         admin.createTopLevelPaths();
     }
 
