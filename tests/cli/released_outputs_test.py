@@ -242,10 +242,14 @@ def record_counts(run):
 
 
 def test_sessions():
-    """Each saved session replays with the fingerprint, the record counts and the exit code of the live session"""
+    """Each saved session has the record counts of the live session, and replays exactly or says that it differs"""
     for name in SESSIONS:
         live, replay = outputs_then_and_now(f"session-{name}.json", "5d0ec69")
-        same((name, replay["fingerprint"], replay["exit"]), (name, live["fingerprint"], live["exit"]))
+        if name.endswith("zookeeper"):  # that release's model lacked KAFKA-18723
+            same((name, replay["exit"]), (name, 12))
+            has(" ".join(replay["session"]["problems"]), "this replay differs")
+        else:
+            same((name, replay["fingerprint"], replay["exit"]), (name, live["fingerprint"], live["exit"]))
         same((name, record_counts(replay)), (name, record_counts(live)))
 
 

@@ -17,7 +17,7 @@ test(
 test(
   'known gaps break no invariant, and hide no defect',
   fencepost,
-  args: ['test', 'tests/random/gaps', 'tests/random/nearby', 'tests/random/defects', 'tests/random/open', 'scenarios/findings'],
+  args: ['test', 'tests/random/gaps', 'tests/random/nearby', 'tests/random/defects', 'tests/random/open', 'tests/random/settled', 'scenarios/findings'],
   workdir: source_root,
   suite: 'library',
 )
