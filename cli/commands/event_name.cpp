@@ -62,6 +62,13 @@ NamedEvent by_fact(const sim::Plan& plan, const sim::CausalRun& run, const std::
 NamedEvent by_invariant(const sim::CausalRun& run, std::size_t row) {
   const model::Invariant& invariant = model::invariants()[row];
   const sim::InvariantResult& result = run.outcome.invariants[row];
+  for (const model::OpenGap& gap : run.outcome.gaps) {
+    if (!result.broken && model::contains(gap.suspended, row))
+      return {{},
+              "",
+              fmt::format("{} suspended {} in this run; ask for invariant_suspended", model::name_of(gap.what.gap),
+                          invariant.name)};
+  }
   if (!result.broken) return {{}, "", fmt::format("{} held in this run", invariant.name)};
   return {sim::question_of_breach(run, row), fmt::format("{} was broken: {}", invariant.name, result.breach.what), ""};
 }

@@ -55,7 +55,10 @@ class RequestCounter final : public sim::Observer {
       last_request_[via] = model::name_of(*event.body);
       ++requests_[{via.client, via.server, model::name_of(*event.body)}].arrived;
     } else if (const auto asked = last_request_.find(via); asked != last_request_.end()) {
-      Requests& requests = requests_[{via.client, via.server, asked->second}];
+      // Several requests can be in flight. Most answers are named after their request.
+      const std::string_view name = model::name_of(*event.body);
+      const Way named{via.client, via.server, name.substr(0, name.rfind(" answer"))};
+      Requests& requests = requests_[requests_.contains(named) ? named : Way{via.client, via.server, asked->second}];
       ++requests.answered;
       const model::ErrorCode error = error_in(*event.body);
       if (error == model::ErrorCode::none) return;
@@ -144,6 +147,9 @@ std::string wait_of_member(const sim::Plan& plan, const sim::World& world, const
 }
 
 std::string wait_of_consumer(const sim::Plan& plan, const model::Consumer& consumer, model::PartitionId p) {
+  const model::ConsumerConfig& config = plan.config.consumer(consumer.id);
+  if (plan.config.partitions[model::index(p)].topic != config.topic)
+    return model::is_held_by_group(config, consumer.memory) ? "waits for its group coordinator" : "";
   const auto number = static_cast<std::size_t>(plan.config.partitions[model::index(p)].number);
   if (number >= consumer.memory.partitions.size()) return "waits for its first metadata";
   const model::ConsumerPartition& partition = consumer.memory.partitions[number];

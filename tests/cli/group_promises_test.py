@@ -48,6 +48,8 @@ def test_unread():
     """A defect that makes the ledger count a lasting stop of reads breaks an invariant"""
     crash = {"at": "29s", "crash": "r1"}
     check("loaded-member-never-expires", "group-settles", "reads_stopped_us", crash, COORDINATOR_MOVES)
+    text = " ".join(PLACE.run("why", "group.json", "--defect", "loaded-member-never-expires").out.split())
+    has(text, "0 running members", "r2 repeats only requests that succeed")
 
 
 def test_clean_handovers():

@@ -116,8 +116,10 @@ def test_liveness():
     has(" ".join(result.out.split()), "b3 has all records, and waits for b1 to propose it for the ISR")
     cluster = {"mode": "kraft", "version": "4.3", "controllers": 2, "voters": ["c1"], "config": {"kraft.version": 1}}
     path = write(cluster, [{"at": "5s", "add_voter": "c2"}, {"at": "10s", "remove_voter": "c1"}], "300s")
+    has(run("why", path, "quorum-led").err, "gap-no-bootstrap-voter suspended quorum-led")
+    path = os.path.join(ROOT, "tests/random/nearby/no-controller.json")
     sentences = json.loads(run("why", path, "quorum-led", "--format", "json").out)["standstill"]
-    has(sentences[0], "b1 repeats Fetch of metadata to c1")
+    has(sentences[0], "b2 repeats Fetch of metadata to b1")
     has(sentences[0], "refused with not_leader_or_follower")
 
 
