@@ -285,7 +285,7 @@ def test_describe():
             has(text, row["name"])
     defects = {row["name"] for row in rows["defects"]}
     for row in rows["invariants"]:
-        same(sorted(row), ["broken_by", "kind", "name", "precondition", "promise"])
+        same(sorted(row), ["absolute", "broken_by", "kind", "name", "precondition", "promise"])
         has(["safety", "liveness"], row["kind"])
         if not row["broken_by"] or not set(row["broken_by"]) <= defects:
             raise AssertionError(row)

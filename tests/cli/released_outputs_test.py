@@ -26,6 +26,8 @@ for release in LATER:
     shutil.copytree(os.path.join(ROOT, "tests", "released", release), PLACE.path(release))
 FOLDERS = [".", *LATER]
 LESSONS = 14
+# These sessions no longer replay exactly, because their model lacked KAFKA-18723.
+CORRECTED = ("session-crash-zookeeper.json", "session-zombie-zookeeper.json")
 SESSIONS = ["crash-kraft", "crash-zookeeper", "zombie-kraft", "zombie-zookeeper"]
 # The fake player's result for `rehearse --client`.
 CLIENT_PLAY = {
@@ -85,7 +87,7 @@ def test_json_members():
     for folder in FOLDERS:
         for call in stored(f"{folder}/calls.json"):
             name, result = f"{folder}/json/{call['output']}", called(*call["arguments"])
-            same((name, result.returncode), (name, call["exit_code"]))
+            same((name, result.returncode), (name, 12 if call["output"] in CORRECTED else call["exit_code"]))
             same((name, sorted(members(stored(name)) - members(parsed(name, result.out)))), (name, []))
 
 
@@ -245,7 +247,7 @@ def test_sessions():
     """Each saved session has the record counts of the live session, and replays exactly or says that it differs"""
     for name in SESSIONS:
         live, replay = outputs_then_and_now(f"session-{name}.json", "5d0ec69")
-        if name.endswith("zookeeper"):  # that release's model lacked KAFKA-18723
+        if f"session-{name}.json" in CORRECTED:
             same((name, replay["exit"]), (name, 12))
             has(" ".join(replay["session"]["problems"]), "this replay differs")
         else:

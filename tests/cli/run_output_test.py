@@ -42,7 +42,7 @@ def test_new_registration():
 
 def test_single_voter():
     """The only voter names the epoch in which it led before its restart"""
-    has(run("run", os.path.join(ROOT, "tests/random/open/reset-after-unclean-election.json")).out, "(again, was epoch 1)")
+    has(run("run", os.path.join(ROOT, "tests/random/settled/reset-after-unclean-election.json")).out, "(again, was epoch 1)")
 
 
 def test_new_disk():

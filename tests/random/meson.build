@@ -17,7 +17,15 @@ test(
 test(
   'known gaps break no invariant, and hide no defect',
   fencepost,
-  args: ['test', 'tests/random/gaps', 'tests/random/nearby', 'tests/random/defects', 'tests/random/open', 'tests/random/settled', 'scenarios/findings'],
+  args: [
+    'test',
+    'scenarios/findings',
+    'tests/random/defects',
+    'tests/random/gaps',
+    'tests/random/nearby',
+    'tests/random/open',
+    'tests/random/settled',
+  ],
   workdir: source_root,
   suite: 'library',
 )

@@ -67,7 +67,10 @@ Names drawn_faults() {
 }  // namespace
 
 TEST_CASE("each rare feature has its share of the clusters") {
-  const std::map<RareFeature, std::string> signs{{RareFeature::group, "subscribe"}, {RareFeature::commits, "group.id"}, {RareFeature::flushes, "flush."}, {RareFeature::librdkafka, "librdkafka"}, {RareFeature::slow_copies, "holds"}, {RareFeature::spare_voter, "bootstrap_servers"}};
+  const std::map<RareFeature, std::string> signs{
+      {RareFeature::group, "subscribe"},   {RareFeature::commits, "group.id"},
+      {RareFeature::flushes, "flush."},    {RareFeature::librdkafka, "librdkafka"},
+      {RareFeature::slow_copies, "holds"}, {RareFeature::spare_voter, "bootstrap_servers"}};
   std::map<RareFeature, int> counts;
   for (std::uint64_t number = 0; number < 1'000; ++number) {
     const RareFeature feature = reserved_feature(number);

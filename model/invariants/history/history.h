@@ -124,8 +124,8 @@ struct PartitionHistory {
   Offset lowest_cut = INT64_MAX;  // a gap has taken committed or consumed records from here on
 
   GapNumbers gaps;  // the openings of gaps of this partition and its replicas
-  // A member of the ISR has lacked records, or an acknowledged record was never written, and no gap explained that. No
-  // later gap may explain a loss.
+  // An invariant of the committed log has broken, or an acknowledged record was never written, and no gap explained
+  // that. No later gap may explain a loss.
   bool is_damaged = false;
 
   // Records that their producer gave up because it had been told that they were not written.

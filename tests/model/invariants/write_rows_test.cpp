@@ -126,7 +126,7 @@ TEST_CASE("a member of the ISR that is dead is waited for only if nobody can tak
   std::get<ZooKeeper>(told.nodes.front()).memory.running = false;
   CHECK(told.holds("writes-committed"));
   CHECK(told.holds("writes-answered"));
-  told.broker(kB3).memory.phase = BrokerPhase::running;
+  std::get<ZooKeeper>(told.nodes.front()).memory.running = true;
   told.at_s(101);
   CHECK_FALSE(told.holds("writes-committed"));
 }
@@ -293,6 +293,9 @@ TEST_CASE("nobody expects an answer in time while a fault is at work or its cons
   CHECK_FALSE(told.history.writes.has_undisturbed);
   told.at_s(settles + 100);
   CHECK_FALSE(told.is_acknowledged_in_time(kAll, 1));  // it was created during the fault, and has waited since
+  told.at_s(settles + 101);
+  CHECK(told.is_acknowledged_in_time(kAll, 2));  // it has waited behind that backlog, which moves again
+  told.at_s(settles + 120);
   CHECK_FALSE(told.is_acknowledged_in_time(kAll, settles * 10 + 50));
 }
 
