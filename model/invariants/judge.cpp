@@ -1,6 +1,5 @@
 #include "model/invariants/judge.h"
 
-#include <algorithm>
 #include <array>
 #include <bit>
 #include <utility>
@@ -11,7 +10,6 @@
 #include "model/invariants/gaps/standstill_gaps.h"
 #include "model/invariants/liveness.h"
 #include "model/rules/gaps.h"
-#include "model/rules/rules.h"
 
 namespace model {
 
@@ -114,8 +112,7 @@ Judge::Judge(const ClusterConfig& config, const Rules& rules, const std::vector<
     return broken_.push_back(id);
   }
   unbroken_ &= ~(RowSet{1} << row);
-  const bool is_promised = std::ranges::count(view_.rules.known_gaps, rows_[row].name, &KnownGap::invariant) == 0;
-  if (is_promised && rows_[row].relies_on.overlaps({Property::committed_log}))
+  if (rows_[row].holds != nullptr && rows_[row].relies_on.overlaps({Property::committed_log}))
     history_.partitions[index(breach.partition)].is_damaged = true;
   verdict.breach = std::move(breach);
   if (is_verdict) report(row);

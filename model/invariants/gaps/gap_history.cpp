@@ -87,11 +87,8 @@ const OpenGap* find_open_gap(const History& history, const GapOpened& gap) { ret
 void open_reported_gap(History& history, const View& view, const GapOpened& gap) {
   if (!applies_in(row_of(gap.gap).modes, view.config.is_kraft())) return;
   OpenGap* known = opening_of(history, gap);
-  if (known == nullptr && row_of(gap.gap).reason != LossReason::none) {
-    bool& is_damaged = history.partitions[index(gap.partition)].is_damaged;
-    if (losing_gap(history, gap.partition) == nullptr) is_damaged |= has_unwritten_record(view, gap.partition);
-    if (is_damaged) return;  // the gap would adopt older harm
-  }
+  if (row_of(gap.gap).reason != LossReason::none && losing_gap(history, gap.partition) == nullptr)
+    history.partitions[index(gap.partition)].is_damaged |= has_unwritten_record(view, gap.partition);
   OpenGap& open = known != nullptr ? *known : add_opening(history, gap);
   open.healthy_since.reset();
   open.last_seen.reset();

@@ -67,6 +67,7 @@ void find_missing(History& history, const View& view, PartitionId p, std::span<c
   PartitionHistory& past = history.partitions[index(p)];
   const OpenGap *first = losing_gap(history, p, false), *active = losing_gap(history, p);
   if (active != nullptr && active->has_done_its_harm) active = nullptr;
+  if (past.is_damaged) first = active = nullptr;
   const std::vector<AcknowledgedRange> held = values_in(view, p, holders);
   std::vector<AcknowledgedRange> kept;
   for (const AcknowledgedRange& range : past.acknowledged) {
