@@ -1,16 +1,19 @@
 #!/usr/bin/env python3
-"""Whole runs of `test --protocol` on the unchanged model. `gate_test.py PROGRAM`; speaks TAP."""
+"""Whole runs of `test --protocol`. `gate_test.py PROGRAM`; speaks TAP."""
 
 import json
 import re
 import sys
-from pathlib import Path
+from xml.etree import ElementTree
 
 import tap
 from place import ROOT, Place, source
-from tap import same
+from small_gate import flawed_build, small_installation
+from tap import has, same
 
 PLACE = Place(sys.argv[1])
+SMALL = small_installation(sys.argv[1])
+OLD_DEFECT = "isr-read-back-skipped"  # it needs Kafka 2.6 or older, so its hits are outside the strict tier
 
 
 def test_own_invariants():
@@ -21,19 +24,41 @@ def test_own_invariants():
     rules += json.loads(source("tests/random/own-invariants.jsonc"))
     rules.append({"name": "misspelt", "acknowledged(p11)": {"at_most": 9}, "always": True})
     ended = PLACE.run("test", "--protocol", "--invariants", PLACE.write("rules.json", json.dumps(rules)))
-    others = [line for line in ended.out.splitlines()[:-1] if not line.startswith("PASS")]
+    others = [line for line in ended.out.splitlines()[:-1] if line.startswith(("FAIL", "VACUOUS", "never"))]
     same(others, ["VACUOUS  No run exercised your invariant misspelt. Check its fact, nodes and topics."])
     same(ended.returncode, 12)
 
 
-def test_known_run():
-    """The gate names a known run and passes, and each known run has a stored scenario of its invariant"""
-    known = re.findall(r'\{(\d+), (\d+), "(.*)", "(.*)"\}', source("cli/commands/known_runs.h"))
-    for _, _, cause, name in known:
-        assert {"violates": cause} in json.loads(Path(ROOT, f"tests/random/open/{name}.json").read_text())["expect"]
-    seed, run, cause, _ = known[-1]
-    ended = PLACE.run("test", "--protocol", "--seed", seed)
-    same((ended.returncode, re.findall(r"^KNOWN  Run (\d+) breaks (\S+)", ended.out, re.M)[-1:]), (0, [(run, cause)]))
+def test_room():
+    """Each stored scenario needs less than a quarter of the gate's limit on events"""
+    folders = [f"{ROOT}/scenarios/{name}" for name in ("library", "history", "findings")]
+    scenarios = json.loads(PLACE.run("test", *folders, "--format", "json").out)["scenarios"]
+    assert max(one["events"] for one in scenarios) < 250_000
+
+
+def test_findings():
+    """Hits that the baseline has are saved and counted, however many there are, and the gate passes"""
+    baseline = flawed_build(SMALL, OLD_DEFECT)
+    ended = SMALL.run("test", "--protocol", "--defect", OLD_DEFECT, "--baseline", baseline, "--junit", "gate.xml")
+    files = [case.get("file") for case in ElementTree.parse(SMALL.path("gate.xml")).findall(".//testcase[skipped]")]
+    same((ended.returncode, ended.out.splitlines()[-1]), (0, f"15 passed, 0 failed, {len(files)} findings"))
+    assert {SMALL.run("run", file).returncode for file in files} <= {10, 11}
+
+
+def test_regression():
+    """The same hits fail if the baseline lacks them, and without a baseline once six clusters have one"""
+    for options, reason in (([], "The hit is new"), (["--no-baseline"], "More than 5 clusters")):
+        ended = SMALL.run("test", "--protocol", "--defect", OLD_DEFECT, *options)
+        has((10, 11), ended.returncode)
+        has(ended.out, "FAIL  random clusters", reason)
+
+
+def test_absolute():
+    """A baseline with the same defect does not excuse an invariant of elections"""
+    defect = "votes-by-length-alone"
+    ended = SMALL.run("test", "--protocol", "--defect", defect, "--baseline", flawed_build(SMALL, defect))
+    same(ended.returncode, 10)
+    has(ended.out, "No baseline excuses")
 
 
 if __name__ == "__main__":

@@ -5,13 +5,13 @@
 
 import json
 import re
-import shlex
 import sys
 from pathlib import Path
 from xml.etree import ElementTree
 
 import tap
 from place import LIBRARY, ROOT, Place
+from small_gate import flawed_build, small_installation
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
@@ -67,6 +67,8 @@ def test_coverage():
     same((code, rows["committed-reads"]["exercised"]), (12, 0))
     losses = rows["acked-record-not-lost"]
     assert 0 < result["checked"]["losing_runs"] == losses["suspended"] < losses["exercised"]
+    same(losses["gaps"], [{"name": "gap-power-loss", "runs": losses["suspended"]}])
+    assert losses["suspended"] <= result["checked"]["suspended_runs"] < result["checked"]["runs"]
     same(PLACE.run(*search, "--defect", "vacancy-ignored").returncode, 11)
     has(result_of(*search, "--unmet")[1]["findings"][0]["faults"][0], "pause controller")
 
@@ -118,12 +120,19 @@ def test_late_breach():
     same(PLACE.run("run", re.search(r"shrunk: .* why (\S+)", ended.out)[1]).returncode, 11)
 
 
+def test_endless_scenario():
+    """The gate ends a stored scenario that has too many events"""
+    place = small_installation(PLACE.program)
+    place.write("scenarios/history/a.json", PLACE.read(scenario([], "3600s", rate="200/s")))
+    ended = place.run("test", "--protocol")
+    same(ended.returncode, 11)
+    has(ended.out, "PASS  library", "FAIL  history", "at most 1,000,000 events")
+
+
 def test_baseline():
     """A hit is only listed if the baseline has it too"""
     defect = "votes-by-length-alone"
-    script = f'#!/bin/sh\n[ "$1" = test ] && set -- "$@" --defect {defect}\nexec {shlex.quote(PLACE.program)} "$@"\n'
-    flawed = Path(PLACE.path(PLACE.write("flawed build", script)))
-    flawed.chmod(0o755)
+    flawed = flawed_build(PLACE, defect)
     search = ["find", "election-of-quorum-leader", "--exhaustive", "--defect", defect, "--runs", "300", "--baseline"]
     code, result = result_of(*search, str(flawed))
     same((code, result["findings"], result["known"][0]["cause"]), (14, [], "vote-needs-current-log"))

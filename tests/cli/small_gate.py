@@ -1,0 +1,24 @@
+"""An installation whose stored scenarios are only the gate's elections, so that a defect reaches the searches."""
+
+import shlex
+import shutil
+from pathlib import Path
+
+from place import LIBRARY, Place
+
+
+def small_installation(program):
+    place = Place(program)
+    place.program = shutil.copy(place.program, place.path("fencepost"))
+    for folder in ("library", "history", "findings"):
+        for file in Path(LIBRARY).glob("election-of-*.json"):
+            place.write(f"scenarios/{folder}/{file.name}", file.read_text())
+    return place
+
+
+def flawed_build(place, defect):
+    """Returns the path of a baseline that has the defect."""
+    script = f'#!/bin/sh\n[ "$1" = test ] && set -- "$@" --defect {defect}\nexec {shlex.quote(place.program)} "$@"\n'
+    path = Path(place.path(place.write("flawed build", script)))
+    path.chmod(0o755)
+    return path
