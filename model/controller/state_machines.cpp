@@ -117,6 +117,8 @@ Progress resume(const Context& context, Broker& broker, CreatePartitions& step, 
     return Progress::done;
   }
   Controller& controller = broker.memory.controller;
+  if (step.level == 2 && response.code == ZkCode::node_exists)
+    enters_gap(context, gap_of(GapId::unknown_creation, step.partitions[index_of_answer]));
   if (step.level == 2 && response.code == ZkCode::ok) {
     const PartitionId p = step.partitions[index_of_answer];
     const PartitionState& state = step.states[index_of_answer];

@@ -88,6 +88,7 @@ enum class GapId : std::uint8_t {
   restarted_sequence,
   late_refusal,
   no_bootstrap_voter,
+  unknown_creation,
   count,
 };
 // "gap-skipped-epoch", or "none".

@@ -167,6 +167,18 @@ Gap unknown_isr_change_gap() {
           .nearby_defect = "failover-forgets-removing-replicas"};
 }
 
+Gap unknown_creation_gap() {
+  return {.id = GapId::unknown_creation,
+          .name = "gap-unknown-creation",
+          .modes = Modes::zookeeper,
+          .what = "The controller repeats the creation of a partition's state, and takes NodeExists for a failure.",
+          .harm = "No broker learns of the new partition until another controller takes over.",
+          .evidence = "ZkPartitionStateMachine.initializeLeaderAndIsrForPartitions",
+          .scope = GapScope::partition,
+          .damages = {Property::node_view},
+          .nearby_defect = "broker-failure-ignored"};
+}
+
 Gap high_watermark_rests_gap() {
   return {.id = GapId::high_watermark_rests,
           .name = "gap-high-watermark-rests",
@@ -301,7 +313,7 @@ std::vector<Gap> partition_gaps() {
       cleared_eligible_gap(),     stopping_leader_gap(),       pending_isr_change_gap(),     discarded_isr_change_gap(),
       unknown_isr_change_gap(),   high_watermark_rests_gap(),  shrink_commits_nothing_gap(), forgotten_leader_gap(),
       reassignment_unclean_gap(), reassignment_replaced_gap(), still_copying_gap(),          offset_not_available_gap(),
-      removed_but_admitted_gap()};
+      removed_but_admitted_gap(), unknown_creation_gap()};
 }
 
 }  // namespace model

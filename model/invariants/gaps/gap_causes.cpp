@@ -80,6 +80,12 @@ bool awaits_no_metadata(const View& view, PartitionId /*unused*/, NodeId broker)
   });
 }
 
+// A controller that fails to load its predecessor's state gets the same answer.
+bool has_own_state(const View& view, PartitionId p, NodeId controller) {
+  return history_of(view, p).stored.controller_epoch ==
+         view.history.brokers[static_cast<std::size_t>(controller)].elected;
+}
+
 // The part of a gap's precondition that the judge confirms from its own history. A gap that loses records must have
 // one, or else a new wrong path into the reporting function would pass for Kafka's bug.
 struct RemotePrecondition {
@@ -97,6 +103,7 @@ constexpr std::array kRemotePreconditions{
     RemotePrecondition{GapId::eligible_replicas, has_unassigned_eligible},
     RemotePrecondition{GapId::reused_sequence, has_given_up_batch},
     RemotePrecondition{GapId::restarted_sequence, has_given_up_batch},
+    RemotePrecondition{GapId::unknown_creation, has_own_state},
     RemotePrecondition{GapId::late_metadata, awaits_no_metadata},
     RemotePrecondition{GapId::old_snapshot, is_needed_beyond_snapshot},
     RemotePrecondition{GapId::stale_isr_version, is_proposal_stored},
