@@ -113,7 +113,9 @@ class ClusterDraw {
     if (chance(3)) {
       // Each write with acks=all now takes a whole fetch wait. A longer wait would overload the cluster.
       // A fetch waits for three small batches, unless its own limit allows fewer.
-      put_json(config(), "replica.fetch.min.bytes", config().find("replica.fetch.max.bytes") == nullptr ? "200" : "30");
+      const bool has_limit = config().find("replica.fetch.max.bytes") != nullptr ||
+                             config().find("replica.fetch.response.max.bytes") != nullptr;
+      put_json(config(), "replica.fetch.min.bytes", has_limit ? "30" : "200");
       put_json(config(), "replica.fetch.wait.max.ms", "200");
     }
     if (chance(45)) draw_settings(kFrequentSnapshots, "", release_, config());
