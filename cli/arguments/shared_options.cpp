@@ -31,8 +31,8 @@ void add_invariants(Options& options, RunArguments& run) {
 }
 
 void add_baseline(Options& options, std::string& program) {
-  options.add({"--baseline", &program, "PROGRAM", "a search only lists the hits that this earlier build has too",
-               FileKind::any});
+  options.add({"--baseline", &program, "PROGRAM",
+               "an earlier build; a hit that it has too is listed, but is no failure", FileKind::any});
 }
 
 void add_expectations(Options& options, RunArguments& run) {

@@ -273,10 +273,13 @@ fact that "fencepost describe facts" lists.
 
 --protocol is the regression test of the model. It runs the scenarios that come with the program,
 the given scenarios, every single fault in five elections, and a fixed random search, on all cores.
-It stops at the first failure, and writes a shrunk scenario to protocol-found/. A random hit always
-fails if it breaks an absolute invariant or one of your own. Another hit fails if --baseline lacks
-it. Without a baseline, it fails if no known flaw of Kafka can have caused it, or if more than five
-clusters have a hit. The remaining hits are findings: they are saved, and counted in the last line.
+It stops at the first failure, and writes a shrunk scenario to protocol-found/.
+
+A hit is a run of a search that breaks an invariant. It always fails if the invariant is your own,
+or if "describe invariants" calls it absolute. Another hit fails if --baseline lacks it. Without a
+baseline, a hit fails in the strict tier: no gap ("describe fidelity") can suspend its invariant, or
+it occurs on the newest release before a gap opens. Hits in more than five clusters fail too. The
+remaining hits are findings: they are saved, and counted in the last line.
 
 Examples:
   fencepost test --protocol --defect votes-twice

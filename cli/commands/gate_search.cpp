@@ -66,10 +66,10 @@ class HitSorter {
   }
 
   std::string reason_of(scenarios::HitClass kind, const sim::Plan& plan) const {
-    if (kind == scenarios::HitClass::absolute)
-      return "No baseline excuses an invariant of elections and fencing, or one of your own.";
+    if (kind == scenarios::HitClass::absolute) return "No baseline excuses an absolute invariant, or one of your own.";
     if (kind == scenarios::HitClass::strict)
-      return "The hit is in the strict tier: no known flaw of Kafka " + plan.version + " can have caused it.";
+      return "The hit is in the strict tier: no listed gap of Kafka " + plan.version +
+             " can have caused it (see --help).";
     if (!baseline_has_) return "The election must survive every single fault.";
     return fmt::format("The hit is new: {} did not show it with {} seeds.",
                        find_.search.baseline.empty() ? "this build without --defect" : "the baseline",

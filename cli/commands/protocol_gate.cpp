@@ -142,7 +142,9 @@ struct GateStages {
     plain.program = run.program;
     const auto tested = test(plain, {failure.file}, 0);
     ENSURE(tested && !reports::is_good(tested->front()));
-    fail(fmt::format("{}: schedule {}, shrunk", stage, failure.run), tested.value().front());
+    reports::TestedScenario shrunk = tested.value().front();
+    shrunk.problems.clear();  // advice on how to write a generated file would only hide the failure
+    fail(fmt::format("{}: schedule {}, shrunk", stage, failure.run), shrunk);
     show(failure.reason + "\n");
     if (!failure.needs_baseline) return;
     const std::string hint = "--baseline PROGRAM shows whether an earlier build has this failure too.";

@@ -74,6 +74,8 @@ std::string markdown_of_test(const std::vector<TestedScenario>& scenarios) {
   std::string out = fmt::format("## Fencepost: {}\n\n| | scenario | |\n|---|---|---|\n", text_of_totals(scenarios));
   for (const TestedScenario& scenario : scenarios) {
     out += fmt::format("| {} | {} | {} |\n", word_of(scenario), markdown(scenario.file), figures_of(scenario));
+    for (const GateFinding& finding : scenario.findings)
+      out += fmt::format("| FINDING | {} | {} |\n", markdown(finding.file), markdown(finding.sentence));
   }
   for (const TestedScenario& scenario : scenarios) {
     if (is_good(scenario)) continue;
