@@ -207,8 +207,8 @@ bool is_broker_healthy(const View& view, NodeId id) {
 bool waits_for_tcp(const View& view, NodeId client) {
   const auto waits = [](const auto& link) { return link.state == LinkState::connecting && link.is_left_to_tcp; };
   const Node& node = view.nodes[static_cast<std::size_t>(client)];
-  return view.config.is_producer(client) ? has_any(std::get<Producer>(node).memory.links, waits)
-                                         : has_any(std::get<Consumer>(node).memory.links, waits);
+  if (view.config.is_producer(client)) return has_any(std::get<Producer>(node).memory.links, waits);
+  return has_any(std::get<Consumer>(node).memory.links, waits) || waits(std::get<Consumer>(node).memory.group.link);
 }
 
 bool is_client_healthy(const View& view, NodeId id) {
