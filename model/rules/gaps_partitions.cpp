@@ -173,7 +173,7 @@ Gap unknown_creation_gap() {
           .modes = Modes::zookeeper,
           .what = "The controller repeats the creation of a partition's state, and takes NodeExists for a failure.",
           .harm = "No broker learns of the new partition until another controller takes over.",
-          .evidence = "ZkPartitionStateMachine.initializeLeaderAndIsrForPartitions",
+          .evidence = "initializeLeaderAndIsrForPartitions in ZkPartitionStateMachine",
           .scope = GapScope::partition,
           .damages = {Property::node_view},
           .nearby_defect = "broker-failure-ignored"};
