@@ -105,13 +105,12 @@ void add_disks_and_clients(std::vector<Deviation>& rows) {
            "a group's partition of __consumer_offsets holds at least 100 MB, and a fault hits that partition or its "
            "first leader",
            "A new coordinator loads its log at once here. A real group waits until the whole log is read."}});
-  rows.push_back(
-      {"librdkafka",
-       "The client has librdkafka 2's keys, defaults, timeouts and retries, and otherwise the rules of the "
-       "newest Java client. Its fatal errors, full queue and partitioners were not rehearsed.",
-       "It may ask another broker for metadata than the real library does. The partitioner random is not "
-       "modelled, and linger.ms is rounded up to whole milliseconds.",
-       NoCondition("The known differences that can decide a result are record-size and groups.")});
+  rows.push_back({"librdkafka",
+                  "The client has librdkafka 2's keys, defaults, timeouts and retries, and otherwise the rules of the "
+                  "newest Java client. Its fatal errors, full queue and partitioners were not rehearsed.",
+                  "It may ask another broker for metadata than the real library does. The partitioner random is not "
+                  "modelled, and linger.ms is rounded up to whole milliseconds.",
+                  NoCondition("The known differences that can decide a result are record-size and groups.")});
 }
 
 void add_cluster(std::vector<Deviation>& rows) {

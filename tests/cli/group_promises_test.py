@@ -31,7 +31,8 @@ def check(defect, invariant, harm, *faults):
 
 def test_skipped():
     """A defect that makes the ledger count skipped records breaks an invariant"""
-    check("commit-one-ahead", "commit-skips-nothing", "records_skipped", {"at": "30s", "stop": ["r1", "r2", "r3"], "for": "9s"})
+    restart = {"at": "30s", "stop": ["r1", "r2", "r3"], "for": "9s"}
+    check("commit-one-ahead", "commit-skips-nothing", "records_skipped", restart)
     check("member-ignores-commits", "resumes-at-commit", "records_skipped", {"at": "30s", "crash": "r3"})
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from place import LIBRARY, Place
 
 
-def small_installation(program):
+def small_installation(program: str) -> Place:
     place = Place(program)
     place.program = shutil.copy(place.program, place.path("fencepost"))
     for folder in ("library", "history", "findings"):
@@ -16,7 +16,7 @@ def small_installation(program):
     return place
 
 
-def flawed_build(place, defect):
+def flawed_build(place: Place, defect: str) -> Path:
     """Returns the path of a baseline that has the defect."""
     script = f'#!/bin/sh\n[ "$1" = test ] && set -- "$@" --defect {defect}\nexec {shlex.quote(place.program)} "$@"\n'
     path = Path(place.path(place.write("flawed build", script)))
