@@ -107,6 +107,8 @@ enum class TimerKind : std::uint8_t {
   member_session,   // about = the member's slot
   group_rebalance,  // about = group: the initial delay or the rebalance timeout is over
   group_store,      // about = group: its generation was not replicated in time
+  // consumer
+  poll_interval,  // a stalled application has not polled for max.poll.interval.ms
   kinds,
 };
 std::string_view name_of(TimerKind kind);
@@ -189,7 +191,13 @@ struct ChangeVoter {
   bool add = false;
   FIELDS(node, add);
 };
-using Act = std::variant<Elect, MoveController, CreateTopic, Stop, ExpireSession, AlterConfig, Reassign, ChangeVoter>;
+// To a consumer: its application stops calling poll(), or calls it again.
+struct Stall {
+  bool begins = false;
+  FIELDS(begins);
+};
+using Act =
+    std::variant<Elect, MoveController, CreateTopic, Stop, ExpireSession, AlterConfig, Reassign, ChangeVoter, Stall>;
 
 using Input = std::variant<Started, Received, TimerFired, Connected, Disconnected, Act>;
 

@@ -178,6 +178,7 @@ constexpr std::array kTimerNames{
     ROW(member_session),
     ROW(group_rebalance),
     ROW(group_store),
+    ROW(poll_interval),
 };
 static_assert(kTimerNames.size() == static_cast<std::size_t>(TimerKind::kinds), "every kind has a row");
 

@@ -180,6 +180,7 @@ void poll(Reader& reader) {
     if (next_group_request(reader)) turn_to_coordinator(reader);
     if (is_held_by_group(reader.config, memory)) return ask_for_metadata(reader);
   }
+  if (memory.is_stalled) return ask_for_metadata(reader);
   AskedPartitions resetting, validating;
   const bool visits_all = reader.has_changed_all || memory.brokers.empty();
   bool may_fetch = visits_all || reader.has_ended_fetch;
@@ -250,7 +251,9 @@ void take_answer(Reader& reader, NodeId from, const ConsumerRequest& request, co
         reader, *metadata, [&] { seek(reader); }, [](PartitionId) {});
     look_at_racks(reader, before);
   }
-  if (!request.partitions.empty() && request.revocations != reader.memory.member.revocations) return;
+  // A real client buffers these answers for a stalled application. The model asks again after the stall.
+  const bool is_unwanted = reader.memory.is_stalled || request.revocations != reader.memory.member.revocations;
+  if (!request.partitions.empty() && is_unwanted) return;
   if (const auto* offsets = std::get_if<ListOffsetsResponse>(&body)) take_offsets(reader, request, *offsets);
   if (const auto* epochs = std::get_if<OffsetsForLeaderEpochResponse>(&body)) take_epoch_end(reader, request, *epochs);
   const auto* fetched = std::get_if<FetchResponse>(&body);
@@ -340,6 +343,7 @@ ReadsBegin terms_of(const Reader& reader) {
   terms.joining = config.group_join;
   if (config.subscribes) {
     terms.session = limit_of("session.timeout.ms", config.session_timeout);
+    terms.poll_interval = limit_of("max.poll.interval.ms", config.max_poll_interval);
     // A second member doubles the coordinator's initial delay.
     const ClusterConfig& cluster = reader.context.config;
     const auto members = std::ranges::count_if(cluster.consumers, [&](const ConsumerConfig& other) {
@@ -432,9 +436,18 @@ void leave(Reader& reader) {
 
 }  // namespace
 
+// The heartbeat thread looks at the session before the poll interval (AbstractCoordinator.HeartbeatThread). After a
+// pause beyond the session, the member therefore sends no LeaveGroup, and joins again when it learns of its expulsion.
+void note_pause(const ClusterConfig& config, Consumer& consumer, Duration length) {
+  const ConsumerConfig& own = config.consumer(consumer.id);
+  consumer.memory.member.has_missed_poll |=
+      owns_partitions(consumer.memory.member) && own.max_poll_interval < length && length < own.session_timeout;
+}
+
 void step(const Context& context, Consumer& consumer, const Input& input) {
   if (consumer.id == context.config.application) return;  // a real program makes its decisions
   Reader reader{context, context.config.consumer(consumer.id), consumer.id, consumer.memory};
+  if (consumer.memory.member.has_missed_poll) exceed_poll_interval(reader);
   std::visit(overloaded{
                  [&](const Started&) { start(reader); },
                  [&](const Received& received) { receive(reader, received); },
@@ -443,6 +456,7 @@ void step(const Context& context, Consumer& consumer, const Input& input) {
                  [&](const Disconnected& closed) { disconnected(reader, closed); },
                  [&](const Act& act) {
                    if (reader.config.subscribes && std::holds_alternative<Stop>(act)) close_member(reader);
+                   if (const auto* stall = std::get_if<Stall>(&act)) set_stalled(reader, stall->begins);
                  },
              },
              input);

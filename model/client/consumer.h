@@ -1,8 +1,8 @@
 // A consuming application and its client (clients KafkaConsumer, AbstractFetch, FetchCollector,
 // OffsetFetcher, SubscriptionState; KIP-320, KIP-392). It reads one topic. It looks up its first
 // position, validates the position after a change of the leader, and reads from the replica that the leader prefers.
-// The application takes records as soon as they arrive, and polls again at once. Fetch sessions and isolation levels
-// are not modelled. group.h describes its commits, and membership.h its part in rebalances.
+// The application takes records as soon as they arrive, and polls again at once unless it is stalled. Fetch sessions
+// and isolation levels are not modelled. group.h describes its commits, and membership.h its part in rebalances.
 #pragma once
 
 #include <cstdint>
@@ -94,14 +94,16 @@ struct Membership {
   std::vector<MemberAssignment> assignments{};  // that it has made as the group's leader
   std::int32_t revocations = 0;                 // an answer that was asked for before a revocation is outdated
   bool heartbeat_due = false;
-  bool closes = false;  // the application has called close()
-  FIELDS(stage, id, generation, assignments, revocations, heartbeat_due, closes);
+  bool closes = false;           // the application has called close()
+  bool has_missed_poll = false;  // in a pause that has just ended
+  FIELDS(stage, id, generation, assignments, revocations, heartbeat_due, closes, has_missed_poll);
 };
 
 struct ConsumerMemory {
   bool started = false;
-  bool joined = false;  // its group lets it read; true from the start if it has no group
-  bool failed = false;  // the application has ended with an exception
+  bool joined = false;      // its group lets it read; true from the start if it has no group
+  bool failed = false;      // the application has ended with an exception
+  bool is_stalled = false;  // the application does not poll, but the client's own threads run
   bool metadata_needed = false;
   bool metadata_backing_off = false;
   std::int32_t equal_metadata = 0;  // how many answers in a row have brought nothing new
@@ -111,8 +113,8 @@ struct ConsumerMemory {
   Brokers brokers;                            // in the last metadata; empty: it only knows the bootstrap list
   SmallVec<ConsumerPartition, 2> partitions;  // by number; empty before the first metadata
   SmallVec<ConsumerLink, 2> links;            // by broker, from broker 1
-  FIELDS(started, joined, failed, metadata_needed, metadata_backing_off, equal_metadata, group, member, connections,
-         brokers, partitions, links);
+  FIELDS(started, joined, failed, is_stalled, metadata_needed, metadata_backing_off, equal_metadata, group, member,
+         connections, brokers, partitions, links);
 };
 
 struct Consumer {
@@ -123,6 +125,9 @@ struct Consumer {
 
 // Whether the consumer fetches nothing until its coordinator has answered.
 bool is_held_by_group(const ConsumerConfig& config, const ConsumerMemory& memory);
+
+// The process has been paused for that long. Its next step draws the consequences.
+void note_pause(const ClusterConfig& config, Consumer& consumer, Duration length);
 
 void step(const Context& context, Consumer& consumer, const Input& input);
 

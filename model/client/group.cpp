@@ -130,12 +130,15 @@ std::optional<ConsumerRequest::Kind> next_group_request(const Reader& reader) {
   if (group.commits_without_id &&
       !reader.context.clock.has_elapsed(group.commit_due_since, reader.config.session_timeout))
     return offset_commit;
-  if (member.stage == MemberStage::joining) return join_group;
+  const bool polls = !reader.memory.is_stalled;
+  if (member.stage == MemberStage::joining) return polls ? std::optional(join_group) : std::nullopt;
   if (member.stage == MemberStage::syncing) return sync_group;
   if (member.stage == MemberStage::leaving) return leave_group;
-  if (group.commits && !group.needs_offsets && !has_in_flight(group.link, offset_commit)) return offset_commit;
+  const bool can_commit = polls || (reader.library().commits_in_background && reader.config.enable_auto_commit);
+  if (group.commits && can_commit && !group.needs_offsets && !has_in_flight(group.link, offset_commit))
+    return offset_commit;
   if (member.heartbeat_due && !has_in_flight(group.link, heartbeat)) return heartbeat;
-  return group.needs_offsets ? std::optional(offset_fetch) : std::nullopt;
+  return group.needs_offsets && polls ? std::optional(offset_fetch) : std::nullopt;
 }
 
 Body group_request_body(Reader& reader, ConsumerRequest::Kind kind) {
@@ -150,6 +153,7 @@ Body group_request_body(Reader& reader, ConsumerRequest::Kind kind) {
   if (kind == join_group)
     return JoinGroupRequest{from, config.session_timeout, config.max_poll_interval, subscription_of(reader)};
   if (kind == sync_group) return SyncGroupRequest{from, member.assignments};
+  if (kind == leave_group && !member.closes) forget_membership(reader);
   if (kind == leave_group) return LeaveGroupRequest{from};
   member.heartbeat_due = false;
   return HeartbeatRequest{from};

@@ -43,6 +43,7 @@ struct LibraryRules {
   bool backs_off_after_fetch_error = false;
   bool drops_answer_of_old_replica = false;  // rd_kafka_fetch_reply_handle_partition
   bool commits_only_read_offsets = false;    // not a position that came from a reset
+  bool commits_in_background = false;        // false: automatic commits need a poll
   bool zero_interval_stops_commits = false;
   Duration read_replica_lease{};  // rd_kafka_toppar_fetch_decide; 0: metadata.max.age.ms
 
@@ -82,6 +83,7 @@ inline constexpr std::array kLibraryRules{
         .backs_off_after_fetch_error = true,
         .drops_answer_of_old_replica = true,
         .commits_only_read_offsets = true,
+        .commits_in_background = true,
         .zero_interval_stops_commits = true,
         .read_replica_lease = seconds(300),
         .join_grace = seconds(3),

@@ -100,7 +100,7 @@ void take_member_answer(Reader& reader, const Body& body) {
     take_join(reader, *joined);
   if (const auto* synced = std::get_if<SyncGroupResponse>(&body); synced != nullptr && stage == MemberStage::syncing)
     take_assignment(reader, *synced);
-  if (std::holds_alternative<LeaveGroupResponse>(body)) reader.context.out.exits = true;
+  if (std::holds_alternative<LeaveGroupResponse>(body) && reader.memory.member.closes) reader.context.out.exits = true;
   const auto* heard = std::get_if<HeartbeatResponse>(&body);
   if (heard == nullptr) return;
   if (heard->error == ErrorCode::none || heard->error == ErrorCode::rebalance_in_progress) renew_own_session(reader);
@@ -125,6 +125,7 @@ void take_group_error(Reader& reader, ErrorCode error) {
 
 void on_member_timer(Reader& reader, TimerKey key) {
   if (key.kind == TimerKind::consumer_close) reader.context.out.exits = true;
+  if (key.kind == TimerKind::poll_interval && reader.memory.is_stalled) exceed_poll_interval(reader);
   if (!owns_partitions(reader.memory.member) || reader.memory.failed) return;
   if (key.kind == TimerKind::group_session && reader.library().expires_itself) expire_own_session(reader);
   if (key.kind != TimerKind::group_heartbeat) return;
@@ -152,12 +153,32 @@ void close_member(Reader& reader) {
   owns_partitions(reader.memory.member) ? request_rejoin(reader) : revoke(reader, false);
 }
 
+void set_stalled(Reader& reader, bool is_stalled) {
+  reader.memory.is_stalled = is_stalled;
+  if (!is_stalled) return reader.context.disarm({TimerKind::poll_interval});
+  if (reader.config.subscribes) reader.context.arm({TimerKind::poll_interval}, reader.config.max_poll_interval);
+}
+
+void exceed_poll_interval(Reader& reader) {
+  Membership& member = reader.memory.member;
+  member.has_missed_poll = false;
+  if (member.id == MemberId{} || member.stage == MemberStage::leaving) return;
+  report(reader.context, PollIntervalExceeded{});
+  revoke(reader, true);
+  member.stage = MemberStage::leaving;
+}
+
+void forget_membership(Reader& reader) { lose_membership(reader, false); }
+
 void advance_member(Reader& reader) {
   const ConsumerMemory& memory = reader.memory;
-  if (memory.member.stage == MemberStage::revoking && !has_open_commit(memory.group)) revoke(reader, false);
+  if (memory.member.stage == MemberStage::revoking && !has_open_commit(memory.group) && !memory.is_stalled)
+    revoke(reader, false);
   if (memory.member.stage != MemberStage::leaving) return;
-  if (memory.member.id == MemberId{} || !reader.config.group_instance_id.empty() || memory.group.coordinator == kNoNode)
-    reader.context.out.exits = true;
+  if (memory.member.id != MemberId{} && reader.config.group_instance_id.empty() && memory.group.coordinator != kNoNode)
+    return;
+  if (!memory.member.closes) return forget_membership(reader);
+  reader.context.out.exits = true;
 }
 
 }  // namespace model

@@ -23,6 +23,12 @@ void renew_own_session(Reader& reader);
 void request_rejoin(Reader& reader);
 // KafkaConsumer.close: the member commits, leaves the group unless it is static, and exits.
 void close_member(Reader& reader);
+void set_stalled(Reader& reader, bool is_stalled);
+// The member loses its partitions without a commit, and joins again at its next poll. A dynamic member leaves the
+// group, and a static member lets its session expire (KIP-62, KIP-345).
+void exceed_poll_interval(Reader& reader);
+// A member does not wait for the answer to its LeaveGroup, unless it closes.
+void forget_membership(Reader& reader);
 // Takes the steps that have waited for a commit.
 void advance_member(Reader& reader);
 inline bool owns_partitions(const Membership& member) {

@@ -58,8 +58,9 @@ struct ReadsBegin {
   Duration joining{};                    // before it may read
   Duration gathering{};                  // that it lets a broker wait for fetch.min.bytes
   std::int64_t min_bytes = 0;            // that end the gathering
-  Limit session{};                       // of a consumer that subscribes
+  Limit session{}, poll_interval{};      // of a consumer that subscribes
 };
+struct PollIntervalExceeded {};
 
 enum class LinkState : std::uint8_t { closed, backing_off, connecting, checking_api_versions, open };
 struct LinkChanged {
@@ -127,7 +128,7 @@ struct ApplicationEnds {};
 using ClientReport =
     std::variant<WritesBegin, RecordsDue, RecordsSent, BufferFull, GaveUp, ReadsBegin, LinkChanged, TimedOut,
                  LeaderKnown, MetadataAsked, MetadataReceived, MetadataExpired, WritesSilent, AnsweredBy, FetchAsked,
-                 FetchAnswered, FetchesEnd, GroupUsed, GroupCommitted, ApplicationEnds>;
+                 FetchAnswered, FetchesEnd, GroupUsed, GroupCommitted, ApplicationEnds, PollIntervalExceeded>;
 
 // The reports of one step.
 struct ClientReports {

@@ -161,11 +161,12 @@ bool assigns_by_rack(const FinishedRun& run) {
   return std::ranges::any_of(brokers, [&](model::NodeId broker) { return run.was_absent(broker); });
 }
 
-bool stalls_beyond_poll_interval(const FinishedRun& run) {
+bool stalls_librdkafka_member(const FinishedRun& run) {
   for (std::size_t i = 0; i < run.config.consumers.size(); ++i) {
     const model::ConsumerConfig& consumer = run.config.consumers[i];
-    if (!consumer.subscribes || consumer.max_poll_interval >= consumer.session_timeout) continue;
-    if (run.had(run.config.consumer_id(i), Impaired::paused, consumer.max_poll_interval)) return true;
+    if (consumer.library == model::Library::librdkafka && consumer.subscribes &&
+        run.had(run.config.consumer_id(i), Impaired::stalled, {}))
+      return true;
   }
   return false;
 }

@@ -41,7 +41,7 @@ bool loses_zookeeper_site(const FinishedRun& run);
 bool reassigns_in_old_release(const FinishedRun& run);
 bool disturbs_group(const FinishedRun& run);
 bool assigns_by_rack(const FinishedRun& run);
-bool stalls_beyond_poll_interval(const FinishedRun& run);
+bool stalls_librdkafka_member(const FinishedRun& run);
 
 // These depend on sizes and rates (load_conditions.cpp).
 bool forces_flushes(const FinishedRun& run);

@@ -168,13 +168,13 @@ void add_groups_and_racks(std::vector<Deviation>& rows) {
            "With client.rack, a real group assigns by rack, and may rebalance when a broker leaves or returns."}});
   rows.push_back(
       {"poll-interval",
-       "max.poll.interval.ms only limits how long a rebalance waits. A pause stops the whole process, including its "
-       "heartbeats.",
-       "An application that stalls between two polls, and so leaves its group, cannot be studied.",
-       LimitCondition{
-           stalls_beyond_poll_interval,
-           "a member is paused for its max.poll.interval.ms, and that limit is below its session.timeout.ms",
-           "No member leaves because of max.poll.interval.ms here. A real member whose application stalls does."}});
+       "Processing takes no time, except in a stall. A stalled member joins no rebalance, and fetches again afterwards "
+       "instead of buffering. A pause beyond max.poll.interval.ms always makes the member join again.",
+       "No stall was recorded on a real cluster. After a real pause, the application's thread may poll before the "
+       "heartbeat thread notices the delay.",
+       LimitCondition{stalls_librdkafka_member, "a member of librdkafka stalls",
+                      "A stalled member holds up rebalances here. With librdkafka, that is true only if it has a "
+                      "rebalance callback."}});
   rows.push_back({"racks",
                   "Latencies between racks are drawn uniformly for each packet; no bandwidth limits a whole rack, and "
                   "a controller or client without a rack is equally near to everybody.",

@@ -51,7 +51,7 @@ std::vector<std::string> dead_client_clauses(const model::ClusterConfig& config,
   std::vector<std::string> clauses;
   for (const auto& [state, words] :
        {std::pair{failed, " ended with a fatal error"}, std::pair{down, " stayed down to the end"},
-        std::pair{paused, " stayed paused to the end"}}) {
+        std::pair{paused, " stayed paused to the end"}, std::pair{stalled, " stayed stalled to the end"}}) {
     std::vector<std::string> names;
     for (const sim::DeadClient& dead : ending.dead_clients) {
       if (dead.state == state) names.push_back(config.name_of(dead.client));

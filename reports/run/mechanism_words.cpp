@@ -36,6 +36,7 @@ constexpr auto kPhaseWords = std::to_array<PhaseWords>({
      "the group coordinator of {}, which needs __consumer_offsets"},
     {sim::PhaseKind::member_session, "The group waits for a member", "the group session of {} to expire",
      "the group sessions of {} to expire"},
+    {sim::PhaseKind::poll_interval, "A member does not poll", "the poll interval of {} to expire"},
     {sim::PhaseKind::log_recovery, "A broker recovers its logs", "the log recovery of {}"},
     {sim::PhaseKind::hung_disk, "A disk hangs", "the hung disk of {}"},
     {sim::PhaseKind::bootstrap, "The client knows only dead brokers", "a broker that {} knows",

@@ -88,6 +88,7 @@ std::vector<std::string> Sight::marks_of(model::NodeId node) const {
   if (impairments.has(node, sim::Impairment::Kind::slow_disk)) marks.emplace_back("slow disk");
   if (impairments.has(node, sim::Impairment::Kind::failed_disk)) marks.emplace_back("failed disk");
   if (impairments.has(node, sim::Impairment::Kind::hung_disk)) marks.emplace_back("hung disk");
+  if (impairments.has(node, sim::Impairment::Kind::stalled)) marks.emplace_back("stalled");
   if (impairments.has(node, sim::Impairment::Kind::recovering)) marks.emplace_back("log recovery");
   const sim::LocalClock& clock = world.clock_of(node);
   if (!clock.is_as_usual()) marks.push_back("clock at " + per_mille_text(clock.per_mille()));

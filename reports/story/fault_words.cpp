@@ -104,6 +104,8 @@ std::string beginning(const sim::Plan& plan, const sim::AppliedFault& applied, c
       return "fail the disk of " + who;
     case FaultKind::hang_disk:
       return "hang the disk of " + who;
+    case FaultKind::stall:
+      return "stall the processing of " + who;
     case FaultKind::slow_disk:
       if (fault.per_mille != 0) {
         return fmt::format("make the disk of {} {} times slower", who, fault.per_mille / 1'000);
@@ -144,6 +146,7 @@ std::string ending(const sim::Plan& plan, const sim::AppliedFault& applied) {
   if (fault.kind == FaultKind::delay) return "end the delay " + ways(fault, applied, config, "");
   if (fault.kind == FaultKind::lose) return "end the loss of packets " + ways(fault, applied, config, "");
   if (fault.kind == FaultKind::fail_disk || fault.kind == FaultKind::hang_disk) return "repair the disk of " + who;
+  if (fault.kind == FaultKind::stall) return "end the stall of " + who;
   if (fault.kind == FaultKind::slow_disk) return "return the disk of " + who + " to its normal speed";
   if (fault.kind == FaultKind::clock_rate) return fmt::format("run the clock of {} at 100%", who);
   if (sim::traits_of(fault.kind).ends_process) return "start " + who;

@@ -169,6 +169,8 @@ Wording onset_wording(const FaultParts& parts) {
               "The next write will fail."};
     case FaultKind::hang_disk:
       return {"a disk hangs", "The [n:disk|disks] of <nodes> *[n:hangs|hang]*.", "Writes block, but heartbeats go on."};
+    case FaultKind::stall:
+      return {"a consumer stalls", "<nodes> *[n:stops|stop] polling*.", "The heartbeats go on."};
     case FaultKind::slow_disk:
       return slow_disk_wording(parts);
     case FaultKind::clock_rate:
@@ -213,6 +215,7 @@ Wording undo_wording(const FaultParts& parts) {
   if (kind == FaultKind::slow_disk) {
     return {"the disk is fast again", "The [n:disk|disks] of <nodes> [n:works|work] *at normal speed* again."};
   }
+  if (kind == FaultKind::stall) return {"the stall ends", "*The stall of <nodes> ends*."};
   if (kind == FaultKind::clock_rate) return clock_wording(1'000);
   ENSURE(sim::traits_of(kind).ends_process);
   const bool is_empty = kind == FaultKind::wipe || parts.has_ephemeral_disks();

@@ -106,6 +106,14 @@ constexpr auto kNeedBrokers = std::to_array<NeedsBroker>({
 
 // Reports nodes that this kind of fault cannot hit. Roles always resolve to brokers.
 void check_who(const Member& verb, const Fault& fault, const FaultContext& context) {
+  for (const sim::Target& target : fault.who) {
+    if (fault.kind != FaultKind::stall ||
+        (target.form == sim::Target::Form::node && context.plan.config.is_consumer(target.node)))
+      continue;
+    context.problems.error("bad-target", verb.value,
+                           R"("stall" stops the processing of a consumer, and )" + target.text + " is not one",
+                           R"(use "pause")");
+  }
   const auto row = std::find_if(kNeedBrokers.begin(), kNeedBrokers.end(),
                                 [&](const NeedsBroker& needs) { return needs.kind == fault.kind; });
   if (row == kNeedBrokers.end()) return;
@@ -389,6 +397,7 @@ void read_action(const Member& verb, const Value& object, sim::Fault& fault, con
     case FaultKind::wipe:
     case FaultKind::fail_disk:
     case FaultKind::hang_disk:
+    case FaultKind::stall:
     case FaultKind::expire_session:
       return read_who(verb, fault, context);
     case FaultKind::slow_disk:

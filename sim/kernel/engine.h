@@ -66,6 +66,8 @@ struct Process {
   ImpairmentCauses causes;
   DiskCondition disk;
   std::vector<Hold> holds;
+  std::vector<std::uint32_t> stalls;  // the numbers of the AppliedFaults
+  std::int64_t paused_at_us = 0;
   bool awaits_release = false;  // it would have started by now, but for its holds
   void note_timers() { has_plain_timers = clock.is_as_usual() && !pins.any(); }
 };

@@ -360,6 +360,19 @@ constexpr auto kTraits = std::to_array<FaultTraits>({
      .undoing = "lets the blocked writes finish",
      .vacuous_if = "there was no write",
      .example = R"j({"at": "10s", "hang_disk": "b1", "for": "30s"})j"},
+    {.kind = FaultKind::stall,
+     .name = "stall",
+     .noun = "stall",
+     .subject = FaultSubject::nodes,
+     .label = "Stall the processing",
+     .summary = "The application stops polling, but its heartbeats go on.",
+     .description =
+         "A consumer's application stops calling poll(), as when one record takes very long. Its heartbeats go on, so "
+         "it keeps its partitions and holds up rebalances. After max.poll.interval.ms it leaves its group, or lets its "
+         "session expire if it is a static member. Only librdkafka goes on committing.",
+     .undoing = "lets the application poll again",
+     .vacuous_if = "the consumer was not running",
+     .example = R"j({"at": "10s", "stall": "app", "for": "30s"})j"},
 });
 static_assert(kTraits.size() == kFaultKinds && std::ranges::is_sorted(kTraits, {}, &FaultTraits::kind));
 

@@ -35,8 +35,9 @@ enum class FaultKind : std::uint8_t {
   throttle,
   fail_disk,
   hang_disk,
+  stall,
 };
-inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::hang_disk) + 1;
+inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::stall) + 1;
 
 // False for a repair and for the creation of a topic.
 constexpr bool is_disturbance(FaultKind kind) {

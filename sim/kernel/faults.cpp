@@ -131,6 +131,7 @@ bool hit(Engine& engine, const Fault& fault, model::NodeId node, std::int32_t ro
     case FaultKind::throttle:
     case FaultKind::fail_disk:
     case FaultKind::hang_disk:
+    case FaultKind::stall:
       return false;  // not about single processes
   }
   return false;
@@ -189,6 +190,24 @@ Nodes hit_each(Engine& engine, std::size_t row, const Nodes& who, Nodes& held) {
   // Of a pause, what it holds back shows whether it did anything.
   if (!changed.empty() && fault.kind != FaultKind::pause) engine.fault_effects[row].acted = true;
   return changed;
+}
+
+void begin_stall(Engine& engine, const AppliedFault& applied) {
+  for (const model::NodeId node : applied.who) {
+    Process& there = engine.process(node);
+    if (!there.running) continue;
+    there.stalls.push_back(applied.number);
+    engine.fault_effects[applied.row].acted = true;
+    if (there.stalls.size() == 1) engine.act(node, model::Stall{true});
+  }
+}
+
+void end_stall(Engine& engine, const AppliedFault& applied) {
+  for (const model::NodeId node : applied.who) {
+    std::vector<std::uint32_t>& stalls = engine.process(node).stalls;
+    const std::size_t ended = std::erase(stalls, applied.number);
+    if (ended > 0 && stalls.empty()) engine.act(node, model::Stall{false});
+  }
 }
 
 // Of a fault with one side, the other one.
@@ -257,6 +276,8 @@ void disturb(Engine& engine, std::size_t row, AppliedFault& applied, Nodes& held
     case FaultKind::fail_disk:
     case FaultKind::hang_disk:
       return begin_disk_fault(engine, applied);
+    case FaultKind::stall:
+      return begin_stall(engine, applied);
     case FaultKind::slow_disk:
       for (const model::NodeId node : applied.who) {
         engine.connections.disturbances().add_disk(applied.number, row, fault, node);
@@ -337,6 +358,8 @@ void undo(Engine& engine, const Control& control) {
     case FaultKind::pause:
       for (const model::NodeId node : who) engine.resume(node);
       return;
+    case FaultKind::stall:
+      return end_stall(engine, control.applied);
     case FaultKind::crash:
     case FaultKind::power_loss:
     case FaultKind::wipe:

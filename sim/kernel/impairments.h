@@ -30,6 +30,7 @@ struct Impairment {
     failed_disk,
     hung_disk,
     recovering,  // a broker recovers its logs
+    stalled,     // a consumer's application does not poll
   };
   model::NodeId node{};
   model::NodeId peer = model::kNoNode;  // for a link, the receiver of the packets that `node` sends

@@ -64,6 +64,7 @@ bool Engine::start_process(model::NodeId node, const Pins& pins) {
   if (!ending.running) return false;
   ending.running = ending.paused = ending.is_recovering = ending.disk.has_blocked_fetcher = false;
   ending.disk.blocked_requests = 0;
+  ending.stalls.clear();
   ending.causes.down = how == ProcessEnd::exit ? ending.causes.stopping : current_fault;
   drop_pauses(ending);
   ending.pins = {};
@@ -184,6 +185,7 @@ bool Engine::pause(model::NodeId node, std::int32_t row) {
   if (!pausing.running || pausing.paused) return false;
   pausing.paused = true;
   pausing.paused_by = row;
+  pausing.paused_at_us = now_us;
   pausing.causes.paused = current_fault;
   return true;
 }
@@ -194,6 +196,8 @@ bool Engine::resume(model::NodeId node) {
   drop_pauses(waking);
   waking.paused = false;
   waking.paused_by = Connections::kNoRow;
+  if (auto* consumer = std::get_if<model::Consumer>(&nodes[static_cast<std::size_t>(node)]))
+    model::note_pause(plan.config, *consumer, {now_us - waking.paused_at_us});
   const Waking& takes = waking_of(plan.config, node);
   std::int64_t run_before = 0;
   for (const Event& event : std::exchange(waking.waiting, {})) {

@@ -45,6 +45,7 @@ void publish_difference(Engine& engine, std::vector<Impairment>& before, std::ve
     if (process.causes.empty_disk != 0) add(Kind::empty_disk, process.causes.empty_disk);
     if (!process.clock.is_as_usual()) add(Kind::skewed_clock, process.causes.skewed_clock);
     if (process.is_recovering) add(Kind::recovering, process.causes.down);
+    for (const std::uint32_t fault : process.stalls) add(Kind::stalled, fault);
     for (const DiskFault& fault : process.disk.faults)
       add(fault.kind == FaultKind::fail_disk ? Kind::failed_disk : Kind::hung_disk, fault.number);
   }

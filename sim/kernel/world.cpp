@@ -50,7 +50,7 @@ bool World::is_disturbed() const {
   Connections& connections = engine_->connections;
   return connections.any_cut() || connections.disturbances().any() ||
          std::any_of(processes.begin(), processes.end(), [](const Process& process) {
-           return process.paused || !process.clock.is_as_usual() || process.is_recovering ||
+           return process.paused || !process.stalls.empty() || !process.clock.is_as_usual() || process.is_recovering ||
                   (process.running && process.has_disk_fault);
          });
 }

@@ -186,6 +186,8 @@ std::vector<DeadClient> Figures::dead_clients() const {
       dead.push_back({node, DeadClient::State::down});
     } else if (impairments_.has(node, Impairment::Kind::paused)) {
       dead.push_back({node, DeadClient::State::paused});
+    } else if (impairments_.has(node, Impairment::Kind::stalled)) {
+      dead.push_back({node, DeadClient::State::stalled});
     }
   }
   return dead;

@@ -92,7 +92,7 @@ struct BrokerBehind {
 
 // A client that no longer works when the run ends.
 struct DeadClient {
-  enum class State : std::uint8_t { down, paused, failed };  // `failed`: it has had a fatal error
+  enum class State : std::uint8_t { down, paused, failed, stalled };  // `failed`: it has had a fatal error
   model::NodeId client{};
   State state{};
   bool operator==(const DeadClient&) const = default;

@@ -20,6 +20,7 @@ _UNPLAYABLE = {
     "reset": "reset connections",
     "slow_disk": "slow a disk down",
     "hang_disk": "make a disk hang",
+    "stall": "stall the processing of a consumer",
     "clock_rate": "change the rate of a clock",
     "expire_session": "end the ZooKeeper session of another process",
     "throttle": "set replication throttles",

@@ -28,6 +28,7 @@ std::string_view name_of(PhaseKind kind) {
                                                            "quorum_majority",
                                                            "group_coordinator",
                                                            "member_session",
+                                                           "poll_interval",
                                                            "log_recovery",
                                                            "hung_disk",
                                                            "bootstrap",

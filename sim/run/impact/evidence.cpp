@@ -176,6 +176,8 @@ void Evidence::on_report(Time at, model::NodeId client, const model::ClientRepor
     if (!metadata->brokers.empty()) own.brokers[at] = metadata->brokers;
   } else if (std::holds_alternative<model::MetadataExpired>(report)) {
     own.metadata_expiries.push_back(at);
+  } else if (std::holds_alternative<model::PollIntervalExceeded>(report)) {
+    own.poll_expiries.push_back(at);
   } else if (const auto* failure = std::get_if<model::GaveUp>(&report)) {
     own.failures.emplace_back(at, *failure);
   } else if (const auto* writes = std::get_if<model::WritesBegin>(&report)) {
@@ -183,6 +185,7 @@ void Evidence::on_report(Time at, model::NodeId client, const model::ClientRepor
     on_start(at, client);
   } else if (const auto* reads = std::get_if<model::ReadsBegin>(&report)) {
     own.session = reads->session;
+    own.poll_interval = reads->poll_interval;
     own.offsets = reads->offsets.value_or(own.offsets);
     on_start(at, client);
   }

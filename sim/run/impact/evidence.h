@@ -105,7 +105,8 @@ struct NodeEvents {
   model::Offset last_commit = model::kUnknownOffset;
   bool has_failed_commit = false;
   // Of a consumer that subscribes.
-  model::Limit session;
+  model::Limit session, poll_interval;
+  std::vector<Time> poll_expiries;
   std::vector<Time> revocations, removals;  // session_ends has the removals for an expired session
 };
 

@@ -4,6 +4,11 @@
 #include "sim/run/impact/diagnosis.h"
 
 namespace sim {
+namespace {
+
+bool stops_polls(const Impairment& impairment) { return impairment.kind == Impairment::Kind::stalled; }
+
+}  // namespace
 
 Diagnosis::Spans Diagnosis::absences_of(model::NodeId member, Time from, Time until) const {
   Spans found;
@@ -18,6 +23,15 @@ Diagnosis::Spans Diagnosis::absences_of(model::NodeId member, Time from, Time un
 // The wait is one for the session if the session expires by `latest`, or if the run ends first.
 std::optional<Phase> Diagnosis::until_member_expires(const Moment& now, model::NodeId member, Time latest) const {
   const NodeEvents& own = evidence_.of(member);
+  const Spans present = absences_of(member, now.at, now.at), stalls = only(stops_polls, present);
+  const Time poll_expiry = stalls.empty() ? Time{} : first_after(own.poll_expiries, stalls.front()->from);
+  // The session does not run out while the heartbeats go on.
+  if (!stalls.empty() && stalls.size() == present.size() && now.at < poll_expiry) {
+    now.next = std::min(now.next, poll_expiry);
+    if (poll_expiry > std::min(latest, stalls.back()->until)) return std::nullopt;
+    blame(stalls, now.causes);
+    return Phase{PhaseKind::poll_interval, {}, poll_expiry, member, own.poll_interval.setting, own.poll_interval.value};
+  }
   const model::Duration session = model::milliseconds(own.session.value);
   const Time expiry = first_after(own.session_ends, now.at);
   if (expiry > latest) return std::nullopt;
@@ -80,8 +94,11 @@ Phase Diagnosis::of_group(const Moment& now) const {
   if (member != model::kNoNode) {
     const NodeEvents& own = evidence_.of(member);
     const bool is_replaceable = present != members.end() && !absences_of(member, now.at, now.at).empty();
-    const Time end = std::min({first_after(own.revocations, since), first_after(own.starts, since),
-                               is_replaceable ? first_after(own.removals, since) : kNoEnd});
+    // A stalled static member gives up its partitions long before the coordinator knows.
+    const bool is_stalled = !only(stops_polls, absences_of(member, now.at, now.at)).empty();
+    const Time end =
+        std::min({is_stalled ? kNoEnd : first_after(own.revocations, since), first_after(own.starts, since),
+                  is_replaceable ? first_after(own.removals, since) : kNoEnd});
     if (now.at < end) {
       now.next = std::min(now.next, end);
       const auto phase = is_replaceable

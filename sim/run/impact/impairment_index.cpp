@@ -7,7 +7,8 @@ namespace sim {
 bool blocks(const Impairment& impairment) {
   using enum Impairment::Kind;
   return impairment.kind == down || impairment.kind == paused || impairment.kind == no_power ||
-         impairment.kind == cut || impairment.kind == hung_disk || impairment.kind == recovering;
+         impairment.kind == cut || impairment.kind == hung_disk || impairment.kind == recovering ||
+         impairment.kind == stalled;
 }
 
 bool slows(const Impairment& impairment) {

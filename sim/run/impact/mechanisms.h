@@ -18,6 +18,7 @@ enum class PhaseKind : std::uint8_t {
   quorum_majority,
   group_coordinator,  // a consumer could not commit, or fetch its commit
   member_session,     // the coordinator waited for an absent member of a group
+  poll_interval,      // a stalled member kept its partitions, or held up a rebalance
   log_recovery,
   hung_disk,
   bootstrap,     // the client knows only dead brokers, and does not return to its bootstrap servers
