@@ -353,6 +353,7 @@ std::string changes_of(const RunArguments& arguments) {
     const std::string& value = arguments.edits.*row.member;
     if (!value.empty()) text += " " + std::string(row.name) + " " + shell_word(value);
   }
+  if (arguments.edits.is_combined) text += " --combined";
   for (const std::string& fault : arguments.edits.faults) text += " --fault " + shell_word(fault);
   for (const std::string& change : arguments.without) text += " --without " + change;
   for (const std::string& setting : arguments.settings) text += " --set " + shell_word(setting);

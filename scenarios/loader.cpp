@@ -6,6 +6,7 @@
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/lab/lesson.h"
+#include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/mode_change.h"
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/vacuous_expectations.h"
@@ -36,6 +37,16 @@ sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems
   } else {
     apply_edits(options.edits, root, problems);
   }
+  if (!options.edits.latency.empty())
+    notes.sentences.push_back(
+        place_unplaced_clients(last_value_in(options.settings, "client.rack")
+                                   .value_or(last_value_in(options.settings, "consumer.client.rack").value_or("")),
+                               root));
+  // This is no error, because `compare` gives both modes the same options.
+  if ((options.edits.is_combined || !options.edits.controllers.empty()) &&
+      is_other_mode(*root.find("cluster"), "kraft"))
+    notes.sentences.emplace_back("--controllers and --combined have no effect in ZooKeeper mode");
+  std::erase(notes.sentences, "");
   if (changes_mode) notes.dropped_expectations = keep_portable_expectations(original, options, problems.source(), root);
   return notes;
 }

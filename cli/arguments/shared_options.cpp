@@ -76,6 +76,8 @@ void add_scenario_options(Options& options, RunArguments& run) {
   for (const scenarios::EditOption& row : scenarios::kEditOptions) {
     options.add({std::string(row.name), &(run.edits.*row.member), std::string(row.value), std::string(row.about)});
   }
+  options.named("--library").choices = {"java", "librdkafka"};
+  options.add({"--combined", &run.edits.is_combined, "", "the first brokers are the KRaft controllers too"});
   options.add({"--acks", &options.texts.acks, "0|1|all", "the same as --set acks=..."}).choices = {"0", "1", "all"};
   add_set(options, "--set", run, "").about = "change a Kafka setting everywhere, or as producer.KEY; can be repeated";
   options

@@ -33,6 +33,8 @@ std::string hint_for_unknown_fault(const std::string& key) {
   constexpr std::string_view kOfVersions =
       R"(mixed versions are not modelled; the nearest is a "stop" of each broker, run once with each --kafka-version)";
   constexpr auto kUnmodelled = std::to_array<Unmodelled>({
+      {"kill", R"(write "crash" for SIGKILL, or "stop" for SIGTERM)"},
+      {"partition", R"(write "cut" or "isolate" for a network partition)"},
       {"disk_full", kOfDisks},
       {"disk_failure", kOfDisks},
       {"disk_error", kOfDisks},

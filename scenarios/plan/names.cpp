@@ -34,6 +34,8 @@ constexpr std::array kTargetRoles{
     Role{"others", Target::Form::others, 1, "others(b1)"},
     Role{"leader", Target::Form::leader, 1, "leader(t-0)"},
     Role{"follower", Target::Form::follower, 1, "follower(t-0)"},
+    Role{"followers", Target::Form::followers, 1, "followers(t-0)"},
+    Role{"coordinator", Target::Form::coordinator, 1, "coordinator(billing)"},
     Role{"isr", Target::Form::isr, 1, "isr(t-0)"},
     Role{"rack", Target::Form::rack, 1, "rack(us-east)"},
     Role{"replica", Target::Form::replica, 2, "replica(t-0, 2)"},
@@ -46,6 +48,29 @@ bool is_missing(std::string_view role, const Names& names) {
   return !names.config().is_kraft() && std::find(kQuorumRoles.begin(), kQuorumRoles.end(), role) != kQuorumRoles.end();
 }
 
+// The groups of --set and of a real application are not known yet.
+std::optional<Target> with_group(Target target, const Value& value, const Names& names, Problems& problems) {
+  std::vector<std::string_view> groups;
+  for (const model::ConsumerConfig& consumer : names.config().consumers) {
+    if (consumer.has_group_id() && std::ranges::count(groups, consumer.group_id) == 0)
+      groups.emplace_back(consumer.group_id);
+  }
+  const bool is_served = names.config().has_application();
+  if (!names.topic(model::kOffsetsTopic)) {
+    problems.error("bad-target", value, "there is no consumer group, so there is no coordinator",
+                   "add --consumers 3, or give a consumer a group.id");
+  } else if (target.group.empty() && (groups.size() > 1 || is_served)) {
+    problems.error("bad-target", value, "each group has its own coordinator",
+                   "write \"coordinator(" + std::string(groups.empty() ? "GROUP" : groups.front()) + ")\"");
+  } else if (!target.group.empty() && !is_served && !groups.empty() && std::ranges::count(groups, target.group) == 0) {
+    problems.error("bad-target", value, quoted_name(target.group) + " is not a group",
+                   did_you_mean_or_list(target.group, groups, "groups"));
+  } else {
+    return target;
+  }
+  return std::nullopt;
+}
+
 std::optional<Target> read_role(const Role& role, const Call& call, const Value& value, const Names& names,
                                 Problems& problems) {
   if (is_missing(role.word, names)) {
@@ -56,6 +81,10 @@ std::optional<Target> read_role(const Role& role, const Call& call, const Value&
   Target target;
   target.form = role.form;
   target.text = trimmed(value.text);
+  if (role.form == Target::Form::coordinator && call.arguments.size() <= 1) {
+    if (call.has_parentheses) target.group = call.arguments.front();
+    return with_group(std::move(target), value, names, problems);
+  }
   if (call.arguments.size() != role.arguments || call.has_parentheses != (role.arguments > 0)) {
     problems.error("bad-target", value, quoted_name(value.text) + " is incomplete",
                    "write \"" + std::string(role.example) + "\"");
@@ -106,7 +135,10 @@ std::optional<Target> read_target(const Value& value, const Names& names, Proble
     return std::nullopt;
   }
   for (const Role& role : kTargetRoles) {
-    if (role.word == call->role) return read_role(role, *call, value, names, problems);
+    // Stored scenarios may have clients with the names of these two roles.
+    const bool is_client = (role.form == Target::Form::coordinator || role.form == Target::Form::followers) &&
+                           names.node(trimmed(value.text));
+    if (role.word == call->role && !is_client) return read_role(role, *call, value, names, problems);
   }
   if (call->has_parentheses) {
     std::vector<std::string_view> words;
@@ -123,14 +155,17 @@ std::optional<Target> read_target(const Value& value, const Names& names, Proble
   return target;
 }
 
-// "all" and "clients" stand for several targets. Returns none for another word, or for a client with that name.
+// "all", "clients" and "consumers" stand for several targets. Returns none for another word, or for a client with that
+// name.
 std::vector<std::string> members_of_group(const std::string& word, const Names& names) {
   const model::ClusterConfig& config = names.config();
   if (word == "all" && config.is_kraft() && config.controllers == 0) return {"brokers"};
   if (word == "all") return {"brokers", config.is_kraft() ? "controllers" : "zookeeper"};
   std::vector<std::string> members;
-  if (word != "clients" || names.node(word)) return members;
-  for (const model::ProducerConfig& producer : config.producers) members.push_back(producer.name);
+  if ((word != "clients" && word != "consumers") || names.node(word)) return members;
+  for (const model::ProducerConfig& producer : config.producers) {
+    if (word == "clients") members.push_back(producer.name);
+  }
   for (const model::ConsumerConfig& consumer : config.consumers) members.push_back(consumer.name);
   return members;
 }

@@ -75,15 +75,67 @@ void edit_brokers(const std::string& count, Value& cluster, Problems& problems) 
   member_in(cluster, "brokers") = typed_value(count);
 }
 
+void edit_controllers(const ScenarioEdits& edits, Value& cluster, Problems& problems) {
+  const Value *known = cluster.find("controllers"), *brokers = cluster.find("brokers");
+  const bool was_combined = known != nullptr && std::ranges::any_of(known->items, &Value::is_string);
+  if (!edits.is_combined && !was_combined) {
+    member_in(cluster, "controllers") = typed_value(edits.controllers);
+    return;
+  }
+  const auto size_of = [](const Value* servers) {
+    if (servers == nullptr) return kDefaultBrokers;
+    return servers->is_array() ? std::int64_t{std::ssize(servers->items)}
+                               : std::clamp<std::int64_t>(servers->integer, 1, kBrokersMax);
+  };
+  const std::int64_t count =
+      edits.controllers.empty()
+          ? std::min(size_of(known), size_of(brokers))
+          : read_integer(typed_value(edits.controllers), "--controllers", 1, kBrokersMax, problems).value_or(1);
+  if (count > size_of(brokers))
+    return problems.error("conflict", typed_value(edits.controllers),
+                          "combined nodes need a broker for each controller", "add --brokers " + std::to_string(count));
+  Value names = without_place(tree_of_json("[]"));
+  for (std::size_t i = 0; std::cmp_less(i, count); ++i)
+    names.items.push_back(typed_value(
+        "b" + (brokers != nullptr && brokers->is_array() ? brokers->items[i].text : std::to_string(i + 1))));
+  member_in(cluster, "controllers") = std::move(names);
+}
+
+std::vector<std::string> rack_names(const Value& cluster) {
+  std::vector<std::string> names;
+  if (cluster.find("racks") == nullptr) return names;
+  for (const Member& rack : cluster.find("racks")->members) {
+    if (rack.value.is_array()) names.push_back(rack.key);
+  }
+  return names;
+}
+
+void edit_latency(const std::string& takes, Value& cluster, Problems& problems) {
+  constexpr std::size_t kMostRacks = 26;
+  const std::vector<std::string> racks = rack_names(cluster);
+  if (racks.size() < 2 || racks.size() > kMostRacks)
+    return problems.error("conflict", typed_value(takes), "--latency needs 2 to 26 racks", "add --racks 3");
+  if (!read_duration(typed_value(takes), "--latency", {{1}, kUntilMax}, problems)) return;
+  Value rows = tree_of_json("[]");
+  for (std::size_t a = 0; a < racks.size(); ++a) {
+    for (std::size_t b = a + 1; b < racks.size(); ++b)
+      rows.items.push_back(tree_of_json(R"({"between": [)" + json_string(racks[a]) + ", " + json_string(racks[b]) +
+                                        R"(], "takes": )" + json_string(takes) + "}"));
+  }
+  member_in(cluster, "latency") = without_place(std::move(rows));
+}
+
 void edit_servers(const ScenarioEdits& edits, Value& cluster, Problems& problems) {
-  if (edits.brokers.empty() && edits.racks.empty()) return;
-  if (lists_brokers_in_racks(cluster)) {
+  if (lists_brokers_in_racks(cluster) && !(edits.brokers.empty() && edits.racks.empty())) {
     const std::string option = edits.racks.empty() ? "--brokers" : "--racks";
     return problems.error("conflict", *cluster.find("racks"), option + " conflicts with the racks that the file lists",
                           R"(change "racks" in the file, or remove it and use --racks)");
   }
   if (!edits.brokers.empty()) edit_brokers(edits.brokers, cluster, problems);
+  const bool is_kraft = cluster.find("mode") != nullptr && cluster.find("mode")->text == "kraft";
+  if (is_kraft && (edits.is_combined || !edits.controllers.empty())) edit_controllers(edits, cluster, problems);
   if (!edits.racks.empty()) spread_over_racks(typed_value(edits.racks), cluster, problems);
+  if (!edits.latency.empty()) edit_latency(edits.latency, cluster, problems);
 }
 
 Value& list_in(Value& root, std::string_view key) {
@@ -100,6 +152,18 @@ void edit_rate(const std::string& rate, Value& root, Problems& problems) {
   }
   if (!has_producer)
     problems.error("conflict", typed_value(rate), "--rate needs a producer, and the scenario has none");
+}
+
+void edit_library(const std::string& library, Value& root, Problems& problems) {
+  std::vector<Value>& clients = list_in(root, "clients").items;
+  if (clients.empty())
+    problems.error("conflict", typed_value(library), "--library needs a simulated client, and the scenario has none");
+  if (library != "java" && library != "librdkafka")
+    return problems.error("bad-value", typed_value(library), "--library is java or librdkafka",
+                          "\"fencepost serve\" runs other libraries");
+  for (Value& client : clients) {
+    if (client.is_object()) member_in(client, "library") = typed_value(library);
+  }
 }
 
 // The consumer app becomes app1, app2, ... The other subscribers of its group are replaced too.
@@ -162,7 +226,25 @@ void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems) {
   edit_topics(edits, member_in(root, "cluster"), problems);
   if (!edits.rate.empty()) edit_rate(edits.rate, root, problems);
   if (!edits.consumers.empty()) edit_consumers(edits.consumers, root, problems);
+  if (!edits.library.empty()) edit_library(edits.library, root, problems);
   if (!edits.until.empty()) member_in(root, "until") = typed_value(edits.until);
+}
+
+std::string place_unplaced_clients(const std::string& client_rack, Value& root) {
+  const std::vector<std::string> racks = rack_names(member_in(root, "cluster"));
+  std::string note;
+  for (Value& client : list_in(root, "clients").items) {
+    const Value* config = client.find(client.find("props") != nullptr ? "props" : "config");
+    if (racks.empty() || !client.is_object() || client.find("rack") != nullptr) continue;
+    const bool is_consumer = client.find("consumer") != nullptr;
+    if (is_consumer && !client_rack.empty()) {
+      member_in(client, "rack") = without_place(tree_of_json(json_string(client_rack)));
+    } else if (!is_consumer || config == nullptr || config->find("client.rack") == nullptr) {
+      member_in(client, "rack") = without_place(tree_of_json(json_string(racks.front())));
+      note = "--latency puts the clients that have no rack into rack " + racks.front();
+    }
+  }
+  return note;
 }
 
 void apply_served_edits(const ServedEdits& served, const ScenarioEdits& edits, Value& root, Problems& problems) {

@@ -15,6 +15,8 @@ namespace scenarios {
 struct ScenarioEdits {
   std::string brokers{}, partitions{}, replicas{}, racks{}, rate{}, until{}, consumers{};
   std::vector<std::string> faults{};  // "crash leader(t-0) at 10s for 20s"
+  std::string controllers{}, latency{}, library{};
+  bool is_combined = false;  // the first brokers are the controllers
   bool operator==(const ScenarioEdits&) const = default;
   bool any() const { return *this != ScenarioEdits{}; }
 };
@@ -25,11 +27,14 @@ struct EditOption {
 };
 inline constexpr auto kEditOptions = std::to_array<EditOption>({
     {"--brokers", "N", "the number of brokers", &ScenarioEdits::brokers},
+    {"--controllers", "N", "the number of KRaft controllers", &ScenarioEdits::controllers},
     {"--partitions", "N", "the number of partitions of each topic", &ScenarioEdits::partitions},
     {"--replicas", "N", "the number of replicas of each partition", &ScenarioEdits::replicas},
     {"--racks", "N", "spread the brokers and controllers over the racks a, b, c, ...", &ScenarioEdits::racks},
+    {"--latency", "TIME", "the one-way latency between any two racks, such as 40ms", &ScenarioEdits::latency},
     {"--rate", "RATE", "the rate of each producer, such as 500/s or 5MB/s", &ScenarioEdits::rate},
     {"--consumers", "N", "replace the first consumer by a group of N subscribers", &ScenarioEdits::consumers},
+    {"--library", "NAME", "the library of all clients: java or librdkafka", &ScenarioEdits::library},
     {"--until", "TIME", "when the run ends, such as 5m", &ScenarioEdits::until},
 });
 
@@ -37,6 +42,10 @@ inline constexpr auto kEditOptions = std::to_array<EditOption>({
 // file is the problem "conflict".
 void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems);  // except for the faults
 void add_typed_faults(const ScenarioEdits& edits, Value& root, Problems& problems);
+
+// A latency applies only to nodes in racks. This function puts the other clients into the first rack, or consumers into
+// `client_rack` unless that is empty. Returns a note that says so, or "".
+std::string place_unplaced_clients(const std::string& client_rack, Value& root);
 
 // What `serve` changes besides.
 struct ServedEdits {

@@ -46,6 +46,8 @@ struct Target {
     brokers,
     others,
     rack,
+    followers,  // all replicas except the leader
+    coordinator,
   };
   Form form = Form::node;
   model::NodeId node = model::kNoNode;  // node, others
@@ -53,6 +55,7 @@ struct Target {
   std::int32_t rank = 0;                // replica(t-0, 2): position in the assignment, from 0
   std::string rack;                     // rack(us-east): brokers whose broker.rack it is
   std::string text;                     // as written: "leader(t-0)"
+  std::string group{};                  // coordinator; empty: the group of the first consumer that has one
   bool operator==(const Target&) const = default;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/client/group.h"
 #include "model/node.h"
 #include "model/zookeeper/tree.h"
 #include "sim/kernel/committed_metadata.h"
@@ -60,6 +61,17 @@ void add_target(std::vector<model::NodeId>& found, const Target& target, const C
         if (first != now->isr.end()) add_once(found, *first);
       }
       return;
+    case Target::Form::followers:
+      for (const model::NodeId replica : assignment_of(cluster, target.partition)) {
+        if (state() != nullptr && replica != state()->leader) add_once(found, replica);
+      }
+      return;
+    case Target::Form::coordinator: {
+      const auto offsets = coordinator_partition(target, config);
+      const model::PartitionState* now = offsets ? state_of(cluster, *offsets) : nullptr;
+      if (now != nullptr) add_once(found, now->leader);
+      return;
+    }
     case Target::Form::isr:
       if (const auto* now = state()) {
         for (const model::NodeId replica : now->isr) add_once(found, replica);
@@ -150,6 +162,18 @@ model::Replicas assignment_of(const ClusterView& cluster, model::PartitionId par
   const auto* info = znode == nullptr ? nullptr : std::get_if<model::TopicInfo>(&znode->data);
   if (info != nullptr && number < info->assignment.size()) return info->assignment[number].replicas;
   return configured;
+}
+
+std::optional<model::PartitionId> coordinator_partition(const Target& target, const model::ClusterConfig& config) {
+  for (const model::ConsumerConfig& consumer : config.consumers) {
+    if (consumer.has_group_id() && (target.group.empty() || target.group == consumer.group_id))
+      return consumer.group_offsets;
+  }
+  const auto topic = std::ranges::find(config.topics, model::kOffsetsTopic, &model::TopicConfig::name);
+  if (target.group.empty() || topic == config.topics.end()) return std::nullopt;
+  return config.partition_of(
+      static_cast<model::TopicId>(topic - config.topics.begin()),
+      model::partition_for_group(target.group, static_cast<std::int32_t>(topic->assignment.size())));
 }
 
 std::vector<model::NodeId> resolve(const std::vector<Target>& targets, const ClusterView& cluster) {

@@ -31,6 +31,10 @@ const model::PartitionState* state_of(const ClusterView& cluster, model::Partiti
 // A reassignment's new and old replicas included; as it will be created, if the topic does not exist.
 model::Replicas assignment_of(const ClusterView& cluster, model::PartitionId partition);
 
+// The partition of __consumer_offsets whose leader a coordinator target means. nullopt: there is no such group or
+// topic.
+std::optional<model::PartitionId> coordinator_partition(const Target& target, const model::ClusterConfig& config);
+
 // Each node once, in the order of the targets. Empty: nobody has that role. A rack is the servers that stand there:
 // brokers, controllers, ZooKeeper.
 std::vector<model::NodeId> resolve(const std::vector<Target>& targets, const ClusterView& cluster);

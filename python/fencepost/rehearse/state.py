@@ -92,6 +92,8 @@ class State:
             return [partition.leader]
         if target.role == "follower":
             return [next((name for name in partition.isr if name != partition.leader), None)]
+        if target.role == "followers":
+            return [name for name in self.assignments[target.partition] if name != partition.leader]
         if target.role == "isr":
             return [*partition.isr]
         if target.role == "replica":

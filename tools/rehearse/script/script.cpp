@@ -31,7 +31,8 @@ Value& new_row(Value& list) { return list.items.emplace_back(tree_of_json("{}"))
 std::string_view role_of_target(const sim::Target& target) {
   using Form = sim::Target::Form;
   if (target.form == Form::controller) return "controller";
-  if (target.form == Form::leader) return "leader";
+  if (target.form == Form::leader || target.form == Form::coordinator) return "leader";
+  if (target.form == Form::followers) return "followers";
   if (target.form == Form::follower) return "follower";
   if (target.form == Form::isr) return "isr";
   return target.form == Form::replica ? "replica" : "";
@@ -245,13 +246,15 @@ class ScriptWriter {
     std::vector<sim::Target> fixed;
     for (const sim::Target& target : targets) {
       const std::string_view role = role_of_target(target);
-      if (role.empty()) {
+      const auto partition = target.form == sim::Target::Form::coordinator ? sim::coordinator_partition(target, config_)
+                                                                           : target.partition;
+      if (role.empty() || !partition) {
         fixed.push_back(target);
         continue;
       }
       Value& row = new_row(list);
       member_in(row, "role") = string_value(std::string(role));
-      if (role != "controller") member_in(row, "partition") = string_value(config_.name_of(target.partition));
+      if (role != "controller") member_in(row, "partition") = string_value(config_.name_of(*partition));
       if (role == "replica") member_in(row, "rank") = integer_value(target.rank);
     }
     const std::vector<model::NodeId> nodes =
