@@ -25,6 +25,7 @@
 #include "scenarios/plan/vacuous_expectations.h"
 #include "scenarios/write/random_cluster.h"
 #include "scenarios/write/writer.h"
+#include "sim/kernel/fault_moment.h"
 #include "tools/cluster_files/what_if.h"
 
 namespace cli {
@@ -332,7 +333,7 @@ LoadedPlans load_plans(const RunArguments& arguments, Notes notes, bool without_
       continue;
     }
     sim::Plan& plan = *result.value;
-    if (arguments.seed) plan.seed = *arguments.seed;
+    if (arguments.seed) sim::set_seed(plan, *arguments.seed);
     const model::HeldRules rules = plan.rules;
     const std::vector<sim::ClientVersion> clients = plan.clients;
     const std::vector<std::string> defects = plan.defects;

@@ -7,6 +7,7 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/lab/lesson.h"
 #include "scenarios/plan/apply_key.h"
+#include "scenarios/plan/fault_windows.h"
 #include "scenarios/plan/mode_change.h"
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/vacuous_expectations.h"
@@ -47,6 +48,7 @@ sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems
       is_other_mode(*root.find("cluster"), "kraft"))
     notes.sentences.emplace_back("--controllers and --combined have no effect in ZooKeeper mode");
   std::erase(notes.sentences, "");
+  add_windows(options, root, problems);
   if (changes_mode) notes.dropped_expectations = keep_portable_expectations(original, options, problems.source(), root);
   return notes;
 }

@@ -39,6 +39,7 @@ scenarios_sources = with_rules + files(
   'plan/expectations.cpp',
   'plan/fact_patterns.cpp',
   'plan/fault_actions.cpp',
+  'plan/fault_windows.cpp',
   'plan/faults.cpp',
   'plan/harm_expectations.cpp',
   'plan/key_homes.cpp',

@@ -17,6 +17,7 @@
 #include "reports/text/escape.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/loader.h"
+#include "sim/kernel/fault_moment.h"
 #include "sim/run/tally.h"
 
 namespace cli {
@@ -96,7 +97,7 @@ int print_comparison_page(Sides& sides) {
                             (sides.left_out.empty() ? "the options give " + std::to_string(sides.plans.size())
                                                     : sides.left_out.front().why));
   }
-  sides.plans[1].plan.seed = sides.plans[0].plan.seed;
+  sim::set_seed(sides.plans[1].plan, sides.plans[0].plan.seed);
   const auto side = [&](std::size_t i) -> reports::ComparedPlan {
     const sim::Plan& plan = sides.plans[i].plan;
     if (sides.changes.empty()) return {plan, plan.config.is_kraft() ? "KRaft" : "ZooKeeper"};

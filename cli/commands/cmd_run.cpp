@@ -24,6 +24,7 @@
 #include "reports/run/text_run.h"
 #include "reports/text/wrap.h"
 #include "reports/why/why.h"
+#include "sim/kernel/fault_moment.h"
 #include "sim/run/run.h"
 #include "sim/run/story_facts.h"
 #include "sim/why/causes_of_episodes.h"
@@ -198,7 +199,7 @@ bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded) {
   if (tally.losing > 0 && !print("why: " + runs.why_lost(loaded, tally.worst_seed) + "\n")) return false;
   if (!first_failing) return true;
   LoadedPlan failing = loaded;
-  failing.plan.seed = *first_failing;
+  sim::set_seed(failing.plan, *first_failing);
   return print(fmt::format("\nThe first seed that fails, {}:\n\n", *first_failing)) && run_to_text(runs, failing);
 }
 
@@ -283,7 +284,7 @@ int run_command(const RunArguments& arguments) {
       arguments, arguments.seeds && arguments.format == Format::text ? Notes::printed : Notes::left_to_caller);
   if (loaded.exit != kGood) return loaded.exit;
   if (arguments.seeds && arguments.seeds->first == arguments.seeds->second) {
-    for (LoadedPlan& plan : loaded.plans) plan.plan.seed = arguments.seeds->first;
+    for (LoadedPlan& plan : loaded.plans) sim::set_seed(plan.plan, arguments.seeds->first);
   }
   const std::uint64_t seeds = arguments.seeds ? arguments.seeds->second - arguments.seeds->first + 1 : 1;
   Runs runs{arguments, is_coloured(arguments.colour), Progress(seeds * loaded.plans.size()), {}, kGood};

@@ -17,6 +17,7 @@
 #include "reports/test/junit.h"
 #include "reports/test/test_report.h"
 #include "reports/text/words.h"
+#include "sim/kernel/fault_moment.h"
 #include "sim/run/run.h"
 #include "sim/run/threads.h"
 
@@ -91,7 +92,7 @@ bool load(const RunArguments& run, const std::vector<std::string>& paths, Tests&
     }
     if (file.plan) {
       if (!change_plan(run, *file.plan)) return false;
-      if (run.seed) file.plan->seed = *run.seed;
+      if (run.seed) sim::set_seed(*file.plan, *run.seed);
     }
     reports::TestedScenario scenario =
         file.plan ? reports::scenario_of(*file.plan, path, places_of(path)) : bad_scenario(file);
@@ -158,7 +159,7 @@ class Workers {
   void take(const Work& part) {
     sim::Plan plan = *tests_.files[part.scenario].plan;
     for (std::uint64_t seed = part.first;; ++seed) {
-      plan.seed = seed;
+      sim::set_seed(plan, seed);
       EventLimit limit(tests_.events_most);
       sim::Outcome outcome;
       try {

@@ -7,6 +7,7 @@
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "reports/why/event_digest.h"
+#include "sim/kernel/fault_moment.h"
 #include "sim/run/run.h"
 
 namespace cli {
@@ -92,7 +93,7 @@ int twice_command(const RunArguments& arguments) {
     sim::Plan plan = one.plan;
     const auto [first, last] = arguments.seeds.value_or(std::pair{plan.seed, plan.seed});
     for (std::uint64_t i = 0; i <= last - first; ++i) {
-      plan.seed = first + i;
+      sim::set_seed(plan, first + i);
       const Comparison result = compare(plan);
       if (!result.is_same) exit = kNondeterminism;
       if (is_json) {

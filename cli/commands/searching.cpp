@@ -16,6 +16,7 @@
 #include "scenarios/plan/spoken.h"
 #include "scenarios/write/record_file.h"
 #include "scenarios/write/writer.h"
+#include "sim/kernel/fault_moment.h"
 
 namespace cli {
 namespace {
@@ -60,7 +61,7 @@ scenarios::Value origin_of(const std::string& text, const RunArguments& run, con
 // The errors say why no scenario can describe the plan.
 scenarios::Result<Searched> searched_of_plan(const std::string& path, const std::string& text, const RunArguments& run,
                                              sim::Plan plan) {
-  plan.seed = run.seed.value_or(plan.seed);
+  sim::set_seed(plan, run.seed.value_or(plan.seed));
   const scenarios::Value origin = origin_of(text, run, plan);
   const scenarios::Value* cluster = origin.find("cluster");
   const bool names_version = !run.version.empty() || (cluster != nullptr && cluster->find("version") != nullptr);

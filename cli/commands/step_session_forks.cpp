@@ -14,6 +14,7 @@
 #include "scenarios/loader.h"
 #include "scenarios/plan/spoken.h"
 #include "scenarios/schema.h"
+#include "sim/kernel/fault_moment.h"
 
 namespace cli {
 namespace {
@@ -39,7 +40,7 @@ std::optional<sim::Plan> StepSession::plan_of(const std::string& scenario, std::
     wrong = scenarios::sentences_of(loaded.errors);
     return std::nullopt;
   }
-  if (run.seed) loaded.value->seed = *run.seed;
+  if (run.seed) sim::set_seed(*loaded.value, *run.seed);
   if (!change_plan(run, *loaded.value)) {
     wrong = "the file no longer accepts what --set and --defect ask for";
     return std::nullopt;

@@ -14,6 +14,7 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/loader.h"
 #include "scenarios/recording/recordings.h"
+#include "sim/kernel/fault_moment.h"
 #include "sim/replay/replay.h"
 #include "tools/rehearse/compare/rehearsal.h"
 #include "tools/rehearse/compare/robustness.h"
@@ -90,7 +91,8 @@ std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const 
   if (!loaded.value) return file;
   file.is_valid = true;
   file.plan = std::move(*loaded.value);
-  file.plan.seed = arguments.run.seed.value_or(file.plan.seed);
+  sim::set_seed(file.plan, arguments.run.seed.value_or(file.plan.seed));
+  for (sim::Fault& fault : file.plan.faults) fault.window.reset();  // every prediction is for the played times
   print_notes(file.plan);
   RunArguments only_settings = arguments.run, only_defects = arguments.run;
   only_settings.defects.clear();

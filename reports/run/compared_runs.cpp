@@ -1,5 +1,7 @@
 #include "reports/run/compared_runs.h"
 
+#include "sim/kernel/fault_moment.h"
+
 #include <algorithm>
 #include <iterator>
 
@@ -26,7 +28,7 @@ ComparedMode run_compared(const sim::Plan& plan, std::uint64_t first_seed, std::
                           const std::function<void(std::uint64_t)>& on_runs) {
   constexpr std::uint64_t kComparedAtOnce = 200;
   sim::Plan seeded = plan;
-  seeded.seed = first_seed;
+  sim::set_seed(seeded, first_seed);
   sim::MessageCounter counter;
   sim::Outcome first = sim::run(seeded, {.keep_figures = true, .observer = &counter, .decides_liveness = true});
   std::vector<sim::Tally> tallies{sim::tally_of(plan, first)};

@@ -15,6 +15,7 @@
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/plan_reader.h"
 #include "scenarios/plan/state_words.h"
+#include "sim/kernel/fault_moment.h"
 
 namespace scenarios {
 namespace {
@@ -240,7 +241,7 @@ std::optional<sim::Plan> plan_of(const Lesson& lesson, const Question& question,
     fill_holes(change, answer);
     merge_patch(scenario, change);
     plan = read_plan(scenario, lesson.plan.file, inner);
-    plan.seed = lesson.plan.seed;
+    sim::set_seed(plan, lesson.plan.seed);
     if (question.part() == 2) plant(lesson, plan);
   }
   if (rows && !inner.has_errors()) read_expectations(*rows, Names(plan.config), plan, inner);

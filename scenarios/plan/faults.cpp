@@ -9,6 +9,7 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/fault_actions.h"
+#include "scenarios/plan/fault_windows.h"
 #include "scenarios/plan/pins.h"
 #include "scenarios/plan/rolling_restart.h"
 #include "scenarios/plan/state_words.h"
@@ -140,8 +141,9 @@ void read_trigger(const Value& object, Fault& fault, const FaultContext& context
   }
   if (at != nullptr) {
     const DurationRange range{{context.plan.begins.us}, {context.plan.until.us}};
-    const auto time = read_duration(at->value, "\"at\"", range, problems);
-    if (time) fault.at.us = time->us;
+    const sim::FaultWindow window = read_fault_time(at->value, range, problems).value_or(sim::FaultWindow{});
+    fault.at = window.first;
+    if (window.first != window.last) fault.window = window;
   }
   if (when != nullptr) read_when(*when, fault, context);
   for (const std::string_view key : {std::string_view("after"), std::string_view("since"), std::string_view("times")}) {
@@ -181,6 +183,16 @@ void read_fault(const Value& object, const FaultContext& context, std::vector<Fa
     if (fault.lasts) fault.text += " for " + text_of(*fault.lasts);
   }
   faults.push_back(std::move(fault));
+}
+
+// All stops share the window of the first, so that they keep their distances.
+void read_rolling_restart(const Value& object, const FaultContext& context, std::vector<Fault>& faults) {
+  const std::size_t first = faults.size();
+  for (const Value& stop : stops_of_rolling_restart(object, context)) read_fault(stop, context, faults);
+  for (std::size_t i = first + 1; i < faults.size(); ++i) {
+    const std::optional<sim::FaultWindow> shared = faults[first].window;
+    if (shared) faults[i].window = sim::FaultWindow{shared->first, shared->last, faults[i].at - shared->first};
+  }
 }
 
 // "restart" is a "stop" that ends, and "isolate" is a "cut" with one side. A second side "all" is everybody else.
@@ -232,7 +244,7 @@ void read_faults(const Value& list, const Names& names, sim::Plan& plan, Problem
     if (item.find(kRollingRestart) == nullptr) {
       read_fault(without_shorthands(item), context, faults);
     } else {
-      for (const Value& stop : stops_of_rolling_restart(item, context)) read_fault(stop, context, faults);
+      read_rolling_restart(item, context, faults);
     }
     if (faults.size() > kFaultsMax)
       return problems.error(

@@ -16,6 +16,7 @@
 #include "scenarios/plan/session.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/start_state.h"
+#include "sim/kernel/fault_moment.h"
 
 namespace scenarios {
 namespace {
@@ -341,6 +342,7 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
   if (!pinned.empty() && plan.config.has_application()) pinned.emplace_back().node = plan.config.application;
   if (!pinned.empty()) plan.starts = std::move(pinned);
   sim::note_data(plan);
+  sim::set_seed(plan, plan.seed);
   if (session != nullptr) read_session(session->value, plan, problems);
 }
 

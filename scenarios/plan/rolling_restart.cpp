@@ -8,6 +8,7 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/fault_windows.h"
 #include "scenarios/plan/plan_reader.h"
 #include "sim/kernel/roles.h"
 
@@ -43,10 +44,14 @@ std::vector<Value> stops_of_rolling_restart(const Value& object, const FaultCont
     if (value == nullptr) return otherwise;
     return read_duration(*value, "\"" + key + "\"", {{least_us}, kUntilMax}, problems).value_or(otherwise);
   };
-  model::Duration at = length("at", 0, {});
+  sim::FaultWindow window;
+  if (const Value* time = object.find("at"))
+    window = read_fault_time(*time, {{0}, kUntilMax}, problems).value_or(window);
+  const model::Duration spread = window.last - window.first;
+  model::Duration at{window.first.us};
   const model::Duration downtime = length("for", 1, kRestartDowntime), interval = length("every", 1, kRestartInterval);
   const std::vector<model::NodeId> servers = restarted_servers(*object.find(kRollingRestart), context);
-  if (const model::Duration end = at + interval * (std::ssize(servers) - 1) + downtime;
+  if (const model::Duration end = at + spread + interval * (std::ssize(servers) - 1) + downtime;
       end.us > context.plan.until.us) {
     problems.error("out-of-range", object,
                    "the rolling restart takes until " + text_of(end) + ", but the run ends earlier",
@@ -56,7 +61,8 @@ std::vector<Value> stops_of_rolling_restart(const Value& object, const FaultCont
   std::vector<Value> stops;
   for (const model::NodeId server : servers) {
     stops.push_back(tree_of_json(R"({"stop": )" + json_string(context.plan.config.name_of(server)) + R"(, "at": ")" +
-                                 std::to_string(at.us) + R"(us", "for": ")" + std::to_string(downtime.us) + R"(us"})"));
+                                 std::to_string(at.us) + "us.." + std::to_string((at + spread).us) +
+                                 R"(us", "for": ")" + std::to_string(downtime.us) + R"(us"})"));
     move_to(stops.back(), object);
     at = at + interval;
   }

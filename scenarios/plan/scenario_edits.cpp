@@ -275,11 +275,10 @@ void apply_served_edits(const ServedEdits& served, const ScenarioEdits& edits, V
 void add_typed_faults(const ScenarioEdits& edits, Value& root, Problems& problems) {
   for (const std::string& words : edits.faults) {
     std::optional<Value> fault = typed_fault(words);
-    if (fault && (fault->find("at") != nullptr || fault->find("when") != nullptr)) {
+    if (fault && fault->is_object()) {
       list_in(root, "faults").items.push_back(*std::move(fault));
     } else {
-      problems.error("bad-value", typed_value(words),
-                     "--fault '" + words + (fault ? "' has no time" : "' is not one fault"),
+      problems.error("bad-value", typed_value(words), "--fault '" + words + "' is not one fault",
                      "write 'crash b1 at 10s for 20s'");
     }
   }

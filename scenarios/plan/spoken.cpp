@@ -258,16 +258,14 @@ std::string json_of_fault(std::string_view words) {
   return json_string(verb) + ": " + json_of_targets(verb, sides) + members;
 }
 
-// "10.031235s"
-std::string json_of_time(sim::Time at) {
+}  // namespace
+
+std::string spelled_time(sim::Time at) {
   const std::int64_t us = at.us < 0 ? -at.us : at.us;
   std::string decimals = std::to_string(1'000'000 + us % 1'000'000).substr(1);
   while (!decimals.empty() && decimals.back() == '0') decimals.pop_back();
-  return std::string(at.us < 0 ? "\"-" : "\"") + std::to_string(us / 1'000'000) + (decimals.empty() ? "" : ".") +
-         decimals + "s\"";
+  return (at.us < 0 ? "-" : "") + std::to_string(us / 1'000'000) + (decimals.empty() ? "" : ".") + decimals + "s";
 }
-
-}  // namespace
 
 std::string spelled_out(std::string_view state) {
   const std::size_t parenthesis = std::min(state.find('('), state.size());
@@ -358,7 +356,7 @@ Result<std::string> spoken_fault(std::string_view words, sim::Time at, const sim
   if (split(words, " ,{}").empty()) return {{}, {wrong("which fault?", "write crash b2 for 5s")}, {}};
   const bool is_json = words.front() == '{';
   const std::string members = is_json ? std::string(bare(words.substr(1))) : json_of_fault(words) + "}";
-  const std::string fault = "{\"at\": " + json_of_time(at) + ", " + members;
+  const std::string fault = "{\"at\": " + json_string(spelled_time(at)) + ", " + members;
   const Names names(plan);
   sim::Plan forked = plan;
   return read_json<std::string>(

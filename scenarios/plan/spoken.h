@@ -15,6 +15,7 @@
 
 namespace scenarios {
 
+std::string spelled_time(sim::Time at);  // "10.031235s"
 // "hw(t-0,b2)" as files have it: "high_watermark(t-0, b2)".
 std::string spelled_out(std::string_view state);
 

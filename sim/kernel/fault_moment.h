@@ -1,20 +1,30 @@
-// The moment of a fault in words, for a finding and for a comparison.
+// When faults strike. The harm of a fault depends on where it falls between the periodic tasks of the cluster, and all
+// seeds share the schedule of those tasks.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "sim/kernel/plan.h"
 
 namespace sim {
 
-// Returns "at 10s", or "when TRIGGER from 5s on, 2s later, up to 3 times". `spell` writes the durations.
-inline std::string moment_words(const Fault& fault, std::string (*spell)(model::Duration)) {
-  if (!fault.when && !fault.when_state) return "at " + spell({fault.at.us});
-  std::string words = "when " + fault.when_text;
-  if (fault.waits_from.us > 0) words += " from " + spell({fault.waits_from.us}) + " on";
-  if (fault.after.us != 0) words += ", " + spell(fault.after) + " later";
-  if (fault.times != 1) words += ", up to " + std::to_string(fault.times) + " times";
-  return words;
-}
+// Returns "at 10s", "at 10s..25s", or "when TRIGGER from 5s on, 2s later, up to 3 times". `spell` writes the durations.
+std::string moment_words(const Fault& fault, std::string (*spell)(model::Duration));
+
+bool has_windows(const Plan& plan);
+
+// Sets the seed, and draws the time of each fault that has a window. Faults with the same window strike together, and
+// other windows are drawn independently. Any consecutive seeds cover a window evenly.
+void set_seed(Plan& plan, std::uint64_t seed);
+
+// Returns a length, in whole seconds, that covers each heartbeat and periodic check of the cluster and its clients.
+// Tasks that run only every few minutes, such as the preferred election, do not count.
+model::Duration longest_period(const Plan& plan);
+
+// Returns the plan with the nth seed after its own, so 0 changes nothing. If the plan has no window, all its faults
+// move later by the same part of `period`. The end of the run, the writes and the later starts of clients move with
+// them.
+Plan at_moment(Plan plan, std::uint64_t nth, model::Duration period);
 
 }  // namespace sim

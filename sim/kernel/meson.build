@@ -10,6 +10,7 @@ sim_kernel_sources = files(
   'disturbances.cpp',
   'engine.cpp',
   'fault_kind.cpp',
+  'fault_moment.cpp',
   'faults.cpp',
   'holds.cpp',
   'impairments.cpp',

@@ -79,6 +79,13 @@ std::size_t agreeing_fields(const FactPattern& pattern, const model::ClusterConf
 bool matches(const FactPattern& pattern, const model::ClusterConfig& config, model::NodeId teller,
              const model::Fact& fact);
 
+// The seed draws a time from `first` to `last` (fault_moment.h).
+struct FaultWindow {
+  Time first, last;
+  model::Duration offset{};  // is added to that time, for the later stops of a rolling restart
+  bool operator==(const FaultWindow&) const = default;
+};
+
 struct Fault {
   FaultKind kind{};
   Time at;                              // if there is no trigger
@@ -106,9 +113,10 @@ struct Fault {
   std::optional<std::string> throttled_leaders, throttled_followers;  // alter_config: the topic's new lists of replicas
   // Durations known beforehand, for a start that replays a real one: pins of single draws.
   std::optional<model::Duration> pin_connect, pin_register, pin_isr_check;
-  std::string text;       // one line for people: "pause controller for 25 s"
-  std::string when_text;  // the JSON of its "when", if a file had one
-  std::int32_t line = 0;  // where it stands in the scenario file; 0 unknown
+  std::string text;                     // one line for people: "pause controller for 25 s"
+  std::string when_text;                // the JSON of its "when", if a file had one
+  std::int32_t line = 0;                // where it stands in the scenario file; 0 unknown
+  std::optional<FaultWindow> window{};  // from which `at` was drawn
   bool operator==(const Fault&) const = default;
 };
 
@@ -239,8 +247,8 @@ struct Plan {
   model::HeldRules rules;
   std::vector<ClientVersion> clients;  // those with a version of their own
   std::vector<std::string> defects;    // planted, by name
-  std::uint64_t seed = 1;
-  std::uint64_t boot_draw = 0;  // another boot of the same seed
+  std::uint64_t seed = 1;              // set_seed() also draws the times of the faults anew
+  std::uint64_t boot_draw = 0;         // another boot of the same seed
   Time begins{-15'000'000};
   Time until{60'000'000};
   std::vector<Start> starts;  // brokers, ZooKeeper or controllers, and producers

@@ -6,6 +6,7 @@
 
 #include "model/base/ensure.h"
 #include "model/rules/defect.h"
+#include "sim/kernel/fault_moment.h"
 #include "sim/run/checks.h"
 #include "sim/run/exit_codes.h"
 #include "sim/run/recorder.h"
@@ -155,7 +156,7 @@ std::vector<Outcome> run_seeds(const Plan& plan, std::uint64_t first, std::uint6
   const auto work = [&](std::size_t) {
     Plan own = plan;
     for (std::size_t i = next++; i < count; i = next++) {
-      own.seed = first + i;
+      set_seed(own, first + i);
       outcomes[i] = run(own, options);
     }
   };

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "model/base/ensure.h"
+#include "sim/kernel/fault_moment.h"
 #include "sim/run/run.h"
 #include "sim/run/threads.h"
 
@@ -95,7 +96,7 @@ std::vector<Tally> run_tallied(const Plan& plan, std::uint64_t first, std::uint6
   on_threads(std::min(tallies.size(), static_cast<std::size_t>(jobs)), [&](std::size_t) {
     Plan own = plan;
     for (std::size_t i = next++; i < tallies.size(); i = next++) {
-      own.seed = first + i;
+      set_seed(own, first + i);
       tallies[i] = run_tallied(own);
     }
   });

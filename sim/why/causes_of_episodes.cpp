@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "sim/kernel/fault_moment.h"
 #include "sim/run/impact/episodes.h"
 #include "sim/why/needs.h"
 
@@ -141,8 +142,9 @@ class CauseProver {
     if (known == reruns_.end()) {
       is_spent_ = is_spent_ || events_ + outcome_.events > kRerunEvents;
       if (is_spent_) return false;
-      Plan plan = without_faults(plan_, rows);
-      plan.seed = outcome_.seed;
+      Plan plan = plan_;
+      set_seed(plan, outcome_.seed);
+      plan = without_faults(std::move(plan), rows);
       plan.until = until_;
       plan.expectations.clear();
       Outcome rerun = run(plan, {.keep_figures = true});

@@ -1,0 +1,136 @@
+#include "scenarios/plan/fault_windows.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "scenarios/json/text_parts.h"
+#include "scenarios/json/value_tree.h"
+#include "scenarios/plan/settings.h"
+#include "scenarios/plan/spoken.h"
+#include "sim/kernel/fault_moment.h"
+
+namespace scenarios {
+namespace {
+
+constexpr std::string_view kWindowSign = "..";
+// By then the clients have connected, and a group has formed.
+constexpr sim::Time kWindowStart{10'000'000};
+
+bool is_window(const Value* at) { return at != nullptr && at->text.find(kWindowSign) != std::string::npos; }
+bool lacks_time(const Value& fault) { return fault.find("at") == nullptr && fault.find("when") == nullptr; }
+bool is_drawn(const Value& fault) { return lacks_time(fault) || is_window(fault.find("at")); }
+bool is_typed(const Value& fault) { return fault.at.line == 0; }
+
+void put_typed(Value& object, std::string_view key, const std::string& text) {
+  Value& value = member_in(object, key) = tree_of_json(json_string(text));
+  value.at.line = value.at.column = 0;
+}
+
+void give_window(Value& root, sim::Time last) {
+  for (Value& fault : member_in(root, "faults").items) {
+    if (!is_typed(fault) || !lacks_time(fault)) continue;
+    put_typed(fault, "at", fmt::format("{}..{}", spelled_time(kWindowStart), spelled_time(last)));
+    std::rotate(fault.members.begin(), fault.members.end() - 1, fault.members.end());
+  }
+}
+
+// An eviction from the ISR takes up to three periods, and a member's session lasts 45 s.
+sim::Time end_of_recovery(const sim::Plan& plan, model::Duration period, sim::Time placeholder) {
+  const bool has_group = std::ranges::any_of(plan.config.consumers, &model::ConsumerConfig::subscribes);
+  sim::Time end;
+  for (const sim::Fault& fault : plan.faults) {
+    if (!fault.window || fault.line != 0) continue;
+    const sim::Time last = fault.window->last == placeholder ? kWindowStart + period : fault.window->last;
+    end = std::max(end, last + fault.window->offset +
+                            (fault.lasts ? *fault.lasts + model::seconds(has_group ? 60 : 30) : period * 4));
+  }
+  return std::min(end, sim::Time{kUntilMax.us});
+}
+
+std::string with_exact_time(std::string words, const Value* window, const std::string& time) {
+  if (trimmed(words).starts_with('{')) {
+    Value fault = tree_of_json(words);
+    put_typed(fault, "at", time);
+    return json_of(fault);
+  }
+  if (window == nullptr) return words.insert(std::min(words.find(" for "), words.size()), " at " + time);
+  return words.replace(words.find(window->text), window->text.size(), time);
+}
+
+}  // namespace
+
+std::optional<sim::FaultWindow> read_fault_time(const Value& at, DurationRange range, Problems& problems) {
+  Value from = at, to = at;
+  if (is_window(&at)) {
+    const std::string_view text = at.text;
+    from.text = trimmed(text.substr(0, text.find(kWindowSign)));
+    to.text = trimmed(text.substr(text.find(kWindowSign) + kWindowSign.size()));
+    range.min = {};
+  }
+  const auto first = read_duration(from, is_window(&at) ? "the start of the window" : "\"at\"", range, problems);
+  if (!first) return std::nullopt;
+  const auto last = read_duration(to, "the end of the window", range, problems);
+  if (!last) return std::nullopt;
+  if (*last < *first) {
+    problems.error("out-of-range", at, "the window ends before it starts", R"(write "10s..25s")");
+    return std::nullopt;
+  }
+  return sim::FaultWindow{{first->us}, {last->us}};
+}
+
+void add_windows(const LoadOptions& options, Value& root, Problems& problems) {
+  if (options.edits.faults.empty() || root.find("faults") == nullptr) return;
+  const auto any_typed = [&](bool (*holds)(const Value&)) {
+    return std::ranges::any_of(root.find("faults")->items,
+                               [&](const Value& fault) { return is_typed(fault) && holds(fault); });
+  };
+  if (!any_typed(is_drawn)) return;
+  // The periods are known only once the settings have been read. The real load reports any mistake.
+  const sim::Time placeholder = kWindowStart + model::microseconds(1);
+  Problems ignored(problems.source());
+  Value draft = root;
+  give_window(draft, placeholder);
+  put_typed(draft, "until", spelled_time({kUntilMax.us}));
+  for (Value& client : member_in(draft, "clients").items) {
+    // Until so late an end, a producer would exceed the limit of records.
+    if (client.find("producer") != nullptr) member_in(client, "count") = tree_of_json("1");
+  }
+  if (root.find("clients") == nullptr) erase_member(draft, "clients");
+  sim::Plan plan = read_plan(draft, "", ignored, options);
+  if (!ignored.has_errors()) apply_settings(plan, options.settings);
+  const model::Duration period = sim::longest_period(plan);
+  const std::optional<model::Duration> until = root.find("until") == nullptr
+                                                   ? model::Duration{sim::Plan{}.until.us}
+                                                   : read_duration(*root.find("until"), "", {{1}, kUntilMax}, ignored);
+  const sim::Time last = kWindowStart + period;
+  const sim::Time end = end_of_recovery(plan, period, placeholder);
+  if (until && options.edits.until.empty() && until->us < end.us) put_typed(root, "until", spelled_time(end));
+  if (until && !options.edits.until.empty() && until->us < last.us && any_typed(lacks_time)) {
+    problems.error("out-of-range", *root.find("until"),
+                   fmt::format("a --fault without a time strikes at {}..{}, but the run ends earlier",
+                               spelled_time(kWindowStart), spelled_time(last)),
+                   "raise --until, or give the fault a time");
+    put_typed(root, "until", spelled_time(end));
+  }
+  give_window(root, last);
+}
+
+ScenarioEdits with_drawn_times(const ScenarioEdits& typed, const sim::Plan& plan) {
+  ScenarioEdits edits = typed;
+  auto fault = plan.faults.begin();
+  for (std::string& words : edits.faults) {
+    const Value entry = tree_of_json(json_of_timed_fault(words));
+    if (!is_drawn(entry)) continue;
+    fault = std::find_if(fault, plan.faults.end(), [](const sim::Fault& one) {
+      return one.line == 0 && one.window && one.window->offset.us == 0;
+    });
+    if (fault == plan.faults.end()) return typed;  // a window without length has become an exact time
+    words = with_exact_time(words, entry.find("at"), spelled_time(fault->at));
+    edits.until = spelled_time(plan.until);
+    ++fault;
+  }
+  return edits;
+}
+
+}  // namespace scenarios
