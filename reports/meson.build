@@ -78,6 +78,7 @@ reports_sources = with_nodes + with_rules + files(
   'run/invariants.cpp',
   'run/json_run.cpp',
   'run/limits.cpp',
+  'run/log_words.cpp',
   'run/mechanism_words.cpp',
   'run/plan_differences.cpp',
   'run/session_words.cpp',

@@ -37,6 +37,7 @@ impact_sources = files(
   'run/impact/harm_spread.cpp',
   'run/impact/harms.cpp',
   'run/impact/impairment_index.cpp',
+  'run/impact/node_logs.cpp',
   'run/impact/open_path.cpp',
   'run/impact/periods.cpp',
   'run/impact/reasons.cpp',

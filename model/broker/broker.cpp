@@ -4,6 +4,7 @@
 
 #include "model/base/ensure.h"
 #include "model/broker/disk.h"
+#include "model/client/reports.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -203,11 +204,32 @@ bool take_records(const Context& context, Broker& broker, const Received& r) {
   return visit_some<FetchRequest, FetchResponse, ProduceRequest>(take, *r.body);
 }
 
+ServerNeed need_of(const BrokerMemory& memory) {
+  using enum ShutdownProgress::Stage;
+  if (memory.phase == BrokerPhase::running) return ServerNeed::nothing;
+  if (memory.phase == BrokerPhase::stopping) {
+    if (memory.shutdown.stage == finding_controller) return ServerNeed::controller_address;
+    return memory.shutdown.stage == closing ? ServerNeed::nothing : ServerNeed::shutdown_consent;
+  }
+  if (memory.logs == LogState::recovering) return ServerNeed::log_recovery;
+  if (memory.kraft) return memory.kraft->lifecycle.registered ? ServerNeed::metadata : ServerNeed::registration;
+  return memory.zk.state == ZkClient::State::connected ? ServerNeed::nothing : ServerNeed::zookeeper_session;
+}
+
+[[gnu::noinline, gnu::cold]] void report_need(const Context& context, const Broker& broker) {
+  if (context.out.exits) return;
+  const ServerNeed need = need_of(broker.memory);
+  const Limit limit =
+      limit_of("initial.broker.registration.timeout.ms", context.config.quorum.initial_broker_registration_timeout);
+  report(context, ServerWaits{need, need == ServerNeed::registration ? limit : Limit{}});
+}
+
 }  // namespace
 
 void step(const Context& context, Broker& broker, const Input& input) {
   if (std::holds_alternative<Started>(input)) return start(context, broker);
   if (broker.memory.phase == BrokerPhase::down) return;
+  const bool was_running = broker.memory.phase == BrokerPhase::running;
   const Received* received = std::get_if<Received>(&input);
   if (received == nullptr || !broker.memory.serving || !take_records(context, broker, *received))
     take_input(context, broker, input);
@@ -215,6 +237,7 @@ void step(const Context& context, Broker& broker, const Input& input) {
   if (broker.memory.kraft) run_kraft(context, broker);
   if (!broker.memory.groups.empty()) run_coordinator(context, broker);
   remember_controller(broker);
+  if (!was_running || broker.memory.phase != BrokerPhase::running) report_need(context, broker);
 }
 
 void on_zk_reply(const Context& context, Broker& broker, ZkOwner owner, std::uint32_t tag, const ZkRequest& request,

@@ -1,6 +1,7 @@
 // How a broker registers in ZooKeeper, at its start and again after its session has expired
 // (KafkaZkClient.registerBroker, CheckedEphemeral; facts of KAFKA-7165 and ZOOKEEPER-2985).
 #include "model/broker/broker.h"
+#include "model/client/reports.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -9,6 +10,7 @@ namespace {
 enum Tag : std::uint32_t { kCreate, kWhoOwnsIt, kDeleteOwn };
 
 void fail_to_start(const Context& context, Broker& broker) {
+  report(context, ServerWaits{ServerNeed::old_session_end});
   context.tell(StartFailed{});
   close_session(context, broker);
   context.out.exits = true;

@@ -178,6 +178,7 @@ void on_group_timer(Reader& reader, TimerKey key) {
 }
 
 void lose_coordinator(Reader& reader, ErrorCode error) {
+  if (error != ErrorCode::network_exception) report(reader.context, ErrorLogged{error});
   GroupSession& group = reader.memory.group;
   group.coordinator = kNoNode;
   group.waits = true;

@@ -109,6 +109,7 @@ void take_member_answer(Reader& reader, const Body& body) {
 
 void take_group_error(Reader& reader, ErrorCode error) {
   if (error == ErrorCode::rebalance_in_progress) return request_rejoin(reader);
+  report(reader.context, ErrorLogged{error});
   if (error == ErrorCode::unknown_member_id && reader.memory.member.stage == MemberStage::stable &&
       !reader.context.rules.recovery.expelled_member_rejoins) {
     reader.memory.group.commits = false;

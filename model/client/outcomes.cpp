@@ -202,6 +202,7 @@ void complete(Client& client, ProducerBatch batch, ErrorCode error, Offset base_
     if (!client.context.rules.batches_have_delivery_timeout &&
         client.context.clock.has_elapsed(batch.created, client.config.delivery_timeout))
       enters_gap(client.context, gap_of(GapId::no_delivery_timeout));
+    report(client.context, ErrorLogged{error});
     queue_again(client, batch);
     return;
   }

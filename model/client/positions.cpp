@@ -64,6 +64,7 @@ void take_fetch_error(Reader& reader, ConsumerPartition& partition, PartitionId 
   if (partition.preferred != kNoNode && reader.context.rules.consumers_doubt_lagging_replicas) {
     return forget_preferred(reader, partition, id);
   }
+  report(reader.context, ErrorLogged{error});
   request_reset(reader, partition, id, ResetReason::out_of_range);
 }
 

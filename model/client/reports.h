@@ -91,6 +91,29 @@ struct MetadataReceived {
 };
 struct MetadataExpired {};
 
+// The client writes this error to its log, and goes on.
+struct ErrorLogged {
+  ErrorCode error = ErrorCode::none;
+};
+
+// A broker reports after each step of its start or shutdown what it waits for.
+enum class ServerNeed : std::uint8_t {
+  nothing,
+  // to start
+  zookeeper_session,
+  registration,     // with the active controller
+  old_session_end,  // of its previous process
+  metadata,         // it reads the metadata log, and waits to be unfenced
+  log_recovery,
+  // to stop
+  controller_address,  // from ZooKeeper
+  shutdown_consent,
+};
+struct ServerWaits {
+  ServerNeed need{};
+  Limit limit{};  // after which the start fails
+};
+
 // The wire shows the following about a real application (sim/kernel/session.h). `client` numbers a client.id.
 // A steady writer has sent nothing to the partition since its connection broke or its write was refused.
 struct WritesSilent {
@@ -125,10 +148,10 @@ struct GroupCommitted {
 };
 struct ApplicationEnds {};
 
-using ClientReport =
-    std::variant<WritesBegin, RecordsDue, RecordsSent, BufferFull, GaveUp, ReadsBegin, LinkChanged, TimedOut,
-                 LeaderKnown, MetadataAsked, MetadataReceived, MetadataExpired, WritesSilent, AnsweredBy, FetchAsked,
-                 FetchAnswered, FetchesEnd, GroupUsed, GroupCommitted, ApplicationEnds, PollIntervalExceeded>;
+using ClientReport = std::variant<WritesBegin, RecordsDue, RecordsSent, BufferFull, GaveUp, ReadsBegin, LinkChanged,
+                                  TimedOut, LeaderKnown, MetadataAsked, MetadataReceived, MetadataExpired, WritesSilent,
+                                  AnsweredBy, FetchAsked, FetchAnswered, FetchesEnd, GroupUsed, GroupCommitted,
+                                  ApplicationEnds, PollIntervalExceeded, ErrorLogged, ServerWaits>;
 
 // The reports of one step.
 struct ClientReports {

@@ -1,11 +1,14 @@
 #include "reports/run/impact_json.h"
 
+#include "reports/run/log_words.h"
+
 namespace reports {
 
 void write_episode(JsonWriter& json, const model::ClusterConfig& config, const sim::Episode& episode) {
   write_harm_of(json, config, episode);
   json.list("faults", episode.faults);
   json.member("faults_proven", episode.is_proven);
+  json.list("errors", episode.errors);
   json.key("reasons");
   json.begin_array();
   for (const sim::EpisodeReason& reason : episode.reasons) {
@@ -72,6 +75,7 @@ void write_impact(JsonWriter& json, const model::ClusterConfig& config, const si
   }
   json.end_array();
   write_harms(json, impact.harms);
+  write_server_waits(json, config, impact);
   json.member_or_null("healthy_from_us", impact.healthy_from.has_value(), impact.healthy_from.value_or(sim::Time{}).us);
   json.list("imbalances", impact.imbalances);
   json.key("series");

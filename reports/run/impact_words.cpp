@@ -10,6 +10,7 @@
 
 #include "reports/run/harm_table.h"
 #include "reports/run/harm_totals.h"
+#include "reports/run/log_words.h"
 #include "reports/run/mechanism_words.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/outage_words.h"
@@ -333,6 +334,9 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
   }
   const std::string totals = totals_sentence(impact);
   if (!totals.empty()) lines.push_back(totals);
+  const std::string errors = errors_sentence(plan.config, impact.episodes);
+  if (!errors.empty()) lines.push_back(errors);
+  for (std::string& line : server_wait_lines(plan.config, impact)) lines.push_back(std::move(line));
   std::string last = clients_sentence(plan, outcome);
   if (!impact.producers.empty() &&
       !has_episode(impact, {EpisodeKind::metadata_lost, EpisodeKind::records_lost, EpisodeKind::records_duplicated})) {

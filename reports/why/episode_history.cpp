@@ -10,6 +10,7 @@
 #include "reports/run/impact_json.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/limits.h"
+#include "reports/run/log_words.h"
 #include "reports/run/mechanism_words.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/lost_disks.h"
@@ -189,17 +190,24 @@ class EpisodeHistory {
   }
 
   void follow(const sim::RecordedFact& found, const model::RecordsFailed& failed) {
-    steps.emplace(found.at,
-                  fmt::format("{} gives up the record with {}.", name(found.node), model::name_of(failed.error)));
+    const bool is_refused = std::ranges::any_of(
+        episode_.reasons, [](const sim::EpisodeReason& one) { return one.setting.starts_with("queue."); });
+    steps.emplace(found.at, fmt::format("{} gives up the record with {}.", name(found.node),
+                                        is_refused ? "_QUEUE_FULL" : model::name_of(failed.error)));
+    if (is_refused)
+      moral = fmt::format("The records that fill the queue are retried, and get no error before message.timeout.ms={}.",
+                          config_.producer(found.node).delivery_timeout.us / 1'000);
     if (failed.outcome_unknown) moral = "A leader may have appended the record nevertheless.";
   }
 
   void follow(const sim::RecordedFact& found, const model::RecordDuplicated& twice) {
     tell_append(twice.first_offset, found.at, "the record");
-    tell_append(twice.offset, found.at, "the producer's retry as a second copy");
+    tell_append(twice.offset, found.at, "a second copy");
     steps.emplace(found.at, "Both copies are committed.");
     if (!config_.producer(twice.producer).enable_idempotence)
-      moral = "With enable.idempotence=false, the leader cannot recognize a retry.";
+      moral =
+          "The producer sent the record again, and either attempt may have arrived first. With "
+          "enable.idempotence=false, the leader cannot recognize a retry.";
   }
 
   void follow(const sim::RecordedFact& found, const model::RecordReordered& late) {
@@ -383,6 +391,8 @@ std::string text_of_episode(const sim::Plan& plan, const sim::Outcome& outcome, 
     phases.back() = "  (run -v lists the later waits)";
   }
   for (const std::string& line : phases) head += with_broken_lines(line + "\n", columns);
+  if (!episode.errors.empty()) append_wrapped(head, errors_sentence(plan.config, {episode}), 0, columns);
+  for (const std::string& line : server_wait_lines(plan.config, outcome.impact)) append_wrapped(head, line, 0, columns);
   if (!history.heading.empty()) append_wrapped(head += "\n", history.heading, 0, columns);
   if (!history.moral.empty()) append_wrapped(foot += "\n", history.moral, 0, columns);
   for (const std::string& line : caveat_lines(plan, outcome)) append_wrapped(foot, line, 0, columns);

@@ -7,6 +7,7 @@
 #include "model/text.h"
 #include "reports/export/mermaid.h"
 #include "reports/run/limits.h"
+#include "reports/run/log_words.h"
 #include "reports/story/step_words.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
@@ -117,6 +118,7 @@ std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const 
     json.key("episode");
     write_episode_history(json, plan, run.outcome, *episode);
   }
+  write_server_waits(json, plan.config, run.outcome.impact);
   write_limits(json, limits_of(plan, run.outcome));
   json.key("targets");
   json.begin_array();

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -67,6 +68,7 @@ struct Phase {
   model::NodeId node = model::kNoNode;  // the absent or slow node, or the client whose timeout ran
   std::string_view setting{};           // the Kafka setting that governs the wait; may be empty
   std::int64_t value = 0;               // of the setting, in the setting's own unit
+  bool is_decisive = false;             // a rerun with half of that timeout has shortened the episode
   bool operator==(const Phase&) const = default;
 };
 
@@ -104,6 +106,7 @@ struct Episode {
   // Reruns have confirmed `faults` (sim/why/causes_of_episodes.h), or no other fault had happened yet. Otherwise
   // `faults` has only candidates.
   bool is_proven = false;
+  std::vector<std::string> errors{};  // as the logs of the clients spell them, the commonest first
 
   model::Duration length() const { return until - from; }
   model::Duration time_in(PhaseKind wait) const;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sim/run/impact/diagnosis.h"
+#include "sim/run/impact/node_logs.h"
 #include "sim/run/impact/periods.h"
 
 namespace sim {
@@ -147,6 +148,7 @@ class EpisodeFinder {
   // Adds what needs the whole episode.
   void complete(Episode& episode) const {
     episode.reasons = diagnosis_.reasons_of(episode);
+    episode.errors = errors_of(plan_.config, evidence_, episode);
     const auto comes_earlier = [&](const RecordedFault& one) {
       return !one.applied.undo && Time{0} <= one.applied.at && one.applied.at <= episode.until &&
              is_disturbance(plan_.faults[one.applied.row].kind);
@@ -376,6 +378,7 @@ void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& f
   impact.episodes = joined_episodes(std::move(episodes), outcome.faults);
   for (Episode& episode : impact.episodes) finder.complete(episode);
   impact.timeouts = evidence.timeouts;
+  impact.server_waits = server_waits_of(plan, evidence, spans);
   impact.healthy_from = time_of_recovery(plan, evidence, spans, impact);
   for (PartitionOutage& outage : impact.outages) {
     const EpisodeKind kind =

@@ -55,6 +55,8 @@ void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
       fetch_timeouts.push_back(at);
   } else if (std::holds_alternative<model::BelievesController>(fact)) {
     controllers[at] = node;
+  } else if (std::holds_alternative<model::StartFailed>(fact)) {
+    of(node).failed_starts.push_back(at);
   } else if (std::holds_alternative<model::MetadataLogLost>(fact)) {
     of(node).metadata_losses.push_back(at);
     of(node).metadata_regained.reset();
@@ -178,6 +180,11 @@ void Evidence::on_report(Time at, model::NodeId client, const model::ClientRepor
     own.metadata_expiries.push_back(at);
   } else if (std::holds_alternative<model::PollIntervalExceeded>(report)) {
     own.poll_expiries.push_back(at);
+  } else if (const auto* logged = std::get_if<model::ErrorLogged>(&report)) {
+    std::vector<Time>& times = own.errors[logged->error];
+    if (times.empty() || times.back() + kNoticed <= at) times.push_back(at);
+  } else if (const auto* waits = std::get_if<model::ServerWaits>(&report)) {
+    if (own.needs.empty() || own.needs.rbegin()->second.need != waits->need) own.needs[at] = *waits;
   } else if (const auto* failure = std::get_if<model::GaveUp>(&report)) {
     own.failures.emplace_back(at, *failure);
   } else if (const auto* writes = std::get_if<model::WritesBegin>(&report)) {

@@ -87,8 +87,10 @@ struct NodeEvents {
   std::vector<Time> refused_registrations;  // the session of the previous process had not ended
   std::vector<Saturation> saturations;
   model::QuorumRole role{};
-  BusyTimes busy;                  // at the last sample
-  std::vector<std::int64_t> lags;  // of a consumer, one for each sample
+  BusyTimes busy;                            // at the last sample
+  std::vector<std::int64_t> lags;            // of a consumer, one for each sample
+  std::map<Time, model::ServerWaits> needs;  // of a broker, from each time on
+  std::vector<Time> failed_starts;
   // What a client has reported. The maps have the value from each time on.
   model::Acks acks = model::Acks::leader;
   std::map<model::NodeId, std::map<Time, model::LinkChanged>> links;  // by broker; kNoNode: to the coordinator
@@ -97,6 +99,7 @@ struct NodeEvents {
   std::vector<Time> metadata_expiries, fatal_errors;
   model::Limit metadata_age;
   std::vector<std::pair<Time, model::GaveUp>> failures;
+  std::map<model::ErrorCode, std::vector<Time>> errors;  // at most one of a kind within kNoticed
   // Of a consumer with a group.id.
   model::PartitionId offsets{};
   Periods coordinator_waits;  // it fetched nothing

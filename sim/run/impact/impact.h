@@ -12,6 +12,10 @@
 #include "sim/run/impact/episode.h"
 #include "sim/run/outages.h"
 
+namespace model {
+enum class ServerNeed : std::uint8_t;
+}
+
 namespace sim {
 
 struct RecordedFact {
@@ -29,6 +33,18 @@ struct ClientTimeout {
   std::string_view setting{};  // that has expired; may be empty
   std::int64_t value = 0;
   bool is_to_coordinator = false;
+};
+
+// A broker could not finish its start or its shutdown.
+struct ServerWait {
+  model::NodeId node{};
+  model::ServerNeed need{};
+  Time from{}, until{};
+  bool ended = false;
+  bool has_failed = false;     // the broker has given up its start, and has exited
+  bool has_hung_disk = false;  // for most of the time, so that `need` is not the reason
+  std::string_view setting{};  // that limits the wait; may be empty
+  std::int64_t value = 0;
 };
 
 // The whole cluster at one time.
@@ -126,6 +142,7 @@ struct Impact {
   Harms harms{};
   std::vector<Episode> episodes;  // in the order of their beginnings
   std::vector<ClientTimeout> timeouts;
+  std::vector<ServerWait> server_waits;  // the failed and the long ones, in the order of their beginnings
   Series series;
   // From this time on there is no episode and no impaired server or link, and every ISR is full. Empty: never.
   std::optional<Time> healthy_from;
