@@ -24,6 +24,7 @@
 #include "reports/run/text_run.h"
 #include "reports/text/wrap.h"
 #include "reports/why/why.h"
+#include "scenarios/plan/settings.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/run.h"
 #include "sim/run/story_facts.h"
@@ -104,6 +105,7 @@ std::optional<sim::Outcome> run_one(Runs& runs, const sim::Plan& plan, bool for_
   options.observer = &progress;
   sim::Outcome outcome = for_story ? sim::run_for_story(plan, &progress) : sim::run(plan, options);
   sim::prove_causes(plan, outcome);
+  if (for_story) sim::prove_timeouts(plan, scenarios::try_setting, outcome.impact.episodes, outcome);
   runs.progress.clear();
   if (!trace.close()) return std::nullopt;
   runs.count(outcome);

@@ -19,6 +19,7 @@
 #include "reports/why/episode_history.h"
 #include "reports/why/violation_history.h"
 #include "reports/why/why.h"
+#include "scenarios/plan/settings.h"
 #include "sim/why/causes_of_episodes.h"
 #include "sim/why/explain.h"
 #include "sim/why/wrong_step.h"
@@ -118,6 +119,7 @@ std::optional<sim::Episode> worst_episode(const sim::Plan& plan, sim::Outcome& o
   });
   const auto worst = std::ranges::min_element(episodes, sim::is_worse);
   if (worst == episodes.end()) return std::nullopt;
+  if (is_text) sim::prove_timeouts(plan, scenarios::try_setting, {&*worst, 1}, outcome);
   if (!is_text && !worst->clients.empty() && plan.config.is_producer(worst->clients.front()))
     std::erase_if(worst->clients, [&](model::NodeId client) { return plan.config.is_consumer(client); });
   return *worst;

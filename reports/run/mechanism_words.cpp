@@ -89,7 +89,7 @@ std::vector<Wait> waits_of(const sim::Plan& plan, const std::vector<sim::Phase>&
     std::set<std::string> nodes;
     for (const sim::Phase& phase : wait.phases) nodes.insert(plan.config.name_of(phase.node));
     const sim::Phase& first = wait.phases.front();
-    wait.text = awaited(first, nodes);
+    wait.text = wait.plain_text = awaited(first, nodes);
     if (!first.setting.empty()) wait.text += fmt::format(" ({}={})", first.setting, first.value);
   }
   return waits;
@@ -98,10 +98,20 @@ std::vector<Wait> waits_of(const sim::Plan& plan, const std::vector<sim::Phase>&
 std::vector<std::string> phase_lines(const sim::Plan& plan, const sim::Episode& episode) {
   std::vector<std::string> lines;
   if (episode.length() - episode.time_in(sim::PhaseKind::other) < kHalfATenth) return lines;
-  for (const Wait& wait : waits_of(plan, episode.phases))
-    lines.push_back(fmt::format("  {:>{}}  {}", rounded(wait.length), rounded(episode.length()).size(), wait.text));
+  std::vector<Wait> waits = waits_of(plan, episode.phases);
+  const auto is_over = [&](const Wait& wait) { return episode.ended || wait.phases.back().until < episode.until; };
+  std::ranges::stable_partition(waits, is_over);
+  for (const Wait& wait : waits) {
+    const sim::Phase& last = wait.phases.back();
+    const bool is_open = !is_over(wait) && last.kind != sim::PhaseKind::other;
+    const bool names_setting = !last.setting.ends_with(".ms") || last.is_decisive;
+    lines.push_back(fmt::format("  {:>{}}  {}{}", rounded(wait.length), rounded(episode.length()).size(),
+                                is_open ? "still " : "", names_setting ? wait.text : wait.plain_text));
+  }
   return lines;
 }
+
+std::string awaited_by(sim::PhaseKind kind) { return awaited({.kind = kind, .node = {}}, {"a node"}); }
 
 std::string_view title_of(sim::PhaseKind kind) { return kPhaseWords.at(static_cast<std::size_t>(kind)).title; }
 
@@ -132,8 +142,7 @@ std::string reason_sentence(const model::ClusterConfig& config, const sim::Episo
       return fmt::format("The leader of {} sent the consumer to the replica on {}, which it cannot reach.", partition,
                          node);
     case sim::ReasonKind::stale_replica:
-      return fmt::format("The consumer keeps reading {} from {}, which has left the ISR, until {} expires.", partition,
-                         node, setting);
+      return fmt::format("The consumer keeps reading {} from {}, which is outside the ISR.", partition, node);
     case sim::ReasonKind::send_blocked:
       return fmt::format("{} failed after send() had blocked for {}.", failed, setting);
     case sim::ReasonKind::limit_expired:

@@ -201,6 +201,12 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
   return {option_problem(complaint)};
 }
 
+bool try_setting(sim::Plan& plan, std::string_view assignment) {
+  return std::ranges::none_of(apply_setting(plan, assignment), [](const Problem& problem) {
+    return problem.severity == Problem::Severity::error || problem.code == "conflict";
+  });
+}
+
 std::vector<std::vector<Problem>> apply_settings(sim::Plan& plan, const std::vector<std::string>& assignments) {
   const auto apply_all = [&] {
     std::vector<std::vector<Problem>> problems;

@@ -116,6 +116,8 @@ std::string why_without_effect(std::string_view key, const sim::Plan& plan);
 // Returns errors and warnings; with an error the plan is as it was. A feature level is only checked here: the plan must
 // have been loaded with it (LoadOptions).
 std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment);
+// The same, but returns only whether Kafka accepts the setting.
+bool try_setting(sim::Plan& plan, std::string_view assignment);
 // Applies all of them, and returns the problems of each. A setting may rely on a later one to resolve its conflict.
 std::vector<std::vector<Problem>> apply_settings(sim::Plan& plan, const std::vector<std::string>& assignments);
 

@@ -44,6 +44,16 @@ void judge_catches(const Plan& plan, Outcome& outcome) {
 
 }  // namespace
 
+std::uint64_t cost_of(const Plan& plan, const Outcome& outcome) {
+  return std::max<std::uint64_t>(outcome.events + plan.config.partitions.size() * outcome.impact.series.samples.size(),
+                                 1);
+}
+
+std::uint64_t moments_for(std::uint64_t cost) {
+  constexpr std::uint64_t kEventsOfAllMoments = 6'000'000;
+  return std::clamp<std::uint64_t>(kEventsOfAllMoments / cost, 3, 20);
+}
+
 bool is_checked(const Outcome& outcome, std::size_t invariant) {
   const InvariantResult& result = outcome.invariants[invariant];
   const bool was_due = model::invariants()[invariant].kind == model::InvariantKind::safety || result.exposures > 0;

@@ -93,6 +93,12 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
 std::vector<Outcome> run_seeds(const Plan& plan, std::uint64_t first, std::uint64_t last, int jobs,
                                const RunOptions& options);
 
+// Returns what the run has cost, in events, and at least 1. Limits count this instead of time, so that an answer is the
+// same on every machine. The set-up and the samples cost about one event for each partition and sample.
+std::uint64_t cost_of(const Plan& plan, const Outcome& outcome);
+// Returns at how many moments to try a plan whose run has that cost: 20, or for large plans as few as 3.
+std::uint64_t moments_for(std::uint64_t cost);
+
 // False if a gap has suspended the invariant, or if the run gave no chance to check a liveness invariant.
 bool is_checked(const Outcome& outcome, std::size_t invariant);
 

@@ -52,6 +52,35 @@ bool keeps_size(const Episode& episode, const std::vector<Episode>& others) {
          is_most(std::ssize(hit), std::ssize(wanted));
 }
 
+// Returns for how long the clients or partitions of the episode have its harm in these episodes.
+model::Duration time_in_harm(const Episode& episode, const std::vector<Episode>& others) {
+  const auto meet = [](const auto& a, const auto& b) {
+    return a.empty() || std::ranges::find_first_of(a, b) != a.end();
+  };
+  Ranges times;
+  for (const Episode& other : others) {
+    if (family_of(other.kind) == family_of(episode.kind) && meet(episode.clients, other.clients) &&
+        meet(episode.partitions, other.partitions) && other.from < episode.until && episode.from < other.until)
+      times.add(std::max(other.from, episode.from).us, std::min(other.until, episode.until).us);
+  }
+  return {times.count()};
+}
+
+std::string halved_setting(const Phase& phase) {
+  return phase.setting.ends_with(".ms") ? std::string(phase.setting) + "=" + std::to_string(phase.value / 2) : "";
+}
+
+// Any change shifts the later events a little, so a gain must be large enough to come from the timeout.
+void mark_decisive(const std::string& halved, const std::vector<Episode>& rerun, Episode& episode) {
+  const auto is_tried = [&](const Phase& phase) { return halved_setting(phase) == halved; };
+  if (std::ranges::none_of(episode.phases, is_tried)) return;
+  const model::Duration gain = episode.length() - time_in_harm(episode, rerun);
+  for (Phase& phase : episode.phases) {
+    if (is_tried(phase))
+      phase.is_decisive = gain >= std::max(kNoticed, std::min(model::milliseconds(phase.value), episode.length()) / 10);
+  }
+}
+
 class CauseProver {
  public:
   CauseProver(const Plan& plan, const Outcome& outcome) : plan_(plan), outcome_(outcome) {
@@ -148,8 +177,7 @@ class CauseProver {
       plan.until = until_;
       plan.expectations.clear();
       Outcome rerun = run(plan, {.keep_figures = true});
-      // The set-up and the samples of a run cost about as much as one event for each partition and sample.
-      events_ += rerun.events + plan.config.partitions.size() * rerun.impact.series.samples.size();
+      events_ += cost_of(plan, rerun);
       known = reruns_.emplace(rows, std::move(rerun.impact.episodes)).first;
     }
     return keeps_size(episode, known->second);
@@ -214,6 +242,38 @@ void prove_causes(const Plan& plan, Outcome& outcome) {
   CauseProver prover(plan, outcome);
   for (Episode* episode : unproven) prover.prove(*episode);
   name_triggers(plan, outcome);
+}
+
+void prove_timeouts(const Plan& plan, ApplySetting apply, std::span<Episode> episodes, const Outcome& outcome) {
+  if (plan.config.has_application()) return;
+  struct Trial {
+    std::string setting;
+    model::Duration longest{};
+    Time until{};
+  };
+  std::vector<Trial> trials;
+  for (const Episode& episode : episodes) {
+    for (const Phase& phase : episode.phases) {
+      const std::string setting = halved_setting(phase);
+      if (setting.empty()) continue;
+      auto trial = std::ranges::find(trials, setting, &Trial::setting);
+      if (trial == trials.end()) trial = trials.insert(trial, {setting});
+      trial->longest = std::max(trial->longest, phase.until - phase.from);
+      trial->until = std::max(trial->until, episode.until + kLate);
+    }
+  }
+  std::ranges::stable_sort(trials, std::greater(), &Trial::longest);
+  trials.resize(std::min<std::size_t>(trials.size(), static_cast<std::size_t>(kRerunEvents / cost_of(plan, outcome))));
+  for (const Trial& trial : trials) {
+    Plan changed = plan;
+    set_seed(changed, outcome.seed);
+    changed.until = std::min(trial.until, plan.until);
+    changed.expectations.clear();
+    const bool is_accepted = apply(changed, trial.setting);
+    if (!is_accepted) continue;
+    const Outcome rerun = run(changed, {.keep_figures = true});
+    for (Episode& episode : episodes) mark_decisive(trial.setting, rerun.impact.episodes, episode);
+  }
 }
 
 }  // namespace sim

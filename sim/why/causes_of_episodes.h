@@ -1,5 +1,9 @@
-// Proves the causes of a run's episodes, by running the plan again without some of its faults.
+// Proves the causes of a run's episodes, by running the plan again without some of its faults, or with shorter
+// timeouts.
 #pragma once
+
+#include <span>
+#include <string_view>
 
 #include "sim/run/run.h"
 
@@ -12,5 +16,12 @@ namespace sim {
 //
 // `outcome` is that of `plan` with any seed, and has its episodes.
 void prove_causes(const Plan& plan, Outcome& outcome);
+
+// Applies "key=value" to a plan. Returns false if Kafka would refuse the setting.
+using ApplySetting = bool (*)(Plan&, std::string_view);
+
+// Sets Phase::is_decisive, by one rerun with half of each timeout. The longest waits come first, and a timeout beyond
+// kRerunEvents stays unproven.
+void prove_timeouts(const Plan& plan, ApplySetting apply, std::span<Episode> episodes, const Outcome& outcome);
 
 }  // namespace sim

@@ -52,6 +52,11 @@ std::optional<Phase> Diagnosis::until_answer(const Moment& now, model::NodeId li
     // The fault that swallowed the request may be over by now.
     const Spans found =
         between(std::min(now.at, std::max(timeout.began, timeout.at - model::milliseconds(timeout.value))));
+    // The fault that will swallow the request may be still to come.
+    Spans coming;
+    index_.of_node(state->broker, now.at, timeout.at, coming);
+    index_.of_link(harmed.node, state->broker, now.at, timeout.at, coming);
+    if (found.empty() && !timeout.is_connecting && !only(blocks, coming).empty()) continue;
     // A leader that is in good health has its own reason for not answering.
     if (found.empty() && !timeout.is_connecting && state->broker == now.status.leader &&
         timeout.at + kLate * 2 < harmed.stall_until)
@@ -139,13 +144,17 @@ std::optional<Phase> Diagnosis::behind_stale_replica(const Moment& now) const {
   index_.of_node(replica, now.at, now.at, own);
   index_.of_link(client, replica, now.at, now.at, own);
   index_.of_link(now.status.leader, replica, now.at, now.at, upstream);
-  if (!only(blocks, own).empty() || (now.status.isr.contains(replica) && only(blocks, upstream).empty()))
-    return std::nullopt;
+  // While the replica is in the ISR, nothing is committed that it lacks.
+  if (!only(blocks, own).empty() || now.status.isr.contains(replica)) return std::nullopt;
   if (only(blocks, upstream).empty()) {
     return retransmission_between(now, now.status.leader, replica)
         .value_or(Phase{PhaseKind::follower_fetch, {}, kNoEnd, replica});
   }
   blame(upstream, now.causes);
+  Time lease_end = kNoEnd;
+  value_at(route_of(client, now.harmed.partition).replicas, now.at, lease_end);
+  const ImpairmentSpan* cut = std::ranges::max(only(blocks, upstream), {}, &ImpairmentSpan::until);
+  if (cut->until < lease_end) return until_repair(cut->what, replica);
   const model::Limit age = evidence_.of(client).metadata_age;
   return Phase{PhaseKind::metadata_age, {}, kNoEnd, client, age.setting, age.value};
 }

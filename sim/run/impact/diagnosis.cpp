@@ -82,12 +82,19 @@ Diagnosis::Spans Diagnosis::on_path(const Moment& now) const {
   index_.of_node(server, now.at, now.at, found);
   index_.of_link(now.harmed.node, server, now.at, now.at, found);
   index_.of_link(leader, server, now.at, now.at, found);
+  Spans of_leadership;
   for (const model::NodeId member : now.status.isr) {
     if (needs_isr(now.harmed)) index_.of_node(member, now.at, now.at, found);
-    if (needs_isr(now.harmed) || !now.status.is_led) index_.of_link(leader, member, now.at, now.at, found);
+    index_.of_link(leader, member, now.at, now.at, needs_isr(now.harmed) ? found : of_leadership);
   }
-  for (const model::NodeId decider : deciders_) {
-    if (!now.status.is_led) index_.of_link(leader, decider, now.at, now.at, found);
+  if (now.status.is_led) return found;
+  for (const model::NodeId decider : deciders_) index_.of_link(leader, decider, now.at, now.at, of_leadership);
+  // A cut has not kept the leader from its role if the leader takes that role while the cut lasts.
+  const auto later = statuses_from(now.harmed.partition, now.at);
+  const auto change =
+      std::ranges::find_if(later, [&](const PartitionStatus& one) { return one.is_led || one.leader != leader; });
+  for (const ImpairmentSpan* span : of_leadership) {
+    if (change == later.end() || change->leader != leader || span->until <= change->at) found.push_back(span);
   }
   return found;
 }
@@ -122,6 +129,35 @@ Phase Diagnosis::eviction_phase(model::NodeId leader, model::NodeId follower, Ti
                      config_.broker(leader).replica_lag_time_max);
 }
 
+// In ZooKeeper mode an election needs a broker that runs and reaches ZooKeeper. The wait is for the first such broker.
+std::optional<Phase> Diagnosis::without_candidate(Time at, Causes& causes) const {
+  Spans last_obstacles;
+  for (std::size_t i = 1; i <= config_.brokers.size(); ++i) {
+    Spans own;
+    of_broker(model::node_id(i), model::kNoNode, at, at, own);
+    std::erase_if(own, [](const ImpairmentSpan* span) {
+      return !blocks(span->what) || span->what.kind == Impairment::Kind::hung_disk;
+    });
+    if (own.empty()) return std::nullopt;
+    last_obstacles.push_back(std::ranges::max(own, {}, &ImpairmentSpan::until));
+  }
+  blame(last_obstacles, causes);
+  const Impairment& first = std::ranges::min(last_obstacles, {}, &ImpairmentSpan::until)->what;
+  return until_repair(first, first.is_of_link() ? model::kZooKeeper : first.node);
+}
+
+// Whether some voter runs, and reaches enough running voters.
+bool Diagnosis::has_majority(const Spans& impairments) const {
+  const Spans obstacles = only(blocks, impairments);
+  return std::ranges::any_of(config_.voters, [&](model::NodeId candidate) {
+    const auto is_reached = [&](model::NodeId voter) {
+      return std::ranges::none_of(obstacles,
+                                  [&](const ImpairmentSpan* span) { return span->what.separates(candidate, voter); });
+    };
+    return 2 * std::ranges::count_if(config_.voters, is_reached) > std::ssize(config_.voters);
+  });
+}
+
 std::optional<Phase> Diagnosis::without_controller(Time at, Causes& causes) const {
   Spans found;
   for (const model::NodeId decider : deciders_) of_broker(decider, model::kNoNode, at, at, found);
@@ -143,13 +179,7 @@ std::optional<Phase> Diagnosis::without_controller(Time at, Causes& causes) cons
     if (span->until == vacancy->until || stays) return until_repair(span->what, former);
   }
   if (!config_.is_kraft()) {
-    bool is_reached = false;
-    for (std::size_t i = 1; i <= config_.brokers.size() && !is_reached; ++i) {
-      Spans link;
-      index_.of_link(model::kZooKeeper, model::node_id(i), at, at, link);
-      is_reached = only(blocks, link).empty();
-    }
-    if (!is_reached) return open_phase(PhaseKind::link_repair, model::kZooKeeper);
+    if (const auto phase = without_candidate(at, causes)) return phase;
     const Time expiry = former == model::kNoNode
                             ? kNoEnd
                             : first_after(evidence_.of(former).session_ends, vacancy->from - model::microseconds(1));
@@ -158,11 +188,7 @@ std::optional<Phase> Diagnosis::without_controller(Time at, Causes& causes) cons
     const Time last_ping = expiry - config_.broker(former).zookeeper_session_timeout - config_.zookeeper_tick - kLate;
     return at < last_ping ? Phase{PhaseKind::fault_end, {}, last_ping, former} : session_phase(former, expiry);
   }
-  std::set<model::NodeId> absent;
-  for (const ImpairmentSpan* span : only(blocks, found)) {
-    if (!span->what.is_of_link() && config_.voters.contains(span->what.node)) absent.insert(span->what.node);
-  }
-  if (2 * absent.size() >= config_.voters.size()) return open_phase(PhaseKind::quorum_majority);
+  if (!has_majority(found)) return open_phase(PhaseKind::quorum_majority);
   // Followers wait for their fetch timeout only if the leader has disappeared without resigning.
   const auto is_sudden = [&](const ImpairmentSpan* span) { return span->from == vacancy->from; };
   const bool has_timed_out = at > vacancy->from + config_.quorum.controller_quorum_fetch_timeout;
@@ -225,6 +251,8 @@ Phase Diagnosis::behind_obstacle(const Moment& now, const Spans& obstacles) cons
     return phase.value_or(until_repair(last.what, absent));
   }
 
+  // No session and no election matters while no broker could take over.
+  if (const auto phase = config_.is_kraft() ? std::nullopt : without_candidate(now.at, now.causes)) return *phase;
   // KRaft commits the fencing behind the changes of the partitions, sometimes a whole fetch later.
   const Time expiry = first_after(evidence_.of(absent).session_ends, last.from - model::microseconds(1));
   const bool expires = expiry <= end + kLate;

@@ -50,7 +50,7 @@ enum class ReasonKind : std::uint8_t {
   replica_copying,      // `node` runs, but is not yet back in the ISR of `partition`
   only_dead_brokers,    // the client `node` knows only dead brokers; `gap`
   unreachable_replica,  // the leader sent the consumer to `node`, which the consumer cannot reach
-  stale_replica,        // the consumer keeps reading from `node`, which has left the ISR, until `setting` expires
+  stale_replica,        // the consumer keeps reading from `node`, which is outside the ISR; `setting` limits its lease
   send_blocked,         // send() blocked until `setting` expired, for `count` of the failed records
   limit_expired,        // `count` of the failed records ended with `error`, at the limit `setting` if there is one
   preferred_election,   // the controller gave `partition` back to `node`, as `setting` tells it to

@@ -95,9 +95,12 @@ void Diagnosis::add_read_replica(const Episode& episode, model::PartitionId part
   Spans found;
   index_.of_link(client, *replica, at, at, found);
   const model::Limit age = evidence_.of(client).metadata_age;
+  const auto statuses = statuses_from(partition, at);
+  Spans own;
+  for (const model::NodeId node : {client, *replica}) index_.of_node(node, at, at, own);
   if (!only(blocks, found).empty()) {
     add_reason(reasons, {ReasonKind::unreachable_replica, *replica, partition});
-  } else if (episode.time_in(PhaseKind::metadata_age) * 2 > episode.length()) {
+  } else if (!statuses.empty() && !statuses.front().isr.contains(*replica) && only(blocks, own).empty()) {
     add_reason(reasons, {ReasonKind::stale_replica, *replica, partition, age.setting, age.value});
   }
 }
