@@ -32,6 +32,7 @@ struct RunArguments {
   std::optional<std::uint64_t> seed;
   std::optional<std::pair<std::uint64_t, std::uint64_t>> seeds;  // A:B, both inclusive
   int jobs = 1;
+  int moment_jobs = 1;                // for the runs that a command adds by itself: --jobs, or else all cores
   std::vector<std::string> settings;  // "key=value", Kafka's keys
   std::vector<std::string> defects;   // planted, by name
   std::vector<std::string> never;     // facts that no run may tell, "record_lost producer=p1"; of run and test
@@ -56,6 +57,7 @@ struct RunArguments {
   bool replays = false;  // the command runs a plan as it is, so it can take a saved session
   std::optional<scenarios::ServedEdits> served;
   bool verbose = false;  // wall-clock figures on standard error even where it is no terminal
+  bool quiet = false;
 
   bool has_cluster_files() const { return !from.empty() || !topics.empty(); }
   bool describes_scenario() const { return edits.any() || has_cluster_files(); }

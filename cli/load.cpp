@@ -26,6 +26,7 @@
 #include "scenarios/write/random_cluster.h"
 #include "scenarios/write/writer.h"
 #include "sim/kernel/fault_moment.h"
+#include "sim/run/run.h"
 #include "tools/cluster_files/what_if.h"
 
 namespace cli {
@@ -339,12 +340,24 @@ LoadedPlans load_plans(const RunArguments& arguments, Notes notes, bool without_
     const std::vector<std::string> defects = plan.defects;
     if (loaded.exit == kGood && !change_plan(arguments, plan)) loaded.exit = kUsage;
     note_side_effects(path, arguments, plan);
+    if (notes == Notes::printed && sim::has_windows(plan) && !arguments.seed && !arguments.seeds)
+      plan.notes.sentences.push_back(
+          fmt::format("this is only the moment that seed {} draws; \"fencepost run\" finds the worst one", plan.seed));
     if (notes == Notes::printed) print_notes(plan);
     loaded.plans.push_back({path, std::move(plan), rules, clients, defects});
   }
   if (loaded.exit != kGood) loaded.plans.clear();
   if (loaded.plans.size() == 1) use_huge_pages_for(loaded.plans.front().plan.config.partitions.size());
   return loaded;
+}
+
+std::optional<std::pair<std::uint64_t, std::uint64_t>> seeds_to_try(const RunArguments& arguments,
+                                                                    const sim::Plan& plan) {
+  if (arguments.seeds || arguments.seed || !arguments.trace.empty() || !sim::has_windows(plan) ||
+      plan.config.has_application())
+    return arguments.seeds;
+  const std::uint64_t moments = sim::moments_for(sim::cost_of(plan, sim::run(plan, {.keep_figures = true})));
+  return std::pair(plan.seed, plan.seed + moments - 1);
 }
 
 std::string changes_of(const RunArguments& arguments) {

@@ -50,6 +50,12 @@ std::string saved_scenario(const std::string& text, const RunArguments& argument
 // What --set, --defect and --never change. False: they are wrong, which is said on standard error.
 bool change_plan(const RunArguments& arguments, sim::Plan& plan);
 
+// Returns the first and last seed that `run`, `test` and `compare` try: those of --seeds, or, without --seed and
+// --trace, the moments of a plan with windows. Their number depends on the size of a trial run. nullopt: the plan runs
+// once.
+std::optional<std::pair<std::uint64_t, std::uint64_t>> seeds_to_try(const RunArguments& arguments,
+                                                                    const sim::Plan& plan);
+
 std::string shell_word(const std::string& word);  // for a shell
 // " --mode kraft --set acks=1": what the command line changes in a scenario, but for its seed, quoted for a shell.
 std::string changes_of(const RunArguments& arguments);

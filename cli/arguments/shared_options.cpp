@@ -72,7 +72,7 @@ void add_scenario_options(Options& options, RunArguments& run) {
   options.add(
       {"--ignore", &run.ignore, "PATTERN", "exclude files, folders or jobs of --from (a glob); can be repeated"});
   options.add(
-      {"--fault", &run.edits.faults, "WORDS", "add a fault, such as 'crash b1 at 10s for 20s'; can be repeated"});
+      {"--fault", &run.edits.faults, "WORDS", "add a fault, such as 'crash b1 [at 10s] for 20s'; can be repeated"});
   for (const scenarios::EditOption& row : scenarios::kEditOptions) {
     options.add({std::string(row.name), &(run.edits.*row.member), std::string(row.value), std::string(row.about)});
   }
@@ -95,7 +95,7 @@ void add_scenario_options(Options& options, RunArguments& run) {
 void add_runs(Options& options, RunArguments& run, const char* files, const char* about) {
   options.add({files, &run.files, "...", about, FileKind::scenario});
   options.add({"--seeds", &options.texts.seeds, "A:B", "run each seed from A to B"});
-  add_jobs(options, "use N threads; 0 means one per core (default 1)");
+  add_jobs(options, "use N threads; 0 means one per core (default: 1, but 0 for windows)");
   add_scenario_options(options, run);
 }
 

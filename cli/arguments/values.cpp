@@ -173,6 +173,7 @@ Wrong read_runs(const Texts& texts, RunArguments& run) {
   if (run.seed && run.seeds) return "--seed and --seeds exclude each other";
   if (auto wrong = read_count("--jobs", texts.jobs, 0, kJobsMax, run.jobs)) return wrong;
   if (run.jobs == 0) run.jobs = all_cores();
+  run.moment_jobs = texts.jobs.empty() ? all_cores() : run.jobs;
   if (auto wrong = read_mode("--mode", run.mode)) return wrong;
   if (auto wrong = read_version("--kafka-version", run.version)) return wrong;
   if (auto wrong = read_without("--without", run.without)) return wrong;

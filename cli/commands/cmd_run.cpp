@@ -21,13 +21,17 @@
 #include "reports/run/invariants.h"
 #include "reports/run/json_run.h"
 #include "reports/run/limits.h"
+#include "reports/run/moments.h"
 #include "reports/run/text_run.h"
+#include "reports/text/escape.h"
 #include "reports/text/wrap.h"
 #include "reports/why/why.h"
+#include "scenarios/plan/fault_windows.h"
 #include "scenarios/plan/settings.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/run.h"
 #include "sim/run/story_facts.h"
+#include "sim/run/threads.h"
 #include "sim/why/causes_of_episodes.h"
 
 namespace cli {
@@ -170,8 +174,37 @@ bool run_to_text(Runs& runs, const LoadedPlan& loaded) {
 // keep every outcome in memory and print no line for long.
 constexpr std::uint64_t kSeedsAtOnce = 200;
 
-bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded) {
-  const auto [first, last] = *runs.arguments.seeds;
+bool run_moments_to_text(Runs& runs, const LoadedPlan& loaded, std::uint64_t first, std::uint64_t last) {
+  reports::MomentSummary summary;
+  sim::HarmSpread spread;
+  std::string details;
+  for (std::uint64_t from = first;; from += kSeedsAtOnce) {
+    const std::uint64_t to = last - from < kSeedsAtOnce ? last : from + kSeedsAtOnce - 1;
+    for (const sim::Outcome& outcome : sim::run_seeds(loaded.plan, from, to, runs.arguments.moment_jobs,
+                                                      {.keep_figures = true, .decides_liveness = true})) {
+      summary.add(loaded.plan, outcome);
+      spread.add(outcome.seed, outcome.impact.harms);
+      runs.count(outcome);
+      if (runs.arguments.verbose) details += reports::text_of_seed(outcome, runs.text_options(loaded, outcome.seed));
+    }
+    if (runs.arguments.seeds) runs.progress.add(to - from + 1);
+    if (to == last) break;
+  }
+  if (runs.arguments.verbose) details += reports::text_of_spread(spread) + "\n";
+  sim::Plan worst = loaded.plan;
+  sim::set_seed(worst, summary.worst().seed);
+  RunArguments exact = runs.arguments;
+  exact.edits = scenarios::with_drawn_times(exact.edits, worst);
+  reports::TextOptions options = runs.text_options(loaded, worst.seed);
+  options.repeat = repeat_command(exact, "run", loaded.path, worst.seed);
+  options.why_lost = repeat_command(exact, "why", loaded.path, worst.seed);
+  const std::string name = runs.arguments.files.size() > 1 ? reports::one_line(loaded.path) + "\n" : "";
+  return runs.print_text(name + details + summary.text(worst, options));
+}
+
+bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded, std::uint64_t first, std::uint64_t last) {
+  if (sim::has_windows(loaded.plan)) return run_moments_to_text(runs, loaded, first, last);
+  print_notes(loaded.plan);
   if (!runs.print_text((loaded.path.empty() ? loaded.plan.file : loaded.path) + "\n")) return false;
   std::set<std::string> caveats;
   std::optional<std::uint64_t> first_failing;
@@ -210,9 +243,9 @@ bool run_all_to_text(Runs& runs, const std::vector<LoadedPlan>& plans) {
   for (const LoadedPlan& loaded : plans) {
     if (!is_first && !print("\n")) return false;
     is_first = false;
-    const auto& seeds = runs.arguments.seeds;
+    const auto seeds = seeds_to_try(runs.arguments, loaded.plan);
     if (seeds && seeds->first != seeds->second) {
-      if (!run_seeds_to_text(runs, loaded)) return false;
+      if (!run_seeds_to_text(runs, loaded, seeds->first, seeds->second)) return false;
     } else if (!run_to_text(runs, loaded)) {
       return false;
     }
@@ -224,7 +257,7 @@ bool run_all_to_text(Runs& runs, const std::vector<LoadedPlan>& plans) {
 template <typename Take>
 bool run_each(Runs& runs, const std::vector<LoadedPlan>& plans, const Take& take) {
   for (const LoadedPlan& loaded : plans) {
-    const auto& seeds = runs.arguments.seeds;
+    const auto seeds = seeds_to_try(runs.arguments, loaded.plan);
     if (!seeds) {
       std::vector<sim::Outcome> outcomes;
       std::optional<sim::Outcome> outcome = run_one(runs, loaded.plan, false);
@@ -237,13 +270,13 @@ bool run_each(Runs& runs, const std::vector<LoadedPlan>& plans, const Take& take
     options.keep_facts = true;
     for (std::uint64_t from = seeds->first;; from += kSeedsAtOnce) {
       const std::uint64_t to = seeds->second - from < kSeedsAtOnce ? seeds->second : from + kSeedsAtOnce - 1;
-      std::vector<sim::Outcome> outcomes = sim::run_seeds(loaded.plan, from, to, runs.arguments.jobs, options);
-      for (sim::Outcome& outcome : outcomes) {
-        sim::prove_causes(loaded.plan, outcome);
-        runs.count(outcome);
-      }
+      const int jobs = sim::has_windows(loaded.plan) ? runs.arguments.moment_jobs : runs.arguments.jobs;
+      std::vector<sim::Outcome> outcomes = sim::run_seeds(loaded.plan, from, to, jobs, options);
+      sim::for_each_on_threads(outcomes.size(), jobs,
+                               [&](std::size_t i) { sim::prove_causes(loaded.plan, outcomes[i]); });
+      for (const sim::Outcome& outcome : outcomes) runs.count(outcome);
       if (!take(loaded, std::move(outcomes))) return false;
-      runs.progress.add(to - from + 1);
+      if (runs.arguments.seeds) runs.progress.add(to - from + 1);
       if (to == seeds->second) break;
     }
   }
@@ -260,7 +293,7 @@ bool run_all_to_json(Runs& runs, const std::vector<LoadedPlan>& plans) {
   if (!is_run) return false;
   std::vector<reports::JsonRun> rows;
   for (const auto& result : results) rows.push_back({&result.first->plan, &result.second, result.first->path});
-  const bool is_single = plans.size() == 1 && !runs.arguments.seeds;
+  const bool is_single = rows.size() == 1 && !runs.arguments.seeds;
   return print(is_single ? reports::json_of_run(rows.front()) : reports::json_of_runs(rows));
 }
 
@@ -282,8 +315,7 @@ bool write_all(Runs& runs, const std::vector<LoadedPlan>& plans) {
 
 int run_command(const RunArguments& arguments) {
   if (!may_write("run", arguments.trace, arguments.files)) return kUsage;
-  LoadedPlans loaded = load_plans(
-      arguments, arguments.seeds && arguments.format == Format::text ? Notes::printed : Notes::left_to_caller);
+  LoadedPlans loaded = load_plans(arguments, Notes::left_to_caller);
   if (loaded.exit != kGood) return loaded.exit;
   if (arguments.seeds && arguments.seeds->first == arguments.seeds->second) {
     for (LoadedPlan& plan : loaded.plans) sim::set_seed(plan.plan, arguments.seeds->first);
@@ -300,10 +332,14 @@ Runs each scenario and prints its setup, one line for each change in the cluster
 suffered and why, and the verdict. docs/guide/reading-a-run.md explains each line. LOST means
 that every invariant held, but acknowledged records were lost and the scenario does not expect that.
 
+A fault without a time, or with a window such as 'at 10s..25s', strikes at a time that the seed
+draws. The command then tries 20 seeds (fewer for a large scenario), prints the range of each harm,
+and requires each expectation in all of them. --seed shows one of these runs.
+
 With --seeds the command prints one line for each seed, the median and worst value of each harm,
 and the first failing run in full. It exits with the code of the worst run.
 
---format json prints one object for one run and a list for several runs. --format jsonl prints one
+--format json prints one object, which lists several runs under "runs". --format jsonl prints one
 line for each run. docs/reference/json.md lists the members.
 
 FILE may be the name of a library scenario, or - for standard input. Every command that takes a
@@ -314,6 +350,7 @@ cluster: Kafka 3.9 with KRaft, 3 brokers, a topic t with 3 partitions, a produce
 app. `fencepost new` saves the result as a file.
 
 Examples:
+  fencepost run --fault 'cut b2 from b1 for 60s'
   fencepost run zombie-controller
   fencepost run --brokers 6 --partitions 48 --fault 'crash leader(t-0) at 10s for 20s'
   fencepost run --fault 'restart b1 at 10s' --expect 'writes_stopped <= 2s' --seeds 1:10

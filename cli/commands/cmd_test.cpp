@@ -2,6 +2,7 @@
 #include <atomic>
 #include <exception>
 #include <mutex>
+#include <tuple>
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
@@ -99,8 +100,8 @@ bool load(const RunArguments& run, const std::vector<std::string>& paths, Tests&
     scenario.name = file.name;
     scenario.problems = file.problems;
     if (file.plan) {
-      scenario.first_seed = run.seeds ? run.seeds->first : file.plan->seed;
-      scenario.last_seed = run.seeds ? run.seeds->second : file.plan->seed;
+      std::tie(scenario.first_seed, scenario.last_seed) =
+          seeds_to_try(run, *file.plan).value_or(std::pair(file.plan->seed, file.plan->seed));
     }
     tests.files.push_back(std::move(file));
     tests.scenarios.push_back(std::move(scenario));
@@ -120,8 +121,10 @@ std::vector<Work> work_of(const Tests& tests) {
   for (std::size_t i = 0; i < tests.files.size(); ++i) {
     if (!tests.files[i].plan) continue;
     const std::uint64_t last = tests.scenarios[i].last_seed;
-    for (std::uint64_t from = tests.scenarios[i].first_seed;; from += kTestedAtOnce) {
-      const std::uint64_t to = last - from < kTestedAtOnce ? last : from + kTestedAtOnce - 1;
+    const std::uint64_t block =
+        std::clamp<std::uint64_t>((last - tests.scenarios[i].first_seed) / kTestedAtOnce, 1, kTestedAtOnce);
+    for (std::uint64_t from = tests.scenarios[i].first_seed;; from += block) {
+      const std::uint64_t to = last - from < block ? last : from + block - 1;
       work.push_back({i, from, to});
       if (to == last) break;
     }
@@ -218,7 +221,8 @@ std::optional<std::vector<reports::TestedScenario>> test_files(const RunArgument
   Tests tests;
   tests.events_most = events_most;
   if (!load(run, files, tests)) return std::nullopt;
-  Workers(tests, meter).run(run.jobs);
+  Workers(tests, meter)
+      .run(std::ranges::any_of(tests.scenarios, &reports::TestedScenario::has_windows) ? run.moment_jobs : run.jobs);
   for (reports::TestedScenario& scenario : tests.scenarios) {
     if (scenario.is_bad) continue;
     scenario.repeat = repeat_command(run, "run", scenario.file, scenario.verdict_seed);
@@ -264,6 +268,7 @@ hidden files and *.schema.json, and lists other files that are not scenarios.
 A scenario fails if it breaks an invariant, misses an expectation, has a fault without effect (it is
 "vacuous"), or cannot be loaded. The last line is "N passed, N failed". The command exits with the
 code of the worst scenario. From worst to best, the codes are 65, 10, 11, 12 and 0.
+If a fault has a window or no time, the scenario must pass at 20 moments (fewer if it is large).
 
 --format junit is for GitLab and Jenkins, and --format github writes annotations for GitHub Actions.
 With --out FILE, the report goes to that file and the text goes to standard output.
@@ -283,6 +288,7 @@ it occurs on the newest release before a gap opens. Hits in more than five clust
 remaining hits are findings: they are saved, and counted in the last line.
 
 Examples:
+  fencepost test --fault 'crash leader(t-0)' --expect 'writes_stopped <= 15s'
   fencepost test --protocol --defect votes-twice
   fencepost test scenarios/library --jobs 0
   fencepost test scenarios/library --seeds 1:20 --junit junit.xml

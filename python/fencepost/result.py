@@ -193,13 +193,22 @@ def run(scenario: Optional[Scenario] = None, *, seed: Optional[int] = None, **op
 
     The options are those of the command line, such as brokers=6, faults="crash b1 at 10s", settings={"acks": 1} or
     expect="writes_stopped <= 15s". Without a scenario they change the cluster of `properties`, or the default cluster.
+    If a fault has a window or no time, and no seed is given, the result is the worst of the tried moments.
 
     Raises ScenarioError if one of them is wrong. A run that fails is a result: see Run.ok.
     """
     asked = _asked(scenario, options)
     answer = asked.answer("run", "--format", "json", *([] if seed is None else ["--seed", str(operator.index(seed))]))
     _warn(answer)
-    return Run(json.loads(answer.out), asked)
+    printed = json.loads(answer.out)
+    return max((Run(members, asked) for members in printed.get("runs", [printed])), key=_severity)
+
+
+def _severity(one: Run) -> tuple[int, ...]:
+    harms = one.harms
+    verdict = ("passed", "vacuous", "not met", "safety violated").index(one.verdict)
+    stop = max(harms["writes_stopped_us"], harms["reads_stopped_us"])
+    return verdict, harms["metadata_lost_us"], harms["records_lost"], harms["records_skipped"], stop, *harms.values()
 
 
 def runs(

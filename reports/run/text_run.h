@@ -22,6 +22,7 @@ struct TextOptions {
   bool is_verbose = false;  // -v: every episode and violation, the effects of faults, and unexercised invariants
   // A live session has shown the cluster, and its timeline up to this time.
   std::optional<sim::Time> shown_until{};
+  bool is_quiet = false;  // -q: only the harms, the verdict, and what qualifies them
 };
 
 // The lines of the timeline after TextOptions::shown_until and up to `until`. The run may still be under way.

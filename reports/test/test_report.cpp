@@ -9,6 +9,7 @@
 #include "reports/run/harm_table.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/limits.h"
+#include "reports/run/moments.h"
 #include "reports/run/settings.h"
 #include "reports/run/verdict.h"
 #include "reports/story/fault_words.h"
@@ -17,6 +18,7 @@
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "sim/kernel/fault_moment.h"
 #include "sim/run/checks.h"
 #include "sim/run/exit_codes.h"
 
@@ -117,6 +119,7 @@ void fold_losses(TestedScenario& scenario, const sim::Outcome& outcome) {
 void fold_harms(TestedScenario& scenario, const sim::Plan& plan, const sim::Outcome& outcome) {
   for (std::string& line : caveat_lines(plan, outcome)) scenario.caveats.insert(std::move(line));
   scenario.spread.add(outcome.seed, outcome.impact.harms);
+  if (scenario.has_windows) scenario.moments.push_back(outcome.impact.harms);
   const auto is_milder = [](const std::vector<sim::Episode>& some, const std::vector<sim::Episode>& others) {
     return std::ranges::lexicographical_compare(some, others,
                                                 [](const auto& a, const auto& b) { return sim::is_worse(b, a); });
@@ -156,7 +159,12 @@ std::string details(const TestedScenario& scenario) {
     text += fmt::format("  {}: {}\n", one_line(scenario.file), loss);
     if (!scenario.why_lost.empty()) text += fmt::format("  why: {}\n", one_line(scenario.why_lost));
   }
-  if (scenario.expects_harms && !is_single(scenario)) text += text_of_spread(scenario.spread);
+  if (scenario.moments.size() > 1) {
+    text += fmt::format("  Tried {}. {}\n", counted(std::ssize(scenario.moments), "moment"),
+                        range_sentences(scenario.moments));
+  } else if (scenario.expects_harms && !is_single(scenario)) {
+    text += text_of_spread(scenario.spread);
+  }
   for (const std::string& caveat : scenario.caveats) text += "  " + one_line(caveat) + "\n";
   for (const FileProblem& problem : scenario.problems) text += text_of(problem, 2);
   for (const Check& check : scenario.checks) {
@@ -241,6 +249,7 @@ TestedScenario scenario_of(const sim::Plan& plan, std::string file, const EntryP
   TestedScenario scenario;
   scenario.file = std::move(file);
   scenario.title = plan.title;
+  scenario.has_windows = sim::has_windows(plan);
   scenario.dropped_expectations = plan.notes.dropped_expectations;
   for (const std::string& line : note_lines(plan)) scenario.caveats.insert("note: " + line);
   std::size_t next = 0;

@@ -75,6 +75,8 @@ struct TestedScenario {
   sim::HarmSpread spread;
   bool expects_harms = false;  // only then does the text show the spread
   std::vector<GateFinding> findings;
+  bool has_windows = false;
+  std::vector<sim::Harms> moments;  // of all runs, if the scenario has windows
 };
 
 // Where the entries of the lists "expect", "faults" and "exposes" stand, in the order of the file.
