@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <iterator>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -19,6 +18,7 @@
 #include "scenarios/loader.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/tally.h"
+#include "sim/why/causes_of_episodes.h"
 
 namespace cli {
 namespace {
@@ -117,6 +117,17 @@ int print_comparison_page(Sides& sides) {
              : kUsage;
 }
 
+// All sides get the same seeds: as many as the largest side can afford.
+std::pair<std::uint64_t, std::uint64_t> common_seeds(const RunArguments& run, const Sides& sides) {
+  std::optional<std::uint64_t> further;
+  for (const LoadedPlan& side : sides.plans) {
+    const auto seeds = seeds_to_try(run, side.plan);
+    if (seeds) further = std::min(further.value_or(UINT64_MAX), seeds->second - seeds->first);
+  }
+  const std::uint64_t first = run.seeds ? run.seeds->first : sides.plans.front().plan.seed;
+  return {first, first + further.value_or(0)};
+}
+
 int compare_command(const CompareArguments& arguments) {
   const RunArguments& run = arguments.run;
   std::vector<Sides> files(run.files.size());
@@ -130,17 +141,19 @@ int compare_command(const CompareArguments& arguments) {
   std::vector<reports::Comparison> comparisons;
   for (std::size_t i = 0; i < files.size(); ++i) {
     const Sides& sides = files[i];
-    const std::uint64_t seed = sides.plans.front().plan.seed;
+    const auto [first, last] = common_seeds(run, sides);
     reports::Comparison comparison{
-        run.files[i].empty() ? shown_name("") : run.files[i], seed, seed, {}, sides.left_out, has_variants};
-    if (run.seeds) std::tie(comparison.first_seed, comparison.last_seed) = *run.seeds;
+        run.files[i].empty() ? shown_name("") : run.files[i], first, last, {}, sides.left_out, has_variants};
     for (std::size_t side = 0; side < sides.plans.size(); ++side) {
-      comparison.modes.push_back(reports::run_compared(sides.plans[side].plan, comparison.first_seed,
-                                                       comparison.last_seed, run.jobs,
-                                                       [&](std::uint64_t count) { progress.add(count); }));
+      const sim::Plan& plan = sides.plans[side].plan;
+      comparison.modes.push_back(
+          reports::run_compared(plan, first, last, sim::has_windows(plan) ? run.moment_jobs : run.jobs,
+                                [&](std::uint64_t count) { progress.add(run.seeds ? count : 0); }));
+      if (!run.seeds) progress.add(1);
+      sim::prove_causes(plan, comparison.modes.back().first);
       if (has_variants) comparison.modes.back().changes = sides.changes[side];
     }
-    reports::test_differences(comparison.modes, run.jobs);
+    reports::test_differences(comparison.modes, run.moment_jobs);
     comparisons.push_back(std::move(comparison));
   }
   progress.clear();
@@ -159,13 +172,14 @@ Kafka version lacks is left out.
 With --set-b, --defect-b, --without-b or --kafka-version-b, the command compares two variants
 instead. A is the scenario as written, and B has these changes. Options without "-b" change both
 variants. --with takes B from another file. --vary makes a variant for each value of a Kafka
-setting, or of brokers, partitions, replicas, racks, rate, until, fault, mode or kafka-version.
+setting, or of a scenario option such as brokers, replicas, library, fault or kafka-version.
 
-The conclusion names broken invariants, and then what is better and worse. A small scenario runs
-with more seeds, to tell differences from chance, but the table shows the first. With --seeds, the
-table has medians. Of the scenario's expectations, only named invariants are checked.
+The table shows one run, or the medians of --seeds or of a fault's window. The conclusion names
+broken invariants, and then what is better and worse on average when all faults move together to
+other moments. Of the scenario's expectations, only named invariants are checked.
 
 Examples:
+  fencepost compare --fault 'cut b2 from b1 for 60s' --set-b replica.lag.time.max.ms=10000
   fencepost compare controller-crash
   fencepost compare --fault 'crash b1 at 10s for 20s' --vary replicas=1,2,3
   fencepost compare leader-crash --set-b zookeeper.session.timeout.ms=18000

@@ -11,13 +11,17 @@
 #include "reports/run/harm_table.h"
 #include "reports/run/harm_totals.h"
 #include "reports/run/impact_json.h"
+#include "reports/run/impact_words.h"
 #include "reports/run/limits.h"
+#include "reports/run/moments.h"
 #include "reports/run/settings.h"
 #include "reports/story/outage_words.h"
+#include "reports/story/waits.h"
 #include "reports/text/escape.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "sim/kernel/fault_moment.h"
 
 namespace reports {
 namespace {
@@ -114,6 +118,26 @@ std::string sides_text(const Comparison& comparison, const std::vector<Conclusio
   return text;
 }
 
+// The ranges of a side with windows, and the worst episodes of its first seed with their causes and reasons.
+std::string headline_of_side(const ComparedMode& side) {
+  const bool has_ranges = side.harms.size() > 1 && sim::has_windows(*side.plan);
+  std::vector<sim::Episode> episodes;
+  const std::vector<sim::Episode>& all = side.first.impact.episodes;
+  const auto worst = std::ranges::min_element(all, sim::is_worse);
+  if (worst != all.end() && worst->kind < sim::EpisodeKind::writes_stopped) episodes.push_back(*worst);
+  if (const auto wait = worst_wait(side.first.impact)) episodes.push_back(*wait);
+  std::vector<std::string> sentences;
+  for (const sim::Episode& episode : episodes) {
+    if (!has_ranges || !episode.reasons.empty()) sentences.push_back(episode_sentence(*side.plan, side.first, episode));
+  }
+  if (!has_ranges) sentences.push_back(clients_sentence(*side.plan, side.first));
+  std::erase(sentences, "");
+  if (!sentences.empty() && side.harms.size() > 1)
+    sentences.insert(sentences.begin(), fmt::format("With seed {}:", side.first_seed));
+  if (has_ranges) sentences.insert(sentences.begin(), range_sentences(side.harms));
+  return joined(sentences, " ");
+}
+
 // Says what the table cannot show: which runs never recover, and which limits of the model they touch.
 std::string comparison_notes(const Comparison& comparison) {
   std::map<std::string, std::vector<std::string>> endings;
@@ -186,6 +210,7 @@ void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t colu
   for (const auto& [name, seed] : mode.broken) json.value(name);
   json.end_array();
   json.list("notes", note_lines(*mode.plan));
+  json.member("headline", headline_of_side(mode));
   write_harms(json, tally.harms);
   write_limits(json, limits_of(*mode.plan, mode.first));
   json.key("worst_seed");
@@ -234,10 +259,19 @@ std::string text_of_comparison(const Comparison& comparison) {
     text += (comparison.is_of_sides ? "\n" : "\nThe inputs differ:\n") + sides_text(comparison, conclusions);
   text += "\n" + line("", [&](std::size_t i) { return name_of_column(comparison, i); });
   for (const Row& row : rows) text += line(row.name, [&](std::size_t i) { return row.values[i]; });
+  return text + "\n" + answer_of_comparison(comparison);
+}
+
+std::string answer_of_comparison(const Comparison& comparison) {
+  std::string text;
+  for (std::size_t i = 0; i < comparison.modes.size(); ++i) {
+    const std::string name = name_of_column(comparison, i) + ": ", headline = headline_of_side(comparison.modes[i]);
+    if (!headline.empty()) append_wrapped(text += name, headline, name.size(), kColumns);
+  }
   text += comparison_notes(comparison);
-  for (const Conclusion& conclusion : conclusions)
-    text += "\n" + with_broken_lines(joined(lines_of(conclusion), "\n") + "\n", kColumns);
-  return text;
+  for (const Conclusion& conclusion : conclusions_of(comparison))
+    text += "\n" + with_broken_lines(joined(brief_lines_of(conclusion), "\n") + "\n", kColumns);
+  return text.starts_with('\n') ? text.substr(1) : text;
 }
 
 std::string json_of_comparisons(const std::vector<Comparison>& comparisons) {

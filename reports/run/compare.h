@@ -23,8 +23,10 @@ struct Comparison {
   bool is_of_sides = false;  // `modes` are the variants A, B, C, ... that the command line names
 };
 
-// A column for each mode or side; times in seconds. The conclusion about each further side follows.
+// A column for each mode or side; times in seconds. The answer follows.
 std::string text_of_comparison(const Comparison& comparison);
+// The headline of each side, and the conclusion about each further side.
+std::string answer_of_comparison(const Comparison& comparison);
 // {"version": 1, "comparisons": [{"file", "seeds": [first, last], "modes": [{"mode", "without_controller": {"total_us",
 // "longest_us"}, "partitions": [...], "producers": [...], "records_acknowledged", ...}], "left_out": [...]}]}. Of two
 // sides each of "modes" has its "side" and "changes" as well.

@@ -1,6 +1,7 @@
 #include "reports/run/compared_runs.h"
 
 #include "sim/kernel/fault_moment.h"
+#include "sim/run/threads.h"
 
 #include <algorithm>
 #include <iterator>
@@ -53,22 +54,36 @@ std::int64_t bytes_behind(const ComparedMode& side) {
   return bytes;
 }
 
-void try_further_seeds(std::span<ComparedMode> sides, std::size_t seeds, int jobs) {
-  // The limits count events, so that the answer is the same on every machine.
-  constexpr std::size_t kEventsMost = 1'500'000, kPartitionsMost = 500;
+void try_further_moments(std::span<ComparedMode> sides, std::size_t moments, int jobs) {
+  model::Duration period;
   for (const ComparedMode& side : sides) {
-    if (side.tally.events * seeds > kEventsMost || side.plan->config.partitions.size() > kPartitionsMost) return;
-    if (side.first_seed > UINT64_MAX - seeds) return;
+    moments = std::min(moments, static_cast<std::size_t>(sim::moments_for(sim::cost_of(*side.plan, side.first))));
+    period = std::max(period, sim::longest_period(*side.plan));
   }
   for (ComparedMode& side : sides) {
-    std::uint64_t seed = side.first_seed + side.harms.size() + side.further_harms.size();
-    if (seed >= side.first_seed + seeds) continue;
-    for (const sim::Tally& tally : sim::run_tallied(*side.plan, seed, side.first_seed + seeds - 1, jobs)) {
+    const bool has_windows = sim::has_windows(*side.plan);
+    if (has_windows && side.further_harms.empty()) side.further_harms.assign(side.harms.begin() + 1, side.harms.end());
+    sim::Plan plan = *side.plan;
+    plan.seed = side.first_seed;
+    const std::size_t done = 1 + side.further_harms.size();
+    std::vector<sim::Tally> tallies(std::max({moments, side.harms.size(), done}) - done);
+    sim::for_each_on_threads(tallies.size(), jobs, [&](std::size_t i) {
+      const sim::Plan moved = sim::at_moment(plan, done + i, period);
+      tallies[i] = sim::tally_of(moved, sim::run(moved, {.keep_figures = true, .decides_liveness = true}));
+    });
+    for (const sim::Tally& tally : tallies) {
       side.further_harms.push_back(tally.harms);
-      for (const std::string& name : tally.broken) side.broken.emplace(name, seed);
-      ++seed;
+      for (const std::string& name : tally.broken)
+        side.broken.emplace(name, has_windows ? side.first_seed + side.further_harms.size() : kAtOtherMoment);
     }
   }
+}
+
+std::vector<sim::Harms> harms_by_moment(const ComparedMode& side) {
+  if (side.further_harms.empty()) return side.harms;
+  std::vector<sim::Harms> all{side.harms.front()};
+  all.insert(all.end(), side.further_harms.begin(), side.further_harms.end());
+  return all;
 }
 
 }  // namespace reports

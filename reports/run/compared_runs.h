@@ -12,6 +12,8 @@
 
 namespace reports {
 
+inline constexpr std::uint64_t kAtOtherMoment = UINT64_MAX;
+
 struct WorstSeed {
   std::int64_t value = 0;
   std::uint64_t seed = 0;  // the first that has it
@@ -25,8 +27,10 @@ struct ComparedMode {
   std::vector<WorstSeed> silences = {};
   std::string changes = {};            // of two sides: " --set acks=1", what the command line changes in this one
   std::vector<sim::Harms> harms = {};  // by seed
-  std::vector<sim::Harms> further_harms = {};        // of the seeds after those, which only test the differences
-  std::map<std::string, std::uint64_t> broken = {};  // invariants, with the first of all these seeds that breaks each
+  // Of the moments after the first seed's (sim::at_moment), which only test the differences.
+  std::vector<sim::Harms> further_harms = {};
+  std::map<std::string, std::uint64_t> broken =
+      {};  // invariants, with the first seed that breaks each, or kAtOtherMoment
   std::uint64_t first_seed = 0;
   sim::Outcome first = {};  // of the first seed
 };
@@ -41,7 +45,10 @@ ComparedMode run_compared(
 // Returns what the running replicas outside the ISR still have to copy at the end of the first seed's run.
 std::int64_t bytes_behind(const ComparedMode& side);
 
-// Brings the sides to this many seeds each if their runs are small. The figures of the sides do not change.
-void try_further_seeds(std::span<ComparedMode> sides, std::size_t seeds, int jobs);
+// Brings the sides to this many moments each, or to fewer if their runs are large, but to as many as they have seeds.
+// The figures of the sides do not change.
+void try_further_moments(std::span<ComparedMode> sides, std::size_t moments, int jobs);
+// Returns the harms by moment, or by seed if no further moment was tried.
+std::vector<sim::Harms> harms_by_moment(const ComparedMode& side);
 
 }  // namespace reports

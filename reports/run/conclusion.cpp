@@ -4,85 +4,65 @@
 
 #include <array>
 #include <cstdlib>
+#include <map>
 #include <utility>
 
 #include "model/data/sizes.h"
 #include "reports/run/harm_table.h"
 #include "reports/run/limits.h"
 #include "reports/text/words.h"
+#include "sim/kernel/dice.h"
 
 namespace reports {
 namespace {
 
-sim::Measure harm_with_seed(const ComparedMode& side, std::size_t harm, std::size_t nth) {
-  return nth < side.harms.size() ? side.harms[nth][harm] : side.further_harms[nth - side.harms.size()][harm];
-}
+constexpr std::size_t kFewMoments = 8, kManyMoments = 20;
 
-struct SeedVotes {
-  std::int64_t better = 0, worse = 0;  // seeds with which B is noticeably so
-  std::size_t widest = 0;              // counts from the first seed; its difference has the direction of the majority
-  bool is_chance = false;
-};
-
-SeedVotes votes_on(const ComparedMode& a, const ComparedMode& b, std::size_t harm, std::size_t seeds) {
-  const bool is_time = sim::kHarmMeasures[harm].is_time();
-  SeedVotes votes;
-  std::int64_t sum_a = 0, sum_b = 0;
-  std::vector<std::int64_t> gains(seeds);
-  for (std::size_t i = 0; i < seeds; ++i) {
-    const sim::Measure in_a = harm_with_seed(a, harm, i), in_b = harm_with_seed(b, harm, i);
-    sum_a += in_a.value;
-    sum_b += in_b.value;
-    const std::int64_t apart = std::abs(in_a.value - in_b.value) + 1;
-    if (is_better(is_time, in_b, in_a)) {
-      gains[i] = apart;
-      ++votes.better;
-    } else if (is_better(is_time, in_a, in_b)) {
-      gains[i] = -apart;
-      ++votes.worse;
-    }
+// The moments cover a period evenly, so the differences between neighbouring moments estimate the error of the average
+// (Wolter, Introduction to Variance Estimation, on systematic sampling).
+bool exceeds_two_errors(const std::vector<std::int64_t>& gains) {
+  std::map<std::uint64_t, std::int64_t> by_time;
+  for (std::size_t i = 0; i < gains.size(); ++i) by_time[i * sim::kGoldenGamma] = gains[i];
+  const auto square = [](std::int64_t value) {
+    return static_cast<sim::Wide>(std::abs(value)) * static_cast<sim::Wide>(std::abs(value));
+  };
+  sim::Wide steps = 0;
+  std::int64_t sum = 0, previous = by_time.rbegin()->second;
+  for (const auto& [time, gain] : by_time) {
+    steps += square(gain - std::exchange(previous, gain));
+    sum += gain;
   }
-  const std::int64_t lead = votes.better - votes.worse, cast = votes.better + votes.worse;
-  votes.widest = static_cast<std::size_t>(
-      (lead > 0 ? std::ranges::max_element(gains) : std::ranges::min_element(gains)) - gains.begin());
-  const bool is_contradicted = std::abs(lead) != cast && lead * lead < 4 * cast;
-  votes.is_chance = is_contradicted || (is_time && 2 * cast < std::ssize(gains) && !is_noticeable(true, sum_a, sum_b));
-  return votes;
-}
-
-bool never_matters(const ComparedMode& side, std::size_t harm) {
-  const auto is_spare = [&](const sim::Harms& run) { return adds_nothing(run, harm); };
-  return std::ranges::all_of(side.harms, is_spare) && std::ranges::all_of(side.further_harms, is_spare);
+  return square(sum) >= 2 * steps;
 }
 
 void add_harm_difference(const ComparedMode& a, const ComparedMode& b, std::size_t harm, Conclusion& conclusion) {
   using enum HarmDifference::Kind;
-  if (never_matters(a, harm) && never_matters(b, harm)) return;
+  const std::vector<sim::Harms> of_a = harms_by_moment(a), of_b = harms_by_moment(b);
+  const auto is_spare = [&](const sim::Harms& run) { return adds_nothing(run, harm); };
+  if (std::ranges::all_of(of_a, is_spare) && std::ranges::all_of(of_b, is_spare)) return;
   const sim::HarmMeasure& measure = sim::kHarmMeasures[harm];
-  const SeedVotes votes = votes_on(a, b, harm, conclusion.seeds);
-  const SideNames& names = conclusion.names;
-  sim::Measure before = a.tally.harms[harm], after = b.tally.harms[harm];
-  const bool falls = is_better(measure.is_time(), after, before);
-  const bool is_shown = falls || is_better(measure.is_time(), before, after);
-  if (!is_shown && (votes.is_chance || votes.better == votes.worse)) return;
-  const HarmDifference::Kind kind = votes.is_chance ? chance : votes.better > votes.worse ? better : worse;
-  if (kind != chance && !(kind == better ? after : before).is_exact()) return;
-  std::string where, count;
-  if (kind != chance && (!is_shown || (kind == better) != falls)) {
-    before = harm_with_seed(a, harm, votes.widest);
-    after = harm_with_seed(b, harm, votes.widest);
-    where = fmt::format(", with seed {}", a.first_seed + votes.widest);
-  }
-  if (kind == chance) {
-    count =
-        fmt::format(" ({} is better with {} and worse with {})", names.b, counted(votes.better, "seed"), votes.worse);
-  } else if (const std::int64_t agree = std::max(votes.better, votes.worse); std::cmp_less(agree, conclusion.seeds)) {
-    count = fmt::format(" ({} of {} seeds)", agree, conclusion.seeds);
-  }
-  const auto text = [&](sim::Measure value) { return value == sim::exactly(0) ? "none" : harm_text(harm, value); };
-  conclusion.differences.push_back({kind, measure.key,
-                                    fmt::format("{}{}: {} in {}, {} in {}{}", measure.label, where, text(after),
-                                                names.b, text(before), names.a, count)});
+  const AverageDifference average = average_difference(of_a, of_b, harm);
+  const sim::Measure before = a.tally.harms[harm], after = b.tally.harms[harm];
+  const HarmDifference::Kind shown = is_better(measure.is_time(), after, before)   ? better
+                                     : is_better(measure.is_time(), before, after) ? worse
+                                                                                   : chance;
+  const HarmDifference::Kind kind = average.kind;
+  if (kind == chance ? shown == chance : !(kind == better ? after : before).is_exact()) return;
+  const auto both = [&](sim::Measure in_a, sim::Measure in_b) {
+    const auto text = [&](sim::Measure value) { return value == sim::exactly(0) ? "none" : harm_text(harm, value); };
+    return fmt::format("{} in {}, {} in {}", text(in_b), conclusion.names.b, text(in_a), conclusion.names.a);
+  };
+  const std::int64_t agree = kind == better ? average.better : average.worse;
+  const bool is_rare = kind != chance && !measure.is_time() && std::cmp_less(2 * agree, conclusion.seeds);
+  const std::string figures = is_rare         ? fmt::format("at {} of {} moments", agree, conclusion.seeds)
+                              : kind == shown ? both(before, after)
+                                              : "on average " + both(average.in_a, average.in_b);
+  // The later harms of a heading mostly follow from its first.
+  const bool needs_figures =
+      is_rare || (kind != shown && std::ranges::count(conclusion.differences, kind, &HarmDifference::kind) == 0);
+  conclusion.differences.push_back({kind, measure.key, fmt::format("{}: {}", measure.label, figures),
+                                    std::string(measure.label) + (needs_figures ? " (" + figures + ")" : ""),
+                                    kind == chance || std::min(average.better, average.worse) > 0});
 }
 
 // If neither side recovers within the run, only this figure tells their recoveries apart.
@@ -114,11 +94,19 @@ void add_broken(const std::string& subject, const ComparedMode& side, const Comp
   std::vector<std::string> names;
   for (const auto& [name, seed] : side.broken) {
     if (other.broken.contains(name) == is_shared)
-      names.push_back(seed == side.first_seed ? name : fmt::format("{} (seed {})", name, seed));
+      names.push_back(seed == side.first_seed  ? name
+                      : seed == kAtOtherMoment ? name + " (at another moment)"
+                                               : fmt::format("{} (seed {})", name, seed));
   }
   if (!names.empty())
     conclusion.invariants.push_back(
         fmt::format("{} the invariant{} {}.", subject, names.size() > 1 ? "s" : "", listed(names)));
+}
+
+// By HarmDifference::Kind.
+std::array<std::string, 3> headings_of(const Conclusion& conclusion) {
+  return {"Better in " + conclusion.names.b + ":", "Worse in " + conclusion.names.b + ":",
+          fmt::format("Within chance, judging by {} moments:", conclusion.seeds)};
 }
 
 }  // namespace
@@ -132,9 +120,42 @@ bool is_better(bool is_time, sim::Measure a, sim::Measure b) {
   return lasts || is_noticeable(is_time, a.value, b.value);
 }
 
+AverageDifference average_difference(const std::vector<sim::Harms>& a, const std::vector<sim::Harms>& b,
+                                     std::size_t harm) {
+  const bool is_time = sim::kHarmMeasures[harm].is_time();
+  AverageDifference found;
+  sim::Measure sum_a = sim::exactly(0), sum_b = sum_a;
+  std::vector<std::int64_t> gains;
+  for (std::size_t i = 0; i < a.size(); ++i) {
+    const sim::Measure in_a = a[i][harm], in_b = b[i][harm];
+    sum_a = {sum_a.value + in_a.value, first_doubt(sum_a.doubt, in_a.doubt)};
+    sum_b = {sum_b.value + in_b.value, first_doubt(sum_b.doubt, in_b.doubt)};
+    gains.push_back(in_a.value - in_b.value);
+    found.better += is_better(is_time, in_b, in_a) ? 1 : 0;
+    found.worse += is_better(is_time, in_a, in_b) ? 1 : 0;
+  }
+  const std::int64_t moments = std::ssize(a), gain = sum_a.value - sum_b.value;
+  found.in_a = {(sum_a.value + moments - 1) / moments, sum_a.doubt};
+  found.in_b = {(sum_b.value + moments - 1) / moments, sum_b.doubt};
+  const std::int64_t lead = found.better - found.worse, cast = found.better + found.worse;
+  const bool is_agreed = cast > 0 && std::abs(lead) == cast && (!is_time || 2 * cast > moments);
+  const bool has_one_sign = (lead > 0) == (gain > 0);
+  std::int64_t direction = 0;
+  if (!sum_a.is_exact() || !sum_b.is_exact() || moments == 1) {
+    if (is_agreed || (lead * lead >= 4 * cast && has_one_sign)) direction = lead;
+  } else {
+    const std::int64_t apart = std::abs(gain), more = std::max(sum_a.value, sum_b.value);
+    const bool is_large = is_time ? apart >= 1'000 * moments && apart * 20 >= more : apart * 100 >= more;
+    if (is_large &&
+        ((is_agreed && has_one_sign) || (std::cmp_greater_equal(moments, kFewMoments) && exceeds_two_errors(gains))))
+      direction = gain;
+  }
+  if (direction != 0) found.kind = direction > 0 ? HarmDifference::Kind::better : HarmDifference::Kind::worse;
+  return found;
+}
+
 Conclusion conclusion_of(const ComparedMode& a, const ComparedMode& b, const SideNames& names) {
-  Conclusion conclusion{names, input_differences(*a.plan, *b.plan, names), {},
-                        {},    a.harms.size() + a.further_harms.size(),    ""};
+  Conclusion conclusion{names, input_differences(*a.plan, *b.plan, names), {}, {}, harms_by_moment(a).size(), ""};
   add_broken("Only " + names.b + " breaks", b, a, false, conclusion);
   add_broken("Only " + names.a + " breaks", a, b, false, conclusion);
   add_broken("Both " + names.a + " and " + names.b + " break", b, a, true, conclusion);
@@ -144,7 +165,7 @@ Conclusion conclusion_of(const ComparedMode& a, const ComparedMode& b, const Sid
   const auto& all = conclusion.differences;
   if (std::ranges::count(all, HarmDifference::Kind::chance, &HarmDifference::kind) < std::ssize(all)) return conclusion;
   const bool is_limited = !limits_of(*a.plan, a.first).empty() || !limits_of(*b.plan, b.first).empty();
-  if (a.harms != b.harms) {
+  if (a.harms != b.harms || a.further_harms != b.further_harms) {
     conclusion.otherwise = fmt::format("No harm is clearly smaller or larger in {} than in {}.", names.b, names.a);
   } else {
     conclusion.otherwise = is_limited ? "The model shows no difference, but a real cluster may"
@@ -155,19 +176,17 @@ Conclusion conclusion_of(const ComparedMode& a, const ComparedMode& b, const Sid
 
 void test_differences(std::span<ComparedMode> sides, int jobs) {
   if (sides.size() < 2) return;
-  try_further_seeds(sides, 5, jobs);
+  try_further_moments(sides, kFewMoments, jobs);
   for (const ComparedMode& side : sides.subspan(1)) {
-    if (std::ranges::count(conclusion_of(sides.front(), side).differences, HarmDifference::Kind::chance,
-                           &HarmDifference::kind) > 0)
-      try_further_seeds(sides, 20, jobs);
+    if (std::ranges::any_of(conclusion_of(sides.front(), side).differences, &HarmDifference::is_contested))
+      try_further_moments(sides, kManyMoments, jobs);
   }
 }
 
 std::vector<std::string> lines_of(const Conclusion& conclusion) {
   std::vector<std::string> lines = conclusion.invariants;
   if (!conclusion.otherwise.empty()) lines.push_back(conclusion.otherwise);
-  const std::array headings{"Better in " + conclusion.names.b + ":", "Worse in " + conclusion.names.b + ":",
-                            fmt::format("Within chance, judging by {} seeds:", conclusion.seeds)};
+  const std::array headings = headings_of(conclusion);
   for (std::size_t kind = 0; kind < headings.size(); ++kind) {
     lines.push_back(headings[kind]);
     for (const HarmDifference& one : conclusion.differences) {
@@ -177,6 +196,22 @@ std::vector<std::string> lines_of(const Conclusion& conclusion) {
   }
   if (conclusion.seeds == 1 && !conclusion.differences.empty())
     lines.emplace_back("Only one seed was tried, so a small difference may be chance.");
+  return lines;
+}
+
+std::vector<std::string> brief_lines_of(const Conclusion& conclusion) {
+  std::vector<std::string> lines = conclusion.invariants;
+  if (!conclusion.otherwise.empty()) lines.push_back(conclusion.otherwise);
+  const std::array headings = headings_of(conclusion);
+  for (std::size_t kind = 0; kind < headings.size(); ++kind) {
+    std::vector<std::string> items;
+    for (const HarmDifference& one : conclusion.differences) {
+      if (static_cast<std::size_t>(one.kind) == kind) items.push_back(one.brief.empty() ? one.text : one.brief);
+    }
+    if (!items.empty()) lines.push_back(headings[kind] + " " + joined(items, "; "));
+  }
+  lines.push_back(fmt::format("This conclusion rests on the average of {}.",
+                              counted(static_cast<std::int64_t>(conclusion.seeds), "moment")));
   return lines;
 }
 
