@@ -34,6 +34,7 @@ struct RunArguments {
   int jobs = 1;
   int moment_jobs = 1;                // for the runs that a command adds by itself: --jobs, or else all cores
   std::vector<std::string> settings;  // "key=value", Kafka's keys
+  bool has_acks_option = false;       // the first setting has come from --acks
   std::vector<std::string> defects;   // planted, by name
   std::vector<std::string> never;     // facts that no run may tell, "record_lost producer=p1"; of run and test
   std::vector<std::string> expect;    // "writes_stopped <= 15s"

@@ -14,6 +14,7 @@ with_rules = files(
   'load.cpp',
 )
 cli_sources = with_nodes + with_rules + files(
+  'advice.cpp',
   'arguments/completion.cpp',
   'arguments/parser.cpp',
   'arguments/unknown_argument.cpp',

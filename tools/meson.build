@@ -14,6 +14,7 @@ with_rules = files(
   'cluster_files/readers/node_file.cpp',
   'cluster_files/readers/producer_file.cpp',
   'cluster_files/stories/cluster_sketch.cpp',
+  'remedies/changes.cpp',
 )
 tools_sources = with_rules + files(
   'audit/findings/evidence.cpp',
@@ -94,9 +95,11 @@ tools_sources = with_rules + files(
   'rehearse/script/refusals.cpp',
   'rehearse/script/scaling.cpp',
   'rehearse/script/script.cpp',
+  'remedies/advice_report.cpp',
+  'remedies/trials.cpp',
 )
 
-# Three tools share one library, because each further unity group instantiates the same templates again.
+# Four tools share one library, because each further unity group instantiates the same templates again.
 tools_lib = static_library(
   'tools',
   tools_sources,

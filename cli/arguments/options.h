@@ -28,6 +28,7 @@ struct Option {
   bool is_required = false;
   std::string excludes = {};  // an earlier option that must not be given together with this one
   std::string heading = {};   // in the help; empty: "Options"
+  bool takes_last = false;    // a repetition replaces the value
 };
 
 struct Options {

@@ -78,6 +78,7 @@ void declare(CLI::App& app, const Option& option) {
   if (!option.names.starts_with('-') && !takes_many(option)) added->expected(1);
   // CLI11 replaces an empty text with the name of a type.
   added->option_text(option.value.empty() ? " " : option.value)->required(option.is_required);
+  if (option.takes_last) added->take_last();
   if (!option.heading.empty()) added->group(option.heading);
   if (!option.excludes.empty()) added->excludes(option.excludes);
 }

@@ -167,6 +167,7 @@ Wrong read_runs(const Texts& texts, RunArguments& run) {
       return "--acks contradicts --set acks; give only one of them";
   }
   if (!run.ignore.empty() && run.from.empty()) return "--ignore goes with --from";
+  run.has_acks_option = !texts.acks.empty();
   if (!texts.acks.empty()) run.settings.insert(run.settings.begin(), "acks=" + texts.acks);
   if (auto wrong = read_seed(texts, run.seed)) return wrong;
   if (auto wrong = read_seeds(texts.seeds, run.seeds)) return wrong;

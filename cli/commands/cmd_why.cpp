@@ -3,15 +3,18 @@
 #include <functional>
 #include <optional>
 
+#include "cli/advice.h"
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/event_name.h"
 #include "cli/known_words.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "reports/run/closing.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/invariants.h"
 #include "reports/run/limits.h"
+#include "reports/run/log_words.h"
 #include "reports/run/text_run.h"
 #include "reports/story/waits.h"
 #include "reports/text/words.h"
@@ -23,6 +26,7 @@
 #include "sim/why/causes_of_episodes.h"
 #include "sim/why/explain.h"
 #include "sim/why/wrong_step.h"
+#include "tools/remedies/advice_report.h"
 
 namespace cli {
 namespace {
@@ -31,6 +35,7 @@ struct WhyArguments {
   RunArguments run;             // has one file
   std::string event;            // number, fact, "fact:2", invariant, "violation"
   std::string format = "text";  // of why_formats()
+  bool has_no_remedies = false;
 };
 
 const std::vector<std::string>& why_formats() {
@@ -133,9 +138,42 @@ std::string wrapped_lines(const std::vector<std::string>& lines) {
   return text;
 }
 
+// The fact "record_lost" belongs to the episode "records_lost".
+std::string episode_name_of(std::string event) {
+  return event.starts_with("record_") ? event.replace(0, event.find('_'), "records") : event;
+}
+
+// Tries remedies if the question is about a harm. A real application would have behaved differently after any change,
+// and a planted defect needs no setting.
+std::optional<remedies::Advice> advice_on(const WhyArguments& arguments, const LoadedPlan& loaded,
+                                          const sim::Outcome& outcome) {
+  const sim::Plan& plan = loaded.plan;
+  if (arguments.has_no_remedies || plan.config.has_application() ||
+      (!plan.defects.empty() && sim::ends_with_breach(plan, outcome)))
+    return std::nullopt;
+  std::optional<sim::EpisodeKind> harm =
+      arguments.event.empty() ? remedies::harm_to_cure(outcome.impact) : std::nullopt;
+  for (const sim::Episode& episode : outcome.impact.episodes) {
+    if (sim::name_of(episode.kind) == episode_name_of(arguments.event)) harm = episode.kind;
+  }
+  if (!harm) return std::nullopt;
+  return advice_for(arguments.run, loaded, outcome, *harm);
+}
+
+std::string advice_text(const WhyArguments& arguments, const LoadedPlan& loaded, const sim::Outcome& outcome) {
+  const std::optional<remedies::Advice> advice = advice_on(arguments, loaded, outcome);
+  return advice ? "\n" + remedies::text_of_advice(*advice, columns()) : "";
+}
+
+bool has_trouble(const sim::Impact& impact) {
+  return !impact.healthy_from || !impact.ending.dead_clients.empty() || !impact.server_waits.empty() ||
+         !reports::redundancy_line(impact).empty();
+}
+
 // Returns the explanation of the worst episode, or of the worst one of the kind that `event` names. Returns "" if there
 // is no such episode, or if a broken invariant needs the chain of events.
-std::string episode_answer(const LoadedPlan& loaded, const std::string& event) {
+std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& loaded) {
+  const std::string& event = arguments.event;
   const sim::Plan& plan = loaded.plan;
   sim::Outcome outcome = sim::run(plan, {.keep_facts = true, .decides_liveness = true});
   const std::optional<sim::Episode> worst = worst_episode(plan, outcome, event, true);
@@ -147,19 +185,18 @@ std::string episode_answer(const LoadedPlan& loaded, const std::string& event) {
       event.empty() && !complaints.empty()) {
     reports::append_wrapped(text, "The run does not pass: " + complaints.front(), 0, columns());
   }
-  if (!worst && event.empty() &&
-      (!outcome.impact.healthy_from || !outcome.impact.ending.dead_clients.empty() ||
-       !reports::redundancy_line(outcome.impact).empty()) &&
-      default_event(plan, outcome).empty()) {
-    text += wrapped_lines({reports::clients_sentence(plan, outcome), reports::redundancy_line(outcome.impact),
+  if (!worst && event.empty() && has_trouble(outcome.impact) && default_event(plan, outcome).empty()) {
+    text += wrapped_lines(reports::server_wait_lines(plan.config, outcome.impact)) +
+            wrapped_lines({reports::clients_sentence(plan, outcome), reports::redundancy_line(outcome.impact),
                            reports::recovery_line(plan, outcome)}) +
             wrapped_lines(reports::caveat_lines(plan, outcome));
   }
   if (!worst) return text;
   if (event.empty() && !outcome.impact.ending.dead_clients.empty())
     text += wrapped_lines({reports::clients_sentence(plan, outcome)});
+  const std::string advice = advice_text(arguments, loaded, outcome);
   if (sim::counts_records(worst->kind)) outcome = sim::run(plan, {.keep_facts = true, .keep_record_facts = true});
-  return reports::text_of_episode(plan, outcome, *worst, columns(), text);
+  return reports::text_of_episode(plan, outcome, *worst, columns(), text) + advice;
 }
 
 // "records_failed" is also the name of a fact, which comes first.
@@ -176,7 +213,7 @@ int why_command(const WhyArguments& arguments) {
   if (loaded.exit != kGood) return loaded.exit;
   const sim::Plan& plan = loaded.plans.front().plan;
   if (arguments.format == "text" && (arguments.event.empty() || names_episode(arguments.event))) {
-    if (const std::string text = episode_answer(loaded.plans.front(), arguments.event); !text.empty())
+    if (const std::string text = episode_answer(arguments, loaded.plans.front()); !text.empty())
       return print(text) ? kGood : kUsage;
     if (!arguments.event.empty()) return refuse_question("this run has no episode of the kind " + arguments.event);
   }
@@ -189,14 +226,16 @@ int why_command(const WhyArguments& arguments) {
   // The chain of events does not show what happened to a harmed record, so the worst episode of that kind comes with
   // it.
   const bool is_json = arguments.format == "json";
-  std::string kind = is_json && arguments.event.empty() ? "" : event;
-  if (kind.starts_with("record_")) kind.replace(0, kind.find('_'), "records");
+  const std::string kind = is_json && arguments.event.empty() ? "" : episode_name_of(event);
+  const auto write_advice = [&](reports::JsonWriter& json) {
+    remedies::write_advice(json, advice_on(arguments, loaded.plans.front(), run.outcome).value_or(remedies::Advice{}));
+  };
   const auto episode =
       is_json || arguments.format == "text" ? worst_episode(plan, run.outcome, kind, !is_json) : std::nullopt;
-  if (is_json && episode && (event.empty() || names_episode(event)))
-    return print(reports::json_of_why(plan, run, {}, std::string(sim::name_of(episode->kind)), nullptr, episode))
-               ? kGood
-               : kUsage;
+  if (is_json && (episode ? event.empty() || names_episode(event) : event.empty() && has_trouble(run.outcome.impact))) {
+    const std::string question(episode ? sim::name_of(episode->kind) : "");
+    return print(reports::json_of_why(plan, run, {}, question, nullptr, episode, write_advice)) ? kGood : kUsage;
+  }
   if (is_json && names_episode(event)) return refuse_question("this run has no episode of the kind " + event);
   if (event.empty()) {
     return refuse_question("which EVENT? Every invariant held and no record was lost; the facts of this run are: " +
@@ -214,7 +253,7 @@ int why_command(const WhyArguments& arguments) {
                                     finding.kind == sim::Finding::Kind::state, wrong ? &*wrong : nullptr};
   std::string text;
   if (is_json) {
-    text = reports::json_of_why(plan, run, explanation, named.question, options.wrong_step, episode);
+    text = reports::json_of_why(plan, run, explanation, named.question, options.wrong_step, episode, write_advice);
   } else if (arguments.event.empty() && finding.kind == sim::Finding::Kind::breach) {
     text = reports::text_of_violation(plan, run, explanation, options.wrong_step, columns());
   } else {
@@ -222,6 +261,7 @@ int why_command(const WhyArguments& arguments) {
     text += reports::text_of_why(plan, run, explanation, options);
   }
   if (!is_json && !episode) text += wrapped_lines(reports::caveat_lines(plan, run.outcome));
+  if (!is_json) text += advice_text(arguments, loaded.plans.front(), run.outcome);
   return print(text) ? kGood : kUsage;
 }
 
@@ -241,7 +281,11 @@ EVENT has one of six forms.
 Without EVENT, the command briefly explains the first broken invariant, or else the worst episode:
 the history of a typical harmed record, or what the clients waited for.
 
+For a harm, the command also runs the scenario with other settings, more replicas and a newer
+release. It lists the options that remove at least a quarter of the harm, each with its price.
+
 Examples:
+  fencepost why --fault 'cut b2 from b1 at 20s for 60s'
   fencepost why zombie-controller controller_elected
   fencepost why zombie-controller 'leader(t-1) at 20s'
   fencepost why zombie-controller truncates --format mermaid
@@ -253,6 +297,8 @@ void add_why_options(Options& options, WhyArguments& why) {
   options.add({"EVENT", &why.event, "", "what to explain: an event number, a fact, an invariant or a state"}).choices =
       event_names();
   add_format(options, why_formats(), "text for people, mermaid or dot for a diagram, json for programs");
+  options.add({"--no-remedies", &why.has_no_remedies, "", "do not try what helps"});
+  add_jobs(options, "try remedies on N threads (default: one per core)");
   add_colour(options);
   add_invariants(options, why.run);
 }

@@ -9,11 +9,13 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "reports/story/step_words.h"
+#include "reports/text/json_writer.h"
 #include "sim/kernel/plan.h"
 #include "sim/why/causes.h"
 #include "sim/why/explain.h"
@@ -49,7 +51,8 @@ std::string mermaid_of_why(const sim::Plan& plan, const sim::CausalRun& run, con
 std::string dot_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation);
 std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation,
                         const std::string& question, const sim::WrongStep* wrong_step,
-                        const std::optional<sim::Episode>& episode);
+                        const std::optional<sim::Episode>& episode,
+                        const std::function<void(JsonWriter&)>& write_more = {});
 
 // The most important steps that led to a broken invariant, at most eight lines without indentation. For a liveness
 // invariant, the sentences of standstill.h instead. Empty: it held. `command` shows the rest.

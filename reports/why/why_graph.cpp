@@ -98,7 +98,8 @@ std::string dot_of_why(const sim::Plan& plan, const sim::CausalRun& run, const s
 
 std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation,
                         const std::string& question, const sim::WrongStep* wrong_step,
-                        const std::optional<sim::Episode>& episode) {
+                        const std::optional<sim::Episode>& episode,
+                        const std::function<void(JsonWriter&)>& write_more) {
   const sim::Slice& slice = explanation.story;
   const StepWords words(plan, run);
   std::string out;
@@ -118,6 +119,7 @@ std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const 
     json.key("episode");
     write_episode_history(json, plan, run.outcome, *episode);
   }
+  if (write_more) write_more(json);
   write_server_waits(json, plan.config, run.outcome.impact);
   write_limits(json, limits_of(plan, run.outcome));
   json.key("targets");

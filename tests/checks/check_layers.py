@@ -51,11 +51,12 @@ ROOMS = {
     "playground/file": ["reports/text", "reports/page", "playground"],
     "playground/wasm": ["playground"],
 
+    "tools/remedies": ["model", "sim/kernel", "sim/run", "scenarios/plan", "reports/text", "reports/run"],
     "tools/audit/search": ["model", "sim/kernel", "sim/run", "sim/search"],
     "tools/audit": ["tools/audit/search"],
     "tools/audit/findings": ["model", "sim/kernel", "sim/run", "sim/search", "scenarios/json", "scenarios/plan", "scenarios",
                              "scenarios/write", "tools/audit/search", "tools/audit"],
-    "tools/audit/report": ["model", "reports/text", "tools/audit/search"],
+    "tools/audit/report": ["model", "reports/text", "tools/remedies", "tools/audit/search"],
     "tools/cluster_files/yaml": ["model", "scenarios/json"],
     "tools/cluster_files": ["model", "scenarios", "scenarios/json", "scenarios/plan", "tools/audit",
                             "tools/cluster_files/yaml"],
@@ -70,7 +71,7 @@ ROOMS = {
 
     "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
             "tools/cluster_files", "scenarios/write", "reports/text", "reports/test",
-            "reports/describe", "tools/audit/report", "reports/run", "playground/file"],
+            "reports/describe", "tools/audit/report", "reports/run", "playground/file", "tools/remedies"],
     "cli/arguments": ["model", "sim/run", "sim/search", "scenarios/json", "scenarios/plan", "reports/text", "cli"],
     "cli/process": ["model"],
     "cli/collect": ["model", "scenarios/json", "scenarios/plan", "tools/cluster_files", "tools/audit/report", "cli",

@@ -16,6 +16,7 @@
 #include "tools/audit/report/finding_words.h"
 #include "tools/audit/report/fix_commands.h"
 #include "tools/audit/report/source_words.h"
+#include "tools/remedies/changes.h"
 
 namespace reports {
 namespace {
@@ -231,8 +232,8 @@ std::string whole_text_of_audit(const sim::Audit& audit, const AuditContext& con
   const AuditText layout(audit, context, columns);
   std::string text = layout.with_blocks(layout.block_count(), layout.block_count());
   for (const sim::ShorterTimeout& timeout : audit.timeouts) {
-    text += layout.paragraph(fmt::format("{}: {}. A shorter stall then counts as a failure.", timeout.setting,
-                                         joined(gains_of(timeout), "; ")));
+    text += layout.paragraph(fmt::format("{}: {}. The price: {}.", timeout.setting, joined(gains_of(timeout), "; "),
+                                         remedies::price_of(timeout.setting.substr(0, timeout.setting.find('=')))));
   }
   text += layout.limits_in_full() + "\n" + layout.paragraph(answer_of(audit));
   text += "\n" + table_of_audit(audit, columns);

@@ -13,6 +13,7 @@
 
 #include "model/data/sizes.h"
 #include "reports/text/words.h"
+#include "tools/remedies/changes.h"
 
 namespace reports {
 namespace {
@@ -376,11 +377,12 @@ std::string summary_of(const sim::Fix& fix) { return as_sentence(listed(changes_
 std::string cost_of(const sim::Fix& fix) {
   std::vector<std::string> parts;
   const auto has = [&](Remedy remedy) { return fix.remedies.contains(remedy); };
-  if (has(Remedy::newer_kafka)) parts.emplace_back(fix.leaves_zookeeper ? "a migration and an upgrade" : "an upgrade");
+  if (has(Remedy::newer_kafka))
+    parts.push_back((fix.leaves_zookeeper ? "a migration and " : "") + remedies::price_of("a newer release"));
   if (has(Remedy::more_controllers) || has(Remedy::spread_controllers) || has(Remedy::more_racks) ||
       has(Remedy::more_brokers))
-    parts.emplace_back("new or moved machines");
-  if (has(Remedy::acks_all)) parts.emplace_back("each write waits for the followers");
+    parts.push_back(remedies::price_of("more controllers"));
+  if (has(Remedy::acks_all)) parts.push_back(remedies::price_of("acks=all"));
   if (fix.copied_replicas > 0) {
     parts.push_back(counted(fix.copied_replicas, "replica") + " to copy" +
                     (fix.copied_bytes > 0 ? " (" + model::bytes_text(fix.copied_bytes) + ")" : ""));
@@ -390,9 +392,8 @@ std::string cost_of(const sim::Fix& fix) {
     if (most.before > 0) parts.back() += fmt::format(" (+{} %)", (most.after - most.before) * 100 / most.before);
   }
   if (has(Remedy::persistent_storage)) parts.emplace_back("persistent volumes");
-  if (has(Remedy::clean_elections)) parts.emplace_back("a partition has no leader while its whole ISR is down");
-  if (fix.min_insync_replicas.contains(1))
-    parts.emplace_back("less durability, because a leader may acknowledge records that no follower has");
+  if (has(Remedy::clean_elections)) parts.push_back(remedies::price_of("clean elections"));
+  if (fix.min_insync_replicas.contains(1)) parts.push_back(remedies::price_of("a lower min.insync.replicas"));
   // A fix may uncover a loss by two failures that a worse risk had hidden. The fix has not caused that loss.
   const bool was_worse = std::any_of(fix.before.begin(), fix.before.end(), [](const auto& row) {
     return row.first.failures == 0 || (row.first.effect == Effect::loss && row.first.failures == 1);
@@ -408,7 +409,7 @@ std::string cost_of(const sim::Fix& fix) {
     if (fix.controllers > 0) continue;
     if (!sim::is_finding(risk) && !has(Remedy::min_insync_replicas) && !has(Remedy::more_replicas)) continue;
     const std::string text =
-        sim::is_finding(risk) ? risk_text(risk, more) : "a leader that is cut off from its followers refuses writes";
+        sim::is_finding(risk) ? risk_text(risk, more) : remedies::price_of("a higher min.insync.replicas");
     if (!model::is_among(parts, text)) parts.push_back(text);
   }
   return as_sentence(parts.empty() ? "none in the runs" : joined(parts, "; "));
