@@ -23,6 +23,10 @@ void add_colour(Options& options) {
   options.add({"--color", &options.texts.colour, alternatives(colours()), about}).choices = colours();
 }
 
+void add_quiet(Options& options, RunArguments& run) {
+  options.add({"--quiet,-q", &run.quiet, "", "print only the answer"});
+}
+
 void add_jobs(Options& options, const char* about) { options.add({"--jobs,-j", &options.texts.jobs, "N", about}); }
 
 void add_invariants(Options& options, RunArguments& run) {

@@ -14,6 +14,7 @@ std::string alternatives(const std::vector<std::string>& words);  // "text|json"
 
 void add_format(Options& options, const std::vector<std::string>& known = formats(),
                 const char* about = "text for people, json for programs");
+void add_quiet(Options& options, RunArguments& run);
 void add_colour(Options& options);
 void add_jobs(Options& options, const char* about);
 void add_invariants(Options& options, RunArguments& run);

@@ -171,6 +171,7 @@ Wrong read_runs(const Texts& texts, RunArguments& run) {
   if (!texts.acks.empty()) run.settings.insert(run.settings.begin(), "acks=" + texts.acks);
   if (auto wrong = read_seed(texts, run.seed)) return wrong;
   if (auto wrong = read_seeds(texts.seeds, run.seeds)) return wrong;
+  if (run.quiet && run.verbose) return "--quiet and --verbose exclude each other";
   if (run.seed && run.seeds) return "--seed and --seeds exclude each other";
   if (auto wrong = read_count("--jobs", texts.jobs, 0, kJobsMax, run.jobs)) return wrong;
   if (run.jobs == 0) run.jobs = all_cores();

@@ -160,7 +160,8 @@ int compare_command(const CompareArguments& arguments) {
   if (run.format == Format::json) return print(reports::json_of_comparisons(comparisons)) ? kGood : kUsage;
   std::string text;
   for (const reports::Comparison& comparison : comparisons)
-    text += (text.empty() ? "" : "\n") + reports::text_of_comparison(comparison);
+    text += (text.empty() ? "" : "\n") +
+            (run.quiet ? reports::answer_of_comparison(comparison) : reports::text_of_comparison(comparison));
   return print(text) ? kGood : kUsage;
 }
 
@@ -196,6 +197,7 @@ void add_compare_options(Options& options, CompareArguments& compare) {
   options.add({"--with", &compare.with, "FILE", "use this scenario as B", FileKind::scenario}).excludes = "--modes";
   options.add({"--vary", &compare.vary, "KEY=A,B,C", "one variant for each value of a setting or an option"}).excludes =
       "--modes";
+  add_quiet(options, compare.run);
   add_format(options, compare_formats(), "text, json, or html: a page with two runs on the same charts");
 }
 

@@ -82,6 +82,7 @@ struct Runs {
     options.why_lost = why_lost(loaded, seed);
     options.columns = columns();
     options.is_verbose = arguments.verbose;
+    options.is_quiet = arguments.quiet;
     return options;
   }
   std::string why_lost(const LoadedPlan& loaded, std::uint64_t seed) const {
@@ -109,7 +110,8 @@ std::optional<sim::Outcome> run_one(Runs& runs, const sim::Plan& plan, bool for_
   options.observer = &progress;
   sim::Outcome outcome = for_story ? sim::run_for_story(plan, &progress) : sim::run(plan, options);
   sim::prove_causes(plan, outcome);
-  if (for_story) sim::prove_timeouts(plan, scenarios::try_setting, outcome.impact.episodes, outcome);
+  if (for_story && !runs.arguments.quiet)
+    sim::prove_timeouts(plan, scenarios::try_setting, outcome.impact.episodes, outcome);
   runs.progress.clear();
   if (!trace.close()) return std::nullopt;
   runs.count(outcome);
@@ -161,9 +163,11 @@ bool run_to_text(Runs& runs, const LoadedPlan& loaded) {
   std::optional<sim::Outcome> outcome = run_one(runs, loaded.plan, true);
   if (!outcome) return false;
   reports::TextOptions options = runs.text_options(loaded, outcome->seed);
-  options.whys = whys_of(runs, loaded, *outcome);
+  if (!options.is_quiet) options.whys = whys_of(runs, loaded, *outcome);
   options.idle = idle_defects(runs, loaded, *outcome);
-  const std::string text = reports::text_of_run(loaded.plan, *outcome, options);
+  const bool needs_name = options.is_quiet && runs.arguments.files.size() > 1;
+  const std::string text =
+      (needs_name ? reports::one_line(loaded.path) + "\n" : "") + reports::text_of_run(loaded.plan, *outcome, options);
   // A trace on standard output stays alone there.
   if (runs.arguments.trace != "-") return print(text);
   print_error(text);
@@ -217,7 +221,7 @@ bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded, std::uint64_t first
     std::string text;
     for (const sim::Outcome& outcome : sim::run_seeds(loaded.plan, from, to, runs.arguments.jobs, options)) {
       for (const std::string& line : reports::caveat_lines(loaded.plan, outcome)) caveats.insert(line);
-      text += reports::text_of_seed(outcome, runs.text_options(loaded, outcome.seed));
+      if (!runs.arguments.quiet) text += reports::text_of_seed(outcome, runs.text_options(loaded, outcome.seed));
       runs.count(outcome);
       tally.add(outcome);
       spread.add(outcome.seed, outcome.impact.harms);
@@ -323,7 +327,7 @@ int run_command(const RunArguments& arguments) {
   const std::uint64_t seeds = arguments.seeds ? arguments.seeds->second - arguments.seeds->first + 1 : 1;
   Runs runs{arguments, is_coloured(arguments.colour), Progress(seeds * loaded.plans.size()), {}, kGood};
   if (!write_all(runs, loaded.plans)) return kUsage;
-  if (shows_wall_clock(arguments.verbose)) runs.meter.report();
+  if (!arguments.quiet && shows_wall_clock(arguments.verbose)) runs.meter.report();
   return runs.exit;
 }
 
@@ -370,6 +374,7 @@ void add_run_options(Options& options, RunArguments& run) {
   add_expectations(options, run);
   add_invariants(options, run);
   add_format(options, run_formats(), "text for people, json or jsonl for programs");
+  add_quiet(options, run);
   add_colour(options);
   options.add({"--verbose,-v", &run.verbose, "",
                "show every line, episode, violation and unexercised invariant, and the speed"});

@@ -248,16 +248,16 @@ int test_command(const TestArguments& arguments) {
   std::optional<GateResult> result;
   if (arguments.is_gate) {
     GateOptions gate = arguments.gate;
-    gate.shows_stages = arguments.run.format == Format::text || !arguments.out.empty();
+    gate.shows_stages = !arguments.run.quiet && (arguments.run.format == Format::text || !arguments.out.empty());
     result = run_gate(arguments.run, gate, found.files, test);
   } else if (const auto tested = test(arguments.run, found.files, 0)) {
-    result = {*tested, reports::text_of_test(*tested, is_coloured(arguments.run.colour))};
+    result = {*tested, reports::text_of_test(*tested, is_coloured(arguments.run.colour), arguments.run.quiet)};
   }
   if (!result) return kUsage;
   int exit = kGood;
   for (const reports::TestedScenario& scenario : result->scenarios) exit = worse_of(exit, reports::exit_of(scenario));
   if (!deliver(arguments, result->scenarios, result->text)) return kUsage;
-  if (!arguments.is_gate && shows_wall_clock(arguments.run.verbose)) meter.report();
+  if (!arguments.is_gate && !arguments.run.quiet && shows_wall_clock(arguments.run.verbose)) meter.report();
   return exit;
 }
 
@@ -307,6 +307,7 @@ void add_test_options(Options& options, TestArguments& test) {
   options.add({"--out", &test.out, "FILE", "write the report of --format to this file", FileKind::any});
   options.add({"--summary", &test.summary, "FILE", "append a summary in Markdown to this file", FileKind::any});
   options.add({"--junit", &test.junit, "FILE", "also write a JUnit report to this file", FileKind::any});
+  add_quiet(options, test.run);
   add_colour(options);
   options.add(
       {"--verbose,-v", &test.run.verbose, "", "print the speed on standard error, even if that is not a terminal"});

@@ -10,7 +10,6 @@
 #include "cli/known_words.h"
 #include "cli/load.h"
 #include "cli/output.h"
-#include "reports/run/closing.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/invariants.h"
 #include "reports/run/limits.h"
@@ -151,18 +150,25 @@ std::optional<remedies::Advice> advice_on(const WhyArguments& arguments, const L
   if (arguments.has_no_remedies || plan.config.has_application() ||
       (!plan.defects.empty() && sim::ends_with_breach(plan, outcome)))
     return std::nullopt;
-  std::optional<sim::EpisodeKind> harm =
-      arguments.event.empty() ? remedies::harm_to_cure(outcome.impact) : std::nullopt;
   for (const sim::Episode& episode : outcome.impact.episodes) {
-    if (sim::name_of(episode.kind) == episode_name_of(arguments.event)) harm = episode.kind;
+    if (sim::name_of(episode.kind) == episode_name_of(arguments.event))
+      return advice_for(arguments.run, loaded, outcome, episode.kind);
   }
-  if (!harm) return std::nullopt;
+  const std::optional<sim::EpisodeKind> harm = remedies::harm_to_cure(outcome.impact);
+  if (!harm || !arguments.event.empty()) return std::nullopt;
   return advice_for(arguments.run, loaded, outcome, *harm);
 }
 
 std::string advice_text(const WhyArguments& arguments, const LoadedPlan& loaded, const sim::Outcome& outcome) {
   const std::optional<remedies::Advice> advice = advice_on(arguments, loaded, outcome);
-  return advice ? "\n" + remedies::text_of_advice(*advice, columns()) : "";
+  if (!advice) return "";
+  std::string text = "\n" + remedies::text_of_advice(*advice, columns());
+  const sim::EpisodeKind worst = reports::worst_harms(outcome.impact).front().kind;
+  const bool has_offer =
+      std::ranges::count(advice->trials, remedies::Trial::Result::helps, &remedies::Trial::result) > 0;
+  if (!has_offer && sim::counts_records(worst) && static_cast<std::size_t>(worst) != advice->harm)
+    text += "Add " + std::string(sim::name_of(worst)) + " to the command to see what helps against that harm.\n";
+  return text;
 }
 
 bool has_trouble(const sim::Impact& impact) {
@@ -195,6 +201,9 @@ std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& load
   if (event.empty() && !outcome.impact.ending.dead_clients.empty())
     text += wrapped_lines({reports::clients_sentence(plan, outcome)});
   const std::string advice = advice_text(arguments, loaded, outcome);
+  if (arguments.run.quiet)
+    return text + wrapped_lines({reports::episode_sentence(plan, outcome, *worst)}) +
+           wrapped_lines(reports::caveat_lines(plan, outcome)) + advice;
   if (sim::counts_records(worst->kind)) outcome = sim::run(plan, {.keep_facts = true, .keep_record_facts = true});
   return reports::text_of_episode(plan, outcome, *worst, columns(), text) + advice;
 }
@@ -299,6 +308,7 @@ void add_why_options(Options& options, WhyArguments& why) {
   add_format(options, why_formats(), "text for people, mermaid or dot for a diagram, json for programs");
   options.add({"--no-remedies", &why.has_no_remedies, "", "do not try what helps"});
   add_jobs(options, "try remedies on N threads (default: one per core)");
+  add_quiet(options, why.run);
   add_colour(options);
   add_invariants(options, why.run);
 }

@@ -7,6 +7,7 @@
 #include "reports/run/client_summary.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/limits.h"
+#include "reports/run/log_words.h"
 #include "reports/story/lost_disks.h"
 #include "reports/story/outage_words.h"
 #include "reports/text/words.h"
@@ -32,6 +33,19 @@ std::string groups_line(const sim::Plan& plan, const sim::Outcome& outcome) {
 
 }  // namespace
 
+std::vector<std::string> answer_lines(const sim::Plan& plan, const sim::Outcome& outcome) {
+  const std::vector<sim::Episode>& episodes = outcome.impact.episodes;
+  std::vector<std::string> lines;
+  const auto worst = std::ranges::min_element(episodes, sim::is_worse);
+  if (worst != episodes.end() && worst->kind < sim::EpisodeKind::writes_stopped)
+    lines.push_back(episode_sentence(plan, outcome, *worst));
+  if (const auto wait = worst_wait(outcome.impact)) lines.push_back(episode_sentence(plan, outcome, *wait));
+  for (std::string& line : server_wait_lines(plan.config, outcome.impact)) lines.push_back(std::move(line));
+  lines.push_back(clients_sentence(plan, outcome));
+  std::erase(lines, "");
+  return lines;
+}
+
 std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool with_details,
                                        std::size_t chart_columns) {
   if (!outcome.has_figures) return {};
@@ -41,7 +55,7 @@ std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome
   if (with_details) add(outage_lines(plan, outcome));
   add({new_disk_line(plan, outcome), groups_line(plan, outcome)});
   add(client_summaries(plan, outcome, with_details));
-  add({redundancy_line(outcome.impact), recovery_line(plan, outcome)});
+  add({with_details ? redundancy_line(outcome.impact) : "", recovery_line(plan, outcome)});
   add(caveat_lines(plan, outcome));
   std::erase(lines, "");
   return lines;

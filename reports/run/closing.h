@@ -11,8 +11,12 @@
 namespace reports {
 
 // The episodes, a chart if `chart_columns` has room for one, the state at the end, and a line for each client. The
-// details add every episode, the outages of partitions and the silences of clients. Empty if the run kept no figures.
+// details add every episode, the redundancy, the outages of partitions and the silences of clients. Empty if the run
+// kept no figures.
 std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool with_details,
                                        std::size_t chart_columns = 0);
+
+// Only the worst harm to records, the worst wait, the brokers that were stuck, and the state of the clients.
+std::vector<std::string> answer_lines(const sim::Plan& plan, const sim::Outcome& outcome);
 
 }  // namespace reports

@@ -7,16 +7,15 @@
 #include <set>
 #include <utility>
 
+#include "reports/run/closing.h"
 #include "reports/run/conclusion.h"
 #include "reports/run/harm_table.h"
 #include "reports/run/harm_totals.h"
 #include "reports/run/impact_json.h"
-#include "reports/run/impact_words.h"
 #include "reports/run/limits.h"
 #include "reports/run/moments.h"
 #include "reports/run/settings.h"
 #include "reports/story/outage_words.h"
-#include "reports/story/waits.h"
 #include "reports/text/escape.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
@@ -121,17 +120,10 @@ std::string sides_text(const Comparison& comparison, const std::vector<Conclusio
 // The ranges of a side with windows, and the worst episodes of its first seed with their causes and reasons.
 std::string headline_of_side(const ComparedMode& side) {
   const bool has_ranges = side.harms.size() > 1 && sim::has_windows(*side.plan);
-  std::vector<sim::Episode> episodes;
-  const std::vector<sim::Episode>& all = side.first.impact.episodes;
-  const auto worst = std::ranges::min_element(all, sim::is_worse);
-  if (worst != all.end() && worst->kind < sim::EpisodeKind::writes_stopped) episodes.push_back(*worst);
-  if (const auto wait = worst_wait(side.first.impact)) episodes.push_back(*wait);
+  const bool has_reasons =
+      std::ranges::any_of(side.first.impact.episodes, [](const sim::Episode& one) { return !one.reasons.empty(); });
   std::vector<std::string> sentences;
-  for (const sim::Episode& episode : episodes) {
-    if (!has_ranges || !episode.reasons.empty()) sentences.push_back(episode_sentence(*side.plan, side.first, episode));
-  }
-  if (!has_ranges) sentences.push_back(clients_sentence(*side.plan, side.first));
-  std::erase(sentences, "");
+  if (!has_ranges || has_reasons) sentences = answer_lines(*side.plan, side.first);
   if (!sentences.empty() && side.harms.size() > 1)
     sentences.insert(sentences.begin(), fmt::format("With seed {}:", side.first_seed));
   if (has_ranges) sentences.insert(sentences.begin(), range_sentences(side.harms));

@@ -18,6 +18,7 @@
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "sim/kernel/session.h"
+#include "sim/run/impact/episodes.h"
 #include "sim/run/impact/impact.h"
 #include "sim/run/impact/mechanisms.h"
 
@@ -308,6 +309,14 @@ std::string clients_sentence(const sim::Plan& plan, const sim::Outcome& outcome)
   if (plan.config.has_application())
     return fmt::format("The wire shows no wait of over {}.", short_seconds(sim::kLate));
   const bool has_group = std::ranges::any_of(plan.config.consumers, &model::ConsumerConfig::subscribes);
+  const auto offline = std::ranges::count_if(impact.outages, [&](const sim::PartitionOutage& one) {
+    return one.longest() >= sim::kLate && sim::is_unused(plan.config, one.partition);
+  });
+  if (offline > 0)
+    return fmt::format(
+        "Groups that use one of {} of __consumer_offsets would have stood still, but these clients were not held up "
+        "for over {}.",
+        counted(offline, "partition"), short_seconds(sim::kLate));
   return fmt::format("No client was held up for over {}{}.", short_seconds(sim::kLate),
                      has_group ? " after the group had formed" : "");
 }

@@ -101,6 +101,14 @@ std::string known_gap(const sim::Plan& plan, std::size_t i, const sim::Invariant
                      seconds_text(result.at.us));
 }
 
+// A missing guarantee can explain only records that were lost or misread afterwards, and in its partition.
+bool may_explain_harm(const sim::Outcome& outcome, const sim::InvariantResult& result) {
+  return std::ranges::any_of(outcome.impact.episodes, [&](const sim::Episode& one) {
+    return (one.kind == sim::EpisodeKind::records_lost || sim::is_misreading(one.kind)) && result.at <= one.until &&
+           (!result.breach.has_partition || std::ranges::binary_search(one.partitions, result.breach.partition));
+  });
+}
+
 std::string proof(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t i) {
   const Invariant& row = model::invariants()[i];
   const sim::InvariantResult& result = outcome.invariants[i];
@@ -190,7 +198,7 @@ std::vector<std::string> proofs_of(const sim::Plan& plan, const sim::Outcome& ou
     const sim::InvariantResult& result = outcome.invariants[i];
     if (!result.broken) continue;
     if (is_known_gap(plan, result, i)) {
-      proofs.push_back(known_gap(plan, i, result));
+      if (!folds || may_explain_harm(outcome, result)) proofs.push_back(known_gap(plan, i, result));
       continue;
     }
     if (folds && i != first) {

@@ -10,6 +10,7 @@
 #include "reports/run/closing.h"
 #include "reports/run/gaps.h"
 #include "reports/run/invariants.h"
+#include "reports/run/limits.h"
 #include "reports/run/session_words.h"
 #include "reports/run/settings.h"
 #include "reports/run/verdict.h"
@@ -194,6 +195,22 @@ std::string described(const sim::Plan& plan, std::size_t row) {
   return plan.faults[row].text.empty() ? std::string(sim::name_of(plan.faults[row].kind)) : plan.faults[row].text;
 }
 
+std::string story_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
+  std::string text = options.shown_until ? "" : header(plan, outcome, options) + "\n";
+  text += text_of_timeline(plan, outcome, options) + "\n";
+  for (const std::string& line : closing_lines(plan, outcome, options.is_verbose, options.columns))
+    text += with_broken_lines(one_line(line) + "\n", options.columns);
+  return outcome.has_figures ? text + "\n" : text;
+}
+
+std::string answer_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
+  std::string text;
+  for (const std::string& line : answer_lines(plan, outcome)) text += one_line(line) + "\n";
+  for (const std::string& line : note_lines(plan)) text += "note: " + one_line(line) + "\n";
+  for (const std::string& line : caveat_lines(plan, outcome)) text += one_line(line) + "\n";
+  return with_broken_lines(text, options.columns);
+}
+
 }  // namespace
 
 std::vector<std::string> complaints_of(const sim::Plan& plan, const sim::Outcome& outcome, const std::string& path) {
@@ -251,7 +268,9 @@ void SeedTally::add(const sim::Outcome& outcome) {
 
 std::string text_of_timeline(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options,
                              sim::Time until) {
-  std::vector<Line> timeline = narrate(plan, outcome);
+  std::vector<Line> timeline =
+      narrate(plan, outcome,
+              options.is_verbose || plan.config.has_application() ? Telling::in_short : Telling::without_routine);
   // The live part of a timeline lacks the harmed records, so later ones would read as if they were all.
   const auto tells_harm = [&](const Line& line) {
     if (line.facts.empty()) return false;
@@ -266,11 +285,7 @@ std::string text_of_timeline(const sim::Plan& plan, const sim::Outcome& outcome,
 
 std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
   const bool is_verbose = options.is_verbose;
-  std::string text = options.shown_until ? "" : header(plan, outcome, options) + "\n";
-  text += text_of_timeline(plan, outcome, options) + "\n";
-  for (const std::string& line : closing_lines(plan, outcome, is_verbose, options.columns))
-    text += with_broken_lines(one_line(line) + "\n", options.columns);
-  if (outcome.has_figures) text += "\n";
+  std::string text = options.is_quiet ? answer_of_run(plan, outcome, options) : story_of_run(plan, outcome, options);
   std::vector<std::string> parts = findings_of(outcome);
   if (outcome.failing_loss > 0) parts.front() = real_loss_text(plan, outcome);
   if (outcome.expectations.empty()) parts.pop_back();
@@ -290,13 +305,15 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
   append_wrapped(text, joined(parts, " · "), word.size() + 2, options.columns);
   std::string rest;
   for (std::size_t i = 0; did.size() > 1 && i < did.size(); ++i) rest += "  " + one_line(did[i]) + "\n";
-  for (const std::string& proof : proofs_of(plan, outcome, options.whys, !is_verbose)) rest += indented(proof);
+  for (const std::string& proof : proofs_of(plan, outcome, options.whys, !is_verbose))
+    rest += indented(options.is_quiet ? proof.substr(0, proof.find('\n') + 1) : proof);
   for (const std::string& complaint : complaints_of(plan, outcome, options.path)) {
     rest += "  " + one_line(complaint) + "\n";
   }
   for (const std::string& defect : options.idle) {
     rest += "planted " + defect + ": it had no effect, and the run is the same without it\n";
   }
+  if (options.is_quiet) return text + with_broken_lines(rest, options.columns);
   if (const std::string losses = losses_text(plan, outcome); !losses.empty()) {
     rest += losses + "\n";
     if (!options.why_lost.empty()) rest += "why: " + options.why_lost + "\n";

@@ -4,6 +4,7 @@
 
 #include "reports/story/narrator.h"
 #include "reports/story/waits.h"
+#include "sim/run/impact/episodes.h"
 
 namespace reports {
 namespace {
@@ -37,7 +38,11 @@ std::vector<Line> narrate(const sim::Plan& plan, const sim::Outcome& outcome, Te
     faults_before([&](const sim::RecordedFault& recorded) { return comes_first(recorded, outcome, i); });
     if (outcome.facts[i].at >= sim::Time{0}) narrator.boot_ends();
     impairments_before(i);
-    narrator.fact(i);
+    const model::PartitionId* partition = model::partition_of(outcome.facts[i].fact);
+    const bool is_routine = partition != nullptr && model::index(*partition) < plan.config.partitions.size() &&
+                            sim::is_unused(plan.config, *partition) &&
+                            !std::holds_alternative<model::InvariantViolated>(outcome.facts[i].fact);
+    if (telling != Telling::without_routine || !is_routine) narrator.fact(i);
   }
   faults_before([](const sim::RecordedFault&) { return true; });
   narrator.boot_ends();

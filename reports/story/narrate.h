@@ -43,7 +43,8 @@ struct Line {
 
 // In short, many lines that differ only in details become one without them: of a hundred partitions that their
 // leader leaves, which epoch each of them is in. In full each line keeps them, for a question about one partition.
-enum class Telling : std::uint8_t { in_short, in_full };
+// Without routine, it also leaves out the partitions of __consumer_offsets that no group uses.
+enum class Telling : std::uint8_t { in_short, in_full, without_routine };
 
 // Needs Outcome::facts. The lines about backlogs and about committed records need the facts that come with
 // each record as well; without them those lines are left out.

@@ -240,7 +240,7 @@ std::vector<Story::Told> Story::gathered() const {
 
 std::vector<Line> Story::lines(Telling telling, const model::ClusterConfig& config) const {
   std::vector<Line> lines;
-  for (const Told& told : telling == Telling::in_short ? gathered() : told_) {
+  for (const Told& told : telling == Telling::in_full ? told_ : gathered()) {
     lines.push_back({told.draft.at, told.draft.who, sentence(told), told.draft.why, told.draft.ink, told.facts,
                      plain_line(told.draft.plain, told.cast, config)});
     Cast all = cast_of(told.draft);

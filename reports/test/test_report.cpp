@@ -407,7 +407,7 @@ std::string text_of_totals(const std::vector<TestedScenario>& scenarios) {
                      findings == 0 ? "" : ", " + counted(findings, "finding"));
 }
 
-std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour) {
+std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour, bool omits_passes) {
   std::size_t width = 0, file_width = 0;
   for (const TestedScenario& scenario : scenarios) {
     width = std::max(width, word_of(scenario).size());
@@ -418,6 +418,7 @@ std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colo
   std::string text;
   for (const TestedScenario& scenario : scenarios) {
     const std::string_view word = word_of(scenario);
+    if (omits_passes && word == "PASS" && scenario.caveats.empty()) continue;
     const std::string file = one_line(scenario.file);
     const std::size_t blanks = file_width - std::min(file_width, width_of(file));
     text += fmt::format("{}{:{}}  {}{:{}}  {}\n", paint(word, ink_of_word(word), colour), "", width - word.size(), file,

@@ -107,7 +107,7 @@ std::string sentence_of(const TestedScenario& scenario, const Check& check);
 std::string text_of_totals(const std::vector<TestedScenario>& scenarios);
 
 // One line for each scenario, below it what failed with its place and how to repeat it, then the totals.
-std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour);
+std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour, bool omits_passes = false);
 // {"version": 1, "scenarios": [{"name", "file", "title", "verdict", "exit", "seeds": [first, last], "seed", "events",
 //  "expectations": [{"text", "line", "column", "met", "decided", "found", "seed"}],
 //  "faults": [{"text", "line", "column", "effect", "found", "seed"}],

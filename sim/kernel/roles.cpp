@@ -101,10 +101,13 @@ std::string roles_of(model::NodeId node, const ClusterView& cluster) {
   const auto add = [&roles](const std::string& role) { roles += (roles.empty() ? "" : ", ") + role; };
   if (controller_of(cluster) == node) add("controller");
   std::vector<std::string> led;
+  const bool has_groups =
+      config.has_application() || std::ranges::any_of(config.consumers, &model::ConsumerConfig::subscribes);
   for (std::size_t i = 0; i < config.partitions.size(); ++i) {
     const auto partition = model::partition_id(i);
     const model::PartitionState* state = state_of(cluster, partition);
-    if (config.has_application() && config.topic_of(partition).name == model::kOffsetsTopic &&
+    if (has_groups && config.topic_of(partition).name == model::kOffsetsTopic &&
+        std::ranges::count(config.consumers, std::optional(partition), &model::ConsumerConfig::group_offsets) == 0 &&
         std::ranges::count(config.real_groups, partition, &model::RealGroup::offsets) == 0)
       continue;
     if (state != nullptr && state->leader == node) led.push_back(config.name_of(partition));
