@@ -2,12 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 
 #include "model/client/libraries.h"
 #include "model/rules/rules.h"
 #include "reports/describe/fidelity.h"
+#include "reports/text/words.h"
+#include "scenarios/json/suggest.h"
+#include "scenarios/plan/key_tables.h"
 #include "scenarios/plan/settings.h"
+#include "tools/remedies/changes.h"
 
 namespace cli {
 namespace {
@@ -51,6 +56,34 @@ reports::Table settings_table() {
   return table;
 }
 
+reports::Table remedies_table() {
+  reports::Table table{"remedies", "The changes that \"fencepost why\" tries, and their prices.", {}};
+  for (const remedies::Change& change : remedies::changes())
+    table.rows.push_back({std::string(change.name),
+                          fmt::format("The price{}: {}.", change.least_ms > 0 ? " of a lower value" : "", change.price),
+                          ""});
+  return table;
+}
+
+// Results print names in several spellings: "producer.linger.ms=5", "leader(t-3)", "writes_stopped_us", "writes
+// stopped".
+std::string plain_name(std::string_view name) {
+  name = scenarios::scoped_key_of(name.substr(0, name.find_first_of("=(:"))).key;
+  if (name.ends_with("_us")) name.remove_suffix(3);
+  std::string plain(name);
+  for (char& letter : plain) {
+    if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
+    if (letter == ' ' || letter == '-') letter = '_';
+  }
+  const bool is_node = plain.size() > 1 && std::string_view("bcp").find(plain[0]) != std::string_view::npos &&
+                       plain.find_first_not_of("0123456789", 1) == std::string::npos;
+  return is_node ? plain.substr(0, 1) + "1" : plain;
+}
+
+reports::Table whole_table(const DescribeTopic& topic) {
+  return topic.upgrade != nullptr ? topic.upgrade({}) : topic.table();
+}
+
 constexpr auto kTopics = std::to_array<DescribeTopic>({
     {"fidelity", "Where the model differs from a real cluster, and why.", reports::fidelity_table},
     {"facts", "The facts that a run emits, for use in \"expect\" and \"when\".", reports::facts_table},
@@ -64,6 +97,9 @@ constexpr auto kTopics = std::to_array<DescribeTopic>({
      reports::json_of_invariants},
     {"defects", "The protocol bugs that --defect can plant.", reports::defects_table},
     {"settings", "Settings of Kafka with an effect, and their defaults.", settings_table},
+    {"errors", "The errors of Kafka and of its clients.", reports::errors_table},
+    {"remedies", "The changes that \"fencepost why\" tries, and their prices.", remedies_table},
+    {"words", "The verdicts, and the kinds of phases and reasons.", reports::words_table},
 });
 
 }  // namespace
@@ -74,6 +110,50 @@ std::vector<std::string> describe_topic_names() {
   std::vector<std::string> names;
   for (const DescribeTopic& topic : kTopics) names.emplace_back(topic.name);
   return names;
+}
+
+reports::Table entries_about(const std::string& name, const DescribeTopic* only) {
+  const std::string wanted = plain_name(name);
+  // An ordinary word occurs in too many texts, whereas KAFKA-1234 or a.b.c is a name wherever it occurs.
+  const bool is_distinct = name.size() > 4 && name.find_first_of("-_.") != std::string::npos;
+  reports::Table named{"entries", "", {}}, mentions{"entries", "These entries mention " + name + ":", {}};
+  std::vector<std::string> topics;
+  // A scenario has acks beside the other settings of a producer, so no table of settings lists it.
+  if (wanted == "acks" && (only == nullptr || only->name == "settings")) {
+    named.rows.push_back(
+        {"acks", "producer: a write waits for nobody (0), for the leader (1), or for the ISR (all)", ""});
+    topics.emplace_back("settings");
+  }
+  for (const DescribeTopic& topic : kTopics) {
+    if (only != nullptr && only != &topic) continue;
+    for (const reports::TableRow& row : whole_table(topic).rows) {
+      const std::string text = row.what + " " + row.why + " ";
+      const std::size_t at = is_distinct ? text.find(name) : std::string::npos;
+      if (at != std::string::npos &&
+          std::string_view(" ,.:;)\"=").find(text[at + name.size()]) != std::string_view::npos)
+        mentions.rows.push_back(row);
+      if (plain_name(row.name) != wanted || std::ranges::count(named.rows, row.what, &reports::TableRow::what) > 0)
+        continue;
+      named.rows.push_back(row);
+      if (topics.empty() || topics.back() != topic.name) topics.emplace_back(topic.name);
+    }
+  }
+  const std::string kind = scenarios::kind_of_key(wanted);
+  if (named.rows.empty() && !kind.empty() && (only == nullptr || only->name == "settings")) {
+    mentions.rows.insert(mentions.rows.begin(), {wanted, kind + ". --set warns if it has no effect in the model.", ""});
+  }
+  named.about = fmt::format("From the table{} of {}:", topics.size() > 1 ? "s" : "", reports::listed(topics));
+  return named.rows.empty() ? mentions : named;
+}
+
+std::string nearest_entry(const std::string& name) {
+  std::vector<std::string> names = describe_topic_names();
+  for (const DescribeTopic& topic : kTopics) {
+    for (const reports::TableRow& row : whole_table(topic).rows) {
+      if (!model::is_among(names, row.name)) names.push_back(row.name);
+    }
+  }
+  return scenarios::did_you_mean(name, std::vector<std::string_view>(names.begin(), names.end()));
 }
 
 }  // namespace cli

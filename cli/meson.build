@@ -17,6 +17,7 @@ cli_sources = with_nodes + with_rules + files(
   'advice.cpp',
   'arguments/completion.cpp',
   'arguments/parser.cpp',
+  'arguments/short_help.cpp',
   'arguments/unknown_argument.cpp',
   'cluster_files.cpp',
   'collect/collect.cpp',

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "cli/arguments/command.h"
+#include "cli/arguments/short_help.h"
 #include "cli/arguments/unknown_argument.h"
 #include "cli/known_words.h"
 #include "cli/output.h"
@@ -23,6 +24,7 @@ constexpr const char* kAbout =
     "scenario and checks the protocol's invariants. The same scenario and seed always give the same run.\n";
 constexpr const char* kFirstSteps =
     "\nFirst steps:\n"
+    "  fencepost run --fault 'crash b1 for 20s'       see what a failure costs, at any moment\n"
     "  fencepost list                                 list the scenarios of the library\n"
     "  fencepost run zombie-controller                run one scenario and show what happens\n"
     "  fencepost new mine && fencepost run mine.json  write a scenario of your own\n"
@@ -30,7 +32,7 @@ constexpr const char* kFirstSteps =
     "  fencepost test scenarios/library               run the whole library, as CI does\n"
     "  fencepost COMMAND --help                       show the options and examples of a command";
 constexpr const char* kVersionFlagAbout = "print the version";
-constexpr const char* kHelpFlagAbout = "print this help";
+constexpr const char* kHelpFlagAbout = "print this help; -h prints a short one";
 
 // In the order of Task.
 constexpr auto kTaskHeadings =
@@ -122,6 +124,11 @@ std::optional<int> parse_words(CLI::App& app, const Call& call, std::string_view
   return std::nullopt;
 }
 
+bool wants_short_help(const Call& call) {
+  const auto end = std::ranges::find(call.words, "--");
+  return std::find(call.words.begin(), end, "-h") != end && std::find(call.words.begin(), end, "--help") == end;
+}
+
 OptionShape help_shape() { return {{"--help", "-h"}, kHelpFlagAbout, false, false, false, {}}; }
 
 }  // namespace
@@ -133,6 +140,7 @@ int refuse_usage(std::string_view command, const std::string& sentence) {
 }
 
 std::optional<int> parse(const CommandHelp& help, const Call& call, const Options& options) {
+  if (wants_short_help(call)) return print(short_help(help, options)) ? kGood : kUsage;
   CLI::App app{kAbout, "fencepost"};
   set_up_program(app);
   CLI::App* command = app.add_subcommand(help.name, help.summary);
@@ -161,6 +169,7 @@ int run_command_line(std::span<const Command* const> commands, int (*welcome)(),
       if (word == command->help.name) return command->start(command->help, call);
     }
   }
+  if (wants_short_help(call)) return print(short_help(commands)) ? kGood : kUsage;
   CLI::App app{kAbout, "fencepost"};
   set_up_program(app);
   for (const Command* command : commands) {

@@ -29,6 +29,10 @@ int list_command(const ListArguments& arguments) {
 
   std::vector<ScenarioFile> files;
   for (const std::string& path : found.files) files.push_back(load_file(path));
+  if (files.size() == 1 && files[0].path == folder && !files[0].plan && files[0].problems.front().code == "no-file") {
+    print_problems(load_plan(folder, {}).errors);
+    return kUsage;
+  }
   std::vector<reports::ListedScenario> rows;
   const ScenarioFile* first_good = nullptr;
   for (const ScenarioFile& file : files) {

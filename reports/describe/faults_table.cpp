@@ -10,7 +10,9 @@ Table faults_table() {
   Table table{"faults",
               "The faults that a scenario can inject. A fault happens \"at\" a time, or \"when\" a fact is emitted or "
               "a state becomes true. \"when\" also sees the boot, before 0 s, unless \"since\" names a later time. A "
-              "fault without any effect makes the run vacuous.",
+              "fault without any effect makes the run vacuous. In a window such as \"10s..25s\", the seed draws the "
+              "time. --fault takes the same words without the punctuation, and needs no time: 'crash b1 at 10s for "
+              "20s', 'cut b1 from b2,b3', 'delay b1 by 100ms'.",
               {}};
   for (const sim::FaultTraits& row : sim::fault_table()) {
     const std::string undone = row.undoing.empty() ? "Takes no \"for\"." : fmt::format("\"for\" {}.", row.undoing);

@@ -23,6 +23,8 @@ Table facts_table();    // model::fact_rows()
 Table rules_table();    // model::changes() by version; then model::defects()
 Table defects_table();  // model::defects(), and the invariants that each breaks by model::sightings()
 Table faults_table();
+Table errors_table();
+Table words_table();
 Table targets_table();     // sim::FaultKind
 Table harms_table();       // sim::kHarmMeasures
 Table invariants_table();  // model::invariants()

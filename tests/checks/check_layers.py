@@ -40,7 +40,7 @@ ROOMS = {
                     "reports/run", "reports/export"],
     "reports/conform": ["model", "sim/replay", "reports/text"],
     "reports/lesson": ["model", "sim/kernel", "sim/why", "reports/text", "reports/story", "reports/run"],
-    "reports/describe": ["model", "sim/kernel", "reports/text", "reports/fidelity", "reports/run"],
+    "reports/describe": ["model", "sim/kernel", "sim/run", "reports/text", "reports/fidelity", "reports/run"],
     "reports/page": ["model", "sim/kernel", "sim/run", "sim/why", "reports/text", "reports/state", "reports/story",
                      "reports/run", "reports/scene", "reports/export", "reports/why"],
     "reports/search": ["sim/run", "sim/search", "reports/text"],
