@@ -52,7 +52,8 @@ def cluster(seed: int) -> Json:
 def members(seed: int, reader: Json) -> list[Json]:
     draw = random.Random(f"group {seed}")
     is_static, props = draw.random() < 0.25, {**reader["props"], "group.id": "g"}
-    props |= draw.choice([{}, {}, {"session.timeout.ms": 10000}, {"enable.auto.commit": False}])
+    impatient = {"session.timeout.ms": 10000, "max.poll.interval.ms": 20000}
+    props |= draw.choice([{}, {}, impatient, {"enable.auto.commit": False}])
     group = []
     for name in ["r", "r2", "r3"][: draw.choice([1, 2, 2, 3])]:
         own = {"group.instance.id": name} if is_static else {}
@@ -125,6 +126,8 @@ def actions(draw: random.Random, settings: Json, clients: list[str]) -> dict[str
         {"reassign": "t-0", "to": draw.sample(brokers, 3)},
         {"throttle": "1kB/s"},
     ]
+    if "r" in clients:
+        rows.append({"stall": "r"})
     if not is_kraft:
         rows += [{"expire_session": broker}, {"move_controller": True}]
     elif settings["version"] != "3.7":

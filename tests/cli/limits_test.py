@@ -88,12 +88,7 @@ CASES = [
     ("consumers", question("--set group.id=g --fault '@ app at 2s for 1s'", [READER]), "crash", "pause"),
     ("groups", question(f"{GROUP} {RESTART} --set client.rack=a", racks=RACKS, version="@"), "3.5", "3.4"),
     ("groups", question(f"{GROUP} --set client.rack=@", racks=RACKS, topics=topic(partitions=[[1, 2]])), "c", "a"),
-    (
-        "poll-interval",
-        question(f"{GROUP} --set max.poll.interval.ms=10000 --fault 'pause app1 at 10s for @'", until="30s"),
-        "11s",
-        "9s",
-    ),
+    ("poll-interval", question(f"{GROUP} --library @ --fault 'stall app1 at 10s'", until="30s"), "librdkafka", "java"),
     ("tcp-window", question(f"{FAR} --rate @"), "1MB/s", "20/s"),
     ("reassignment", question("--fault 'reassign t-0 to b2 b3 at 1s'", version="@"), "2.3", "2.4"),
     ("flush-settings", question("--set flush.messages=1", [{"@": "one"}]), "producer", "consumer"),

@@ -63,7 +63,7 @@ TEST_CASE("a small difference of times is called small") {
   CHECK(text.find("\nNo harm is clearly smaller or larger in B") != std::string::npos);
   comparison.modes[1] = reports::compared(plan, {tally_of(0, 15'000)}, 1);
   CHECK(reports::text_of_comparison(comparison)
-            .find("\nWorse in B:\n  time with stopped writes: 15.000 s in B, 6.000 s in A\n") != std::string::npos);
+            .find("\nWorse in B: time with stopped writes\n") != std::string::npos);
 }
 
 TEST_CASE("a difference is chance if the seeds disagree, but a rare loss of one side is not") {
@@ -75,9 +75,7 @@ TEST_CASE("a difference is chance if the seeds disagree, but a rare loss of one 
   comparison.modes[1].further_harms = {tally_of(0, 6'000).harms, tally_of(4, 8'000).harms};
   CHECK(reports::text_of_comparison(comparison)
             .ends_with(
-                "\nWorse in B:\n  records lost, with seed 3: 4 in B, none in A (1 of 3 seeds)\nWithin chance, judging "
-                "by 3 seeds:\n"
-                "  time with stopped writes: 8.000 s in B, 6.000 s in A (B is better with 1 seed and worse with 2)\n"));
+                "\nWorse in B: records lost (at 1 of 3 moments)\nWithin chance, judging by 3 moments: time with stopped writes (on average 7.333 s in B, 6.666 s in\n    A)\nThis conclusion rests on the average of 3 moments.\n"));
 }
 
 }  // namespace compare_test
