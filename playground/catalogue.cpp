@@ -78,6 +78,7 @@ void write_fault_kinds(reports::JsonWriter& json) {
   json.key("faults");
   json.begin_array();
   for (const sim::FaultTraits& fault : sim::fault_table()) {
+    if (fault.kind == sim::FaultKind::stall) continue;  // the menu does not tell consumers from producers
     json.begin_object();
     json.member("kind", fault.name);
     json.member("label", fault.label);

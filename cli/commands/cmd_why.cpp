@@ -162,8 +162,13 @@ std::optional<remedies::Advice> advice_on(const WhyArguments& arguments, const L
 std::string advice_text(const WhyArguments& arguments, const LoadedPlan& loaded, const sim::Outcome& outcome) {
   const std::optional<remedies::Advice> advice = advice_on(arguments, loaded, outcome);
   if (!advice) return "";
-  std::string text = "\n" + remedies::text_of_advice(*advice, columns());
   const sim::EpisodeKind worst = reports::worst_harms(outcome.impact).front().kind;
+  const std::optional<sim::Episode> wait = reports::worst_wait(outcome.impact);
+  std::string text = "\n";
+  if (arguments.event.empty() && sim::counts_records(worst) && wait &&
+      static_cast<std::size_t>(wait->kind) == advice->harm)
+    text += wrapped_lines({reports::episode_sentence(loaded.plan, outcome, *wait)});
+  text += remedies::text_of_advice(*advice, columns());
   const bool has_offer =
       std::ranges::count(advice->trials, remedies::Trial::Result::helps, &remedies::Trial::result) > 0;
   if (!has_offer && sim::counts_records(worst) && static_cast<std::size_t>(worst) != advice->harm)

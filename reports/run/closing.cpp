@@ -10,6 +10,7 @@
 #include "reports/run/log_words.h"
 #include "reports/story/lost_disks.h"
 #include "reports/story/outage_words.h"
+#include "reports/story/waits.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -39,7 +40,14 @@ std::vector<std::string> answer_lines(const sim::Plan& plan, const sim::Outcome&
   const auto worst = std::ranges::min_element(episodes, sim::is_worse);
   if (worst != episodes.end() && worst->kind < sim::EpisodeKind::writes_stopped)
     lines.push_back(episode_sentence(plan, outcome, *worst));
-  if (const auto wait = worst_wait(outcome.impact)) lines.push_back(episode_sentence(plan, outcome, *wait));
+  if (const auto wait = worst_wait(outcome.impact)) {
+    lines.push_back(episode_sentence(plan, outcome, *wait));
+    std::vector<sim::Episode> stops = joint_episodes(episodes);
+    std::erase_if(stops, [&](const sim::Episode& one) {
+      return !sim::is_stop(one.kind) || model::is_among(wait->clients, one.clients.front());
+    });
+    if (!stops.empty()) lines.push_back(episode_sentence(plan, outcome, std::ranges::min(stops, sim::is_worse)));
+  }
   for (std::string& line : server_wait_lines(plan.config, outcome.impact)) lines.push_back(std::move(line));
   lines.push_back(clients_sentence(plan, outcome));
   std::erase(lines, "");

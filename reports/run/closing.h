@@ -16,7 +16,8 @@ namespace reports {
 std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool with_details,
                                        std::size_t chart_columns = 0);
 
-// Only the worst harm to records, the worst wait, the brokers that were stuck, and the state of the clients.
+// Only the worst harm to records, the worst wait, the longest stop of other clients, the brokers that were stuck, and
+// the state of the clients.
 std::vector<std::string> answer_lines(const sim::Plan& plan, const sim::Outcome& outcome);
 
 }  // namespace reports

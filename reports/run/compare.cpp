@@ -130,6 +130,21 @@ std::string headline_of_side(const ComparedMode& side) {
   return joined(sentences, " ");
 }
 
+// The scenario's faults may not show what weaker settings cost.
+bool is_less_durable(const model::ClusterConfig& side, const model::ClusterConfig& other) {
+  for (std::size_t i = 0; i < std::min(side.producers.size(), other.producers.size()); ++i) {
+    const model::Acks acks = side.producers[i].acks, usual = other.producers[i].acks;
+    if (acks != usual && (usual == model::Acks::all || acks == model::Acks::none)) return true;
+  }
+  for (std::size_t i = 0; i < std::min(side.topics.size(), other.topics.size()); ++i) {
+    const model::TopicConfig &topic = side.topics[i], &usual = other.topics[i];
+    if (topic.name == usual.name && (topic.min_insync_replicas < usual.min_insync_replicas ||
+                                     (topic.unclean_leader_election_enable && !usual.unclean_leader_election_enable)))
+      return true;
+  }
+  return false;
+}
+
 // Says what the table cannot show: which runs never recover, and which limits of the model they touch.
 std::string comparison_notes(const Comparison& comparison) {
   std::map<std::string, std::vector<std::string>> endings;
@@ -140,6 +155,12 @@ std::string comparison_notes(const Comparison& comparison) {
       endings[ending_line(*mode.plan, mode.first)].push_back(name_of_column(comparison, i));
     for (const std::string& clause : dead_client_clauses(mode.plan->config, mode.first.impact.ending))
       caveats.insert(fmt::format("In {}, {}.", name_of_column(comparison, i), clause));
+    for (const auto& [weak, strong] : {std::pair{i, std::size_t{0}}, std::pair{std::size_t{0}, i}}) {
+      if (is_less_durable(comparison.modes[weak].plan->config, comparison.modes[strong].plan->config))
+        caveats.insert(
+            fmt::format("note: {} has weaker durability settings than {}, so other failures can lose more records",
+                        name_of_column(comparison, weak), name_of_column(comparison, strong)));
+    }
     for (const std::string& line : note_lines(*mode.plan)) caveats.insert("note: " + one_line(line));
     if (const std::string unplaced = unplaced_text(*mode.plan); !unplaced.empty()) caveats.insert("note: " + unplaced);
     for (std::string& line : caveat_lines(*mode.plan, mode.first)) caveats.insert(std::move(line));

@@ -57,9 +57,10 @@ void add_harm_difference(const ComparedMode& a, const ComparedMode& b, std::size
   const std::string figures = is_rare         ? fmt::format("at {} of {} moments", agree, conclusion.seeds)
                               : kind == shown ? both(before, after)
                                               : "on average " + both(average.in_a, average.in_b);
-  // The later harms of a heading mostly follow from its first.
+  // The later harms that are left to chance mostly follow from the first.
   const bool needs_figures =
-      is_rare || (kind != shown && std::ranges::count(conclusion.differences, kind, &HarmDifference::kind) == 0);
+      is_rare || (kind != shown &&
+                  (kind != chance || std::ranges::count(conclusion.differences, kind, &HarmDifference::kind) == 0));
   conclusion.differences.push_back({kind, measure.key, fmt::format("{}: {}", measure.label, figures),
                                     std::string(measure.label) + (needs_figures ? " (" + figures + ")" : ""),
                                     kind == chance || std::min(average.better, average.worse) > 0});

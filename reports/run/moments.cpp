@@ -133,7 +133,7 @@ void MomentSummary::add(const sim::Plan& plan, const sim::Outcome& outcome) {
   if (runs_.empty() || rank_of_moment(outcome) > rank_of_moment(worst_)) worst_ = outcome;
   runs_.push_back(outcome.impact.harms);
   if (outcome.verdict == sim::Verdict::passed) ++passed_;
-  most_lost_ = std::max(most_lost_, lost_with_reason(outcome));
+  if (lost_with_reason(outcome) > 0) ++losing_;
   if (lost_with_reason(outcome) > 0 && !outcome.losses_are_expected) losses_are_expected_ = false;
   for (const std::string& clause : dead_client_clauses(plan.config, outcome.impact.ending))
     dead_clients_.insert(clause + ".");
@@ -153,9 +153,11 @@ std::string MomentSummary::text(const sim::Plan& plan, const TextOptions& option
   std::string text;
   for (const std::string& line : lines) append_sentences(text, line, options.columns);
 
-  const std::string_view word = word_of(worst_.verdict, most_lost_, losses_are_expected_);
+  const std::string_view word = word_of(worst_.verdict, losing_, losses_are_expected_);
   std::vector<std::string> parts = findings_of(worst_);
-  parts.push_back(fmt::format("{} of {} passed", passed_, counted(std::ssize(runs_), "moment")));
+  const std::string moments = counted(std::ssize(runs_), "moment");
+  parts.push_back(word == "LOST" ? fmt::format("{} of {} lost records", losing_, moments)
+                                 : fmt::format("{} of {} passed", passed_, moments));
   text += paint(word, ink_of_word(word), options.colour) + "  ";
   append_wrapped(text, joined(parts, " · "), word.size() + 2, options.columns);
   std::vector<std::string> complaints = complaints_of(plan, worst_, options.path);

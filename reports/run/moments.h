@@ -28,9 +28,8 @@ class MomentSummary {
  private:
   std::vector<sim::Harms> runs_;
   sim::Outcome worst_;
-  std::int64_t passed_ = 0;
+  std::int64_t passed_ = 0, losing_ = 0;  // runs
   bool losses_are_expected_ = true;
-  std::int64_t most_lost_ = 0;
   std::set<std::string> dead_clients_, caveats_;
 };
 

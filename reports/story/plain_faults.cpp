@@ -127,6 +127,11 @@ Wording election_wording(bool unclean) {
           "An operator asks the controller to elect a leader<of>, *even from outside the ISR*."};
 }
 
+Wording power_loss_wording(const FaultParts& parts) {
+  return {"<nodes> [n:loses|lose] power", parts.subject + " *[n:loses|lose] power*.",
+          parts.hits_only_servers() ? "Only data that has reached the disk can survive." : ""};
+}
+
 Wording onset_wording(const FaultParts& parts) {
   using sim::FaultKind;
   const sim::Fault& fault = parts.fault;
@@ -134,8 +139,7 @@ Wording onset_wording(const FaultParts& parts) {
     case FaultKind::crash:
       return crash_wording(parts);
     case FaultKind::power_loss:
-      return {"<nodes> [n:loses|lose] power", parts.subject + " *[n:loses|lose] power*.",
-              parts.hits_only_servers() ? "Only data that has reached the disk can survive." : ""};
+      return power_loss_wording(parts);
     case FaultKind::stop:
       return {"<nodes> [n:is|are] told to stop", fmt::format("An operator *shuts down* {}.", parts.object)};
     case FaultKind::start:

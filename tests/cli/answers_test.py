@@ -138,7 +138,7 @@ def test_measures():
     """Reduced redundancy, recovery and records that were read and then lost are reported"""
     line = "run @two-replicas-unclean"
     has(said(line), f", {result(line)['consumers'][0]['read_then_lost']:,} of them later lost")
-    has(said(f"run {CRASH}"), "Redundancy: a replica was missing for", "Recovery took")
+    has(said(f"run -v {CRASH}"), "Redundancy: a replica was missing for", "Recovery took")
     text = said("compare --rate 10 --vary 'fault=crash b1 at 10s for 20s,crash b1 at 10s'")
     has(text, "time with reduced redundancy", "time to recover", "B did not recover", "only B has the fault")
     lacks(text, "are the same", "A did not recover")

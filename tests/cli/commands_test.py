@@ -272,7 +272,7 @@ def test_width():
 def test_describe():
     """Describe has JSON for every topic, and every invariant names defects that exist"""
     topics = [topic["name"] for topic in json.loads(run("describe", "--format", "json").out)["topics"]]
-    same(len(topics), 10)
+    same(len(topics), 13)
     rows = {}
     for topic in topics:
         found = json.loads(run("describe", topic, "--format", "json").out)
@@ -295,7 +295,7 @@ def test_compare():
     """Compare shows what faults cost, judges nothing, and gives medians of many seeds"""
     result = run("compare", "s/red.json", "--modes", "zookeeper")
     same(result.returncode, 0)
-    rows = dict(re.split("   +", line) for line in result.out.splitlines()[4:])
+    rows = dict(re.split("   +", line) for line in result.out.split("\n\n")[1].splitlines()[1:])
     same(("time without a leader" in rows, "time without a controller" in rows), (True, False))
     same(rows["records lost"], "0")
     found = json.loads(run("compare", "s/red.json", "good/one.json", "--modes", "zookeeper", "--seeds", "1:9", "--jobs",
@@ -327,7 +327,7 @@ def test_compare_sides():
         raise AssertionError((a, b))
     text = run("compare", *slow, "--set", "linger.ms=5").out
     has(text, "\nA  --set linger.ms=5\nB  --set linger.ms=5 --set zookeeper.session.timeout.ms=18000\n")
-    has(text, "time without a leader: ")
+    has(text, "Worse in B: time with stopped writes; time without a leader;")
     has(run("compare", "s/red.json", "--kafka-version-b", "3.7").out, "A uses the rules of 3.9 and B the rules of 3.7\n")
     has(run("compare", "s/red.json", "--defect-b", "commits-alone").out, "\nB  --defect commits-alone\n")
     for wrong in (["--set-b", "nix=1"], ["--defect-b", "nix"], ["--kafka-version-b", "0"]):

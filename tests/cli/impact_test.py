@@ -199,20 +199,20 @@ def test_compare():
     for seed in drawn.seeds(4):
         scenario, change = scenario_of(seed), changes[seed % 4]
         a, b = result_of(seed), run(scenario, "--set", change)
-        conclusion = ask("compare", scenario, "--set-b", change).split("\n\n")[-1]
+        conclusion = " ".join(ask("compare", scenario, "--set-b", change).split("\n\n")[-1].split())
         conclusions.add("changes nothing" in conclusion)
         if "changes nothing" in conclusion:
             same((seed, a["impact"]["episodes"]), (seed, b["impact"]["episodes"]))
             for member in ("producers", "consumers"):
                 same(*((seed, {**one[member][0], "partitions": None}) for one in (a, b)))
         for harm, label in labels.items():
-            if f"records {label}, with seed" in conclusion:  # most seeds disagree with the first one
+            if f"records {label} (" in conclusion:  # other moments disagree with the first one
                 continue
             (less, kind), (more, _) = sorted(
                 (one["producers"][0][harm], one["impact"]["harm_kinds"][f"records_{harm}"]) for one in (a, b)
             )
             is_proven = kind == "exact" and 100 * (more - less) >= more > 0
-            same((seed, f"records {label}:" in conclusion), (seed, is_proven))
+            same((seed, f"records {label}" in conclusion), (seed, is_proven))
     same(conclusions, {False, True})
 
 

@@ -123,8 +123,8 @@ def test_why_violation():
 
 def test_compare():
     """compare shows the effect of the right fix"""
-    has(said("compare @duplicates --set-b enable.idempotence=true"), "records duplicated: none in B")
-    has(said("compare @slow-disk --set-b max.in.flight.requests.per.connection=1"), "write latency, median:")
+    has(said("compare @duplicates --set-b enable.idempotence=true"), "Better in B: records duplicated")
+    has(said("compare @slow-disk --set-b max.in.flight.requests.per.connection=1 -q"), "write latency, median")
 
 
 def test_without_file():
@@ -144,7 +144,7 @@ def test_conflicts():
         ("run @duplicates --partitions 4", "--partitions conflicts with the replicas that the file lists for t"),
         ("run @duplicates --brokers 2", "the file is valid, but not with --brokers 2"),
         ("run @two-stops --brokers 4", "conflicts with the broker ids"),
-        ("run --fault 'crash b1'", "has no time"),
+        ("run --fault 'crash b1' --until 5s", "give the fault a time"),
         ("run --fault 'crsh b1 at 1s'", 'did you mean "crash"'),
         ("run --fault '{'", "is not one fault"),
         ("run --racks 4", "--racks"),

@@ -249,7 +249,7 @@ def documents_of(section):
         "compare": lambda: each(["compare", "s/good.json"], ["compare", "s/good.json", "--set-b", "min.insync.replicas=1"],
                                 ["compare", "s/good.json", "--kafka-version", "2.6"], ["compare", limited]),
         "why": lambda: each(["why", "zombie-controller", "controller_elected"], ["why", limited],
-                            ["why", "--rate", "5/s", "--fault", "crash b1 at 10s for 1s", "--fault", "cut b2 from b3 at 30s for 50s"],
+                            ["why", "--rate", "5/s", "--fault=crash b1 at 10s for 1s", "--fault=cut b2 from b3 at 30s for 50s"],
                             ["why", "reassign-controller-dies", "records_acknowledged"],
                             ["why", "s/good.json", "--defect", "controller-epoch-skips"],
                             ["why", "catch-up-from-123", "--kafka-version", "0.10.2"]),

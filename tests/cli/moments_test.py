@@ -82,6 +82,7 @@ def test_compare():
     assert after > before + 9e6
     same(found["conclusions"][0]["worse"], [])
     has(ask(PLACE, line + "10000"), "A: Writes and reads stopped", "Better in B: time with stopped writes")
+    has(ask(PLACE, f"compare -q {SMALL} --fault 'crash b2 at 9s' --set-b acks=1"), "B has weaker durability")
     ranges = ask(PLACE, f"compare -q {CUT} --set-b replica.lag.time.max.ms=36000")
     assert re.search(r"B: Writes and reads stopped for 3\S+ to 5\S+ s.*Worse in B: time with stopped writes", ranges)
 

@@ -26,6 +26,8 @@ SHORT = ["--fault", "crash controller at 2s for 3s", "--rate", "2/s", "--until",
 VALUES = {
     "--fault": "pause b2 at 1s for 1s",
     "--brokers": "4",
+    "--controllers": "1",
+    "--library": "librdkafka",
     "--partitions": "2",
     "--replicas": "3",
     "--racks": "2",
@@ -41,6 +43,8 @@ VALUES = {
     "--seed": "5",
 }
 CASES = {option: ["base.json", option, value] for option, value in VALUES.items()}
+CASES["--combined"] = ["base.json", "--combined"]
+CASES["--latency"] = ["base.json", "--racks", "2", "--latency", "5ms"]
 CASES["--from"] = ["--from", os.path.join(FILES, "kraft-combined.properties"), *SHORT]
 CASES["--topics"] = ["--topics", PLACE.path("topics.txt"), *SHORT]
 PLACE.write("tree/one.properties", "broker.id=1\nzookeeper.connect=zk:2181\n")
@@ -116,7 +120,7 @@ def result_of(command, arguments):
 def save(case):
     name = f"saved{case.replace(' ', '-')}.json"
     if not PLACE.exists(name):
-        done = PLACE.run("new", name, *(["--from"] if case in VALUES else []), *CASES[case])
+        done = PLACE.run("new", name, *(["--from"] if CASES[case][0] == "base.json" else []), *CASES[case])
         same((case, done.returncode), (case, 0))
     return name
 

@@ -19,7 +19,8 @@ GROUP = f"{RUN} --consumers 3 --set max.poll.interval.ms=10000"
 
 def phases_of(line, kind):
     episode = next(one for one in ask_json(PLACE, line)["impact"]["episodes"] if one["kind"] == kind)
-    return [(one["kind"], round(one["from_us"] / 1e6), round(one["until_us"] / 1e6)) for one in episode["phases"]]
+    phases = [(one["kind"], round(one["from_us"] / 1e6), round(one["until_us"] / 1e6)) for one in episode["phases"]]
+    return [(name, start, end) for name, start, end in phases if start < end]
 
 
 def test_named_timeouts():
@@ -109,7 +110,7 @@ def test_say_less():
     for words in ("Redundancy", "lacks the fix", "leads 18"):
         assert words in verbose and words not in usual, words
     quiet = PLACE.run(*shlex.split(f"{RUN} -q --fault 'crash b1 at 10s' --expect 'writes_stopped <= 1s'"))
-    assert quiet.returncode == 11 and quiet.out.startswith("Writes") and len(quiet.out.splitlines()) <= 5, quiet.out
+    assert quiet.returncode == 11 and "Writes " in quiet.out and len(quiet.out.splitlines()) <= 5, quiet.out
 
 
 def test_short_help():

@@ -82,6 +82,7 @@ def test_text():
     line = "why --rate 5/s --partitions 1 --fault 'cut b2 from b1 at 20.2s for 60s'"
     text = ask(PLACE, f"{line} -j 1")
     has(text, "--set replica.lag.time.max.ms=15000", "leaves the ISR sooner", "No help: request.timeout.ms")
+    has(text, "Trade-offs that weaken durability --set acks=1", "reads still stop for")
     same(ask(PLACE, f"{line} -j 3"), text)
 
 

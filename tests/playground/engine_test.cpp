@@ -202,7 +202,7 @@ TEST_CASE("a scenario at a limit runs, and a scenario beyond a limit is refused"
 
 TEST_CASE("the loader accepts every fault that the catalogue offers, and refuses the modes that it leaves out") {
   const Json catalogue = ask_engine({{"ask", "catalogue"}});
-  CHECK(catalogue["faults"].size() == sim::kFaultKinds);
+  CHECK(catalogue["faults"].size() == sim::kFaultKinds - 1);  // all except stall
   const Json names = {{"zookeeper", "zookeeper"}, {"broker", "b2"}, {"controller", "c2"}, {"client", "p1"}};
   for (const std::string mode : {"zookeeper", "kraft"}) {
     Json scenario = small(mode);

@@ -80,7 +80,7 @@ TEST_CASE("an added fault leaves all earlier events as they were, unless the cat
     const Json earlier = {{"at", "11s"}, {"crash", "brokers"}};
     CHECK(hash_until(plan_of(tests::with_fault(scenario, earlier)), cursor) != past);
   }
-  CHECK(tried.size() == sim::kFaultKinds);
+  CHECK(tried.size() == catalogue["faults"].size());
   CHECK(changed_past == restarting);
 }
 

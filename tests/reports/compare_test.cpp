@@ -43,9 +43,7 @@ TEST_CASE("two sides of a scenario stand side by side, and what B changes for us
   CHECK(text.find("records lost                             7                 0\n"
                   "  the worst seed               30 (seed 3)        2 (seed 3)\n") != std::string::npos);
   CHECK(text.find("messages") == std::string::npos);
-  CHECK(
-      text.ends_with("\nBetter in B:\n  records lost: none in B, 7 in A\n  time with stopped writes, with seed 3: "
-                     "1.000 s in B, 9.000 s in A (1 of 3 seeds)\n"));
+  CHECK(text.ends_with("\nBetter in B: records lost\nThis conclusion rests on the average of 3 moments.\n"));
   const auto json = tests::Json::parse(reports::json_of_comparisons({comparison}))["comparisons"][0];
   CHECK(json["modes"][1]["side"] == "b");
   CHECK(json["modes"][1]["changes"] == "--set linger.ms=5");
@@ -62,8 +60,7 @@ TEST_CASE("a small difference of times is called small") {
   CHECK(text.find("\nA and B are the same\n") != std::string::npos);
   CHECK(text.find("\nNo harm is clearly smaller or larger in B") != std::string::npos);
   comparison.modes[1] = reports::compared(plan, {tally_of(0, 15'000)}, 1);
-  CHECK(reports::text_of_comparison(comparison)
-            .find("\nWorse in B: time with stopped writes\n") != std::string::npos);
+  CHECK(reports::text_of_comparison(comparison).find("\nWorse in B: time with stopped writes\n") != std::string::npos);
 }
 
 TEST_CASE("a difference is chance if the seeds disagree, but a rare loss of one side is not") {
@@ -73,9 +70,12 @@ TEST_CASE("a difference is chance if the seeds disagree, but a rare loss of one 
                       reports::compared(plan, {tally_of(0, 8'000)}, 1)};
   comparison.modes[0].further_harms = {tally_of(0, 8'000).harms, tally_of(0, 6'000).harms};
   comparison.modes[1].further_harms = {tally_of(0, 6'000).harms, tally_of(4, 8'000).harms};
-  CHECK(reports::text_of_comparison(comparison)
-            .ends_with(
-                "\nWorse in B: records lost (at 1 of 3 moments)\nWithin chance, judging by 3 moments: time with stopped writes (on average 7.333 s in B, 6.666 s in\n    A)\nThis conclusion rests on the average of 3 moments.\n"));
+  CHECK(
+      reports::text_of_comparison(comparison)
+          .ends_with(
+              "\nWorse in B: records lost (at 1 of 3 moments)\nWithin chance, judging by 3 moments: time with stopped "
+              "writes (on average 7.333 s in B, 6.666 s in\n    A)\nThis conclusion rests on the average of 3 "
+              "moments.\n"));
 }
 
 }  // namespace compare_test

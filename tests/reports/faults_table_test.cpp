@@ -32,7 +32,7 @@ TEST_CASE("the example of each kind of fault is one that a scenario may have, an
                                           : "";
     const auto load = [&](const std::string& fault) {
       return scenarios::load_scenario("example.json", R"({"cluster": {)" + mode + R"("brokers": 3,
-        "topics": {"t": {"partitions": [[1, 2, 3]]}}}, "until": "100s", "faults": [)" +
+        "topics": {"t": {"partitions": [[1, 2, 3]]}}}, "clients": [{"consumer": "app"}], "until": "100s", "faults": [)" +
                                                           fault + "]}");
     };
     const auto result = load(example);
@@ -52,8 +52,8 @@ TEST_CASE("each target of describe targets is one that a fault takes, and every 
   const auto load = [](const std::string& mode, const std::string& target) {
     return scenarios::load_scenario("target.json", R"({"cluster": {)" + mode + R"("brokers": 3,
         "topics": {"t": {"partitions": [[1, 2, 3]]}}, "racks": {"us-east": [1]}},
-        "clients": [{"producer": "p1", "topic": "t"}], "faults": [{"at": "1s", "pause": ")" +
-                                                       target + "\"}]}");
+        "clients": [{"producer": "p1", "topic": "t"}, {"consumer": "app", "config": {"group.id": "g"}}],
+        "faults": [{"at": "1s", "pause": ")" + target + "\"}]}");
   };
   std::set<sim::Target::Form> forms;
   for (const reports::TableRow& row : reports::targets_table().rows) {
@@ -64,7 +64,7 @@ TEST_CASE("each target of describe targets is one that a fault takes, and every 
     REQUIRE(loaded.ok());
     forms.insert(loaded.value->faults.back().who.front().form);
   }
-  CHECK(forms.size() == static_cast<std::size_t>(sim::Target::Form::rack) + 1);
+  CHECK(forms.size() == static_cast<std::size_t>(sim::Target::Form::coordinator) + 1);
 }
 
 }  // namespace faults_table_test

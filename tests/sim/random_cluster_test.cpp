@@ -112,7 +112,8 @@ TEST_CASE("random clusters draw every kind of fault") {
   for (std::size_t kind = 0; kind < sim::kFaultKinds; ++kind)
     modelled.emplace(name_of(static_cast<sim::FaultKind>(kind)));
   const std::string ends = "a drawn fault ends by its length instead";
-  check_drawn(modelled, drawn_faults(), {{"resume", ends}, {"heal", ends}});
+  check_drawn(modelled, drawn_faults(),
+              {{"resume", ends}, {"heal", ends}, {"stall", "only tests/cli/drawn.py draws it"}});
 }
 
 }  // namespace random_cluster_test

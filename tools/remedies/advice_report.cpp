@@ -68,6 +68,10 @@ std::string full_price(const Advice& advice, const Trial& trial) {
   for (const auto& [harm, before, after] : worsenings_of(advice, trial))
     parts.push_back(fmt::format("{}: {} instead of {}", harm_words(harm), reports::harm_text(harm, after),
                                 reports::harm_text(harm, before)));
+  constexpr std::size_t kReads = sim::harm_index("reads_stopped_us");
+  if (advice.harm == sim::harm_index("writes_stopped_us") &&
+      4 * trial.harms.front()[kReads].value > 3 * advice.before.front()[advice.harm].value)
+    parts.push_back("reads still stop for " + reports::range_text(trial.harms, kReads));
   return reports::joined(parts, "; ");
 }
 
@@ -75,6 +79,13 @@ std::vector<std::string> words_of_options(const Trial& trial) {
   std::vector<std::string> words;
   for (const Option& option : trial.options) words.insert(words.end(), {option.name, option.value});
   return words;
+}
+
+// Another value may help, so the name includes the value that was tried.
+std::string name_with_value(const Trial& trial) {
+  const Option& option = trial.options.front();
+  if (option.name == "--kafka-version") return "Kafka " + option.value;
+  return trial.name.ends_with(".ms") ? trial.name + option.value.substr(option.value.find('=')) : trial.name;
 }
 
 std::string table_of_offers(const Advice& advice, std::size_t columns) {
@@ -146,7 +157,7 @@ std::string text_of_advice(const Advice& advice, std::size_t columns) {
       if (static_cast<std::size_t>(trial.result) != result) continue;
       const bool is_risky = trial.result == Trial::Result::unconfirmed && trial.effect == Effect::weakens_durability;
       const std::string_view remark = is_risky ? "weakens durability" : trial.damage;
-      names.push_back(remark.empty() ? trial.name : fmt::format("{} ({})", trial.name, remark));
+      names.push_back(name_with_value(trial) + (remark.empty() ? "" : fmt::format(" ({})", remark)));
     }
     if (!names.empty())
       reports::append_wrapped(text, fmt::format("{}: {}", kResultWords[result].heading, reports::joined(names, ", ")),

@@ -155,10 +155,11 @@ class RemedySearch {
     }
     const bool may_be_luck =
         candidate.trial.effect == Effect::on_timing && improved < std::min(after.size(), kFewestMoments);
+    // Any change moves a count a little, so only a change that would otherwise be offered is called harmful.
+    candidate.trial.result = Result::no_help;
+    if (may_be_luck || !removes_quarter(total_of(before, harm_), remaining)) return;
     candidate.trial.damage = damage_of(before, after);
-    candidate.trial.result = !candidate.trial.damage.empty()                                       ? Result::harmful
-                             : removes_quarter(total_of(before, harm_), remaining) && !may_be_luck ? if_good
-                                                                                                   : Result::no_help;
+    candidate.trial.result = candidate.trial.damage.empty() ? if_good : Result::harmful;
   }
 
   void try_once(const std::vector<Trial>& trials) {

@@ -14,7 +14,7 @@ struct Trial {
   enum class Result : std::uint8_t {
     helps,  // it removes a quarter of the harm, in the asked run and over all moments
     no_help,
-    harmful,
+    harmful,         // it would help, but has a damage
     unconfirmed,     // it helps in the asked run, but was not among the best three
     not_applicable,  // the scenario or its release refuses the options
     too_large,       // the limit on events was reached

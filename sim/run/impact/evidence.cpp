@@ -89,6 +89,9 @@ void Evidence::on_group_fact(Time at, model::NodeId node, const model::Fact& fac
   } else if (std::holds_alternative<model::PartitionsRevoked>(fact)) {
     of(node).revocations.push_back(at);
   } else if (const auto* removed = std::get_if<model::MemberRemoved>(&fact)) {
+    // The group does not notice what a deposed coordinator does.
+    const std::vector<PartitionStatus>& past = statuses[model::index(removed->partition)];
+    if (!past.empty() && past.back().leader != node) return;
     of(removed->consumer).removals.push_back(at);
     if (removed->reason == model::RemovalReason::session_expired) of(removed->consumer).session_ends.push_back(at);
   } else if (const auto* awaited = std::get_if<model::MemberAwaited>(&fact)) {

@@ -8,8 +8,10 @@
 namespace sim {
 namespace {
 
-// No stage of an ordinary start or shutdown takes this long.
-constexpr model::Duration kLongStage = model::seconds(4);
+// No stage of an ordinary start or shutdown takes this long. A KRaft shutdown needs up to three heartbeats.
+model::Duration long_stage(model::ServerNeed need) {
+  return model::seconds(need == model::ServerNeed::shutdown_consent ? 8 : 4);
+}
 
 void add_server_waits(const Plan& plan, const NodeEvents& own, model::NodeId broker,
                       const std::vector<ImpairmentSpan>& spans, std::vector<ServerWait>& waits) {
@@ -45,7 +47,7 @@ void add_server_waits(const Plan& plan, const NodeEvents& own, model::NodeId bro
       if (need == model::ServerNeed::registration &&
           first_after(own.refused_registrations, wait.from) < wait.from + (wait.until - wait.from) / 2)
         wait.need = model::ServerNeed::old_session_end;
-      if (wait.has_failed || wait.until - wait.from >= kLongStage) waits.push_back(wait);
+      if (wait.has_failed || wait.until - wait.from >= long_stage(need)) waits.push_back(wait);
     }
   }
 }
