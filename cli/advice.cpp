@@ -30,7 +30,11 @@ std::optional<sim::Plan> plan_with_remedy(RunArguments run, const LoadedPlan& lo
   const std::size_t own_settings = run.settings.size();
   for (remedies::Option& option : options) add_remedy_option(option, run);
   // The files of a real cluster were read for their own release, and another release may read them differently.
-  if (run.cluster && std::ranges::count(options, "--kafka-version", &remedies::Option::name) > 0) return std::nullopt;
+  if (run.cluster && std::ranges::count(options, "--kafka-version", &remedies::Option::name) > 0) {
+    const std::optional<std::string> story = run.cluster->story_with_version(run.version);
+    if (!story) return std::nullopt;
+    run.cluster = RealCluster{*story, {}};
+  }
   std::optional<sim::Plan> plan = load_plan(loaded.path, run).value;
   if (!plan) return std::nullopt;
   sim::set_seed(*plan, loaded.plan.seed);

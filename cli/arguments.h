@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -24,6 +25,8 @@ struct RealCluster {
   std::string story;                     // the text of a scenario
   std::vector<std::string> assumptions;  // what the files leave open
   std::string origins{};                 // the same as JSON; only for `new`
+  // Returns the story that the same files give with another --kafka-version, or nullopt. It prints nothing.
+  std::function<std::optional<std::string>(const std::string&)> story_with_version{};
 };
 
 struct RunArguments {

@@ -99,6 +99,12 @@ std::optional<RealCluster> real_cluster(const char* command, const RunArguments&
   if (!described) return std::nullopt;
   RealCluster cluster{described->scenario, assumptions_of(*described)};
   if (std::string_view(command) == "new") cluster.origins = json_of(scenarios::origins_of(*described, *files));
+  cluster.story_with_version = [given = *std::move(files)](const std::string& version) {
+    scenarios::ClusterFiles upgraded = given;
+    upgraded.version = version;
+    const std::optional<scenarios::DescribedCluster> other = scenarios::describe_cluster(upgraded).value;
+    return other ? std::optional(other->scenario) : std::nullopt;
+  };
   return cluster;
 }
 

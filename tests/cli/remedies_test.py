@@ -70,6 +70,13 @@ def test_appended_options():
     has(options_of(checked_advice(f"{small} --replicas 1 --fault 'crash b1' --seed 2")["remedies"]), "--replicas 3")
 
 
+def test_real_cluster():
+    """A newer release is tried for the files of a real cluster too"""
+    files = shlex.quote(f"{ROOT}/tests/cluster_files/kraft-combined.properties")
+    advice = checked_advice(f"--from {files} --kafka-version 3.9 --rate 2/s --fault 'crash b1 at 10s for 20s'")
+    same([one["result"] for one in advice["other_changes"] if one["name"] == "a newer release"], ["no_help"])
+
+
 def test_harmful_change():
     """A change that ends a stop but loses records is not even a trade-off"""
     line = "why --rate 10/s --partitions 1 --fault 'cut b1 from brokers,controllers at 10s for 20s'"
