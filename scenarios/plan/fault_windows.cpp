@@ -49,8 +49,8 @@ sim::Time end_of_recovery(const sim::Plan& plan, model::Duration period, sim::Ti
 }
 
 std::string with_exact_time(std::string words, const Value* window, const std::string& time) {
-  if (trimmed(words).starts_with('{')) {
-    Value fault = tree_of_json(words);
+  if (trimmed(words).starts_with('{') || (window != nullptr && words.find(window->text) == std::string::npos)) {
+    Value fault = tree_of_json(json_of_timed_fault(words));
     put_typed(fault, "at", time);
     return json_of(fault);
   }

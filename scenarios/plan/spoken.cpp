@@ -223,8 +223,12 @@ std::string without_phrases(std::string_view words) {
   }
   bool follows_number = false;
   for (const std::string_view word : split(words, " ")) {
-    text.append(follows_number && is_in(kUnits, word) ? "" : " ").append(word);
-    follows_number = word.find_first_not_of("0123456789.") == std::string_view::npos;
+    // A window may have blanks too: "10 s .. 25 s".
+    const std::size_t dots = word.find("..");
+    const bool joins = (follows_number && is_in(kUnits, word.substr(0, dots))) || dots == 0 || text.ends_with("..");
+    text.append(joins ? "" : " ").append(word);
+    follows_number =
+        word.find_first_not_of("0123456789.", dots == std::string_view::npos ? 0 : dots) == std::string_view::npos;
   }
   return text;
 }

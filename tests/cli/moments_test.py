@@ -67,6 +67,13 @@ def test_saved_window():
     has(ask(PLACE, "why saved.json --no-remedies"), "only the moment that seed 1 draws")
 
 
+def test_spellings():
+    """A window may have blanks"""
+    windows = ("10s..25s", "10s .. 25s", "10 s..25 s")
+    texts = {ask(PLACE, f"run --rate 1/s --seeds 1:2 --fault 'crash b1 at {window}'") for window in windows}
+    same(len({text.split("--fault")[0] for text in texts}), 1)
+
+
 def test_wrong_windows():
     """A window must lie inside the run"""
     has(ask(PLACE, "run --fault 'crash b1 at 25s..10s'", 64), "ends before it starts")
