@@ -201,6 +201,10 @@ Options more_replicas(const Change& /*change*/, const Symptom& symptom) {
     if (lacks_replica || (now == 1 && had_outage(symptom, *topic)))
       replicas = std::max({replicas, now + 1, std::size_t{3}});
   }
+  // The option changes every topic, and must take replicas from none.
+  for (const model::TopicConfig& topic : symptom.plan.config.topics) {
+    if (replicas > 0) replicas = std::max(replicas, topic.assignment.front().size());
+  }
   return replicas == 0 ? Options{} : with_brokers(symptom, replicas, {"--replicas", std::to_string(replicas)});
 }
 
@@ -226,6 +230,10 @@ Options higher_minimum(const Change& /*change*/, const Symptom& symptom) {
     return one->min_insync_replicas == 1 && one->assignment.front().size() > 1;
   };
   if (!is_loss(symptom) || std::ranges::none_of(harmed_topics(symptom), is_low)) return {};
+  // The option changes every topic, and must lower the minimum of none.
+  if (std::ranges::max_element(symptom.plan.config.topics, {}, &model::TopicConfig::min_insync_replicas)
+          ->min_insync_replicas > 2)
+    return {};
   Options options = all_acks(symptom);
   options.push_back(set("min.insync.replicas", 2));
   return options;
