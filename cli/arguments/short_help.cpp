@@ -24,8 +24,8 @@ std::string first_examples(std::string_view text) {
     if (line.starts_with("  ") && line.find("fencepost ") != std::string_view::npos && !line.ends_with('\\'))
       lines.emplace_back(line.substr(2));
   }
-  std::ranges::stable_partition(lines,
-                                [](const std::string& line) { return line.find("--fault") != std::string::npos; });
+  std::stable_partition(lines.begin(), lines.end(),
+                        [](const std::string& line) { return line.find("--fault") != std::string::npos; });
   lines.resize(std::min<std::size_t>(lines.size(), 3));
   return reports::joined(lines, "\n") + "\n";
 }

@@ -100,7 +100,7 @@ std::vector<std::string> phase_lines(const sim::Plan& plan, const sim::Episode& 
   if (episode.length() - episode.time_in(sim::PhaseKind::other) < kHalfATenth) return lines;
   std::vector<Wait> waits = waits_of(plan, episode.phases);
   const auto is_over = [&](const Wait& wait) { return episode.ended || wait.phases.back().until < episode.until; };
-  std::ranges::stable_partition(waits, is_over);
+  std::stable_partition(waits.begin(), waits.end(), is_over);
   for (const Wait& wait : waits) {
     const sim::Phase& last = wait.phases.back();
     const bool is_open = !is_over(wait) && last.kind != sim::PhaseKind::other;
