@@ -42,3 +42,11 @@ def test_many_seeds_have_the_spread_that_the_program_prints():
 def test_an_unknown_option_is_refused():
     with pytest.raises(TypeError, match="fault"):
         fencepost.run(fault=CRASH)
+
+
+def test_a_fault_without_a_time_gives_the_worst_moment():
+    options = {"faults": "cut b2 from b1 for 60s", "rate": 2, "combined": False, "expect": "writes_stopped <= 41s"}
+    worst, every = fencepost.run(**options), fencepost.runs(seeds="1:20", **options)
+    assert not worst.ok and any(every)
+    assert worst.seed == every.harms["writes_stopped_us"]["worst_seed"]
+    assert "3 controllers" in worst.text() and "3 controllers" not in fencepost.run(combined=True, rate=1).text()
