@@ -47,6 +47,8 @@ def test_an_unknown_option_is_refused():
 def test_a_fault_without_a_time_gives_the_worst_moment():
     options = {"faults": "cut b2 from b1 for 60s", "rate": 2, "combined": False, "expect": "writes_stopped <= 41s"}
     worst, every = fencepost.run(**options), fencepost.runs(seeds="1:20", **options)
-    assert not worst.ok and any(every)
+    assert not worst.ok
+    assert any(every)
     assert worst.seed == every.harms["writes_stopped_us"]["worst_seed"]
-    assert "3 controllers" in worst.text() and "3 controllers" not in fencepost.run(combined=True, rate=1).text()
+    assert "3 controllers" in worst.text()
+    assert "3 controllers" not in fencepost.run(combined=True, rate=1).text()

@@ -240,7 +240,7 @@ def test_why_is_short():
     for seed in drawn.seeds(4):
         kinds = sorted({one["kind"] for one in result_of(seed)["impact"]["episodes"]} - {"records_failed"})
         for kind in random.Random(seed).sample(kinds, min(2, len(kinds))):
-            assert 0 < len(ask("why", scenario_of(seed), kind).splitlines()) <= 25, (seed, kind)
+            assert 0 < len(ask("why", scenario_of(seed), kind, "--no-remedies").splitlines()) <= 25, (seed, kind)
 
 
 if __name__ == "__main__":

@@ -108,16 +108,21 @@ def test_say_less():
     line = f"{GROUP} --kafka-version 3.6 --fault 'crash b2,b3 at 10s for 20s'"
     usual, verbose = ask(PLACE, line), ask(PLACE, f"{line} -v")
     for words in ("Redundancy", "lacks the fix", "leads 18"):
-        assert words in verbose and words not in usual, words
+        assert words in verbose, words
+        assert words not in usual, words
     quiet = PLACE.run(*shlex.split(f"{RUN} -q --fault 'crash b1 at 10s' --expect 'writes_stopped <= 1s'"))
-    assert quiet.returncode == 11 and "Writes " in quiet.out and len(quiet.out.splitlines()) <= 5, quiet.out
+    assert quiet.returncode == 11, quiet.out
+    assert "Writes " in quiet.out, quiet.out
+    assert len(quiet.out.splitlines()) <= 5, quiet.out
 
 
 def test_short_help():
     """-h fits one screen, and begins with an example"""
     for command in ["", *commands_in(PLACE.run("--help").out)]:
         lines = PLACE.run(*command.split(), "-h").out.splitlines()
-        assert len(lines) < 24 and max(map(len, lines)) <= 100 and "fencepost " in lines[0], (command, lines)
+        assert len(lines) < 24, (command, lines)
+        assert max(map(len, lines)) <= 100, (command, lines)
+        assert "fencepost " in lines[0], (command, lines)
         assert "--fault" in lines[0] or command not in ("", "run", "test", "why", "compare")
 
 

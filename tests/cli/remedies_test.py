@@ -25,7 +25,8 @@ def checked_advice(scenario):
         after = ask_json(PLACE, f"run {scenario} {shlex.join(offer['options'])}")
         now, harm, case = after["impact"]["harms"], offer["harm"], (scenario, offer)
         assert (was[harm], now[harm]) == (offer["before"], offer["after"]), case
-        assert 4 * now[harm] <= 3 * was[harm] and after["impact"]["harm_kinds"][harm] == "exact", case
+        assert 4 * now[harm] <= 3 * was[harm], case
+        assert after["impact"]["harm_kinds"][harm] == "exact", case
         assert 4 * sum(offer["moments_after"]) <= 3 * sum(offer["moments_before"]), case
         assert all(now[key] <= was[key] for key in ("records_lost", "records_skipped", "records_failed")), case
         assert set(after["end"]["dead_clients"]) <= set(before["end"]["dead_clients"]), case
