@@ -597,21 +597,6 @@ globalThis.fencepostContents = {
     "act": false,
     "restarts": false,
     "fields": []
-   },
-   {
-    "kind": "stall",
-    "label": "Stall the processing",
-    "meaning": "The application stops polling, but its heartbeats go on.",
-    "subject": "nodes",
-    "nodes": [],
-    "modes": [
-     "zookeeper",
-     "kraft"
-    ],
-    "can_last": true,
-    "act": false,
-    "restarts": false,
-    "fields": []
    }
   ],
   "modes": [
