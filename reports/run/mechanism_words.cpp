@@ -57,6 +57,8 @@ constexpr auto kPhaseWords = std::to_array<PhaseWords>({
     {sim::PhaseKind::follower_fetch, "A follower is behind", "{} to copy the records"},
     {sim::PhaseKind::client_metadata, "The client looks for the leader", "{} to find the leader"},
     {sim::PhaseKind::catch_up, "The client catches up", "{} to retry and catch up"},
+    {sim::PhaseKind::fetch_wait, "A fetch waits for more data",
+     "a fetch of {} to reach fetch.min.bytes or its time limit"},
     {sim::PhaseKind::other, "Other waits", ""},
 });
 static_assert(kPhaseWords.size() == static_cast<std::size_t>(sim::PhaseKind::other) + 1 &&

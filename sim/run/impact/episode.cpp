@@ -17,39 +17,18 @@ std::string_view name_of(EpisodeKind kind) {
 }
 
 std::string_view name_of(PhaseKind kind) {
-  constexpr auto kNames = std::to_array<std::string_view>({"session_expiry",
-                                                           "controller_election",
-                                                           "leader_election",
-                                                           "isr_eviction",
-                                                           "eligible_replica",
-                                                           "isr_growth",
-                                                           "request_timeout",
-                                                           "connection_timeout",
-                                                           "quorum_majority",
-                                                           "group_coordinator",
-                                                           "member_session",
-                                                           "poll_interval",
-                                                           "log_recovery",
-                                                           "hung_disk",
-                                                           "bootstrap",
-                                                           "metadata_age",
-                                                           "client_error",
-                                                           "topic_creation",
-                                                           "link_repair",
-                                                           "fault_end",
-                                                           "rebalance",
-                                                           "stale_broker",
-                                                           "retransmission",
-                                                           "fetch_backoff",
-                                                           "reconnect_backoff",
-
-                                                           "slow_path",
-                                                           "network_limit",
-                                                           "disk_limit",
-                                                           "follower_fetch",
-                                                           "client_metadata",
-                                                           "catch_up",
-                                                           "other"});
+  constexpr auto kNames =
+      std::to_array<std::string_view>({"session_expiry",    "controller_election", "leader_election",
+                                       "isr_eviction",      "eligible_replica",    "isr_growth",
+                                       "request_timeout",   "connection_timeout",  "quorum_majority",
+                                       "group_coordinator", "member_session",      "poll_interval",
+                                       "log_recovery",      "hung_disk",           "bootstrap",
+                                       "metadata_age",      "client_error",        "topic_creation",
+                                       "link_repair",       "fault_end",           "rebalance",
+                                       "stale_broker",      "retransmission",      "fetch_backoff",
+                                       "reconnect_backoff", "slow_path",           "network_limit",
+                                       "disk_limit",        "follower_fetch",      "client_metadata",
+                                       "catch_up",          "fetch_wait",          "other"});
   static_assert(kNames.size() == static_cast<std::size_t>(PhaseKind::other) + 1);
   return kNames[static_cast<std::size_t>(kind)];
 }

@@ -38,6 +38,7 @@ enum class PhaseKind : std::uint8_t {
   follower_fetch,   // a member of the ISR has not copied the records
   client_metadata,  // the client has not learned the leader yet
   catch_up,         // the client's next retry, and its backlog
+  fetch_wait,       // the leader holds a consumer's fetch until it has fetch.min.bytes
   other,
 };
 

@@ -174,6 +174,12 @@ Phase Diagnosis::on_open_path(const Moment& now) const {
     blame(found, now.causes);
     return {PhaseKind::follower_fetch, {}, kNoEnd, outsider};
   }
+  if (config_.is_consumer(harmed.node) && !harmed.awaits_commit) {
+    // One fetch ends at the former leader, and the new leader may hold one without the partition and one with it.
+    const model::ConsumerConfig& consumer = config_.consumer(harmed.node);
+    if (consumer.fetch_min_bytes > 1 && harmed.until - now.at <= consumer.fetch_max_wait * 3)
+      return {PhaseKind::fetch_wait, {}, kNoEnd, harmed.node};
+  }
   const bool is_far =
       (harmed.stall() < kLate || now.at < harmed.stall_from) && farthest(harmed.node, now.status) != model::kNoNode;
   return {is_far ? PhaseKind::slow_path : PhaseKind::other, {}, kNoEnd};
