@@ -2,13 +2,24 @@
 
 #include <cstdio>
 #include <filesystem>
+#include <map>
+#include <mutex>
 
 namespace cli {
 
 scenarios::Result<std::string> read_input(const std::string& path, std::size_t most, scenarios::Unmarked unmarked) {
-  if (path != kStandardInput) return scenarios::read_file(path, most, unmarked);
-  static const scenarios::Result<std::string> kRead = scenarios::read_file(stdin, shown_name(path), most, unmarked);
-  return kRead;
+  std::error_code error;
+  if (path != kStandardInput && !std::filesystem::is_fifo(path, error))
+    return scenarios::read_file(path, most, unmarked);
+  // A pipe is state of the process, so its text is too.
+  static std::mutex mutex;
+  static std::map<std::string, scenarios::Result<std::string>> pipes;
+  const std::lock_guard lock(mutex);
+  if (!pipes.contains(path)) {
+    pipes[path] = path == kStandardInput ? scenarios::read_file(stdin, shown_name(path), most, unmarked)
+                                         : scenarios::read_file(path, most, unmarked);
+  }
+  return pipes.at(path);
 }
 
 std::string shown_name(const std::string& path) {

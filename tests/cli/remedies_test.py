@@ -85,6 +85,12 @@ def test_harmful_change():
     has(ask(PLACE, line), "acks=1 (loses more records)")
 
 
+def test_pipe():
+    """A scenario from a named pipe gets its remedies too"""
+    ask(PLACE, "new piped --rate 2/s --partitions 1 --fault 'crash b1 at 10s for 20s'")
+    has(PLACE.run("why", "/dev/stdin", commands=PLACE.read("piped.json")).out, "--set broker.session.timeout.ms=")
+
+
 def test_text():
     """The table has the price, and does not depend on the threads"""
     line = "why --rate 5/s --partitions 1 --fault 'cut b2 from b1 at 20.2s for 60s'"
