@@ -31,6 +31,7 @@ struct RealCluster {
 
 struct RunArguments {
   std::string program = "fencepost";  // as it was called, for commands that can be repeated
+  std::vector<std::string> words;     // the rest of that call
   std::vector<std::string> files;
   std::optional<std::uint64_t> seed;
   std::optional<std::pair<std::uint64_t, std::uint64_t>> seeds;  // A:B, both inclusive

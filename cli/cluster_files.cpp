@@ -88,7 +88,7 @@ std::vector<std::string> story_names() {
 
 std::optional<RealCluster> real_cluster(const char* command, const RunArguments& run, const std::string& story,
                                         int& exit) {
-  std::optional<scenarios::ClusterFiles> files = read_cluster_files(command, run.from, run);
+  std::optional<scenarios::ClusterFiles> files = read_cluster_files(run.from, run);
   exit = kBadScenario;
   if (!files) return std::nullopt;
   choose_release(run, *files);

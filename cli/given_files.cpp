@@ -7,237 +7,253 @@
 #include <set>
 
 #include "cli/folder_contents.h"
-#include "cli/folder_extras.h"
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/standard_input.h"
-#include "model/base/lower_case.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
-#include "tools/cluster_files/deployments/deployment.h"
+#include "tools/cluster_files/compose_stacks.h"
+#include "tools/cluster_files/deployments/compose_variables.h"
 #include "tools/cluster_files/folder_clusters.h"
-#include "tools/cluster_files/readers/cluster_input.h"
-#include "tools/cluster_files/readers/environment_file.h"
 #include "tools/cluster_files/readers/file_roles.h"
+#include "tools/cluster_files/readers/topic_description.h"
 
 namespace cli {
 namespace {
 
 namespace fs = std::filesystem;
-using scenarios::ClusterFile;
+using scenarios::ClusterFile, scenarios::InputKind;
 
-void tell_left_out(const std::string& command, const std::string& place, const std::vector<std::string>& paths) {
-  constexpr std::size_t kToldMax = 15;
-  if (paths.empty()) return;
-  std::string names;
-  for (std::size_t i = 0; i < std::min(paths.size(), kToldMax); ++i) {
-    names += (i == 0 ? "" : ", ") + scenarios::file_name_of(paths[i]);
-  }
-  if (paths.size() > kToldMax) names += " and " + std::to_string(paths.size() - kToldMax) + " more";
-  print_error("fencepost " + command + ": left out" + place +
-              ", because they hold no broker or controller settings: " + names + "\n");
+bool has_kind(const ClusterFile& file, InputKind kind) {
+  return scenarios::recognise_file(file.text).kinds == std::vector{kind};
 }
 
-bool is_description(const ClusterFile& file) {
-  return scenarios::recognise_file(file.text).kinds == std::vector{scenarios::InputKind::description};
+bool is_scenario(const std::string& text) {
+  scenarios::LoadOptions options;
+  options.takes_session = true;
+  return scenarios::load_scenario("", text, options).ok();
 }
 
 class FileGatherer {
  public:
-  FileGatherer(std::string command, const RunArguments& run) : command_(std::move(command)), run_(run) {}
+  explicit FileGatherer(const RunArguments& run) : run_(run) {}
 
   std::optional<scenarios::ClusterFiles> gather(const std::vector<std::string>& from) {
     std::error_code error;
-    for (const std::string& path : from) named_.insert(fs::canonical(path, error));
-    if (!run_.topics.empty()) files_.topics = read(run_.topics);
-    if (files_.topics) note_role(*files_.topics);
-    for (const std::string& path : from) fs::is_directory(path, error) ? take_folder(path) : take_file(path);
+    for (const std::string& path : from) (fs::is_directory(path, error) ? folders_ : named_).push_back(path);
+    take_named_files();
+    if (!folders_.empty() && !has_failed_) take_folders();
     if (has_failed_) return std::nullopt;
-    if (files_.properties.empty() && !files_.topics) {
-      files_.properties = std::move(bystanders_);  // describe_cluster() names their kind
-    } else {
-      std::vector<std::string> names;
-      std::ranges::transform(bystanders_, std::back_inserter(names), &ClusterFile::name);
-      tell_left_out(command_, "", names);
-    }
-    for (ClusterFile& file : files_.properties)
+    for (ClusterFile& file : files_.properties) {
       file.is_ignored = [patterns = run_.ignore](const std::string& name) { return matches_any(patterns, name); };
+      files_.paths.push_back(file.name);
+    }
+    if (files_.topics) files_.paths.push_back(files_.topics->name);
+    check_variable_files();
+    if (has_failed_) return std::nullopt;
+    write_unread();
     return std::move(files_);
   }
 
  private:
-  std::optional<ClusterFile> read(const std::string& path, bool is_required = true) {
-    auto text = read_input(path, scenarios::kDescriptionBytesMax, scenarios::Unmarked::latin1);
-    if (text.value) return cluster_file_at(path, std::move(*text.value));
-    if (is_required) print_problems(text.errors);
-    has_failed_ = has_failed_ || is_required;
-    return std::nullopt;
-  }
-
-  void fail(const std::string& folder, const std::string& message) {
-    print_error(reports::one_line(folder + ": " + message) + "\n");
+  void fail(const std::string& place, const std::string& message) {
+    print_error(reports::one_line(place + ": " + message) + "\n");
     has_failed_ = true;
   }
 
-  void note_unread(const std::string& sentence) {
-    files_.unread.push_back(reports::one_line(sentence + "; if it does not apply, exclude it with --ignore."));
-  }
-
-  std::string short_name(const std::string& path) const {
-    return folder_.empty() ? scenarios::file_name_of(path) : fs::path(path).lexically_relative(folder_).string();
-  }
-
-  scenarios::RecognisedFile note_role(const ClusterFile& file) {
-    scenarios::FileRole role = scenarios::role_of_file(file.name, file.text);
-    for (const auto& [problem, part] : role.unread) {
-      if (!part.empty() && matches_any(run_.ignore, part)) continue;
-      note_unread((part.empty() ? "" : part + " in ").append(short_name(file.name)).append(" ").append(problem));
+  // The user's own command, with these files in the place of the folders.
+  std::string command_with(const std::vector<ClusterFile>& found, const std::set<std::string>& ignored = {}) const {
+    std::string command = shell_word(run_.program);
+    bool is_in_from = false;
+    std::size_t place = 0;
+    for (const std::string& word : run_.words) {
+      const bool is_option = word == "--from" || word.starts_with("--from=");
+      is_in_from = is_option || (is_in_from && model::is_among(run_.from, word));
+      if (is_option && place == 0) place = command.size();
+      if (!is_in_from) command += " " + shell_word(word);
     }
-    return std::move(role.recognised);
+    std::string files;
+    for (const ClusterFile& file : found)
+      files += " " + shell_word(file.name.starts_with('-') ? "./" + file.name : file.name);
+    for (const std::string& path : run_.from) files += model::is_among(folders_, path) ? "" : " " + shell_word(path);
+    if (!files.empty()) files.insert(0, " --from");
+    for (const std::string& name : ignored) files += " --ignore " + shell_word(name);
+    return reports::one_line(command.insert(place == 0 ? command.size() : place, files));
   }
 
-  // A shell's *.properties also names the files of clients, of ZooKeeper and of log4j.
-  void take_file(const std::string& path) {
-    folder_.clear();
-    std::optional<ClusterFile> file = matches_any(run_.ignore, path) ? std::nullopt : read(path);
-    if (!file) return;
-    const std::size_t doubts = files_.unread.size();
-    const scenarios::RecognisedFile recognised = note_role(*file);
-    if (recognised.is_empty && doubts == files_.unread.size() && !fs::path(path).has_extension())
-      note_unread(short_name(file->name) + " is empty");
-    (!recognised.kinds.empty() || recognised.is_foreign ? files_.properties : bystanders_).push_back(std::move(*file));
+  void note_unread(const std::string& path, const std::vector<scenarios::UnreadPart>& parts) {
+    for (const scenarios::UnreadPart& part : parts) {
+      if (part.name.empty() || !matches_any(run_.ignore, part.name)) unread_[path].push_back(part);
+    }
+  }
+
+  std::optional<ClusterFile> read(const std::string& path) {
+    auto text = read_input(path, scenarios::kDescriptionBytesMax, scenarios::Unmarked::latin1);
+    print_problems(text.errors);
+    has_failed_ = has_failed_ || !text.value;
+    if (!text.value) return std::nullopt;
+    note_unread(shown_name(path), scenarios::unread_parts(*text.value, scenarios::recognise_file(*text.value).kinds));
+    return cluster_file_at(path, std::move(*text.value));
+  }
+
+  void check_override(const std::string& path) {
     std::error_code error;
-    const std::string other = override_beside(path);
-    if (!other.empty() && !named_.contains(fs::canonical(other, error)) && !matches_any(run_.ignore, other))
-      note_unread(short_name(other) + " is not among the named files, but Compose reads it by default");
+    for (const std::string& other : scenarios::override_paths(path)) {
+      if (!fs::exists(other, error)) continue;
+      const auto is_it = [&](const std::string& named) { return fs::equivalent(named, other, error); };
+      if (model::has_any(named_, is_it) || matches_any(run_.ignore, other)) return;
+      to_ignore_.insert(fs::path(other).filename().string());
+      return note_unread(other, {{"is not among the named files, but Compose reads it by default"}});
+    }
   }
 
-  // Returns the files that may describe a cluster, by their folders.
-  std::map<fs::path, std::vector<ClusterFile>> candidates_in(const FolderTree& tree,
-                                                             std::vector<std::string>& left_out) {
-    std::map<fs::path, std::vector<ClusterFile>> found;
-    for (const std::string& path : tree.paths) {
-      std::error_code error;
-      const fs::path real = fs::canonical(path, error);
-      if (named_.contains(real) || !taken_.insert(real).second) continue;
-      // A folder may hold key stores and archives. A file with one of these extensions was meant to be read.
-      const std::string extension = model::lower_case(fs::path(path).extension().string());
-      const bool is_required = extension == ".properties" || extension == ".env" || extension == ".txt";
-      std::optional<ClusterFile> file = scenarios::is_unrelated_by_name(path) ? std::nullopt : read(path, is_required);
-      if (!file && (extension == ".yaml" || extension == ".yml" || extension == ".json"))
-        note_unread(short_name(path) + " cannot be read");
-      const std::size_t doubts = files_.unread.size();
-      const scenarios::RecognisedFile recognised = file ? note_role(*file) : scenarios::RecognisedFile{};
-      if (file && !recognised.kinds.empty()) {
-        found[fs::path(path).parent_path()].push_back(std::move(*file));
-        continue;
+  // describe_cluster() refuses a file that no reader takes. But the pattern *.properties also matches the settings of
+  // the other programs in Kafka's own folder, which are read and hold nothing about the cluster.
+  void take_named_files() {
+    if (!run_.topics.empty()) files_.topics = read(run_.topics);
+    std::vector<ClusterFile> others;
+    for (const std::string& path : named_) {
+      std::optional<ClusterFile> file = matches_any(run_.ignore, path) ? std::nullopt : read(path);
+      if (!file) continue;
+      (scenarios::configures_other_program(file->text) ? others : files_.properties).push_back(std::move(*file));
+      check_override(path);
+    }
+    if (files_.properties.empty() && !files_.topics && folders_.empty()) std::swap(files_.properties, others);
+    std::vector<std::string> names;
+    std::ranges::transform(others, std::back_inserter(names), &ClusterFile::name);
+    if (!names.empty())
+      print_error("fencepost: these files configure other programs, and do not affect the result: " +
+                  reports::one_line(reports::joined(names, ", ")) + "\n");
+  }
+
+  std::vector<ClusterFile> readable_files(std::vector<ClusterFile> all) {
+    std::vector<ClusterFile> readable;
+    const bool has_topics = files_.topics && has_kind(*files_.topics, InputKind::description);
+    for (ClusterFile& file : all) {
+      if (files_.topics && file.text == files_.topics->text) continue;
+      scenarios::FileRole role = scenarios::role_of_file(file.name, file.text);
+      if (role.kinds.empty() && (role.unread.empty() || is_scenario(file.text))) continue;
+      if (!role.kinds.empty() && is_hidden_or_backup(file.name))
+        role = {{}, {{"describes a cluster, but is hidden or a backup"}}};
+      if (has_topics && role.kinds == std::vector{InputKind::description})
+        role = {{}, {{"was not read, because --topics replaces it"}}};
+      note_unread(file.name, role.unread);
+      if (!role.kinds.empty()) readable.push_back(std::move(file));
+    }
+    return readable;
+  }
+
+  // The brokers' own files give an answer even if another file of their folder has an error.
+  void drop_faulty_files() {
+    std::set<std::string> optional;
+    bool has_brokers = false;
+    for (const ClusterFile& file : found_) {
+      const bool is_of_node = has_kind(file, InputKind::process);
+      has_brokers = has_brokers || is_of_node;
+      if (!is_of_node && !has_kind(file, InputKind::description)) optional.insert(file.name);
+    }
+    if (!has_brokers || optional.empty()) return;
+    for (const scenarios::Problem& error : scenarios::describe_cluster({found_, files_.topics, {}}).errors) {
+      if (!optional.contains(error.file)) continue;
+      optional.erase(error.file);
+      note_unread(error.file, {{"has an error in line " + std::to_string(error.line) + ": " + error.message}});
+      std::erase_if(found_, [&](const ClusterFile& file) { return file.name == error.file; });
+    }
+  }
+
+  void take_folders() {
+    FolderTree tree = files_below(folders_, named_, run_.ignore);
+    scenarios::FolderClusters found = separate_clusters(readable_files(std::move(tree.files)));
+    std::erase_if(
+        unread_, [&](const auto& row) { return found.variable_files.contains(scenarios::path_beside("", row.first)); });
+    tree.unread.merge(found.unread);
+    for (const auto& [path, problem] : tree.unread) note_unread(path, {{problem}});
+    const std::string place = reports::joined(folders_, ", ");
+    if (found.clusters.size() > 1) {
+      fail(place, std::string("error[several-clusters]: the files describe ") +
+                      (found.clusters.size() == scenarios::kFolderClustersMax ? "at least " : "") +
+                      std::to_string(found.clusters.size()) +
+                      " clusters; run the command for one, or name the files that belong together");
+      for (const std::vector<ClusterFile>& cluster : found.clusters) print_error("  " + command_with(cluster) + "\n");
+    } else if (found.clusters.size() == 1) {
+      found_ = std::move(found.clusters.front());
+      // A scenario names its files in this order, so it is the same as with --topics.
+      std::ranges::stable_partition(found_,
+                                    [](const ClusterFile& file) { return !has_kind(file, InputKind::description); });
+      drop_faulty_files();
+      files_.properties.insert(files_.properties.begin(), found_.begin(), found_.end());
+    } else if (files_.properties.empty()) {
+      fail(place,
+           "error[no-file]: no file here describes a cluster in a form that Fencepost reads; give the output of "
+           "kafka-configs.sh --describe --all and of kafka-topics.sh --describe");
+    }
+    if (!has_failed_) return;
+    write_unread();
+    for (const std::string& sentence : files_.unread) print_error("Not understood: " + sentence + "\n");
+  }
+
+  void check_variable_files() {
+    std::error_code error;
+    for (const auto& [path, text] : variable_files_of(files_.properties)) {
+      if (!fs::exists(fs::symlink_status(path, error))) continue;
+      files_.paths.push_back(path);
+      if (!scenarios::has_only_settings(text.value_or("")) && !matches_any(run_.ignore, path))
+        note_unread(path, {{"is empty, unreadable or no list of NAME=VALUE, but Compose takes variables from it"}});
+      const auto variables = scenarios::read_variables(text.value_or(""), {});
+      if (!found_.empty() && (variables.contains("COMPOSE_FILE") || variables.contains("COMPOSE_ENV_FILES")))
+        fail(
+            path,
+            "error[hidden-settings]: this file chooses the files of Compose; give the output of docker compose config");
+    }
+  }
+
+  // Files with the same problem share a sentence.
+  void write_unread() {
+    constexpr std::size_t kNamedMax = 8;
+    std::map<std::string, std::vector<std::string>> by_problem;
+    const std::set<std::string> used(files_.paths.begin(), files_.paths.end());
+    bool is_avoidable = !unread_.empty();
+    for (const auto& [path, parts] : unread_) {
+      // A saved scenario must not depend on where the folder lies.
+      const auto folder = std::ranges::find_if(folders_, [&, &own = path](const std::string& one) {
+        return own.starts_with((fs::path(one) / "").string());
+      });
+      const std::string name =
+          (folder == folders_.end() ? fs::path(path).filename() : fs::path(path).lexically_relative(*folder)).string();
+      for (const scenarios::UnreadPart& part : parts) {
+        std::vector<std::string>& names = by_problem[part.problem];
+        const std::string whole = part.name.empty() ? name : part.name + " in " + name;
+        if (names.empty() || names.back() != whole) names.push_back(whole);
+        if (!used.contains(path)) continue;
+        to_ignore_.insert(part.name);
+        is_avoidable = is_avoidable && !part.name.empty();
       }
-      left_out.push_back(path);
-      const bool is_at_top = !fs::path(short_name(path)).has_parent_path();
-      const bool matters = files_.unread.size() > doubts;
-      if ((recognised.is_foreign ? is_at_top || matters : matters && recognised.is_empty) && !foreign_)
-        foreign_ = std::move(file);
     }
-    return found;
-  }
-
-  void choose_in_one_folder(std::vector<ClusterFile>& files) {
-    if (redirects_compose(files))
-      fail(folder_,
-           "error[hidden-settings]: .env chooses the files of Compose; give the output of docker compose config");
-    // The default file may only hold an application, and another file the cluster.
-    std::vector<ClusterFile> chosen = files;
-    const std::vector<std::string> others = choose_as_compose(chosen);
-    const std::vector<ClusterFile> stack = remove_other_stack(chosen);
-    if (stack.empty()) {
-      for (const std::string& name : others) tell(name + ": Compose does not read it by default");
-      files = std::move(chosen);
-    }
-    for (const ClusterFile& file : stack) {
-      if (scenarios::has_admin_command(file.text))
-        note_unread(short_name(file.name) + " creates or alters topics or settings");
-      std::erase_if(files, [&](const ClusterFile& other) { return other.name == file.name; });
-      tell(short_name(file.name) + ": no service is recognised as a Kafka broker");
-      foreign_ = file;
-    }
-    if (!stack.empty()) choose_in_one_folder(files);
-  }
-
-  void tell(const std::string& line) const {
-    print_error("fencepost " + command_ + ": left out of " + folder_ + ": " + line + "\n");
-  }
-
-  void keep_one_cluster(std::vector<ClusterFile>& files) {
-    // The reader of a Compose file opens its env_files itself.
-    std::string compose;
-    for (const ClusterFile& file : files) compose += scenarios::is_deployment(file.text) ? file.text + "\n" : "";
-    std::erase_if(files, [&](const ClusterFile& file) {
-      return !scenarios::is_deployment(file.text) && scenarios::is_environment(file.text) &&
-             names_file(compose, file.name);
-    });
-    scenarios::ClusterRivals rivals = separate_clusters(files);
-    for (const std::string& folder : rivals.removed)
-      note_unread("The subfolder " + short_name(folder) + " describes another cluster");
-    for (std::string& name : rivals.equal) name = short_name(name);
-    if (!rivals.equal.empty())
-      fail(folder_, "error[several-clusters]: " + reports::listed(rivals.equal) +
-                        " belong to different clusters; name the files of one, or exclude the others with --ignore");
-  }
-
-  // A description that was given with --topics replaces those of the folder.
-  void take_folder(const std::string& folder) {
-    folder_ = folder;
-    foreign_.reset();
-    const FolderTree tree = files_below(folder, run_.ignore);
-    for (const std::string& sentence : tree.unread) note_unread(sentence);
-    std::vector<std::string> left_out;
-    std::vector<ClusterFile> files;
-    for (auto& [place, own] : candidates_in(tree, left_out)) {
-      choose_in_one_folder(own);
-      std::ranges::move(own, std::back_inserter(files));
-    }
-    keep_one_cluster(files);
-    if (has_failed_) return;
-    // A scenario names its files in this order, so it is the same as with --topics.
-    const auto descriptions = std::stable_partition(files.begin(), files.end(), std::not_fn(is_description));
-    if (files_.topics && is_description(*files_.topics)) {
-      for (auto file = descriptions; file != files.end(); ++file) {
-        if (file->text != files_.topics->text)
-          note_unread(short_name(file->name) + " was not read, because --topics replaces it");
+    for (auto& [problem, names] : by_problem) {
+      if (names.size() > kNamedMax + 1) {
+        names[kNamedMax] = std::to_string(names.size() - kNamedMax) + " more";
+        names.resize(kNamedMax + 1);
       }
-      files.erase(descriptions, files.end());
+      files_.unread.push_back(
+          reports::one_line((names.size() > 1 ? "Each of " : "") + reports::listed(names) + " " + problem + "."));
     }
-    for (const std::string& line : remove_unusable_extras(files)) {
-      tell(line);
-      note_unread("Fencepost left out " + line);
-    }
-    if (!files.empty() || !files_.properties.empty()) {
-      tell_left_out(command_, " of " + folder, left_out);
-    } else if (!tree.unread.empty()) {
-      fail(folder, "error[no-file]: " + tree.unread.front() + "; name the folder of the cluster");
-    } else if (foreign_) {
-      files.push_back(std::move(*foreign_));  // describe_cluster() names its kind
-    } else {
-      fail(folder, "error[no-file]: no file of this folder has the settings of a broker or a controller");
-    }
-    std::ranges::move(files, std::back_inserter(files_.properties));
+    if (is_avoidable) files_.understood_command = command_with(found_, to_ignore_);
   }
 
-  std::string command_;
   const RunArguments& run_;
+  std::vector<std::string> folders_, named_;
   scenarios::ClusterFiles files_;
-  std::vector<ClusterFile> bystanders_;
-  std::set<fs::path> named_, taken_;
+  std::vector<ClusterFile> found_;                                    // in the folders
+  std::map<std::string, std::vector<scenarios::UnreadPart>> unread_;  // by path
+  std::set<std::string> to_ignore_;                                   // what naming the files does not exclude
   bool has_failed_ = false;
-  std::string folder_;                  // the one that is being read
-  std::optional<ClusterFile> foreign_;  // explains why that folder has no cluster
 };
 
 }  // namespace
 
-std::optional<scenarios::ClusterFiles> read_cluster_files(const char* command, const std::vector<std::string>& from,
+std::optional<scenarios::ClusterFiles> read_cluster_files(const std::vector<std::string>& from,
                                                           const RunArguments& run) {
-  return FileGatherer(command, run).gather(from);
+  return FileGatherer(run).gather(from);
 }
 
 }  // namespace cli

@@ -10,10 +10,9 @@
 
 namespace cli {
 
-// `from` takes the place of RunArguments::from. Files that describe no cluster are left out and named in a line that
-// starts with `command` ("audit"). Prints the problems and returns nullopt if a file cannot be read, or if a folder
-// holds no cluster or several.
-std::optional<scenarios::ClusterFiles> read_cluster_files(const char* command, const std::vector<std::string>& from,
+// `from` takes the place of RunArguments::from. Prints the problems and returns nullopt if a named file cannot be read,
+// or if the folders hold no cluster or several.
+std::optional<scenarios::ClusterFiles> read_cluster_files(const std::vector<std::string>& from,
                                                           const RunArguments& run);
 
 }  // namespace cli

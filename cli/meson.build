@@ -59,7 +59,6 @@ cli_sources = with_nodes + with_rules + files(
   'commands/step_session.cpp',
   'commands/step_session_forks.cpp',
   'folder_contents.cpp',
-  'folder_extras.cpp',
   'given_files.cpp',
   'huge_pages.cpp',
   'lesson_checks.cpp',

@@ -61,7 +61,7 @@ template <typename Arguments, void (*add)(Options&, Arguments&), Wrong (*read)(c
 constexpr Command make_command(CommandHelp about) {
   const auto start = [](const CommandHelp& help, const Call& call) {
     Arguments arguments;
-    Options options{call.program};
+    Options options{call.program, call.words};
     add(options, arguments);
     if (const std::optional<int> exit = parse(help, call, options)) return *exit;
     if (const Wrong wrong = read(options.texts, arguments)) return refuse_usage(help.name, *wrong);

@@ -32,7 +32,8 @@ struct Option {
 };
 
 struct Options {
-  std::string program;  // as the user called it, for the commands that the output suggests
+  std::string program;                  // as the user called it, for the commands that the output suggests
+  std::vector<std::string> words = {};  // the rest of that call
   Texts texts = {};
   std::vector<Option> all = {};
   std::vector<std::string>* command = nullptr;  // if given, it gets the words after "--"

@@ -69,6 +69,7 @@ Option& add_defect(Options& options, const char* name, RunArguments& run, const 
 
 void add_scenario_options(Options& options, RunArguments& run) {
   run.program = options.program;
+  run.words = options.words;
   const std::size_t first = options.all.size();
   options.add({"--from", &run.from, "FILE...", "start from the files of your cluster, or their folder", FileKind::any});
   options.add(

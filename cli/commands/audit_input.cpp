@@ -242,7 +242,7 @@ std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& argume
                                                     const std::vector<std::string>& paths, int& exit) {
   const RunArguments& run = arguments.search.run;
   exit = kBadScenario;
-  std::optional<scenarios::ClusterFiles> files = read_cluster_files("audit", paths, run);
+  std::optional<scenarios::ClusterFiles> files = read_cluster_files(paths, run);
   if (!files) return std::nullopt;
   choose_release(run, *files);
   const std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
@@ -251,6 +251,8 @@ std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& argume
   if (!usual) return std::nullopt;
   const auto scenario_of = [&](std::size_t i) { return scenario_with_release(*files, described->plausible[i]); };
   scenarios::AuditInput input = input_of_cluster(*described, *usual, scenario_of, arguments);
+  input.files = files->paths;
+  input.understood_command = files->understood_command;
   input.editable = editable_files(*files);
   input.reread = [given = *files, is_open = input.releases.size() > 1, &arguments](const scenarios::FileTexts& texts,
                                                                                    const sim::Plan& plan) {

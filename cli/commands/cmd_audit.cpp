@@ -121,7 +121,8 @@ int audit_command(const AuditArguments& arguments) {
   Progress progress(0);
   const sim::WorstOptions options{
       .repair = arguments.repair, .pairs = static_cast<std::size_t>(arguments.pairs), .jobs = run.jobs};
-  if (shows_wall_clock(false)) print_preview(scenarios::preview_audit(*input, options));
+  if (shows_wall_clock(false) && input->knowledge.not_understood.empty())
+    print_preview(scenarios::preview_audit(*input, options));
   const sim::Audit audit = scenarios::audit(*input, options, [&](std::size_t runs) { progress.add(runs, ""); });
   progress.clear();
   const AuditPatch patch = patch_of(audit.patch, *folder + reports::kPatchFile);

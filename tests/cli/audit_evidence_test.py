@@ -23,13 +23,12 @@ GATE = ["--tolerate", "1", "--repair", "1m", "--pairs", "4", "--kafka-version", 
 FAILURES = ["", "Error while executing topic command : timed out\n", "bash: kubectl: command not found\n"]
 UNRELATED = {
     "README.md": "Topic: x\tPartitionCount: 1\tReplicationFactor: 1\n\nkafka-topics.sh --create --topic x\n",
-    "docs/history.txt": "We once had min.insync.replicas=1 and acks=0 in Kafka.\n",
-    "docs/outage.txt": "The topic looked like this:\nTopic: x\tPartitionCount: 1\nWe have fixed it.\n",
+    "docs/history.md": "We once had min.insync.replicas=1 and acks=0 in Kafka.\n",
+    "docs/outage.md": "The topic looked like this:\nTopic: x\tPartitionCount: 1\nWe have fixed it.\n",
     "rest/proxy.properties": "zookeeper.connect=zk:2181\nlisteners=http://0.0.0.0:8082\n",
     "alerts.yaml": "groups:\n- name: kafka\n  rules:\n  - expr: kafka_underminisr > 0\n    labels: {min_isr: low}\n",
     "grafana/kafka.json": '{"panels": [{"title": "Kafka replication.factor: 1"}]}\n',
     "grafana/compose.yaml": "services:\n  grafana: {image: grafana/grafana}\n",
-    "loki.yaml": "common:\n  replication_factor: 1\n",
 }
 
 

@@ -78,10 +78,11 @@ def test_two_clusters():
         write_nodes(PLACE, f"two/{name}", "abc")
     ended = PLACE.run("audit", "--from", "two")
     same(ended.returncode, 65)
-    has(ended.err, "prod/b1.properties and staging/b1.properties")
+    commands = [" ".join(f"two/{name}/b{i}.properties" for i in "123") for name in ("prod", "staging")]
+    same([line.split("--from ")[1] for line in ended.err.splitlines()[1:]], commands)
     same(saved("two", "--ignore", "staging/")["cluster"], saved("two/prod")["cluster"])
     PLACE.write("two/prod/local/compose.yaml", COMPOSE)
-    check_blocks("two/prod", "local")
+    has(PLACE.run("audit", "--from", "two/prod").err, "2 clusters", "--from two/prod/local/compose.yaml\n")
 
 
 def test_shared_environment():

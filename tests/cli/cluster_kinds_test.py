@@ -71,23 +71,23 @@ def test_folder_of_outputs():
     write("saved/main.tf", TERRAFORM)
     made = run("new", "all", "--from", "saved")
     same(made.returncode, 0)
-    same(made.err, "fencepost new: left out of saved, because they hold no broker or controller settings: main.tf\n")
+    has(read("all.json"), "main.tf sets brokers", "b9.properties.bak describes a cluster, but is hidden or a backup")
     for words in ['"brokers": 3,', '"version": "4.1"', '"acks": 1', '"orders"']:
         has(read("all.json"), words)
     same(run("run", "all.json").returncode, 0)
 
 
 def test_glob():
-    """Files that lie beside a broker's file are left out in one line, which names the command"""
+    """Files that lie beside a broker's file are named in one line"""
     beside = [
         write("consumer.properties", "bootstrap.servers=b:1\ngroup.id=g\n"),
         write("log4j.properties", "".join(f"log4j.logger.l{i}=INFO\n" for i in range(300))),
     ]
     broker = write("server.properties", BROKER)
-    line = "left out, because they hold no broker or controller settings: consumer.properties, log4j.properties\n"
+    line = "configure other programs, and do not affect the result: consumer.properties, log4j.properties\n"
     made = run("new", "globbed", "--from", *beside, broker, *STORY)
-    same((made.returncode, made.err), (0, "fencepost new: " + line))
-    has(run("audit", "--from", *beside, broker, "--pairs", "1").err, "fencepost audit: " + line)
+    same((made.returncode, made.err), (0, "fencepost: these files " + line))
+    has(run("audit", "--from", *beside, broker, "--pairs", "1").err, line)
     alone = run("new", "alone", "--from", *beside)
     same((alone.returncode, len(alone.err.splitlines())), (65, 1))
     has(alone.err, "this is a consumer's configuration")
@@ -205,12 +205,12 @@ def test_folder_extras():
         ("ui.yml", "services:\n  ui:\n    image: dashboard\n"),
         ("show.sh", 'grep -A300 "KafkaConfig values:" server.log\n'),
         ("producer.properties", "acks=all # safest\n"),
-        ("compose.yml", COMPOSE),
-        ("other-roles.yml", COMPOSE.replace("5", "1")),
     ]:
         made, scenario = made_from(folder={**broker, name: text})
-        same((json.loads(scenario)["cluster"], len(made.err.splitlines())), (json.loads(expected)["cluster"], 1))
-        has(made.err, "left out of folder", name)
+        same(json.loads(scenario)["cluster"], json.loads(expected)["cluster"])
+        same("not_understood" in scenario, name == "producer.properties")
+    for text in (COMPOSE, COMPOSE.replace("5", "1")):
+        has(made_from(folder={**broker, "compose.yml": text})[0].err, "error[several-clusters]")
     made, scenario = made_from(folder={**broker, "producer.properties": "acks=1\ndelivery.timeout.ms=10000\n"})
     has(made.err, "warning[conflict]: delivery.timeout.ms")
     has(scenario, '"acks": 1')

@@ -9,7 +9,7 @@ import sys
 
 import tap
 from place import Place
-from tap import has, same
+from tap import same
 
 COMPOSE = sys.argv[2:]
 KEY = "KAFKA_MIN_INSYNC_REPLICAS"
@@ -34,8 +34,8 @@ MAIN, OVERRIDE = "compose.yaml", "compose.override.yaml"
 PROJECTS = [
     (2, {MAIN: broker(2), "compose.strict.yaml": overlay(3)}),
     (2, {MAIN: "# see compose.strict.yaml\n" + broker(2), "compose.strict.yaml": overlay(3)}),
-    (2, {MAIN: broker(2), "docker-compose.yml": broker(3)}),
-    (2, {"docker-compose.yml": broker(2), "docker-compose.yaml": broker(3)}),
+    (None, {MAIN: broker(2), "docker-compose.yml": broker(3)}),
+    (None, {"docker-compose.yml": broker(2), "docker-compose.yaml": broker(3)}),
     (3, {MAIN: broker(2), OVERRIDE: overlay(3)}),
     (3, {MAIN: broker(2), "docker-compose.override.yml": overlay(3)}),
     (4, {MAIN: broker(2), OVERRIDE: overlay(3), "compose.override.yml": overlay(4)}),
@@ -72,7 +72,7 @@ def cluster_of(place, name, *inputs):
     ended = place.run("new", name, "--story", "rolling-restart", "--from", *inputs)
     if ended.returncode != 0:
         same(ended.returncode, 65)
-        has(ended.err, "docker compose config")
+        assert "docker compose config" in ended.err or "several-clusters" in ended.err, ended.err
         return None
     return {**json.loads(place.read(name + ".json"))["cluster"], "note": None}
 

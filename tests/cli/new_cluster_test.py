@@ -87,14 +87,13 @@ def test_many_files():
 
 
 def test_folder():
-    """A folder gives its brokers' files and the topics beside them; what else lies there is named"""
+    """A folder gives its brokers' files and the topics beside them; ZooKeeper's file changes nothing"""
     for path in [*ZOOKEEPER, sample("topics-2.3.describe")]:
         with open(path, encoding="utf-8") as file:
             write("conf/" + os.path.basename(path).replace(".describe", ".txt"), file.read())
     write("conf/zookeeper.properties", "dataDir=/data\nclientPort=2181\n")
     made = run("new", "from-folder", "--from", "conf")
     same(made.returncode, 0)
-    has(made.err, "left out of conf, because they hold no broker or controller settings: zookeeper.properties\n")
     same(new("from-files", ZOOKEEPER, "conf/topics-2.3.txt").returncode, 0)
     same(read("from-folder.json"), read("from-files.json"))
     write("other/zookeeper.properties", "dataDir=/data\n")

@@ -75,6 +75,7 @@ struct ClusterKnowledge {
   std::set<std::string> offline{};
   std::string offline_assumption{};  // what the scenario assumes instead
   bool has_made_up_topic = false, has_made_up_brokers = false;
+  bool is_invented = false;  // made-up servers or settings stand in for files that were not understood
   std::vector<StandingThrottle> throttles{};
   std::int32_t default_replicas = 0;  // default.replication.factor; 0: no file has the settings of a broker
   std::vector<SettingSource> sources{};

@@ -2,126 +2,236 @@
 
 #include <algorithm>
 #include <iterator>
-#include <set>
 
 #include "model/base/small_vec.h"
+#include "tools/cluster_files/compose_stacks.h"
 #include "tools/cluster_files/deployments/deployment_draft.h"
 #include "tools/cluster_files/deployments/strimzi.h"
+#include "tools/cluster_files/readers/cluster_input.h"
 #include "tools/cluster_files/readers/file_kinds.h"
+#include "tools/cluster_files/readers/suspect_text.h"
 #include "tools/cluster_files/readers/text_lines.h"
 #include "tools/cluster_files/yaml/yaml_documents.h"
 
 namespace scenarios {
 namespace {
 
-// What one file says about the identity of its cluster.
+// What some files say about the identity of their cluster.
+struct ClusterIdentity {
+  enum class Nodes : std::uint8_t { none, some, all } nodes = Nodes::none;
+  std::set<std::string> defined{};  // what a cluster has only once
+  std::set<std::string> coordinators{};
+};
 struct ClusterClaim {
-  std::string file, folder;  // the folder ends in a slash
-  std::string deployment{};  // "properties", "compose" or "strimzi"; empty: the file defines no node
-  std::set<std::string> defined{}, coordinators{};
+  std::vector<ClusterFile> files;
+  ClusterIdentity identity{};
+  std::string strimzi_name{};
+};
+struct ClaimedCluster {
+  std::vector<const ClusterClaim*> claims;
+  ClusterIdentity identity;
+
+  void add(const ClusterClaim& claim) {
+    claims.push_back(&claim);
+    identity.nodes = std::max(identity.nodes, claim.identity.nodes);
+    identity.defined.insert(claim.identity.defined.begin(), claim.identity.defined.end());
+    identity.coordinators.insert(claim.identity.coordinators.begin(), claim.identity.coordinators.end());
+  }
 };
 
-void claim_node(const std::vector<Property>& properties, ClusterClaim& claim) {
-  for (const auto& property : properties) {
-    const std::string_view value = trimmed(property.value, " \t\r");
-    if (value.find_first_of("${<") != std::string_view::npos) continue;
-    if ((property.key == "node.id" || property.key == "broker.id") && value != "-1") claim.defined.emplace(value);
-    if (property.key != "zookeeper.connect" && property.key != "controller.quorum.voters") continue;
-    const std::size_t root = std::min(value.find('/'), value.size());
-    const std::vector<std::string_view> servers = split_at_any(value.substr(0, root), ",");
-    for (const std::string_view server : servers) {
-      if (contains_any(server, {"localhost", "127.0.0.1"})) continue;
-      claim.coordinators.insert(std::string(server).append(value.substr(root)));
+void claim_coordinators(std::string_view key, std::string_view value, ClusterIdentity& identity) {
+  if (key != "zookeeper.connect" && key != "controller.quorum.voters" && key != "controller.quorum.bootstrap.servers")
+    return;
+  if (value.find_first_of("${<") != std::string_view::npos || !has_text(value, ":")) return;
+  const std::size_t root = key == "zookeeper.connect" ? std::min(value.find('/'), value.size()) : value.size();
+  for (const std::string_view server : split_at_any(value.substr(0, root), ",[]"))
+    identity.coordinators.insert(
+        std::string(server.substr(server.find_last_of("@/") + 1)).append(trimmed(value.substr(root))));
+}
+
+void claim_node(const std::vector<Property>& properties, ClusterIdentity& identity) {
+  std::string id, roles;
+  for (const Property& property : properties) {
+    const std::string_view value = trimmed(property.value, kLineBlanks);
+    if ((property.key == "node.id" || property.key == "broker.id") && whole_number<std::uint32_t>(value)) id = value;
+    if (property.key == "process.roles") roles = value;
+    claim_coordinators(property.key, value, identity);
+  }
+  identity.defined.insert(id.empty() ? "template " + roles : "node " + id);
+}
+
+void claim_resources(const ClusterFile& file, ClusterClaim& claim) {
+  for (const Value& document : read_yaml(Source("", file.text)).value.value_or(std::vector<Value>())) {
+    for (const Value* resource : strimzi_resources_in(document)) {
+      const std::string kind(text_at(*resource, "kind")), name(text_at(*resource, "metadata name"));
+      if (kind == "Kafka") claim.identity.nodes = ClusterIdentity::Nodes::all;
+      const std::string owner =
+          kind == "Kafka" ? name : std::string(text_at(*resource, "metadata labels strimzi.io/cluster"));
+      if (claim.strimzi_name.empty()) claim.strimzi_name = owner;
+      claim.identity.defined.insert(std::string(owner).append(" ").append(kind).append(" ").append(name));
     }
   }
 }
 
-void claim_deployment(const ClusterFile& file, ClusterClaim& claim) {
-  const auto documents = read_yaml(Source("", file.text)).value;
-  for (const Value& document : documents.value_or(std::vector<Value>())) {
-    for (const Value* resource : strimzi_resources_in(document)) {
-      if (text_at(*resource, "kind") != "Kafka") continue;
-      claim.deployment = "strimzi";
-      claim.defined.insert("Kafka");
-    }
+void claim_output_line(std::string_view line, ClusterIdentity& identity) {
+  for (const std::string_view label : {"Topic:", "topic ", "All configs for broker", "Feature:"}) {
+    if (line.starts_with(label)) identity.defined.insert(std::string(label).append(word_after(line, label)));
   }
-  const auto read = is_compose_file(file.text) ? read_deployment({&file, 1}).value : std::nullopt;
-  if (!read) return;
-  claim.deployment = "compose";
-  for (const DeployedProcess& process : read->processes) claim_node(process.properties, claim);
+  if (line.starts_with("CurrentVoters:")) identity.defined.emplace("quorum");
+  const std::string_view value = text_after(line, "=");
+  claim_coordinators(trimmed(line.substr(0, line.find('='))), value.substr(0, value.find(" sensitive=")), identity);
 }
 
 ClusterClaim claim_of(const ClusterFile& file) {
-  ClusterClaim claim{file.name, file.name.substr(0, file.name.rfind('/') + 1)};
+  ClusterClaim claim{{file}};
   const std::vector<InputKind> kinds = recognise_file(file.text).kinds;
-  if (kinds == std::vector{InputKind::deployment}) claim_deployment(file, claim);
-  if (kinds == std::vector{InputKind::process}) {
-    claim.deployment = "properties";
-    claim_node(split_settings(file.text).entries, claim);
+  if (kinds == std::vector{InputKind::deployment}) {
+    claim_resources(file, claim);
+  } else if (kinds == std::vector{InputKind::process}) {
+    claim.identity.nodes = ClusterIdentity::Nodes::some;
+    claim_node(split_settings(file.text).entries, claim.identity);
+  } else {
+    for_each_text_line(file.text, [&](std::string_view line) { claim_output_line(line, claim.identity); });
   }
-  if (!model::is_among(kinds, InputKind::description)) return claim;
-  for_each_text_line(file.text, [&](std::string_view line) {
-    if (line.starts_with("Topic:")) claim.defined.insert("topic " + std::string(word_after(line, "Topic:")));
-  });
   return claim;
 }
 
-bool have_common(const std::set<std::string>& a, const std::set<std::string>& b) {
-  return std::ranges::any_of(a, [&](const std::string& one) { return b.contains(one); });
+// The time depends on the size of `a`.
+bool are_rivals(const ClusterIdentity& a, const ClusterIdentity& b) {
+  const auto share = [&](std::set<std::string> ClusterIdentity::*member) {
+    return std::ranges::any_of(a.*member, [&](const std::string& one) { return (b.*member).contains(one); });
+  };
+  using enum ClusterIdentity::Nodes;
+  return (std::min(a.nodes, b.nodes) != none && std::max(a.nodes, b.nodes) == all) ||
+         share(&ClusterIdentity::defined) ||
+         (!a.coordinators.empty() && !b.coordinators.empty() && !share(&ClusterIdentity::coordinators));
 }
 
-bool are_rivals(const ClusterClaim& a, const ClusterClaim& b) {
-  const bool is_apart =
-      !a.coordinators.empty() && !b.coordinators.empty() && !have_common(a.coordinators, b.coordinators);
-  if (a.folder == b.folder) {
-    // Each broker of one cluster may name only its nearest ZooKeeper server.
-    const bool is_certain = a.coordinators.size() > 1 || have_common(a.defined, b.defined);
-    return is_apart && is_certain && a.deployment == "properties" && b.deployment == "properties";
+// Compares the label, the words of the paths and then the folder.
+std::tuple<bool, std::ptrdiff_t, bool> nearness(const ClusterClaim& a, const ClusterClaim& b) {
+  const std::string &one = a.files.front().name, &other = b.files.front().name;
+  const auto words_of = [](std::string_view path) { return split_at_any(path.substr(0, path.rfind('.')), "/-_. "); };
+  return {!a.strimzi_name.empty() && a.strimzi_name == b.strimzi_name,
+          std::ranges::count_if(words_of(one),
+                                [words = words_of(other)](auto word) { return model::is_among(words, word); }),
+          path_beside(one, "") == path_beside(other, "")};
+}
+
+void join_cluster(const ClusterClaim& claim, std::vector<ClaimedCluster>& clusters) {
+  const bool has_nodes = claim.identity.nodes != ClusterIdentity::Nodes::none;
+  const auto fits = [&](const ClaimedCluster& one) { return !are_rivals(claim.identity, one.identity); };
+  const auto rank = [&](const ClaimedCluster& one) {
+    return std::pair(has_nodes && fits(one), nearness(claim, *one.claims.front()));
+  };
+  const auto nearest = std::ranges::max_element(clusters, {}, rank);
+  bool has_joined = false;
+  ClaimedCluster other;
+  if (nearest != clusters.end()) {
+    const auto best = rank(*nearest);
+    for (ClaimedCluster& cluster : clusters) {
+      if (rank(cluster) != best || !fits(cluster) || (has_nodes && has_joined)) continue;
+      cluster.add(claim);
+      has_joined = true;
+    }
+    if (has_joined || clusters.size() == kFolderClustersMax) return;
+    // Two exports may both describe the same servers.
+    for (const ClusterClaim* known : nearest->claims) {
+      if (!has_nodes && !are_rivals(known->identity, claim.identity)) other.add(*known);
+    }
   }
-  const bool is_deployed_otherwise = !a.deployment.empty() && !b.deployment.empty() && a.deployment != b.deployment;
-  return is_apart || is_deployed_otherwise || have_common(a.defined, b.defined);
+  other.add(claim);
+  clusters.push_back(std::move(other));
+}
+
+// Of a stack without a broker.
+std::string problem_of_stack(const std::vector<ClusterFile>& stack) {
+  for (const ClusterFile& file : stack) {
+    const std::string suspicion = suspicion_of(file.text, Suspected::settings);
+    if (!suspicion.empty()) return suspicion;
+  }
+  for (const Value& document : read_yaml(Source("", stack.front().text)).value.value_or(std::vector<Value>())) {
+    const auto is_override = [](const Member& service) {
+      return service.value.find("image") == nullptr && service.value.find("build") == nullptr;
+    };
+    const Value* services = document.find("services");
+    if (services != nullptr && model::has_any(services->members, is_override))
+      return "is an override that Compose does not read by default";
+  }
+  return "";
+}
+
+void claim_stacks(std::vector<std::vector<ClusterFile>> stacks, std::vector<ClusterClaim>& claims,
+                  FolderClusters& found) {
+  const auto has = [&](ClusterIdentity::Nodes nodes) {
+    return model::has_any(claims, [&](const ClusterClaim& one) { return one.identity.nodes == nodes; });
+  };
+  const bool has_properties = has(ClusterIdentity::Nodes::some);
+  std::vector<ClusterFile> faulty;
+  for (std::vector<ClusterFile>& stack : stacks) {
+    const Result<Deployment> read = read_deployment(stack);
+    const std::string name = stack.front().name;
+    if (read.value && read.value->hides_settings && has_properties) {
+      found.unread[name] = "gives its brokers files of settings, which Fencepost cannot combine with their variables";
+    } else if (read.value) {
+      ClusterClaim& claim = claims.emplace_back(ClusterClaim{std::move(stack), {ClusterIdentity::Nodes::all}});
+      for (const DeployedProcess& process : read.value->processes) claim_node(process.properties, claim.identity);
+    } else if (read.errors.front().code == "no-broker") {
+      found.unread[name] = problem_of_stack(stack);
+      if (found.unread[name].empty()) found.unread.erase(name);
+    } else {
+      found.unread[name] = "cannot be used: " + read.errors.front().message;
+      if (faulty.empty()) faulty = std::move(stack);
+    }
+  }
+  // Without other servers, the reader reports the error with its place.
+  if (!faulty.empty() && !has_properties && !has(ClusterIdentity::Nodes::all)) claims.push_back({std::move(faulty)});
 }
 
 }  // namespace
 
-ClusterRivals separate_clusters(std::vector<ClusterFile>& files) {
-  constexpr std::size_t kClaimsMax = 2'000, kNamedMax = 8;  // the readers refuse so many nodes
-  std::vector<ClusterClaim> kept;
-  ClusterRivals rivals;
-  const auto is_removed = [&](const ClusterFile& file) {
-    return model::has_any(rivals.removed, [&](const std::string& folder) { return file.name.starts_with(folder); });
-  };
-  std::vector<ClusterClaim> named;
+std::map<std::string, std::optional<std::string>> variable_files_of(const std::vector<ClusterFile>& files) {
+  std::map<std::string, std::optional<std::string>> opened;
+  std::vector<ClusterFile> stack;
   for (const ClusterFile& file : files) {
-    if (is_removed(file) || kept.size() >= kClaimsMax || named.size() >= kNamedMax) continue;
-    ClusterClaim claim = claim_of(file);
-    const auto is_rival = [&](const ClusterClaim& other) { return are_rivals(other, claim); };
-    const auto rival = std::ranges::find_if(kept, is_rival);
-    if (rival == kept.end()) {
-      if (!claim.deployment.empty() || !claim.defined.empty()) kept.push_back(std::move(claim));
-    } else if (claim.folder != rival->folder && claim.folder.starts_with(rival->folder)) {
-      rivals.removed.push_back(claim.folder);
-    } else {
-      if (named.empty()) named.push_back(*rival);
-      if (std::ranges::all_of(named, is_rival)) named.push_back(std::move(claim));
-    }
+    if (!file.read_beside || !is_deployment(file.text) || !is_compose_file(file.text)) continue;
+    stack.emplace_back(file).read_beside = [&](const std::string& path) {
+      return opened[path_beside(file.name, path)] = file.read_beside(path);
+    };
   }
-  for (const ClusterClaim& claim : named) rivals.equal.push_back(claim.file);
-  std::erase_if(files, is_removed);
-  return rivals;
+  if (!stack.empty()) read_deployment(stack);
+  return opened;
 }
 
-std::vector<ClusterFile> remove_other_stack(std::vector<ClusterFile>& files) {
-  const auto is_compose = [](const ClusterFile& file) {
-    return is_deployment(file.text) && is_compose_file(file.text);
-  };
-  std::vector<ClusterFile> stack;
-  std::ranges::copy_if(files, std::back_inserter(stack), is_compose);
-  if (stack.empty()) return {};
-  const std::vector<Problem> errors = read_deployment(stack).errors;
-  if (errors.empty() || errors.front().code != "no-broker") return {};
-  std::erase_if(files, is_compose);
-  return stack;
+FolderClusters separate_clusters(std::vector<ClusterFile> files) {
+  FolderClusters found;
+  std::vector<std::vector<ClusterFile>> stacks = take_compose_stacks(files);
+  for (const std::vector<ClusterFile>& stack : stacks) {
+    for (const auto& [path, text] : variable_files_of(stack)) found.variable_files.insert(path);
+  }
+  std::vector<ClusterClaim> claims;
+  std::set<std::string_view> exports;
+  for (const ClusterFile& file : files) {
+    if (found.variable_files.contains(path_beside("", file.name)) || exports.contains(file.text)) continue;
+    const ClusterClaim& claim = claims.emplace_back(claim_of(file));
+    if (claim.identity.nodes == ClusterIdentity::Nodes::none && !is_deployment(file.text)) exports.insert(file.text);
+  }
+  claim_stacks(std::move(stacks), claims, found);
+  std::ranges::stable_sort(claims, std::greater(), [](const ClusterClaim& one) { return one.identity.nodes; });
+  std::vector<ClaimedCluster> clusters;
+  for (const ClusterClaim& claim : claims) {
+    const bool is_fragment = claim.identity.nodes == ClusterIdentity::Nodes::some &&
+                             claim.identity.coordinators.empty() && claim.identity.defined.contains("template ");
+    if (is_fragment && claims.front().identity.nodes == ClusterIdentity::Nodes::all) {
+      found.unread[claim.files.front().name] = "has settings of a broker, but no deployment names it";
+    } else {
+      join_cluster(claim, clusters);
+    }
+  }
+  for (const ClaimedCluster& cluster : clusters) {
+    std::vector<ClusterFile>& own = found.clusters.emplace_back();
+    for (const ClusterClaim* claim : cluster.claims) std::ranges::copy(claim->files, std::back_inserter(own));
+  }
+  return found;
 }
 
 }  // namespace scenarios

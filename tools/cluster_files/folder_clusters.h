@@ -1,6 +1,8 @@
 // Tells apart the clusters whose files lie in one tree of folders.
 #pragma once
 
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -8,16 +10,20 @@
 
 namespace scenarios {
 
-struct ClusterRivals {
-  std::vector<std::string> removed;  // the folders of other clusters below the folder of the one that stays
-  std::vector<std::string> equal;    // one file of each cluster, if none lies above all the others
+inline constexpr std::size_t kFolderClustersMax = 50;
+
+struct FolderClusters {
+  std::vector<std::vector<ClusterFile>> clusters;  // at most kFolderClustersMax; they may share files
+  std::map<std::string, std::string> unread;       // by the file's name: the rest of a sentence about it
+  std::set<std::string> variable_files;            // the normal paths of the files that the Compose reader opens itself
 };
 
-// Two folders hold different clusters if they define the same node or list the same topic, or if they are deployed in
-// different ways. Two properties files do so if they name different quorums or ZooKeeper ensembles.
-ClusterRivals separate_clusters(std::vector<ClusterFile>& files);
+// Each Compose stack with a broker is a cluster, and so is each Kafka resource. Other files belong to different
+// clusters if they define the same node, export the same topic, or name different quorums or ZooKeeper ensembles. With
+// several clusters, the names of the files decide where the rest goes, so a person must check the result.
+FolderClusters separate_clusters(std::vector<ClusterFile> files);
 
-// Removes the Compose files of one folder if they have no Kafka service, and returns them.
-std::vector<ClusterFile> remove_other_stack(std::vector<ClusterFile>& files);
+// Returns the text of each env_file and .env that these files refer to, by its normal path. nullopt: it cannot be read.
+std::map<std::string, std::optional<std::string>> variable_files_of(const std::vector<ClusterFile>& files);
 
 }  // namespace scenarios

@@ -36,6 +36,9 @@ class Builder {
     take_problems(input_, result.errors, result.warnings);
     cluster_.knowledge = std::move(input_.knowledge);
     std::ranges::copy(files_.unread, std::back_inserter(cluster_.knowledge.not_understood));
+    ClusterKnowledge& known = cluster_.knowledge;
+    known.is_invented =
+        (known.has_made_up_brokers && !files_.unread.empty()) || (known.has_made_up_topic && input_.hides_settings);
     note_warnings(result.warnings, cluster_.knowledge);
     if (result.errors.empty()) result.value = std::move(cluster_);
     return result;

@@ -47,7 +47,9 @@ struct ClusterFiles {
   // These settle what the files leave open.
   std::string mode{};  // "kraft" or "zookeeper"
   std::optional<bool> has_eligible_leader_replicas{};
-  std::vector<std::string> unread{};  // one sentence for each file or folder that may matter and was left out
+  std::vector<std::string> unread{};  // sentences about the files that were not understood
+  std::vector<std::string> paths{};   // of all files that are read, including those that a Compose file refers to
+  std::string understood_command{};   // the user's command without the unread files; empty: there is none
 };
 
 // A kind of Kafka that a cluster may run.

@@ -76,6 +76,7 @@ void saved_members(OriginsFile& file, const auto& visit) {
   visit("unknown_racks", known.unknown_racks);
   visit("made_up_topic", known.has_made_up_topic);
   visit("made_up_brokers", known.has_made_up_brokers);
+  visit("invented", known.is_invented);
   visit("topics", file.topics);
   visit("placed_topics", file.cluster.placed_topics);
   visit("sizes", file.cluster.topic_bytes);

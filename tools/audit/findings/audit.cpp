@@ -75,6 +75,8 @@ void describe_audited(const sim::Plan& cluster, const AuditInput& input, sim::Au
   result.release_doubt = input.release_doubt;
   if (input.releases.size() > 1) result.releases_tried = releases_text(input, UINT64_MAX);
   result.assumptions = input.assumptions;
+  result.files = input.files;
+  result.understood_command = input.understood_command;
   result.scope = scope_of(input);
   result.not_understood = input.knowledge.not_understood;
   std::erase_if(result.assumptions,
@@ -133,11 +135,18 @@ sim::Audit preview_audit(const AuditInput& input, sim::WorstOptions options) {
 
 sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, const CountRuns& count) {
   ENSURE(!input.releases.empty() && input.releases.size() <= 64);
+  sim::Audit result;
+  result.repair = options.repair;
+  result.pairs = static_cast<std::int64_t>(options.pairs);
+  if (input.knowledge.is_invented && !input.knowledge.not_understood.empty()) {
+    describe_audited(input.releases[input.usual].plan, input, result);
+    result.not_tried = {"any failure, because the files that were read do not describe the brokers"};
+    return result;
+  }
   Surveyor surveyor(options, input.judges_acks1, count);
   const AuditCases cases = try_cases(input, surveyor);
   const AuditCase& worst = cases.all[cases.worst];
   const sim::Plan& cluster = input.releases[worst.release].plan;
-  sim::Audit result;
   describe_audited(cluster, input, result);
   if (const model::Duration notice = sim::pace_of(cluster.config).notice; options.repair <= notice) {
     result.assumptions.push_back(fmt::format(
@@ -166,8 +175,6 @@ sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, cons
   result.everyday = everyday_cost(worst.survey, surveyor);
   result.timeouts = shorter_timeouts(worst.survey, surveyor);
   result.kinds = table_of(cluster, worst.survey, surveyor);
-  result.repair = options.repair;
-  result.pairs = static_cast<std::int64_t>(options.pairs);
   result.runs = surveyor.runs();
   return result;
 }

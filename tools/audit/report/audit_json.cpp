@@ -143,12 +143,15 @@ std::string json_of_audit(const sim::Audit& audit, const AuditContext& context) 
   JsonWriter json(out, 4);
   json.begin_object();
   json.member("version", 1);
-  json.member("answer", answer_of(audit));
+  json.member("answer", lacks_verdict(audit, 2) ? verdict_of(audit) : answer_of(audit));
   json.member("verdict", verdict_of(audit));
   constexpr auto kTolerances = std::to_array<const char*>({"yes", "no", "unknown"});
   json.list("tolerates", std::vector{kTolerances.at(static_cast<std::size_t>(sim::tolerance_of(audit, 1))),
                                      kTolerances.at(static_cast<std::size_t>(sim::tolerance_of(audit, 2)))});
   json.list("not_understood", audit.not_understood);
+  json.list("files", audit.files);
+  json.key("understood_command");
+  audit.understood_command.empty() ? json.null() : json.value(audit.understood_command);
   json.list("known_bugs", audit.known_bugs);
   json.member("mode", audit.mode);
   json.member("kafka", audit.version);

@@ -22,6 +22,7 @@ namespace reports {
 namespace {
 
 constexpr std::size_t kLabelColumns = 8, kCommandsShown = 5;
+constexpr const char* kWithoutUnread = "If those files do not affect the cluster, name only the others:";
 
 // A finding as people read it. An outage with the cause, the partitions and the fix of a loss is a part of its block.
 struct FindingBlock {
@@ -97,16 +98,24 @@ std::string runs_line(const sim::Audit& audit) {
 
 class AuditText {
  public:
-  AuditText(const sim::Audit& audit, const AuditContext& context, std::size_t columns)
-      : audit_(audit), context_(context), columns_(columns), blocks_(blocks_of(audit, context)) {}
+  AuditText(const sim::Audit& audit, const AuditContext& context, std::size_t columns, bool is_whole)
+      : audit_(audit), context_(context), columns_(columns), is_whole_(is_whole), blocks_(blocks_of(audit, context)) {}
 
   std::size_t block_count() const { return blocks_.size(); }
 
+  std::string head() const {
+    constexpr std::size_t kFilesShown = 12;
+    std::string text = one_line(verdict_of(audit_)) + "\n" + paragraph(gate_line(audit_, context_.tolerate));
+    if (audit_.runs > 0) text += paragraph(release_line(audit_)) + paragraph(cluster_line(audit_));
+    text += labelled("Read: ", one_line(files_text(audit_, is_whole_ ? audit_.files.size() : kFilesShown)));
+    for (const std::string& sentence : audit_.not_understood) text += labelled("Not understood: ", sentence);
+    if (!audit_.understood_command.empty()) text += paragraph(kWithoutUnread) + "  " + audit_.understood_command + "\n";
+    return text;
+  }
+
   // The `whole` most urgent blocks are in full, and the others of the `shown` most urgent have only title and fix.
   std::string with_blocks(std::size_t whole, std::size_t shown) const {
-    std::string text = one_line(verdict_of(audit_)) + "\n" + paragraph(gate_line(audit_, context_.tolerate));
-    text += paragraph(release_line(audit_)) + paragraph(cluster_line(audit_));
-    for (const std::string& sentence : audit_.not_understood) text += labelled("Not understood: ", sentence);
+    std::string text = head();
     bool follows_short = false;
     for (std::size_t i = 0; i < blocks_.size(); ++i) {
       const std::size_t rank = urgency_rank(i);
@@ -183,6 +192,7 @@ class AuditText {
   const sim::Audit& audit_;
   const AuditContext& context_;
   std::size_t columns_;
+  bool is_whole_;
   std::vector<FindingBlock> blocks_;
 };
 
@@ -216,7 +226,9 @@ std::string fenced_commands(const std::vector<std::string>& commands) {
 }  // namespace
 
 std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns) {
-  const AuditText layout(audit, context, columns);
+  const AuditText layout(audit, context, columns, false);
+  if (lacks_verdict(audit, context.tolerate))
+    return layout.head() + (audit.runs > 0 ? layout.paragraph("-v shows the findings in the part that was read.") : "");
   const std::string last =
       layout.paragraph("All details, and what was not tried: -v, or " + context.folder + kWholeAuditFile);
   std::size_t whole = layout.block_count();
@@ -229,7 +241,9 @@ std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, 
 }
 
 std::string whole_text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns) {
-  const AuditText layout(audit, context, columns);
+  const AuditText layout(audit, context, columns, true);
+  const std::string not_tried = layout.paragraph("Not tried: " + joined(audit.not_tried, "; ") + ".");
+  if (audit.runs == 0) return layout.head() + not_tried;
   std::string text = layout.with_blocks(layout.block_count(), layout.block_count());
   for (const sim::ShorterTimeout& timeout : audit.timeouts) {
     text += layout.paragraph(fmt::format("{}: {}. The price: {}.", timeout.setting, joined(gains_of(timeout), "; "),
@@ -239,7 +253,7 @@ std::string whole_text_of_audit(const sim::Audit& audit, const AuditContext& con
   text += "\n" + table_of_audit(audit, columns);
   text += layout.paragraph(runs_line(audit) + " The table is for Kafka " + audit.version + ". The scenarios are in " +
                            context.folder);
-  return text + layout.paragraph("Not tried: " + joined(audit.not_tried, "; ") + ".");
+  return text + not_tried;
 }
 
 std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& context) {
@@ -250,6 +264,10 @@ std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& conte
   std::string text = "## Kafka audit\n\n**" + markdown_words(verdict_of(audit)) + "**\n\n";
   text += item("Gate:", gate_line(audit, context.tolerate));
   for (const std::string& sentence : audit.not_understood) text += item("Not understood:", sentence);
+  if (!audit.understood_command.empty())
+    text += fmt::format("- {}\n{}", kWithoutUnread, fenced_commands({audit.understood_command}));
+  text += item("Read:", one_line(files_text(audit, audit.files.size())));
+  if (lacks_verdict(audit, context.tolerate)) return text;
   text += "- " + markdown_words(release_line(audit)) + "\n- " + markdown_words(cluster_line(audit)) + "\n";
   for (const std::string& assumption : audit.assumptions) text += item("Assumed:", assumption);
   for (FindingBlock& block : blocks_of(audit, context)) {

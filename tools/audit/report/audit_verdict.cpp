@@ -60,10 +60,15 @@ std::string remaining_weakness(const sim::Audit& audit) {
 
 }  // namespace
 
+bool lacks_verdict(const sim::Audit& audit, std::int32_t failures) {
+  return !audit.not_understood.empty() && sim::tolerance_of(audit, std::max(failures, 1)) == sim::Tolerance::unknown;
+}
+
 std::string verdict_of(const sim::Audit& audit) {
   std::string text = worst_of_one_failure(audit) + remaining_weakness(audit);
   if (!audit.advice.empty() && sim::tolerance_of(audit, 1) == sim::Tolerance::yes)
     text += " The next topic is at risk.";
+  if (lacks_verdict(audit, 1)) return text;
   for (const std::string& sentence : audit.scope) text += " " + sentence;
   return text;
 }

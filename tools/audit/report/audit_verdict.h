@@ -14,5 +14,7 @@ std::string verdict_of(const sim::Audit& audit);
 std::string gate_line(const sim::Audit& audit, std::int32_t failures);
 // The inherent findings and the confirmed bugs, in one sentence each.
 std::vector<std::string> limits_of(const sim::Audit& audit);
+// Whether input that was not understood leaves the tolerance of so many failures open. 0 counts as 1.
+bool lacks_verdict(const sim::Audit& audit, std::int32_t failures);
 
 }  // namespace reports

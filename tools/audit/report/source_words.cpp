@@ -21,6 +21,18 @@ std::string sources_text(const sim::AuditFinding& finding) {
   return joined(parts, "; ");
 }
 
+std::string files_text(const sim::Audit& audit, std::size_t most) {
+  std::string folder = audit.files.size() < 2 ? "" : audit.files.front();
+  for (const std::string& file : audit.files) folder.erase(std::ranges::mismatch(folder, file).in1, folder.end());
+  folder.resize(folder.rfind('/') + 1);
+  std::vector<std::string> names;
+  for (const std::string& file : audit.files) {
+    if (names.size() < most) names.push_back(file.substr(folder.size()));
+  }
+  if (audit.files.size() > most) names.push_back(fmt::format("{} more (-v)", audit.files.size() - most));
+  return listed(names) + (folder.empty() ? "" : " in " + folder);
+}
+
 std::string patch_sentences(const sim::Audit& audit) {
   if (audit.patch.empty()) return "";
   const bool raises_minimum = std::ranges::any_of(audit.patch, [](const auto& file) {

@@ -60,8 +60,10 @@ struct Audit {
   std::vector<std::string> assumptions, not_tried;
   std::vector<std::string> scope;           // what a pass rests on besides the input, one sentence each
   std::vector<std::string> not_understood;  // input that can affect replication, one sentence each
-  std::vector<std::string> ephemeral;       // the servers with ephemeral storage
-  std::vector<std::string> known_bugs;      // confirmed bugs of the plausible releases
+  std::vector<std::string> files;           // on which the verdict rests; empty for a scenario
+  std::string understood_command;       // repeats the audit without the files that were not understood; may be empty
+  std::vector<std::string> ephemeral;   // the servers with ephemeral storage
+  std::vector<std::string> known_bugs;  // confirmed bugs of the plausible releases
 
   std::vector<AuditFinding> findings, accepted;  // the most harmful first
   std::vector<AuditFinding> advice;              // about the next topic with the brokers' defaults; it fails no gate

@@ -329,9 +329,10 @@ class ComposeReader {
       if (!kafka.hidden_settings.empty()) hidden[kafka.hidden_settings].insert(kafka.service->name);
     }
     for (const auto& [where, names] : hidden) {
+      draft_.hide_settings();
       draft_.doubt(Doubt::cluster,
                    "Further settings of " + shown_names(names) + " are in " + where +
-                       ", and have their default values; " +
+                       ", which Fencepost cannot combine with the variables; " +
                        (has_text(where, "properties") ? "give that file instead" : std::string(kResolveHint)) + ".");
     }
     if (!unset_.empty()) {

@@ -8,8 +8,8 @@
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/topics.h"
 #include "tools/cluster_files/deployments/deployment_sources.h"
-#include "tools/cluster_files/readers/file_roles.h"
 #include "tools/cluster_files/readers/node_file.h"
+#include "tools/cluster_files/readers/suspect_text.h"
 #include "tools/cluster_files/readers/text_lines.h"
 
 namespace scenarios {

@@ -43,10 +43,10 @@ struct Deployment {
   std::vector<DeployedTopic> topics;
   // Kafka's version by the image tag or spec.kafka.version, such as "3.9" or "3.6.1". Empty: the files do not say.
   std::string version;
-  std::vector<std::string> assumptions;                      // as in DescribedCluster
-  bool assumes_placement = false, assumes_settings = false;  // as in ClusterInput
-  std::map<std::string, Doubt> doubts{};                     // the assumptions that may hide a weakness
-  std::set<std::int32_t> guessed_racks{};                    // as in ClusterInput
+  std::vector<std::string> assumptions;                                              // as in DescribedCluster
+  bool assumes_placement = false, assumes_settings = false, hides_settings = false;  // as in ClusterInput
+  std::map<std::string, Doubt> doubts{};   // the assumptions that may hide a weakness
+  std::set<std::int32_t> guessed_racks{};  // as in ClusterInput
   bool is_spread = true;  // Kubernetes has to spread those brokers, although the zone of each is unknown
   std::vector<SettingSource> sources{};
 };

@@ -42,6 +42,7 @@ class DeploymentDraft {
   void assume_placement(std::string sentence);
   void assume_settings(std::string sentence);
   void doubt(Doubt about, std::string sentence);  // an assumption that may hide a weakness
+  void hide_settings() { deployment_.hides_settings = true; }
   void guess_rack(std::int32_t broker, bool is_spread);
   // Returns a file that the given one refers to, or nullopt if it cannot be read.
   std::optional<std::string> read_beside(std::size_t file, const std::string& path) const;

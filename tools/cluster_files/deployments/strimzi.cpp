@@ -88,9 +88,9 @@ class StrimziReader {
     }
     for (const YamlDocument& topic : topics_) read_topic(topic);
     if (!other_clusters_.empty()) {
-      draft_.assume("Resources labelled for " + shown_names(other_clusters_) +
-                    " are left out, because the cluster is " + shown_name(name_) +
-                    "; check their label strimzi.io/cluster.");
+      draft_.doubt(Doubt::cluster, "Resources labelled for " + shown_names(other_clusters_) +
+                                       " are left out, because the cluster is " + shown_name(name_) +
+                                       "; correct their label strimzi.io/cluster, or give that label to --ignore.");
     }
   }
 
@@ -104,7 +104,7 @@ class StrimziReader {
   bool is_of_cluster(const YamlDocument& resource) {
     const std::string_view label = text_at(*resource.root, kClusterLabel);
     if (label.empty() || label == name_) return true;
-    other_clusters_.emplace(label);
+    if (!draft_.is_ignored(label)) other_clusters_.emplace(label);
     return false;
   }
 

@@ -118,6 +118,7 @@ struct ClusterInput {
   std::vector<std::string> assumptions;
   bool assumes_placement = false;          // the files may hide a broker, or the real id or rack of a broker
   bool assumes_settings = false;           // the files may hide the real value of a broker's setting
+  bool hides_settings = false;             // the brokers take settings from a file that was not read
   const Reading* topics_option = nullptr;  // the file of --topics, if it is the output of kafka-topics.sh
   std::vector<Problem> errors, warnings;   // those that belong to no Reading
   std::set<std::int32_t> guessed_racks;    // brokers whose broker.rack a reader has made up

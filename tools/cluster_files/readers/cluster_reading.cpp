@@ -115,6 +115,7 @@ void read_deployment_files(const std::vector<ClusterFile>& files, ClusterInput& 
     if (about != Doubt::topics || !has_description) input.knowledge.not_understood.push_back(sentence);
   }
   input.knowledge.sources = std::move(deployment.sources);
+  input.hides_settings = deployment.hides_settings;
   input.guessed_racks = deployment.guessed_racks;
   if (deployment.is_spread && !has_description) input.guessed_racks.clear();
   input.assumes_placement = input.assumes_placement || deployment.assumes_placement;
@@ -129,13 +130,9 @@ struct GivenFile {
 
 // Returns false after reporting one file that does not describe a cluster.
 bool are_usable(const std::vector<GivenFile>& given, ClusterInput& input) {
-  const bool has_usable =
-      std::any_of(given.begin(), given.end(), [](const GivenFile& each) { return !each.recognised.kinds.empty(); });
   const GivenFile* wrong = nullptr;
   for (const GivenFile& each : given) {
-    // Kafka's tools print nothing for a cluster without topics or without feature levels.
-    const bool is_harmless = each.recognised.is_empty && has_usable && !each.is_topics_option;
-    if (!each.recognised.kinds.empty() || is_harmless) continue;
+    if (!each.recognised.kinds.empty()) continue;
     if (wrong == nullptr || (each.recognised.is_foreign && !wrong->recognised.is_foreign)) wrong = &each;
   }
   if (wrong == nullptr) return true;

@@ -1,166 +1,140 @@
 #include "tools/cluster_files/readers/file_roles.h"
 
+#include <algorithm>
+#include <array>
+
 #include "model/base/lower_case.h"
 #include "model/base/small_vec.h"
 #include "tools/cluster_files/deployments/compose_services.h"
 #include "tools/cluster_files/deployments/strimzi.h"
-#include "tools/cluster_files/readers/node_file.h"
+#include "tools/cluster_files/readers/cluster_input.h"
 #include "tools/cluster_files/readers/producer_file.h"
+#include "tools/cluster_files/readers/suspect_text.h"
 #include "tools/cluster_files/readers/text_lines.h"
 #include "tools/cluster_files/yaml/yaml_documents.h"
 
 namespace scenarios {
 namespace {
 
-constexpr const char* kChangesCluster = "creates or alters topics or settings";
-constexpr const char* kHasClientSettings = "sets a client's acks in a form that is not read";
+bool is_word_of(std::string_view words, std::string_view word) {
+  return model::is_among(split_at_any(words, " "), word);
+}
 
-struct FileName {
-  explicit FileName(std::string_view path) : whole(model::lower_case(file_name_of(path))) {}
-  // `extensions` are separated by blanks, and "-" stands for none.
-  bool ends_in(std::string_view extensions) const {
-    const std::size_t dot = whole.rfind('.');
-    return model::is_among(split_at_any(extensions, " "), dot == std::string::npos ? "-" : whole.substr(dot + 1));
+enum class FileType : std::uint8_t { document, program, shell, any };
+
+// By convention, a few types have a whole name instead of an extension.
+FileType type_of_file(std::string_view path) {
+  std::string type = model::lower_case(file_name_of(path));
+  if (type == "readme.txt" || type == "license.txt") return FileType::document;
+  type.erase(0, type.rfind('.') + 1);
+  if (is_word_of(
+          "md markdown mdx rst adoc html htm pdf docx png jpg jpeg gif svg ico webp drawio readme license notice "
+          "pem crt cer csr key jks p12 jar class pyc patch diff lock gitignore gitattributes gitkeep git "
+          "dockerignore helmignore editorconfig codeowners ds_store",
+          type))
+    return FileType::document;
+  if (is_word_of("sh bash zsh bat ps1 makefile dockerfile", type)) return FileType::shell;
+  return is_word_of("java kt scala go rs c cc cpp h hpp cs py js jsx ts tsx rb php css proto avsc ipynb", type)
+             ? FileType::program
+             : FileType::any;
+}
+
+// Leaves out what Markdown quotes: fenced and indented blocks, and lines with code or a quotation mark.
+std::string without_quotations(std::string_view text) {
+  std::string kept;
+  bool is_fenced = false, follows_text = false;
+  while (!text.empty()) {
+    const std::string_view whole = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1),
+                           line = trimmed(whole, " \t\r\n");
+    text.remove_prefix(whole.size());
+    if (line.starts_with("```") || line.starts_with("~~~")) is_fenced = !is_fenced;
+    const bool is_indented = whole.starts_with("    ") && !follows_text && !kept.empty();
+    follows_text = !line.empty() && !is_fenced && !is_indented && !line.starts_with('>') && !has_text(line, "`");
+    if (follows_text) kept += whole;
   }
-  bool has_word(std::string_view words) const {
-    const std::vector<std::string_view> own = split_at_any(whole, "-_. 0123456789");
-    return model::has_any(split_at_any(words, " "), [&](std::string_view word) { return model::is_among(own, word); });
-  }
-  bool is_export() const {
-    return ends_in("txt out log -") && has_word("topics topic describe export configs brokers quorum kcat");
-  }
-  std::string whole;
+  return kept;
+}
+
+bool is_read_whole(std::string_view text) {
+  if (recognise_file(without_quotations(text)).kinds.empty()) return false;
+  ClusterInput input;
+  const ClusterFiles files{{{"", std::string(text)}}, {}, {}};
+  read_cluster_input(files, input);
+  std::vector<Problem> errors, warnings;
+  take_problems(input, errors, warnings);
+  // Other files may hold the rest of the cluster.
+  return errors.empty() || errors.front().code == "no-broker" || errors.front().code == "missing-resource";
+}
+
+struct ResourceShape {
+  std::string_view required, optional;  // its top-level keys; "*" allows any others
+  bool only_observes = false;           // so its words about replicas are the names of metrics
 };
+constexpr auto kOtherResources = std::to_array<ResourceShape>({
+    {"groups", "apiVersion namespace", true},                                                 // rules of Prometheus
+    {"scrape_configs", "global rule_files alerting remote_write remote_read storage", true},  // Prometheus
+    {"route receivers", "global templates inhibit_rules time_intervals", true},               // Alertmanager
+    {"rules",
+     "lowercaseOutputName lowercaseOutputLabelNames startDelaySeconds hostPort jmxUrl ssl "
+     "whitelistObjectNames blacklistObjectNames includeObjectNames excludeObjectNames",
+     true},                 // JMX exporter
+    {"panels", "*", true},  // Grafana
+    {"datasources", "apiVersion deleteDatasources", true},
+    {"apiVersion providers", "", true},
+    {"$schema properties", "*", true},  // JSON Schema
+    {"on jobs", "*"},                   // GitHub Actions
+    {"spring", "*"},
+    {"Configuration", ""},     // Log4j 2
+    {"connector.class", "*"},  // Kafka Connect
+});
 
-// The functions below take this form of a text.
-std::string lower_case_code(std::string_view text) {
-  std::string code;
-  for_each_text_line(text, [&](std::string_view line) {
-    if (!line.starts_with('#') && !line.starts_with("//")) code.append(line.substr(0, line.find(" # "))).append("\n");
+bool has_shape(const Value& document, const ResourceShape& shape) {
+  const auto is_allowed = [&](const Member& member) {
+    return shape.optional == "*" || is_word_of(shape.required, member.key) || is_word_of(shape.optional, member.key);
+  };
+  const auto has_rules = [](const Value& group) { return group.find("rules") != nullptr; };
+  const Value* groups = document.find("groups");
+  return std::ranges::all_of(split_at_any(shape.required, " "),
+                             [&](auto key) { return document.find(key) != nullptr; }) &&
+         std::ranges::all_of(document.members, is_allowed) &&
+         (groups == nullptr || (groups->is_array() && std::ranges::all_of(groups->items, has_rules)));
+}
+
+bool only_lists_own_files(const Value& kustomization) {
+  const auto is_outside = [](const Value& path) {
+    return !path.is_string() || contains_any(path.text, {"..", ":", ".com/"});
+  };
+  return std::ranges::all_of(kustomization.members, [&](const Member& member) {
+    if (member.key == "resources") return member.value.is_array() && !model::has_any(member.value.items, is_outside);
+    return is_word_of("apiVersion kind metadata namespace labels commonLabels commonAnnotations", member.key);
   });
-  return model::lower_case(code);
 }
 
-bool is_monitoring(std::string_view code) {
-  return contains_any(code,
-                      {"expr:", "\"expr\"", "\"panels\"", "scrape_configs", "kind: prometheus", "kind: podmonitor",
-                       "kind: servicemonitor", "<type=", ":type=", "init_config:", "[[inputs.", "jmx_metrics",
-                       "datadog_monitor", "cloudwatch_metric_alarm", "zabbix_export"}) &&
-         !contains_any(code, {"resource \"kafka_", "resource \"aws_msk", "replicacount:", "kind: job", "#!/"});
-}
-
-bool changes_cluster(std::string_view code) {
-  const bool has_topic_option = contains_any(code, {"kafka-topics", "--topic ", "--topic="});
-  const bool is_about_clients = contains_any(code, {"users", "--user", "clients", "--client"}) &&
-                                !contains_any(code, {"topics", "brokers", "--topic", "--broker"});
-  return (has_topic_option && contains_any(code, {"--create", "--alter"})) ||
-         (contains_any(code, {"--add-config", "--delete-config"}) && has_text(code, "--alter") && !is_about_clients) ||
-         (has_text(code, "reassign") && has_text(code, "--execute")) ||
-         (contains_any(code, {"rpk ", "kaf ", "confluent "}) &&
-          contains_any(code, {"topic create", "topic alter", "topic update"})) ||
-         contains_any(code, {"kafkactl create", "kafkactl alter", "topicctl apply", "newtopic(", ".create_topics(",
-                             ".createtopics(", "alter_configs(", "alterconfigs("});
-}
-
-// Calls `holds` with the key and the first word of the value of each KEY=VALUE and KEY: VALUE.
-bool has_assignment(std::string_view code, const auto& holds) {
-  constexpr std::string_view kOfKeys = "abcdefghijklmnopqrstuvwxyz0123456789._-";
-  std::size_t begin = 0;
-  for (std::size_t at = code.find_first_of("=:"); at != std::string_view::npos; at = code.find_first_of("=:", begin)) {
-    const std::string_view left = trimmed(code.substr(begin, at - begin), " \t\"'[]");
-    begin = at + 1;
-    const std::string_view right = trimmed(code.substr(begin, 80), " \t\"'");
-    if (holds(left.substr(left.find_last_not_of(kOfKeys) + 1), right.substr(0, right.find_first_not_of(kOfKeys))))
-      return true;
+// Of a document that no reader takes. Returns an empty text for a harmless resource of another program.
+std::string problem_of_document(const Value& document, const std::string& if_unknown) {
+  const std::string_view api = text_at(document, "apiVersion"), kind = text_at(document, "kind");
+  const Value* resources = document.find("resources");
+  if (api.starts_with("kustomize.") || (api.empty() && resources != nullptr && resources->is_array()))
+    return only_lists_own_files(document) ? "" : "changes or adds resources; give the output of kubectl kustomize";
+  if (!api.empty() && !kind.empty() && document.find("metadata") != nullptr) {
+    if (api.starts_with("monitoring.") ||
+        is_word_of("CustomResourceDefinition KafkaUser KafkaBridge KafkaRebalance KafkaConnect "
+                   "KafkaConnector KafkaMirrorMaker KafkaMirrorMaker2",
+                   kind))
+      return "";
+    if (contains_any(model::lower_case(std::string(api).append(kind)), {"kafka", "topic", "helm", "argoproj"}))
+      return "is a resource that may deploy Kafka or its topics, and Fencepost cannot read its kind or its template";
+    return suspicion_of(document, Suspected::settings);
   }
-  return false;
+  if (value_at(document, "config connector.class") != nullptr) return suspicion_of(document, Suspected::settings);
+  for (const ResourceShape& shape : kOtherResources) {
+    if (has_shape(document, shape)) return shape.only_observes ? "" : suspicion_of(document, Suspected::settings);
+  }
+  return if_unknown;
 }
 
-bool sets_acks(std::string_view code, bool counts_all) {
-  return has_assignment(code, [&](std::string_view key, std::string_view value) {
-    const bool is_acks = key.substr(key.find_last_of("._-") + 1) == "acks" && !has_text(key, "commit");
-    return is_acks && (counts_all || (value != "all" && value != "-1"));
-  });
-}
-
-// Databases have a replication factor too, and Kafka's clients choose one for their own topics.
-bool sets_replication(const FileName& name, std::string_view code) {
-  if (contains_any(code, {"kind: customresourcedefinition", "kind: kafkaconnect", "kind: kafkamirrormaker",
-                          "\"connector.class\""}))
-    return false;
-  const bool is_about_kafka =
-      contains_any(code, {"kafka", "topic", "msk", "partitions"}) || contains_any(name.whole, {"kafka", "topic"});
-  return has_assignment(code, [&](std::string_view key, std::string_view value) {
-    if (key == "kind") return value == "kafka" || value == "kafkatopic" || value == "kafkanodepool";
-    if (!may_decide_replication(key) || contains_any(key, {"storage", "ksql", "control", "kafkastore", "under"}))
-      return false;
-    if (name.ends_in("sh bash")) return contains_any(key, {".", "kafka"});
-    return is_about_kafka || contains_any(key, {"sync", "unclean", "default.replication"});
-  });
-}
-
-bool is_error_line(std::string_view line) {
-  const std::string_view first = line.substr(0, line.find(' '));
-  if (has_text(first, "=")) return false;
-  return first == "error" || first == "exception" || first == "ssh:" || first == "fatal:" || first == "error:" ||
-         first == "failed" || first == "usage:" || line.starts_with("timed out") || line.starts_with("<html") ||
-         line.starts_with("permission denied") || line.starts_with("no resources found") ||
-         contains_any(line, {"exception:", "] error ", "] warn ", ": command not found", ": not found", ": no such ",
-                             ": permission denied", ": connection ", "unable to connect", " was refused",
-                             "could not be established", "not a recognized option"});
-}
-
-bool is_error_message(std::string_view code) {
-  return model::has_any(split_at_any(code.substr(0, 4'096), "\n"), is_error_line);
-}
-
-// Prose may quote an export, a command or an error, but does not begin with one.
-bool is_prose(const FileName& name, std::string_view code, std::ptrdiff_t sentences_least) {
-  if (!name.ends_in("txt text -") || name.is_export() || code.empty()) return false;
-  const std::vector<std::string_view> lines = split_at_any(code, "\n");
-  const std::ptrdiff_t sentences = std::ranges::count_if(lines, [](std::string_view line) {
-    return (line.ends_with('.') || line.ends_with(':')) && split_at_any(line, " ").size() > 2 &&
-           !line.starts_with('[') && !is_error_line(line) &&
-           !contains_any(line, {"--", "configs for ", " partitions:", "(from broker", "config values:", "echo "});
-  });
-  return sentences >= sentences_least && sentences * 6 >= std::ssize(lines) && !is_error_line(lines.front()) &&
-         !code.starts_with("topic:");
-}
-
-// Of a file that describes no cluster. Returns an empty text if the file does not matter.
-std::string problem_of_unread(const FileName& name, std::string_view code, const RecognisedFile& recognised) {
-  const bool is_export = name.is_export();
-  const bool may_be_input = is_export || name.ends_in("properties txt out env yaml yml json conf cfg");
-  // kafka-features.sh prints nothing for a cluster without feature levels.
-  const bool is_of_other = name.has_word("features requirements log logging zookeeper alerts rules prometheus gradle");
-  if (may_be_input && !is_of_other && (recognised.is_empty || has_text(code, "items: []\nkind: list")))
-    return "is empty, so its export may have failed";
-  if (may_be_input && !is_of_other && !recognised.is_foreign && is_error_message(code)) return "holds an error message";
-  const bool lacks_structure = (name.ends_in("properties env") && !has_text(code, "=")) ||
-                               (name.ends_in("yaml yml") && !recognised.is_foreign && !has_text(code, ":"));
-  if (recognised.is_unknown && !code.empty() && (is_export || lacks_structure))
-    return "is in no form that Fencepost reads";
-  if (name.ends_in("log")) return "";
-  if (changes_cluster(code)) return kChangesCluster;
-  if (name.ends_in("py js ts rb sh bash txt"))
-    return name.ends_in("sh bash") && sets_replication(name, code) ? kChangesCluster : "";
-  if (recognised.is_unknown && sets_replication(name, code))
-    return "sets replicas or elections, but is " + recognised.name;
-  return sets_acks(code, recognised.is_unknown) ? kHasClientSettings : "";
-}
-
-void append_code(const Value& value, std::string& text) {
-  if (value.is_string()) text += value.text + "\n";
-  for (const Value& item : value.items) append_code(item, text);
-  if (value.find("name") != nullptr && value.find("value") != nullptr)
-    text.append(text_at(value, "name")).append("=").append(text_at(value, "value")).append("\n");
-  for (const Member& member : value.members) append_code(member.value, text.append(member.key).append(": "));
-}
-
-std::string code_of_tree(const Value& value) {
-  std::string text;
-  append_code(value, text);
-  return lower_case_code(text);
+void add_unread(const std::string& problem, std::string_view name, std::vector<UnreadPart>& unread) {
+  if (!problem.empty()) unread.push_back({problem, shown_name(name)});
 }
 
 // The reader of Compose files judges the commands of a service itself.
@@ -170,76 +144,92 @@ void add_unread_services(const Value& document, std::vector<UnreadPart>& unread)
     for (Member service : all == nullptr ? std::vector<Member>() : all->members) {
       std::erase_if(service.value.members,
                     [](const Member& one) { return one.key == "command" || one.key == "entrypoint"; });
-      const std::string code = code_of_tree(service.value);
-      if (changes_cluster(code)) unread.push_back({kChangesCluster, shown_name(service.key)});
-      if (sets_acks(code, false)) unread.push_back({kHasClientSettings, shown_name(service.key)});
+      add_unread(suspicion_of(service.value, Suspected::acks), service.key, unread);
     }
   }
 }
 
-void add_unread_documents(const FileName& name, const std::vector<Value>& documents, std::vector<UnreadPart>& unread) {
+void add_unread_documents(const std::vector<Value>& documents, bool is_deployed, const std::string& if_unknown,
+                          std::vector<UnreadPart>& unread) {
   for (const Value& document : documents) {
-    if (const Value* items = document.find("items")) {
-      add_unread_documents(name, items->items, unread);
-    } else if (is_compose(document)) {
+    const Value* items = text_at(document, "kind").ends_with("List") ? document.find("items") : nullptr;
+    if (items != nullptr) {
+      if (items->items.empty()) unread.push_back({"has an empty list of resources"});
+      add_unread_documents(items->items, is_deployed, if_unknown, unread);
+    } else if (is_deployed && is_compose(document)) {
       add_unread_services(document, unread);
-    } else if (const std::string code = code_of_tree(document);
-               strimzi_resources_in(document).empty() && !is_monitoring(code)) {
-      const std::string problem =
-          problem_of_unread(name, code, {{}, "no resource that Fencepost reads", "", true, false, true});
-      if (!problem.empty()) unread.push_back({problem, shown_name(text_at(document, "metadata name"))});
+    } else if (!document.is(Value::Kind::null) && (!is_deployed || strimzi_resources_in(document).empty())) {
+      // A name is needed only to exclude a part of a file that is read.
+      add_unread(problem_of_document(document, if_unknown), is_deployed ? text_at(document, "metadata name") : "",
+                 unread);
     }
   }
+}
+
+std::vector<Value> yaml_documents_in(std::string_view text) {
+  return read_yaml(Source("", text)).value.value_or(std::vector<Value>());
 }
 
 }  // namespace
 
-bool is_unrelated_by_name(std::string_view path) {
-  const FileName name(path);
-  return name.ends_in(
-             "md markdown mdx rst adoc asciidoc org html htm pdf doc docx ipynb java kt scala go rs c cpp h cs css "
-             "png jpg jpeg gif svg jar class zip gz tgz index timeindex patch diff lock") ||
-         (name.ends_in("txt text -") &&
-          name.has_word("readme notes note todo runbook howto changelog changes license notice postmortem"));
+bool has_harmless_type(std::string_view path) { return type_of_file(path) != FileType::any; }
+
+bool has_only_settings(std::string_view text) {
+  const std::vector<Property> entries = split_properties(text).entries;
+  return !entries.empty() && std::ranges::all_of(entries, [&](const Property& entry) {
+    const bool is_assignment = has_text(text.substr(entry.key_end, entry.value_begin - entry.key_end), "=");
+    return has_plain_key(entry) || entry.key == "export" ||
+           (is_assignment && !entry.key.empty() && is_plain_key(entry.key + "."));
+  });
 }
 
-bool has_admin_command(std::string_view text) { return changes_cluster(lower_case_code(text)); }
+bool configures_other_program(std::string_view text) {
+  if (!has_only_settings(text)) return false;
+  const RecognisedFile recognised = recognise_file(text);
+  const auto is_of_spring = [](const Property& entry) { return entry.key.starts_with("spring."); };
+  const bool is_known = !recognised.is_unknown || model::has_any(split_properties(text).entries, is_of_spring);
+  return recognised.kinds.empty() && is_known && suspicion_of(text, Suspected::settings).empty();
+}
+
+std::vector<UnreadPart> unread_parts(std::string_view text, const std::vector<InputKind>& kinds) {
+  std::vector<UnreadPart> unread;
+  if (kinds == std::vector{InputKind::deployment}) {
+    add_unread_documents(yaml_documents_in(text), true, "has a document that is no known resource", unread);
+  } else if (kinds == std::vector{InputKind::process} || kinds == std::vector{InputKind::producer}) {
+    add_unread(suspicion_of(text, Suspected::commands), "", unread);
+    if (!text.starts_with("#!") && !has_only_settings(text)) unread.push_back({"has a line that is no setting"});
+    for (const Property& entry : split_settings(text).entries) {
+      if (kinds.front() == InputKind::producer && !is_used_producer_key(entry.key) && entry.key.ends_with(".acks"))
+        add_unread(suspicion_of("acks=" + entry.value, Suspected::acks), "", unread);
+    }
+  } else if (!model::is_among(kinds, InputKind::server_log) &&
+             contains_any(text, {"Error while executing", "] ERROR "})) {
+    unread.push_back({"holds an error message, so it may be incomplete"});
+  }
+  return unread;
+}
 
 FileRole role_of_file(std::string_view path, std::string_view text) {
-  if (is_unrelated_by_name(path)) return {};
-  const FileName name(path);
-  FileRole role{recognise_file(text)};
-  std::vector<InputKind>& kinds = role.recognised.kinds;
-  const std::string code = lower_case_code(text);
-  const bool is_script =
-      text.starts_with("#!") || name.ends_in("sh bash py js ts rb") || name.has_word("makefile dockerfile");
-  if (!is_script && is_prose(name, code, kinds.empty() && !is_error_message(code) ? 1 : 2)) return {};
-  // A REST proxy and a schema registry share some keys with a broker.
-  if (kinds == std::vector{InputKind::process} && has_text("\n" + code, "\nlisteners=http")) return {};
-  if (kinds == std::vector{InputKind::producer}) {
-    const auto is_unread = [](const Property& one) {
-      return !is_used_producer_key(one.key) && one.key.ends_with(".acks");
-    };
-    if (model::has_any(split_settings(text).entries, is_unread)) role.unread.push_back({kHasClientSettings});
-  }
-  if (kinds == std::vector{InputKind::deployment} && !is_script) {
-    add_unread_documents(name, read_yaml(Source("", text)).value.value_or(std::vector<Value>()), role.unread);
+  const RecognisedFile recognised = recognise_file(text);
+  const FileType type = text.starts_with("#!") ? FileType::shell : type_of_file(path);
+  if (!recognised.kinds.empty() && (type == FileType::any || is_read_whole(text)))
+    return {recognised.kinds, unread_parts(text, recognised.kinds)};
+  FileRole role;
+  if (type == FileType::document) return role;
+  if (type != FileType::any) {
+    add_unread(suspicion_of(text, type == FileType::shell ? Suspected::settings : Suspected::commands), "",
+               role.unread);
     return role;
   }
-  if (!is_script && (kinds.empty() || name.ends_in("yaml yml json")) && is_monitoring(code)) {
-    role = {};
-    if (name.ends_in("yaml yml"))
-      add_unread_documents(name, read_yaml(Source("", text)).value.value_or(std::vector<Value>()), role.unread);
-    return role;
-  }
-  // A script may export a broker's variables. Any other output in it is only quoted.
-  if (is_script && (kinds != std::vector{InputKind::process} || !name.ends_in("sh bash -") || changes_cluster(code)))
-    kinds.clear();
-  if (role.recognised.is_foreign && !role.recognised.is_unknown) return role;  // a file of Fencepost
-  std::string problem = kinds.empty() ? problem_of_unread(name, code, role.recognised) : "";
-  if (!model::is_among(kinds, InputKind::server_log) && !kinds.empty() && has_text(code, "error while executing"))
-    problem = "holds an error message, so it may be incomplete";
-  if (!problem.empty()) role.unread.push_back({problem});
+  if (recognised.is_empty) return {{}, {{"is empty, so its export may have failed"}}};
+  if (configures_other_program(text)) return role;
+  std::string problem = suspicion_of(text, Suspected::settings);
+  if (problem.empty())
+    problem =
+        recognised.is_foreign && recognised.is_unknown ? "is " + recognised.name : "is in no form that Fencepost reads";
+  const std::vector<Value> documents = yaml_documents_in(text);
+  if (std::ranges::none_of(documents, &Value::is_object)) return {{}, {{problem}}};
+  add_unread_documents(documents, false, problem, role.unread);
   return role;
 }
 

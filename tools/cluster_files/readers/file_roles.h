@@ -1,5 +1,6 @@
-// Decides what a file means for an audit: it describes the cluster, it configures Kafka in a way that Fencepost cannot
-// read, or it is unrelated. The folder of a file plays no part. docs/reference/cluster-inputs.md lists the kinds.
+// Decides what a file in a folder means: a reader takes it, it is harmless, or it is not understood. The readers come
+// first, and a file that nothing shows to be harmless is not understood. docs/reference/cluster-inputs.md has the
+// rules.
 #pragma once
 
 #include <string>
@@ -12,18 +13,23 @@ namespace scenarios {
 
 struct UnreadPart {
   std::string problem;  // follows the file's name, and never quotes the file: "is empty"
-  std::string name{};   // of a service or a resource, if the rest of the file is read
+  std::string name{};   // of a service or a resource; empty: the problem is the file's
 };
 
+// A harmless file has neither member.
 struct FileRole {
-  RecognisedFile recognised{};  // prose, source code and monitoring have no kind, and are not foreign
+  std::vector<InputKind> kinds{};
   std::vector<UnreadPart> unread{};
 };
-
-// Whether the name alone shows prose, source code or binary data, so that the file need not be opened.
-bool is_unrelated_by_name(std::string_view path);
 FileRole role_of_file(std::string_view path, std::string_view text);
-// Whether the text has a command that creates or alters topics or settings.
-bool has_admin_command(std::string_view text);
+// Returns what the readers of these kinds leave out of the text.
+std::vector<UnreadPart> unread_parts(std::string_view text, const std::vector<InputKind>& kinds);
+
+// Whether the path names a type of file that cannot be configuration, such as Markdown, a picture or source code.
+bool has_harmless_type(std::string_view path);
+// Whether the text has settings, and nothing else but comments.
+bool has_only_settings(std::string_view text);
+// Whether the text holds the well-formed properties of a client, Connect, ZooKeeper or log4j, and nothing suspect.
+bool configures_other_program(std::string_view text);
 
 }  // namespace scenarios
